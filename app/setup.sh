@@ -5,9 +5,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 COMPILER_PACKAGES=(g++ cmake ninja-build pkg-config)
 LIBRARY_PACKAGES=(libasio-dev libsqlite3-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev libxxhash-dev)
 WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter fonts-jetbrains-mono libgl1-mesa-dri)
-TEST_PACKAGES=(libgtest-dev librapidcheck-dev clang clang-format git sqlite3 xvfb xdotool tshark graphviz prometheus
-  libxml2-utils parallel redis-tools curl wrk libmemcached-tools postgresql python3-kazoo zsh bash-completion man-db
-  dpkg-dev file bind9-dnsutils zookeeper kcat mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin)
+TEST_PACKAGES=(libgtest-dev librapidcheck-dev libexpat1-dev)
+SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
+  redis-tools curl wrk libmemcached-tools postgresql python3-kazoo zsh bash-completion man-db dpkg-dev file bind9-dnsutils
+  zookeeper kcat mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin)
 FRESH_MACHINE_PACKAGES=(debootstrap xvfb imagemagick git)
 
 say() { printf '%s\n' "$*" >&2; }
@@ -42,8 +43,8 @@ missing_among() {
 install_missing() {
   local missing=() purpose=$1 names lacks
   command -v dpkg-query >/dev/null ||
-    give_up "Faultline sets itself up on Debian 12 and 13 only. Elsewhere, install the libraries that the README lists under" \
-      "\"What it stands on\", then run: cmake --preset release && cmake --build build"
+    give_up "Faultline sets itself up on Debian 12 and 13 only. Elsewhere, install the libraries that" \
+      "assets/docs/architecture.md lists, then run: cmake --preset release && cmake --build build"
   shift
   while [ -n "$purpose" ]; do
     names=()
@@ -67,8 +68,9 @@ install_packages() {
       give_up "Installing packages requires root. Run this as root, then try again:"$'\n'"  apt-get update && apt-get install $*"
     as_root=(sudo)
   fi
-  local log interrupted=
+  local log services interrupted=
   log=$(mktemp) || exit 1
+  services=$(enabled_services)
   trap 'interrupted=1; say "Stopping as soon as the packages are installed..."' INT
   # The first attempt fails if the package lists are stale or missing, or if an interrupted installation
   # has to be completed first.
@@ -77,21 +79,40 @@ install_packages() {
     run_apt update && run_apt install -y --no-install-recommends "$@"
   } || {
     progress_end
+    disable_services_except "$services"
     tail -n 15 "$log" >&2
     rm -f "$log"
     give_up "The packages could not be installed. Is this machine online? For details, run: apt-get update && apt-get install $*"
   }
   progress_end
+  disable_services_except "$services"
   rm -f "$log"
   trap - INT
   [ -z "$interrupted" ] || exit 130
 }
 
+# The links that start services when the machine boots, with systemd or without.
+enabled_services() {
+  find "${DPKG_ROOT:-}"/etc/systemd/system "${DPKG_ROOT:-}"/etc/rc2.d -type l \( -path '*.wants/*' -o -name 'S[0-9]*' \) 2>/dev/null
+}
+
+# disable_services_except LINKS: Debian enables a server when it is installed, but the tests start their own.
+disable_services_except() {
+  local link
+  for link in $(enabled_services | grep -vxF "$1"); do
+    case $link in
+      */rc2.d/*) "${as_root[@]}" update-rc.d "${link##*/S??}" disable ;;
+      *) "${as_root[@]}" rm -f "$link" ;;
+    esac
+  done >>"$log" 2>&1
+}
+
+# SYSTEMD_OFFLINE and RUNLEVEL keep packages from starting their services.
 # Ctrl+C during unpacking would leave packages half installed, so apt-get runs in its own session.
 # It reports progress in lines such as `pmstatus:g++:45.1:Unpacking g++`; `dlstatus` is the download.
 run_apt() {
-  "${as_root[@]}" setsid --wait env DEBIAN_FRONTEND=noninteractive apt-get -q -o APT::Status-Fd=1 -o DPkg::Lock::Timeout=300 "$@" \
-    </dev/null 2>&1 | {
+  "${as_root[@]}" setsid --wait env DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1 RUNLEVEL=1 \
+    apt-get -q -o APT::Status-Fd=1 -o DPkg::Lock::Timeout=300 "$@" </dev/null 2>&1 | {
     trap '' INT
     while IFS= read -r line; do
       IFS=: read -r what _ percent _ <<<"$line"
@@ -121,11 +142,21 @@ configure() {
 
 minutes() { echo "$(($1 / 60)):$(printf %02d $(($1 % 60)))"; }
 
-# build TARGET: silent when there is nothing to do. An interrupted build resumes on the next call.
+# One job for each core, but no more than the memory allows: the largest units take 1.5 GB to compile.
+compile_jobs() {
+  local megabytes limit jobs
+  megabytes=$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo)
+  limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null)  # In a container.
+  [[ ! $limit =~ ^[0-9]+$ ]] || megabytes=$((limit >> 20 < megabytes ? limit >> 20 : megabytes))
+  jobs=$((megabytes / 1500))
+  echo $((jobs < 1 ? 1 : jobs < $(nproc) ? jobs : $(nproc)))
+}
+
+# build TARGET..: silent when there is nothing to do. An interrupted build resumes on the next call.
 build() {
   local began=$SECONDS log=build/build.log status
   : >"$log" || exit 1
-  NINJA_STATUS='[%f/%t] ' cmake --build build --target "$1" 2>&1 | {
+  NINJA_STATUS='[%f/%t] ' cmake --build build --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(compile_jobs)}" --target "$@" 2>&1 | {
     trap '' INT
     while IFS= read -r line; do
       echo "$line" >>"$log"

@@ -1,64 +1,84 @@
-# One test program per layer. Each GoogleTest case is a CTest case, so that they run in parallel.
+# One test program for each folder, named after it: tests/labs/check becomes labs_check_test. tests/run builds the programs that
+# it needs and runs them with test_runner. CTest sees each program outside of system/ as one test.
 find_package(GTest REQUIRED)
-include(GoogleTest)
+find_package(EXPAT REQUIRED)
 
-# Short tests that measure wall-clock time. They run alone, because a busy second core slows down the first.
-set(TIMED TopologyCost.* TimelineGrowth.* TimelineRings.AMomentCosts* Search.FiltersAMillion* Checks.AFrameIsShort*
-          RunsPanel.AFrameOfAThousand* Loopback.MessagesPassThrough* Loopback.LinkFaults* Gateways/Strangers.ThreeThousand*)
-list(JOIN TIMED : TIMED)
+# With -O0, tests take longer to compile, and run up to ten times slower. determinism/compare.sh compiles them but never runs them.
+add_compile_options(${COLD} $<$<CONFIG:None>:-O0>)
+include_directories(${CMAKE_SOURCE_DIR})
 
-function(faultline_tests name folder)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.cc)
-  if(NOT sources)
-    return()
+file(GLOB sources CONFIGURE_DEPENDS runner/*.cc)
+add_executable(test_runner ${sources})
+
+file(GLOB sources CONFIGURE_DEPENDS support/*.cc)
+add_library(test_support STATIC ${sources})
+target_link_libraries(test_support PUBLIC GTest::gtest GTest::gtest_main)
+set_source_files_properties(support/paths.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                            COMPILE_DEFINITIONS "SOURCE_DIR=\"${CMAKE_SOURCE_DIR}\";BUILD_DIR=\"${CMAKE_BINARY_DIR}\"")
+
+# A layer is what its test programs link to, and the headers that they share in precompiled form.
+file(CONFIGURE OUTPUT empty.cc CONTENT "")
+function(test_layer layer)
+  cmake_parse_arguments(ARG "" "" "LIBRARIES;HEADERS" ${ARGN})
+  add_library(${layer}_layer OBJECT ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
+  target_link_libraries(${layer}_layer PUBLIC ${ARG_LIBRARIES} test_support)
+  target_precompile_headers(${layer}_layer PRIVATE <gtest/gtest.h> <algorithm> <filesystem> <fstream> <functional> <map> <set>
+                            <string> <thread> <vector> ${ARG_HEADERS})
+endfunction()
+test_layer(plain)
+test_layer(mechanisms LIBRARIES mechanisms rapidcheck HEADERS <mechanisms/core/codec.h> <mechanisms/core/step.h>)
+test_layer(labs LIBRARIES labs rapidcheck nlohmann_json::nlohmann_json EXPAT::EXPAT HEADERS <labs/session/session.h>)
+test_layer(app LIBRARIES app HEADERS <imgui.h> <app/window/view.h>)
+
+function(test_program folder layer)
+  string(REPLACE "/" "_" name ${folder}_test)
+  if(folder MATCHES "/")
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.cc)
+  else()
+    file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cc)
   endif()
   add_executable(${name} ${sources})
-  target_link_libraries(${name} PRIVATE ${ARGN} GTest::gtest GTest::gtest_main)
-  target_compile_definitions(${name} PRIVATE SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-  # Tests call optimized code, and need no optimization themselves. determinism/compare.sh compiles them but never runs them.
-  target_compile_options(${name} PRIVATE ${COLD} $<$<CONFIG:None>:-O0>)
-  target_precompile_headers(${name} PRIVATE <gtest/gtest.h> <algorithm> <filesystem> <functional> <map> <string> <vector>)
+  target_link_libraries(${name} PRIVATE ${layer}_layer)
+  target_precompile_headers(${name} REUSE_FROM ${layer}_layer)
   unite(${name})
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_FILTER -${TIMED})
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_FILTER ${TIMED} PROPERTIES RUN_SERIAL ON)
+  if("RUNS_FAULTLINE" IN_LIST ARGN)
+    # A dependency on the whole target would delay compiling the tests until it is linked.
+    set_target_properties(${name} PROPERTIES LINK_DEPENDS $<TARGET_FILE:faultline>)
+  endif()
+  if(NOT folder MATCHES "^system/")
+    add_test(NAME ${name} COMMAND ${name})
+  endif()
 endfunction()
 
-faultline_tests(mechanisms_test mechanisms mechanisms rapidcheck)
-faultline_tests(labs_test labs labs rapidcheck nlohmann_json::nlohmann_json)
-faultline_tests(app_test app app)
-target_precompile_headers(labs_test PRIVATE <labs/session/session.h>)
-if(TARGET app_test)
-  set_source_files_properties(app/window/drop_source.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # X11 defines too many macros.
-  target_compile_definitions(app_test PRIVATE FAULTLINE_BINARY="$<TARGET_FILE:faultline>")
-  # The tests run the program. A dependency on the whole target would delay compiling them until it is linked.
-  set_target_properties(app_test PROPERTIES LINK_DEPENDS $<TARGET_FILE:faultline>)
-  target_precompile_headers(app_test PRIVATE <imgui.h> <app/window/view.h>)
-endif()
+function(test_programs_below parent)
+  file(GLOB_RECURSE tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${parent}/*_test.cc)
+  list(FILTER tests INCLUDE REGEX "/.*/")
+  list(TRANSFORM tests REPLACE "^([^/]+/[^/]+)/.*$" "\\1")
+  list(REMOVE_DUPLICATES tests)
+  foreach(folder ${tests})
+    test_program(${folder} ${ARGN})
+  endforeach()
+endfunction()
 
-# Everything that parses untrusted input. The next two tests do more of the same in a separate build with sanitizers.
-file(GLOB hostile CONFIGURE_DEPENDS hostile/*.cc)
-add_executable(hostile_test ${hostile})
-target_compile_definitions(hostile_test PRIVATE SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-target_link_libraries(hostile_test PRIVATE app GTest::gtest GTest::gtest_main)
-target_compile_options(hostile_test PRIVATE ${COLD})
+test_programs_below(mechanisms mechanisms)
+test_programs_below(labs labs)
+test_programs_below(app app)
+test_program(app app RUNS_FAULTLINE)
+test_program(docs labs RUNS_FAULTLINE)
+test_program(hostile app)
+test_program(lint plain)
+test_program(scripts plain)
+test_programs_below(system app RUNS_FAULTLINE)
+
 set_target_properties(hostile_test PROPERTIES UNITY_BUILD OFF)
-gtest_discover_tests(hostile_test DISCOVERY_MODE PRE_TEST)
-foreach(strangers "HostileInput readers" "GatewaysUnderLoad sessions")
-  separate_arguments(strangers)
-  list(POP_FRONT strangers suite)
-  add_test(NAME ${suite}.WithSanitizers
-           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/hostile/sanitized.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} ${strangers})
-  set_tests_properties(${suite}.WithSanitizers PROPERTIES TIMEOUT 1500 PROCESSORS 2 RESOURCE_LOCK sanitized)
-endforeach()
+set_source_files_properties(system/screen/drop_source.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # X11 defines too many macros.
 
-add_executable(tidy_test tidy_test.cc)
-target_link_libraries(tidy_test PRIVATE GTest::gtest GTest::gtest_main)
-target_compile_options(tidy_test PRIVATE ${COLD})
-target_compile_definitions(tidy_test PRIVATE SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-gtest_discover_tests(tidy_test DISCOVERY_MODE PRE_TEST)
+# The scripts are tested with the real runner, and a small test program that misbehaves on purpose.
+add_executable(sample_cases scripts/sample/cases.cc)
+target_link_libraries(sample_cases PRIVATE plain_layer)
+target_precompile_headers(sample_cases REUSE_FROM plain_layer)
+add_dependencies(scripts_test sample_cases test_runner)
 
-add_executable(digests determinism/digests.cc)
+# Built by two compilers, for Determinism.SameBytesUnderTwoCompilers.
+add_executable(digests EXCLUDE_FROM_ALL determinism/digests.cc)
 target_link_libraries(digests PRIVATE labs)
-add_test(NAME Determinism.SameBytesUnderTwoCompilers
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism/compare.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} $<TARGET_FILE:digests>)
-set_tests_properties(Determinism.SameBytesUnderTwoCompilers PROPERTIES TIMEOUT 1500 PROCESSORS 2)

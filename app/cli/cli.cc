@@ -296,7 +296,7 @@ void add_others(CLI::App& app, Words& w) {
   check->add_option("history", w.check.path, "A run file, Jepsen's EDN, or porcupine's text formats")->type_name("")->required();
   check
       ->add_option("--promise", w.check.promises,
-                   "Comma-separated: linearizable, serializable, lossless, ... (see the README), or all")
+                   "Comma-separated: linearizable, serializable, lossless, ... (see the manual), or all")
       ->type_name("PROMISES");
   check
       ->add_option("--model", w.check.model,

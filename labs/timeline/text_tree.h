@@ -1,6 +1,7 @@
 // Parses the text form of values (mechanisms/core/text.h) into a tree, for the inspector and for filters on body fields. It is
 // independent of any mechanism. It never throws: input that is not in that form becomes one plain value.
 #pragma once
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>

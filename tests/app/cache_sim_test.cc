@@ -4,7 +4,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "program.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -99,8 +100,7 @@ TEST(CacheSim, PrintsATableOfEveryPolicyAndSize) {
 
 TEST(CacheSim, ReadsTheStandardInputOnce) {
   const Ran ran = program::run(
-      {"sh", "-c",
-       "yes hello | head -n 300000 | " + std::string(FAULTLINE_BINARY) + " cache-sim - --size 1 --policy sieve --json"});
+      {"sh", "-c", "yes hello | head -n 300000 | " + faultline_path() + " cache-sim - --size 1 --policy sieve --json"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   const auto json = nlohmann::json::parse(ran.out);
   EXPECT_EQ(json["requests"], 300000);

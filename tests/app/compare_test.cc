@@ -6,7 +6,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "program.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -34,7 +35,7 @@ std::string a_broken_run(const Folder& folder) {
       "broken.txt", "at 500ms mark one\nat 1s crash all\nat 1.1s skew 3 5ms\nat 1.2s restart all\nat 1.5s mark two\n");
   const std::string path = folder / "broken.run";
   const Ran ran = faultline(
-      {"run", SOURCE_DIR "/tests/app/broken-promise.md", "--script", script, "--for", "4s", "--seed", "1", "--record", path});
+      {"run", source_path("tests/app/broken-promise.md"), "--script", script, "--for", "4s", "--seed", "1", "--record", path});
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
   EXPECT_TRUE(has(ran.out, "violation: Leader Completeness")) << ran.out;
   return path;
@@ -181,7 +182,7 @@ TEST(ShrinkCommand, TheScriptItWritesBreaksTheSamePromiseAgain) {
   Words words = program::words_of(again->substr(7));
   words.erase(words.begin());
   for (auto& word : words)
-    if (word == "lab.md") word = SOURCE_DIR "/tests/app/broken-promise.md";
+    if (word == "lab.md") word = source_path("tests/app/broken-promise.md");
   const Ran broke = faultline(words);
   EXPECT_EQ(broke.code, 1) << broke.err;
   EXPECT_TRUE(has(broke.out, "violation: Leader Completeness")) << broke.out;

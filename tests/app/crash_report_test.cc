@@ -12,7 +12,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "tests/app/program.h"
+#include "tests/support/program.h"
 
 namespace app {
 namespace {

@@ -10,6 +10,8 @@
 #include <array>
 #include <stdexcept>
 
+#include "tests/support/paths.h"
+
 namespace workbench {
 namespace {
 
@@ -23,7 +25,7 @@ std::array<int, 2> open_pipe() {
 
 }  // namespace
 
-Workbench::Workbench(std::size_t nodes, const program::Words& words) : words_{FAULTLINE_BINARY, "maelstrom-node"} {
+Workbench::Workbench(std::size_t nodes, const program::Words& words) : words_{faultline_path(), "maelstrom-node"} {
   ::signal(SIGPIPE, SIG_IGN);
   words_.insert(words_.end(), words.begin(), words.end());
   for (std::size_t i = 1; i <= nodes; ++i) names_.push_back("n" + std::to_string(i));

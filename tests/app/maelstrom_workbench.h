@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "mechanisms/core/rng.h"
-#include "program.h"
+#include "tests/support/program.h"
 
 namespace workbench {
 

@@ -10,7 +10,8 @@
 #include <random>
 #include <regex>
 
-#include "program.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -148,14 +149,14 @@ TEST(Record, ShowSaysHowToReproduceTheRun) {
   const Folder folder;
   const auto digest_of = [](const std::string& show) { return found(show, "digest ([0-9a-f]{16})"); };
   // One run of a built-in lab, and one of a lab that exists only in the file. The second broke a promise.
-  for (const std::string& lab : {kLab, std::string(SOURCE_DIR) + "/tests/app/broken-promise.md"}) {
+  for (const std::string& lab : {kLab, source_path("tests/app/broken-promise.md")}) {
     const std::string first = folder / "first.run";
     faultline({"run", lab, "--seed", "6", "--set", "raft.heartbeat=40ms", "--record", first});
     const std::string show = faultline({"show", first}).out;
     EXPECT_EQ(has(show, "\nviolation: Leader Completeness"), lab != kLab) << show;
     program::How how;
     how.folder = folder.path();
-    how.environment = {"PATH=" + std::filesystem::path(FAULTLINE_BINARY).parent_path().string() + ":" + ::getenv("PATH")};
+    how.environment = {"PATH=" + std::filesystem::path(faultline_path()).parent_path().string() + ":" + ::getenv("PATH")};
     if (const std::string words = found(show, "\nthe lab: (.*)\n"); !words.empty()) {
       EXPECT_NE(lab, kLab);
       EXPECT_EQ(program::run({"sh", "-c", words}, how).code, 0);

@@ -6,7 +6,8 @@
 #include <filesystem>
 #include <regex>
 
-#include "program.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -59,13 +60,13 @@ TEST(Run, ItsLastLineIsTheCommandThatReproducesTheRun) {
   const Ran first = faultline({"run", kElections, "--set", "raft.voters=1", "--script", script, "--for", "4s", "--watch-only"});
   ASSERT_EQ(first.code, 1) << first.out;
   const std::string command = program::lines_of(first.out).back().substr(std::string("again: faultline ").size());
-  const Ran again = program::run({"sh", "-c", std::string(FAULTLINE_BINARY) + " " + command});
+  const Ran again = program::run({"sh", "-c", faultline_path() + " " + command});
   EXPECT_EQ(again.out, first.out);
   EXPECT_EQ(again.code, first.code);
 }
 
 TEST(Run, ABrokenInvariantIsReportedWithSeedLabAndVersion) {
-  const Ran ran = faultline({"run", std::string(SOURCE_DIR) + "/tests/app/broken-promise.md"});
+  const Ran ran = faultline({"run", source_path("tests/app/broken-promise.md")});
   EXPECT_EQ(ran.code, 1) << ran.out;
   EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  lab broken-promise  simulated  seed [0-9]+\n")))
       << ran.out;

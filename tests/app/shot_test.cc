@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "tests/app/program.h"
+#include "tests/support/program.h"
 
 namespace {
 

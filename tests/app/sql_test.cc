@@ -4,7 +4,8 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
-#include "program.h"
+#include "tests/labs/record/foreign_file.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -120,14 +121,11 @@ TEST_F(AskARun, AReplayShowsTheFirstDivergingEvent) {
   const Folder folder;
   const std::string changed = folder / "changed.run";
   program::run({"cp", path(), changed});
-  ASSERT_EQ(
-      program::run({"sqlite3", changed, "UPDATE events SET value = 41 WHERE row = (SELECT row FROM metrics LIMIT 1 OFFSET 50)"})
-          .code,
-      0);
+  const auto first = record::Database(changed, record::Database::Mode::read).number("SELECT row FROM metrics LIMIT 1 OFFSET 50");
+  const std::string row = std::to_string(first);
+  ASSERT_EQ(record::change(changed, "UPDATE events SET value = 41 WHERE row = " + row), "");
   const Ran ran = faultline({"replay", changed});
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
-  const std::string row =
-      program::lines_of(program::run({"sqlite3", changed, "SELECT row FROM metrics LIMIT 1 OFFSET 50"}).out).at(0);
   EXPECT_TRUE(has(ran.out, "the runs diverge at row " + row + ", after ")) << ran.out;
   EXPECT_TRUE(has(ran.out, "that matched; what differs: value\n  recorded  ")) << ran.out;
   EXPECT_TRUE(has(ran.out, "41")) << ran.out;

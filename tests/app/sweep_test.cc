@@ -1,4 +1,4 @@
-// `faultline sweep` and `faultline merge` as processes: killed and resumed, distributed by GNU parallel, and given bad arguments.
+// `faultline sweep` and `faultline merge` as processes: killed and resumed, and given bad arguments.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "program.h"
+#include "tests/support/program.h"
 
 namespace {
 
@@ -131,37 +131,6 @@ TEST(SweepCommand, ErrorsAreReportedBeforeAnythingRuns) {
   expect_no_sweep(folder, {"--metric", "lenght"}, "did you mean `length`?");
   expect_no_sweep(folder, {"--jobs", "0"}, "a positive integer");
   expect_no_sweep(folder, {"--keep", "al"}, "did you mean `all`?");
-}
-
-// Uses the real program, from Debian's `parallel` package.
-TEST(SweepCommand, GnuParallelGivesTheSameFilesAsOneProcess) {
-  const Folder folder;
-  ASSERT_EQ(faultline(sweeping(folder / "whole", "1..10")).code, 0);
-  How how;
-  how.environment = {std::string("FAULTLINE=") + FAULTLINE_BINARY};
-  how.time = std::chrono::seconds(60);
-  const Words script{std::string(SOURCE_DIR) + "/assets/sweep-parallel.sh",
-                     folder / "spread",
-                     "3",
-                     "raft-elections",
-                     "--seeds",
-                     "1..10",
-                     "--set",
-                     kTimeouts,
-                     "--keep",
-                     "none"};
-  const Ran ran = program::run(script, how);
-  ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
-  EXPECT_TRUE(has(ran.out, "150ms..155ms")) << ran.out;
-  EXPECT_EQ(text_of(folder / "spread/whole/results.jsonl"), text_of(folder / "whole/results.jsonl"));
-  EXPECT_EQ(text_of(folder / "spread/whole/sweep.json"), text_of(folder / "whole/sweep.json"));
-  EXPECT_EQ(program::lines_of(text_of(folder / "spread/joblog")).size(), 4u);  // A heading, and three jobs.
-  // If the sweep is invalid, each shard says why, and so does the script.
-  Words wrong = script;
-  wrong[1] = folder / "wrong", wrong[7] = "raft.hartbeat=9ms,10ms";
-  const Ran refused = program::run(wrong, how);
-  EXPECT_NE(refused.code, 0);
-  EXPECT_TRUE(has(refused.err, "did you mean `heartbeat`?")) << refused.err;
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "program.h"
+#include "tests/support/program.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 
 #include <regex>
 
-#include "program.h"
+#include "tests/support/program.h"
 
 namespace {
 

@@ -1,18 +1,17 @@
 #!/bin/bash
 # Checks that the same inputs give byte-identical recordings under g++ -O2 and clang -O1: builds digests.cc with clang too, and
-# compares the outputs. Usage: compare.sh SOURCE BUILD DIGESTS, where DIGESTS was built by g++.
+# compares the outputs. Usage: compare.sh SOURCE BUILD, where BUILD is a build with g++.
 set -euo pipefail
-source=$1 build=$2 digests=$3
+source=$1 build=$2
 
-# That covers mechanisms/ and labs/. A long run also checks that app/ and tests/ compile without clang warnings.
-target=digests
-[ -z "${FAULTLINE_LONG:-}" ] || target=all
+# The second build also checks that everything compiles without clang warnings.
 log=$build/determinism-clang.log
 cmake -S "$source" -B "$build/determinism/clang" -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=None \
   -DCMAKE_UNITY_BUILD=ON -DFAULTLINE_TESTS=ON -DFAULTLINE_STRICT=ON -DCMAKE_CXX_FLAGS=-O1 >"$log" 2>&1 &&
-  cmake --build "$build/determinism/clang" --target "$target" >>"$log" 2>&1 ||
+  cmake --build "$build/determinism/clang" --target all digests >>"$log" 2>&1 &&
+  cmake --build "$build" --target digests >>"$log" 2>&1 ||
   { tail -n 30 "$log" >&2; exit 1; }
-"$digests" >"$build/digests-gcc.txt" &
+"$build/tests/digests" >"$build/digests-gcc.txt" &
 "$build/determinism/clang/tests/digests" >"$build/digests-clang.txt"
 wait $!
 lines=$(wc -l <"$build/digests-gcc.txt")

@@ -8,7 +8,7 @@
 #include "labs/guide/runner.h"
 #include "labs/record/recording.h"
 #include "labs/world/simulated.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace {
 

@@ -8,9 +8,15 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 option(THREADS "look for races between threads, not for misused memory: no program can do both" OFF)
+get_filename_component(root ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
+find_program(CCACHE ccache)
+if(CCACHE)
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${root} ${CCACHE})
+endif()
+add_compile_options(-fmacro-prefix-map=${root}/=)
 
-# Optimized, because the sanitizers are twice as slow otherwise.
-add_compile_options(-O1 -ffp-contract=off -fno-omit-frame-pointer -fno-sanitize-recover=all)
+set(OPTIMIZATION -O1 CACHE STRING "-O1 for long searches; -O0 compiles in half the time")
+add_compile_options(${OPTIMIZATION} -ffp-contract=off -fno-omit-frame-pointer -fno-sanitize-recover=all)
 add_compile_definitions(_GLIBCXX_ASSERTIONS ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
 if(THREADS)
   add_compile_options(-fsanitize=thread)
@@ -26,7 +32,6 @@ find_package(SQLite3 REQUIRED)
 find_package(Threads REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(GTest REQUIRED)
-set(root ${CMAKE_CURRENT_SOURCE_DIR}/../..)
 
 # A library built from these folders (one unit each, as in the release build) and from single files.
 function(units name)
@@ -42,7 +47,6 @@ function(units name)
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_include_directories(${name} PUBLIC ${root})
-  target_compile_definitions(${name} PUBLIC SOURCE_DIR="${root}")
   target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads nlohmann_json::nlohmann_json)
 endfunction()
 
@@ -51,7 +55,8 @@ units(sessions mechanisms/core mechanisms/clocks mechanisms/consensus/raft mecha
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/gossip mechanisms/broadcast
       mechanisms/partitioning/point.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
       labs/record labs/check labs/check/isolation labs/check/messages labs/guide labs/world labs/world/loopback labs/gateways labs/session
-      labs/catalog/labs.cc labs/exports/texts.cc labs/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc)
+      labs/catalog/labs.cc labs/exports/texts.cc labs/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
+set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)
 add_executable(sessions_test ${root}/tests/labs/session/gateways_under_load_test.cc)
 target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_main)

@@ -29,7 +29,9 @@ const char* __asan_default_options() { return "hard_rss_limit_mb=1024:allocator_
 namespace hostile {
 namespace {
 
-#ifdef HOSTILE_SANITIZED
+#if defined(HOSTILE_SANITIZED) && !defined(__OPTIMIZE__)
+constexpr int kPatience = 15;
+#elif defined(HOSTILE_SANITIZED)
 constexpr int kPatience = 3;  // Everything takes several times as long.
 #else
 constexpr int kPatience = 1;

@@ -3,6 +3,8 @@
 #include <charconv>
 #include <fstream>
 
+#include "tests/support/paths.h"
+
 namespace hostile {
 
 std::string as_line(std::string_view bytes) {
@@ -37,7 +39,7 @@ std::string from_line(std::string_view line) {
 }
 
 std::vector<std::string> kept(std::string_view reader) {
-  std::ifstream in(std::string(SOURCE_DIR) + "/tests/hostile/kept/" + std::string(reader) + ".txt");
+  std::ifstream in(source_path("tests/hostile/kept/") + std::string(reader) + ".txt");
   std::vector<std::string> all;
   for (std::string line; std::getline(in, line);) all.push_back(from_line(line));
   return all;

@@ -25,6 +25,7 @@
 #include "labs/world/command.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/paths.h"
 
 namespace hostile {
 namespace {
@@ -72,7 +73,7 @@ void make_run(const std::string& path, std::uint64_t rows) {
 std::vector<std::string> run_files() {
   const std::string path = folder() + "/sound";
   make_run(path, 300);
-  const std::string kept = std::string(SOURCE_DIR) + "/tests/labs/record/";
+  const std::string kept = source_path("tests/labs/record/");
   return {bytes_in(path), bytes_in(kept + "format_1.run"), bytes_in(kept + "format_2.run")};
 }
 
@@ -113,7 +114,7 @@ std::string read_lab(const std::string& text) {
 // The catalog's labs whose node kinds are linked into this program: see sanitized/few_kinds.cc.
 std::vector<std::string> lab_files() {
   std::vector<std::string> all;
-  for (const auto& entry : fs::directory_iterator(std::string(SOURCE_DIR) + "/labs/catalog")) {
+  for (const auto& entry : fs::directory_iterator(source_path("labs/catalog"))) {
     if (entry.path().extension() != ".md") continue;
     std::string text = bytes_in(entry.path().string());
     if (read_lab(text).empty()) all.push_back(std::move(text));

@@ -161,6 +161,10 @@ void Runs::draw_row(const library::RunEntry& run, const std::vector<PlacedColumn
                     ActionQueue& actions) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 end{at.x + width, at.y + px(kRunRow)};
+  // The checkbox comes first: since Dear ImGui 1.89, the first of two overlapping buttons keeps the click.
+  const ImVec2 check_at{at.x + px(15), at.y + px(kRunRow) / 2};
+  const bool check_hovered = handle_check(run, check_at);
+  ImGui::SetCursorScreenPos(at);
   const bool pressed = hit_area("row", {width, px(kRunRow)});
   ImGui::SetItemAllowOverlap();
   const bool hovered =
@@ -173,7 +177,7 @@ void Runs::draw_row(const library::RunEntry& run, const std::vector<PlacedColumn
   if (run.path == current_) list.AddRectFilled(at, end, theme().raised, px(6));
   else if (hovered) list.AddRectFilled(at, end, faded(theme().raised, 0.5f), px(6));
   bool on_field = ImGui::GetMousePos().x < at.x + px(kCheck);
-  draw_check(run, {at.x + px(15), at.y + px(kRunRow) / 2});
+  draw_check(run, check_at, check_hovered);
   for (const PlacedColumn& column : columns) {
     const float x = at.x + column.x;
     if (draw_editor(run, column, {x, at.y}, actions)) {
@@ -191,25 +195,26 @@ void Runs::draw_row(const library::RunEntry& run, const std::vector<PlacedColumn
   draw_menu(run, actions);
 }
 
-void Runs::draw_check(const library::RunEntry& run, ImVec2 at) {
-  const float h = px(7.5f);
+// Returns true if the mouse is over the checkbox.
+bool Runs::handle_check(const library::RunEntry& run, ImVec2 at) {
   ImGui::SetCursorScreenPos({at.x - px(13), at.y - px(13)});
   const bool on = checked_.count(run.path) > 0;
   if (hit_area("check", px(26, 26)) && run.trouble.empty()) {
     if (on) checked_.erase(run.path);
     else checked_.insert(run.path);
   }
+  const bool hovered = ImGui::IsItemHovered();
   tooltip(run.trouble.empty() ? "Select to compare, export or delete." : "A damaged run cannot be compared.");
+  return hovered;
+}
+
+void Runs::draw_check(const library::RunEntry& run, ImVec2 at, bool hovered) {
+  const float h = px(7.5f);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 least{at.x - h, at.y - h}, greatest{at.x + h, at.y + h};
   if (checked_.count(run.path) > 0)
     list.AddRectFilled(least, greatest, theme().accent, px(4)), draw_icon(list, Icon::check, at, px(12), theme().on_accent);
-  else
-    list.AddRect(least, greatest,
-                 ImGui::IsItemHovered() ? theme().text
-                 : run.trouble.empty()  ? theme().strong_line
-                                        : theme().line,
-                 px(4));
+  else list.AddRect(least, greatest, hovered ? theme().text : run.trouble.empty() ? theme().strong_line : theme().line, px(4));
   probe("check:" + run.name, least, greatest);
 }
 

@@ -34,7 +34,8 @@ struct Runs {
   void draw_rows(const std::vector<library::RunEntry>& runs, const std::vector<PlacedColumn>& columns, ActionQueue& actions);
   void draw_row(const library::RunEntry& run, const std::vector<PlacedColumn>& columns, ImVec2 at, float width,
                 ActionQueue& actions);
-  void draw_check(const library::RunEntry& run, ImVec2 at);
+  bool handle_check(const library::RunEntry& run, ImVec2 at);
+  void draw_check(const library::RunEntry& run, ImVec2 at, bool hovered);
   void draw_cell(const library::RunEntry& run, const PlacedColumn& column, ImVec2 at, bool hovered);
   bool draw_editor(const library::RunEntry& run, const PlacedColumn& column, ImVec2 at, ActionQueue& actions);
   void draw_menu(const library::RunEntry& run, ActionQueue& actions);

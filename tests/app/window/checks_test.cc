@@ -10,6 +10,7 @@
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/scene.h"
 #include "tests/app/window/tester.h"
+#include "tests/support/wait.h"
 
 namespace window {
 namespace {
@@ -60,7 +61,7 @@ struct Looking {
         }) {}
   // Waits until the checker thread has a result.
   bool wait_for(const std::string& name) {
-    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+    const auto until = std::chrono::steady_clock::now() + kWaitLimit;
     while (!tester.sees(name) && std::chrono::steady_clock::now() < until) {
       tester.frame();
       std::this_thread::yield();
@@ -395,7 +396,7 @@ TEST(Checks, AFrameIsShortWhileMuchIsJudged) {
   l.tester.click("choice:all");
   l.tester.click("button:Check now");
   double most = 0;
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  const auto until = std::chrono::steady_clock::now() + kWaitLimit;
   while (!l.tester.sees("verdict:linearizable") && std::chrono::steady_clock::now() < until) {
     const std::clock_t began = std::clock();
     l.stage.frame([&] {

@@ -6,13 +6,14 @@
 #include <string>
 
 #include "app/window/stage.h"
+#include "tests/support/paths.h"
 
 namespace window {
 
 inline void save_picture(const Stage& stage, const std::string& name) {
   std::error_code ignored;
-  std::filesystem::create_directories(SOURCE_DIR "/build/pictures", ignored);
-  EXPECT_TRUE(write_png(stage.picture(), SOURCE_DIR "/build/pictures/" + name + ".png"));
+  std::filesystem::create_directories(source_path("build/pictures"), ignored);
+  EXPECT_TRUE(write_png(stage.picture(), source_path("build/pictures/") + name + ".png"));
 }
 
 }  // namespace window

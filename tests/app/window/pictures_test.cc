@@ -8,6 +8,7 @@
 #include "app/window/off_screen.h"
 #include "tests/app/library/made_runs.h"
 #include "tests/app/window/playing.h"
+#include "tests/support/wait.h"
 
 namespace window {
 namespace {
@@ -109,7 +110,7 @@ struct Shown {
   }
   // Waits until background work, such as the library or a comparison, is idle.
   void rest() {
-    const auto patience = std::chrono::steady_clock::now() + 30s;
+    const auto patience = std::chrono::steady_clock::now() + kWaitLimit;
     for (settle(); screen.shell().busy() && std::chrono::steady_clock::now() < patience; screen.settle())
       std::this_thread::sleep_for(2ms);
     settle();

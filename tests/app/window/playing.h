@@ -8,6 +8,7 @@
 
 #include "app/window/player.h"
 #include "labs/catalog/labs.h"
+#include "tests/support/wait.h"
 
 namespace window {
 
@@ -30,13 +31,10 @@ class Playing {
 
   // Runs frames of this duration until `done`.
   bool until(const std::function<bool()>& done, double seconds = 0.05) {
-    const auto patience = std::chrono::steady_clock::now() + 60s;
-    while (!done()) {
-      if (std::chrono::steady_clock::now() > patience) return false;
+    return eventually(done, [&] {
       frame(seconds);
       std::this_thread::sleep_for(1ms);
-    }
-    return true;
+    });
   }
   void frame(double seconds = 0.05) {
     player.tick(seconds);

@@ -10,6 +10,7 @@
 #include "app/window/off_screen.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
+#include "tests/support/paths.h"
 
 namespace window {
 namespace {
@@ -64,7 +65,7 @@ Blocks blocks_of(const Picture& picture, int size) {
   return blocks;
 }
 
-std::string path_of(const std::string& name) { return SOURCE_DIR "/tests/app/window/references/" + name + ".ppm"; }
+std::string path_of(const std::string& name) { return source_path("tests/app/window/references/") + name + ".ppm"; }
 
 void write_blocks(const Blocks& blocks, const std::string& name) {
   std::ofstream out(path_of(name), std::ios::binary);

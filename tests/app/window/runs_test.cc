@@ -4,6 +4,7 @@
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/sanitized.h"
 
 namespace window {
 namespace {
@@ -259,7 +260,7 @@ TEST(RunsPanel, AFrameOfAThousandTakesNoLongerThanAScreenDoes) {
     placed.stage.frame([&] { placed.draw(); });
     least = std::min<std::chrono::nanoseconds>(least, std::chrono::steady_clock::now() - began);
   }
-  EXPECT_LT(least, record::kSanitized ? 200ms : 16ms);
+  EXPECT_LT(least, kSanitized ? 200ms : 16ms);
   RecordProperty("frame_us", static_cast<int>(least.count() / 1000));
 }
 

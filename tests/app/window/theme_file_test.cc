@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/paths.h"
+
 namespace window {
 namespace {
 
@@ -46,7 +48,7 @@ TEST(ThemeFile, WarnsOfLowContrast) {
 }
 
 TEST(ThemeFile, TheExampleLoadsAndIsLegible) {
-  const Theme dusk = load_theme(SOURCE_DIR "/assets/themes/dusk.toml");
+  const Theme dusk = load_theme(source_path("assets/themes/dusk.toml"));
   EXPECT_NE(dusk.ground, dark_theme().ground);
   for (const auto& warning : hard_to_see(dusk)) ADD_FAILURE() << warning;
 }

@@ -11,6 +11,7 @@
 
 #include "app/window/off_screen.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/wait.h"
 
 namespace window {
 
@@ -20,13 +21,10 @@ class Whole {
 
   // Draws frames until the condition holds, giving other threads time to run.
   bool until(const std::function<bool()>& is_so) {
-    const auto patience = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!is_so()) {
-      if (std::chrono::steady_clock::now() > patience) return false;
+    return eventually(is_so, [&] {
       window().frame(0.05);
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
-    return true;
+    });
   }
   void want(UiAction action) {
     shell().want(std::move(action));

@@ -5,18 +5,12 @@
 #include "tests/app/window/tester.h"
 #include "tests/app/window/whole.h"
 #include "tests/labs/compare/recipes.h"
+#include "tests/support/wait.h"
 
 namespace window {
 namespace {
 
 using namespace std::chrono_literals;
-
-template <class Until>
-bool waited(const Until& until) {
-  const auto patience = std::chrono::steady_clock::now() + 60s;
-  while (!until() && std::chrono::steady_clock::now() < patience) std::this_thread::sleep_for(1ms);
-  return until();
-}
 
 TEST(Working, TheResultIsAppliedByTheCallerThatTakesIt) {
   int done = 0;
@@ -28,7 +22,7 @@ TEST(Working, TheResultIsAppliedByTheCallerThatTakesIt) {
         return [&] { ++done; };
       },
       [](const std::string& why) { FAIL() << why; }, [&] { woken = true; });
-  ASSERT_TRUE(waited([&] { return woken.load(); }));
+  ASSERT_TRUE(eventually([&] { return woken.load(); }));
   const auto outcome = working.take();
   ASSERT_TRUE(outcome);
   EXPECT_EQ(done, 0) << "not on the other thread";
@@ -43,7 +37,7 @@ TEST(Working, FailuresAreReportedAndCancellationsAreNot) {
   std::optional<Working::Outcome> outcome;
   Working wrong("Failing", [](const compare::Progress&) -> Working::Outcome { throw std::runtime_error("no such thing"); },
                 failed, {});
-  ASSERT_TRUE(waited([&] { return outcome || (outcome = wrong.take()); }));
+  ASSERT_TRUE(eventually([&] { return outcome || (outcome = wrong.take()); }));
   (*outcome)();
   EXPECT_EQ(why, "no such thing");
   Working endless("Endless",
@@ -53,7 +47,7 @@ TEST(Working, FailuresAreReportedAndCancellationsAreNot) {
                   failed, {});
   endless.cancel();
   outcome.reset();
-  ASSERT_TRUE(waited([&] { return outcome || (outcome = endless.take()); }));
+  ASSERT_TRUE(eventually([&] { return outcome || (outcome = endless.take()); }));
   (*outcome)();
   EXPECT_EQ(why, "");
 }

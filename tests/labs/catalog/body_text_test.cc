@@ -9,12 +9,13 @@
 #include "labs/catalog/recorded_lab.h"
 #include "labs/record/open_run.h"
 #include "mechanisms/sharding/shard_state.h"
+#include "tests/support/paths.h"
 
 namespace {
 
 TEST(BodyText, RunsOfEarlierFormatsStillDecodeToText) {
   for (const char* file : {"format_2.run", "format_3.run"}) {
-    const auto run = record::open_run(std::string(SOURCE_DIR) + "/tests/labs/record/" + file);
+    const auto run = record::open_run(source_path("tests/labs/record/") + file);
     std::map<std::string, std::string> first;  // Text, by the message's or write's name.
     run->visit(0, run->size(), [&](const record::Event& e, core::BytesView body) {
       if (e.kind == record::EventKind::send || e.kind == record::EventKind::persist)
@@ -29,7 +30,7 @@ TEST(BodyText, RunsOfEarlierFormatsStillDecodeToText) {
 
 // Recorded when `quorum-store` still had ranges, which are now the kind `ranges`.
 TEST(BodyText, PartsThatAKindNoLongerHasAreStillInWords) {
-  const auto run = record::open_run(std::string(SOURCE_DIR) + "/tests/labs/record/quorum_store_with_ranges.run");
+  const auto run = record::open_run(source_path("tests/labs/record/quorum_store_with_ranges.run"));
   std::map<record::EventKind, int> seen;
   run->visit(0, run->size(), [&](const record::Event& e, core::BytesView body) {
     using enum record::EventKind;

@@ -13,7 +13,8 @@
 #include "labs/guide/runner.h"
 #include "labs/world/simulated.h"
 #include "mechanisms/core/text.h"
-#include "tests/trials.h"
+#include "tests/support/paths.h"
+#include "tests/support/trials.h"
 
 namespace {
 
@@ -65,11 +66,31 @@ class CatalogLab : public testing::TestWithParam<std::string> {
   const guide::Lab lab = catalog::load_lab(GetParam());
 };
 
-TEST_P(CatalogLab, ItsOwnCommandsSolveItWithTwentySeeds) {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const auto result = walk(lab, seed).result;
-    ASSERT_TRUE(result.passed()) << "seed " << seed << ": " << story(result);
-    ASSERT_TRUE(result.refused.empty()) << "seed " << seed << ": " << story(result);
+void expect_conditions_name_existing_nodes_and_roles(const guide::Lab& lab, const Outcome& outcome) {
+  const auto check_node = [&](const std::string& word, const guide::Condition& condition) {
+    const bool node =
+        std::any_of(outcome.nodes.begin(), outcome.nodes.end(), [&](const auto& info) { return info.name == word; });
+    EXPECT_TRUE(node || outcome.roles.count(word) != 0) << "line " << condition.line << ": nobody is `" << word << "`";
+  };
+  for (const auto& step : lab.steps)
+    for (const auto& condition : step.until) {
+      if (condition.kind == guide::Condition::Kind::is_role)
+        check_node(condition.node, condition), check_node(condition.what, condition);
+      for (const auto* side : {&condition.left, &condition.right}) {
+        if (!side->node.empty()) check_node(side->node, condition);
+        if (side->term == guide::Condition::Term::count) check_node(side->what, condition);
+      }
+    }
+}
+
+TEST_P(CatalogLab, ItsOwnCommandsSolveItWithAnySeed) {
+  std::set<std::uint64_t> seeds{lab.seed};
+  for (std::uint64_t seed = 1; seeds.size() < trials(2, 21); ++seed) seeds.insert(seed);
+  for (const std::uint64_t seed : seeds) {
+    const Outcome outcome = walk(lab, seed);
+    ASSERT_TRUE(outcome.result.passed()) << "seed " << seed << ": " << story(outcome.result);
+    ASSERT_TRUE(outcome.result.refused.empty()) << "seed " << seed << ": " << story(outcome.result);
+    if (seed == lab.seed) expect_conditions_name_existing_nodes_and_roles(lab, outcome);
   }
 }
 
@@ -164,24 +185,6 @@ TEST_P(CatalogLab, ItOffersAFlawOrIsListedWithAReason) {
   const bool listed = kLabsWithoutFlaw.contains(lab.name);
   EXPECT_NE(std::any_of(lab.steps.begin(), lab.steps.end(), offers_flaw), listed)
       << (listed ? "remove it from kLabsWithoutFlaw" : "add a step that switches a flaw on");
-}
-
-TEST_P(CatalogLab, ItsConditionsNameOnlyExistingNodesAndRoles) {
-  const Outcome outcome = walk(lab, lab.seed);
-  const auto check_node = [&](const std::string& word, const guide::Condition& condition) {
-    const bool node =
-        std::any_of(outcome.nodes.begin(), outcome.nodes.end(), [&](const auto& info) { return info.name == word; });
-    EXPECT_TRUE(node || outcome.roles.count(word) != 0) << "line " << condition.line << ": nobody is `" << word << "`";
-  };
-  for (const auto& step : lab.steps)
-    for (const auto& condition : step.until) {
-      if (condition.kind == guide::Condition::Kind::is_role)
-        check_node(condition.node, condition), check_node(condition.what, condition);
-      for (const auto* side : {&condition.left, &condition.right}) {
-        if (!side->node.empty()) check_node(side->node, condition);
-        if (side->term == guide::Condition::Term::count) check_node(side->what, condition);
-      }
-    }
 }
 
 TEST_P(CatalogLab, EveryAnswerHasItsOwnExplanation) {
@@ -331,7 +334,7 @@ INSTANTIATE_TEST_SUITE_P(Catalog, CatalogLab, testing::ValuesIn(names_of_all()),
 
 TEST(Catalog, ALabIsFoundByNameOrPathAndATypoGetsASuggestion) {
   EXPECT_EQ(catalog::load_lab("raft-elections").title, "How a cluster finds a leader");
-  EXPECT_EQ(catalog::load_lab(std::string(SOURCE_DIR) + "/labs/catalog/raft-elections.md").title, "How a cluster finds a leader");
+  EXPECT_EQ(catalog::load_lab(source_path("labs/catalog/raft-elections.md")).title, "How a cluster finds a leader");
   try {
     catalog::load_lab("raft-election");
     FAIL() << "it was found";

@@ -2,23 +2,12 @@
 #include <gtest/gtest.h>
 
 #include "labs/catalog/fuzz_targets.h"
-#include "tests/trials.h"
 
 namespace {
 
 using Failure = check::Run::Failure;
 
 const check::FuzzTarget& caches() { return *catalog::find_fuzz_target("cache"); }
-
-TEST(CacheFuzz, WithoutFlawsEverySeedIsCleanAndOneInTwentyRunsTheSameTwice) {
-  const std::uint64_t seeds = trials(150, 5000);
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const check::Plan plan = check::make_plan(caches(), seed, {});
-    check::Run run = check::run_plan(plan);
-    if (seed % 20 == 0) run = check::run_again(plan, run);
-    ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-  }
-}
 
 TEST(CacheFuzz, ItDrawsLinearizableBoundedStaleAndLossyConfigurations) {
   std::size_t linearizable = 0, bounded = 0, neither = 0;
@@ -32,19 +21,6 @@ TEST(CacheFuzz, ItDrawsLinearizableBoundedStaleAndLossyConfigurations) {
   EXPECT_GT(bounded, 30u);
   EXPECT_GT(neither, 2u);
 }
-
-class EveryCacheFlaw : public testing::TestWithParam<std::string> {};
-
-TEST_P(EveryCacheFlaw, IsFoundAndIsTheFlaw) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const check::Run run = check::run_plan(check::make_plan(caches(), seed, {GetParam()}));
-    if (run.failure != Failure::violation && run.failure != Failure::promise && run.failure != Failure::too_old) continue;
-    EXPECT_EQ(check::run_plan(check::make_plan(caches(), seed, {})).failure, Failure::none) << "seed " << seed;
-    return;
-  }
-  FAIL() << "no seed found " << GetParam();
-}
-INSTANTIATE_TEST_SUITE_P(Cache, EveryCacheFlaw, testing::ValuesIn(caches().flaws), [](const auto& param) { return param.param; });
 
 // A cache whose TTL is a hundred times what the draw says must be caught by the staleness of its reads.
 TEST(CacheFuzz, ReadsThatAreOlderThanTheLevelsAllowAreFound) {

@@ -1,5 +1,4 @@
-// The fuzzer: it finds every flaw that can be switched on, reports no false positives, and shrinks each failure and saves it as a
-// lab file.
+// The fuzzer: it holds each run to its promises, shrinks each failure and saves it as a lab file. targets_test.cc has its targets.
 #include "labs/check/fuzz.h"
 
 #include <gtest/gtest.h>
@@ -12,8 +11,9 @@
 #include "labs/guide/runner.h"
 #include "labs/world/simulated.h"
 #include "mechanisms/core/text.h"
+#include "tests/labs/check/known_flaws.h"
 #include "tests/labs/check/promises.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace {
 
@@ -24,8 +24,6 @@ using Failure = check::Run::Failure;
 const check::FuzzTarget& raft() { return *catalog::find_fuzz_target("raft"); }
 const check::FuzzTarget& single_leader() { return *catalog::find_fuzz_target("single-leader"); }
 const check::FuzzTarget& dynamo() { return *catalog::find_fuzz_target("dynamo"); }
-bool is_unsafe(const check::Run& run) { return run.failure == Failure::violation || run.failure == Failure::promise; }
-
 guide::Lab lab_of(const std::string& text) {
   return guide::read_lab(
       "found", text, {[](std::string_view name) { return catalog::find_kind(name); }, [] { return std::vector<std::string>{}; }});
@@ -38,56 +36,25 @@ guide::LabResult run_lab_text(const std::string& text) {
   return guide::run_lab(lab, world, facts, {});
 }
 
-// --- Flaws are found. Each seed range is about three times what the search needed. A forgotten vote takes 20 s to find, and the
-// paper's figure 8 (`commit_old_term`) 30 s, so those ranges start just before the hit. raft_flaws_test.cc catches them all.
+// --- Failures are shrunk and saved.
 
-struct KnownFlaw {
-  const char* flaw;
-  std::uint64_t first, last;
-};
-class EveryFlaw : public testing::TestWithParam<KnownFlaw> {};
+class EveryRaftFlaw : public testing::TestWithParam<std::string> {};
 
-TEST_P(EveryFlaw, IsFoundShrunkAndReproducedAsALab) {
-  const std::vector<std::string> flaws{GetParam().flaw};
-  for (std::uint64_t seed = GetParam().first; seed <= GetParam().last; ++seed) {
-    const Plan plan = check::make_plan(raft(), seed, flaws);
-    const check::Run run = check::run_plan(plan);
-    if (!is_unsafe(run)) continue;
-    const Plan shortest = check::shrink(plan, run);
-    const check::Run again = check::run_plan(shortest);
-    EXPECT_EQ(again.failure, run.failure);
-    EXPECT_LE(shortest.script.size(), plan.script.size());
-    EXPECT_LE(shortest.draw.safety, plan.draw.safety);
-    const auto result = run_lab_text(check::plan_text(shortest, again));
-    EXPECT_FALSE(result.passed());
-    if (again.failure == Failure::violation) { EXPECT_EQ(result.violation, again.reason); }
-    // The flaw is the cause: the same seed is clean without it.
-    EXPECT_FALSE(is_unsafe(check::run_plan(check::make_plan(raft(), seed, {})))) << "seed " << seed;
-    return;
-  }
-  FAIL() << "no seed in " << GetParam().first << ".." << GetParam().last << " found " << flaws[0];
+TEST_P(EveryRaftFlaw, IsShrunkAndReproducedAsALab) {
+  const auto seed = fuzzing::revealing_seed(fuzzing::known_flaw("raft", GetParam()));
+  ASSERT_TRUE(seed);
+  const Plan plan = check::make_plan(raft(), *seed, {GetParam()});
+  const check::Run run = check::run_plan(plan);
+  const Plan shortest = check::shrink(plan, run);
+  const check::Run again = check::run_plan(shortest);
+  EXPECT_EQ(again.failure, run.failure);
+  EXPECT_LE(shortest.script.size(), plan.script.size());
+  EXPECT_LE(shortest.draw.safety, plan.draw.safety);
+  const auto result = run_lab_text(check::plan_text(shortest, again));
+  EXPECT_FALSE(result.passed());
+  if (again.failure == Failure::violation) { EXPECT_EQ(result.violation, again.reason); }
 }
-INSTANTIATE_TEST_SUITE_P(Raft, EveryFlaw,
-                         testing::Values(KnownFlaw{"forget_log", 1, 60}, KnownFlaw{"vote_for_shorter_log", 1, 60},
-                                         KnownFlaw{"no_sessions", 1, 30}, KnownFlaw{"change_by_two", 1, 300},
-                                         KnownFlaw{"lease_without_margin", 1, 300}, KnownFlaw{"forget_vote", 150, 600},
-                                         KnownFlaw{"commit_old_term", 330, 410}),
-                         [](const auto& param) { return std::string(param.param.flaw); });
-
-// --- No false positives.
-
-TEST(Fuzz, WithoutFlawsEverySeedIsCleanAndOneInTwentyRunsTheSameTwice) {
-  const std::uint64_t seeds = long_run() ? 5000 : 200;
-  std::uint64_t operations = 0;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const Plan plan = check::make_plan(raft(), seed, {});
-    check::Run run = check::run_plan(plan);
-    if (seed % 20 == 0) run = check::run_again(plan, run);
-    ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-    operations += run.operations;
-  }
-  EXPECT_GT(operations, seeds * 20) << "clients must have been served";
-}
+INSTANTIATE_TEST_SUITE_P(, EveryRaftFlaw, testing::ValuesIn(raft().flaws), [](const auto& flaw) { return flaw.param; });
 
 TEST(Fuzz, ThePlanOfASeedIsAlwaysTheSame) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -98,23 +65,6 @@ TEST(Fuzz, ThePlanOfASeedIsAlwaysTheSame) {
 }
 
 // --- A primary and its replicas: each seed asserts what its mode promises, and nothing more.
-
-class EveryFlawOfSingleLeader : public testing::TestWithParam<KnownFlaw> {};
-
-TEST_P(EveryFlawOfSingleLeader, IsFoundAndIsTheFlaw) {
-  for (std::uint64_t seed = GetParam().first; seed <= GetParam().last; ++seed) {
-    const check::Run run = check::run_plan(check::make_plan(single_leader(), seed, {GetParam().flaw}));
-    if (!is_unsafe(run)) continue;
-    EXPECT_EQ(check::run_plan(check::make_plan(single_leader(), seed, {})).failure, Failure::none) << "seed " << seed;
-    return;
-  }
-  FAIL() << "no seed in " << GetParam().first << ".." << GetParam().last << " found " << GetParam().flaw;
-}
-INSTANTIATE_TEST_SUITE_P(SingleLeader, EveryFlawOfSingleLeader,
-                         testing::Values(KnownFlaw{"no_fencing", 1, 20}, KnownFlaw{"acknowledge_before_replicas", 1, 20},
-                                         KnownFlaw{"skip_entry", 1, 5}, KnownFlaw{"ignore_token", 1, 20},
-                                         KnownFlaw{"promote_any", 1, 150}),
-                         [](const auto& param) { return std::string(param.param.flaw); });
 
 TEST(Fuzz, WithoutFlawsEveryModeOfSingleLeaderReplicationKeepsWhatItPromises) {
   const std::uint64_t seeds = long_run() ? 5000 : 100;
@@ -168,38 +118,24 @@ const Loses kLoses[] = {{"ATokenAtReplicas", single_leader, {kSeq}, {kLin}, 1, 6
 INSTANTIATE_TEST_SUITE_P(Each, WeakerMode, testing::ValuesIn(kLoses),
                          [](const auto& param) { return std::string(param.param.name); });
 
-// Regressions from the fuzzer's first runs.
-TEST(Fuzz, SeedsThatOnceBrokeSingleLeaderReplicationAreClean) {
-  for (const std::uint64_t seed : {29, 48, 143, 198, 461, 495, 577, 729, 1098, 1253, 2600, 3185}) {
-    const Plan plan = check::make_plan(single_leader(), seed, {});
-    const check::Run run = check::run_again(plan, check::run_plan(plan));
-    EXPECT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-  }
-}
-
 // --- What is reported besides violations.
 
 // A read that a leader serves by a lease which has run out is stale, though each process still sees its own order.
 TEST(Fuzz, ARunIsHeldToThePromisesThatItsDrawNamesAndItsFailureSaysWhich) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    Plan plan = check::make_plan(raft(), seed, {"lease_without_margin"});
-    ASSERT_EQ(plan.draw.promises, std::vector<check::Promise>{check::Promise::linearizable})
-        << "unless a mechanism promises less";
-    const check::Run run = check::run_plan(plan);
-    if (run.failure != Failure::promise) continue;
-    EXPECT_EQ(run.promise, check::Promise::linearizable);
-    EXPECT_EQ(check::failure_text(run), "the history is not linearizable");
-    plan.draw.promises = {};
-    EXPECT_EQ(check::run_plan(plan).failure, Failure::none) << "nothing was promised";
-    plan.draw.promises = {check::Promise::monotonic_writes, check::Promise::linearizable};
-    const check::Run second = check::run_plan(plan);
-    EXPECT_EQ(second.promise, check::Promise::linearizable) << "the first that is broken";
-    const std::string text = check::plan_text(plan, second);
-    EXPECT_NE(text.find("no violation\nmonotonic-writes\nlinearizable\n"), std::string::npos) << text;
-    EXPECT_FALSE(run_lab_text(text).passed());
-    return;
-  }
-  FAIL() << "no seed has read what was stale";
+  const std::uint64_t seed = fuzzing::revealing_seed(fuzzing::known_flaw("raft", "lease_without_margin")).value();
+  Plan plan = check::make_plan(raft(), seed, {"lease_without_margin"});
+  ASSERT_EQ(plan.draw.promises, std::vector<check::Promise>{check::Promise::linearizable}) << "unless a mechanism promises less";
+  const check::Run run = check::run_plan(plan);
+  EXPECT_EQ(run.promise, check::Promise::linearizable);
+  EXPECT_EQ(check::failure_text(run), "the history is not linearizable");
+  plan.draw.promises = {};
+  EXPECT_EQ(check::run_plan(plan).failure, Failure::none) << "nothing was promised";
+  plan.draw.promises = {check::Promise::monotonic_writes, check::Promise::linearizable};
+  const check::Run second = check::run_plan(plan);
+  EXPECT_EQ(second.promise, check::Promise::linearizable) << "the first that is broken";
+  const std::string text = check::plan_text(plan, second);
+  EXPECT_NE(text.find("no violation\nmonotonic-writes\nlinearizable\n"), std::string::npos) << text;
+  EXPECT_FALSE(run_lab_text(text).passed());
 }
 
 // Consumers that stop for good leave no gap and break no invariant, and the producers are still served.

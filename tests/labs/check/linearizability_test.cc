@@ -1,10 +1,9 @@
-// The linearizability checker: against a search of all orders, against histories of known verdict, within its limits.
+// The linearizability checker: against a search of all orders, and within its limits.
 #include "labs/check/linearizability.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "labs/check/generate.h"
 #include "labs/check/promise.h"
@@ -425,41 +424,6 @@ TEST(ReadHistory, MutationsAreReadOrRefused) {
       check::linearizable(check::read_history(text), Model::cas_register);
     } catch (const check::BadHistory&) {}
   }
-}
-
-const std::string kShared = SOURCE_DIR "/../shared/histories/";
-
-TEST(SharedHistories, HaveTheVerdictsThatTheirReadmeStates) {
-  if (!std::filesystem::exists(kShared)) GTEST_SKIP() << kShared << " is not here";
-  for (const char* good : {"002", "005", "007", "018", "025", "031", "049"}) {
-    const auto verdict = check::linearizable(check::read_history_file(kShared + "etcd_" + good + ".log"), Model::cas_register);
-    EXPECT_EQ(verdict.answer, Answer::kept) << good << ": " << verdict.reason;
-  }
-  for (const char* bad : {"000", "060", "099"}) {
-    const auto verdict = check::linearizable(check::read_history_file(kShared + "etcd_" + bad + ".log"), Model::cas_register);
-    EXPECT_EQ(verdict.answer, Answer::broken) << bad;
-  }
-  EXPECT_EQ(check::linearizable(check::read_history_file(kShared + "c01-ok.txt"), Model::kv).answer, Answer::kept);
-  EXPECT_EQ(check::linearizable(check::read_history_file(kShared + "c01-bad.txt"), Model::kv).answer, Answer::broken);
-}
-
-TEST(SharedHistories, ThatAreLinearizableKeepTheWeakerPromises) {
-  if (!std::filesystem::exists(kShared)) GTEST_SKIP() << kShared << " is not here";
-  for (const char* good : {"etcd_002.log", "etcd_005.log", "etcd_007.log", "etcd_018.log", "etcd_025.log", "etcd_031.log",
-                           "etcd_049.log", "c01-ok.txt"})
-    for (const auto promise : check::promises_of("all")) {
-      if (promise == check::Promise::convergent) continue;
-      const Model model = std::string_view(good).starts_with("etcd") ? Model::cas_register : Model::kv;
-      const auto verdict = check::judge(check::read_history_file(kShared + good), promise, model);
-      EXPECT_EQ(verdict.answer, Answer::kept) << good << " " << core::text(promise) << ": " << verdict.reason;
-    }
-}
-
-TEST(SharedHistories, AreAllCovered) {
-  if (!std::filesystem::exists(kShared)) GTEST_SKIP() << kShared << " is not here";
-  std::size_t files = 0;
-  for (const auto& file : std::filesystem::directory_iterator(kShared)) files += file.path().filename() != "README.md";
-  EXPECT_EQ(files, 12u) << "a new one wants its verdict above";
 }
 
 }  // namespace

@@ -1,38 +1,13 @@
-// Fuzzes NTP clients: under any link, node or clock fault the error bound holds as promised, and all clients resynchronize after
-// healing.
+// What the fuzzer means by progress where there are no client requests, as with NTP.
 #include <gtest/gtest.h>
 
 #include "labs/catalog/fuzz_targets.h"
-#include "tests/trials.h"
 
 namespace {
 
 using Failure = check::Run::Failure;
 
 const check::FuzzTarget& ntp() { return *catalog::find_fuzz_target("ntp"); }
-
-TEST(NtpFuzz, WithoutFlawsEverySeedIsCleanAndOneInTwentyRunsTheSameTwice) {
-  const std::uint64_t seeds = trials(150, 5000);
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const check::Plan plan = check::make_plan(ntp(), seed, {});
-    check::Run run = check::run_plan(plan);
-    if (seed % 20 == 0) run = check::run_again(plan, run);
-    ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-  }
-}
-
-class EveryNtpFlaw : public testing::TestWithParam<std::string> {};
-
-TEST_P(EveryNtpFlaw, IsFoundAndIsTheFlaw) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const check::Run run = check::run_plan(check::make_plan(ntp(), seed, {GetParam()}));
-    if (run.failure != Failure::violation) continue;
-    EXPECT_EQ(check::run_plan(check::make_plan(ntp(), seed, {})).failure, Failure::none) << "seed " << seed;
-    return;
-  }
-  FAIL() << "no seed found " << GetParam();
-}
-INSTANTIATE_TEST_SUITE_P(Ntp, EveryNtpFlaw, testing::ValuesIn(ntp().flaws), [](const auto& param) { return param.param; });
 
 // There are no client requests here, so a node that does not know the time counts as not served.
 TEST(NtpFuzz, ANodeThatNeverLearnsTheTimeIsReportedAsNotAlive) {

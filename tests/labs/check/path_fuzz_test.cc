@@ -1,5 +1,4 @@
-// Fuzzes request paths: under any fault and protection, each key is linearizable, no node miscounts, and nothing is left in
-// flight once the load stops.
+// Fuzzes request paths: under any fault and protection, nothing is left in flight once the load stops.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -7,39 +6,12 @@
 #include "labs/catalog/fuzz_targets.h"
 #include "labs/record/event.h"
 #include "labs/world/simulated.h"
-#include "tests/trials.h"
 
 namespace {
 
 using Failure = check::Run::Failure;
 
 const check::FuzzTarget& path() { return *catalog::find_fuzz_target("path"); }
-
-TEST(PathFuzz, WithoutFlawsEverySeedIsCleanAndOneInTwentyRunsTheSameTwice) {
-  const std::uint64_t seeds = trials(100, 5000);
-  std::uint64_t answered = 0;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const check::Plan plan = check::make_plan(path(), seed, {});
-    check::Run run = check::run_plan(plan);
-    if (seed % 20 == 0) run = check::run_again(plan, run);
-    ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-    answered += run.operations;
-  }
-  EXPECT_GT(answered, seeds * 20) << "a path that nobody walks keeps every promise";
-}
-
-class EveryPathFlaw : public testing::TestWithParam<std::string> {};
-
-TEST_P(EveryPathFlaw, IsFoundAndIsTheFlaw) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const check::Run run = check::run_plan(check::make_plan(path(), seed, {GetParam()}));
-    if (run.failure != Failure::violation) continue;
-    EXPECT_EQ(check::run_plan(check::make_plan(path(), seed, {})).failure, Failure::none) << "seed " << seed;
-    return;
-  }
-  FAIL() << "no seed found " << GetParam();
-}
-INSTANTIATE_TEST_SUITE_P(Path, EveryPathFlaw, testing::ValuesIn(path().flaws), [](const auto& param) { return param.param; });
 
 // The last value of every in-flight gauge on every node.
 class UnderWay : public record::Listener {

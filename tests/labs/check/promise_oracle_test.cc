@@ -12,6 +12,7 @@
 #include "labs/check/stores.h"
 #include "labs/check/witness.h"
 #include "tests/labs/check/told_history.h"
+#include "tests/support/trials.h"
 
 namespace {
 
@@ -339,12 +340,13 @@ TEST(AgainstAllOrders, SequentialIsWhatOneOrderExplains) {
 TEST(AgainstAllOrders, CausalIsWhatOneOrderAndPastsExplain) {
   core::Rng rng(2);
   Count count;
-  for (int round = 0; round < 1000 && !HasFatalFailure(); ++round) {
+  const std::uint64_t rounds = trials(100, 300, 1000);
+  for (std::uint64_t round = 0; round < rounds && !HasFatalFailure(); ++round) {
     const History history = small(rng, 4 + rng.below(4), false);
     compare(history, Promise::causal, causal_by_definition(history), count);
   }
-  EXPECT_GT(count.kept, 150u);
-  EXPECT_GT(count.broken, 150u);
+  EXPECT_GT(count.kept, rounds * 15 / 100);
+  EXPECT_GT(count.broken, rounds * 15 / 100);
 }
 
 TEST(AgainstAllOrders, WeakCausalityAndCausalMemoryAreWhatPastsExplain) {

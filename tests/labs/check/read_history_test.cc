@@ -8,7 +8,7 @@
 
 #include "labs/check/promise.h"
 #include "mechanisms/core/rng.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace {
 

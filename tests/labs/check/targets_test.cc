@@ -1,49 +1,107 @@
-// Fuzzes the targets that need no special handling: no fault breaks them, and each of their flaws is found.
+// Every fuzz target: without a flaw no fault breaks it, and the fuzzer finds each of its flaws.
 #include <gtest/gtest.h>
 
-#include "labs/catalog/fuzz_targets.h"
-#include "tests/trials.h"
+#include <algorithm>
 
+#include "labs/catalog/fuzz_targets.h"
+#include "tests/labs/check/known_flaws.h"
+#include "tests/support/trials.h"
+
+namespace fuzzing {
 namespace {
 
-const std::vector<std::string> kSearched{"pubsub",  "actors",       "fork-join", "feed",      "ledger", "orders",  "sampling",
-                                         "streams", "exactly-once", "discovery", "broadcast", "synod",  "indexes", "three-phase"};
+using Failure = check::Run::Failure;
 
-class Search : public testing::TestWithParam<std::string> {
- protected:
-  check::Run run(std::uint64_t seed, const std::vector<std::string>& flaws) const {
-    return check::run_plan(check::make_plan(target, seed, flaws));
-  }
-  const check::FuzzTarget& target = *catalog::find_fuzz_target(GetParam());
+std::string as_test_name(std::string name) {
+  std::ranges::replace(name, '-', '_');
+  return name;
+}
+
+struct Expectation {
+  std::uint64_t seeds = 40;  // In the system tier. The quick tier tries a tenth of them.
+  // Answered operations per seed, on average. A system that serves nobody keeps every promise.
+  std::uint64_t min_operations = 0;
+  bool always_decided = false;               // The checkers can judge every history.
+  std::vector<std::uint64_t> once_failed{};  // Seeds that have found a bug.
 };
 
-TEST_P(Search, WithoutFlawsEverySeedIsCleanAndOneInTenRunsTheSameTwice) {
-  const std::uint64_t seeds = trials(40, 5000);
+Expectation expectation_for(const std::string& target) {
+  const std::map<std::string, Expectation> all{
+      {"raft", {.seeds = 200, .min_operations = 20}},
+      {"paxos", {.seeds = 200, .min_operations = 20}},
+      // 922: the replicas were split between two views, and did not find each other.
+      {"pbft", {.seeds = 20, .min_operations = 20, .once_failed = {922}}},
+      // fuzz_test.cc tries more seeds, and checks each mode.
+      {"single-leader", {.seeds = 20, .once_failed = {29, 48, 143, 198, 461, 495, 577, 729, 1098, 1253, 2600, 3185}}},
+      {"shards", {.seeds = 150}},
+      {"path", {.seeds = 100, .min_operations = 20}},
+      {"cache", {.seeds = 150}},
+      // 203: busy boards did not catch up after a long outage.
+      {"board", {.seeds = 60, .min_operations = 10, .once_failed = {203}}},
+      {"ntp", {.seeds = 150}},
+      {"membership", {.seeds = 100}},
+      {"gossip", {.seeds = 60}},
+      // 315: a holder without a lease trusted one, because its clock was far behind.
+      {"coordination", {.once_failed = {315}}},
+      {"election", {.seeds = 100}},
+      {"lease-election", {.seeds = 100}},
+      // A leader that restarted within its epoch treated a lagging replica as in sync. 581: a watermark stayed beyond the end of
+      // a damaged log. 774: an unclean election was forgotten when its winner died before taking over.
+      {"log", {.min_operations = 100, .once_failed = {160, 303, 336, 581, 774, 943}}},
+      {"queue", {.seeds = 60, .min_operations = 100}},
+      {"spanner", {.seeds = 20}},
+      {"transactions", {.seeds = 60, .min_operations = 20, .always_decided = true}},
+      // 720: a step that survived a torn write did not count as done.
+      {"sagas", {.min_operations = 15, .once_failed = {720}}},
+      {"replicated-transactions", {.seeds = 5, .min_operations = 10}},
+      {"replicated-sagas", {.seeds = 5, .min_operations = 10}},
+      {"replicated-indexes", {.seeds = 5, .min_operations = 10}}};
+  return all.contains(target) ? all.at(target) : Expectation{};
+}
+
+struct FuzzTargets : testing::TestWithParam<std::size_t> {
+  check::Run run_seed(std::uint64_t seed, bool twice) const {
+    const check::Plan plan = check::make_plan(target, seed, {});
+    const check::Run run = check::run_plan(plan);
+    return twice ? check::run_again(plan, run) : run;
+  }
+
+  const check::FuzzTarget& target = catalog::fuzz_targets()[GetParam()];
+  const Expectation expected = expectation_for(target.name);
+};
+
+TEST_P(FuzzTargets, WithoutFlawsEverySeedIsCleanAndOneInTenRunsTheSameTwice) {
+  const std::uint64_t seeds = trials(std::max<std::uint64_t>(2, expected.seeds / 10), expected.seeds, 5000);
   std::uint64_t events = 0;
+  std::uint64_t operations = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    check::Run result = run(seed, {});
-    if (seed % 10 == 0) result = check::run_again(check::make_plan(target, seed, {}), result);
-    ASSERT_EQ(result.failure, check::Run::Failure::none) << "seed " << seed << ": " << result.reason;
-    events += result.events;
+    const check::Run run = run_seed(seed, /*twice=*/seed % 10 == 1);
+    ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
+    if (expected.always_decided) { EXPECT_EQ(run.undecided, "") << "seed " << seed; }
+    events += run.events;
+    operations += run.operations;
   }
   EXPECT_GT(events, seeds * 200);
-}
-
-TEST_P(Search, EveryFlawIsFound) {
-  constexpr std::uint64_t kSeeds = 300;
-  EXPECT_FALSE(target.flaws.empty());
-  for (const std::string& flaw : target.flaws) {
-    std::uint64_t seed = 1;
-    while (seed < kSeeds && run(seed, {flaw}).failure == check::Run::Failure::none) ++seed;
-    EXPECT_LT(seed, kSeeds) << "no seed finds " << flaw;
-    EXPECT_EQ(run(seed, {}).failure, check::Run::Failure::none) << "seed " << seed << " also fails without " << flaw;
+  EXPECT_GE(operations, seeds * expected.min_operations) << "clients must have been served";
+  for (const std::uint64_t seed : expected.once_failed) {
+    const check::Run run = run_seed(seed, /*twice=*/tier() != Tier::quick);
+    EXPECT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Targets, Search, testing::ValuesIn(kSearched), [](const auto& target) {
-  std::string name = target.param;
-  std::replace(name.begin(), name.end(), '-', '_');
-  return name;
-});
+TEST_P(FuzzTargets, EveryFlawIsFoundAtASeedThatIsCleanWithoutIt) {
+  EXPECT_FALSE(target.flaws.empty());
+  for (const std::string& flaw : target.flaws) {
+    const KnownFlaw known = known_flaw(target.name, flaw);
+    if (known.seed == 0) continue;
+    const auto seed = revealing_seed(known);
+    ASSERT_TRUE(seed) << "no seed finds " << flaw;
+    EXPECT_EQ(run_seed(*seed, /*twice=*/false).failure, Failure::none) << "seed " << *seed << " also fails without " << flaw;
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(, FuzzTargets, testing::Range(std::size_t{0}, catalog::fuzz_targets().size()),
+                         [](const auto& index) { return as_test_name(catalog::fuzz_targets()[index.param].name); });
 
 }  // namespace
+}  // namespace fuzzing

@@ -12,6 +12,7 @@
 #include "labs/catalog/labs.h"
 #include "labs/compare/compared.h"
 #include "labs/replay/make.h"
+#include "tests/support/paths.h"
 
 namespace compare {
 
@@ -53,7 +54,7 @@ inline double figure(const std::vector<Figure>& all, const std::string& name) {
 
 // Three servers that lose their logs in a crash. Two of these twenty commands matter: all crash, and all restart.
 inline replay::Recipe forgetful(std::uint64_t seed = 1) {
-  return recipe_for(std::string(SOURCE_DIR) + "/tests/app/broken-promise.md", seed, 4s,
+  return recipe_for(source_path("tests/app/broken-promise.md"), seed, 4s,
                     {{300ms, "delay 1 2ms"},  {350ms, "mark one"},     {400ms, "jitter 2 1ms"}, {500ms, "skew 3 5ms"},
                      {600ms, "loss 2 1%"},    {700ms, "mark two"},     {800ms, "drift 1 +1%"},  {850ms, "loss 2 off"},
                      {900ms, "mark three"},   {1000ms, "crash all"},   {1050ms, "mark four"},   {1100ms, "jitter 2 off"},

@@ -1,5 +1,6 @@
-// Pictures and the report: xmllint parses them, their marks match the events, hostile text is escaped, and they load nothing from
+// Pictures and the report: Expat parses them, their marks match the events, hostile text is escaped, and they load nothing from
 // elsewhere.
+#include <expat.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -8,6 +9,7 @@
 #include "labs/exports/exports.h"
 #include "labs/world/links.h"
 #include "mechanisms/core/codec.h"
+#include "tests/labs/exports/exported.h"
 #include "tests/labs/exports/lab_run.h"
 #include "tests/labs/record/made_run.h"
 
@@ -16,6 +18,14 @@ namespace {
 
 using PictureKind = record::EventKind;
 
+// Empty if the text is well-formed XML.
+std::string xml_error(const std::string& text) {
+  const std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser(XML_ParserCreateNS(nullptr, ' '), XML_ParserFree);
+  if (XML_Parse(parser.get(), text.data(), static_cast<int>(text.size()), XML_TRUE) == XML_STATUS_OK) return "";
+  return "line " + std::to_string(XML_GetCurrentLineNumber(parser.get())) + ": " +
+         XML_ErrorString(XML_GetErrorCode(parser.get()));
+}
+
 std::string drawn(const record::Recording& run, const char* format, Range range = {}, const std::string& metric = "",
                   std::string* warning = nullptr) {
   record::Folder folder;
@@ -23,12 +33,9 @@ std::string drawn(const record::Recording& run, const char* format, Range range 
   request.metric = metric;
   const Written written = write(run, request);
   if (warning != nullptr) *warning = written.warning;
-  if (std::system("command -v xmllint >/dev/null 2>&1") == 0) {
-    EXPECT_EQ(std::system(("xmllint --noout '" + (folder / "a") + "' >'" + (folder / "said") + "' 2>&1").c_str()), 0)
-        << std::ifstream(folder / "said").rdbuf();
-  }
-  std::ifstream in(folder / "a", std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
+  const std::string text = content(folder / "a");
+  EXPECT_EQ(xml_error(text), "");
+  return text;
 }
 std::size_t times(const std::string& text, const std::string& part) {
   std::size_t n = 0;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "labs/catalog/kinds.h"
 #include "labs/gateways/gateways.h"
 #include "labs/world/loopback/loopback.h"
+#include "tests/support/wait.h"
 
 namespace visits {
 
@@ -37,7 +39,7 @@ class Visitor {
 
   // Returns false if the peer did not accept all of it.
   bool say(std::string_view words) {
-    const auto end = Clock::now() + kPatience;
+    const auto end = Clock::now() + kWaitLimit;
     while (!words.empty() && Clock::now() < end) {
       const ssize_t sent = ::send(socket_, words.data(), words.size(), MSG_NOSIGNAL);
       if (sent > 0) words.remove_prefix(static_cast<std::size_t>(sent));
@@ -59,13 +61,13 @@ class Visitor {
 
   // Reads up to and including this text, or until the peer closes or a timeout.
   std::string hear(std::string_view until) {
-    const auto end = Clock::now() + kPatience;
+    const auto end = Clock::now() + kWaitLimit;
     std::size_t found;
     while ((found = heard_.find(until)) == heard_.npos && here_ && Clock::now() < end) listen();
     return hear_bytes(found == heard_.npos ? heard_.size() : found + until.size());
   }
   std::string hear_bytes(std::size_t count) {
-    const auto end = Clock::now() + kPatience;
+    const auto end = Clock::now() + kWaitLimit;
     while (heard_.size() < count && here_ && Clock::now() < end) listen();
     const std::string words = heard_.substr(0, count);
     heard_.erase(0, count);
@@ -77,7 +79,7 @@ class Visitor {
   }
   // Reads until the peer closes.
   std::string hear_out() {
-    const auto end = Clock::now() + kPatience;
+    const auto end = Clock::now() + kWaitLimit;
     while (here_ && Clock::now() < end) listen();
     return std::exchange(heard_, "");
   }
@@ -88,7 +90,6 @@ class Visitor {
 
  private:
   using Clock = std::chrono::steady_clock;
-  static constexpr auto kPatience = std::chrono::seconds(20);
 
   void listen() {
     world_.run_for(std::chrono::milliseconds(1));
@@ -115,6 +116,14 @@ inline world::System raft_of_three() {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "false"}, {"give_up", "1s"}}});
+  system.disk.files = false;
+  return system;
+}
+// A coordination service of three nodes, and one client that generates no load of its own.
+inline world::System coordination_of_three() {
+  world::System system;
+  system.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
+  system.groups.push_back({"clients", catalog::find_kind("coordination-client"), 1, {"servers"}, {{"active", "false"}}});
   system.disk.files = false;
   return system;
 }
@@ -153,5 +162,24 @@ struct Town {
   world::LoopbackWorld world;
   gateways::Gateways gateways;
 };
+
+// Runs the world until `done` holds. Returns false if it does not in time.
+inline bool run_until_true(Town& town, const std::function<bool()>& done) {
+  return eventually(done, [&] { town.world.run_for(std::chrono::milliseconds(2)); });
+}
+
+// Sends these requests with each of their bytes damaged in turn, each on its own connection.
+inline void send_damaged(Town& town, std::uint16_t port, const std::vector<std::string>& requests) {
+  for (const std::string& sound : requests)
+    for (std::size_t at = 0; at < sound.size(); ++at) {
+      std::vector<Visitor> visitors;
+      for (const int mask : {0x01, 0x7f, 0xff}) {
+        std::string damaged = sound;
+        damaged[at] = static_cast<char>(damaged[at] ^ mask);
+        visitors.emplace_back(town.world, port).says(damaged);
+      }
+      town.world.run_for(std::chrono::milliseconds(1));
+    }
+}
 
 }  // namespace visits

@@ -1,28 +1,15 @@
-// ZooKeeper's protocol over a loopback cluster: raw messages, hostile clients, and Debian's kazoo, whose locks, elections and
-// queues work while the leader is crashed.
-#include <fcntl.h>
+// ZooKeeper's protocol over a loopback cluster: raw messages and hostile clients.
 #include <gtest/gtest.h>
-
-#include <cstdio>
-#include <cstdlib>
 
 #include "labs/gateways/zookeeper_words.h"
 #include "mechanisms/core/rng.h"
-#include "real_client.h"
+#include "visitor.h"
 
 namespace {
 
 using namespace std::chrono_literals;
 using visits::Town;
 using visits::Visitor;
-
-world::System coordination_of_three() {
-  world::System system;
-  system.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
-  system.groups.push_back({"clients", catalog::find_kind("coordination-client"), 1, {"servers"}, {{"active", "false"}}});
-  system.disk.files = false;
-  return system;
-}
 
 std::string big(std::int64_t value, std::size_t size) {
   std::string out;
@@ -58,7 +45,7 @@ class Zookeeper : public ::testing::Test {
   }
   static std::int64_t error(const std::string& reply) { return reply.size() < 16 ? 1 : number_at(reply, 12, 4); }
 
-  Town town{coordination_of_three()};
+  Town town{visits::coordination_of_three()};
   std::uint16_t port = town.open("zookeeper");
 };
 
@@ -160,47 +147,6 @@ TEST_F(Zookeeper, NeedsAClientOfACoordinationService) {
     other.open("zookeeper");
     FAIL();
   } catch (const world::BadCommand& bad) { EXPECT_NE(std::string(bad.what()).find("is not a client of one"), std::string::npos); }
-}
-
-TEST_F(Zookeeper, KazoosRecipesWorkWhileTheLeaderIsCrashed) {
-  if (std::system("/usr/bin/python3 -c 'import kazoo' >/dev/null 2>&1") != 0) GTEST_SKIP() << "needs Debian's python3-kazoo";
-  const std::string command =
-      "timeout 100 /usr/bin/python3 " SOURCE_DIR "/tests/labs/gateways/kazoo_recipes.py " + std::to_string(port) + " 2>&1";
-  std::FILE* const script = ::popen(command.c_str(), "r");
-  ASSERT_NE(script, nullptr);
-  ::fcntl(::fileno(script), F_SETFL, O_NONBLOCK);
-  std::string said, line;
-  std::size_t crashes = 0;
-  for (;;) {
-    town.world.run_for(2ms);
-    char bytes[4096];
-    const ssize_t more = ::read(::fileno(script), bytes, sizeof bytes);
-    if (more == 0) break;
-    for (ssize_t i = 0; i < more; ++i) {
-      line += bytes[i];
-      if (bytes[i] != '\n') continue;
-      if (line.starts_with("do ")) town.world.apply(line.substr(3, line.size() - 4)), crashes += line.starts_with("do crash");
-      said += std::exchange(line, "");
-    }
-  }
-  EXPECT_EQ(::pclose(script), 0) << said;
-  EXPECT_TRUE(said.ends_with("all done\n")) << said;
-  EXPECT_EQ(crashes, 6u);
-  EXPECT_FALSE(town.world.violated());
-}
-
-TEST_F(Zookeeper, ZkCliReadsWhatItWroteAfterTheLeaderHasCrashed) {
-  const std::string script = "/usr/share/zookeeper/bin/zkCli.sh";
-  if (::access(script.c_str(), X_OK) != 0) GTEST_SKIP() << "needs Debian's zookeeper";
-  const auto expect = [&](const std::string& command, const std::string& words) {
-    const std::string output =
-        visits::RealClient(town, script + " -server 127.0.0.1:" + std::to_string(port) + " " + command).finish();
-    EXPECT_NE(output.find(words), output.npos) << output;
-  };
-  expect("create /colour turquoise", "Created /colour");
-  town.world.apply("crash leader");
-  expect("get /colour", "turquoise");
-  expect("ls /", "[colour]");
 }
 
 }  // namespace

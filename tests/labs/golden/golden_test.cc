@@ -5,10 +5,11 @@
 #include <gtest/gtest.h>
 
 #include "tests/labs/golden/script.h"
+#include "tests/support/paths.h"
 
 namespace {
 
-const std::filesystem::path kFolder = SOURCE_DIR "/tests/labs/golden";
+const std::filesystem::path kFolder = source_path("tests/labs/golden");
 
 std::vector<std::string> all_scripts() {
   std::vector<std::string> all;

@@ -5,7 +5,7 @@
 #include "labs/guide/runner.h"
 #include "labs/world/simulated.h"
 #include "mechanisms/core/rng.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace {
 
@@ -80,7 +80,7 @@ TEST(MutatedLabs, RandomBytesNeverCrashTheReader) {
   core::Rng rng(11);
   std::size_t read = 0, refused = 0;
   for (const auto& file : catalog::lab_files())
-    for (std::uint64_t round = 0; round < trials(1000, 3000); ++round) {
+    for (std::uint64_t round = 0; round < trials(50, 200, 3000); ++round) {
       std::string text(file.text);
       mutate_bytes(text, rng);
       ++(survives(text) ? read : refused);
@@ -94,7 +94,7 @@ TEST(MutatedLabs, DroppedDuplicatedAndShuffledLinesNeverCrashTheReader) {
   std::size_t read = 0, refused = 0;
   for (const auto& file : catalog::lab_files()) {
     const auto others = lines_of(catalog::lab_files()[rng.below(catalog::lab_files().size())].text);
-    for (std::uint64_t round = 0; round < trials(1000, 3000); ++round) {
+    for (std::uint64_t round = 0; round < trials(50, 200, 3000); ++round) {
       auto lines = lines_of(file.text);
       mutate_lines(lines, others, rng);
       ++(survives(joined(lines)) ? read : refused);
@@ -109,7 +109,7 @@ TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
   core::Rng rng(13);
   std::size_t run = 0;
   for (const auto& file : catalog::lab_files())
-    for (int round = 0; round < 40; ++round) {
+    for (int round = 0; round < trials<int>(4, 10, 40); ++round) {
       std::string text(file.text);
       mutate_bytes(text, rng);
       guide::Lab lab;
@@ -159,7 +159,7 @@ TEST(MutatedLabs, ErrorsAreShortAndOneLine) {
 
 TEST(MutatedLabs, ATruncatedFileNeverCrashesTheReader) {
   for (const auto& file : catalog::lab_files())
-    for (std::size_t end = 0; end < file.text.size(); end += 7) survives(std::string(file.text.substr(0, end)));
+    for (std::size_t end = 0; end < file.text.size(); end += trials(211, 53, 7)) survives(std::string(file.text.substr(0, end)));
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "labs/record/run_store.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/wait.h"
 
 namespace record {
 namespace {
@@ -51,9 +52,7 @@ TEST(Bookmarks, OfALiveRunReachItsFileWithin200Milliseconds) {
   tell_names(recording);
   tell(recording, 0, 100);
   recording.set_bookmarks(kTwo);
-  const auto limit = std::chrono::steady_clock::now() + 30s;
-  while (open_run(folder / "a.run")->bookmarks()->size() < 2 && std::chrono::steady_clock::now() < limit)
-    std::this_thread::sleep_for(10ms);
+  eventually([&] { return open_run(folder / "a.run")->bookmarks()->size() >= 2; });
   EXPECT_EQ(*open_run(folder / "a.run")->bookmarks(), kTwo) << "as after a crash";
   Bookmarks one{kTwo[0]};
   recording.set_bookmarks(one);

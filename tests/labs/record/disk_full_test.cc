@@ -6,7 +6,7 @@
 #include "labs/record/open_run.h"
 #include "labs/record/run_store.h"
 #include "tests/labs/record/made_run.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace record {
 namespace {

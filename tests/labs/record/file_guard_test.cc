@@ -5,6 +5,7 @@
 
 #include "labs/record/open_run.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/wait.h"
 
 namespace record {
 namespace {
@@ -21,7 +22,7 @@ struct Disturbed : testing::Test {
   Disturbed() {
     tell_names(recording);
     tell(recording, 0, 60'000);
-    EXPECT_TRUE(comes([&] { return store->stored() == 60'000; }));
+    EXPECT_TRUE(eventually([&] { return store->stored() == 60'000; }));
   }
   // Advances in small steps, so that the run is written in many transactions.
   void go_on() {
@@ -73,7 +74,7 @@ TEST_F(Disturbed, AFileThatIsMovedIsRecordedInItsNewPlace) {
 
 TEST_F(Disturbed, ARemovedFileIsReportedAtOnceAndTheRunCanStillBeRead) {
   fs::remove(path);
-  EXPECT_TRUE(comes([&] { return !store->trouble().empty(); }));
+  EXPECT_TRUE(eventually([&] { return !store->trouble().empty(); }));
   EXPECT_NE(store->trouble().find("a.run was removed while it was being recorded"), std::string::npos) << store->trouble();
   go_on();
   EXPECT_NE(store->trouble(), "") << "that does not pass";
@@ -88,7 +89,7 @@ TEST(DisturbedWithLittleMemory, DataLostWithTheLogBecomesAGap) {
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
   tell(recording, 0, 150'000);
-  ASSERT_TRUE(comes([&] { return store.stored() == 150'000; }));
+  ASSERT_TRUE(eventually([&] { return store.stored() == 150'000; }));
   fs::resize_file(folder / "a.run-wal", 1'000'000);
   tell(recording, 150'000, 160'000);
   store.finish();

@@ -15,6 +15,7 @@
 #include "labs/record/run_store.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/sanitized.h"
 
 namespace record {
 

@@ -3,16 +3,14 @@
 #include "labs/record/gaps.h"
 
 #include <gtest/gtest.h>
-#include <sched.h>
-#include <sys/mount.h>
 #include <sys/statvfs.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <fstream>
 
 #include "labs/record/open_run.h"
 #include "tests/labs/record/made_run.h"
+#include "tests/support/wait.h"
 
 namespace record {
 namespace {
@@ -64,7 +62,7 @@ struct NearlyFullDisk : testing::Test {
   explicit NearlyFullDisk(std::size_t memory = Recording::kDefaultBudget) : recording(made_header(), memory) {
     tell_names(recording);
     tell(recording, 0, 50'000);
-    EXPECT_TRUE(comes([&] { return store.stored() == 50'000; }));
+    EXPECT_TRUE(eventually([&] { return store.stored() == 50'000; }));
   }
   Folder folder;
   MadeDisk disk;
@@ -79,16 +77,16 @@ TEST_F(NearlyFullDisk, StoringPausesInTimeAndResumesWithoutLoss) {
   EXPECT_EQ(store.trouble(), "");
   disk.free = 200 * kMegabyte;
   tell(recording, 50'000, 60'000);
-  ASSERT_TRUE(comes([&] { return !store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return !store.trouble().empty(); }));
   const StoreStatus status = store.status();
   EXPECT_NE(store.trouble().find("nearly full, with 200 MB left"), std::string::npos) << store.trouble();
   EXPECT_EQ(status.stored_until, made_event(store.stored() - 1).event.at);
-  ASSERT_TRUE(comes([&] { return store.status().unsaved == 60'000 - store.stored(); }));
+  ASSERT_TRUE(eventually([&] { return store.status().unsaved == 60'000 - store.stored(); }));
   EXPECT_EQ(status.lost, 0u);
   EXPECT_EQ(open_run(folder / "a.run")->size(), store.stored()) << "it is whole up to there";
   EXPECT_EQ(fs::file_size(folder / "a.run-wal"), 0u) << "and one file, should the program end now";
   disk.free = 10'000 * kMegabyte;
-  ASSERT_TRUE(comes([&] { return store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return store.trouble().empty(); }));
   tell(recording, 60'000, 70'000);
   store.finish();
   const auto opened = open_run(folder / "a.run");
@@ -99,16 +97,16 @@ TEST_F(NearlyFullDisk, StoringPausesInTimeAndResumesWithoutLoss) {
 TEST_F(NearlyFullDiskAndLittleMemory, DroppedEventsBecomeAGapButCommandsAreKept) {
   disk.free = 0;
   tell(recording, 50'000, 50'001);
-  ASSERT_TRUE(comes([&] { return !store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return !store.trouble().empty(); }));
   tell(recording, 50'001, 400'000);
   recording.on_event(command(400'000), {});
   tell(recording, 400'001, 500'000);
   ASSERT_GT(recording.lost(), 100'000u);
   EXPECT_LT(recording.memory(), std::size_t{8} << 20);
-  ASSERT_TRUE(comes([&] { return store.status().lost > 100'000; }));
+  ASSERT_TRUE(eventually([&] { return store.status().lost > 100'000; }));
   EXPECT_NE(store.trouble().find("events are lost"), std::string::npos) << store.trouble();
   disk.free = 10'000 * kMegabyte;
-  ASSERT_TRUE(comes([&] { return store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return store.trouble().empty(); }));
   tell(recording, 500'000, 600'000);
   store.finish();
   const auto opened = open_run(folder / "a.run");
@@ -181,42 +179,6 @@ TEST(FileLimit, KeepsTheNewestPartCommandsAndWhatIsAroundBookmarks) {
   EXPECT_TRUE(holds(290'000) && holds(285'000) && holds(kRows - 60'000));
   EXPECT_FALSE(holds(200'000));
   EXPECT_TRUE(holds(100'000)) << "a command";
-}
-
-// Uses a real file system, if the test is allowed to mount one.
-TEST(FullDisk, OfTwentyMegabytesIsNeverFilledAndTheRunGoesOnWhenThereIsRoom) {
-  if (::geteuid() != 0) GTEST_SKIP() << "needs root, to mount a small disk";
-  Folder folder;
-  const pid_t child = ::fork();
-  if (child == 0) {
-    // Uses a private mount namespace, so that it is invisible to others and nothing is left behind.
-    if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
-        ::mount("small", folder.path().c_str(), "tmpfs", 0, "size=20m") != 0)
-      ::_exit(77);
-    std::string wrong;
-    {
-      std::ofstream(folder / "ballast") << std::string(15 * kMegabyte, 'x');
-      Recording recording(made_header());
-      RunStore store(recording, folder / "a.run");
-      tell_names(recording);
-      tell(recording, 0, 200'000);
-      if (!comes([&] { return !store.trouble().empty(); })) wrong += "it never says that the disk is nearly full; ";
-      if (disk_space(folder / "a.run").free < 200'000) wrong += "it has filled the disk; ";
-      if (open_run(folder / "a.run")->size() != store.stored()) wrong += "it is not whole up to there; ";
-      const std::size_t before = store.stored();
-      fs::remove(folder / "ballast");
-      if (!comes([&] { return store.stored() > before; })) wrong += "it does not go on; ";
-      store.finish();
-      const auto opened = open_run(folder / "a.run");
-      if (store.trouble().empty() ? opened->size() != 200'000 : opened->gaps().empty()) wrong += "what it lacks is not marked; ";
-    }
-    std::fprintf(stderr, "%s\n", wrong.c_str());
-    ::_exit(wrong.empty() ? 0 : 1);
-  }
-  int status = 0;
-  ::waitpid(child, &status, 0);
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 77) GTEST_SKIP() << "this machine lets nobody mount a disk";
-  EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "tests/labs/record/foreign_file.h"
+#include "tests/support/paths.h"
 
 namespace record {
 namespace {
@@ -94,7 +95,7 @@ TEST_F(Hostile, AnotherFormatIsRefused) {
 // more but no stamps yet.
 TEST_F(Hostile, FilesOfEarlierFormatsAreReadAsTheyAre) {
   for (const auto& [name, events] : {std::pair("format_1.run", 376u), std::pair("format_2.run", 471u)}) {
-    const auto run = open_run((fs::path(SOURCE_DIR) / "tests/labs/record" / name).string());
+    const auto run = open_run((fs::path(source_path()) / "tests/labs/record" / name).string());
     EXPECT_EQ(run->size(), events);
     EXPECT_EQ(run->header().lab, "small");
     std::size_t answers = 0;

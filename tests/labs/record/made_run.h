@@ -16,6 +16,7 @@
 
 #include "labs/record/recording.h"
 #include "labs/record/run_store.h"
+#include "tests/support/wait.h"
 
 namespace record {
 
@@ -66,14 +67,6 @@ struct MadeDisk {
     return [this](const std::string&) { return DiskSpace{free, std::uint64_t{200} << 30}; };
   }
 };
-
-// Waits for another thread, with a timeout long enough for a busy machine.
-template <class Done>
-bool comes(const Done& done) {
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-  while (!done() && std::chrono::steady_clock::now() < limit) std::this_thread::sleep_for(std::chrono::milliseconds(2));
-  return done();
-}
 
 // Redirects the program's temporary files here during its lifetime.
 class TemporaryFilesIn {
@@ -179,13 +172,5 @@ inline std::string differs_from_made(const Recording& recording, std::uint64_t r
   });
   return difference;
 }
-
-// The address and thread sanitizers are ten times slower and retain memory, so measurements are skipped under them.
-inline constexpr bool kSanitized =
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-    true;
-#else
-    false;
-#endif
 
 }  // namespace record

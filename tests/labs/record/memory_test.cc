@@ -9,7 +9,8 @@
 #include "labs/record/run_store.h"
 #include "labs/record/spill.h"
 #include "tests/labs/record/made_run.h"
-#include "tests/trials.h"
+#include "tests/support/sanitized.h"
+#include "tests/support/trials.h"
 
 namespace record {
 namespace {

@@ -6,7 +6,7 @@
 #include <random>
 
 #include "tests/labs/record/foreign_file.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace record {
 namespace {

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "tests/labs/record/made_run.h"
+#include "tests/support/sanitized.h"
 
 namespace record {
 namespace {

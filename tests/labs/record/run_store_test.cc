@@ -15,19 +15,14 @@
 #include "labs/record/open_run.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/record/made_run.h"
-#include "tests/trials.h"
+#include "tests/support/sanitized.h"
+#include "tests/support/trials.h"
+#include "tests/support/wait.h"
 
 namespace record {
 namespace {
 
 namespace fs = std::filesystem;
-
-// Waits up to 30 s for the condition, in tests that inspect the file while it grows.
-void wait_for(const std::function<bool()>& done) {
-  const auto limit = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  while (!done() && std::chrono::steady_clock::now() < limit) std::this_thread::sleep_for(std::chrono::milliseconds(2));
-  EXPECT_TRUE(done());
-}
 
 // Records `rows` synthetic events to a file and returns the recording's digest.
 std::uint64_t make_file(const std::string& path, std::uint64_t rows, Level level = Level::bodies) {
@@ -208,7 +203,7 @@ TEST(RunStore, TheWholeRunCanBeReadWhileItIsStoredAndWhileTheFileIsFinished) {
   const std::uint64_t rows = 8 * kChunkRows;
   tell(recording, 0, rows);
   store.finish();
-  wait_for([&, seen = looked.load()] { return looked > seen + 20; });
+  EXPECT_TRUE(eventually([&, seen = looked.load()] { return looked > seen + 20; }));
   done = true;
   first.join(), second.join();
   EXPECT_EQ(wrong, 0u);
@@ -256,7 +251,7 @@ TEST(RunStore, AFileOfAnEarlierWriterWithItsLogBesideItOpensToo) {
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
   tell(recording, 0, 1000);
-  wait_for([&] { return store.stored() == 1000; });
+  EXPECT_TRUE(eventually([&] { return store.stored() == 1000; }));
   // As a killed process leaves it.
   fs::copy_file(folder / "a.run", folder / "b.run");
   fs::copy_file(folder / "a.run-wal", folder / "b.run-wal");
@@ -281,7 +276,7 @@ TEST(RunStore, ALiveRunCanBeOpenedByAnotherReader) {
       std::this_thread::sleep_for(std::chrono::microseconds(500));
     }
   });
-  wait_for([&] { return store.stored() > 0; });
+  EXPECT_TRUE(eventually([&] { return store.stored() > 0; }));
   for (int i = 0; i < trials<int>(8, 100); ++i) {
     const std::size_t safe = store.stored();
     const auto opened = open_run(folder / "a.run");
@@ -299,7 +294,7 @@ TEST(RunStore, StoresWithin200MillisecondsWhatWasRecordedSlowly) {
   for (std::uint64_t i = 0; i < 20; ++i) {
     tell(recording, i, i + 1);
     const auto began = std::chrono::steady_clock::now();
-    wait_for([&] { return store.stored() == i + 1; });
+    EXPECT_TRUE(eventually([&] { return store.stored() == i + 1; }));
     if (!kSanitized) { EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(200)); }
   }
 }

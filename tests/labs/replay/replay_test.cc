@@ -9,6 +9,7 @@
 #include "tests/labs/exports/lab_run.h"
 #include "tests/labs/record/foreign_file.h"
 #include "tests/labs/session/sessions.h"
+#include "tests/support/paths.h"
 
 namespace replay {
 namespace {
@@ -241,7 +242,7 @@ TEST(Replay, ExplainsWhyARunCannotBeReplayed) {
 // The version that wrote it had no stamps, and used another name for a client write. The stamps are ignored, and the name is
 // reported as the divergence.
 TEST(Replay, AFileOfAnEarlierFormatIsComparedUntilItsVersionBehavedDifferently) {
-  const auto run = record::open_run(std::string(SOURCE_DIR) + "/tests/labs/record/format_2.run");
+  const auto run = record::open_run(source_path("tests/labs/record/format_2.run"));
   const Result result = replay(*run);
   EXPECT_EQ(run->at(0).event.stamp, 0u);
   EXPECT_GT(result.same, 0u);

@@ -4,6 +4,7 @@
 #include "labs/record/open_run.h"
 #include "labs/record/run_store.h"
 #include "tests/labs/session/sessions.h"
+#include "tests/support/sanitized.h"
 
 namespace session {
 namespace {

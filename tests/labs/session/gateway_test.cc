@@ -8,7 +8,7 @@
 
 #include "labs/catalog/labs.h"
 #include "labs/session/session.h"
-#include "tests/labs/session/until.h"
+#include "tests/support/wait.h"
 
 namespace session {
 namespace {
@@ -43,26 +43,26 @@ TEST(SessionGateways, LetARealClientInAndItsOperationsAreRecorded) {
   session->stop_at_violation(false);
   session->as_fast_as_it_goes();
   session->open_gateway("resp");
-  ASSERT_TRUE(until([&] { return session->status().gateways.size() == 1; }));
+  ASSERT_TRUE(eventually([&] { return session->status().gateways.size() == 1; }));
   const std::string address = session->status().gateways[0].addresses.at(0);
   EXPECT_TRUE(address.starts_with("127.0.0.1:"));
   EXPECT_EQ(asked(address, "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$2\r\n42\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n", 13),
             "+OK\r\n$2\r\n42\r\n");
-  ASSERT_TRUE(until([&] { return session->status().gateways[0].asked >= 2; }));
+  ASSERT_TRUE(eventually([&] { return session->status().gateways[0].asked >= 2; }));
   const auto& run = session->recording();
   std::size_t begun = 0;
   run.visit(0, run.size(),
             [&](const record::Event& event, core::BytesView) { begun += event.kind == record::EventKind::invoke ? 1 : 0; });
   EXPECT_EQ(begun, 2u);
   session->close_gateway("resp");
-  ASSERT_TRUE(until([&] { return session->status().gateways.empty(); }));
+  ASSERT_TRUE(eventually([&] { return session->status().gateways.empty(); }));
   EXPECT_EQ(asked(address, "PING\r\n", 7), "");
 }
 
 TEST(SessionGateways, ASimulatedWorldHasNone) {
   const auto session = over_sockets(false);
   session->open_gateway("resp");
-  ASSERT_TRUE(until([&] { return !session->status().refused.empty(); }));
+  ASSERT_TRUE(eventually([&] { return !session->status().refused.empty(); }));
   EXPECT_NE(session->status().refused[0].why.find("real sockets"), std::string::npos);
 }
 
@@ -72,7 +72,7 @@ TEST(SessionGateways, AnUnknownGatewayIsRejectedWithAReason) {
   session->open_gateway("gopher");
   session->open_gateway("resp:0.0.0.0:7000");
   session->open_gateway("resp@S1");
-  ASSERT_TRUE(until([&] { return session->status().refused.size() == 3; }));
+  ASSERT_TRUE(eventually([&] { return session->status().refused.size() == 3; }));
   EXPECT_NE(session->status().refused[0].why.find("there is no gateway `gopher`"), std::string::npos);
   EXPECT_NE(session->status().refused[1].why.find("only listen on 127.0.0.1"), std::string::npos);
   EXPECT_NE(session->status().refused[2].why.find("C1"), std::string::npos) << "the clients are named";

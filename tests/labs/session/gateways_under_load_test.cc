@@ -4,7 +4,7 @@
 #include "labs/catalog/kinds.h"
 #include "labs/session/session.h"
 #include "tests/labs/gateways/crowd.h"
-#include "tests/labs/session/until.h"
+#include "tests/support/wait.h"
 
 namespace session {
 namespace {
@@ -33,7 +33,7 @@ struct Busy {
          "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nxGET /kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n"},
         {"metrics", "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"}};
     for (const auto& [protocol, requests] : spoken) session.open_gateway(protocol);
-    EXPECT_TRUE(until([&] { return session.status().gateways.size() == spoken.size(); }));
+    EXPECT_TRUE(eventually([&] { return session.status().gateways.size() == spoken.size(); }));
     for (const auto& gateway : session.status().gateways) {
       const auto port =
           static_cast<std::uint16_t>(std::stoul(gateway.addresses.at(0).substr(gateway.addresses.at(0).find(':') + 1)));
@@ -79,7 +79,7 @@ TEST(GatewaysUnderLoad, ASessionEndsWhileItsClientsAreBusy) {
   for (int round = 0; round < 4; ++round) {
     auto session = raft_over_sockets();
     const Busy busy(*session);
-    EXPECT_TRUE(until([&] { return operations(*session) > 300; })) << operations(*session);
+    EXPECT_TRUE(eventually([&] { return operations(*session) > 300; })) << operations(*session);
     std::this_thread::sleep_for(std::chrono::milliseconds(7 * round));  // Not always at the same moment.
     EXPECT_EQ(session->status().trouble, "");
     session.reset();
@@ -90,14 +90,14 @@ TEST(GatewaysUnderLoad, AGatewayClosesAndOpensAgainWhileItsClientsAreBusyAndTheW
   auto session = raft_over_sockets();
   for (int round = 0; round < 2; ++round) {
     const Busy busy(*session);
-    EXPECT_TRUE(until([&] { return operations(*session) > 300; })) << operations(*session);
+    EXPECT_TRUE(eventually([&] { return operations(*session) > 300; })) << operations(*session);
     session->give(world::parse_command(round % 2 == 0 ? "crash C1" : "crash leader"));
     std::this_thread::sleep_for(5ms);
     for (const char* protocol : {"http", "resp", "metrics", "memcached"}) session->close_gateway(protocol);
-    EXPECT_TRUE(until([&] { return session->status().gateways.empty(); }));
+    EXPECT_TRUE(eventually([&] { return session->status().gateways.empty(); }));
     session->give(world::parse_command("restart all"));
     const core::Time closed = session->status().now;
-    EXPECT_TRUE(until([&] { return session->status().now > closed + 50ms; }));
+    EXPECT_TRUE(eventually([&] { return session->status().now > closed + 50ms; }));
     EXPECT_EQ(session->status().trouble, "");
   }
 }

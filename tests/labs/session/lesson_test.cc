@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/labs/session/sessions.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace session {
 namespace {

@@ -9,6 +9,7 @@
 #include "labs/record/open_run.h"
 #include "labs/record/run_file.h"
 #include "tests/labs/session/sessions.h"
+#include "tests/support/sanitized.h"
 
 namespace session {
 namespace {

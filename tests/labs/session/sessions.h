@@ -14,7 +14,6 @@
 namespace session {
 
 using namespace std::chrono_literals;
-using record::kSanitized;
 
 inline core::Time at(core::Duration since_start) { return core::Time(since_start); }
 

@@ -14,6 +14,7 @@
 #include "mechanisms/core/operation.h"
 #include "tests/labs/exports/lab_run.h"
 #include "tests/labs/record/foreign_file.h"
+#include "tests/support/sanitized.h"
 
 namespace sql {
 namespace {
@@ -329,7 +330,7 @@ TEST(Ask, AnEndlessQueryTimesOut) {
         "select count(*) from events a, events b, events c where a.value + b.value + c.value = 1.5",
         "with recursive c(x) as (select 0 union all select x + 1 from c) select x from c order by x desc"}) {
     std::string why;
-    EXPECT_LT(seconds_of([&] { why = refused(run, question, limits); }), record::kSanitized ? 20 : 2) << question;
+    EXPECT_LT(seconds_of([&] { why = refused(run, question, limits); }), kSanitized ? 20 : 2) << question;
     EXPECT_TRUE(why.find("the query took longer than 200ms") != std::string::npos ||
                 why.find("MiB of memory") != std::string::npos)
         << why;

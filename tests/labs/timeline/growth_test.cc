@@ -11,7 +11,8 @@
 #include "labs/timeline/parts.h"
 #include "tests/labs/record/made_run.h"
 #include "tests/labs/timeline/plain.h"
-#include "tests/trials.h"
+#include "tests/support/sanitized.h"
+#include "tests/support/trials.h"
 
 namespace timeline {
 namespace {
@@ -79,7 +80,7 @@ TEST(TimelineGrowth, ItReadsWhileAnotherThreadRecords) {
   record::Recording recording(header_of(5));
   Made run(31);
   run.tell_names(recording);
-  const std::size_t events = record::kSanitized ? 60'000 : 400'000;
+  const std::size_t events = kSanitized ? 60'000 : 400'000;
   std::thread writer([&] { run.tell(recording, events); });
   Timeline timeline(recording);
   std::size_t looks = 0;
@@ -147,7 +148,7 @@ TEST(TimelineGrowth, WithoutMessagesRecordedThereAreNone) {
 }
 
 TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
-  if (record::kSanitized) GTEST_SKIP();
+  if (kSanitized) GTEST_SKIP();
   const auto recording = made(71, 300'000);
   std::vector<double> over;
   Timeline timeline(*recording);
@@ -164,7 +165,7 @@ TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
 
 // In a long run, the block summaries must match the rows.
 TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
-  const std::size_t events = record::kSanitized ? 300'000 : trials<std::size_t>(700'000, 10'000'000);
+  const std::size_t events = kSanitized ? 300'000 : trials<std::size_t>(700'000, 10'000'000);
   Shape shape;
   shape.malformed = false, shape.nodes = 12, shape.delay = std::chrono::milliseconds(2),
   shape.lost = 0.2;  // Thousands are in flight at a time.
@@ -215,7 +216,7 @@ TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
 }
 
 TEST(TimelineGrowth, AQueryOnALongRunCostsNoMoreThanOneOnAShortRun) {
-  if (record::kSanitized) GTEST_SKIP();
+  if (kSanitized) GTEST_SKIP();
   const auto took = [](std::size_t events) {
     record::Recording recording(header_of(5), std::size_t{4} << 30);
     Made run(91);

@@ -7,7 +7,7 @@
 #include "labs/timeline/parts.h"
 #include "tests/labs/record/made_run.h"
 #include "tests/labs/timeline/plain.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace timeline {
 namespace {

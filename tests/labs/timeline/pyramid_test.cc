@@ -9,7 +9,7 @@
 #include "labs/timeline/quantiles.h"
 #include "mechanisms/core/rng.h"
 #include "tests/labs/record/made_run.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace timeline {
 namespace {

@@ -5,7 +5,7 @@
 // the sender is wrong. The copy runs on, so that the nodes act on what they accepted, and finally the nodes restart from their
 // disks.
 //
-// CI attacks every kind of node briefly. FAULTLINE_LONG=1 uses every lab, and at least 100,000 messages for each mechanism.
+// Every kind of node is attacked briefly. The long tier uses every lab, and at least 100,000 messages for each mechanism.
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
@@ -22,7 +22,7 @@
 #include "labs/world/simulated.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/world/tally_log.h"
-#include "tests/trials.h"
+#include "tests/support/trials.h"
 
 namespace {
 namespace absurd {

@@ -1,0 +1,258 @@
+// The shell scripts that set up, build, run and test. They run in a small fake project, with package tools that only log their
+// arguments.
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <filesystem>
+#include <regex>
+
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
+
+namespace {
+
+using program::Folder;
+using program::has;
+using program::How;
+using program::Ran;
+using program::Words;
+
+namespace fs = std::filesystem;
+const std::string kRoot = source_path();
+
+// A project with our scripts, two test programs and a system test (all with the cases of sample/cases.cc), and a `faultline` program that echoes its arguments.
+class Scripts : public ::testing::Test {
+ protected:
+  Scripts() {
+    for (const char* script : {"app/run", "app/setup.sh", "tests/run"})
+      folder_.file(script, program::text_of(kRoot + "/" + script), true);
+    folder_.file("CMakePresets.json",
+                 R"({"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja",
+      "binaryDir": "${sourceDir}/build"}]})");
+    folder_.file("CMakeLists.txt", "set(REAL " + build_path("tests") + ")\n" + R"(cmake_minimum_required(VERSION 3.25)
+      project(small LANGUAGES NONE)
+      file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+      add_custom_target(faultline COMMAND cp ${CMAKE_SOURCE_DIR}/program faultline)
+      add_custom_target(test_runner COMMAND ln -sf ${REAL}/test_runner tests/)
+      foreach(program labs_one_test labs_two_test system_three_test)
+        add_custom_target(${program} COMMAND ln -sf ${REAL}/sample_cases tests/${program})
+      endforeach())");
+    folder_.file("tests/labs/one/below/a_test.cc",
+                 "TEST(Good, First) {}\nTEST(Bad, Fails) {}\nTEST(Skipped, LacksAProgram) {}\n");
+    folder_.file("tests/labs/two/b_test.cc", "TEST_F(Shared, Counts) {}\n");
+    folder_.file("tests/system/three/c_test.cc", "TEST(Late, FailsAtExit) {}\n");
+    folder_.file("tests/tiers.txt", "# A comment.\nsystem SeesTheCount\nlong Counts\n");
+    folder_.file("program", "#!/bin/sh\necho \"$PWD: $*\"\n", true);
+    installed("*");
+    tool("apt-get", "echo \"apt-get $*\" >>\"$LOG\"; [ ! -e \"$FAKE/no-network\" ]");
+    tool("sudo",
+         "[ -e \"$FAKE/no-sudo\" ] && exit 1; [ \"$1\" = -n ] && shift; echo \"sudo $*\" >>\"$LOG\"; exec "
+         "\"$@\"");
+    as_user(1000);
+  }
+
+  // The packages that dpkg-query knows, as a shell `case` pattern. Given several names, it prints a line for each known one.
+  void installed(const std::string& pattern) {
+    tool("dpkg-query", "status=0\nfor word; do case $word in -*) ;; " + pattern +
+                           ") echo \"$word installed\" ;; *) echo \"no packages found matching $word\" >&2; "
+                           "status=1 ;; esac; done\nexit $status");
+  }
+  void as_user(int id) { tool("id", "echo " + std::to_string(id)); }
+  void tool(const std::string& name, const std::string& body) { folder_.file("fake/" + name, "#!/bin/sh\n" + body + "\n", true); }
+  void trouble(const std::string& name) { folder_.file("fake/" + name, ""); }
+
+  Ran script(const std::string& name, const Words& words = {}, const std::string& from = "") {
+    Words all{folder_ / name};
+    all.insert(all.end(), words.begin(), words.end());
+    How how = with_tools();
+    how.folder = from;
+    return program::run(all, how);
+  }
+  How with_tools() const {
+    How how;
+    how.environment = {"PATH=" + folder_ / "fake" + ":" + ::getenv("PATH"), "FAKE=" + folder_ / "fake", "LOG=" + folder_ / "log",
+                       "DPKG_ROOT=" + folder_ / "fake"};
+    return how;
+  }
+  std::string asked() const { return program::text_of(folder_ / "log"); }
+  // The packages passed to each apt-get call.
+  Words installs() const {
+    static const std::regex call("^apt-get .*install .*--no-install-recommends (.*)$");
+    Words all;
+    std::smatch found;
+    for (const auto& line : program::lines_of(asked()))
+      if (std::regex_match(line, found, call)) all.push_back(found[1]);
+    return all;
+  }
+
+  bool built(const std::string& program) const { return fs::exists(folder_ / ("build/tests/" + program)); }
+
+  Folder folder_;
+};
+
+TEST_F(Scripts, TestsRunEndsWithHowManyPassedAndFailed) {
+  const Ran all = script("tests/run", {"Good", "Bad", "Skipped"});
+  EXPECT_NE(all.code, 0);
+  EXPECT_EQ(program::lines_of(all.out).back(), "2 passed, 1 failed") << all.out << all.err;
+  const Ran good = script("tests/run", {"Good"});
+  EXPECT_EQ(good.code, 0);
+  EXPECT_EQ(program::lines_of(good.out).back(), "2 passed, 0 failed") << good.out;
+}
+
+TEST_F(Scripts, TestsRunBuildsOnlyTheProgramsThatHaveTheName) {
+  const Ran one = script("tests/run", {"Good.First"});
+  EXPECT_EQ(one.code, 0) << one.out << one.err;
+  EXPECT_EQ(program::lines_of(one.out).back(), "1 passed, 0 failed") << one.out;
+  EXPECT_TRUE(built("labs_one_test"));
+  EXPECT_FALSE(built("labs_two_test"));
+  EXPECT_FALSE(fs::exists(folder_ / "build/faultline"));
+}
+
+TEST_F(Scripts, TestsRunTakesAFolder) {
+  EXPECT_EQ(script("tests/run", {"tests/labs/two/", "Good"}).code, 0);
+  EXPECT_FALSE(built("labs_one_test"));
+  EXPECT_TRUE(built("labs_two_test"));
+}
+
+TEST_F(Scripts, TestsRunFailsWhenNoTestMatchesTheFilter) {
+  const Ran none = script("tests/run", {"nothing"});
+  EXPECT_NE(none.code, 0);
+  EXPECT_EQ(program::lines_of(none.out).back(), "0 passed, 1 failed") << none.out;
+  EXPECT_TRUE(built("labs_two_test")) << "the name might have been a parameter";
+}
+
+TEST_F(Scripts, SystemTestsAndTheirPackagesComeOnlyWithTheOption) {
+  as_user(0);
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|nloh*|clang-format*|lib*");
+  EXPECT_EQ(script("tests/run", {"irst"}).code, 0);
+  EXPECT_FALSE(built("system_three_test"));
+  EXPECT_EQ(installs(), Words{});
+  EXPECT_TRUE(has(script("tests/run", {"Late"}).err, "tests/run --system Late"));
+
+  const Ran ran = script("tests/run", {"--system", "irst"});
+  EXPECT_EQ(program::lines_of(ran.out).back(), "3 passed, 0 failed") << ran.out << ran.err;
+  EXPECT_TRUE(has(ran.err, " postgresql ")) << "it says what it installs: " << ran.err;
+  EXPECT_TRUE(has(installs().at(0), " postgresql "));
+}
+
+TEST_F(Scripts, ATestThatIsListedForATierRunsFromThatTierOn) {
+  const auto last_line = [&](const Words& words) { return program::lines_of(script("tests/run", words).out).back(); };
+  EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First"}), "1 passed, 0 failed");
+  EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First", "--system"}), "1 passed, 1 failed") << "nothing has counted";
+  EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First", "--long"}), "3 passed, 0 failed");
+  EXPECT_TRUE(has(script("tests/run", {"Shared"}).err, "need --system or --long"));
+}
+
+TEST_F(Scripts, AServerThatIsInstalledIsNeitherStartedNorLeftEnabled) {
+  as_user(0);
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  const std::string wants = folder_ / "fake/etc/systemd/system/multi-user.target.wants";
+  fs::create_directories(wants);
+  fs::create_directories(folder_ / "fake/etc/rc2.d");
+  fs::create_symlink("/dev/null", wants + "/ssh.service");
+  fs::create_symlink("/dev/null", folder_ / "fake/etc/rc2.d/S01ssh");
+  tool("apt-get", "ln -s /dev/null " + wants + "/new.service; ln -s /dev/null $FAKE/etc/rc2.d/S02new\n" +
+                      "[ -n \"$SYSTEMD_OFFLINE\" ] || echo started >>\"$LOG\"");
+  tool("update-rc.d", "echo \"update-rc.d $*\" >>\"$LOG\"");
+  EXPECT_EQ(script("app/run").code, 0);
+  EXPECT_FALSE(fs::is_symlink(wants + "/new.service"));
+  EXPECT_TRUE(fs::is_symlink(wants + "/ssh.service"));
+  EXPECT_EQ(asked(), "update-rc.d new disable\n");
+}
+
+TEST_F(Scripts, CompileJobsFollowCoresAndMemory) {
+  const auto jobs = [&](int cores, int megabytes) {
+    tool("nproc", "echo " + std::to_string(cores));
+    tool("awk", "echo " + std::to_string(megabytes));
+    tool("cat", "echo max");
+    return program::run({"bash", "-c", ". " + folder_ / "app/setup.sh" + "; compile_jobs"}, with_tools()).out;
+  };
+  EXPECT_EQ(jobs(8, 64'000), "8\n");
+  EXPECT_EQ(jobs(8, 4'000), "2\n");
+  EXPECT_EQ(jobs(8, 500), "1\n");
+}
+
+TEST_F(Scripts, AppRunPassesItsArgumentsAndStaysInTheCallersFolder) {
+  const Ran ran = script("app/run", {"run", "a b"}, "/usr");
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_EQ(ran.out, "/usr: run a b\n");
+  EXPECT_EQ(asked(), "");
+}
+
+TEST_F(Scripts, ABuildThatFailsShowsWhyAndStops) {
+  fs::remove(folder_ / "program");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_NE(ran.code, 0);
+  EXPECT_EQ(ran.out, "");
+  EXPECT_TRUE(has(ran.err, "The build failed")) << ran.err;
+}
+
+TEST_F(Scripts, ASetUpThatFailsShowsWhyAndStops) {
+  folder_.file("CMakeLists.txt", "message(FATAL_ERROR \"no compiler here\")\n");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_NE(ran.code, 0);
+  EXPECT_TRUE(has(ran.err, "no compiler here")) << ran.err;
+}
+
+TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
+  as_user(0);
+  installed("g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_EQ(installs(), Words{"ninja-build libasio-dev"});
+  EXPECT_TRUE(has(ran.err, "  build tools: ninja-build\n  libraries: libasio-dev\n")) << ran.err;
+}
+
+TEST_F(Scripts, APackageThatWasRemovedButNotPurgedIsMissing) {
+  as_user(0);
+  tool("dpkg-query",
+       "for word; do case $word in -*) ;; cmake) echo \"cmake config-files\" ;; *) echo \"$word installed\" "
+       ";; esac; done");
+  EXPECT_EQ(script("app/run").code, 0);
+  EXPECT_EQ(installs(), Words{"cmake"});
+}
+
+TEST_F(Scripts, SudoIsUsedUnlessRoot) {
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  EXPECT_EQ(script("app/run").code, 0);
+  EXPECT_EQ(installs(), Words{"nlohmann-json3-dev"});
+  EXPECT_TRUE(std::regex_search(asked(), std::regex("sudo .*apt-get .* nlohmann-json3-dev\n"))) << asked();
+}
+
+TEST_F(Scripts, WithoutRightsThePackagesAreNamedAndNothingIsBuilt) {
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  trouble("no-sudo");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_EQ(ran.out, "");
+  EXPECT_TRUE(has(ran.err, "apt-get install nlohmann-json3-dev\n")) << ran.err;
+  EXPECT_FALSE(fs::exists(folder_ / "build"));
+}
+
+TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
+  as_user(0);
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  trouble("no-network");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_TRUE(has(ran.err, "Is this machine online?")) << ran.err;
+  EXPECT_TRUE(has(ran.err, "apt-get update && apt-get install nlohmann-json3-dev\n")) << ran.err;
+  EXPECT_TRUE(std::regex_search(asked(), std::regex("\napt-get .* update\n"))) << asked();
+  EXPECT_FALSE(fs::exists(folder_ / "build"));
+}
+
+// A partial installation is worse than none, so the current one finishes and the next call continues from there.
+TEST_F(Scripts, CtrlCWhilePackagesAreInstalledStopsAfterThem) {
+  as_user(0);
+  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  tool("apt-get", "touch \"$FAKE/begun\"; sleep 0.5; echo done >>\"$LOG\"");
+  How how = with_tools();
+  how.signal = SIGINT, how.when = [this] { return fs::exists(folder_ / "fake/begun"); };
+  const Ran ran = program::run({folder_ / "app/run", "labs"}, how);
+  EXPECT_EQ(ran.code, 130) << ran.err;
+  EXPECT_EQ(asked(), "done\n") << "it was ended";
+  EXPECT_FALSE(fs::exists(folder_ / "build"));
+}
+
+}  // namespace
