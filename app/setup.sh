@@ -172,6 +172,6 @@ build() {
   { grep -m 10 -A 3 'error: ' "$log" || grep -vE '^\[[0-9]+/[0-9]+\]' "$log" | tail -n 60; } >&2
   grep -q 'Killed signal' "$log" &&
     give_up "The compiler ran out of memory. Close other programs, or compile one file at a time: CMAKE_BUILD_PARALLEL_LEVEL=1 $0"
-  grep -q 'No space left' "$log" && give_up "The disk is full. The build needs about 500 MB in $PWD/build."
+  grep -q 'No space left' "$log" && give_up "The disk is full. The build needs about 500 MB in $PWD/build, and 2 GB with the tests."
   give_up "The build failed. The full log is in $PWD/$log; run this again to resume."
 }

@@ -190,13 +190,14 @@ TEST(Tidy, EveryLineOfTheTiersNamesATest) {
   for (const auto& source : sources("tests"))
     for (const auto& line : source.lines)
       if (std::smatch name; line.starts_with("TEST") && std::regex_search(line, name, test))
-        names.push_back(name[1].str() + "." + name[2].str() + "/parameter");
+        names.push_back(name[1].str() + "." + name[2].str());
   std::ifstream tiers(source_path("tests/tiers.txt"));
   for (std::string line; std::getline(tiers, line);) {
     if (line.empty() || line.starts_with('#')) continue;
     const std::string keyword = line.substr(0, line.find(' '));
     EXPECT_TRUE(keyword == "system" || keyword == "long" || keyword == "alone") << line;
-    const std::regex pattern(line.substr(keyword.size() + 1));
+    // Only the built programs know the parameters, which follow `.*/`.
+    const std::regex pattern(line.substr(0, line.find(".*/")).substr(keyword.size() + 1));
     EXPECT_TRUE(std::ranges::any_of(names, [&](const auto& name) { return std::regex_search(name, pattern); })) << line;
   }
 }

@@ -184,11 +184,19 @@ void KeyHistoryView::draw_client(const View& view, core::NodeId client, Selectio
   const auto all = seen();
   // With many operations, label only the stale ones, and never overlap labels.
   const bool few = std::count_if(all.begin(), all.end(), [&](const auto& use) { return use.client == client; }) <= 12;
+  const auto marker_x = [&](const requests::KeyUse& use) { return x_of(use.end > to_ ? use.at : use.end); };
+  // The width between a marker and the next one of this client.
+  const auto room_after = [&](float x) {
+    float room = px(160);
+    for (const auto& other : all)
+      if (other.client == client && marker_x(other) > x) room = std::min(room, marker_x(other) - x - px(12));
+    return room;
+  };
   float said = left_;
   for (const auto& use : all) {
     if (use.client != client) continue;
-    const bool open = use.end > to_, old = use.stale > core::Duration{}, read = use.function == "get";
-    const ImVec2 middle{x_of(open ? use.at : use.end), y};
+    const bool old = use.stale > core::Duration{}, read = use.function == "get";
+    const ImVec2 middle{marker_x(use), y};
     const Colour ink = old ? t.bad : use.outcome != core::Outcome::ok ? t.faint : read ? t.good : t.accent;
     if (read) list.AddCircleFilled(middle, px(old ? 4.5f : 3.5f), ink, 12);
     else list.AddRectFilled({middle.x - px(3.5f), y - px(3.5f)}, {middle.x + px(3.5f), y + px(3.5f)}, ink, px(1));
@@ -196,8 +204,9 @@ void KeyHistoryView::draw_client(const View& view, core::NodeId client, Selectio
     if (!read) writes_at_[index] = middle;
     const std::string words = (read ? "read " : "v" + std::to_string(use.version) + ": " + use.function + " ") + use.value +
                               (old ? ", stale by " + seconds_text(use.stale) : "");
-    if ((old || (few && !read)) && middle.x > said && middle.x + px(90) < left_ + wide_) {
-      const std::string fits = shortened(words, px(160), look().fonts.small);
+    const float room = old ? px(160) : few && !read ? room_after(middle.x) : 0;
+    if (room >= px(24) && middle.x > said && middle.x + px(90) < left_ + wide_) {
+      const std::string fits = shortened(words, room, look().fonts.small);
       draw_text(list, {middle.x + px(7), at.y + px(5)}, fits, old ? t.bad : t.muted, look().fonts.small);
       said = middle.x + px(16) + text_size(fits, look().fonts.small).x;
     }

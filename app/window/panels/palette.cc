@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "app/window/focus.h"
 #include "app/window/input.h"
 #include "app/window/panels/palette_files.h"
 #include "app/window/panels/runs_list.h"
@@ -216,7 +217,7 @@ void Palette::draw(const View* view, const std::vector<guide::Lab>& labs, const 
   ImGui::Begin("palette", nullptr, ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings);
   ImGui::PopStyleColor();
   ImGui::PopStyleVar();
-  if (just_opened_) ImGui::SetKeyboardFocusHere();
+  if (just_opened_) focus_next_field();
   field("find", typed_, "A lab, a run, a command, a node, a metric, a setting, :12.4s, ~/a file");
   just_opened_ = false;
   if (typed_ != searched_) {

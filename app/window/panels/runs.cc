@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "app/window/card.h"
+#include "app/window/focus.h"
 #include "app/window/input.h"
 #include "app/window/widgets.h"
 
@@ -250,7 +251,7 @@ bool Runs::draw_editor(const library::RunEntry& run, const PlacedColumn& column,
   if (!editing_ || editing_->path != run.path || editing_->column != column.column) return false;
   const std::string id = "edit " + std::string(names(RunColumn{})[static_cast<std::size_t>(column.column)]);
   ImGui::SetCursorScreenPos({at.x - px(6), at.y + std::floor((px(kRunRow) - ImGui::GetFrameHeight()) / 2)});
-  if (editing_->fresh) ImGui::SetKeyboardFocusHere();
+  if (editing_->fresh) focus_next_field();
   ImGui::PushStyleColor(ImGuiCol_Border, theme().accent);
   ImGui::PushStyleVar(ImGuiStyleVar_FrameBorderSize, px(1.5f));
   field(id, editing_->text, column.column == RunColumn::tags ? "first, second" : "", column.width + px(6));

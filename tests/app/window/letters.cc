@@ -4,6 +4,8 @@
 #include <cmath>
 #include <map>
 
+#include "imgui_internal.h"
+
 namespace window {
 namespace {
 
@@ -28,6 +30,15 @@ struct Quad {
   ImVec4 clip;
 };
 
+// Whether the edge of a window in front runs through this letter of the nth draw list. What shows of it lies on that edge.
+bool is_cut_by_a_window(const ImDrawData& data, int n, const ImRect& letter) {
+  for (const ImGuiWindow* window : GImGui->Windows) {
+    const bool in_front = std::count(&data.CmdLists[n] + 1, &data.CmdLists[0] + data.CmdListsCount, window->DrawList) > 0;
+    if (in_front && window->Rect().Overlaps(letter) && !window->Rect().Contains(letter)) return true;
+  }
+  return false;
+}
+
 std::vector<Quad> quads_of(const ImDrawData& data) {
   std::vector<Quad> quads;
   for (int n = 0; n < data.CmdListsCount; ++n) {
@@ -39,7 +50,7 @@ std::vector<Quad> quads_of(const ImDrawData& data) {
         const bool quad = index[1] == index[0] + 1 && index[2] == index[0] + 2 && index[3] == index[0] &&
                           index[4] == index[0] + 2 && index[5] == index[0] + 3 && v[0].uv.y == v[1].uv.y &&
                           v[0].uv.x == v[3].uv.x && v[1].uv.x > v[0].uv.x && v[2].uv.y > v[1].uv.y && v[0].pos.y == v[1].pos.y;
-        if (quad) quads.push_back({v, command.ClipRect});
+        if (quad && !is_cut_by_a_window(data, n, {v[0].pos, v[2].pos})) quads.push_back({v, command.ClipRect});
         i += quad ? 6 : 3;
       }
   }

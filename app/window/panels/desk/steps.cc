@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "app/window/card.h"
+#include "app/window/focus.h"
 #include "app/window/keys.h"
 #include "app/window/panels/desk/desk.h"
 #include "app/window/widgets.h"
@@ -163,7 +164,7 @@ void TransactionDesk::remove(std::size_t i) {
 void TransactionDesk::draw_edited(const Grid& grid, std::size_t i) {
   const ImVec2 at = grid.card(script_.steps[i].who, i);
   ImGui::SetCursorScreenPos(at);
-  if (std::exchange(edit_begins_, false)) ImGui::SetKeyboardFocusHere();
+  if (std::exchange(edit_begins_, false)) focus_next_field();
   const std::string trouble = desk::trouble_with_step(edit_);
   field("step " + std::to_string(i + 1), edit_, "get x", grid.card_size().x, !trouble.empty());
   if (!trouble.empty()) tooltip(trouble);

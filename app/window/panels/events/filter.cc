@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/window/decode.h"
+#include "app/window/focus.h"
 #include "app/window/widgets.h"
 
 namespace window {
@@ -37,7 +38,7 @@ void FilterBox::draw(Selection& selection, float width) {
   const float help = ImGui::GetFrameHeight();
   const bool had = !selection.filter.empty();
   const float close = had ? help : 0;
-  if (std::exchange(focus, false)) ImGui::SetKeyboardFocusHere();
+  if (std::exchange(focus, false)) focus_next_field();
   field("filter", selection.filter, "filter: node, kind, words", width - help - close - px(4), error.has_value());
   if (error) {
     // Underline the invalid part of the text.

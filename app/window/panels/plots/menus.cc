@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "app/window/focus.h"
 #include "app/window/input.h"
 #include "app/window/panels/plots/plots.h"
 #include "app/window/plot/csv.h"
@@ -54,7 +55,7 @@ void Plots::draw_add(Frame& frame) {
   ImGui::SetNextWindowSize({width, 0});
   if (!ImGui::BeginPopup("add plot")) return;
   const float inner = ImGui::GetContentRegionAvail().x;
-  if (ImGui::IsWindowAppearing()) ImGui::SetKeyboardFocusHere();
+  if (ImGui::IsWindowAppearing()) focus_next_field();
   field("metric", search_, "Find a metric", inner);
   // Enter selects the result once only one is left.
   bool entered = !search_.empty() && (key_pressed(kEnter, false) || key_pressed(kKeypadEnter, false));

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "app/window/card.h"
+#include "app/window/focus.h"
 #include "app/window/keys.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets.h"
@@ -74,7 +75,7 @@ Head draw_head(const Row& row, bool editable) {
 // The field opened by clicking the value. Returns the new text when it is left with a valid change.
 std::optional<std::string> typed(const Row& row, const SettingInfo& info, const ControlLook& how, Holding& holding) {
   const std::string why = how.refuse != nullptr ? how.refuse(how.who, info.name, holding.value) : "";
-  if (holding.focus) ImGui::SetKeyboardFocusHere();
+  if (holding.focus) focus_next_field();
   text(row.label);
   field("type " + row.label, holding.value, row.shown, 0, !why.empty());
   const bool left = ImGui::IsItemDeactivated();
