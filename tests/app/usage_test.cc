@@ -91,7 +91,7 @@ TEST(Usage, EveryHelpExampleWorksAsWritten) {
     program::How how;
     how.time = std::chrono::seconds(60);
     const Ran ran = faultline(words, how);
-    if (name == "open") {  // A window needs a display: window/screen_test.cc opens it.
+    if (name == "open") {  // A window needs a display: tests/system/screen opens it.
       EXPECT_EQ(ran.code, 69);
       continue;
     }

@@ -3,7 +3,8 @@
 //   test_runner [--match REGEX] [--later REGEX] [--alone REGEX] [--jobs N] [--limit SECONDS] [--times FILE] PROGRAM..
 //
 // --match selects cases by their full names. Of those, --later leaves some to a slower tier, and --alone runs some last, one at
-// a time. --limit is the time that one case may take, and --times writes how long each did.
+// a time. --limit is the time that one case may take; those that run alone may build a project, and get twenty times as much.
+// --times writes how long each case took.
 #include <poll.h>
 
 #include <algorithm>
@@ -98,7 +99,7 @@ int run(const Options& options) {
 
   Report report(total);
   run_batches(std::move(parallel), options.jobs, options.case_limit, report);
-  run_batches(std::move(serial), 1, options.case_limit, report);
+  run_batches(std::move(serial), 1, 20 * options.case_limit, report);
   if (!options.times_file.empty()) report.write_times(options.times_file);
   report.print_summary(later);
   return report.all_passed() ? 0 : 1;

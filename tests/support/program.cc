@@ -101,19 +101,24 @@ bool take(int file, std::string& into) {
   return got > 0;
 }
 
-// Reads until both outputs close. Does not wait for pipes that a killed child's own children keep open.
+bool has_exited(pid_t child) {
+  siginfo_t info{};
+  return ::waitid(P_PID, child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
+}
+
+// Reads until both outputs close and the child has exited. Does not wait for pipes that a killed child's own children keep open.
 void read_all(pid_t child, int out, int err, const How& how, Ran& ran) {
   const auto end = Clock::now() + how.time;
   bool signalled = how.signal == 0;
   pollfd files[2] = {{out, POLLIN, 0}, {err, POLLIN, 0}};
-  while (files[0].fd >= 0 || files[1].fd >= 0) {
+  while (files[0].fd >= 0 || files[1].fd >= 0 || !has_exited(child)) {
     if (Clock::now() > end) {
       ran.in_time = false;
       ::kill(-child, SIGKILL);
       return;
     }
     if (!signalled && how.when()) signalled = ::kill(child, how.signal) == 0;
-    if (::poll(files, 2, 10) <= 0) continue;
+    if (::poll(files, 2, files[0].fd < 0 && files[1].fd < 0 ? 1 : 10) <= 0) continue;
     if (files[0].revents != 0 && !take(out, ran.out)) files[0].fd = -1;
     if (files[1].revents != 0 && !take(err, ran.err)) files[1].fd = -1;
   }

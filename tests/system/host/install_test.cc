@@ -89,7 +89,7 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
       {"faultline labs ", "faultline labs"},
   };
   for (const char* shell : {"bash", "zsh"}) {
-    Words words{"zsh", "-f", source_path("tests/app/press_tab.zsh"), shell};
+    Words words{"zsh", "-f", source_path("tests/system/host/press_tab.zsh"), shell};
     std::string expected;
     for (const auto& [typed, line] : completed) words.push_back(typed), expected += line + "\n";
     fs::remove(home / "lines");
