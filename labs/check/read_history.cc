@@ -25,7 +25,15 @@ const std::string& scalar(const Edn& value, std::uint64_t line) {
   return value.text;
 }
 
-std::string transaction(const Edn& value, std::uint64_t line) {
+// Elle's keys may be any value. The checkers get those that are vectors or maps as strings.
+std::string transaction(Edn value, std::uint64_t line) {
+  for (Edn& step : value.items) {
+    if (step.items.size() != 3 || (step.items[1].kind != Edn::Kind::list && step.items[1].kind != Edn::Kind::map)) continue;
+    Edn key;
+    key.kind = Edn::Kind::text;
+    key.text = text(step.items[1]);
+    step.items[1] = std::move(key);
+  }
   isolation::check_steps(value, line);
   return text(value);
 }
@@ -39,7 +47,33 @@ class Builder {
              const std::string& key, const Edn& value, const std::string& why) {
     if (type != "invoke" && type != "ok" && type != "fail" && type != "info")
       bad_line(line, "expected invoke, ok, fail or info, not " + shown(type));
+    if (type != "invoke" && function == "txn" && last_id_ == 0) return completions_.push_back({line, type, value});
+    if (!completions_.empty()) bad_line(completions_.front().line, "this ends an operation that did not begin");
     if (type == "invoke") return begin(line, process, function, key, value);
+    end(line, process, type, function, value, why);
+  }
+
+  // Elle also takes transactions without their invocations. Nothing says when they began, so all are concurrent.
+  void finish() {
+    for (std::size_t i = 0; i < completions_.size(); ++i) begin(completions_[i].line, i, "txn", "", completions_[i].value);
+    for (std::size_t i = 0; i < completions_.size(); ++i)
+      end(completions_[i].line, i, completions_[i].type, "txn", completions_[i].value, "");
+  }
+
+ private:
+  struct Open {
+    std::uint64_t id;
+    std::string function;
+    bool crashed;  // Ended with :info. It may still take effect, so its process must not be reused.
+  };
+  struct Completion {
+    std::uint64_t line;
+    std::string type;
+    Edn value;
+  };
+
+  void end(std::uint64_t line, std::uint64_t process, const std::string& type, const std::string& function, const Edn& value,
+           const std::string& why) {
     const auto open = open_.find(process);
     const std::string who = "process " + std::to_string(process);
     if (open == open_.end() || open->second.crashed) bad_line(line, who + " ends an operation that did not begin");
@@ -58,13 +92,6 @@ class Builder {
     else open_.erase(open);
     history_.end(c, type != "fail" || precondition_failed);
   }
-
- private:
-  struct Open {
-    std::uint64_t id;
-    std::string function;
-    bool crashed;  // Ended with :info. It may still take effect, so its process must not be reused.
-  };
 
   void begin(std::uint64_t line, std::uint64_t process, const std::string& function, const std::string& key, const Edn& value) {
     const auto [open, fresh] = open_.emplace(process, Open{last_id_ + 1, function, false});
@@ -89,6 +116,7 @@ class Builder {
   History& history_;
   std::map<std::uint64_t, Open> open_;
   std::uint64_t last_id_ = 0;
+  std::vector<Completion> completions_;  // Of a history without invocations.
 };
 
 bool read_process(const Edn& value, std::uint64_t& process) {
@@ -109,11 +137,23 @@ bool is_keyed(const Edn& value, const std::string& function) {
   return function != "cas" || value.items[1].kind == Edn::Kind::list;
 }
 
+bool is_list_of_lists(const Edn& value) {
+  return value.kind == Edn::Kind::list &&
+         std::ranges::all_of(value.items, [](const Edn& item) { return item.kind == Edn::Kind::list; });
+}
+
 void read_map(const Edn& map, std::uint64_t line, History& history, Builder& builder, MessageReader& messages) {
   const Edn* process = map.find("process");
   const Edn* type = map.find("type");
   const Edn* function = map.find("f");
   const Edn* value = map.find("value");
+  // Elle's transactions need neither :f nor :process.
+  static const Edn kTxn{Edn::Kind::keyword, "txn", {}};
+  static const Edn kFirstProcess{Edn::Kind::number, "0", {}};
+  if (value != nullptr && is_list_of_lists(*value)) {
+    if (function == nullptr) function = &kTxn;
+    if (process == nullptr) process = &kFirstProcess;
+  }
   if (process == nullptr || type == nullptr || function == nullptr) bad_line(line, "expected :process, :type and :f");
   std::uint64_t number = 0;
   if (process->kind == Edn::Kind::keyword || process->kind == Edn::Kind::word) {  // :nemesis
@@ -157,6 +197,7 @@ History read_edn(std::string_view text) {
   }
   if (close != '\0' && !closed) bad_line(begins, std::string(close == ']' ? "`[`" : "`(`") + " is not closed");
   if (!in.at_end()) in.fail("unexpected text after the history");
+  builder.finish();
   messages.finish();
   // A history with only nemesis operations has nothing to check.
   if (!anything) throw BadHistory(kNoOperation);
@@ -186,6 +227,7 @@ History read_log(std::string_view text) {
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     if (line.starts_with("INFO")) read_log_line(line, number, builder);
   }
+  builder.finish();
   if (history.operations().empty()) throw BadHistory(kNoOperation);
   return history;
 }

@@ -1,6 +1,7 @@
 // The history of a script's transactions, for the isolation checker. Each write is a uniquely named version, such as `11 of T1`,
 // so that it is clear which one a read saw. The initial value is nil, and so is known to be the oldest. A scan is a predicate
 // read, plus a read of each key that it found.
+#include <algorithm>
 #include <set>
 
 #include "labs/catalog/desk/witness.h"
@@ -13,25 +14,33 @@ std::string quoted_word(const std::string& word) { return "\"" + word + "\""; }
 
 class Versions {
  public:
-  explicit Versions(const Script& script) : script_(script) {}
+  Versions(const Script& script, const Result& result) : script_(script), result_(result) {}
+
+  // `11 of T1`, `add 1 of T1`, and `add 1 of T1 (2)` for the second such step.
   std::string write(std::size_t step) const {
-    const auto words = core::split_words(script_.steps[step].words);
-    return (words[0] == "put" ? "" : words[0] + " ") + words[2] + " of " + name_of(script_.steps[step].who);
+    const Step& own = script_.steps[step];
+    const auto words = core::split_words(own.words);
+    const auto earlier = std::count(script_.steps.begin(), script_.steps.begin() + static_cast<std::ptrdiff_t>(step), own);
+    return (words[0] == "put" ? "" : words[0] + " ") + words[2] + " of " + name_of(own.who) +
+           (earlier == 0 ? "" : " (" + std::to_string(earlier + 1) + ")");
   }
-  std::string read(const Found& found) const {
-    if (found.by.empty()) return "nil";
+
+  // The database tells only which transaction wrote a value. It was that transaction's last write of the key before the read.
+  std::string read(std::size_t step, const Found& found) const {
     std::string version = "nil";
     for (std::size_t i = 0; i < script_.steps.size(); ++i) {
       const auto words = core::split_words(script_.steps[i].words);
       if (words.size() != 3 || words[1] != found.key || name_of(script_.steps[i].who) != found.by) continue;
-      version = quoted_word(write(i));
-      if (words[0] == "put" && words[2] == found.value) return version;
+      const bool own = script_.steps[i].who == script_.steps[step].who;
+      const bool before = own ? i < step : result_.steps[i].ended <= result_.steps[step].ended;
+      if (before && result_.steps[i].state == StepResult::State::done) version = quoted_word(write(i));
     }
     return version;
   }
 
  private:
   const Script& script_;
+  const Result& result_;
 };
 
 // One transaction in EDN: all its steps, or only its writes.
@@ -50,7 +59,7 @@ std::string told(const Script& script, const Result& result, const Versions& ver
     for (const Found& one : found) keys += (keys.empty() ? "" : " ") + quoted_word(one.key);
     if (words[0] == "scan") add(":scan", words[1], "[" + keys + "]");
     else if (found.empty()) add(":r", words[1], "nil");
-    for (const Found& one : found) add(":r", one.key, versions.read(one));
+    for (const Found& one : found) add(":r", one.key, versions.read(i, one));
   }
   return "[" + all + "]";
 }
@@ -58,7 +67,7 @@ std::string told(const Script& script, const Result& result, const Versions& ver
 }  // namespace
 
 check::History history_of(const Script& script, const Result& result) {
-  const Versions versions(script);
+  const Versions versions(script, result);
   check::History history;
   std::set<std::size_t> begun;
   for (std::size_t i = 0; i < script.steps.size(); ++i) {

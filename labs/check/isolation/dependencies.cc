@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 namespace isolation {
@@ -15,12 +16,20 @@ struct Version {
   std::set<std::uint32_t> scanners;  // Readers that did not ask for the key itself: it was absent from their scans.
 };
 
+// What a transaction has done to one key so far.
+struct OwnView {
+  std::vector<Value> writes;                   // All of its appends, or its last write.
+  std::optional<std::vector<Value>> external;  // What it last read, without those.
+  Version* version = nullptr;                  // The version that this was.
+};
+
 class Inference {
  public:
   explicit Inference(const Observations& all) : all_(all), orders_(all.keys().size()), versions_(all.keys().size()) {}
 
   Dependencies run() {
     find_initial_values();
+    find_effective_transactions();
     find_orders();
     for (std::uint32_t i = 0; i < all_.transactions().size(); ++i)
       if (all_.transactions()[i].committed()) look_at(i);
@@ -42,83 +51,107 @@ class Inference {
       }
   }
 
+  // A transaction whose outcome is unknown has committed if another has read one of its writes.
+  void find_effective_transactions() {
+    for (const Transaction& t : all_.transactions()) took_effect_.push_back(t.committed());
+    for (const Transaction& t : all_.transactions())
+      for (const Access& a : t.accesses) {
+        if (a.does != Does::read) continue;
+        for (const Value value : a.values)
+          if (writer(value) != kNobody && !all_.written()[value].twice) took_effect_[writer(value)] = true;
+      }
+  }
+
+  bool is_aborted(Value value) const {
+    const auto& written = all_.written()[value];
+    return written.writer != kNobody && !written.twice && all_.transactions()[written.writer].failed();
+  }
+
+  // A dirty read may show elements that are rolled back later. They have no place in the order.
+  std::vector<Value> without_aborted(std::vector<Value> values) const {
+    std::erase_if(values, [&](Value value) { return is_aborted(value); });
+    return values;
+  }
+
   // The longest read of each list, followed by appends that were never read.
   void find_orders() {
     for (const Transaction& t : all_.transactions())
-      for (const Access& a : t.accesses)
-        if (a.does == Does::read && all_.keys()[a.key].is_list && a.values.size() > orders_[a.key].size())
-          orders_[a.key] = a.values;
+      for (const Access& a : t.accesses) {
+        if (a.does != Does::read || !all_.keys()[a.key].is_list || a.values.size() <= orders_[a.key].size()) continue;
+        if (auto list = without_aborted(a.values); list.size() > orders_[a.key].size()) orders_[a.key] = std::move(list);
+      }
     place_.assign(all_.written().size(), kNobody);
     for (const auto& order : orders_)
       for (std::uint32_t i = 0; i < order.size(); ++i) place_[order[i]] = std::min(place_[order[i]], i);
   }
 
   void look_at(std::uint32_t reader) {
-    const auto& accesses = all_.transactions()[reader].accesses;
-    for (std::size_t i = 0; i < accesses.size(); ++i) {
-      const Access& a = accesses[i];
-      if (a.does != Does::read) continue;
-      const std::size_t before = previous(accesses, i);
-      const bool own = std::any_of(accesses.begin(), accesses.begin() + static_cast<std::ptrdiff_t>(i),
-                                   [&](const Access& earlier) { return earlier.key == a.key && earlier.does != Does::read; });
-      if (before != i && !repeats(accesses, before, i)) report(Phenomenon::not_repeatable, {reader}, a);
-      look_at_values(reader, a, own);
-      if (own) continue;
-      const Value seen = a.values.empty() || a.values.back() == initial_[a.key] ? kInitial : a.values.back();
-      if (seen != kInitial && all_.written()[seen].twice) continue;
-      Version& version = versions_[a.key][seen];
-      if (version.readers.empty() || version.readers.back() != reader) {
-        version.readers.push_back(reader);
-        if (a.by_scan) version.scanners.insert(reader);
-      }
-      if (!a.by_scan) version.scanners.erase(reader);
-      const bool writes = std::any_of(accesses.begin() + static_cast<std::ptrdiff_t>(i), accesses.end(),
-                                      [&](const Access& later) { return later.key == a.key && later.does != Does::read; });
-      if (writes && (version.followers.empty() || version.followers.back() != reader)) version.followers.push_back(reader);
-    }
-  }
-
-  // The previous access to the same key, or this one if there is none.
-  static std::size_t previous(const std::vector<Access>& accesses, std::size_t i) {
-    for (std::size_t before = i; before > 0; --before)
-      if (accesses[before - 1].key == accesses[i].key) return before - 1;
-    return i;
-  }
-
-  // Whether a read returns what its own transaction last read or wrote.
-  static bool repeats(const std::vector<Access>& accesses, std::size_t before, std::size_t now) {
-    const Access& last = accesses[before];
-    const auto& found = accesses[now].values;
-    if (last.does != Does::append) return found == last.values;
-    if (found.empty() || found.back() != last.values[0]) return false;
-    const std::size_t earlier = previous(accesses, before);
-    if (earlier == before) return true;  // It did not know the rest of the list.
-    Access rest{Does::read, last.key, {found.begin(), found.end() - 1}};
-    if (accesses[earlier].does != Does::append) return rest.values == accesses[earlier].values;
-    return !rest.values.empty() && rest.values.back() == accesses[earlier].values[0];
-  }
-
-  void look_at_values(std::uint32_t reader, const Access& a, bool own) {
-    const bool list = all_.keys()[a.key].is_list;
-    const auto& order = orders_[a.key];
-    for (std::size_t i = 0; i < a.values.size(); ++i) {
-      const auto& written = all_.written()[a.values[i]];
-      if (list && (a.values[i] != order[i] || place_[a.values[i]] != i)) report(Phenomenon::incompatible_order, {reader}, a);
-      if (written.writer == kNobody) {
-        if (a.values[i] != initial_[a.key]) report(Phenomenon::unwritten_read, {reader}, a);
+    std::map<std::uint32_t, OwnView> views;  // By key.
+    for (const Access& a : all_.transactions()[reader].accesses) {
+      OwnView& view = views[a.key];
+      if (a.does == Does::read) {
+        look_at_read(reader, a, view);
         continue;
       }
-      if (written.twice || written.writer == reader) continue;
-      if (all_.transactions()[written.writer].failed()) report(Phenomenon::aborted_read, {reader, written.writer}, a);
-      else if (i + 1 == a.values.size() && !own && !written.last)
-        report(Phenomenon::intermediate_read, {reader, written.writer}, a);
+      if (view.writes.empty() && view.version != nullptr) view.version->followers.push_back(reader);
+      if (a.does == Does::write) view.writes.clear();
+      view.writes.push_back(a.values.front());
     }
   }
 
-  void report(Phenomenon phenomenon, std::vector<std::uint32_t> transactions, const Access& read) {
-    const auto same = [&](const Anomaly& one) { return one.phenomenon == phenomenon; };
-    if (std::any_of(found_.anomalies.begin(), found_.anomalies.end(), same)) return;
-    found_.anomalies.push_back({phenomenon, std::move(transactions), {}, "read " + check::shown(all_.keys()[read.key].name)});
+  void look_at_read(std::uint32_t reader, const Access& read, OwnView& view) {
+    const bool list = all_.keys()[read.key].is_list;
+    check_writers(reader, read);
+    std::vector<Value> values = list ? without_aborted(read.values) : read.values;
+    if (list) check_order(reader, read, values);
+
+    // What is left without the transaction's own writes is a version that others have made.
+    const auto [own, rest] = std::mismatch(view.writes.rbegin(), view.writes.rend(), values.rbegin(), values.rend());
+    if (own != view.writes.rend()) return report(Phenomenon::internal, {reader}, "did not find its own write in", read);
+    if (!list && !view.writes.empty()) return;
+    values.erase(rest.base(), values.end());
+    if (view.external && *view.external != values) report(Phenomenon::not_repeatable, {reader}, "reread", read);
+    view.external = values;
+
+    const auto is_own = [&](Value value) { return writer(value) == reader && !all_.written()[value].twice; };
+    if (std::ranges::any_of(values, is_own))
+      return report(Phenomenon::future_read, {reader}, "read its own later write of", read);
+    const Value seen = values.empty() || values.back() == initial_[read.key] ? kInitial : values.back();
+    if (seen != kInitial && all_.written()[seen].twice) return;
+    if (writer(seen) != kNobody && !all_.written()[seen].last)
+      report(Phenomenon::intermediate_read, {reader, writer(seen)}, "read", read);
+
+    Version& version = versions_[read.key][seen];
+    if (version.readers.empty() || version.readers.back() != reader) {
+      version.readers.push_back(reader);
+      if (read.by_scan) version.scanners.insert(reader);
+    }
+    if (!read.by_scan) version.scanners.erase(reader);
+    view.version = &version;
+  }
+
+  void check_writers(std::uint32_t reader, const Access& read) {
+    for (const Value value : read.values) {
+      const std::uint32_t by = all_.written()[value].writer;
+      if (by == kNobody && value != initial_[read.key]) report(Phenomenon::unwritten_read, {reader}, "read", read);
+      if (is_aborted(value)) report(Phenomenon::aborted_read, {reader, by}, "read", read);
+    }
+  }
+
+  // A list must be a prefix of the longest read, and have each transaction's elements in the order in which it appended them.
+  void check_order(std::uint32_t reader, const Access& read, const std::vector<Value>& list) {
+    for (std::uint32_t i = 0; i < list.size(); ++i) {
+      const Value previous = all_.written()[list[i]].previous;
+      if (place_[list[i]] == i && (previous == kInitial || place_[previous] < i)) continue;
+      if (std::ranges::count(list, list[i]) > 1) return report(Phenomenon::duplicate_elements, {reader}, "read", read);
+      return report(Phenomenon::incompatible_order, {reader}, "read", read);
+    }
+  }
+
+  void report(Phenomenon phenomenon, std::vector<std::uint32_t> transactions, const char* verb, const Access& read) {
+    if (std::ranges::count(found_.anomalies, phenomenon, &Anomaly::phenomenon) > 0) return;
+    found_.anomalies.push_back(
+        {phenomenon, std::move(transactions), {}, verb + (" " + check::shown(all_.keys()[read.key].name))});
   }
 
   void depend(std::uint32_t from, std::uint32_t to, Order order, std::uint32_t key, bool phantom = false) {
@@ -135,8 +168,7 @@ class Inference {
     // Definite appends that appear in no read came after all those that do.
     std::vector<std::uint32_t> unread;
     for (const auto& [text, value] : all_.keys()[key].values)
-      if (place_[value] == kNobody && writer(value) != kNobody && all_.transactions()[writer(value)].committed())
-        unread.push_back(writer(value));
+      if (place_[value] == kNobody && writer(value) != kNobody && took_effect_[writer(value)]) unread.push_back(writer(value));
     std::sort(unread.begin(), unread.end());
     unread.erase(std::unique(unread.begin(), unread.end()), unread.end());
     for (std::size_t i = 1; i < order.size(); ++i) depend(writer(order[i - 1]), writer(order[i]), Order::ww, key);
@@ -174,7 +206,7 @@ class Inference {
     std::vector<std::uint32_t> first = versions_[key].at(kInitial).followers;
     for (const auto& [text, value] : all_.keys()[key].values) {
       const std::uint32_t one = writer(value);
-      if (one == kNobody || all_.written()[value].twice || !all_.transactions()[one].committed()) continue;
+      if (one == kNobody || all_.written()[value].twice || !took_effect_[one]) continue;
       const auto& accesses = all_.transactions()[one].accesses;
       const auto access = std::find_if(accesses.begin(), accesses.end(), [&](const Access& a) { return a.key == key; });
       if (access->does != Does::read) first.push_back(one);
@@ -195,6 +227,7 @@ class Inference {
   static constexpr std::size_t kMostEdges = 20'000'000;  // About 300 MB. Beyond it, cycles may be missed, but none is invented.
   const Observations& all_;
   Dependencies found_;
+  std::vector<bool> took_effect_;                   // By transaction.
   std::vector<Value> initial_;                      // By key.
   std::vector<std::vector<Value>> orders_;          // By key, for lists.
   std::vector<std::uint32_t> place_;                // By value: its position in its list; kNobody: in none.

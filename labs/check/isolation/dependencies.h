@@ -2,6 +2,7 @@
 //
 // For a list, the longest read gives the order of all its elements. For a register, the order of two writes is unknown unless one
 // writer had read the other's value, or a transaction read the initial value; only those orders are used.
+// So the inference is complete only if every append is read, and every write of a register follows a read of it.
 #pragma once
 #include <string>
 #include <vector>
@@ -11,20 +12,27 @@
 
 namespace isolation {
 
-// Named as in the literature, worst first. From the third on, each is permitted by some weaker isolation level.
+// Named as by Elle, worst first. Each group is the first that a stronger isolation level excludes: see excluded_by().
 enum class Phenomenon : std::uint8_t {
-  incompatible_order,  // Two reads of a list disagree on the order, or one saw an element twice.
-  dirty_write,         // G0
+  incompatible_order,  // Reads of a list disagree on the order, with each other or with the transaction that appended.
+  duplicate_elements,  // A list has an element twice.
   unwritten_read,      // It read a value that was never written.
-  aborted_read,        // G1a
-  intermediate_read,   // G1b
-  circular_flow,       // G1c
-  not_repeatable,      // It rereads a key and does not find what it had read or written.
+  dirty_write,         // G0
+
+  aborted_read,       // G1a
+  intermediate_read,  // G1b
+  future_read,        // It read what it wrote only later.
+  internal,           // It did not read what it had written.
+  circular_flow,      // G1c
+
+  not_repeatable,  // It read a key twice, and saw two states of other transactions' writes.
   lost_update,
-  read_skew,     // G-single
-  long_fork,     // Several rw, no two in a row
+  read_skew,  // G-single
+  long_fork,  // Several rw, no two in a row
+
   write_skew,    // G2-item
   phantom_skew,  // G2, and not G2-item: the cycle needs a key that a scan did not find.
+
   realtime_dirty_write,
   realtime_circular_flow,
   realtime_read_skew,
@@ -33,22 +41,25 @@ enum class Phenomenon : std::uint8_t {
   realtime_phantom_skew,
 };
 constexpr auto names(Phenomenon) {
-  return std::array<std::string_view, 18>{"incompatible order",
-                                          "dirty write (G0)",
+  return std::array<std::string_view, 21>{"incompatible-order",
+                                          "duplicate-elements",
                                           "unwritten read",
+                                          "dirty write (G0)",
                                           "aborted read (G1a)",
                                           "intermediate read (G1b)",
+                                          "future-read",
+                                          "internal",
                                           "circular flow (G1c)",
-                                          "non-repeatable read",
+                                          "non-repeatable read (internal)",
                                           "lost update",
                                           "read skew (G-single)",
-                                          "long fork",
+                                          "long fork (G-nonadjacent)",
                                           "write skew (G2-item)",
                                           "write skew with phantoms (G2)",
                                           "G0-realtime",
                                           "G1c-realtime",
                                           "G-single-realtime",
-                                          "long-fork-realtime",
+                                          "G-nonadjacent-realtime",
                                           "G2-item-realtime",
                                           "G2-realtime"};
 }

@@ -120,6 +120,8 @@ Report report_of(const check::History& history) {
         report.unclear = "several transactions wrote the same value to " + check::shown(key.name) +
                          ", so it is unclear which of them a read saw";
   if (seen.scans_left_out() && report.unclear.empty()) report.unclear = "the scans cover too many keys to check all of them";
+  if (std::ranges::none_of(seen.transactions(), &Transaction::committed))
+    report.unclear = "no transaction committed, so there is nothing to check";
   const Graph graph(static_cast<std::uint32_t>(seen.transactions().size()), std::move(found.edges));
   find_cycles(seen, graph, report);
   std::stable_sort(report.anomalies.begin(), report.anomalies.end(),

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace isolation {
 namespace {
@@ -132,17 +133,21 @@ Value Observations::value(std::uint32_t key, const std::string& text) {
 }
 
 void Observations::written_by(std::uint32_t writer, std::uint64_t line) {
-  const auto& accesses = transactions_[writer].accesses;
-  for (auto access = accesses.begin(); access != accesses.end(); ++access) {
-    if (access->does == Does::read) continue;
-    Written& written = written_[access->values.front()];
-    if (written.writer != kNobody && access->does == Does::append)
-      check::bad_line(line, "the same value is appended twice to " + check::shown(keys_[access->key].name) +
+  std::map<std::uint32_t, Value> latest;  // By key.
+  for (const Access& access : transactions_[writer].accesses) {
+    if (access.does == Does::read) continue;
+    const Value value = access.values.front();
+    Written& written = written_[value];
+    if (written.writer != kNobody && access.does == Does::append)
+      check::bad_line(line, "the same value is appended twice to " + check::shown(keys_[access.key].name) +
                                 ", so it is unclear which append a read saw");
     written.twice = written.twice || (written.writer != kNobody && written.writer != writer);
     written.writer = writer;
-    written.last = std::none_of(access + 1, accesses.end(),
-                                [&](const Access& later) { return later.does != Does::read && later.key == access->key; });
+    if (const auto [before, first] = latest.emplace(access.key, value); !first) {
+      written.previous = std::exchange(before->second, value);
+      written_[written.previous].last = false;
+    }
+    written.last = true;
   }
 }
 

@@ -41,8 +41,9 @@ class Observations {
  public:
   struct Written {
     std::uint32_t writer = kNobody;
-    bool last = true;    // Its writer did not write the key again.
-    bool twice = false;  // Written more than once, so a read does not identify the writer.
+    Value previous = kInitial;  // Its writer's previous write of the key, if any.
+    bool last = true;           // Its writer did not write the key again.
+    bool twice = false;         // Written more than once, so a read does not identify the writer.
   };
   struct Key {
     std::string name;

@@ -289,7 +289,7 @@ TEST(HistoryFile, TheFirstReadDeterminesARegistersInitialValue) {
 }
 
 TEST(HistoryFile, AWrongTransactionIsRefusedWithItsLine) {
-  for (const char* bad : {"3", "[:read :x nil]", "[[:raed :x nil]]", "[[:read :x]]", "[[:read [:x] nil]]"})
+  for (const char* bad : {"3", "[:read :x nil]", "[[:raed :x nil]]", "[[:read :x]]", "[[:write :x [1]]]"})
     EXPECT_EQ(error(kWrite + txn(0, "invoke", bad)), "line 3: expected a transaction such as [[:read :x nil] [:write :y 2]]")
         << bad;
 }

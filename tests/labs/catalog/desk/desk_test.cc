@@ -3,6 +3,8 @@
 
 #include "labs/catalog/desk/anomalies.h"
 #include "labs/check/isolation/isolation.h"
+#include "mechanisms/core/rng.h"
+#include "tests/support/trials.h"
 
 namespace {
 
@@ -67,10 +69,47 @@ TEST(Desk, EveryAnomalyHappensAtTheLevelsThatPermitItAndAtNoOther) {
 }
 
 // The checker, which knows nothing of these scripts, names the same anomalies.
+// What each of kLevels guarantees.
+constexpr std::array kPromises{check::Promise::read_uncommitted, check::Promise::read_committed,
+                               check::Promise::snapshot_isolation, check::Promise::strict_serializable,
+                               check::Promise::strict_serializable};
+
+std::string random_script(std::size_t transactions, core::Rng& rng) {
+  std::string text = rng.chance(0.5) ? "given x 10\n" : "";
+  for (int i = 0; i < 7; ++i) {
+    const std::string key = rng.chance(0.7) ? "x" : "y";
+    const std::array steps{"get " + key, "get " + key, "add " + key + " 1",
+                           "put " + key + " " + std::to_string(11 + rng.below(2))};
+    text += name_of(rng.below(transactions)) + " " + steps[rng.below(steps.size())] + "\n";
+  }
+  for (std::size_t who = 0; who < transactions; ++who) text += name_of(who) + " commit\n";
+  return text;
+}
+
+TEST(Desk, ALoneTransactionShowsNoAnomaly) {
+  core::Rng rng(1);
+  for (int i = 0; i < 40; ++i) {
+    const std::string text = i == 0 ? "T1 add x 1\nT1 get x\nT1 put x 12\nT1 commit\n" : random_script(1, rng);
+    for (const auto& level : kLevels)
+      ASSERT_TRUE(isolation::report_of(run(read_script(text), level).history).anomalies.empty()) << level.name << "\n" << text;
+  }
+}
+
+TEST(Desk, NoRandomScriptShowsAnAnomalyThatItsLevelExcludes) {
+  core::Rng rng(2);
+  for (std::uint64_t i = 0; i < trials(100, 10'000); ++i) {
+    const std::string text = random_script(3, rng);
+    for (std::size_t level = 0; level < kLevels.size(); ++level) {
+      const Result result = run(read_script(text), kLevels[level]);
+      const auto report = isolation::report_of(result.history);
+      const auto* const broken = isolation::broken_by(report, kPromises[level]);
+      ASSERT_TRUE(broken == nullptr) << kLevels[level].name << ": " << isolation::words(result.history, report, *broken) << "\n"
+                                     << text;
+    }
+  }
+}
+
 TEST(Desk, TheCheckerOfIsolationLevelsAgrees) {
-  using check::Promise;
-  constexpr std::array kPromises{Promise::read_uncommitted, Promise::read_committed, Promise::snapshot_isolation,
-                                 Promise::strict_serializable, Promise::strict_serializable};
   for (const Anomaly& anomaly : anomalies()) {
     const Script script = read_script(anomaly.script);
     for (std::size_t i = 0; i < kLevels.size(); ++i) {

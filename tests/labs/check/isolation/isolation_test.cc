@@ -140,7 +140,7 @@ TEST(Isolation, AReaderCanMakeTwoOthersUnserializable) {
 
 TEST(Isolation, ATransactionThatReadsAKeyAgainFindsTheSame) {
   EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x nil] [:r :x [1]]"})).front(), Phenomenon::not_repeatable);
-  EXPECT_EQ(phenomena(together({"[:w :x 1] [:r :x nil]"})), All{Phenomenon::not_repeatable});
+  EXPECT_EQ(phenomena(together({"[:w :x 1] [:r :x nil]"})), All{Phenomenon::internal});
   EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x nil] [:append :x 2] [:r :x [1 2]]"})).front(),
             Phenomenon::not_repeatable);
   EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x [1]] [:append :x 2] [:append :x 3] [:r :x [1 2 3]]"})), All{});
@@ -149,8 +149,47 @@ TEST(Isolation, ATransactionThatReadsAKeyAgainFindsTheSame) {
 TEST(Isolation, ReadsThatNoOrderOfAListExplains) {
   EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:append :x 2]", "[:r :x [1]]", "[:r :x [2 1]]"})).front(),
             Phenomenon::incompatible_order);
-  EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x [1 1]]"})).front(), Phenomenon::incompatible_order) << "done twice";
+  EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x [1 1]]"})).front(), Phenomenon::duplicate_elements);
   EXPECT_EQ(phenomena(together({"[:append :x 1]", "[:r :x [7]]"})).front(), Phenomenon::unwritten_read);
+}
+
+TEST(Isolation, ATransactionCannotReadItsOwnFuture) {
+  for (const char* steps : {"[:r :x [1]] [:append :x 1]", "[:r :x 1] [:w :x 1]", "[:append :x 1] [:r :x [2 1]] [:append :x 2]"}) {
+    EXPECT_EQ(phenomena(together({steps})).back(), Phenomenon::future_read) << steps;
+    EXPECT_EQ(check::judge(together({steps}), Promise::read_committed, check::Model::list_append).answer, Answer::broken);
+  }
+}
+
+TEST(Isolation, AReadAfterItsOwnWriteStillDependsOnOthers) {
+  const History intermediate = together({"[:append :x 2] [:append :x 3]", "[:append :x 1] [:r :x [2 1]]"});
+  EXPECT_EQ(std::ranges::count(phenomena(intermediate), Phenomenon::intermediate_read), 1);
+  EXPECT_EQ(level(together({"[:append :x 2] [:append :x 3]", "[:append :x 1] [:r :x [1 2]]"})), "read-uncommitted");
+  EXPECT_EQ(phenomena(together({"[:append :x 1] [:r :y [1]]", "[:append :y 1] [:append :x 2] [:r :x [1 2]]"})),
+            All{Phenomenon::circular_flow});
+}
+
+TEST(Isolation, TheAppendsOfATransactionKeepTheirOrder) {
+  for (const char* read : {"[:r :x [2 1]]", "[:r :x [2]]"})
+    EXPECT_EQ(phenomena(together({"[:append :x 1] [:append :x 2]", read})).front(), Phenomenon::incompatible_order) << read;
+}
+
+TEST(Isolation, WithoutACommitNothingIsDecided) {
+  const History h = together({"[:append :x 1]", "[:r :x nil]"}, {"fail", "fail"});
+  EXPECT_EQ(check::judge(h, Promise::serializable, check::Model::list_append).answer, Answer::unknown);
+}
+
+TEST(Isolation, EllesFilesNeedNoFunctionProcessOrInvocation) {
+  const auto level_of = [](const char* text) { return level(check::read_history(text)); };
+  EXPECT_EQ(level_of("{:type :invoke :value [[:append 1 1]]} {:type :ok :value [[:append 1 1]]}"
+                     "{:type :invoke :value [[:r 1 nil]]} {:type :ok :value [[:r 1 nil]]}"),
+            "serializable");
+  EXPECT_EQ(level_of("{:process 0 :type :ok :value [[:append 1 1]]} {:process 0 :type :ok :value [[:r 1 nil]]}"),
+            "strict-serializable")
+      << "without invocations, nothing is known about real time";
+  EXPECT_EQ(level_of("{:type :fail :value [[:append 1 1]]} {:type :ok :value [[:r 1 [1]]]}"), "read-uncommitted");
+  EXPECT_EQ(level_of("{:type :ok :value [[:r [0 :a] nil] [:w [0 :b] 1]]} {:type :ok :value [[:r [0 :b] nil] [:w [0 :a] 1]]}"),
+            "snapshot-isolation")
+      << "keys may be vectors";
 }
 
 TEST(Isolation, RealTimeOnlyMattersToStrictSerializability) {
