@@ -16,7 +16,10 @@
 #include "app/cli/table.h"
 #include "app/version.h"
 #include "labs/catalog/fuzz_targets.h"
+#include "labs/catalog/labs.h"
+#include "labs/guide/runner.h"
 #include "labs/record/run_file.h"
+#include "labs/world/simulated.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -74,6 +77,14 @@ void save(const std::string& folder, std::uint64_t seed, const std::string& text
   std::cout << "saved; to run it: faultline run " << shell_word(path) << "\n";
 }
 
+bool fails_as_a_lab(const std::string& text) {
+  const guide::Lab lab = guide::read_lab("found", text, catalog::all_kinds());
+  world::SimulatedWorld world(lab.system, lab.seed);
+  guide::Facts facts(world.nodes());
+  world.listen(&facts);
+  return !guide::run_lab(lab, world, facts, {}).passed();
+}
+
 void report(const check::Plan& plan, const check::Run& run, const FuzzArguments& a) {
   std::cout << "\nseed " << plan.seed << ": " << check::failure_text(run) << ": " << run.reason << "\n";
   std::cout << "again: faultline fuzz " << a.mechanism << " --seeds " << plan.seed;
@@ -83,6 +94,10 @@ void report(const check::Plan& plan, const check::Run& run, const FuzzArguments&
   if (run.failure == Failure::not_deterministic) return;
   const check::Plan shortest = check::shrink(plan, run);
   const std::string text = check::plan_text(shortest, check::run_plan(shortest));
+  if (!fails_as_a_lab(text)) {
+    std::cout << "A lab cannot express this failure. Use the command above to repeat it.\n";
+    return;
+  }
   std::cout << "The shortest script that reproduces it, as a lab:\n\n";
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) std::cout << (line.empty() ? "" : "    ") << line << "\n";

@@ -340,7 +340,9 @@ std::string plan_text(const Plan& plan, const Run& run) {
   out += "```\n\n```until\n";
   if (run.failure == Run::Failure::not_alive) {
     if (plan.draw.unserved.empty()) out += "ops ok > 0\n";
-    for (const auto& role : plan.draw.unserved) out += "count(" + role + ") == 0\n";
+    // As in run_plan(), a moment without the role is not a recovery.
+    const std::string hold = core::text(plan.draw.converge / kSlices * kServedSlices);
+    for (const auto& role : plan.draw.unserved) out += "count(" + role + ") == 0 for " + hold + "\n";
     out += "elapsed <= " + core::text(plan.draw.converge) + "\n";
   } else {
     out += "elapsed >= " + core::text(run.ended - plan.draw.safety) + "\n";

@@ -53,6 +53,7 @@ check::Draw draw_feed(core::Rng& rng, const std::vector<std::string>& flaws) {
   for (const std::string strategy : {"push", "pull", "hybrid"})
     draw.faults.insert(draw.faults.end(), {{"set feed.strategy=" + strategy, ""}, {"tell F1 post 0", ""}});
   draw.unserved = {"backlogged"};
+  draw.converge = std::chrono::seconds(60);  // Each post of the celebrity is up to half a second of inbox writes.
   return draw;
 }
 

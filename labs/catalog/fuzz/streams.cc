@@ -49,8 +49,9 @@ check::Draw draw_sampling(core::Rng& rng, const std::vector<std::string>& flaws)
   const world::Group collector{"collector", find_kind("trace-collector"), 1, {}, {}};
   check::Draw draw = draw_of({services, collector}, std::chrono::milliseconds(200), rng, flaws);
   draw.unserved = {"waiting"};
+  // The first service never falls silent: without any requests, the collector is right to wait.
   draw.faults.insert(draw.faults.end(), {{"crash C1", "restart all"},
-                                         {"set $ rate=0", "set $ rate=5000"},
+                                         {"set 2 3 rate=0", "set $ rate=5000"},
                                          {"set $ stalled=1", ""},
                                          {"set $ method=tail", "set $ method=reservoir"}});
   return draw;

@@ -175,10 +175,15 @@ std::string QueueInvariants::after(std::span<const Queue* const> all, std::size_
   if (accepted - known.finished != node.jobs().size())
     return "No job is lost: " + std::to_string(accepted) + " jobs were accepted and " + std::to_string(known.finished) +
            " finished, and there are " + std::to_string(node.jobs().size());
+  // Timers measure elapsed time, so a deadline from before the clock was set says nothing about the present clock.
+  const std::uint64_t times_set = truth.times_set(node.id());
+  if (std::exchange(known.times_set, times_set) != times_set) known.old_deadlines = node.hidden();
   const core::Time now = truth.clock(node.id());
-  for (const auto& [job, back] : node.hidden())
-    if (now > back + std::chrono::milliseconds(1))
+  for (const auto& [job, back] : node.hidden()) {
+    const auto old = known.old_deadlines.find(job);
+    if (now > back + std::chrono::milliseconds(1) && (old == known.old_deadlines.end() || old->second != back))
       return "Redelivery: job " + std::to_string(job) + " is hidden for longer than the visibility timeout";
+  }
   for (const auto& [job, back] : node.hidden())
     if (node.jobs().at(job).attempts > node.max_attempts())
       return "Bounded attempts: job " + std::to_string(job) + " is tried for the " +

@@ -182,7 +182,9 @@ class QueueInvariants {
   struct Known {
     JobId accepted = 0;
     std::uint64_t finished = 0;
-    std::uint64_t seen = 0;  // Its finished() at the last check.
+    std::uint64_t seen = 0;                     // Its finished() at the last check.
+    std::uint64_t times_set = 0;                // Of its clock, likewise.
+    std::map<JobId, core::Time> old_deadlines;  // Its hidden jobs when the clock was last set.
   };
   std::vector<Known> known_;
 };

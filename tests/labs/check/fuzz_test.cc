@@ -211,6 +211,15 @@ TEST(Fuzz, ALivenessFailureIsShrunkAndReproducedAsALab) {
   EXPECT_FALSE(run_lab_text(check::plan_text(shortest, run)).passed());
 }
 
+// The collector still has its last estimate when everything heals, and is left without one only later.
+TEST(Fuzz, ALivenessFailureThatBeginsAfterHealingIsReproducedAsALab) {
+  Plan plan = check::make_plan(*catalog::find_fuzz_target("sampling"), 707246, {});
+  plan.script = {{plan.draw.safety - std::chrono::milliseconds(990), world::parse_command("set services rate=0")}};
+  const check::Run run = check::run_plan(plan);
+  ASSERT_EQ(run.failure, Failure::not_alive);
+  EXPECT_FALSE(run_lab_text(check::plan_text(plan, run)).passed());
+}
+
 // The search skips commands that have no target, such as `resume all` when no node is paused. So must its lab.
 TEST(Fuzz, ASavedLabPassesOnceTheBugIsGone) {
   Plan plan = nobody_can_win();

@@ -19,7 +19,8 @@ TEST(NtpFuzz, ANodeThatNeverLearnsTheTimeIsReportedAsNotAlive) {
   const check::Run run = check::run_plan(plan);
   EXPECT_EQ(run.failure, Failure::not_alive);
   EXPECT_NE(run.reason.find("a node was still unsynchronised or adrift"), std::string::npos) << run.reason;
-  EXPECT_NE(check::plan_text(plan, run).find("count(unsynchronised) == 0\ncount(adrift) == 0\n"), std::string::npos);
+  EXPECT_NE(check::plan_text(plan, run).find("count(unsynchronised) == 0 for "), std::string::npos);
+  EXPECT_NE(check::plan_text(plan, run).find("count(adrift) == 0 for "), std::string::npos);
 }
 
 }  // namespace

@@ -147,6 +147,12 @@ TEST(WorkQueue, AnIdleWorkerAcceptsAJobThatCrossedItsNextRequest) {
       s.run("wait 999ms; tell P1 send k a; wait 1s").shows("gained(queue_done_total) == 1; sum(queue_dead_letters) == 0"));
 }
 
+TEST(WorkQueue, AClockThatJumpsIsNoViolationAndHidesNone) {
+  Scenario s({"queue queue 1 visibility_timeout=500ms", "producers producer 1 >queue", "workers worker 2 >queue work=100ms"});
+  EXPECT_TRUE(s.run("wait 1s; jump queue +1s; wait 1s; jump queue -3s; wait 1s; jump queue +1h; wait 1s").shows("no violation"));
+  EXPECT_TRUE(s.run("set queue.flaw.forget_timeout=on; wait 300ms; crash workers; wait 2s").shows("violation /Redelivery/"));
+}
+
 TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
   Scenario s({"queue queue 1", "normal producer 1 >queue", "urgent producer 1 >queue urgent=1 active=off",
               "workers worker 1 >queue work=1ms"});
