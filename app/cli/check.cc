@@ -11,6 +11,7 @@
 #include "app/cli/plain.h"
 #include "labs/check/isolation/isolation.h"
 #include "labs/check/messages/messages.h"
+#include "labs/check/object.h"
 #include "labs/check/promise.h"
 #include "labs/check/read_history.h"
 #include "labs/record/open_run.h"
@@ -44,8 +45,6 @@ check::History history_of(const std::string& path) {
     if (e.kind == record::EventKind::command && check::says_quiet({reinterpret_cast<const char*>(body.data()), body.size()}))
       history.quiet();
   });
-  // Most likely a lab without clients. An empty history proves nothing.
-  if (history.operations().empty()) throw check::BadHistory("it contains no operations");
   return history;
 }
 
@@ -107,11 +106,14 @@ Json json_of(const check::History& history, check::Promise promise, const check:
 
 int check(const CheckArguments& a) {
   try {
-    const check::Model model = check::model_of(a.model);
-    const char* const usual = check::is_transactional(model) ? "isolation" : "linearizable";
-    auto promises = check::promises_of(a.promises.empty() ? usual : a.promises);
+    // A mistake in the options is reported before the file is read.
+    check::Model model = check::model_of(a.model.empty() ? "kv" : a.model);
+    auto promises = check::promises_of(a.promises.empty() ? "linearizable" : a.promises);
     const check::History history = history_of(a.path);
-    if (a.promises == "all") promises = check::promises_for(history);
+    if (a.model.empty()) model = check::model_of(history).value_or(model);
+    if (a.promises.empty() && check::is_transactional(model)) promises = check::promises_of("isolation");
+    if (a.promises == "all" && (check::is_transactional(model) || check::has_messages(history)))
+      promises = check::promises_for(history);
     if (a.promises.empty() && check::has_messages(history)) {
       promises = check::promises_for(history);
       if (!history.quiet_since()) std::erase(promises, check::Promise::caught_up);
@@ -124,13 +126,18 @@ int check(const CheckArguments& a) {
     check::Limits limits;
     limits.time = std::chrono::seconds(a.seconds);
     bool broken = false, unknown = false;
-    Json json{{"format", kJsonFormat},      {"history", a.path},
-              {"model", a.model},           {"operations", history.operations().size()},
-              {"events", history.events()}, {"answer", ""},
+    Json json{{"format", kJsonFormat},
+              {"history", a.path},
+              {"model", check::model_names()[static_cast<std::size_t>(model)]},
+              {"operations", history.operations().size()},
+              {"events", history.events()},
+              {"answer", ""},
               {"promises", Json::array()}};
     for (const check::Promise promise : promises) {
-      const check::Verdict verdict = check::is_isolation_level(promise) ? isolation::verdict_of(history, *anomalies, promise)
-                                                                        : check::judge(history, promise, model, limits);
+      check::Verdict verdict = check::is_isolation_level(promise) ? isolation::verdict_of(history, *anomalies, promise)
+                                                                  : check::judge(history, promise, model, limits);
+      // Most likely a lab without clients. An empty history proves nothing.
+      if (history.operations().empty() && record::is_run_file(a.path)) verdict.answer = Answer::unknown;
       broken = broken || verdict.answer == check::Verdict::Answer::broken;
       unknown = unknown || verdict.answer == check::Verdict::Answer::unknown;
       if (a.json) json["promises"].push_back(json_of(history, promise, verdict));

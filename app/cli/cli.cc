@@ -300,7 +300,8 @@ void add_others(CLI::App& app, Words& w) {
       ->type_name("PROMISES");
   check
       ->add_option("--model", w.check.model,
-                   "register, cas-register, kv, mutex, multi-register; for transactions list-append, rw-register")
+                   "register, cas-register, kv, mutex, multi-register; for transactions list-append, rw-register.\n"
+                   "Default: the one that fits the operations")
       ->type_name("MODEL");
   check->add_flag("--json", w.check.json, "Output JSON: a verdict per guarantee, with the operations that prove it");
   check->add_flag("--dot", w.check.dot, "Print each anomaly's transactions as a Graphviz graph");

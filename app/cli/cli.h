@@ -69,7 +69,7 @@ int sql(const SqlArguments& arguments);
 std::string sql_guide();
 
 struct CheckArguments {
-  std::string path, model = "kv", promises;  // No promises: the model's defaults.
+  std::string path, model, promises;  // No model: the one that fits the operations. No promises: the model's defaults.
   std::uint64_t seconds = 60;
   bool json = false, dot = false;
 };

@@ -272,6 +272,7 @@ int run_checked(const RunArguments& given) {
     const int verdict = print_attempt(*challenge, attempt), kept = store ? finish(*store, recording) : kValid;
     return kept != kValid ? kept : verdict;
   }
+  if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
   print_steps(result);
   if (!result.violation.empty())
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ") << plain(result.violation)
@@ -281,7 +282,7 @@ int run_checked(const RunArguments& given) {
   print_verdict(a, result, recording.header());
   if (store)
     if (const int code = finish(*store, recording); code != kValid) return code;
-  if (result.stopped && !gateways) return kInterrupted;
+  if (result.stopped) return kInterrupted;
   return result.passed() ? kValid : kInvalid;
 }
 

@@ -357,8 +357,14 @@ std::map<std::string, std::vector<Action>> actions_by_key(const History& history
   return by_key;
 }
 
+const std::vector<std::string>& model_names() {
+  static const std::vector<std::string> all{"register",       "cas-register", "kv",         "mutex",
+                                            "multi-register", "list-append",  "rw-register"};
+  return all;
+}
+
 Model model_of(std::string_view name) {
-  const std::vector<std::string> known{"register", "cas-register", "kv", "mutex", "multi-register", "list-append", "rw-register"};
+  const std::vector<std::string>& known = model_names();
   for (std::size_t i = 0; i < known.size(); ++i)
     if (known[i] == name) return static_cast<Model>(i);
   const std::string near = core::nearest(name, known);
@@ -370,9 +376,10 @@ Model model_of(std::string_view name) {
 
 std::optional<Model> model_of(const History& history) {
   const auto& all = history.operations();
-  if (!all.empty() && std::all_of(all.begin(), all.end(), [](const Operation& o) { return o.function == "txn"sv; }))
-    return Model::multi_register;
-  for (const Model model : {Model::kv, Model::reg, Model::cas_register, Model::mutex, Model::multi_register}) {
+  // A transaction of a key-value store is `get a put b 2`; those that the isolation checker reads are in EDN.
+  const auto is_in_edn = [](const Operation& o) { return o.function == "txn"sv && o.value.starts_with('['); };
+  if (!all.empty() && std::ranges::all_of(all, is_in_edn)) return Model::list_append;
+  for (const Model model : {Model::kv, Model::reg, Model::cas_register, Model::mutex}) {
     const auto& functions = functions_of(model);
     const auto its = [&](const Operation& o) {
       return std::find(functions.begin(), functions.end(), o.function) != functions.end();

@@ -159,4 +159,7 @@ bool is_rich(const History& history, Model model);
 // The history's actions by key, in start order, omitting those that cannot matter.
 std::map<std::string, std::vector<Action>> actions_by_key(const History& history, Model model, Values& values, Work& work);
 
+// In the order of Model.
+const std::vector<std::string>& model_names();
+
 }  // namespace check

@@ -341,7 +341,10 @@ std::vector<Promise> promises_of(std::string_view text) {
   return all;
 }
 
-std::vector<Promise> promises_for(const History& history) { return promises_of(has_messages(history) ? "messages" : "all"); }
+std::vector<Promise> promises_for(const History& history) {
+  if (has_messages(history)) return promises_of("messages");
+  return promises_of(is_transactional(model_of(history).value_or(Model::kv)) ? "isolation" : "all");
+}
 
 std::string answer_text(Promise promise, Verdict::Answer answer) {
   if (answer == Answer::unknown) return "unknown";

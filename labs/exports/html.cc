@@ -330,9 +330,14 @@ class Page {
     auto others = check::promises_for(told_.history);
     std::erase_if(others, [&](const check::Promise one) { return std::find(told.begin(), told.end(), one) != told.end(); });
     judged(told.empty() ? "What clients could rely on" : "What else clients could rely on", others, *model);
-    constexpr std::string_view kModels[] = {"a register", "a register with compare and set", "a key-value store"};
-    paragraph("Their operations are checked against the model of " +
-              std::string(messages ? "a log of messages" : kModels[static_cast<std::size_t>(*model)]) + ".");
+    paragraph("Their operations are checked against the model of " + (messages ? "a log of messages" : model_text(*model)) + ".");
+  }
+
+  static std::string model_text(check::Model model) {
+    if (check::is_transactional(model)) return "a database with transactions";
+    if (model == check::Model::reg) return "a register";
+    if (model == check::Model::cas_register) return "a register with compare and set";
+    return model == check::Model::mutex ? "a lock" : "a key-value store";
   }
 
   void not_judged() {

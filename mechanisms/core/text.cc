@@ -12,8 +12,9 @@ struct Unit {
   std::string_view name;
   std::int64_t ns;
 };
-constexpr std::pair<std::string_view, std::uint64_t> kSizes[] = {{"KiB", 1 << 10}, {"MiB", 1 << 20},  {"GiB", 1 << 30},
-                                                                 {"kB", 1'000},    {"MB", 1'000'000}, {"GB", 1'000'000'000}};
+constexpr std::pair<std::string_view, std::uint64_t> kSizes[] = {
+    {"KiB", 1 << 10}, {"MiB", 1 << 20},  {"GiB", 1 << 30},      {"TiB", 1ULL << 40},
+    {"kB", 1'000},    {"MB", 1'000'000}, {"GB", 1'000'000'000}, {"TB", 1'000'000'000'000}};
 constexpr Unit kUnits[] = {
     {"ns", 1}, {"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
 

@@ -160,6 +160,16 @@ TEST(Run, KeepsTheRequestedSpeed) {
   EXPECT_LE(took, std::chrono::seconds(5));
 }
 
+TEST(Run, CtrlCIsTheNormalEndOfARunWithAGateway) {
+  const Folder folder;
+  program::How how;
+  how.output_file = folder / "output";
+  how.signal = SIGINT;
+  how.when = [&] { return has(program::text_of(folder / "output"), " open at "); };
+  EXPECT_EQ(faultline({"run", "raft-log-replication", "--world", "loopback", "--gateway", "resp"}, how).code, 0);
+  EXPECT_FALSE(has(program::text_of(folder / "output"), "not passed"));
+}
+
 TEST(Run, CtrlCShowsHowFarItGot) {
   const Folder folder;
   const std::string path = folder / "a.run";

@@ -242,8 +242,8 @@ TEST(Check, ARunWithoutOperationsProvesNothing) {
                                       "3\n```\n\n## Wait\n\n```until\nelapsed > 1s\n```\n");
   ASSERT_EQ(faultline({"run", lab, "--record", folder / "a.run"}).code, 0);
   const Ran ran = faultline({"check", folder / "a.run"});
-  EXPECT_EQ(ran.code, 65) << ran.out;
-  EXPECT_TRUE(has(ran.err, "it contains no operations")) << ran.err;
+  EXPECT_EQ(ran.code, 2) << ran.out << ran.err;
+  EXPECT_TRUE(has(ran.out, "no client operations")) << ran.out;
 }
 
 TEST(Fuzz, FindsNothingWithoutAFlawAndExitsWith0) {

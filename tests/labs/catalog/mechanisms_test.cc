@@ -46,4 +46,14 @@ TEST(Templates, EachServesItsClientsUnmodified) {
   }
 }
 
+TEST(Kinds, EverySettingTakesTheEndsOfItsOwnRange) {
+  for (const world::Kind* kind : catalog::kinds())
+    for (const core::SettingInfo& setting : kind->settings)
+      for (const std::string& bound : {setting.low, setting.high}) {
+        if (bound.empty() || setting.type == core::SettingInfo::Type::text) continue;
+        const std::string value = setting.type == core::SettingInfo::Type::span ? bound + ".." + bound : bound;
+        EXPECT_EQ(kind->check_setting(setting.name, value), "") << kind->name;
+      }
+}
+
 }  // namespace
