@@ -1,5 +1,4 @@
-// Where tests find the project's files and its program. Only paths.cc knows the folders, so that ccache can share every other
-// object between clones.
+// Where tests find the project's files and its program.
 #pragma once
 #include <string>
 
