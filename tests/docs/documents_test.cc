@@ -2,6 +2,7 @@
 // display, a real client or a compiler.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "tests/support/document.h"
