@@ -8,7 +8,7 @@ WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter
 TEST_PACKAGES=(libgtest-dev librapidcheck-dev libexpat1-dev)
 SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
   redis-tools curl wrk libmemcached-tools postgresql python3-kazoo zsh bash-completion man-db dpkg-dev file bind9-dnsutils
-  zookeeper kcat mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin)
+  zookeeper kcat python3-kafka mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin)
 FRESH_MACHINE_PACKAGES=(debootstrap xvfb imagemagick git)
 
 say() { printf '%s\n' "$*" >&2; }

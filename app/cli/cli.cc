@@ -186,7 +186,7 @@ void add_run(CLI::App& app, RunArguments& a) {
       ->type_name("N")
       ->check(takes<std::uint64_t>("a non-negative integer", 0))
       ->each([&a](const std::string&) { a.has_seed = true; });
-  run->add_option("--for", a.length, "Run until this time, such as 30s")
+  run->add_option("--for", a.length, "End the run at this time, such as 30s")
       ->type_name("TIME")
       ->check(takes<core::Duration>("a duration such as 30s", core::Duration(1)));
   repeated(run->add_option("--set", a.settings, "Override a setting: KIND.SETTING=VALUE (repeatable)"))->type_name("K=V");

@@ -161,7 +161,7 @@ record::RunHeader header_of(const RunArguments& a, const guide::Lab& lab, const 
 void stand_open(const RunArguments& a, guide::Lab& lab, guide::RunOptions& options) {
   if (a.world != "loopback") throw world::BadCommand("gateways need real sockets: add --world loopback");
   lab.steps.clear();
-  if (a.length.empty()) options.at_least = std::chrono::hours(24 * 365);
+  if (a.length.empty()) options.until = std::chrono::hours(24 * 365);
 }
 
 void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
@@ -230,7 +230,7 @@ int run_checked(const RunArguments& given) {
   guide::apply_settings(lab.system, a.settings);
   guide::RunOptions options;
   options.do_commands = !a.watch_only;
-  if (!a.length.empty()) core::parse(a.length, options.at_least);
+  if (!a.length.empty()) core::parse(a.length, options.until.emplace());
   if (!a.script.empty()) {
     options.script = read_script(a.script);
     // An empty script means that no commands should run.

@@ -61,6 +61,9 @@ void print_run(const record::Recording& recording, const std::string& path) {
   std::cout << origin(h) << "digest " << digest
             << (h.level == record::Level::bodies ? "" : "  level " + std::string(core::name_of(h.level))) << "\n"
             << (recording.began() ? "began " + window::wall_text(*recording.began()) + "\n\n" : "\n");
+  if (record::read_brief(path).unfinished)
+    std::cout << "not finished: this run is still being recorded, or its recording was cut short. The file ends at "
+              << seconds(recording.end().time_since_epoch()) << ".\n\n";
   for (const record::Gap& gap : recording.gaps()) std::cout << "gap: " << record::gap_text(gap) << "\n";
   if (!recording.gaps().empty()) std::cout << "\n";
   if (!facts.violation().empty()) std::cout << "violation: " << plain(facts.violation()) << "\n\n";

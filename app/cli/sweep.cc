@@ -54,7 +54,7 @@ sweep::Grid grid_of(const SweepArguments& a, const guide::Lab& lab) {
   grid.program = app::program_version();
   grid.lab = lab.name, grid.lab_text = lab.text;
   if (!read_range(a.seeds, grid.first_seed, grid.last_seed)) throw sweep::BadSweep("--seeds takes A..B, not `" + a.seeds + "`");
-  if (!a.length.empty()) core::parse(a.length, grid.at_least);
+  if (!a.length.empty()) core::parse(a.length, grid.until);
   for (const auto& setting : a.settings) grid.axes.push_back(sweep::read_axis(setting));
   return grid;
 }

@@ -122,8 +122,7 @@ std::string exact_time_text(core::Time at) {
 
 namespace {
 
-// Older runs have no timestamps.
-std::string stamp_words(const Event& event) { return event.stamp == 0 ? "" : "   Lamport " + std::to_string(event.stamp); }
+std::string stamp_words(const Event& event) { return "   Lamport " + std::to_string(event.stamp); }
 
 }  // namespace
 

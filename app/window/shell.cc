@@ -52,7 +52,8 @@ Shell::Shell(Outside outside)
   read_labs();
   if (!outside_.folders.data.empty())
     report_ = app::newest_crash_report(outside_.folders.data + "/crashes", preferences.report_seen);
-  canvas_.save = [this](const std::string& text, const SystemCanvas::Written& before) {
+  if (!outside_.folders.data.empty()) canvas_.kept = KeptDrafts(outside_.folders.data + "/drafts");
+  canvas_.save = [this](const std::string& text, const Saved& before) {
     const std::string path = save_lab(text, before);
     read_labs();
     return path;

@@ -92,7 +92,7 @@ class Shell {
   void compare(const std::vector<std::string>& paths);
   void keep_answer(const Answered& answered);
   void keep_hint(const HintUsed& hint);
-  std::string save_lab(const std::string& text, const SystemCanvas::Written& before) const;
+  std::string save_lab(const std::string& text, const Saved& before) const;
   void remember_plots();
   void remember_look();
   void see_which_run();

@@ -144,9 +144,9 @@ void Shell::compare(const std::vector<std::string>& paths) {
   go_to(Place::runs);
 }
 
-// Saves a custom system as a lab file next to the runs. Running it again, with or without changes, reuses the file unless it was
+// Saves a custom system as a lab file next to the runs. Saving it again, with or without changes, reuses the file unless it was
 // edited externally. Throws on failure.
-std::string Shell::save_lab(const std::string& text, const SystemCanvas::Written& before) const {
+std::string Shell::save_lab(const std::string& text, const Saved& before) const {
   if (outside_.folders.data.empty()) throw library::Refused("no data folder is available");
   const std::string folder = outside_.folders.data + "/labs";
   library::make_folder(folder);
@@ -156,13 +156,7 @@ std::string Shell::save_lab(const std::string& text, const SystemCanvas::Written
     library::write_file(before.path, text);
     return before.path;
   }
-  const auto title = text.substr(0, text.find('\n'));
-  std::string stem;
-  for (const char c : title)
-    if (std::isalnum(static_cast<unsigned char>(c))) stem += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    else if (!stem.empty() && stem.back() != '-') stem += '-';
-  while (stem.ends_with("-")) stem.pop_back();
-  const std::string path = library::free_path(folder, stem.empty() ? "experiment" : stem, ".md");
+  const std::string path = library::free_path(folder, file_stem_of(text.substr(0, text.find('\n'))), ".md");
   library::write_file(path, text);
   return path;
 }

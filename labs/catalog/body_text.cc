@@ -34,15 +34,8 @@ std::optional<std::string> coded_text(const record::Recording& recording, const 
   const auto* kind = kind_of(recording, e.node);
   if (kind == nullptr) return std::nullopt;
   const std::string part = e.kind == Kind::part ? type.substr(0, type.rfind(core::kInside)) : "";
-  const auto text_by = [&](const world::Kind& one) {
-    return e.kind == Kind::persist ? one.write_text(type, body, recording.node_names())
-                                   : one.insides_text(part, body, recording.node_names());
-  };
-  if (auto text = text_by(*kind)) return text;
-  // In an older recording, the node may have had parts that belong to another kind today.
-  for (const auto* other : kinds())
-    if (auto text = text_by(*other)) return text;
-  return std::nullopt;
+  if (e.kind == Kind::persist) return kind->write_text(type, body, recording.node_names());
+  return kind->insides_text(part, body, recording.node_names());
 }
 
 }  // namespace

@@ -79,7 +79,6 @@ const std::vector<const world::Kind*>& kinds() {
 }
 
 const world::Kind* find_kind(std::string_view name) {
-  if (name == "raft-client") name = "kv-client";  // Its name in older recordings and labs.
   for (const auto* one : kinds())
     if (one->name == name) return one;
   return nullptr;

@@ -5,7 +5,7 @@
 #include <ctime>
 #include <map>
 
-#include "labs/catalog/recorded_lab.h"
+#include "labs/catalog/labs.h"
 #include "labs/charts/words.h"
 #include "labs/check/messages/messages.h"
 #include "labs/check/promise.h"
@@ -135,7 +135,7 @@ class Page {
  public:
   Page(Export& e, const timeline::Timeline& line, const Told& told) : e_(e), run_(e.run), line_(line), told_(told) {
     try {
-      lab_ = catalog::recorded_lab(run_.header());
+      lab_ = guide::read_lab(run_.header().lab, run_.header().lab_text, catalog::all_kinds());
     } catch (const guide::BadLab& bad) { no_lab_ = bad.what(); }
   }
 

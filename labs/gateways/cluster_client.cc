@@ -10,8 +10,11 @@
 
 namespace gateways {
 
-ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node)
-    : world_(world), node_(node), name_(node == core::kNobody ? "nobody" : world.nodes()[node - 1].name) {
+ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node, std::shared_ptr<ValueSizes> sizes)
+    : world_(world),
+      node_(node),
+      sizes_(std::move(sizes)),
+      name_(node == core::kNobody ? "nobody" : world.nodes()[node - 1].name) {
   if (node != core::kNobody)
     for (const std::string_view word : names(clients::Function{})) {
       // Nodes list what they support as admin commands: `cas K FROM TO`.
@@ -58,8 +61,23 @@ void ClusterClient::after(core::Duration time, std::function<void()> then) {
   });
 }
 
+void ClusterClient::note_sizes(Waiting& one) {
+  const clients::KvOperation& what = one.what;
+  if (what.function != clients::Function::get) {
+    const std::size_t before = what.function == clients::Function::append ? sizes_->of(what.key) : 0;
+    return sizes_->note_at_least(what.key, before + what.value.size());
+  }
+  one.then = [this, key = what.key, then = std::move(one.then)](const Answer& got) {
+    std::size_t bytes = got.value ? got.value->size() : 0;
+    for (const std::string& sibling : got.siblings) bytes += sibling.size();
+    if (got.outcome == core::Outcome::ok) sizes_->note(key, bytes);
+    then(got);
+  };
+}
+
 void ClusterClient::begin(Waiting one) {
   ++asked_;
+  note_sizes(one);
   const bool possible = can(one.what.function);
   const auto function = one.what.function;
   if (possible && !understands(function)) {

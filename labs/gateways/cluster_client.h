@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "labs/gateways/value_sizes.h"
 #include "labs/world/loopback/loopback.h"
 #include "mechanisms/core/operation.h"
 
@@ -37,7 +38,8 @@ class ClusterClient final : public record::Listener {
   };
 
   // `node`: a client of a kind that accepts operations, or kNobody, in which case every operation fails.
-  ClusterClient(world::LoopbackWorld& world, core::NodeId node);
+  ClusterClient(world::LoopbackWorld& world, core::NodeId node,
+                std::shared_ptr<ValueSizes> sizes = std::make_shared<ValueSizes>());
   ~ClusterClient() override;
 
   // Reserves consecutive turns, and returns the first.
@@ -49,6 +51,8 @@ class ClusterClient final : public record::Listener {
   void ask(clients::KvOperation what, Then then) { ask(now(), std::move(what), std::move(then)); }
   void after(core::Duration time, std::function<void()> then);
   bool can(clients::Function function) const;  // Whether the store supports this, if necessary as a transaction.
+  // How large a value a read of this key will probably return.
+  std::size_t size_of(std::string_view key) const { return sizes_->of(key); }
   core::NodeId node() const { return node_; }
   std::size_t open() const { return open_.size() + waiting_.size(); }
   std::uint64_t asked() const { return asked_; }
@@ -63,6 +67,7 @@ class ClusterClient final : public record::Listener {
     Then then;
   };
   bool understands(clients::Function function) const;
+  void note_sizes(Waiting& one);
   void begin(Waiting one);
   void end(std::uint64_t operation, Answer answer);
   void notify_later();
@@ -70,6 +75,7 @@ class ClusterClient final : public record::Listener {
 
   world::LoopbackWorld& world_;
   core::NodeId node_;
+  std::shared_ptr<ValueSizes> sizes_;
   std::string name_;                              // The node's.
   std::vector<bool> can_;                         // By function; empty if there is no node.
   std::unordered_map<std::uint64_t, Then> open_;  // By operation.

@@ -1,5 +1,6 @@
 #include "labs/gateways/connections.h"
 
+#include <poll.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -8,11 +9,14 @@
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 #include <deque>
+#include <list>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "labs/gateways/bulk_window.h"
 #include "labs/world/loopback/trouble.h"
 
 namespace gateways {
@@ -24,7 +28,7 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t kReadAtOnce = 16 * 1024;  // As Redis.
 constexpr int kSendBuffer = 64 * 1024;          // The system's default grows to megabytes for a client that does not read.
 constexpr std::size_t kAlways = 4 * 1024;       // A client that uses no more than this is served however little memory is left.
-constexpr std::size_t kKept = 4 * 1024;         // An empty buffer larger than this is freed.
+constexpr std::size_t kKept = 4 * 1024;         // What a buffer may keep beyond its needs.
 constexpr auto kLookAgain = std::chrono::milliseconds(10);
 
 // Each client needs one descriptor. With too few descriptors, fewer clients are accepted.
@@ -60,6 +64,22 @@ struct Connections::Inside : std::enable_shared_from_this<Inside> {
   void make_room();
   void look_again();
 
+  struct Reservation {
+    std::shared_ptr<Client> client;
+    std::uint64_t place = 0;
+    std::size_t request = 0, reply = 0;
+    std::function<void()> then;
+  };
+  // One reservation of any size is allowed, or a large one would wait for ever.
+  bool cluster_has_room(const Reservation& one) { return reserved == 0 || reserved + one.request + one.reply <= window.bytes(); }
+  bool gateway_has_room(const Reservation& one) const {
+    return one.reply == 0 || unsent <= kSendBuffer || unsent + reserved + one.reply <= limits.memory / 4;
+  }
+  void forget_waits(const Client* of);
+  void grant_soon();
+  void grant();
+  void cut_off_those_who_do_not_read();
+
   tcp::acceptor acceptor;
   asio::steady_timer look;   // Checks for stalled clients.
   asio::steady_timer again;  // Checks whether waiting clients can have memory again.
@@ -72,6 +92,11 @@ struct Connections::Inside : std::enable_shared_from_this<Inside> {
   std::set<std::shared_ptr<Client>> here;
   std::vector<std::unique_ptr<Conversation>> ended;  // From clients that have left. One of them may be running right now.
   std::size_t memory = 0;                            // Bytes used by all clients.
+  std::size_t unsent = 0;                            // Those of replies that are ready.
+  std::size_t reserved = 0;
+  BulkWindow window;
+  std::list<Reservation> waiting;  // For room, oldest first.
+  bool granting = false;           // grant() is scheduled.
   std::uint64_t came = 0, turned_away = 0, cut_off = 0;
   bool over = false;
 };
@@ -79,6 +104,10 @@ struct Connections::Inside : std::enable_shared_from_this<Inside> {
 class Connections::Inside::Client final : public Line, public std::enable_shared_from_this<Client> {
  public:
   Client(tcp::socket socket, const std::shared_ptr<Inside>& inside) : socket_(std::move(socket)), inside_(inside) {}
+
+  ~Client() override {
+    while (!rooms_.empty()) release(rooms_.begin()->first);
+  }
 
   void begin() {
     std::error_code ignored;
@@ -104,10 +133,40 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
 
   void finish_first(std::uint64_t place) override { until_ = place + 1; }
 
+  void reserve(std::uint64_t place, std::size_t request, std::size_t reply, std::function<void()> then) override {
+    const auto inside = inside_.lock();
+    if (gone_ || !inside) return;
+    ++waits_for_room_;
+    inside->waiting.push_back({shared_from_this(), place, request, reply, std::move(then)});
+    inside->grant_soon();
+  }
+
+  void release(std::uint64_t place) override {
+    const auto room = rooms_.extract(place);
+    const auto inside = inside_.lock();
+    if (!room || !inside) return;
+    inside->reserved -= room.mapped();
+    inside->grant_soon();
+  }
+
+  bool is_open(std::uint64_t place) const { return !gone_ && place >= first_ && !replies_[place - first_].text; }
+  bool writing() const { return writing_; }
+
+  // Its turn has come, or it no longer needs the room.
+  void end_wait(Reservation& one) {
+    --waits_for_room_;
+    if (is_open(one.place)) {
+      rooms_[one.place] += one.request + one.reply;
+      inside_.lock()->reserved += one.request + one.reply;
+      std::exchange(one.then, nullptr)();
+    }
+    go_on_if_stopped();
+  }
+
   void fill(std::uint64_t place, std::string reply) override {
-    if (gone_ || place < first_) return;
+    release(place);  // Even if the client has left: only now is the request out of the cluster.
+    if (!is_open(place)) return;
     auto& there = replies_[place - first_];
-    if (there.text) return;
     pending_ += reply.size() - std::exchange(there.bytes, reply.size());
     there.text = std::move(reply);
     while (!replies_.empty() && replies_.front().text) {
@@ -132,6 +191,11 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   bool slow_since(Clock::time_point then) const {
     return (begin_of_request_ && *begin_of_request_ < then) || (writing_ && wrote_ < then);
   }
+  // Whether its socket has been full since then. The socket is asked, because this thread may have been too busy to notice.
+  bool unread_since(Clock::time_point then) {
+    pollfd socket{socket_.native_handle(), POLLOUT, 0};
+    return writing_ && wrote_ < then && ::poll(&socket, 1, 0) == 0;
+  }
   // The world was paused, so the delay is not the client's fault.
   void forgive() {
     wrote_ = Clock::now();
@@ -147,7 +211,8 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
     std::error_code ignored;
     socket_.close(ignored);
     replies_.clear();
-    pending_ = 0, in_ = {}, out_ = {}, being_written_ = {};
+    pending_ = 0;
+    for (std::string* const buffer : {&in_, &out_, &being_written_}) std::string().swap(*buffer);
     weigh();
     const auto inside = inside_.lock();
     if (!inside) return;
@@ -155,6 +220,7 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
     inside->ended.push_back(std::move(conversation_));
     if (inside->ended.size() == 1) asio::post(socket_.get_executor(), [inside] { inside->ended.clear(); });
     inside->here.erase(shared_from_this());
+    if (waits_for_room_ > 0) inside->forget_waits(this);
   }
 
  private:
@@ -165,15 +231,20 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
 
   // Reports the client's memory use.
   void weigh() {
-    const std::size_t now = in_.size() + pending_ + out_.size() + being_written_.size();
-    if (const auto inside = inside_.lock()) inside->takes(now, taken_);
+    const std::size_t unsent = out_.size() + being_written_.size(), now = in_.size() + pending_ + unsent;
+    if (const auto inside = inside_.lock()) {
+      inside->takes(now, taken_);
+      inside->unsent += unsent - unsent_;
+      if (unsent < unsent_) inside->grant_soon();
+    }
     taken_ = now;
+    unsent_ = unsent;
   }
 
   // The client has too many outstanding requests or unread replies.
   bool busy() const {
     const auto inside = inside_.lock();
-    return !inside || first_ < until_ || replies_.size() >= inside->limits.pipeline ||
+    return !inside || first_ < until_ || waits_for_room_ > 0 || replies_.size() >= inside->limits.pipeline ||
            taken_ - std::min(taken_, in_.size()) >= inside->limits.client_memory;
   }
   // Other clients leave no memory for this one. A client with no open request gets more leeway: otherwise many long requests
@@ -221,7 +292,7 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
     }
     taking_ = false;
     in_.erase(0, taken);
-    if (in_.empty() && in_.capacity() > kKept) in_ = std::string();
+    if (in_.capacity() > kKept + 4 * in_.size()) in_.shrink_to_fit();
     weigh();
     if (in_.empty()) begin_of_request_.reset();
     else if (taken > 0 || !begin_of_request_) begin_of_request_ = Clock::now();
@@ -254,7 +325,7 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
                                self->wrote_ = Clock::now();
                                if (from + more < self->being_written_.size()) return self->write_rest(from + more);
                                self->writing_ = false;
-                               self->being_written_ = {};
+                               std::string().swap(self->being_written_);
                                self->weigh();
                                self->write();
                                self->end_if_done();
@@ -275,7 +346,9 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   std::uint64_t until_ = 0;      // No input is consumed until all slots before this are answered.
   std::size_t pending_ = 0;      // Bytes of the replies.
   std::string out_, being_written_;
-  std::size_t taken_ = 0;  // The total, as last reported.
+  std::size_t taken_ = 0, unsent_ = 0;          // The total, and the bytes of these two, as last reported.
+  std::map<std::uint64_t, std::size_t> rooms_;  // Reserved bytes, by slot.
+  std::size_t waits_for_room_ = 0;
   Clock::time_point wrote_{};
   std::optional<Clock::time_point> begin_of_request_;  // Since when a partial request has been waiting.
   bool reading_ = false, writing_ = false, taking_ = false;
@@ -357,6 +430,55 @@ void Connections::Inside::make_room() {
   }
 }
 
+// Frees the requests of a client that has left. Their entries stay, because grant() may be walking the list.
+void Connections::Inside::forget_waits(const Client* of) {
+  for (Reservation& one : waiting)
+    if (one.client.get() == of) one.then = nullptr;
+  grant_soon();
+}
+
+void Connections::Inside::grant_soon() {
+  if (waiting.empty() || std::exchange(granting, true)) return;
+  asio::post(acceptor.get_executor(), [self = shared_from_this()] {
+    self->granting = false;
+    self->grant();
+  });
+}
+
+// In order of arrival, except that a client must take its earlier replies first.
+void Connections::Inside::grant() {
+  bool short_of_room = false;
+  for (auto it = waiting.begin(); it != waiting.end();) {
+    if (it->client->is_open(it->place) && it->reply > limits.memory / 2) {
+      ++cut_off;
+      it->client->leave();
+    }
+    if (it->client->is_open(it->place)) {
+      if (!cluster_has_room(*it)) break;
+      short_of_room |= !gateway_has_room(*it);
+      if (!gateway_has_room(*it) || (it->reply > 0 && it->client->writing())) {
+        ++it;
+        continue;
+      }
+    }
+    it->client->end_wait(*it);
+    it = waiting.erase(it);
+  }
+  if (!short_of_room) return;
+  cut_off_those_who_do_not_read();
+  look_again();
+}
+
+// While others wait for its room, a client gets only a small part of the usual time.
+void Connections::Inside::cut_off_those_who_do_not_read() {
+  const Clock::time_point since = Clock::now() - limits.stall / 40;
+  for (const auto& client : std::vector(here.begin(), here.end())) {
+    if (!client->unread_since(since)) continue;
+    ++cut_off;
+    client->leave();
+  }
+}
+
 void Connections::Inside::look_again() {
   if (std::exchange(looking_again, true)) return;
   again.expires_after(kLookAgain);
@@ -365,6 +487,7 @@ void Connections::Inside::look_again() {
     if (failed || self->over) return;
     const std::vector<std::shared_ptr<Client>> all(self->here.begin(), self->here.end());
     for (const auto& client : all) client->go_on_if_stopped();
+    self->grant_soon();
   });
 }
 
@@ -378,6 +501,7 @@ void Connections::Inside::close() {
     const auto client = *here.begin();
     client->leave();
   }
+  waiting.clear();
   ended.clear();
   meet = nullptr;
 }

@@ -4,6 +4,10 @@
 // Clients may be hostile. Each protocol limits its own lengths. The limits common to all protocols are enforced here, from the
 // `gateway.*` settings (world::GatewayLimits): the number of clients, outstanding requests per client, how long a client may
 // stall, and total memory.
+//
+// A short request can have a long reply, of which the cluster makes several copies on the way. So a protocol reserves room before
+// it passes on anything large, and waits its turn if there is none. That bounds what is in the cluster at any time, and what
+// waits here for clients that do not read.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -21,6 +25,9 @@ namespace gateways {
 
 using Limits = world::GatewayLimits;
 
+// A request and its reply of at most this size together need no reservation: other limits bound their number.
+inline constexpr std::size_t kSmall = 4 * 1024;
+
 // Where the replies to one client go. It may outlive the client, and then sends nothing.
 class Line {
  public:
@@ -29,6 +36,10 @@ class Line {
   virtual std::uint64_t place() = 0;
   // Records how many bytes the request in this slot holds until it is answered. False: the client has left.
   virtual bool hold(std::uint64_t place, std::size_t bytes) = 0;
+  // Calls `then` once the cluster has room for the request and the gateway for the reply, but not if the client leaves first.
+  // Until then no further request is read. The room is kept until the slot is filled, or released.
+  virtual void reserve(std::uint64_t place, std::size_t request, std::size_t reply, std::function<void()> then) = 0;
+  virtual void release(std::uint64_t place) = 0;
   // Reads no further requests from the client until this one is answered.
   virtual void finish_first(std::uint64_t place) = 0;
   virtual void fill(std::uint64_t place, std::string reply) = 0;
@@ -46,14 +57,24 @@ class Line {
 // The reply to one request. Copies refer to the same reply.
 class Reply {
  public:
-  explicit Reply(std::shared_ptr<Line> line) : line_(std::move(line)), place_(line_->place()) {}
-  void operator()(std::string text) const { line_->fill(place_, std::move(text)); }
+  using Translate = std::string (*)(std::string text);
+
+  explicit Reply(std::shared_ptr<Line> line, Translate translate = nullptr)
+      : line_(std::move(line)), place_(line_->place()), translate_(translate) {}
+  void operator()(std::string text) const { line_->fill(place_, translate_ ? translate_(std::move(text)) : std::move(text)); }
+  template <class Then>
+  void reserve(std::size_t request, std::size_t reply, Then then) const {
+    if (request + reply <= kSmall) then();
+    else line_->reserve(place_, request, reply, std::move(then));
+  }
+  void release() const { line_->release(place_); }
   bool hold(std::size_t bytes) const { return line_->hold(place_, bytes); }
   void finish_first() const { line_->finish_first(place_); }
 
  private:
   std::shared_ptr<Line> line_;
   std::uint64_t place_;
+  Translate translate_;
 };
 
 // One client's protocol state. Destroyed with the client or with the Connections, whichever goes first, so work started by a

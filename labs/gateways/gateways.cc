@@ -84,7 +84,7 @@ Seen Gateways::open(const Request& request) {
     throw world::BadCommand("there is no gateway `" + request.protocol + "`; available: " + names_of_protocols());
   for (core::NodeId node = protocol->asks ? client(request.node) : core::kNobody;;) {
     try {
-      open_.push_back({request.protocol, protocol->open({world_, node, *this}, request.port, limits_)});
+      open_.push_back({request.protocol, protocol->open({world_, node, *this, sizes_}, request.port, limits_)});
       return seen(open_.back());
     } catch (const world::BadCommand&) {
       // Not every client node suits this protocol. If none was named, try the next one.

@@ -32,6 +32,7 @@ struct House {
   world::LoopbackWorld& world;
   core::NodeId client;       // The node that issues its operations; kNobody: it issues none.
   const Gateways& gateways;  // All open gateways.
+  std::shared_ptr<ValueSizes> sizes = std::make_shared<ValueSizes>();
 };
 
 // An open gateway. It owns the objects that talk to the cluster, which outlive their users because the members of a derived class
@@ -39,7 +40,7 @@ struct House {
 // gateway's code runs after it is destroyed.
 class Gateway {
  public:
-  explicit Gateway(const House& of) : house(of), asker(of.world, of.client) {}
+  explicit Gateway(const House& of) : house(of), asker(of.world, of.client, of.sizes) {}
   virtual ~Gateway() = default;
   Gateway(const Gateway&) = delete;
   Gateway& operator=(const Gateway&) = delete;
@@ -82,6 +83,7 @@ class Gateways {
 
   world::LoopbackWorld& world_;
   Limits limits_;  // Of each.
+  std::shared_ptr<ValueSizes> sizes_ = std::make_shared<ValueSizes>();
   std::vector<Open> open_;
 };
 

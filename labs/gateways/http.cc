@@ -66,7 +66,12 @@ void serve_key(Gateway& gateway, const HttpRequest& request, const HttpSay& say)
       if (request.header(name) != nullptr) return say({501, "the header " + std::string(name) + " is not supported\n"});
   if (!gateway.asker.can(function))
     return say({501, "the backing store does not support " + std::string(core::name_of(function)) + "\n"});
-  gateway.asker.ask({function, *key, request.body, ""}, [function, say](const Answer& got) { say(http_answer(function, got)); });
+  const std::size_t expected = function == clients::Function::get ? gateway.asker.size_of(*key) : 0;
+  say.reply.reserve(request.body.size(), expected,
+                    [&gateway, say, what = clients::KvOperation{function, *key, request.body, ""}]() mutable {
+                      const clients::Function asked = what.function;
+                      gateway.asker.ask(std::move(what), [asked, say](const Answer& got) { say(http_answer(asked, got)); });
+                    });
 }
 
 Serve key_values(Gateway& gateway) {

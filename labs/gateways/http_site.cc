@@ -64,9 +64,7 @@ class HttpConversation final : public Conversation {
     const Reply reply(line_);
     reply.hold(request.body.size());
     if (!request.stays) line_->hang_up();
-    site_.serve(request, [reply, stays = request.stays, with_body = request.method != "HEAD"](const HttpAnswer& given) {
-      reply(http_text(given, stays, with_body));
-    });
+    site_.serve(request, {reply, request.stays, request.method != "HEAD"});
   }
 
   void end_with(int status, const std::string& why) {

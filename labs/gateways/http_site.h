@@ -12,7 +12,12 @@
 
 namespace gateways {
 
-using HttpSay = std::function<void(const HttpAnswer&)>;
+// Gives the response to one request.
+struct HttpSay {
+  void operator()(const HttpAnswer& answer) const { reply(http_text(answer, stays, with_body)); }
+  Reply reply;
+  bool stays = false, with_body = false;
+};
 // Responds to a request, immediately or later from the loop.
 using Serve = std::function<void(const HttpRequest& request, const HttpSay& say)>;
 

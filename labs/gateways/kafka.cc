@@ -17,8 +17,9 @@ using messaging::Offset, messaging::PollReply;
 struct Exchange {
   ApiRequest request;
   Respond respond;
+  Reply reply;
+  std::shared_ptr<Line> line;
   core::Time deadline{};  // Until when a Fetch waits for records.
-  bool has_news = false;  // A Fetch has found records or an error.
 };
 
 // The answer for one partition when there is nothing but an error code.
@@ -33,7 +34,6 @@ WireWriter by_topic(const ApiRequest& request, const std::vector<WireWriter>& an
   std::map<std::string, std::vector<std::size_t>> topics;
   for (std::size_t i = 0; i < answers.size(); ++i) topics[request.partitions[i].topic].push_back(i);
   WireWriter out;
-  if (request.api == Api::fetch) out.i32(0);  // Throttle time.
   out.i32(topics.size());
   for (const auto& [topic, indexes] : topics) {
     out.text(topic).i32(indexes.size());
@@ -46,8 +46,10 @@ WireWriter by_topic(const ApiRequest& request, const std::vector<WireWriter>& an
 // A client that uses a newer version is told which one to use (KIP-511).
 WireWriter api_versions(const ApiRequest& request) {
   WireWriter out;
-  out.i16(request.version == 0 ? kNone : kUnsupportedVersion).i32(kVersions.size());
-  for (const auto& [api, version] : kVersions) out.i16(static_cast<std::uint64_t>(api)).i16(version).i16(version);
+  const bool supported = is_supported(request.api, request.version);
+  out.i16(supported ? kNone : kUnsupportedVersion).i32(kVersions.size());
+  for (const Versions& one : kVersions) out.i16(static_cast<std::uint64_t>(one.api)).i16(one.oldest).i16(one.newest);
+  if (supported && request.version > 0) out.i32(0);  // Throttle time.
   return out;
 }
 
@@ -82,16 +84,26 @@ class KafkaGateway final : public Gateway {
     const Reply reply(line);
     reply.hold(2 * length);
     if (request.api != Api::produce) reply.finish_first();
-    const Respond respond = [this, reply, id = request.correlation, silent = request.acks == 0](const WireWriter& body) {
-      log_.relay.post(
-          [reply, text = silent ? "" : WireWriter().i32(body.out.size() + 4).i32(id).raw(body.out).out] { reply(text); });
+    WireWriter head = WireWriter().i32(request.correlation);
+    if (begins_with_throttle_time(request)) head.i32(0);
+    const Respond respond = [this, reply, head, silent = request.acks == 0](const WireWriter& body) {
+      std::string text = silent ? "" : WireWriter().i32(head.out.size() + body.out.size()).raw(head.out).raw(body.out).out;
+      log_.relay.post([reply, text = std::move(text)]() mutable { reply(std::move(text)); });
     };
-    dispatch(std::move(request), respond);
+    const core::Time deadline = log_.relay.now() + std::chrono::milliseconds(std::min(request.wait_ms, 5000));
+    // A search by time reads a page from each partition.
+    const auto by_time = [](const PartitionRequest& one) { return one.offset >= 0; };
+    const auto pages = request.api == Api::list_offsets ? std::ranges::count_if(request.partitions, by_time) : 0;
+    const auto open = std::make_shared<Exchange>(Exchange{std::move(request), respond, reply, line, deadline});
+    reply.reserve(length + std::min<std::size_t>(pages, log_.relay.partitions()) * LogClient::kPageBytes, 0,
+                  [this, open] { dispatch(open); });
     return length;
   }
 
-  void dispatch(ApiRequest request, const Respond& respond) {
-    const core::Time now = log_.relay.now(), deadline = now + std::chrono::milliseconds(std::min(request.wait_ms, 5000));
+  void dispatch(const std::shared_ptr<Exchange>& open) {
+    const ApiRequest& request = open->request;
+    const Respond& respond = open->respond;
+    const core::Time now = log_.relay.now();
     switch (request.api) {
       case Api::api_versions:
         return respond(api_versions(request));
@@ -100,15 +112,19 @@ class KafkaGateway final : public Gateway {
       case Api::find_coordinator:
         return respond(WireWriter().i16(kNone).raw(address()));
       case Api::join_group:
+        open->reply.release();  // It waits for the other members, and never reaches the cluster.
         return groups_.join(now, request.group, respond);
       case Api::sync_group:
+        open->reply.release();
         return groups_.sync(request.group, respond);
       case Api::heartbeat:
         return respond(WireWriter().i16(groups_.heartbeat(now, request.group)));
       case Api::leave_group:
         return respond(WireWriter().i16(groups_.leave(now, request.group)));
+      case Api::fetch:
+        return look(open);
       default:
-        return ask_partitions(std::make_shared<Exchange>(Exchange{std::move(request), respond, deadline}));
+        return ask_partitions(open);
     }
   }
 
@@ -117,32 +133,64 @@ class KafkaGateway final : public Gateway {
   WireWriter metadata(const ApiRequest& request) const {
     const auto topics = request.topics ? std::set(request.topics->begin(), request.topics->end()) : std::set{std::string(kTopic)};
     WireWriter out;
-    out.i32(1).raw(address()).i16(-1).i32(kBrokerId).i32(topics.size());
+    out.i32(1).raw(address());
+    if (request.version >= 1) out.i16(-1);            // No rack.
+    if (request.version >= 2) out.text("faultline");  // The cluster's id.
+    if (request.version >= 1) out.i32(kBrokerId);     // The controller.
+    out.i32(topics.size());
     for (const std::string& topic : topics) {
       const std::uint32_t partitions = topic == kTopic ? log_.relay.partitions() : 0;
       out.i16(topic != kTopic ? kUnknownTopicOrPartition : partitions == 0 ? kLeaderNotAvailable : kNone);
-      out.text(topic).i8(0).i32(partitions);
+      out.text(topic);
+      if (request.version >= 1) out.i8(0);  // It is not internal.
+      out.i32(partitions);
       for (std::uint32_t p = 0; p < partitions; ++p)
         out.i16(kNone).i32(p).i32(kBrokerId).i32(1).i32(kBrokerId).i32(1).i32(kBrokerId);
     }
     return out;
   }
 
+  bool exists(const PartitionRequest& one) const {
+    return one.topic == kTopic && static_cast<std::uint32_t>(one.index) < log_.relay.partitions();
+  }
+
+  // A Fetch first asks where the partitions end. It waits until one has records or an error to report, and reserves room for those.
+  void look(const std::shared_ptr<Exchange>& open) {
+    auto& partitions = open->request.partitions;
+    const auto counted = gather_answers<int>(partitions.size(), [this, open](const std::vector<int>& has_page) {
+      const auto pages = static_cast<std::size_t>(std::ranges::count(has_page, 1));
+      const auto& all = open->request.partitions;
+      const bool idle = std::ranges::all_of(all, [](const PartitionRequest& one) { return one.at_end; });
+      if (!idle || log_.relay.now() >= open->deadline || open->line->closing())
+        return open->reply.reserve(0, pages * LogClient::kPageBytes, [this, open] { ask_partitions(open); });
+      LogClient::Offsets from;
+      for (const PartitionRequest& one : all) from.emplace_back(one.index + 1, one.offset);
+      open->reply.release();
+      log_.wait(std::move(from), open->deadline, open->line, [this, open] { look(open); });
+    });
+    for (std::size_t i = 0; i < partitions.size(); ++i) {
+      PartitionRequest& one = partitions[i];
+      if (!exists(one)) counted(i, 0);
+      else
+        log_.bounds(one.index + 1, [&one, counted, i](const PollReply* bounds) {
+          if (!bounds) one.error = kLeaderNotAvailable;
+          one.at_end = bounds && bounds->watermark == static_cast<Offset>(one.offset);
+          counted(i, bounds && !one.at_end ? 1 : 0);
+        });
+    }
+  }
+
   void ask_partitions(const std::shared_ptr<Exchange>& open) {
     ApiRequest& request = open->request;
-    const auto answer = gather_answers<WireWriter>(request.partitions.size(), [this, open](const std::vector<WireWriter>& all) {
-      if (!open->has_news && log_.relay.now() < open->deadline)
-        log_.relay.after(Relay::kTick, [this, open] { ask_partitions(open); });
-      else open->respond(by_topic(open->request, all));
-    });
+    const auto answer = gather_answers<WireWriter>(
+        request.partitions.size(), [open](const std::vector<WireWriter>& all) { open->respond(by_topic(open->request, all)); });
     for (std::size_t i = 0; i < request.partitions.size(); ++i) {
       PartitionRequest& one = request.partitions[i];
       const Respond respond = [answer, i](const WireWriter& part) { answer(i, part); };
-      if (one.topic != kTopic || static_cast<std::uint32_t>(one.index) >= log_.relay.partitions())
-        one.error = kUnknownTopicOrPartition;
+      if (!exists(one)) one.error = kUnknownTopicOrPartition;
       if (one.error != kNone) respond(refusal(request.api, one.error));
       else if (request.api == Api::produce) produce(one, request.acks, respond);
-      else if (request.api == Api::fetch) fetch(one, open, respond);
+      else if (request.api == Api::fetch) fetch(one, respond);
       else if (request.api == Api::list_offsets) list_offset(one, respond);
       else if (request.api == Api::offset_commit) commit(one, request.group, respond);
       else committed(one, request.group, respond);
@@ -156,11 +204,11 @@ class KafkaGateway final : public Gateway {
                 });
   }
 
-  void fetch(const PartitionRequest& one, const std::shared_ptr<Exchange>& open, const Respond& respond) {
+  void fetch(const PartitionRequest& one, const Respond& respond) {
     const Offset from = one.offset;
+    if (one.at_end) return respond(WireWriter().i16(kNone).i64(from).i64(from).i32(0).blob(""));
     log_.read(one.index + 1, from, [=, this](const PollReply* reply) {
       const Error error = !reply ? kLeaderNotAvailable : reply->status == messaging::Status::ok ? kNone : kOffsetOutOfRange;
-      open->has_news |= error != kNone || reply->next != from;
       if (error != kNone) return respond(refusal(Api::fetch, error));
       respond(WireWriter()
                   .i16(kNone)

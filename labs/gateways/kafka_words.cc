@@ -77,10 +77,11 @@ void read_partitions(WireReader& in, ApiRequest& request) {
   }
 }
 
-void read_group(WireReader& in, Api api, GroupRequest& group) {
+void read_group(WireReader& in, Api api, int version, GroupRequest& group) {
   group.name = read_name(in);
   if (api == Api::offset_fetch || api == Api::find_coordinator) return;
   if (api != Api::leave_group) (api == Api::join_group ? group.session_ms : group.generation) = in.read<int32_t>();
+  if (api == Api::join_group && version >= 1) in.bytes(4);  // The rebalance timeout: the session timeout serves for both.
   group.member = read_name(in);
   if (api == Api::offset_commit) in.bytes(8);  // Retention.
   if (api == Api::join_group) read_name(in);   // "consumer"
@@ -96,7 +97,7 @@ void read_group(WireReader& in, Api api, GroupRequest& group) {
 void read_body(WireReader& in, ApiRequest& request) {
   switch (request.api) {
     case Api::metadata:
-      if (auto count = in.read<int32_t>(); count >= 0)
+      if (auto count = in.read<int32_t>(); count >= (request.version == 0 ? 1 : 0))
         for (request.topics.emplace(); count > 0; --count) request.topics->push_back(read_name(in));
       return;
     case Api::produce:
@@ -113,13 +114,23 @@ void read_body(WireReader& in, ApiRequest& request) {
       in.bytes(4);  // Replica.
       break;
     default:
-      read_group(in, request.api, request.group);
+      read_group(in, request.api, request.version, request.group);
       if (request.api != Api::offset_commit && request.api != Api::offset_fetch) return;
   }
   read_partitions(in, request);
 }
 
 }  // namespace
+
+bool is_supported(Api api, std::int16_t version) {
+  return std::ranges::any_of(
+      kVersions, [&](const Versions& one) { return one.api == api && one.oldest <= version && version <= one.newest; });
+}
+
+bool begins_with_throttle_time(const ApiRequest& request) {
+  const auto one = std::ranges::find(kVersions, request.api, &Versions::api);
+  return request.api != Api::api_versions && request.version >= one->throttled;
+}
 
 std::size_t read_request(std::string_view bytes, ApiRequest& request) {
   if (bytes.size() < 4) return 0;
@@ -132,8 +143,7 @@ std::size_t read_request(std::string_view bytes, ApiRequest& request) {
   request.correlation = in.read<int32_t>();
   if (request.api != Api::produce && length > kLongestOther) throw BadWire("the request is too long");
   if (request.api == Api::api_versions) return 4 + length;
-  if (std::find(kVersions.begin(), kVersions.end(), std::pair(request.api, request.version)) == kVersions.end())
-    throw BadWire("unsupported request or version");
+  if (!is_supported(request.api, request.version)) throw BadWire("unsupported request or version");
   in.sized<int16_t>();  // Client id.
   read_body(in, request);
   return 4 + length;

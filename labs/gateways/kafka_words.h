@@ -1,4 +1,4 @@
-// Kafka's wire format: one version of each request, the oldest that librdkafka accepts together with record batches of format 2.
+// Kafka's wire format: the requests of Kafka 0.11, which brought record batches of format 2.
 #pragma once
 #include <array>
 #include <map>
@@ -25,18 +25,18 @@ enum class Api : std::int16_t {
   sync_group,
   api_versions = 18
 };
-inline constexpr std::array<std::pair<Api, std::int16_t>, 12> kVersions{{{Api::produce, 3},
-                                                                         {Api::fetch, 4},
-                                                                         {Api::list_offsets, 1},
-                                                                         {Api::metadata, 1},
-                                                                         {Api::offset_commit, 2},
-                                                                         {Api::offset_fetch, 1},
-                                                                         {Api::find_coordinator, 0},
-                                                                         {Api::join_group, 0},
-                                                                         {Api::heartbeat, 0},
-                                                                         {Api::leave_group, 0},
-                                                                         {Api::sync_group, 0},
-                                                                         {Api::api_versions, 0}}};
+// Some clients do not negotiate each request: they infer a release of Kafka from these ranges, and use that release's versions.
+struct Versions {
+  Api api{};
+  std::int16_t oldest = 0, newest = 0;
+  std::int16_t throttled = 99;  // From this version on, the response begins with a throttle time.
+};
+inline constexpr std::array kVersions{
+    Versions{Api::produce, 3, 3},          Versions{Api::fetch, 4, 4, 1},         Versions{Api::list_offsets, 1, 1},
+    Versions{Api::metadata, 0, 4, 3},      Versions{Api::offset_commit, 2, 3, 3}, Versions{Api::offset_fetch, 1, 1},
+    Versions{Api::find_coordinator, 0, 0}, Versions{Api::join_group, 0, 2, 2},    Versions{Api::heartbeat, 0, 1, 1},
+    Versions{Api::leave_group, 0, 1, 1},   Versions{Api::sync_group, 0, 1, 1},    Versions{Api::api_versions, 0, 2}};
+bool is_supported(Api api, std::int16_t version);
 
 enum Error : std::uint16_t {
   kNone = 0,
@@ -65,6 +65,7 @@ struct PartitionRequest {
   std::int64_t offset = 0;  // In ListOffsets, a time; -1: the end; -2: the start.
   std::vector<messaging::Message> messages{};
   Error error = kNone;  // Why the messages cannot be accepted.
+  bool at_end = false;  // A Fetch has found no record at its offset.
 };
 struct GroupRequest {
   std::string name, member;
@@ -82,6 +83,7 @@ struct ApiRequest {
   std::vector<PartitionRequest> partitions;
 };
 
+bool begins_with_throttle_time(const ApiRequest& request);
 // Returns the length of the first request; 0: it is incomplete. Throws BadWire.
 std::size_t read_request(std::string_view bytes, ApiRequest& request);
 // A batch that covers the offsets from `from` to before `next`. `epoch_ms`: the Unix time at which the world began.

@@ -22,13 +22,66 @@ void LogClient::append(Partition partition, std::vector<messaging::Message> mess
 }
 
 void LogClient::bounds(Partition partition, Polled then) {
+  known_[partition].asking.push_back(std::move(then));
+  ask_bounds(partition);
+}
+
+// One request serves all who asked before it was sent.
+void LogClient::ask_bounds(Partition partition) {
+  Known& known = known_[partition];
+  if (known.asking.empty() || std::exchange(known.asked, true)) return;
+  const Polled tell = [this, partition, &known, all = std::exchange(known.asking, {})](const messaging::PollReply* reply) {
+    if (reply) known.watermark = reply->watermark;
+    for (const Polled& then : all) then(reply);
+    known.asked = false;
+    ask_bounds(partition);
+  };
   // A poll beyond the end is refused at once, and the refusal has both.
-  const auto ask = [this, partition, then] { relay.call(messaging::Poll{0, partition, ~Offset{0}, 1}, then); };
+  const auto ask = [this, partition, tell] { relay.call(messaging::Poll{0, partition, ~Offset{0}, 1}, tell); };
   if (!writes_.busy(partition)) return ask();
   append(partition, {}, messaging::Acks::all, [ask](const messaging::ProduceReply*) { ask(); });
 }
 
+void LogClient::wait(Offsets from, core::Time deadline, std::shared_ptr<Line> line, std::function<void()> then) {
+  readers_.push_back({std::move(from), deadline, std::move(line), std::move(then)});
+  for (const auto& [partition, offset] : readers_.back().from) watch(partition);
+  if (!std::exchange(checking_, true)) relay.after(Relay::kTick, [this] { check_deadlines(); });
+}
+
+// The leader holds this poll until there is a record, or for its `fetch_wait`.
+void LogClient::watch(Partition partition) {
+  Known& known = known_[partition];
+  if (std::exchange(known.watched, true)) return;
+  relay.call<messaging::PollReply>(messaging::Poll{0, partition, known.watermark, 1},
+                                   [this, &known](const messaging::PollReply* reply) {
+                                     if (reply) known.watermark = reply->watermark;
+                                     known.watched = false;
+                                     wake_readers();
+                                   });
+}
+
+void LogClient::wake_readers() {
+  const core::Time now = relay.now();
+  const auto has_news = [&](const auto& from) { return known_[from.first].watermark > from.second; };
+  std::list<Reader> woken;
+  for (auto it = readers_.begin(); it != readers_.end();) {
+    const auto reader = it++;
+    if (now >= reader->deadline || reader->line->closing() || std::ranges::any_of(reader->from, has_news))
+      woken.splice(woken.end(), readers_, reader);
+    else
+      for (const auto& [partition, offset] : reader->from) watch(partition);
+  }
+  for (const Reader& reader : woken) reader.then();
+}
+
+void LogClient::check_deadlines() {
+  wake_readers();
+  checking_ = !readers_.empty();
+  if (checking_) relay.after(Relay::kTick, [this] { check_deadlines(); });
+}
+
 void LogClient::read(Partition partition, Offset from, Polled then) {
+  if (from < known_[partition].watermark) return relay.call(messaging::Poll{0, partition, from, 1000}, then);
   bounds(partition, [this, partition, from, then](const messaging::PollReply* known) {
     if (!known) return then(nullptr);
     if (from != known->watermark) return relay.call(messaging::Poll{0, partition, from, 1000}, then);

@@ -1,5 +1,6 @@
 // The replicated log as the kafka and resp gateways use it. Callbacks get null or false when the cluster did not answer in time.
 #pragma once
+#include <list>
 #include <set>
 
 #include "labs/gateways/write_batcher.h"
@@ -12,7 +13,9 @@ class LogClient {
   using Partition = messaging::Partition;
   using Polled = std::function<void(const messaging::PollReply*)>;
   using Positions = std::map<Partition, messaging::Position>;
+  using Offsets = std::vector<std::pair<Partition, Offset>>;
   static constexpr std::size_t kMostGroups = 256;
+  static constexpr std::size_t kPageBytes = 64 * 1024;  // What a broker usually returns for one read.
 
   // Throws world::BadCommand if the gateway's node is not connected to a log.
   explicit LogClient(Gateway& gateway);
@@ -21,7 +24,10 @@ class LogClient {
               std::function<void(const messaging::ProduceReply*)> then);
   // The start and the high watermark, after all appends so far.
   void bounds(Partition partition, Polled then);
-  // Does not wait for new records.
+  // Calls `then` once one of these partitions has a record at or after its offset, the deadline passes, or the client leaves. All
+  // readers that wait for a partition share one request to its leader.
+  void wait(Offsets from, core::Time deadline, std::shared_ptr<Line> line, std::function<void()> then);
+  // One page. Does not wait for new records.
   void read(Partition partition, Offset from, Polled then);
   void committed(const std::string& group, std::function<void(const Positions*)> then);
   // Only with `rewind` can it move the group backwards.
@@ -30,9 +36,29 @@ class LogClient {
   Relay relay;
 
  private:
+  struct Reader {
+    Offsets from;
+    core::Time deadline{};
+    std::shared_ptr<Line> line;
+    std::function<void()> then;
+  };
+  struct Known {
+    Offset watermark = 0;        // The latest that a broker has reported.
+    bool watched = false;        // A poll for new records is open.
+    bool asked = false;          // A request for the bounds is open,
+    std::vector<Polled> asking;  // and these wait for the next.
+  };
+
   void discover();
+  void ask_bounds(Partition partition);
+  void watch(Partition partition);
+  void wake_readers();
+  void check_deadlines();
 
   WriteBatcher<messaging::Produce, messaging::ProduceReply> writes_{relay};
+  std::map<Partition, Known> known_;
+  std::list<Reader> readers_;
+  bool checking_ = false;         // check_deadlines() is scheduled.
   std::set<std::string> groups_;  // Brokers never forget a group, so their number is limited here.
 };
 

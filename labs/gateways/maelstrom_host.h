@@ -30,7 +30,9 @@ class MaelstromHost {
   template <class Handler>
   void step(core::Time now, MaelstromOut& out, const Handler& handler) {
     step_.clear();
-    step_.now = now, step_.rng = &rng_;
+    step_.now = now;
+    step_.rng = &rng_;
+    step_.numbers = &numbers_;
     handler(step_);
     carry_out(out);
   }
@@ -68,6 +70,7 @@ class MaelstromHost {
 
   MaelstromCluster cluster_;
   core::Rng rng_;
+  core::UniqueNumbers numbers_;
   core::Step step_;  // Scratch space, kept between steps to reuse its memory.
   std::map<Timer, core::Time> timers_;
 };

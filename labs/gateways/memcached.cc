@@ -56,6 +56,7 @@ class Memcached {
   void change(const std::string& key, MemcachedMake make, MemcachedSay say);
   void remove(const std::string& key, MemcachedSay say);
   void flush(std::int64_t delay);
+  std::size_t size_of(const std::string& key) const { return cluster_.size_of(key); }
 
   struct Counts {
     std::uint64_t gets = 0, sets = 0, touches = 0, flushes = 0, hits = 0, misses = 0;
@@ -273,7 +274,16 @@ class MemcachedConversation final : public Conversation {
   void answer(MemcachedRequest asked) {
     if (asked.verb == Verb::quit) return line_->hang_up();
     const Reply reply(line_);
-    reply.hold(asked.value.size());
+    std::size_t sent = asked.value.size(), stored = 0;
+    for (const std::string& key : asked.keys) {
+      sent += key.size();
+      stored += asked.verb == Verb::set ? 0 : of_.size_of(key);
+    }
+    reply.hold(sent);
+    reply.reserve(sent, stored, [this, reply, asked = std::move(asked)]() mutable { start(std::move(asked), reply); });
+  }
+
+  void start(MemcachedRequest asked, const Reply& reply) {
     // A noreply request gets an empty reply, so the client's next request still waits for it.
     const MemcachedSay say = [reply, quiet = asked.quiet](std::string says) { reply(quiet ? "" : std::move(says) + "\r\n"); };
     auto& counts = of_.counts;

@@ -20,7 +20,7 @@ class MqttGateway final : public Gateway {
 
   TopicAccess topics{*this};
   std::set<MqttSession*> sessions;
-  std::uint64_t malformed = 0;
+  std::uint64_t malformed = 0, last_session = 0;
 
  private:
   void expire_sessions();
@@ -41,7 +41,7 @@ class MqttSession final : public Conversation {
   }
   ~MqttSession() override {
     gateway_.sessions.erase(this);
-    if (will_) gateway_.topics.publish(*will_, [](const auto*) {});
+    if (will_) gateway_.topics.publish(number_, *will_, [](const auto*) {});
   }
 
   std::size_t take(std::string_view bytes) override {
@@ -122,9 +122,11 @@ class MqttSession final : public Conversation {
       reply.finish_first();  // A retransmission must not be acknowledged if this one fails.
     }
     reply.hold(2 * length);
-    gateway_.topics.publish(std::move(*packet.message), [reply, ack, line = line_](const pubsub::PublishReply* done) {
-      if (!done) line->hang_up();  // This version of MQTT has no other way to report a failure.
-      reply(done ? ack : "");
+    reply.reserve(length, 0, [this, reply, ack, message = std::move(*packet.message)]() mutable {
+      gateway_.topics.publish(number_, std::move(message), [reply, ack, line = line_](const pubsub::PublishReply* done) {
+        if (!done) line->hang_up();  // This version of MQTT has no other way to report a failure.
+        reply(done ? ack : "");
+      });
     });
   }
 
@@ -152,6 +154,7 @@ class MqttSession final : public Conversation {
   Relay& relay_;
   std::shared_ptr<Line> line_;
   core::Time heard_;
+  std::uint64_t number_ = ++gateway_.last_session;
   int keep_alive_ = 10;  // Seconds; 0: no limit. The initial value applies until CONNECT.
   std::string client_;
   std::shared_ptr<TopicFeed> feed_;  // Null until CONNECT.

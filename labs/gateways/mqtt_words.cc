@@ -87,7 +87,7 @@ std::size_t read_packet(std::string_view bytes, Packet& packet) {
   do {
     if (header >= bytes.size()) return 0;
     length |= static_cast<std::size_t>(bytes[header] & 127) << 7 * (header - 1);
-    require(header <= 4 && length <= kLongestMessage, "the packet is too long");
+    require(header <= 4 && length <= kLongestPacket, "the packet is too long");
   } while (bytes[header++] & 128);
   if (bytes.size() - header < length) return 0;
   packet.type = static_cast<Type>(bytes[0] >> 4 & 15);

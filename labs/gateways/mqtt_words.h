@@ -5,6 +5,9 @@
 
 namespace gateways::mqtt {
 
+// Version 3.1.1 has one way to refuse a longer one: the connection is closed (section 4.8).
+inline constexpr std::size_t kLongestPacket = 1u << 20;
+
 enum class Type : std::uint8_t {
   connect = 1,
   connack,

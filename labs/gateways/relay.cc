@@ -53,7 +53,7 @@ void Relay::tick() {
     }
     if (now() >= open.retry_at) {
       retried = true;
-      open.retry_at = now() + kRelayRetry;
+      open.retry_at = now() + kRelayRetry * (1 << std::min(open.retries++, 2));
       world_.ask(cluster_.node(), open.request);
     }
     ++it;
@@ -93,8 +93,9 @@ void Relay::receive(const AnyReply& reply) {
       reply);
   const auto it = calls_.find(number);
   if (it == calls_.end()) return;
-  if (status == Status::not_leader || status == Status::too_few_replicas || status == Status::full) it->second.retry_at = now();
-  else calls_.extract(it).mapped().then(&reply);
+  if (status != Status::not_leader && status != Status::too_few_replicas && status != Status::full)
+    return calls_.extract(it).mapped().then(&reply);
+  it->second.retry_at = now() + kTick * std::min(it->second.retries, 10);
 }
 
 }  // namespace gateways

@@ -1,5 +1,5 @@
 // Calls from a gateway to brokers. A client node sends each request (mechanisms/messaging/relay/), and the reply counts once the
-// world has delivered it to that node. Requests are retried until there is a final reply or they time out.
+// world has delivered it to that node. Requests are retried, at growing intervals, until there is a final reply or they time out.
 #pragma once
 #include <variant>
 
@@ -48,6 +48,7 @@ class Relay final : public record::Listener {
     clients::KvOperation request;
     std::function<void(const AnyReply*)> then;
     core::Time retry_at, deadline;
+    int retries = 0;
   };
   void begin(std::uint64_t number, clients::KvOperation request, std::function<void(const AnyReply*)> then);
   void receive(const AnyReply& reply);

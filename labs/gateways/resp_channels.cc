@@ -1,6 +1,7 @@
 #include "labs/gateways/resp_channels.h"
 
 #include "labs/gateways/message_text.h"
+#include "labs/gateways/resp3.h"
 #include "labs/gateways/resp_session.h"
 
 namespace gateways {
@@ -12,6 +13,10 @@ std::string topic_of_channel(const std::string& channel) { return escape_message
 std::string channel_message(const pubsub::Publication& message, std::uint16_t) {
   return resp_array(
       {resp_bulk("message"), resp_bulk(unescape_message(message.topic)), resp_bulk(unescape_message(message.value))});
+}
+
+std::string channel_push(const pubsub::Publication& message, std::uint16_t id) {
+  return resp3::pushes(channel_message(message, id));
 }
 
 std::string channel_change(const RespCall& c, const std::optional<std::string>& channel) {
@@ -34,7 +39,7 @@ void resp::publish(const RespCall& c) {
   if (c.words[1].empty() || c.words[1].size() > kLongestName)
     return c.answer(resp_error("ERR the channel name is empty or too long"));
   c.gateway().topics->publish(
-      {.topic = topic_of_channel(c.words[1]), .messages = {escape_message(c.words[2])}},
+      c.session.id, {.topic = topic_of_channel(c.words[1]), .messages = {escape_message(c.words[2])}},
       [answer = c.answer](const pubsub::PublishReply* done) {
         answer(done ? resp_integer(done->receivers)
                     : resp_error("ERR no acknowledgement: the message may or may not have been published"));
@@ -46,7 +51,8 @@ void resp::subscribe(const RespCall& c) {
     if (word.size() > kLongestName) return c.answer(resp_error("ERR the channel name is too long"));
   RespChannels& channels = c.session.channels;
   if (!channels.feed)
-    channels.feed = std::make_shared<TopicFeed>(c.gateway().topics->relay, c.session.line(), "", channel_message);
+    channels.feed = std::make_shared<TopicFeed>(c.gateway().topics->relay, c.session.line(), "",
+                                                c.session.protocol == 3 ? channel_push : channel_message);
   pubsub::Filters add;
   std::string reply;
   for (std::size_t i = 1; i < c.words.size(); ++i) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labs/gateways/resp3.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways::resp {
@@ -128,7 +129,7 @@ bool is_name(std::string_view name) {
 
 void ping(const RespCall& c) {
   if (c.words.size() > 2) return c.answer(resp_arity_error("ping"));
-  if (!c.session.channels.names.empty())
+  if (c.session.protocol == 2 && !c.session.channels.names.empty())
     return c.answer(resp_array({resp_bulk("pong"), resp_bulk(c.words.size() == 2 ? c.words[1] : "")}));
   c.answer(c.words.size() == 2 ? resp_bulk(c.words[1]) : resp_simple("PONG"));
 }
@@ -137,10 +138,10 @@ void echo(const RespCall& c) { c.answer(resp_bulk(c.words[1])); }
 
 void hello(const RespCall& c) {
   std::string name = c.session.name;
+  std::uint64_t version = c.session.protocol;
   if (c.words.size() > 1) {
-    std::uint64_t version = 0;
     if (!core::parse(c.words[1], version)) return c.answer(resp_error("ERR Protocol version is not an integer or out of range"));
-    if (version != 2) return c.answer(resp_error("NOPROTO this gateway supports only protocol version 2"));
+    if (version != 2 && version != 3) return c.answer(resp_error("NOPROTO unsupported protocol version"));
     for (std::size_t i = 2; i < c.words.size(); ++i) {
       const std::string option = resp_lower(c.words[i]);
       if (option == "auth") return auth(c);
@@ -150,10 +151,13 @@ void hello(const RespCall& c) {
     }
   }
   c.session.name = name;
-  c.answer(resp_array({resp_bulk("server"), resp_bulk("redis"), resp_bulk("version"), resp_bulk(kSpeaksLike), resp_bulk("proto"),
-                       resp_integer(2), resp_bulk("id"), resp_integer(static_cast<long long>(c.session.id)), resp_bulk("mode"),
-                       resp_bulk(c.gateway().cluster() ? "cluster" : "standalone"), resp_bulk("role"), resp_bulk("master"),
-                       resp_bulk("modules"), resp_array({})}));
+  c.session.protocol = static_cast<int>(version);
+  const std::string facts =
+      resp_array({resp_bulk("server"), resp_bulk("redis"), resp_bulk("version"), resp_bulk(kSpeaksLike), resp_bulk("proto"),
+                  resp_integer(c.session.protocol), resp_bulk("id"), resp_integer(static_cast<long long>(c.session.id)),
+                  resp_bulk("mode"), resp_bulk(c.gateway().cluster() ? "cluster" : "standalone"), resp_bulk("role"),
+                  resp_bulk("master"), resp_bulk("modules"), resp_array({})});
+  c.answer(version == 3 ? resp3::translation_for("hello")(facts) : facts);
 }
 
 void auth(const RespCall& c) { c.answer(resp_error("ERR this gateway has no passwords: it accepts only local connections")); }

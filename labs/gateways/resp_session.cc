@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/gateways/message_text.h"
+#include "labs/gateways/resp3.h"
 #include "mechanisms/partitioning/slots.h"
 
 namespace gateways {
@@ -25,6 +26,14 @@ std::string unknown_command(const std::vector<std::string>& words) {
 std::size_t taken_by(const std::vector<std::string>& words, std::size_t bytes) {
   constexpr std::size_t kEachRequest = 600, kEachWord = 2 * sizeof(std::string);
   return kEachRequest + 2 * bytes + words.size() * kEachWord;
+}
+
+std::vector<std::string_view> keys_of(const RespCommand& command, const std::vector<std::string>& words) {
+  std::vector<std::string_view> keys;
+  if (command.first_key == 0) return keys;
+  const int last = command.last_key < 0 ? static_cast<int>(words.size()) + command.last_key : command.last_key;
+  for (int i = command.first_key; i <= last; i += command.step) keys.push_back(words[static_cast<std::size_t>(i)]);
+  return keys;
 }
 
 bool is_queued(const RespCommand& command) {
@@ -86,14 +95,29 @@ void RespSession::answer(std::vector<std::string> words, std::size_t bytes) {
   if (const auto why = messaging_error(*command, bytes); !why.empty()) return reject(resp_error(why));
   if (const auto why = elsewhere(*command, words); !why.empty()) return reject(why);
   if (transaction.open && is_queued(*command)) return line_->say(transaction.queue(*command, std::move(words)));
-  const RespCall call{*this, *command, words, taken_by(words, bytes), Reply(line_)};
-  call.answer.hold(call.bytes);
-  command->run(call);
+  const Reply reply(
+      line_, protocol == 3 && command->name != std::string_view("hello") ? resp3::translation_for(command->name) : nullptr);
+  const std::size_t held = taken_by(words, bytes), stored = stored_bytes(*command, words);
+  reply.hold(held);
+  reply.reserve(bytes, stored, [this, command, reply, held, words = std::move(words)]() mutable {
+    command->run({*this, *command, words, held, reply});
+  });
+}
+
+// The size of the values that the command may read. EXEC reads those of the commands that it runs.
+std::size_t RespSession::stored_bytes(const RespCommand& command, const std::vector<std::string>& words) const {
+  const std::string_view called = command.name;
+  if (called == "mset" || (called == "set" && words.size() == 3)) return 0;
+  std::size_t bytes = 0;
+  for (const std::string_view key : keys_of(command, words)) bytes += gateway.asker.size_of(key);
+  if (called == "exec")
+    for (const auto& [queued, its_words] : transaction.queued) bytes += stored_bytes(*queued, its_words);
+  return bytes;
 }
 
 std::string RespSession::messaging_error(const RespCommand& command, std::size_t bytes) const {
   const std::string_view word = command.name, group = command.group;
-  if (!channels.names.empty() && !word.ends_with("subscribe") && word != "ping" && word != "quit")
+  if (protocol == 2 && !channels.names.empty() && !word.ends_with("subscribe") && word != "ping" && word != "quit")
     return "ERR only SUBSCRIBE, UNSUBSCRIBE, PING and QUIT are allowed while subscribed";
   if (group != "stream" && group != "pubsub") return "";
   if (group == "pubsub" && !gateway.topics) return "ERR channels need a node of kind topic-client. Try the lab slow-subscriber.";
@@ -106,12 +130,10 @@ std::string RespSession::messaging_error(const RespCommand& command, std::size_t
 
 std::string RespSession::elsewhere(const RespCommand& command, const std::vector<std::string>& words) {
   if (!gateway.cluster() || command.first_key == 0) return "";
-  const auto count = static_cast<int>(words.size());
-  const int last = command.last_key < 0 ? count + command.last_key : command.last_key;
-  const auto slot = partitioning::slot_of(words[static_cast<std::size_t>(command.first_key)]);
-  for (int i = command.first_key; i <= last; i += command.step)
-    if (partitioning::slot_of(words[static_cast<std::size_t>(i)]) != slot)
-      return resp_error("CROSSSLOT Keys in request don't hash to the same slot");
+  const std::vector<std::string_view> keys = keys_of(command, words);
+  const auto slot = partitioning::slot_of(keys.front());
+  for (const std::string_view key : keys)
+    if (partitioning::slot_of(key) != slot) return resp_error("CROSSSLOT Keys in request don't hash to the same slot");
   const core::NodeId owner = gateway.slots->owner(slot);
   if (owner == core::kNobody) return resp_error("CLUSTERDOWN Hash slot not served: its owner is not known yet");
   if (owner == node)

@@ -83,12 +83,14 @@ class RespSession final : public Conversation {
   const core::NodeId node;
   const std::uint64_t id;
   std::string name;  // CLIENT SETNAME.
+  int protocol = 2;  // HELLO.
   ClusterClient::Source requests;
   RespTransaction transaction;
   RespChannels channels;
 
  private:
   void answer(std::vector<std::string> words, std::size_t bytes);
+  std::size_t stored_bytes(const RespCommand& command, const std::vector<std::string>& words) const;
   void reject(std::string error);
   void refuse(const std::string& why);
   // Why streams or channels rule out this command, or an empty string.

@@ -13,14 +13,13 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
   void start(const RespCall& c) {
     if (const std::string error = parse(c.words, c.command.name == std::string_view("xreadgroup")); !error.empty())
       return answer_(error);
-    answer_.hold(c.bytes + cursors_.size() * kPageBytes);
     // A blocked client must still be read from, or we would not notice that it has left.
     if (deadline_ == core::Time{}) answer_.finish_first();
-    if (!group_) return scan_all();
+    if (!group_) return look();
     const auto found = gather_answers<std::string>(cursors_.size(), [self = shared_from_this()](const auto& errors) {
       for (const std::string& error : errors)
         if (!error.empty()) return self->answer_(error);
-      self->scan_all();
+      self->look();
     });
     for (std::size_t i = 0; i < cursors_.size(); ++i)
       streams_.find_group(cursors_[i].stream, *group_, [this, found, i](StreamGroup* group, const std::string& error) {
@@ -30,11 +29,12 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
   }
 
  private:
-  static constexpr std::size_t kMostStreams = 8, kPageBytes = 64 * 1024;
+  static constexpr std::size_t kMostStreams = 8;
   struct Cursor {
     std::string stream;
     std::optional<messaging::Offset> from;  // Nullopt: `$` or `>`.
     StreamGroup* group = nullptr;
+    bool has_page = false;                          // There is something to read, and room is reserved for it.
     bool rereads() const { return group && from; }  // It asks for the consumer's pending entries.
     messaging::Offset& position() { return from ? *from : group->next; }
   };
@@ -64,6 +64,24 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
     return "";
   }
 
+  // Asks where the partitions end, and reserves room for those that have something to read.
+  void look() {
+    const auto counted = gather_answers<int>(cursors_.size(), [self = shared_from_this()](const std::vector<int>& pages) {
+      if (std::ranges::count(pages, -1) > 0) return self->answer_(kLogUnavailable);
+      const auto count = static_cast<std::size_t>(std::ranges::count(pages, 1));
+      if (count == 0) return self->finish({});
+      self->answer_.reserve(0, count * LogClient::kPageBytes, [self] { self->scan_all(); });
+    });
+    for (std::size_t i = 0; i < cursors_.size(); ++i)
+      streams_.log.bounds(streams_.partition(cursors_[i].stream),
+                          [&cursor = cursors_[i], counted, i](const messaging::PollReply* bounds) {
+                            if (!bounds) return counted(i, -1);
+                            if (!cursor.from && !cursor.group) cursor.from = bounds->watermark;
+                            cursor.has_page = cursor.rereads() || cursor.position() < bounds->watermark;
+                            counted(i, cursor.has_page ? 1 : 0);
+                          });
+  }
+
   void scan_all() {
     const auto found =
         gather_answers<std::string>(cursors_.size(), [self = shared_from_this()](const auto& all) { self->finish(all); });
@@ -74,11 +92,7 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
   // Reads page after page until one has entries of this stream.
   void scan(Cursor& cursor, const Found& found) {
     const auto partition = streams_.partition(cursor.stream);
-    if (!cursor.from && !cursor.group)
-      return streams_.log.bounds(partition, [&cursor, found](const messaging::PollReply* bounds) {
-        if (bounds) cursor.from = bounds->watermark;
-        found(bounds ? "" : kLogUnavailable);
-      });
+    if (!cursor.has_page) return found("");
     if (!cursor.from && cursor.group->pending.size() >= RespStreams::kMostPending)
       return found(resp_error("ERR the group has too many pending entries: XACK some first"));
     const messaging::Offset asked = cursor.position();
@@ -119,7 +133,10 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
     if (!parts.empty()) return answer_(resp_array(parts));
     if (!error.empty()) return answer_(error);
     if (streams_.log.relay.now() >= deadline_ || line_->closing()) return answer_("*-1\r\n");
-    streams_.log.relay.after(Relay::kTick, [self = shared_from_this()] { self->scan_all(); });
+    answer_.release();
+    LogClient::Offsets from;
+    for (Cursor& cursor : cursors_) from.emplace_back(streams_.partition(cursor.stream), cursor.position());
+    streams_.log.wait(std::move(from), deadline_, line_, [self = shared_from_this()] { self->look(); });
   }
 
   RespStreams& streams_;

@@ -16,6 +16,8 @@ struct GatheredReplies final : Line {
   }
   void fill(std::uint64_t at, std::string reply) override { replies[at] = std::move(reply); }
   bool hold(std::uint64_t, std::size_t) override { return true; }
+  void reserve(std::uint64_t, std::size_t, std::size_t, std::function<void()> then) override { then(); }
+  void release(std::uint64_t) override {}
   void finish_first(std::uint64_t) override {}
   void hang_up() override {}
 };

@@ -159,6 +159,9 @@ std::string resp_bulk(const std::optional<std::string>& value) {
 
 std::string resp_array(const std::vector<std::string>& written) {
   std::string all = "*" + std::to_string(written.size()) + "\r\n";
+  std::size_t bytes = all.size();
+  for (const auto& one : written) bytes += one.size();
+  all.reserve(bytes);
   for (const auto& one : written) all += one;
   return all;
 }

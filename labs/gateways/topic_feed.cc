@@ -2,14 +2,17 @@
 
 namespace gateways {
 
+constexpr std::size_t kPageBytes = 64 * 1024;
+
 TopicAccess::TopicAccess(Gateway& gateway) : relay(gateway) {
   if (!Relay::carries(gateway.house, core::type_id<pubsub::Publish>))
     throw world::BadCommand("this gateway needs a node of kind topic-client. Try the lab slow-subscriber");
 }
 
-void TopicAccess::publish(pubsub::Publish one, std::function<void(const pubsub::PublishReply*)> then) {
+void TopicAccess::publish(std::uint64_t client, pubsub::Publish one, std::function<void(const pubsub::PublishReply*)> then) {
   const std::size_t bytes = one.topic.size() + one.messages.front().size();
-  writes.add(0, std::move(one), bytes, std::move(then));
+  constexpr std::uint32_t kLanes = 16;  // So that few clients wait behind one that sends much.
+  writes.add(static_cast<std::uint32_t>(client % kLanes), std::move(one), bytes, std::move(then));
 }
 
 TopicFeed::TopicFeed(Relay& relay, std::shared_ptr<Line> line, const std::string& durable_name, Format format)
@@ -40,16 +43,28 @@ void TopicFeed::change(pubsub::Filters add, std::vector<std::string> remove,
   });
 }
 
+// The broker may hold this request for a while, so it asks only for what needs no reservation.
 void TopicFeed::fetch() {
   if (line_->closing()) return;
   if (line_->backed_up()) return fetch_later();
-  relay_.call<pubsub::Publications>(pubsub::NextMessages{0, name_, acknowledged(), 1000},
+  if (next_bytes_ > 0) return fetch_large(std::max(std::exchange(next_bytes_, 0), kPageBytes));
+  relay_.call<pubsub::Publications>(pubsub::NextMessages{0, name_, acknowledged(), 1000, kSmall, true},
                                     [weak = weak_from_this()](const pubsub::Publications* reply) {
-                                      const auto self = weak.lock();
-                                      if (!self) return;
-                                      if (reply) self->forward(*reply);
-                                      else self->fetch_later();
+                                      if (const auto self = weak.lock()) self->forward(reply, Reply(self->line_));
                                     });
+}
+
+void TopicFeed::fetch_large(std::size_t bytes) {
+  const Reply to(line_);
+  to.reserve(0, bytes, [weak = weak_from_this(), to, bytes] {
+    const auto self = weak.lock();
+    if (!self) return to("");
+    self->relay_.call<pubsub::Publications>(pubsub::NextMessages{0, self->name_, self->acknowledged(), 1000, bytes, true},
+                                            [weak, to](const pubsub::Publications* reply) {
+                                              if (const auto feed = weak.lock()) feed->forward(reply, to);
+                                              else to("");
+                                            });
+  });
 }
 
 void TopicFeed::fetch_later() {
@@ -58,17 +73,21 @@ void TopicFeed::fetch_later() {
   });
 }
 
-void TopicFeed::forward(const pubsub::Publications& reply) {
-  if (reply.status != pubsub::Status::ok || line_->closing()) return line_->disconnect();
+void TopicFeed::forward(const pubsub::Publications* reply, const Reply& to) {
+  if (!reply || reply->status != pubsub::Status::ok || line_->closing()) {
+    to("");
+    return reply ? line_->disconnect() : fetch_later();
+  }
+  next_bytes_ = reply->next_bytes;
   std::string out;
-  for (const auto& message : reply.messages) {
+  for (const auto& message : reply->messages) {
     if (++last_id_ == 0) last_id_ = 1;
     if (message.confirmed) unconfirmed_[message.offset] = last_id_;
     sent_ = message.offset;
     out += format_(message, last_id_);
   }
   const bool waits = !unconfirmed_.empty();
-  if (!out.empty()) line_->say(std::move(out));
+  to(std::move(out));
   if (!waits) fetch();
 }
 

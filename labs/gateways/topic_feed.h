@@ -9,7 +9,8 @@ namespace gateways {
 struct TopicAccess {
   // Throws world::BadCommand if the gateway's node is not connected to a topic broker.
   explicit TopicAccess(Gateway& gateway);
-  void publish(pubsub::Publish one, std::function<void(const pubsub::PublishReply*)> then);
+  // Keeps the order of each client's messages.
+  void publish(std::uint64_t client, pubsub::Publish one, std::function<void(const pubsub::PublishReply*)> then);
 
   Relay relay;
   WriteBatcher<pubsub::Publish, pubsub::PublishReply> writes{relay};
@@ -33,8 +34,9 @@ class TopicFeed : public std::enable_shared_from_this<TopicFeed> {
 
  private:
   void fetch();
+  void fetch_large(std::size_t bytes);
   void fetch_later();
-  void forward(const pubsub::Publications& reply);
+  void forward(const pubsub::Publications* reply, const Reply& to);
   pubsub::Offset acknowledged() const { return unconfirmed_.empty() ? sent_ : unconfirmed_.begin()->first - 1; }
 
   Relay& relay_;
@@ -44,6 +46,7 @@ class TopicFeed : public std::enable_shared_from_this<TopicFeed> {
   Format format_;
   bool requested_ = false, started_ = false;  // The subscription was requested; the broker has confirmed it.
   pubsub::Offset sent_ = 0;
+  std::size_t next_bytes_ = 0;  // The size of the message that did not fit into the last reply; 0: there was none.
   std::map<pubsub::Offset, std::uint16_t> unconfirmed_;
   std::uint16_t last_id_ = 0;
 };

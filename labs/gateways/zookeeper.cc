@@ -29,12 +29,27 @@ std::uint64_t secret_of(const std::string& password) {
   return secret;
 }
 
+// Monitors and libraries send a word instead of a message. Empty if it is none of these.
+std::string four_letter_answer(std::string_view word) {
+  const std::string version = "3.8.0-faultline";  // The release whose wire format this is.
+  if (word == "ruok") return "imok";
+  if (word == "isro") return "rw";
+  if (word == "envi") return "Environment:\nzookeeper.version=" + version + "\nhost.name=localhost\n";
+  if (word == "srvr" || word == "stat") return "Zookeeper version: " + version + "\nMode: standalone\n";
+  return "";
+}
+
 // One client. Outlives its connection for as long as the cluster may still answer.
 class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
  public:
-  ZkVisit(GuestBook& book, ClusterClient& asker, std::shared_ptr<Line> line, std::int64_t epoch_ms,
+  ZkVisit(GuestBook& book, ClusterClient& asker, ValueSizes& sizes, std::shared_ptr<Line> line, std::int64_t epoch_ms,
           std::function<void(ZkVisit*, std::uint64_t)> takes)
-      : book_(book), cluster_(asker), line_(std::move(line)), epoch_ms_(epoch_ms), takes_session_(std::move(takes)) {}
+      : book_(book),
+        cluster_(asker),
+        sizes_(sizes),
+        line_(std::move(line)),
+        epoch_ms_(epoch_ms),
+        takes_session_(std::move(takes)) {}
 
   void connect(const ZkConnect& intent) {
     guest_ = book_.enter([self = weak_from_this()](const GuestInsides* shown) {
@@ -71,9 +86,19 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
       return answer(zk_reply(request_.number, seen_, nothing ? ZkError::ok : ZkError::unimplemented,
                              nothing ? zk_content(request_, {}, epoch_ms_) : ""));
     }
-    GuestCall call = next(GuestIntent::ask);
-    call.changes = request_.changes, call.read = request_.read;
-    ask(call);
+    std::size_t bytes = 0;
+    for (const coordination::Change& change : request_.changes) bytes += change.path.size() + change.data.size();
+    reply_->hold(bytes);
+    when_there_is_room(bytes, request_.read.path, [this] {
+      GuestCall call = next(GuestIntent::ask);
+      call.changes = request_.changes;
+      call.read = request_.read;
+      for (coordination::Change& change : request_.changes) {
+        note_size(change);
+        std::string().swap(change.data);
+      }
+      ask(call);
+    });
   }
   bool connected() const { return connected_; }
   std::uint64_t session() const { return session_; }
@@ -92,7 +117,7 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
     asker.after(std::chrono::milliseconds(std::max(timeout_ms_, kShortest)), [self = weak_from_this(), &asker, calls] {
       const auto visit = self.lock();
       if (!visit || visit->guest_ == 0) return;
-      if (visit->last_call_ != calls) return visit->look_after(asker);
+      if (visit->last_call_ != calls || visit->waits_for_room_) return visit->look_after(asker);
       visit->leave(), visit->hang_up();
     });
   }
@@ -107,6 +132,27 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
   void ask(const GuestCall& call) {
     if (guest_ == 0 || !book_.ask(call)) hang_up();  // The client node is down, so the client must retry.
   }
+  // Every read of a node returns its data, even if the client has asked only whether it exists.
+  void when_there_is_room(std::size_t request, const std::string& read, std::function<void()> then) {
+    waits_for_room_ = true;
+    reply_->reserve(request, sizes_.of(read) + sizes_.of(read + "/"), [this, then = std::move(then)] {
+      waits_for_room_ = false;
+      then();
+    });
+  }
+  void note_size(const coordination::Change& change) {
+    sizes_.note_at_least(change.path, change.data.size());
+    if (change.verb != coordination::Verb::create || !coordination::is_path(change.path)) return;
+    const std::string children = coordination::parent_of(change.path) + "/";
+    sizes_.note(children, std::min(sizes_.of(children) + coordination::name_in(change.path).size() + 16, ZkLimits{}.message));
+  }
+  void note_size(const coordination::Read& read, const coordination::Found& found) {
+    std::size_t children = 0;
+    for (const std::string& name : found.children) children += name.size() + 4;
+    if (read.list) sizes_.note(read.path + "/", children);
+    sizes_.note(read.path, found.data.size());
+    if (children + found.data.size() > kSmall) book_.ask({.guest = guest_, .intent = GuestIntent::taken});
+  }
   // Events go before the reply: the client must be notified of a change before it sees the result.
   void answer(const std::string& text) {
     if (reply_) std::exchange(reply_, {})->operator()(std::exchange(events_, "") + text);
@@ -116,7 +162,7 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
     if (shown == nullptr) return guest_ = 0, hang_up();
     take_events(*shown);
     seen_ = std::max(seen_, shown->answer.index);
-    if (shown->answered == last_call_ && reply_) return on_answer(*shown);
+    if (shown->answered == last_call_ && reply_ && !waits_for_room_) return on_answer(*shown);
     if (shown->session == 0 && connected_) return hang_up();  // The session has ended. The client learns that when it reconnects.
     if (!reply_ && !events_.empty()) line_->say(std::exchange(events_, ""));
   }
@@ -135,6 +181,7 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
     }
     if (shown.session == 0) return hang_up();
     if (request_.code == ZkCode::ping) return answer(zk_reply(kZkPing, seen_, ZkError::ok));
+    if (shown.answer.found) note_size(request_.read, *shown.answer.found);
     if (request_.code == ZkCode::set_watches) return on_watch(shown.answer);
     const ZkError error = request_.code == ZkCode::sync ? ZkError::ok : error_of(shown.answer.status);
     if (request_.code == ZkCode::multi && error != ZkError::ok)
@@ -153,10 +200,14 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
   // A reconnecting client resends its watches. Each is read again, and the client is notified of any change since.
   void set_next_watch() {
     if (watch_ == request_.watches.size()) return answer(zk_reply(kZkSetWatches, seen_, ZkError::ok));
-    GuestCall call = next(GuestIntent::ask);
-    call.read.path = request_.watches[watch_].path;
-    call.read.watch = true, call.read.list = request_.watches[watch_].aspect == coordination::Aspect::children;
-    ask(call);
+    const coordination::Watch& watch = request_.watches[watch_];
+    request_.read = {.path = watch.path, .list = watch.aspect == coordination::Aspect::children, .watch = true};
+    reply_->release();
+    when_there_is_room(0, watch.path, [this] {
+      GuestCall call = next(GuestIntent::ask);
+      call.read = request_.read;
+      ask(call);
+    });
   }
   void on_watch(const coordination::SessionReply& now) {
     const coordination::Watch& watch = request_.watches[watch_++];
@@ -173,6 +224,7 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
 
   GuestBook& book_;
   ClusterClient& cluster_;
+  ValueSizes& sizes_;  // By path: of a node's data, or of the names of its children.
   std::shared_ptr<Line> line_;
   std::int64_t epoch_ms_;
   std::function<void(ZkVisit*, std::uint64_t)> takes_session_;
@@ -181,7 +233,7 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
   std::uint64_t guest_ = 0, session_ = 0, last_call_ = 0, heard_ = 0;
   coordination::Index seen_ = 0;
   std::int32_t timeout_ms_ = 0;
-  bool connected_ = false;
+  bool connected_ = false, waits_for_room_ = false;
   std::string events_;  // Not sent to the client yet.
   std::size_t watch_ = 0;
 };
@@ -193,8 +245,11 @@ class ZkConversation final : public Conversation {
   ~ZkConversation() override { gone_(visit_.get()); }
 
   std::size_t take(std::string_view bytes) override {
-    // The health check that monitors send instead of a message.
-    if (!greeted_ && bytes.substr(0, 4) == "ruok") return line_->say("imok"), line_->hang_up(), 4;
+    if (const std::string answer = greeted_ ? "" : four_letter_answer(bytes.substr(0, 4)); !answer.empty()) {
+      line_->say(answer);
+      line_->hang_up();
+      return 4;
+    }
     try {
       const std::size_t length = zookeeper_length(bytes);
       if (length == 0) return 0;
@@ -238,10 +293,11 @@ class ZookeeperGateway final : public Gateway {
     using namespace std::chrono;
     const std::int64_t epoch_ms = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count() -
                                   house.world.now().time_since_epoch().count() / 1'000'000;
-    auto visit = std::make_shared<ZkVisit>(book_, asker, line, epoch_ms, [this](ZkVisit* by, std::uint64_t session) {
-      for (ZkVisit* other : std::vector<ZkVisit*>(here_))
-        if (other != by && other->session() == session) other->leave(), other->hang_up();
-    });
+    auto visit =
+        std::make_shared<ZkVisit>(book_, asker, *house.sizes, line, epoch_ms, [this](ZkVisit* by, std::uint64_t session) {
+          for (ZkVisit* other : std::vector<ZkVisit*>(here_))
+            if (other != by && other->session() == session) other->leave(), other->hang_up();
+        });
     here_.push_back(visit.get());
     return std::make_unique<ZkConversation>(std::move(visit), std::move(line), [this](ZkVisit* gone) {
       std::erase(here_, gone);

@@ -32,6 +32,7 @@ class JuteReader {
     left_.remove_prefix(all.size());
     return std::string(all);
   }
+  bool next_is_null() const { return JuteReader(*this).int32() < 0; }
   // A list's length. Each item takes at least four bytes.
   std::size_t count(std::size_t most) {
     const std::int32_t items = int32();
@@ -96,6 +97,7 @@ Change read_change(JuteReader& in, ZkCode code) {
     case ZkCode::create_container:
     case ZkCode::create_with_stat: {
       change.verb = coordination::Verb::create;
+      change.null = in.next_is_null();
       change.data = in.text();
       skip_acl(in);
       const std::int32_t flags = in.int32();
@@ -105,6 +107,7 @@ Change read_change(JuteReader& in, ZkCode code) {
     }
     case ZkCode::set_data:
       change.verb = coordination::Verb::set;
+      change.null = in.next_is_null();
       change.data = in.text();
       break;
     case ZkCode::remove:
@@ -261,7 +264,7 @@ std::string zk_content(const ZkRequest& request, const coordination::SessionRepl
     case ZkCode::exists:
       return out.stat(found.stat, epoch_ms).take();
     case ZkCode::get_data:
-      return out.text(found.data).stat(found.stat, epoch_ms).take();
+      return (found.stat.null ? out.int32(-1) : out.text(found.data)).stat(found.stat, epoch_ms).take();
     case ZkCode::get_acl:
       return out.int32(1).int32(31).text("world").text("anyone").stat(found.stat, epoch_ms).take();
     case ZkCode::sync:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/guide/rules.h"
 #include "mechanisms/core/text.h"
 
 namespace guide {
@@ -14,30 +15,6 @@ LabStep step_of(std::vector<Condition> until) {
   return step;
 }
 
-// `set` allows `set a.b=c`, not `settle`.
-bool begins_with(const std::string& command, const std::string& words) {
-  if (!command.starts_with(words)) return false;
-  return command.size() == words.size() || !std::isalnum(static_cast<unsigned char>(command[words.size()])) ||
-         !std::isalnum(static_cast<unsigned char>(words.back()));
-}
-
-// The plain command that a composite expands into; empty for any other command.
-std::string_view verb_behind(const world::Command& command) {
-  const auto* const composite = std::get_if<world::Composite>(&command);
-  if (composite == nullptr) return {};
-  switch (composite->pattern) {
-    case world::Pattern::majority_ring:
-    case world::Pattern::bridge:
-    case world::Pattern::flap:
-      return "partition";
-    case world::Pattern::swizzle_clog:
-      return "clog";
-    case world::Pattern::strobe_skews:
-      return "skew";
-  }
-  return {};
-}
-
 }  // namespace
 
 Attempt::Attempt(const Challenge& challenge, std::uint64_t seed, Facts& facts)
@@ -46,14 +23,11 @@ Attempt::Attempt(const Challenge& challenge, std::uint64_t seed, Facts& facts)
   for (const auto& one : challenge.never) never_.emplace_back(step_of({one}), facts);
 }
 
-std::string Attempt::refusal(const world::Command& command, std::size_t commands) const {
+std::string Attempt::refusal(const world::Command& command, const world::World& world, std::size_t commands) const {
   if (status_.state != State::open) return {};
   const std::string words = world::command_text(command);
-  const auto fits = [&](const std::string& beginning) { return begins_with(words, beginning); };
-  if (!challenge_.allowed.empty() && std::none_of(challenge_.allowed.begin(), challenge_.allowed.end(), fits))
-    return "this challenge does not allow `" + words + "`";
-  const auto forbids = [&](const std::string& beginning) { return fits(beginning) || beginning == verb_behind(command); };
-  if (std::any_of(challenge_.forbidden.begin(), challenge_.forbidden.end(), forbids))
+  if ((!challenge_.allowed.empty() && !covers(challenge_.allowed, command, world)) ||
+      touches(challenge_.forbidden, command, world))
     return "this challenge does not allow `" + words + "`";
   if (!challenge_.bugs.empty() && words.starts_with("set ") && words.find("flaw.") != std::string::npos)
     return "bugs cannot be switched on or off in this challenge";
@@ -120,7 +94,7 @@ AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, worl
       if (challenge.bugs[i].seen ? seen[i].update(now) : late) attempt.answer(i, now);
   };
   options.refuse = [&](const world::Command& command) {
-    const std::string why = attempt.refusal(command, given);
+    const std::string why = attempt.refusal(command, world, given);
     given += why.empty() ? 1 : 0;
     return why;
   };
@@ -131,7 +105,7 @@ AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, worl
     return open() && !result.stopped;
   };
   if (options.script.empty() && options.do_commands) options.script = challenge.solution;
-  options.at_least = std::max(options.at_least, challenge.time + options.slice);
+  options.until = options.until.value_or(challenge.time + options.slice);
   Lab plain;  // Without steps: the script, and then the rest of the time.
   result.refused = run_lab(plain, world, facts, options).refused;
   result.status = attempt.status();

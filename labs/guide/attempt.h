@@ -23,7 +23,7 @@ class Attempt {
   Attempt(const Challenge& challenge, std::uint64_t seed, Facts& facts);
 
   // Why this command is not allowed, given how many were used; empty if it is allowed.
-  std::string refusal(const world::Command& command, std::size_t commands) const;
+  std::string refusal(const world::Command& command, const world::World& world, std::size_t commands) const;
   // Evaluates the facts at their current time, after `commands` commands. True if the attempt was just won or lost.
   bool judge(const Facts& facts, std::size_t commands);
   // Names the bug. Only the first answer counts.

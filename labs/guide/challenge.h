@@ -37,7 +37,7 @@ struct Challenge {
   std::string title, prose;
   core::Duration time = std::chrono::seconds(60);  // Of the run.
   std::size_t commands = 0;                        // The maximum number; 0: unlimited.
-  std::vector<std::string> allowed, forbidden;     // Command prefixes that are allowed (if any are listed) and forbidden.
+  std::vector<std::string> allowed, forbidden;     // See rules.h. If none is allowed, all are.
   std::vector<std::string> settings;               // Overrides of the lab's system.
   Score score;
   std::vector<Condition> until, never;

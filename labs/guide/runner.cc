@@ -63,7 +63,7 @@ class Walk {
   bool run(
       const std::vector<world::ScriptLine>& script, core::Duration limit, const Done& done,
       const std::function<void()>& begins = [] {}) {
-    const core::Time begin = world_.now();
+    const core::Time begin = world_.now(), end = options_.until ? core::kStart + *options_.until : core::Time::max();
     std::size_t next = 0;
     core::Time due = begin + (script.empty() ? core::Duration{} : script[0].wait);
     for (;;) {
@@ -76,7 +76,8 @@ class Walk {
       if (options_.watch && !options_.watch(facts_)) return false;
       if (next == script.size() && done()) return true;
       if (world_.now() >= begin + limit && next == script.size()) return true;
-      core::Time until = world_.now() + options_.slice;
+      if (world_.now() >= end) return true;
+      core::Time until = std::min(world_.now() + options_.slice, end);
       if (next < script.size()) until = std::min(until, due);
       world_.run_until(std::max(until, world_.now() + core::Duration(1)));
     }
@@ -126,8 +127,8 @@ LabResult run_lab(const Lab& lab, world::World& world, Facts& facts, const RunOp
     if (!outcome.done) break;
   }
   if (lab.steps.empty() && own_script) result.stopped = !walk.run(options.script, {}, [] { return true; });
-  if (!result.stopped && world.now().time_since_epoch() < options.at_least)
-    result.stopped = !walk.run(none, options.at_least - world.now().time_since_epoch(), [] { return false; });
+  if (!result.stopped && world.now().time_since_epoch() < options.until)
+    result.stopped = !walk.run(none, *options.until - world.now().time_since_epoch(), [] { return false; });
   for (std::size_t i = result.steps.size(); i < lab.steps.size(); ++i)
     result.steps.push_back({lab.steps[i].title, false, {}, {}});
   result.violation = facts.violation();

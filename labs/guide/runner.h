@@ -1,6 +1,7 @@
 // Runs a lab: tracks what a step waits for and how long it has held (Progress), and runs a whole lab unattended (run_lab).
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -54,7 +55,8 @@ struct LabResult {
 struct RunOptions {
   bool do_commands = true;                // false: only watch.
   std::vector<world::ScriptLine> script;  // Instead of the labs' own commands, when it is not empty.
-  core::Duration at_least{};              // After the last step, keep running until this time.
+  // The run ends at this time, whether its steps are done earlier or not at all. Empty: it ends with its last step.
+  std::optional<core::Duration> until;
   core::Duration slice = std::chrono::milliseconds(10);
   std::function<bool(const Facts&)> watch;  // Called after each slice; false stops.
   // Why a command is not allowed; empty if it is.

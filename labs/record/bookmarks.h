@@ -19,7 +19,7 @@ struct Bookmark {
 using Bookmarks = std::vector<Bookmark>;  // By time.
 
 inline constexpr std::size_t kMostBookmarks = 1000, kMostBookmarkBytes = 4096;
-// The key in `meta`. Absent if there are no bookmarks; older versions ignore it.
+// The key in `meta`. Absent if there are no bookmarks.
 inline constexpr const char* kBookmarksKey = "bookmarks";
 
 // Sorts them, keeps at most one opening bookmark, and enforces the count and length limits.

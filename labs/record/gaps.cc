@@ -19,6 +19,8 @@ const char* reason(Gap::Cause cause) {
       return "the file had reached its size limit";
     case Gap::Cause::damage:
       return "the run's files were modified during recording";
+    case Gap::Cause::size:
+      return "their values were too large to keep";
   }
   return "";
 }

@@ -18,6 +18,7 @@ struct Gap {
     disk,    // The disk was full or failed, and then memory was full, too.
     limit,   // The file reached its size limit, and its oldest events were removed.
     damage,  // The run's files were modified during recording.
+    size,    // Real clients sent more large values than a recording has room for.
   };
   std::uint64_t first = 0, last = 0;  // Ids of its first and last events,
   core::Time from{}, to{};            // and when they happened.
@@ -25,7 +26,7 @@ struct Gap {
   Cause cause{};
   bool operator==(const Gap&) const = default;
 };
-constexpr auto names(Gap::Cause) { return std::array<std::string_view, 3>{"disk", "limit", "damage"}; }
+constexpr auto names(Gap::Cause) { return std::array<std::string_view, 4>{"disk", "limit", "damage", "size"}; }
 
 using Gaps = std::vector<Gap>;  // In the order of the run; they do not overlap.
 

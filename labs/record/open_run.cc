@@ -60,9 +60,9 @@ void harden(Database& db) {
 }
 
 // The schema must match ours exactly, with no extra table, view or trigger.
-void check_schema(Database& db, std::int64_t version) {
+void check_schema(Database& db) {
   std::vector<std::string> expected, found;
-  const std::string ours = schema_of(version);
+  const std::string ours = kSchema;
   for (std::size_t at = 0; (at = ours.find("CREATE", at)) != std::string::npos;) {
     const auto end = ours.find(';', at);
     expected.emplace_back(ours.substr(at, end - at));
@@ -95,6 +95,11 @@ std::optional<WallTime> read_began(Database& db) {
   if (!select.is_integer(0) || select.integer(0) < 0 || select.integer(0) >= std::int64_t{1} << 62)
     throw BadRun("its start time is invalid");
   return WallTime(core::Duration(select.integer(0)));
+}
+
+bool is_unfinished(Database& db) {
+  Statement select(db, "SELECT value FROM meta WHERE key = ?1");
+  return select.bind(1, std::string(kUnfinishedKey)).step();
 }
 
 Bookmarks bookmarks_in(Database& db) {
@@ -160,18 +165,16 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
   throw BadRun("it changes faster than it can be copied");
 }
 
-// Checks that it is a run file, and returns its format version.
-std::int64_t check_form(Database& db) {
+// Checks that it is a run file of this format.
+void check_form(Database& db) {
   if (db.number("PRAGMA application_id") != kApplicationId) throw BadRun("it is not a run file");
   const std::int64_t version = db.number("PRAGMA user_version");
-  if (version > kFormatVersion)
-    throw BadRun("it has format version " + std::to_string(version) + ", but this program supports only up to " +
-                 std::to_string(kFormatVersion));
-  if (version < 1) throw BadRun("it has no format version");
+  if (version != kFormatVersion)
+    throw BadRun("another version of Faultline recorded it: it has format " + std::to_string(version) +
+                 ", and this program reads only format " + std::to_string(kFormatVersion));
   // SQLite's check keeps a bit for each page that the file claims to have.
   if (db.number("PRAGMA page_size") < 4096) throw BadRun("its pages are too small");
-  check_schema(db, version);
-  return version;
+  check_schema(db);
 }
 
 // SQLite's own integrity check, before anything in the file is trusted.
@@ -258,7 +261,7 @@ struct Found {
 std::shared_ptr<const Recording> open_checked(const std::string& given, const std::atomic<bool>* cancelled) {
   Found found(given, cancelled);
   Database& db = *found.db;
-  const std::int64_t version = check_form(db);
+  check_form(db);
   check_pages(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
   RunHeader header = read_header(db);
@@ -270,7 +273,6 @@ std::shared_ptr<const Recording> open_checked(const std::string& given, const st
   std::vector<core::Time> first_times = read_first_times(db, rows, ends);
   auto source = std::make_unique<RunFileChunks>(found.take(), header.nodes.size());
   source->expect(static_cast<std::size_t>(rows), names.size(), std::move(ends));
-  if (version < kUntaggedSince) source->expect_tags(names);
   const std::size_t chunks = first_times.size();
   auto recording = std::make_shared<Recording>(std::move(header), std::move(names), static_cast<std::size_t>(rows),
                                                std::move(first_times), std::make_unique<ReadAhead>(std::move(source), chunks));
@@ -285,7 +287,7 @@ Brief brief_checked(const std::string& given) {
   Database& db = *found.db;
   check_form(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
-  Brief brief{read_header(db), 0, {}, read_began(db)};
+  Brief brief{read_header(db), 0, {}, read_began(db), is_unfinished(db)};
   Statement last(db, "SELECT row, t_ns FROM events ORDER BY row DESC LIMIT 1");
   if (!last.step()) return brief;
   if (last.integer(0) < 0 || last.integer(0) > kMaxRows || !last.is_integer(1) || last.integer(1) < 0)

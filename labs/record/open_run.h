@@ -23,6 +23,7 @@ struct Brief {
   std::size_t events = 0;
   core::Time end{};               // The time of the last event.
   std::optional<WallTime> began;  // See Recording::began.
+  bool unfinished = false;        // It is still being recorded, or its recording was cut short.
 };
 // Throws BadRun.
 Brief read_brief(const std::string& path);

@@ -15,6 +15,9 @@ constexpr std::size_t kLoadedChunks = 16;
 // How often, in events, the writer checks whether it is too far ahead of the run file. Divides kChunkRows.
 constexpr std::size_t kRowsPerLook = 4096;
 
+// Once the bodies of a chunk take this much, it has room only for small ones.
+constexpr std::size_t kChunkBodies = 32u << 20, kSmallBody = 2048;
+
 core::Names names_of(const std::vector<NodeInfo>& nodes) {
   std::vector<std::string> all;
   for (const NodeInfo& node : nodes) all.push_back(node.name);
@@ -62,8 +65,19 @@ void Recording::on_event(const Event& event, core::BytesView body) {
   close_full_chunk();
   if ((!writing_ || losing_) && !has_room() && !kept_in_gaps(event.kind)) return lose(event);
   if (!writing_) add_chunk();
+  if (is_too_large(event, body)) {
+    if (event.kind != EventKind::send && event.kind != EventKind::persist)
+      return add_gap({event.id, event.id, event.at, event.at, 1, Gap::Cause::size});
+    body = {};
+  }
   writing_->append(event, body);
   rows_.fetch_add(1, std::memory_order_release);
+}
+
+// Only whole chunks leave the memory, so real clients must not be able to make one as large as they like.
+bool Recording::is_too_large(const Event& event, core::BytesView body) const {
+  return body.size() > kSmallBody && writing_->arena.bytes() > kChunkBodies && header_.world == "loopback" &&
+         !kept_in_gaps(event.kind);
 }
 
 std::shared_ptr<const Bookmarks> Recording::bookmarks() const {

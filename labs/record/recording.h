@@ -56,7 +56,7 @@ class Recording : public Listener {
   // Whether its level keeps such events, and whether it keeps their bodies.
   bool keeps(EventKind kind) const;
   bool keeps_body(EventKind kind) const;
-  // The run's wall-clock start time; nullopt for files from before this was recorded. Set by the run's creator before it is
+  // The run's wall-clock start time; nullopt if unknown. Set by the run's creator before it is
   // stored or shared. It does not affect the run's content, so it is not in the digest.
   void began(WallTime when) { began_ = when; }
   std::optional<WallTime> began() const { return began_; }
@@ -106,6 +106,7 @@ class Recording : public Listener {
   std::function<void()> on_full;
 
  private:
+  bool is_too_large(const Event& event, core::BytesView body) const;
   void wait_for_room();
   void close_full_chunk();
   bool has_room();

@@ -79,13 +79,6 @@ CREATE VIEW notes AS SELECT row, t_ns, node, kind, CAST(body AS TEXT) AS note FR
 CREATE VIEW metrics AS SELECT row, t_ns, node, type AS metric, value FROM event WHERE kind = 'metric';
 )sql";
 
-std::string schema_of(std::int64_t version) {
-  std::string schema = kSchema;
-  if (version < kStampsSince)
-    for (const std::string_view newer : {", stamp INTEGER", ", e.stamp"}) schema.erase(schema.find(newer), newer.size());
-  return schema;
-}
-
 Database::Database(const std::string& path, Mode mode) {
   int flags = SQLITE_OPEN_READONLY;
   if (mode == Mode::write) flags = SQLITE_OPEN_READWRITE;
@@ -179,26 +172,9 @@ RunFileChunks::~RunFileChunks() = default;
 
 void RunFileChunks::open(std::unique_ptr<Database> db) {
   db_ = std::move(db);
-  const bool stamped = sqlite3_table_column_metadata(db_->get(), nullptr, "events", "stamp", nullptr, nullptr, nullptr, nullptr,
-                                                     nullptr) == SQLITE_OK;
-  const std::string select = std::string("SELECT row, id, t_ns, kind, node, peer, type, ref, value, body, ") +
-                             (stamped ? "stamp" : "0") + " FROM events WHERE row >= ?1 AND row < ?2 ORDER BY row";
-  select_ = std::make_unique<Statement>(*db_, select.c_str());
-}
-
-void RunFileChunks::expect_tags(const std::vector<std::string>& names) {
-  for (NameId id = 0; id < names.size(); ++id) {
-    const std::string& name = names[id];
-    if (name == "Keep" || name == "KeepDrift" || name == "SaveWatched" || name == "TakeSessions") untagged_.insert(id);
-    if (name == "TakeNumbers") perhaps_tagged_ = id;
-  }
-  tagged_ = true;
-}
-
-core::BytesView RunFileChunks::without_tag(EventKind kind, NameId type, core::BytesView body) const {
-  if (!tagged_ || body.empty() || (kind != EventKind::send && kind != EventKind::persist)) return body;
-  if (kind == EventKind::persist && (untagged_.count(type) != 0 || (type == perhaps_tagged_ && body[0] != 0))) return body;
-  return body.subspan(1);
+  select_ = std::make_unique<Statement>(*db_,
+                                        "SELECT row, id, t_ns, kind, node, peer, type, ref, value, body, stamp FROM events "
+                                        "WHERE row >= ?1 AND row < ?2 ORDER BY row");
 }
 
 void RunFileChunks::reopen(const std::string& path, const std::function<void()>& change) {
@@ -312,7 +288,7 @@ void RunFileChunks::read_rows(Chunk& chunk) {
                       static_cast<std::uint64_t>(ref),
                       valued ? s.real(8) : std::numeric_limits<double>::quiet_NaN(),
                       static_cast<std::uint64_t>(stamp)};
-    chunk.append(event, bodied ? without_tag(what, event.type, s.blob(9)) : core::BytesView());
+    chunk.append(event, bodied ? s.blob(9) : core::BytesView());
   }
   if (may_miss_) fill(end);
   if (chunk.rows() < static_cast<std::size_t>(count)) bad("one is missing");

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -16,7 +15,7 @@ struct sqlite3_stmt;
 
 namespace record {
 
-// A file that is not a run, is damaged, or has a newer format. The message is one line.
+// A file that is not a run, is damaged, or has another format. The message is one line.
 struct BadRun : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -26,13 +25,11 @@ struct StoreError : std::runtime_error {
 };
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
-// Version 2 added arm, link and around; 3 added siblings, versions and stamps; 4 added parts. All can be read.
-inline constexpr std::int32_t kFormatVersion = 4;
-inline constexpr std::int32_t kStampsSince = 3, kUntaggedSince = 4;
-// The key in `meta`: nanoseconds since 1970, UTC. Absent in older files, and ignored by older versions.
-inline constexpr const char* kBeganKey = "began_ns";
-extern const char* const kSchema;             // Every CREATE statement, with what the columns mean.
-std::string schema_of(std::int64_t version);  // The schema of an earlier format.
+inline constexpr std::int32_t kFormatVersion = 5;           // A file of any other format is refused.
+// Keys in `meta`.
+inline constexpr const char* kBeganKey = "began_ns";         // Nanoseconds since 1970, UTC.
+inline constexpr const char* kUnfinishedKey = "unfinished";  // Present until the writer has stored the last event.
+extern const char* const kSchema;                            // Every CREATE statement.
 
 // A connection. Closes itself.
 class Database {
@@ -95,9 +92,6 @@ class RunFileChunks : public ChunkSource {
   // From now on, the file may lack rows of the run being recorded. Each reads as an empty note, so that the others keep their
   // positions.
   void allow_missing() { may_miss_ = true; }
-  // Before format 4, messages and most writes began with a tag byte giving their type within the node. Their names carry the same
-  // information.
-  void expect_tags(const std::vector<std::string>& names);
   // Closes the file while `change` does something that needs exclusive access. Readers wait meanwhile.
   void reopen(const std::string& path, const std::function<void()>& change);
 
@@ -105,7 +99,6 @@ class RunFileChunks : public ChunkSource {
   void open(std::unique_ptr<Database> db);
   void read_rows(Chunk& chunk);
   Event last_before(std::int64_t row);
-  core::BytesView without_tag(EventKind kind, NameId type, core::BytesView body) const;
 
   std::mutex mutex_;
   std::unique_ptr<Database> db_;
@@ -114,9 +107,6 @@ class RunFileChunks : public ChunkSource {
   std::size_t rows_ = ~std::size_t{0}, names_ = ~std::size_t{0};
   std::vector<std::int64_t> ends_;
   std::atomic<bool> may_miss_{false};
-  bool tagged_ = false;
-  std::set<NameId> untagged_;  // Writes of nodes that had only one write type,
-  NameId perhaps_tagged_ = 0;  // and one type that they shared with nodes that had several. Its own first byte is never 0.
 };
 
 // Creates a private folder for large files in $TMPDIR, or else /var/tmp, since /tmp may be in memory. Throws StoreError.

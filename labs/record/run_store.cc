@@ -98,7 +98,8 @@ std::string RunStore::trouble() const {
   // Report lost events once nothing more can be done about them.
   if (now.trouble.empty() && !thread_.joinable())
     for (const Gap& gap : recording_.gaps())
-      if (gap.cause != Gap::Cause::limit) return path() + " does not hold the whole run: " + gap_text(gap);
+      if (gap.cause != Gap::Cause::limit && gap.cause != Gap::Cause::size)
+        return path() + " does not hold the whole run: " + gap_text(gap);
   return trouble_text(now);
 }
 
@@ -348,6 +349,7 @@ void RunStore::close_file() {
   try {
     if (!paused_) store_new();  // The log may have been truncated since the last check.
     if (without_name()) return;
+    if (!paused_) writer_->mark_finished();
     source_->reopen(path_, [&] {
       writer_->merge();
       writer_->run("PRAGMA journal_mode = DELETE");

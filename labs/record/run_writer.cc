@@ -40,6 +40,7 @@ RunWriter::RunWriter(const std::string& path, const RunHeader& header, std::opti
   std::string settings;
   for (const auto& setting : header.settings) settings += setting + "\n";
   put_meta("settings", settings);
+  put_meta(kUnfinishedKey, "yes");
   if (began)
     Statement(db_, "INSERT INTO meta VALUES(?1, ?2)")
         .bind(1, std::string(kBeganKey))
@@ -104,6 +105,8 @@ void RunWriter::put_meta(const char* key, const core::Bytes& value) {
 void RunWriter::put_meta(const char* key, const std::string& value) {
   Statement(db_, "INSERT OR REPLACE INTO meta VALUES(?1, ?2)").bind(1, std::string(key)).bind(2, value).step();
 }
+
+void RunWriter::mark_finished() { Statement(db_, "DELETE FROM meta WHERE key = ?1").bind(1, std::string(kUnfinishedKey)).step(); }
 
 std::uint64_t RunWriter::thin_out(std::size_t begin, std::size_t end, bool hard) {
   const std::string show = std::to_string(static_cast<int>(EventKind::show));

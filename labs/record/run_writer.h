@@ -25,6 +25,7 @@ class RunWriter {
   void put_rows(const Recording& recording, std::size_t begin, std::size_t end, Which which = Which::all);
   void put_meta(const char* key, const core::Bytes& value);
   void put_meta(const char* key, const std::string& value);
+  void mark_finished();
   // Removes rows [begin, end), except those that gaps keep and, unless `hard`, each node's last displayed state. Returns the
   // count.
   std::uint64_t thin_out(std::size_t begin, std::size_t end, bool hard);

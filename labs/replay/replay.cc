@@ -17,10 +17,7 @@ bool same_value(double a, double b) { return a == b || (std::isnan(a) && std::is
 // Listens to the replay, and compares each event with the recorded one at the same position.
 class Comparison : public record::Listener {
  public:
-  explicit Comparison(const Recording& recorded) : recorded_(recorded), gaps_(recorded.gaps()), names_(recorded.header()) {
-    // Files from before stamps existed have none at all.
-    stamped_ = recorded.size() > 0 && recorded.at(0).event.stamp != 0;
-  }
+  explicit Comparison(const Recording& recorded) : recorded_(recorded), gaps_(recorded.gaps()), names_(recorded.header()) {}
 
   void on_name(record::NameId id, std::string_view name) override { names_.on_name(id, name); }
 
@@ -76,7 +73,7 @@ class Comparison : public record::Listener {
     add(recorded_.name(was.type) == names_.name(is.type), "name");
     add(was.ref == is.ref, "reference");
     add(same_value(was.value, is.value), "value");
-    add(was.stamp == (stamped_ ? is.stamp : 0), "stamp");
+    add(was.stamp == is.stamp, "stamp");
     add(std::ranges::equal(row.body, body), "body");
     return all;
   }
@@ -86,7 +83,6 @@ class Comparison : public record::Listener {
   Recording names_;                             // Holds no events, only the replay's names.
   std::shared_ptr<const record::Chunk> chunk_;  // The chunk of the next row.
   std::size_t row_ = 0;
-  bool stamped_ = false;
   std::optional<Parting> parting_;
 };
 

@@ -3,7 +3,6 @@
 #include "labs/session/session.h"
 
 #include "labs/catalog/labs.h"
-#include "labs/catalog/recorded_lab.h"
 #include "labs/record/run_file.h"
 #include "labs/session/worker.h"
 #include "mechanisms/core/text.h"
@@ -19,7 +18,7 @@ Origin origin_of(const record::RunHeader& header) {
   origin.loopback = header.world != "simulated";
   origin.program = header.program;
   try {
-    origin.lab = catalog::recorded_lab(header);
+    origin.lab = guide::read_lab(header.lab, header.lab_text, catalog::all_kinds());
   } catch (const guide::BadLab&) {}
   return origin;
 }

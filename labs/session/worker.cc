@@ -251,7 +251,7 @@ void Session::Worker::operator()(const world::Command& command) {
 // Enforces a challenge's rules. All commands of one gesture count as one.
 bool Session::Worker::allows(const std::vector<world::Command>& gesture) {
   for (const auto& command : gesture) {
-    const std::string why = attempt_ ? attempt_->refusal(command, gestures_given()) : "";
+    const std::string why = attempt_ ? attempt_->refusal(command, *world_, gestures_given()) : "";
     if (why.empty()) continue;
     refused_.push_back({world_->now(), world::command_text(command), why});
     return false;

@@ -103,9 +103,8 @@ std::vector<world::System> systems_of(const Grid& grid, const guide::Lab& lab) {
 }
 
 std::string grid_text(const Grid& grid, const Shard& shard) {
-  Json json{{"faultline_sweep", kFormat}, {"program", grid.program},          {"lab", grid.lab},
-            {"seeds", seeds_text(grid)},  {"for", core::text(grid.at_least)}, {"set", Json::array()},
-            {"shard", shard_text(shard)}};
+  Json json{{"faultline_sweep", kFormat},    {"program", grid.program}, {"lab", grid.lab},           {"seeds", seeds_text(grid)},
+            {"for", core::text(grid.until)}, {"set", Json::array()},    {"shard", shard_text(shard)}};
   for (const auto& axis : grid.axes) json["set"].push_back({{"setting", axis.setting}, {"values", axis.values}});
   json["lab_text"] = grid.lab_text;
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
@@ -123,7 +122,7 @@ void read_grid(const std::string& text, Grid& grid, Shard& shard) {
     const bool read = dots != std::string::npos && core::parse(seeds.substr(0, dots), grid.first_seed) &&
                       core::parse(seeds.substr(dots + 2), grid.last_seed) && grid.first_seed <= grid.last_seed;
     if (!read) throw BadSweep("its seeds are `" + seeds + "`");
-    if (!core::parse(json.at("for").get<std::string>(), grid.at_least)) throw BadSweep("its `for` is not a duration");
+    if (!core::parse(json.at("for").get<std::string>(), grid.until)) throw BadSweep("its `for` is not a duration");
     grid.axes.clear();
     for (const auto& one : json.at("set")) {
       grid.axes.push_back({one.at("setting").get<std::string>(), one.at("values").get<std::vector<std::string>>()});
@@ -142,7 +141,7 @@ std::string difference(const Grid& one, const Grid& other) {
   if (one.lab != other.lab) return not_that("its lab is", one.lab, other.lab);
   if (one.first_seed != other.first_seed || one.last_seed != other.last_seed)
     return not_that("its seeds are", seeds_text(one), seeds_text(other));
-  if (one.at_least != other.at_least) return not_that("its duration is", core::text(one.at_least), core::text(other.at_least));
+  if (one.until != other.until) return not_that("its duration is", core::text(one.until), core::text(other.until));
   if (one.axes != other.axes) {
     const auto set = [](const Grid& grid) {
       std::vector<std::string> all;

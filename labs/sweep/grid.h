@@ -40,7 +40,7 @@ struct Grid {
   std::string program;  // "faultline 0.1.0": another version may behave differently with the same seed.
   std::string lab, lab_text;
   std::uint64_t first_seed = 1, last_seed = 1;
-  core::Duration at_least{};  // After the lab's last step, each run continues until this time.
+  core::Duration until{};  // Each run ends at this time; 0: with the lab's last step.
   std::vector<Axis> axes;
 
   std::uint64_t cells() const;

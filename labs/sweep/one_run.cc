@@ -89,7 +89,7 @@ bool do_run(const Prepared& sweep, std::uint64_t run, const std::string& record,
   std::unique_ptr<RunRecorder> recorder;
   if (!record.empty()) recorder = std::make_unique<RunRecorder>(header_of(sweep, run, world), record, world);
   guide::RunOptions options;
-  options.at_least = grid.at_least;
+  if (grid.until > core::Duration{}) options.until = grid.until;
   options.watch = [&](const guide::Facts&) { return go_on(); };
   outcome = {};
   outcome.run = run;

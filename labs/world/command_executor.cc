@@ -70,10 +70,7 @@ void CommandExecutor::change_link(core::NodeId from, core::NodeId to, const Chan
   change(faults);
   if (faults == before) return;
   world_.links_.set_faults(from, to, faults);
-  core::Bytes body = core::encode(faults);
-  // Drop the last byte, which encodes the empty distribution, so that recordings from before distributions replay byte for byte.
-  if (faults.distribution.empty()) body.pop_back();
-  world_.emit(record::EventKind::link, from, to, 0, 0, 0, body);
+  world_.emit_coded(record::EventKind::link, from, to, 0, 0, faults);
   if (before.clogged && !faults.clogged) unclog(from, to);
 }
 

@@ -32,7 +32,6 @@ struct NodeEnvironment {
   DiskFaults disk;
   Lie lie{};
   FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie)
-  static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here, and so do those of a node that does not lie.
 };
 
 // A durable write as stored on disk, with the metadata that a restart needs to decode it.
@@ -82,9 +81,9 @@ class Disk {
     synced_ = writes_.size();
   }
 
-  // Compact when the log has grown to four times its size after the last compaction, which keeps the amortized cost low. Never
+  // Compact when the log has grown to twice its size after the last compaction, which keeps the amortized cost low. Never
   // while writes are unsynced, since compaction would have to decide which are lost.
-  bool wants_compaction() const { return bytes_ > 1024 * 1024 && bytes_ > 4 * compacted_bytes_ && synced_ == writes_.size(); }
+  bool wants_compaction() const { return bytes_ > 1024 * 1024 && bytes_ > 2 * compacted_bytes_ && synced_ == writes_.size(); }
   void replace(std::vector<core::Bytes> writes) {
     writes_ = std::move(writes);
     synced_ = writes_.size();

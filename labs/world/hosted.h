@@ -139,11 +139,10 @@ class Kind {
   // A type used by the kind or one of its parts. There are hundreds, so code works on a list of these and is compiled only once.
   struct KnownType {
     std::string_view name;
-    std::string_view recorded_as;  // With its namespace. Older run files have this name if the type was renamed.
     core::TypeId id;
     void (*print)(core::BytesView, core::TextWriter&);  // Throws core::Malformed.
   };
-  enum class Use : std::uint8_t { message, write, insides, earlier };
+  enum class Use : std::uint8_t { message, write, insides };
 
   Kind(std::string_view kind_name, std::string_view kind_help, core::TextWriter::Unpack unpack);
   // `prefix`: `range / ` for a part's; empty for the node's own.

@@ -42,8 +42,6 @@ void Kind::add_types(Use use, const std::string& prefix, std::span<const KnownTy
     if (use == Use::write) writes.push_back(types_.back().name);
     if (use == Use::message) messages.push_back(types_.back().name);
     if (use == Use::message && prefix.empty()) understands.push_back(type.id);
-    const std::string_view former = type.recorded_as.substr(type.recorded_as.rfind(':') + 1);
-    if (use == Use::write && former != type.name) types_.push_back({use, prefix + std::string(former), type});
   }
 }
 
@@ -60,15 +58,12 @@ std::string Kind::check_setting(std::string_view setting, std::string_view value
   return name + " has no setting `" + std::string(setting) + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?");
 }
 
-// Bytes that do not decode as the current type may come from an older recording.
 std::optional<std::string> Kind::text_of(Use use, std::string_view type, core::BytesView bytes, const core::Names& names) const {
   const std::string wanted = without_numbers(type);
   const auto found =
       std::find_if(types_.begin(), types_.end(), [&](const Listed& one) { return one.use == use && one.name == wanted; });
   if (found == types_.end()) return std::nullopt;
-  std::string text = detail::printed(found->type.print, bytes, names, unpack_);
-  if (use == Use::earlier || !text.starts_with(kMalformed)) return text;
-  return text_of(Use::earlier, type, bytes, names).value_or(text);
+  return detail::printed(found->type.print, bytes, names, unpack_);
 }
 
 std::optional<std::string> Kind::message_text(std::string_view type, core::BytesView bytes, const core::Names& names) const {

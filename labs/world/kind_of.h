@@ -185,7 +185,6 @@ class KindOf final : public Kind {
       add_types(Use::insides, prefix, known(core::Types<typename N::Insides>{}));
       N::Alarms::each([&]<class Alarm>(std::type_identity<Alarm>) { this->add_timers(prefix, names(Alarm{})); });
     });
-    if constexpr (requires { typename Node::Earlier; }) add_types(Use::earlier, "", known(typename Node::Earlier{}));
     if constexpr (requires { typename Node::Requests; }) requests = requests_of(typename Node::Requests{});
     if constexpr (requires { typename Node::LaterRequests; }) later_requests = requests_of(typename Node::LaterRequests{});
     needs_upstream = !requests.empty() && !requires { Node::kUpstreamIsOptional; };
@@ -241,8 +240,7 @@ class KindOf final : public Kind {
  private:
   template <class... T>
   static std::span<const KnownType> known(core::Types<T...>) {
-    static constexpr std::array<KnownType, sizeof...(T)> kAll{
-        KnownType{T::kTypeName, core::detail::recorded_name<T>(), core::type_id<T>, detail::print<T>}...};
+    static constexpr std::array<KnownType, sizeof...(T)> kAll{KnownType{T::kTypeName, core::type_id<T>, detail::print<T>}...};
     return kAll;
   }
   template <class... M>

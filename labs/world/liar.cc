@@ -78,7 +78,9 @@ template <class Handler>
 void Liar::act(std::uint64_t cause, const Handler& handler) {
   auto& s = world_.slot(node_);
   core::Step step;
-  step.now = s.clock.read(world_.now_), step.rng = &s.liar.rng;
+  step.now = s.clock.read(world_.now_);
+  step.rng = &s.liar.rng;
+  step.numbers = &s.numbers;
   try {
     handler(*s.liar.second, step);
   } catch (const core::Malformed&) { return; } catch (const core::CheckFailed& failed) {

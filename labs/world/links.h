@@ -33,7 +33,6 @@ struct LinkFaults {
   bool clogged = false;         // Messages are held, and all delivered when it is unclogged.
   std::string distribution{};   // Also added: sampled for each message; empty: none.
   FIELDS(LinkFaults, delay, jitter, loss, duplicate, reorder, corrupt, bandwidth, cut, clogged, distribution)
-  static constexpr std::size_t kFirstFormat = 9;  // Recordings of links without a distribution end here.
 };
 
 // The fate of a message that was put on a link.
@@ -64,10 +63,25 @@ class Links {
     return pass_with_care(index, bytes, now);
   }
 
+  // From now on, a link holds at most this many bytes that were sent but not handled, and one message more.
+  void limit(std::size_t bytes) {
+    most_queued_ = bytes;
+    queued_.assign(states_.size(), 0);
+  }
+  bool is_full(core::NodeId from, core::NodeId to) const { return !queued_.empty() && queued_[at(from, to)] > most_queued_; }
+  void enter(core::NodeId from, core::NodeId to, std::size_t bytes) {
+    if (!queued_.empty()) queued_[at(from, to)] += bytes + kOverhead;
+  }
+  void leave(core::NodeId from, core::NodeId to, std::size_t bytes) {
+    if (!queued_.empty()) queued_[at(from, to)] -= bytes + kOverhead;
+  }
+
   const LinkFaults& faults(core::NodeId from, core::NodeId to) const { return faults_[faulty_[at(from, to)]].faults; }
   void set_faults(core::NodeId from, core::NodeId to, const LinkFaults& faults);
 
  private:
+  static constexpr std::size_t kOverhead = 100;  // What a queued message takes besides its bytes.
+
   // The hot per-link state. Kept small, because a world of 500 nodes has 250,000 links and they should stay in the cache.
   struct State {
     core::Rng rng;
@@ -92,6 +106,8 @@ class Links {
   std::vector<Faulty> faults_{Faulty{}};    // Entry 0 means no faults.
   std::vector<std::uint32_t> free_faults_;  // Entries of faults_ that no link uses.
   std::vector<core::Time> busy_until_;      // Per link, when the last byte leaves. Empty: no link was ever limited.
+  std::vector<std::size_t> queued_;         // Per link. Empty: there is no limit.
+  std::size_t most_queued_ = 0;
 };
 
 }  // namespace world

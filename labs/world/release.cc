@@ -38,6 +38,7 @@ void World::send(core::NodeId from, const core::Effects& effects, const core::Ef
 }
 
 void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type, std::uint64_t send_id, core::BytesView bytes) {
+  if (links_.is_full(from, to)) return lose(from, to, name("link full"), send_id, stamps_[from].time);
   // Plus one, since even an empty message takes space.
   const Passage passage = links_.pass(from, to, bytes.size() + 1, now_);
   const std::uint64_t stamp = stamps_[from].time;
@@ -49,6 +50,7 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type, 
     packet.from = from, packet.to = to, packet.type = type, packet.send = send_id, packet.stamp = stamp;
     packet.corrupt = corrupt, packet.reset = false;
     packet.bytes.assign(bytes.begin(), bytes.end());
+    links_.enter(from, to, bytes.size());
     if (passage.fate == Passage::Fate::held) held_.emplace_back(arrival, index);
     else plan(arrival, Plan::packet, index);
   };
@@ -68,7 +70,11 @@ std::uint32_t World::new_packet() {
 }
 
 void World::free_packet(std::uint32_t index) {
-  packets_[index].used = false;
+  constexpr std::size_t kKept = 16 * 1024;  // A packet keeps its memory for the next message, unless that is more than this.
+  Packet& packet = packets_[index];
+  links_.leave(packet.from, packet.to, packet.bytes.size());
+  if (packet.bytes.capacity() > kKept) core::Bytes().swap(packet.bytes);
+  packet.used = false;
   free_packets_.push_back(index);
 }
 

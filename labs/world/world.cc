@@ -219,6 +219,7 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
   CHECK(scratch_.empty());
   scratch_.now = s.clock.read(now_);
   scratch_.rng = &s.rng;
+  scratch_.numbers = &s.numbers;
   try {
     handler(*s.node, scratch_);
     for (const auto& send : scratch_.sends) CHECK(send.to != core::kNobody);
@@ -313,9 +314,7 @@ NodeEnvironment World::environment_of(core::NodeId node) const {
 void World::record_environment(core::NodeId node, const NodeEnvironment& before) {
   const NodeEnvironment is = environment_of(node);
   if (is == before) return;
-  core::Bytes body = core::encode(is);
-  if (is.lie == Lie::off) body.pop_back();  // So that recordings from before liars existed replay byte for byte.
-  emit(record::EventKind::environment, node, core::kNobody, 0, 0, 0, body);
+  emit_coded(record::EventKind::environment, node, core::kNobody, 0, 0, is);
 }
 
 void World::sync(core::NodeId node, core::Duration takes) {
@@ -382,6 +381,7 @@ void World::stop_node(core::NodeId node, std::string_view why) {
   s.finish_on_resume = false;
   s.node = {}, s.liar.second = {};
   ++s.life;
+  s.numbers.take();
   s.timers.clear();
   for (const auto& waiting : s.inbox)
     if (!waiting.is_timer) drop(waiting.packet, node, packets_[waiting.packet].from, down_);

@@ -125,6 +125,7 @@ class World {
     core::Duration slow{};   // The time that each step takes.
     NodeClock clock;
     core::Rng rng;
+    core::UniqueNumbers numbers;
     Disk disk;
     LiarState liar;
     std::vector<TimerSet> timers;  // Sorted.
@@ -290,6 +291,7 @@ class World {
 
  protected:
   const Queue& queue() const { return queue_; }
+  Links& links() { return links_; }
   const System& system() const { return system_; }
   Packet& packet_at(std::uint32_t index) { return packets_[index]; }
   std::uint64_t stamp_of(core::NodeId node) const { return stamps_[node].time; }  // The stamp of its last event.

@@ -21,6 +21,13 @@ namespace consensus {
 // A position in that order, from 1. Not every position holds a command.
 using Index = std::uint64_t;
 
+// A log is compacted when it has many entries, or when its commands take this many bytes and more than the snapshot that replaces
+// them. Snapshots then cost no more than the log does (Ongaro, Consensus: Bridging Theory and Practice, 2014, section 5.1.2).
+inline constexpr std::uint64_t kLogBytes = 2u << 20;
+constexpr bool outgrows(std::uint64_t log_bytes, std::uint64_t snapshot_bytes) {
+  return log_bytes >= kLogBytes && log_bytes >= snapshot_bytes;
+}
+
 // Notifications to the owner, which must handle them in order.
 struct Decided {  // Apply this command.
   Index index = 0;

@@ -33,7 +33,6 @@ class AnyServer {
   };
   using Messages = core::Types<>;
   using Alarms = core::Types<>;
-  using Earlier = core::Types<>;
   using Settings = AnySettings;
   using Insides = raft::Insides;
   using Step = core::Step;

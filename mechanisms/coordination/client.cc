@@ -40,10 +40,10 @@ SessionClient::Call ClientProtocol::call_of(const KvOperation& wants, core::Rng&
   }
 }
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Session& session) const {
+void ClientProtocol::begin(core::Step& step, Session& session) const {
   auto& connection = session.own.connection;
   if (!connection) connection.emplace(servers_, session.slot);
-  if (connection->session() == 0) connection->open(step, settings.session(), new_session(step, numbers));
+  if (connection->session() == 0) connection->open(step, settings.session(), new_session(step));
   session.process = connection->session();
   session.operation = connection->call_number() + 1;  // That of its first call.
   KvOperation& wants = session.wants;

@@ -57,10 +57,8 @@ class ClientProtocol : public clients::PlainProtocol {
 
   ClientProtocol(const core::Roster& roster, const Settings& s) : settings(s), id_(roster.self), servers_(roster.servers()) {}
   bool knows(const clients::KvOperation& wants) const;
-  SessionId new_session(core::Step& step, clients::Numbers& numbers) const {
-    return static_cast<SessionId>(id_) << kSessionBits | numbers.take(step);
-  }
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session) const;
+  SessionId new_session(core::Step& step) const { return static_cast<SessionId>(id_) << kSessionBits | step.numbers->take(); }
+  void begin(core::Step& step, Session& session) const;
   void send(core::Step& step, Session& session) const;
   // Any reply within the session. Returns the result if it ends the outstanding operation.
   std::optional<core::Completion> hear(core::Step& step, core::NodeId from, const SessionReply& m, Session& session);
@@ -88,7 +86,7 @@ class Client : public clients::Client<ClientProtocol> {
 
  public:
   static constexpr std::tuple kParts{&Client::guests_};
-  struct Durable : clients::Taken {
+  struct Durable : core::Nothing {
     core::DurableParts<Guest, "guest"> guests;
     static constexpr std::tuple kParts{&Durable::guests};
   };

@@ -3,7 +3,10 @@
 namespace coordination {
 
 void Guest::call(core::Step& step, const GuestCall& call, const SessionSettings& settings, SessionId fresh) {
-  open_ = call.number, intent_ = call.intent;
+  if (call.intent != GuestIntent::taken) {
+    open_ = call.number;
+    intent_ = call.intent;
+  }
   switch (call.intent) {
     case GuestIntent::open:
       if (call.session == 0) session_.open(step, settings, fresh);
@@ -23,6 +26,8 @@ void Guest::call(core::Step& step, const GuestCall& call, const SessionSettings&
       return answer({});
     case GuestIntent::leave:
       return session_.leave(step);
+    case GuestIntent::taken:
+      return shown_.answer.found.reset();
   }
 }
 

@@ -16,8 +16,9 @@ enum class GuestIntent : std::uint8_t {
   ask,
   close,
   leave,  // The client disconnected, and may return before its session ends.
+  taken,  // The gateway has the last reply, so it need not be shown any longer.
 };
-constexpr auto names(GuestIntent) { return std::array<std::string_view, 5>{"open", "ping", "ask", "close", "leave"}; }
+constexpr auto names(GuestIntent) { return std::array<std::string_view, 6>{"open", "ping", "ask", "close", "leave", "taken"}; }
 
 // The key of a txn operation whose value is an encoded GuestCall.
 inline constexpr char kGuestKey[] = "guest";

@@ -17,7 +17,7 @@ std::uint64_t Client::on_guest(Step& step, const std::string& bytes) {
   SessionSettings settings = protocol_.settings.session();
   settings.session_timeout = call.timeout;
   const bool begins = call.intent == GuestIntent::open && call.session == 0;
-  const SessionId fresh = begins ? protocol_.new_session(step, numbers_) : 0;
+  const SessionId fresh = begins ? protocol_.new_session(step) : 0;
   guests_.find(call.guest)->call(step, call, settings, fresh);
   // Open operations stay open in the history: a later guest may reuse the number.
   if (call.intent == GuestIntent::leave) writes_.erase(call.guest), guests_.remove(step, call.guest);
@@ -42,7 +42,7 @@ void Client::hear_guest(Step& step, core::NodeId from, const SessionReply& m) {
 void Client::begin_writes(Step& step, const GuestCall& call) {
   if (call.intent != GuestIntent::ask) return;
   const auto invoke = [&](std::string_view function, const Change& change) {
-    const std::uint64_t process = protocol_.new_session(step, numbers_);
+    const std::uint64_t process = protocol_.new_session(step);
     const std::uint64_t operation = clients::operation_of(process, 1);
     step.invoke({operation, process, std::string(function), change.path.substr(1), change.data, ""});
     return operation;

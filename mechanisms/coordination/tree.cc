@@ -99,6 +99,7 @@ Done Tree::make(Attempt& attempt, const Change& change) {
         return {Status::ok, path, {}};
       }
   }
+  if (change.verb != Verb::check && change.verb != Verb::compare) nodes_.at(path).stat.null = change.null;
   return {Status::ok, path, find(path)->stat};
 }
 

@@ -52,8 +52,9 @@ struct Stat {
   core::Time created_at{}, modified_at{};       // By the leader's clock.
   std::uint64_t bytes{}, children{};
   std::uint64_t came{};  // Children ever created under it: the next sequential number.
+  bool null{};           // ZooKeeper tells null from empty data.
   FIELDS(Stat, created, modified, children_modified, version, children_version, owner, created_at, modified_at, bytes, children,
-         came)
+         came, null)
 };
 
 enum class Verb : std::uint8_t {
@@ -72,7 +73,8 @@ struct Change {
   std::string path{}, data{};
   std::int64_t version = kAnyVersion;  // For set, remove and check.
   bool ephemeral{}, sequential{};      // For create. Sequential: an increasing number is appended to the path.
-  FIELDS(Change, verb, path, data, version, ephemeral, sequential)
+  bool null{};                         // For create and set: there is no data, not even an empty string.
+  FIELDS(Change, verb, path, data, version, ephemeral, sequential, null)
 };
 struct Done {
   Status status{};

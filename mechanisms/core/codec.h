@@ -190,14 +190,7 @@ class Reader {
   template <Described T>
   void get(T& v) {
     static_assert(fields_complete<T>, "FIELDS of this struct is missing a member");
-    [[maybe_unused]] std::size_t done = 0;
-    T::fields(v, [&](std::string_view, auto& member) {
-      // A struct that gained members may declare its original member count; older data ends there.
-      bool old = false;
-      if constexpr (requires { T::kFirstFormat; }) old = done++ >= T::kFirstFormat && in_.empty();
-      if (old) member = {};
-      else get(member);
-    });
+    T::fields(v, [&](std::string_view, auto& member) { get(member); });
   }
 
  private:

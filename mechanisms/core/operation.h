@@ -35,7 +35,6 @@ struct Completion {
   std::string version{};                // The value's position in the system's own order: "3.17" is
                                         // epoch 3, position 17; empty if not reported. Higher numbers are later.
   FIELDS(Completion, id, outcome, value, siblings, version)
-  static constexpr std::size_t kFirstFormat = 3;  // Files of format 2 and earlier end here.
 };
 
 // Identifies a message's operation and the call between two nodes that it begins or ends. Messages that provide `core::Call

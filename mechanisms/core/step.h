@@ -29,7 +29,6 @@
 //   static constexpr bool kUpstreamIsOptional = true;       optional, with Requests: it also works when connected to nothing
 //   using Awaits = core::Types<..>;                         optional: messages it must receive before it can do anything
 //   using Commands = core::Types<..>;                       optional: its consensus commands (mechanisms/consensus/agreement.h)
-//   using Earlier = core::Types<..>;                        optional: messages and writes in the layouts of older recordings
 //   static constexpr std::array kAdminCommands{core::AdminCommand{...}};    with on_admin_command: the commands it accepts
 //   static constexpr std::array kMetrics{&kElections, ...}; optional: the metrics it samples. Plots and labs can use only these
 //   class Invariants                                        optional: watches all nodes of a group. It has
@@ -172,9 +171,21 @@ struct Effects {
   }
 };
 
+// Numbers that a node never gets twice, even if it loses its disk: the host keeps the count. They serve where a real program
+// would draw a UUID, and are short enough to read. They start at 1.
+class UniqueNumbers {
+ public:
+  std::uint64_t take() { return next_++; }
+  std::uint64_t next() const { return next_; }  // Greater after every restart.
+
+ private:
+  std::uint64_t next_ = 1;
+};
+
 struct Step : Effects {
   Time now;  // By this node's own clock, which may be skewed, drift, and jump.
   Rng* rng = nullptr;
+  UniqueNumbers* numbers = nullptr;
 
   template <Described M>
   void send(NodeId to, const M& message) {
@@ -244,6 +255,7 @@ inline constexpr TypeId kRemoved = type_id<Removed>;
 struct Nothing {
   using Writes = Types<>;
   void image(Step&) const {}
+  friend bool operator==(const Nothing&, const Nothing&) = default;
 };
 
 }  // namespace core

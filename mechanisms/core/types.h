@@ -10,8 +10,7 @@
 
 namespace core {
 
-// Derived from the type's full name, such as `raft::AppendEntries`, so it is the same in every program. A renamed type that may
-// appear in recordings declares its old name: `static constexpr std::string_view kRecordedAs = "raft::Command";`
+// Derived from the type's full name, such as `raft::AppendEntries`, so it is the same in every program.
 using TypeId = std::uint32_t;
 
 namespace detail {
@@ -24,12 +23,6 @@ constexpr std::string_view full_name() {
   return signature.substr(begin, signature.find_first_of(";]", begin) - begin);
 }
 
-template <class T>
-constexpr std::string_view recorded_name() {
-  if constexpr (requires { T::kRecordedAs; }) return T::kRecordedAs;
-  else return full_name<T>();
-}
-
 constexpr TypeId fnv1a(std::string_view name) {
   TypeId hash = 2166136261u;
   for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619u;
@@ -39,7 +32,7 @@ constexpr TypeId fnv1a(std::string_view name) {
 }  // namespace detail
 
 template <class T>
-inline constexpr TypeId type_id = detail::fnv1a(detail::recorded_name<T>());
+inline constexpr TypeId type_id = detail::fnv1a(detail::full_name<T>());
 
 // The values of a timer enum get consecutive IDs.
 template <NamedEnum Alarm>

@@ -50,7 +50,6 @@ class Elector {
     bool electing{};
     std::string leader_name{};  // Empty: it knows of none.
     FIELDS(Insides, leader, electing, leader_name)
-    static constexpr std::size_t kFirstFormat = 2;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       core::Lock lead{"leader", {}, {}};
       if (!shown.leader_name.empty()) lead.held.push_back(shown.leader_name);

@@ -41,7 +41,6 @@ class LeaseElector {
     std::uint32_t grants{};     // That it has got itself.
     std::string holder_name{};  // Of `granted_to`; empty: nobody.
     FIELDS(Insides, granted_to, grants, holder_name)
-    static constexpr std::size_t kFirstFormat = 2;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       core::Lock lease{"lease", {}, {}};
       if (!shown.holder_name.empty()) lease.held.push_back(shown.holder_name);

@@ -83,7 +83,6 @@ class CacheServer {
     core::Workers work;
     std::vector<core::KeyState> newest;  // The most recently requested keys.
     FIELDS(Insides, entries, bytes, dirty, open, work, newest)
-    static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work, .keys = core::Keys{shown.entries, shown.newest}};
     }

@@ -24,10 +24,10 @@ void ClientProtocol::on_instances(Step& step, core::NodeId from, const Instances
   look_up_at_ = step.now + std::clamp<core::Duration>(m.ttl, {}, std::chrono::hours(24));
 }
 
-void ClientProtocol::begin(Step& step, clients::Numbers& numbers, Session& session) {
+void ClientProtocol::begin(Step& step, Session& session) {
   const std::uint64_t own = static_cast<std::uint64_t>(id_) << 40;
-  if (session.process == 0) session.process = own | numbers.take(step);
-  session.operation = own | numbers.take(step);
+  if (session.process == 0) session.process = own | step.numbers->take();
+  session.operation = own | step.numbers->take();
   session.own = {};
   // It keeps using an expired list until a registry answers.
   if (instances_.empty() || step.now < look_up_at_) return;

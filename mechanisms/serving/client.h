@@ -33,7 +33,6 @@ class ClientProtocol : public clients::PlainProtocol {
   struct Insides {
     std::uint64_t open{}, answered{}, unknown{}, failed{};
     FIELDS(Insides, open, answered, unknown, failed)
-    static constexpr std::size_t kFirstFormat = 3;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return clients::outcomes_picture(shown.answered, shown.unknown + shown.failed);
     }
@@ -46,7 +45,7 @@ class ClientProtocol : public clients::PlainProtocol {
   bool knows(const clients::KvOperation& operation) const { return is_request(operation); }
   clients::KvOperation draw(const Settings& now, Step& step, clients::Source& source, const Session&, std::uint64_t life);
   void on_instances(Step& step, core::NodeId from, const Instances& m);
-  void begin(Step& step, clients::Numbers& numbers, Session& session);
+  void begin(Step& step, Session& session);
   core::NodeId target(Step& step, const Session& session) const;
   Request request(Session& session) const;
   bool answers(const Reply& m, const Session& session) const;

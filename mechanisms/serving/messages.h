@@ -42,7 +42,6 @@ struct Request {
   std::string expected{};        // For a cas.
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience, attempt, version, epoch, lease,
          within, expected)
-  static constexpr std::size_t kFirstFormat = 14;  // Older recordings end here.
   core::Traffic traffic() const { return attempt > 0 ? core::Traffic::again : core::Traffic::ordinary; }
   core::Call call() const { return {operation, id, false}; }
 };

@@ -67,7 +67,6 @@ class Proxy {
     std::vector<core::PeerView> unfit;  // Targets that it currently avoids.
     UpstreamInsides calls;
     FIELDS(Insides, waiting, open, fit, connections, work, breakers, unfit, calls)
-    static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work,
               .switches = shown.breakers,

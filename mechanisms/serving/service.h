@@ -68,7 +68,6 @@ class Service {
     std::vector<core::Switch> breakers;
     UpstreamInsides calls;
     FIELDS(Insides, busy, queued, open, work, breakers, calls)
-    static constexpr std::size_t kFirstFormat = 3;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work, .switches = shown.breakers, .results = shown.calls.results, .gates = shown.calls.gates};
     }

@@ -50,7 +50,6 @@ class StoreFront {
     core::Workers work;
     partitioning::Owners leaders;  // The ranges' leaders.
     FIELDS(Insides, ranges, led, keys, open, work, leaders)
-    static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) { return {.workers = shown.work, .keys = core::Keys{shown.keys}}; }
     friend core::Ring ring(const Insides& shown) { return partitioning::ring_of(shown.leaders); }
   };

@@ -86,16 +86,14 @@ bool UsersProtocol::admits(Step& step, const clients::Counts& counts) {
   return false;
 }
 
-std::uint64_t UsersProtocol::number(Step& step, clients::Numbers& numbers) const {
-  return static_cast<std::uint64_t>(id_) << 40 | numbers.take(step);
-}
+std::uint64_t UsersProtocol::number(Step& step) const { return static_cast<std::uint64_t>(id_) << 40 | step.numbers->take(); }
 
-void UsersProtocol::begin(Step& step, clients::Numbers& numbers, Session& session) {
+void UsersProtocol::begin(Step& step, Session& session) {
   step.count(kAsked);
-  if (idle_.empty()) idle_.push_back(number(step, numbers));
+  if (idle_.empty()) idle_.push_back(number(step));
   session.process = idle_.back();
   idle_.pop_back();
-  session.operation = number(step, numbers);
+  session.operation = number(step);
   const auto told = told_.find(session.wants.key);
   session.own.told = told == told_.end() ? 0 : told->second;
   session.own.lease = 0;
@@ -193,7 +191,7 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply) {
     session.own = {};
     return go_on(step, slot);
   }
-  clients::KvOperation write{*then, session.wants.key, source_.value(numbers_.next(), protocol_.settings.value_bytes), ""};
+  clients::KvOperation write{*then, session.wants.key, source_.value(step.numbers->next(), protocol_.settings.value_bytes), ""};
   if (*then == clients::Function::cas && reply.status == Status::absent) write.function = clients::Function::create;
   if (write.function == clients::Function::cas) write.expected = reply.value;
   begin(step, slot, std::move(write));
@@ -219,8 +217,8 @@ void Users::flood(Step& step) {
   if (flood_rate_ <= 0) return;
   step.set_timer(Alarm::arrival, kFlooding, clients::until_arrival(*step.rng, flood_rate_));
   Session nobody;
-  nobody.wants = protocol_.draw(protocol_.settings, step, source_, nobody, numbers_.next());
-  nobody.operation = protocol_.number(step, numbers_);
+  nobody.wants = protocol_.draw(protocol_.settings, step, source_, nobody, step.numbers->next());
+  nobody.operation = protocol_.number(step);
   // Its ID 0 belongs to no call, so any reply is ignored.
   Request request = protocol_.request(nobody);
   request.patience = protocol_.settings.patience;

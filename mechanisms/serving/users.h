@@ -143,7 +143,7 @@ class UsersProtocol : public clients::PlainProtocol {
   // No checker supports scans.
   static bool is_recorded(const clients::KvOperation& operation) { return !is_scan(operation); }
   static bool admits(Step& step, const clients::Counts& counts);
-  void begin(Step& step, clients::Numbers& numbers, Session& session);
+  void begin(Step& step, Session& session);
   void send(Step& step, Session& session);
   void count(Step& step, core::Outcome outcome);
   void answered(Step& step, const Session& session) const { step.timing(kUserLatency, core::in_ms(step.now - session.began)); }
@@ -160,7 +160,7 @@ class UsersProtocol : public clients::PlainProtocol {
   // A scan is a get with the end of its range as the value.
   static bool is_scan(const clients::KvOperation& o) { return o.function == clients::Function::get && !o.value.empty(); }
   void set(Step& step, const Settings& now);
-  std::uint64_t number(Step& step, clients::Numbers& numbers) const;
+  std::uint64_t number(Step& step) const;
   Request request(const Session& session) const;
   void keep(Step& step, const Session& session, const Reply& reply);
   void notice_age(Step& step, const Session& session, const Reply& reply);

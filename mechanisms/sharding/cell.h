@@ -33,7 +33,6 @@ struct Cell {
   std::vector<Done> done{};                        // Oldest first.
   std::map<std::uint64_t, std::string> results{};  // Of the adds and transactions among them.
   FIELDS(Cell, version, value, done, results)
-  static constexpr std::size_t kFirstFormat = 3;  // A cell without results ends here.
 
   // Null if it was not applied or has been forgotten.
   const Done* find(std::uint64_t operation) const {
@@ -51,7 +50,7 @@ struct Cell {
 
 inline std::string packed(const Cell& cell) {
   const core::Bytes bytes = core::encode(cell);
-  return {bytes.begin(), bytes.end() - (cell.results.empty() ? 1 : 0)};
+  return {bytes.begin(), bytes.end()};
 }
 inline Cell unpacked(const std::string& text) {
   return core::decode<Cell>(core::BytesView(reinterpret_cast<const std::uint8_t*>(text.data()), text.size()));

@@ -59,7 +59,6 @@ class PlacementDriver {
     std::uint64_t table_version{}, shards{}, up{}, moving{};
     partitioning::Owners owners;
     FIELDS(Insides, table_version, shards, up, moving, owners)
-    static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
     friend core::Ring ring(const Insides& shown) { return partitioning::ring_of(shown.owners); }
   };
   struct Durable {

@@ -73,7 +73,6 @@ class Server {
     core::Workers work{};
     partitioning::Owners owners{};  // The owners of all keys, as far as this node knows.
     FIELDS(Insides, shards, copies, moving, waiting, rows, hottest_key, work, owners)
-    static constexpr std::size_t kFirstFormat = 6;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work, .keys = core::Keys{shown.rows, {}, shown.hottest_key}};
     }

@@ -43,7 +43,6 @@ struct ShardState {
   std::map<ShardId, Receiving> receiving{};
   std::map<ShardId, Given> given{};
   FIELDS(ShardState, known, held, receiving, given)
-  static constexpr std::string_view kRecordedAs = "sharding::Kept";
 };
 
 struct Wrote {
@@ -64,12 +63,10 @@ struct Began {
 struct HandoffSent {
   HandOver hand_over{};
   FIELDS(HandoffSent, hand_over)
-  static constexpr std::string_view kRecordedAs = "sharding::Gave";
 };
 struct HandoffAccepted {
   HandOver hand_over{};
   FIELDS(HandoffAccepted, hand_over)
-  static constexpr std::string_view kRecordedAs = "sharding::Took";
 };
 struct Learned {
   Shard shard{};

@@ -227,6 +227,9 @@ TEST(Record, ARunThatWasKilledCanBeShownCheckedAndExported) {
   const Ran show = faultline({"show", path});
   EXPECT_EQ(show.code, 0) << show.err;
   EXPECT_GT(shown(show.out, "send"), 100u) << show.out;
+  EXPECT_TRUE(has(show.out, "not finished")) << show.out;
+  ASSERT_EQ(faultline({"run", kLab, "--record", folder / "whole.run"}).code, 0);
+  EXPECT_FALSE(has(faultline({"show", folder / "whole.run"}).out, "not finished"));
   EXPECT_EQ(faultline({"check", path}).out, "linearizable\n");
   EXPECT_EQ(faultline({"export", path, "--format", "json", "--out", folder / "a.csv"}).code, 0);
 }

@@ -81,6 +81,12 @@ TEST(Run, RunsUntilTheRequestedTime) {
   EXPECT_TRUE(has(ran.out, "\n6.500 s  ")) << ran.out;
 }
 
+TEST(Run, EndsAtTheRequestedTimeEvenIfAStepIsNotDone) {
+  const Ran ran = faultline({"run", "commit-wait", "--for", "1s", "--watch-only"});
+  EXPECT_TRUE(has(ran.out, "\n1.000 s  ")) << ran.out;
+  EXPECT_TRUE(has(ran.out, "not done")) << ran.out;
+}
+
 TEST(Run, TheSameSeedIsTheSameRunAndAnotherSeedIsAnother) {
   const auto out = [](const char* seed) { return faultline({"run", kElections, "--seed", seed}).out; };
   const std::string four = out("4"), five = out("5");

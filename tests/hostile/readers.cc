@@ -73,8 +73,7 @@ void make_run(const std::string& path, std::uint64_t rows) {
 std::vector<std::string> run_files() {
   const std::string path = folder() + "/sound";
   make_run(path, 300);
-  const std::string kept = source_path("tests/labs/record/");
-  return {bytes_in(path), bytes_in(kept + "format_1.run"), bytes_in(kept + "format_2.run")};
+  return {bytes_in(path)};
 }
 
 std::string read_run(const std::string& bytes) {

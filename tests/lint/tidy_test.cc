@@ -180,7 +180,7 @@ TEST(Tidy, SecurityMdMatchesTheLimitsInTheCode) {
     EXPECT_EQ(amount(said[1]), amount(found[1])) << line << "\n" << code;
     ++compared;
   }
-  EXPECT_EQ(compared, 26u);
+  EXPECT_EQ(compared, 30u);
 }
 
 // A line that matches nothing would let a renamed slow test return to the quick tier unnoticed.

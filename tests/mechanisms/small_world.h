@@ -43,6 +43,7 @@ class World {
     typename Node::Durable disk;
     std::function<Node(typename Node::Durable)> make;
     core::Rng rng;
+    core::UniqueNumbers numbers{};
     Clock clock;
     std::map<Key, core::Time> timers;  // When they are due, in true time.
     std::map<std::string_view, double> samples;
@@ -114,6 +115,7 @@ class World {
     core::Step s;
     s.now = clock(id);
     s.rng = &m.rng;
+    s.numbers = &m.numbers;
     handler(*m.node, s);
     using said::write_down;
     write_down(s, m.disk);

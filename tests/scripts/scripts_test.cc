@@ -46,6 +46,7 @@ class Scripts : public ::testing::Test {
     folder_.file("program", "#!/bin/sh\necho \"$PWD: $*\"\n", true);
     installed("*");
     tool("dpkg", "exit 0");
+    tool("npm", "exit 0");
     tool("apt-get", "echo \"apt-get $*\" >>\"$LOG\"; [ ! -e \"$FAKE/no-network\" ]");
     tool("sudo",
          "[ -e \"$FAKE/no-sudo\" ] && exit 1; [ \"$1\" = -n ] && shift; echo \"sudo $*\" >>\"$LOG\"; exec "

@@ -95,12 +95,18 @@ Colour Checks::state_colour(const View& view) const {
     if (promise.state == Promise::State::broken) return theme().bad;
     kept = kept || promise.state == Promise::State::holds || promise.state == Promise::State::later;
   }
-  for (const Finding& finding : findings_) {
-    if (line_ != view.line.identity()) break;
+  if (line_ != view.line.identity()) return theme().faint;
+  for (const Finding& finding : findings_)
     if (finding.answer == check::Verdict::Answer::broken) return theme().bad;
-    kept = kept || finding.answer == check::Verdict::Answer::kept;
-  }
-  return kept ? theme().good : theme().faint;
+  if (!log_.has_messages().has_value()) return kept ? theme().good : theme().faint;  // No client has done anything.
+  for (std::size_t i = 0; i < asked_.size(); ++i)
+    if (asked_[i] && !is_kept(view, finding_of(static_cast<check::Promise>(i)))) return theme().faint;
+  return kept || asked_.any() ? theme().good : theme().faint;
+}
+
+bool Checks::is_kept(const View& view, const Finding* finding) const {
+  if (finding == nullptr || finding->answer != check::Verdict::Answer::kept || finding->judged == 0) return false;
+  return keep_ || log_.rows() >= view.line.row_at(view.at);
 }
 
 void Checks::draw_state(const View& view, ImVec2 c) const {
@@ -124,18 +130,31 @@ void Checks::begin(const View& view) {
   preselected_ = false;
 }
 
-// Linearizability does not apply to messages or to a database's transactions. Such a run starts with the promises that its lab
-// names; a run of messages otherwise with all that need no `mark quiet`.
+// The promises that the lab names are checked as it runs. Otherwise, those that fit the operations are offered.
 void Checks::preselect(const View& view, std::size_t until) {
   if (until > log_.rows()) log_.read(view.run, until, kRowsAFrame);
   preselected_ = log_.has_messages().has_value();
   using enum check::Promise;
   auto promises = guide::promises_told(view.lab);
-  if (std::ranges::none_of(promises, check::is_of_messages) && std::ranges::none_of(promises, check::is_isolation_level))
+  if (!keep_chosen_) keep_ = !promises.empty();
+  if (promises.empty())
     promises =
         log_.has_messages() == true ? std::vector{lossless, duplicate_free, ordered, phantom_free} : std::vector{linearizable};
   asked_.reset();
   for (const check::Promise promise : promises) asked_.set(static_cast<std::size_t>(promise));
+}
+
+// A broken promise stays broken when the operations that show it are no longer among those checked.
+void Checks::take(std::vector<Finding> findings, core::Time now) {
+  for (Finding& fresh : findings) {
+    const Finding* const before = finding_of(fresh.promise);
+    const bool stays = before != nullptr && before->answer == check::Verdict::Answer::broken && before->until <= now;
+    if (!stays || fresh.answer == check::Verdict::Answer::broken || fresh.left_out == 0) continue;
+    const std::size_t entries = fresh.entries;
+    fresh = *before;
+    fresh.entries = entries;
+  }
+  findings_ = std::move(findings);
 }
 
 // Reads a few rows, starts a check if requested, and collects its result. Takes about a millisecond per frame.
@@ -145,7 +164,7 @@ void Checks::tend(const View& view) {
   if (!chosen_ && !preselected_) preselect(view, until);
   if (judging_) {
     if (auto findings = judging_->take()) {
-      if (!judging_->cancelled()) findings_ = std::move(*findings);
+      if (!judging_->cancelled()) take(std::move(*findings), view.at);
       // Drop results for promises that are no longer selected.
       std::erase_if(findings_, [&](const Finding& f) { return !asked_[static_cast<std::size_t>(f.promise)]; });
       judging_.reset();
@@ -228,7 +247,7 @@ void Checks::draw_promise(const View& view, const Promise& p, Selection& selecti
     text(p.groups + " (" + counted(p.nodes, p.kind + " node") + ")", theme().text, look().fonts.strong);
     switch (p.state) {
       case Promise::State::holds:
-        paragraph("Every promise has held since the start. They are checked after each step.");
+        paragraph("Their invariants have held after every step. What clients see is checked separately.");
         break;
       case Promise::State::not_judged:
         paragraph("Not checked: checking is disabled in this lab.");
@@ -253,7 +272,7 @@ void Checks::draw_promise(const View& view, const Promise& p, Selection& selecti
 
 void Checks::draw_reads(const View& view, Selection& selection, ActionQueue& actions) {
   section("What clients were promised");
-  toggle("Keep checking", keep_, "Re-checks continuously as the run advances.");
+  keep_chosen_ |= toggle("Keep checking", keep_, "Re-checks continuously as the run advances.");
   std::size_t chosen = window_;
   if (choice("window", kWindowWords, chosen)) {
     window_ = chosen;
@@ -265,9 +284,9 @@ void Checks::draw_reads(const View& view, Selection& selection, ActionQueue& act
   how.enabled = !judging_ && !wanted_ && asked_.any();
   if (button("Check now", how, "Checks the history up to " + time_text(view.at))) wanted_ = true;
   gap(4);
-  draw_asked();
+  draw_asked(view);
   gap(4);
-  if (judging_ || wanted_) draw_search(view);
+  if (wanted_ || (judging_ && (!keep_ || findings_.empty()))) draw_search(view);
   if (findings_.empty() && !judging_ && !wanted_) muted(asked_.any() ? "Not checked yet." : "Choose at least one promise.");
   draw_judged(view);
   for (const Finding& finding : findings_)
@@ -275,7 +294,7 @@ void Checks::draw_reads(const View& view, Selection& selection, ActionQueue& act
 }
 
 // The selectable promises, each with its result.
-void Checks::draw_asked() {
+void Checks::draw_asked(const View& view) {
   const float width = ImGui::GetContentRegionAvail().x, column = px(230);
   const std::size_t columns = std::max<std::size_t>(1, static_cast<std::size_t>(width / column));
   // At first, only those that fit this kind of run.
@@ -298,7 +317,7 @@ void Checks::draw_asked() {
     go_to(place);
     const ImVec2 top = ImGui::GetCursorScreenPos();
     if (const Finding* const f = finding_of(promise)) {
-      const bool good = f->answer == check::Verdict::Answer::kept, bad = f->answer == check::Verdict::Answer::broken;
+      const bool good = is_kept(view, f), bad = f->answer == check::Verdict::Answer::broken;
       const ImVec2 centre{top.x + px(180), top.y + std::floor(look().fonts.body->FontSize / 2)};
       draw_sign(*ImGui::GetWindowDrawList(), centre, bad ? StateSign::cross : good ? StateSign::check : StateSign::open);
       probe("verdict:" + (f->answer == check::Verdict::Answer::unknown ? core::text(promise) + " unknown"
@@ -334,6 +353,7 @@ void Checks::draw_search(const View& view) {
   progress(reading ? part : moving, std::min(px(240), ImGui::GetContentRegionAvail().x));
   if (!quiet_button("Cancel")) return;
   wanted_ = keep_ = false;
+  keep_chosen_ = true;
   if (judging_) judging_->cancel();
 }
 

@@ -27,7 +27,7 @@ struct Checks {
   void draw(const View& view, Selection& selection, ActionQueue& actions);
   // Advances the checks. Call every frame, even while the panel is hidden, because its tab shows the result.
   void tend(const View& view);
-  // The mark next to the tab's name: a disc if everything holds, a cross after a violation, a ring if unknown.
+  // The mark next to the tab's name: a tick if everything was checked and holds, a cross after a violation, otherwise a ring.
   void draw_state(const View& view, ImVec2 centre) const;
   Colour state_colour(const View& view) const;
   // True while a check is running, so another frame is needed soon.
@@ -40,12 +40,15 @@ struct Checks {
   void draw_promise(const View& view, const Promise& promise, Selection& selection, ActionQueue& actions);
   void draw_asking(const View& view, ActionQueue& actions);
   void draw_reads(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_asked();
+  void draw_asked(const View& view);
   void draw_judged(const View& view) const;
   void draw_search(const View& view);
   void draw_finding(const View& view, const Finding& finding, Selection& selection, ActionQueue& actions);
   void draw_operation(const View& view, const Finding& finding, const Finding::Operation& operation, Selection& selection,
                       ActionQueue& actions);
+  // Whether it was checked up to the present, or is being kept up to date.
+  bool is_kept(const View& view, const Finding* finding) const;
+  void take(std::vector<Finding> findings, core::Time now);
   const Finding* finding_of(check::Promise promise) const;
 
   OperationLog log_;
@@ -53,6 +56,7 @@ struct Checks {
   std::unique_ptr<CheckJob> judging_;
   std::vector<Finding> findings_;
   std::bitset<names(check::Promise{}).size()> asked_{1};  // Linearizable.
+  bool keep_chosen_ = false;                              // The user has changed `keep_`.
   bool chosen_ = false;                                   // The user has changed `asked_`.
   bool preselected_ = false;                              // From this run's first operation.
   bool all_offered_ = false;

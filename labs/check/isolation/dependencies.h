@@ -51,7 +51,7 @@ constexpr auto names(Phenomenon) {
                                           "internal",
                                           "circular flow (G1c)",
                                           "non-repeatable read (internal)",
-                                          "lost update",
+                                          "lost-update",
                                           "read skew (G-single)",
                                           "long fork (G-nonadjacent)",
                                           "write skew (G2-item)",

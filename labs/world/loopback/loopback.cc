@@ -10,6 +10,10 @@ namespace world {
 
 using Wall = std::chrono::steady_clock;
 
+// A node cannot be blocked in the middle of a step, so what it sends to a full link is dropped, as in etcd's transport. Gateways
+// keep far less than this under way, so a link fills only if its receiver is paused or slow, or the link is clogged.
+constexpr std::size_t kMostQueued = 8u << 20;
+
 struct LoopbackWorld::Machine : Sockets::Receiver {
   Machine(LoopbackWorld& world, std::size_t nodes) : owner(world), sockets(io, *this, nodes) {}
 
@@ -22,8 +26,9 @@ struct LoopbackWorld::Machine : Sockets::Receiver {
     packet.bytes.assign(frame.message.begin(), frame.message.end());
     owner.arrive(index);
   }
-  void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, Sockets::Loss why) override {
+  void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, std::size_t bytes, Sockets::Loss why) override {
     owner.tick();
+    owner.links().leave(from, to, bytes);
     // Later than everything its sender has done so far.
     owner.lose(to, from, owner.name(why == Sockets::Loss::down ? "down" : "reset"), send, owner.stamp_of(from));
   }
@@ -48,6 +53,7 @@ struct LoopbackWorld::Machine : Sockets::Receiver {
 
 LoopbackWorld::LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder)
     : World(system, seed), machine_(std::make_unique<Machine>(*this, nodes().size())) {
+  links().limit(kMostQueued);
   if (system.disk.files) machine_->disks = std::make_unique<DiskFiles>(machine_->io, folder);
 }
 
@@ -92,6 +98,7 @@ void LoopbackWorld::run_until(core::Time end) {
 void LoopbackWorld::carry(std::uint32_t packet_index) {
   const Packet& packet = packet_at(packet_index);
   if (packet.reset) return arrive(packet_index);
+  links().enter(packet.from, packet.to, packet.bytes.size());  // It counts until the packet at the other end is handled.
   machine_->sockets.send(packet.from, packet.to, {packet.send, packet.stamp, packet.type, packet.bytes, true}, packet.corrupt);
   free_packet(packet_index);
 }

@@ -24,6 +24,7 @@ using Bytes = std::vector<std::uint8_t>;
 constexpr std::size_t kMaxMessage = 32u << 20;
 // Connections without a handshake allowed per node, in addition to the other nodes. One more evicts the oldest.
 constexpr std::size_t kGuests = 64;
+constexpr std::size_t kKept = 256 * 1024;  // An empty buffer larger than this is freed.
 constexpr auto kGreetWithin = std::chrono::seconds(1);
 
 // Wire structures use their in-memory layout, since both ends are this process.
@@ -90,6 +91,10 @@ void allow_open_files(std::size_t nodes) {
 }  // namespace
 
 struct Sockets::Inside {
+  struct Sent {
+    std::uint64_t id;
+    std::size_t bytes;
+  };
   // One side of a connection.
   struct End {
     explicit End(asio::io_context& io) : socket(io) {}
@@ -100,7 +105,7 @@ struct Sockets::Inside {
     Bytes out;
     std::size_t written = 0;  // Of `out`.
     Buffer in;
-    std::deque<std::uint64_t> on_the_way;  // Sends from this end that were neither received nor reported lost.
+    std::deque<Sent> on_the_way;  // Sends from this end that were neither received nor reported lost.
   };
   struct Connection {
     Connection(asio::io_context& io, core::NodeId first, core::NodeId second, std::uint64_t number)
@@ -157,7 +162,7 @@ struct Sockets::Inside {
     append(end.out, head);
     end.out.insert(end.out.end(), frame.message.begin(), frame.message.end());
     if (damaged && !frame.message.empty()) end.out.back() ^= 1;
-    end.on_the_way.push_back(frame.send);
+    end.on_the_way.push_back({frame.send, frame.message.size()});
     if (connection->dirty) return;
     connection->dirty = true;
     dirty.push_back(connection);
@@ -210,8 +215,13 @@ struct Sockets::Inside {
     if (error && error != asio::error::would_block) return finish(connection, Loss::reset);
     if (end.written == end.out.size()) {
       end.out.clear();
+      if (end.out.capacity() > kKept) end.out.shrink_to_fit();
       end.written = 0;
       return;
+    }
+    if (end.written > end.out.size() / 2) {
+      end.out.erase(end.out.begin(), end.out.begin() + static_cast<std::ptrdiff_t>(end.written));
+      end.written = 0;
     }
     end.waiting = true;
     end.socket.async_wait(tcp::socket::wait_write, [this, connection, side](const asio::error_code& failed) {
@@ -241,6 +251,7 @@ struct Sockets::Inside {
       frames(connection, side);
       if (got < room.size()) break;
     }
+    if (end.in.begin == end.in.end && end.in.bytes.size() > kKept) end.in = {};
     if (!connection->over && end.up) listen(connection, side);
   }
 
@@ -257,7 +268,7 @@ struct Sockets::Inside {
       if (seen.size() - sizeof head < head.length) return;
       const core::BytesView message = seen.subspan(sizeof head, head.length);
       end.in.begin += sizeof head + head.length;
-      if (sender.on_the_way.empty() || sender.on_the_way.front() != head.send) return finish(connection, Loss::reset);
+      if (sender.on_the_way.empty() || sender.on_the_way.front().id != head.send) return finish(connection, Loss::reset);
       sender.on_the_way.pop_front();
       receiver.on_frame(connection->nodes[1 - side], connection->nodes[side],
                         {head.send, head.stamp, head.type, message, head.checksum == checksum_of(head, message)});
@@ -374,7 +385,7 @@ struct Sockets::Inside {
   // Reports everything still in transit from this side as lost.
   void lose(const ConnectionPtr& connection, std::size_t side, Loss why) {
     for (const auto lost : std::exchange(connection->ends[side].on_the_way, {}))
-      receiver.on_lost(connection->nodes[side], connection->nodes[1 - side], lost, why);
+      receiver.on_lost(connection->nodes[side], connection->nodes[1 - side], lost.id, lost.bytes, why);
   }
 
   void close(core::NodeId node) {

@@ -28,7 +28,7 @@ class Sockets {
    public:
     virtual ~Receiver() = default;
     virtual void on_frame(core::NodeId from, core::NodeId to, const Frame& frame) = 0;
-    virtual void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, Loss why) = 0;
+    virtual void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, std::size_t bytes, Loss why) = 0;
   };
 
   // Throws Trouble if the machine does not allow that many connections.

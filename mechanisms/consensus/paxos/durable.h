@@ -32,7 +32,6 @@ struct SaveSnapshot {
   Index changed{};                // The slot of the last membership change up to the index; 0: none.
   Configuration configuration{};  // As of the index.
   FIELDS(SaveSnapshot, index, state, changed, configuration)
-  static constexpr std::size_t kFirstFormat = 2;  // Older recordings end here.
 };
 
 struct Durable {

@@ -19,7 +19,6 @@ struct Insides {
   std::vector<std::string> entries;  // The owner's descriptions of the last slots.
   std::vector<core::NodeId> members;
   FIELDS(Insides, ballot, leader, snapshot, last, commit, newest, keys, entries, members)
-  static constexpr std::size_t kFirstFormat = 7;  // Older recordings end here.
   friend core::Picture picture(const Insides& shown) {
     return {.log = core::Entries{shown.last, shown.commit, shown.newest, shown.entries}};
   }

@@ -17,6 +17,7 @@ void Server::choose(Step& step, Index until) {
 void Server::hand_out() {
   const auto& command = log_.at(++chosen_).command;
   if (!command) return;
+  chosen_bytes_ += command->bytes().size();
   if (command->type() == core::type_id<Configuration>) adopt(*command);
   else if (!is_witness()) news_.push_back(consensus::Decided{chosen_, *command});
 }
@@ -87,6 +88,7 @@ void Server::on_message(Step& step, core::NodeId from, const SnapshotPiece& m) {
   if (is_witness()) snapshot_.state.clear();
   else news_.push_back(consensus::Restored{snapshot_.state});
   step.persist(snapshot_);
+  chosen_bytes_ = 0;
   step.count(kSnapshotsInstalled);
   step.gauge(kCommitIndex, static_cast<double>(chosen_));
   step.log("installs a snapshot up to " + std::to_string(chosen_));
@@ -103,11 +105,14 @@ void Server::after_learning(Step& step, core::NodeId from) {
 
 bool Server::wants_snapshot(const Step& step) const {
   const bool helps = helped_ && step.now < *helped_ + settings_.election_timeout.high;
-  return snapshot_asked_ || (chosen_ - log_.base() >= settings_.snapshot_after && !helps);
+  const bool is_long =
+      chosen_ - log_.base() >= settings_.snapshot_after || consensus::outgrows(chosen_bytes_, snapshot_.state.size());
+  return snapshot_asked_ || (is_long && !helps);
 }
 
 void Server::compact(Step& step, core::Bytes state) {
   snapshot_asked_ = false;
+  chosen_bytes_ = 0;
   // A witness keeps its last slots, because the next leader may need them and cannot get a snapshot from it.
   const Index index = chosen_ - (is_witness() ? std::min<Index>(chosen_, settings_.snapshot_after / 2) : 0);
   if (index <= log_.base()) return;

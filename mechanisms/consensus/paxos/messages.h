@@ -124,7 +124,6 @@ struct SnapshotPiece {
   Index changed{};  // As in SaveSnapshot.
   Configuration configuration{};
   FIELDS(SnapshotPiece, index, offset, last, data, changed, configuration)
-  static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
 };
 
 }  // namespace paxos

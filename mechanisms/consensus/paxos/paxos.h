@@ -57,7 +57,6 @@ class Server {
                                Support, Reconfigured>;
   using Commands = core::Types<Configuration>;
   using Alarms = core::Types<Alarm>;
-  using Earlier = core::Types<>;
   using Durable = paxos::Durable;
   using Settings = paxos::Settings;
   using Insides = paxos::Insides;
@@ -215,6 +214,7 @@ class Server {
   SaveSnapshot incoming_;              // The part of a snapshot received so far,
   core::Time last_piece_{};            // and when it last grew.
   std::optional<core::Time> helped_;   // When it last sent a snapshot chunk.
+  std::uint64_t chosen_bytes_ = 0;     // Of the commands chosen since the snapshot.
   bool snapshot_asked_ = false;        // By a person.
   std::vector<consensus::News> news_;  // Not yet taken by the owner.
 };

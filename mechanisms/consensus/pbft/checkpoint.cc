@@ -16,6 +16,7 @@ Digest digest_of_state(const core::Bytes& data) {
 }  // namespace
 
 void Replica::make_checkpoint(Step& step) {
+  executed_bytes_ = 0;
   Transfer& made = made_[executed_];
   made.data = core::encode(store_);
   made.state = {executed_, digest_of_state(made.data)};
@@ -86,6 +87,7 @@ void Replica::on_message(Step& step, core::NodeId from, const Transfer& m) {
   if (digest_of_state(m.data) != m.state.digest) throw core::Malformed("the state does not match the checkpoint");
   store_ = core::decode<consensus::Store>(m.data);
   executed_ = m.state.sequence, last_ = std::max(last_, executed_);
+  executed_bytes_ = 0;
   // Some of these may have been executed. If not, their clients will retry.
   waiting_.clear(), queue_.clear();
   step.count(kSnapshotsInstalled);

@@ -2,9 +2,9 @@
 
 namespace pbft {
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Session& session) const {
+void ClientProtocol::begin(core::Step& step, Session& session) const {
   if (session.process == 0) {
-    session.process = static_cast<std::uint64_t>(id_) << consensus::kSessionBits | numbers.take(step);
+    session.process = static_cast<std::uint64_t>(id_) << consensus::kSessionBits | step.numbers->take();
     session.own.serial = 0;
   }
   ++session.own.serial;

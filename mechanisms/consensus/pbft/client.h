@@ -45,7 +45,7 @@ class ClientProtocol : public clients::PlainProtocol {
 
   ClientProtocol(const core::Roster& roster, const Settings& s)
       : settings(s), id_(roster.self), signer_(roster.self), replicas_(roster.servers()) {}
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session) const;
+  void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step&, const Session&) const { return primary(); }
   // The primary may be down or Byzantine, so all replicas must learn of the request and watch its progress.
   std::vector<core::NodeId> also_asked(const Session& session, core::NodeId target) const;

@@ -129,7 +129,7 @@ class Replica {
   bool proven(const State& state, const std::vector<Signature>& proof) const;
   void wait_for(Step& step, const Request& request);
   void execute(Step& step);
-  void answer(Step& step, const Request& request, Sequence sequence);
+  void answer(Step& step, const Request& request);
   core::Duration patience() const { return settings_.view_timeout * (1 << std::min(attempts_, 6u)); }
   void progress(Step& step);
   void watch(Step& step);
@@ -176,10 +176,11 @@ class Replica {
   // Volatile: lost in a crash, or rebuilt.
   consensus::Store store_;
   Sequence executed_ = 0;
-  Sequence last_ = 0;                                                   // The last sequence number proposed in this view.
-  std::map<std::uint64_t, Request> waiting_;                            // By session: received but not executed.
-  std::deque<std::uint64_t> queue_;                                     // Sessions whose request the primary has not proposed.
-  std::map<std::uint64_t, Reply> answers_;                              // The last reply to each session.
+  Sequence last_ = 0;                         // The last sequence number proposed in this view.
+  std::map<std::uint64_t, Request> waiting_;  // By session: received but not executed.
+  std::deque<std::uint64_t> queue_;           // Sessions whose request the primary has not proposed.
+  clients::SessionTable<Reply> answers_;
+  std::uint64_t executed_bytes_ = 0;                                    // Of the requests since the last checkpoint.
   std::map<Sequence, Transfer> made_;                                   // Its own checkpoints that are not stable yet.
   std::map<core::NodeId, std::map<Sequence, Checkpoint>> checkpoints_;  // Checkpoints reported by other replicas.
   std::map<core::NodeId, ViewChange> changes_;                          // The latest of each replica.

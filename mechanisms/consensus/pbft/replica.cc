@@ -8,7 +8,6 @@ namespace pbft {
 namespace {
 
 // The store evicts a session after this many newer ones, and its last reply is then useless.
-constexpr std::size_t kAnswers = 1024;
 
 }  // namespace
 
@@ -61,8 +60,8 @@ bool Replica::proven(const State& state, const std::vector<Signature>& proof) co
 
 void Replica::on_message(Step& step, core::NodeId from, const Request& m) {
   if (!is_genuine(m)) throw core::Malformed("not signed by a client");
-  if (const auto done = answers_.find(m.command.session); done != answers_.end() && done->second.serial >= m.command.serial) {
-    if (done->second.serial == m.command.serial) step.send(m.signature.signer, done->second);
+  if (const auto* const done = answers_.find(m.command.session); done != nullptr && done->serial >= m.command.serial) {
+    if (done->serial == m.command.serial) step.send(m.signature.signer, done->reply);
     return;
   }
   wait_for(step, m);
@@ -72,6 +71,7 @@ void Replica::on_message(Step& step, core::NodeId from, const Request& m) {
 
 void Replica::wait_for(Step& step, const Request& request) {
   const std::uint64_t session = request.command.session;
+  if (waiting_.size() >= clients::kMostSessions && !waiting_.contains(session)) return;  // Its client will retry.
   const auto [known, fresh] = waiting_.try_emplace(session, request);
   if (!fresh && known->second.command.serial >= request.command.serial) return watch(step);
   known->second = request;
@@ -85,8 +85,8 @@ void Replica::execute(Step& step) {
   for (auto next = slots_.find(executed_ + 1); next != slots_.end() && next->second.committed;
        next = slots_.find(executed_ + 1)) {
     ++executed_;
-    for (const Request& request : next->second.accepted->requests) answer(step, request, executed_);
-    if (executed_ % settings_.checkpoint_every == 0) make_checkpoint(step);
+    for (const Request& request : next->second.accepted->requests) answer(step, request);
+    if (executed_ % settings_.checkpoint_every == 0 || executed_bytes_ >= consensus::kLogBytes) make_checkpoint(step);
   }
   if (executed_ == before) return;
   attempts_ = 0;
@@ -96,12 +96,12 @@ void Replica::execute(Step& step) {
   if (leads()) propose(step);
 }
 
-void Replica::answer(Step& step, const Request& request, Sequence sequence) {
+void Replica::answer(Step& step, const Request& request) {
   const consensus::Command& command = request.command;
-  const Reply reply{view_, command.session, command.serial, store_.apply(sequence, command, false)};
+  const Reply reply{view_, command.session, command.serial, store_.apply(command, false)};
   step.send(request.signature.signer, reply);
-  answers_[command.session] = reply;
-  if (answers_.size() > kAnswers) answers_.erase(answers_.begin());
+  answers_.remember(command.session, command.serial, reply);
+  executed_bytes_ += command.key.size() + command.value.size() + command.expected.size();
   const auto waits = waiting_.find(command.session);
   if (waits != waiting_.end() && waits->second.command.serial <= command.serial) waiting_.erase(waits);
 }

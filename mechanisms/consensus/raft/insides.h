@@ -26,7 +26,6 @@ struct Insides {
   std::uint64_t keys{};                    // Number of keys in the owner's store.
   std::vector<std::string> entries;        // The owner's descriptions of the last entries.
   FIELDS(Insides, term, voted_for, leader, snapshot, last, commit, applied, newest, voters, next_voters, followers, keys, entries)
-  static constexpr std::size_t kFirstFormat = 12;  // Older recordings end here.
   friend core::Picture picture(const Insides& shown) {
     return {.log = core::Entries{shown.last, shown.commit, shown.newest, shown.entries}};
   }

@@ -36,7 +36,6 @@
 
 #include "mechanisms/consensus/metrics.h"
 #include "mechanisms/consensus/raft/durable.h"
-#include "mechanisms/consensus/raft/earlier.h"
 #include "mechanisms/consensus/raft/insides.h"
 #include "mechanisms/consensus/raft/log.h"
 #include "mechanisms/consensus/raft/messages.h"
@@ -61,7 +60,6 @@ class Server {
  public:
   using Messages = core::Types<RequestVote, VoteReply, AppendEntries, AppendReply, InstallSnapshot, SnapshotReply, TimeoutNow>;
   using Alarms = core::Types<Alarm>;
-  using Earlier = core::Types<earlier::AppendEntries, earlier::SaveEntries, earlier::ClientRequest>;
   using Durable = raft::Durable;
   using Settings = raft::Settings;
   using Insides = raft::Insides;
@@ -271,6 +269,7 @@ class Server {
   Index applied_ = 0;                  // The last entry delivered to the owner.
   Index acknowledged_ = 0;             // The last applied entry that it proposed as leader: a client may have its result.
   std::vector<consensus::News> news_;  // Not yet taken by the owner.
+  std::uint64_t applied_bytes_ = 0;    // Of the commands applied since the snapshot.
   bool snapshot_asked_ = false;        // By a person.
 };
 

@@ -193,6 +193,7 @@ void Server::hand_out(Step& step) {
     const Entry& entry = log_.at(++applied_);
     if (const auto* command = std::get_if<core::Packed>(&entry.payload); command != nullptr && !is_witness()) {
       news_.push_back(consensus::Decided{applied_, *command});
+      applied_bytes_ += command->bytes().size();
       if (leader != nullptr && entry.term == term_) acknowledged_ = applied_;
     }
     if (leader == nullptr) continue;

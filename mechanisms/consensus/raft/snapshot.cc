@@ -4,7 +4,9 @@
 namespace raft {
 
 bool Server::wants_snapshot(const Step& step) const {
-  return snapshot_asked_ || (applied_ - log_.base() >= settings_.snapshot_after && !sends_snapshot(step));
+  const bool is_long =
+      applied_ - log_.base() >= settings_.snapshot_after || consensus::outgrows(applied_bytes_, snapshot_.state.size());
+  return snapshot_asked_ || (is_long && !sends_snapshot(step));
 }
 
 void Server::compact(Step& step, core::Bytes state) {
@@ -12,6 +14,7 @@ void Server::compact(Step& step, core::Bytes state) {
   if (applied_ <= log_.base()) return;
   snapshot_ = {applied_, log_.term(applied_), log_.config_as_of(applied_), std::move(state)};
   log_.compact(snapshot_.index, snapshot_.term, snapshot_.config);
+  applied_bytes_ = 0;
   step.persist(snapshot_);
   step.count(kSnapshots);
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
@@ -103,6 +106,7 @@ void Server::install(Step& step, InstallSnapshot whole) {
   else news_.push_back(consensus::Restored{whole.data});
   snapshot_ = {whole.index, whole.index_term, whole.config, std::move(whole.data)};
   log_.compact(snapshot_.index, snapshot_.term, snapshot_.config);
+  applied_bytes_ = 0;
   commit_ = applied_ = snapshot_.index;
   step.persist(snapshot_);
   step.count(kSnapshotsInstalled);

@@ -37,7 +37,7 @@ class ClientProtocol : public clients::PlainProtocol {
   static constexpr std::array kMetrics{&clients::kOperations, &clients::kUnknown, &clients::kRetries, &clients::kLatency};
 
   ClientProtocol(const core::Roster& roster, const Settings& s) : settings(s), id_(roster.self), servers_(roster.servers()) {}
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session) const;
+  void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step& step, const Session& session) const;
   ClientRequest request(const Session& session) const;
   bool answers(const ClientReply& m, const Session& session) const {

@@ -12,7 +12,6 @@ struct Invite {
   RangeId range{};
   std::vector<core::NodeId> paxos{};  // The members of a Multi-Paxos group. Empty with Raft, whose log names them.
   FIELDS(Invite, range, paxos)
-  static constexpr std::size_t kFirstFormat = 1;  // Older recordings end here.
 };
 // To the leader of the left neighbour: the full contents of the frozen range that begins at this point.
 struct TakeOver {

@@ -31,7 +31,6 @@ struct Command {
   // unchanged.
   std::uint32_t max_sessions{};
   FIELDS(Command, session, serial, function, key, value, expected, max_sessions)
-  static constexpr std::string_view kRecordedAs = "raft::Command";
 };
 
 enum class Status : std::uint8_t {

@@ -55,7 +55,6 @@ class StoreServer {
   using Messages = core::Types<ClientRequest>;
   using Alarms = core::Types<>;
   using Commands = core::Types<Command, Split, Begin, Freeze, Absorb>;
-  using Earlier = typename Server::Earlier;
   struct Settings {
     typename Server::Settings agreement;
     StoreSettings store;
@@ -180,7 +179,7 @@ class StoreServer {
   void on_news(Step& step, const Decided& news) {
     Result result{Status::expired, {}};
     // An undecodable entry is the same on all servers, and they all skip it.
-    if (const auto command = command_of(news.command)) result = store_.apply(news.index, *command, settings_.flaws.no_sessions);
+    if (const auto command = command_of(news.command)) result = store_.apply(*command, settings_.flaws.no_sessions);
     else if (reshapes(news)) reshaped_ = true;
     else step.refuse("entry " + std::to_string(news.index) + " is not a command");
     if (const auto client = waiting_.extract(news.index)) answer(step, client.mapped(), std::move(result), id_);

@@ -19,10 +19,10 @@ std::string in_short(const core::Packed* packed) {
   return command ? clients::in_short(command->function, command->key, command->value) : "";
 }
 
-Result Store::apply(Index index, const Command& command, bool no_sessions) {
-  limit_sessions(command.max_sessions);
+Result Store::apply(const Command& command, bool no_sessions) {
+  if (command.max_sessions != 0) sessions_.limit(command.max_sessions);
   if (!shape_.serves(command.key)) return {Status::elsewhere, {}};
-  const Result result = no_sessions ? run(command) : apply_once(index, command);
+  const Result result = no_sessions ? run(command) : apply_once(command);
   const auto mix = [&](const auto& what) { digest_ = core::fingerprint(digest_, what); };
   mix(command.session), mix(command.serial), mix(static_cast<std::uint64_t>(command.function));
   mix(command.key), mix(command.value), mix(command.expected);
@@ -31,24 +31,19 @@ Result Store::apply(Index index, const Command& command, bool no_sessions) {
   return result;
 }
 
-Result Store::apply_once(Index index, const Command& command) {
-  const auto known = sessions_.find(command.session);
-  const auto gone = forgotten_.find(command.session >> kSessionBits);
-  const bool maybe_gone = gone != forgotten_.end() && command.session <= gone->second;
-  if (known == sessions_.end() && (command.serial != 1 || maybe_gone)) {
+Result Store::apply_once(const Command& command) {
+  const auto* const known = sessions_.find(command.session);
+  if (known == nullptr && (command.serial != 1 || sessions_.may_have_forgotten(command.session))) {
     // The session was evicted. This command may have been applied before, so it must not be applied now.
     return {Status::expired, {}};
   }
-  Session& session = sessions_[command.session];
-  session.used = index;
-  if (command.serial <= session.serial) {
+  if (known != nullptr && command.serial <= known->serial) {
     // Already applied. Only the last result is kept: a client has one outstanding operation, so it has seen the older ones.
-    return command.serial == session.serial ? session.result : Result{Status::expired, {}};
+    sessions_.touch(command.session);
+    return command.serial == known->serial ? known->reply : Result{Status::expired, {}};
   }
-  session.serial = command.serial;
-  session.result = run(command);
-  const Result result = session.result;
-  forget_idle();
+  const Result result = run(command);
+  sessions_.remember(command.session, command.serial, result);
   return result;
 }
 
@@ -69,22 +64,6 @@ Result Store::run(const Command& command) {
   return clients::perform<Result>(data, command);
 }
 
-void Store::limit_sessions(std::uint32_t max_sessions) {
-  if (max_sessions != 0) max_sessions_ = max_sessions;
-  while (sessions_.size() > max_sessions_) forget_idle();
-}
-
-// Uses log indexes as time, so that every server evicts the same session.
-void Store::forget_idle() {
-  if (sessions_.size() <= max_sessions_) return;
-  auto idle = sessions_.begin();
-  for (auto it = sessions_.begin(); it != sessions_.end(); ++it)
-    if (it->second.used < idle->second.used) idle = it;
-  std::uint64_t& latest = forgotten_[idle->first >> kSessionBits];
-  latest = std::max(latest, idle->first);
-  sessions_.erase(idle);
-}
-
 // Both halves keep the sessions, because a retry may arrive at either.
 Store Store::split_off(const Split& split) {
   const partitioning::Range whole = shape_.span;
@@ -94,8 +73,7 @@ Store Store::split_off(const Split& split) {
     if (!stays) right.data_.insert(*it);
     it = stays || split.keeps_keys ? std::next(it) : data_.erase(it);
   }
-  right.max_sessions_ = max_sessions_;
-  if (!split.forgets_sessions) right.sessions_ = sessions_, right.forgotten_ = forgotten_;
+  if (!split.forgets_sessions) right.sessions_ = sessions_;
   if (split.keeps_keys) shape_.span = whole;
   digest_ = core::fingerprint(digest_, split.at);
   return right;
@@ -104,13 +82,7 @@ Store Store::split_off(const Split& split) {
 void Store::absorb(RangeId id, Store right) {
   shape_.absorb(id, right.shape_);
   data_.merge(right.data_);
-  for (auto& [number, session] : right.sessions_)
-    if (Session& known = sessions_[number]; known.serial < session.serial) known = std::move(session);
-  for (const auto& [client, latest] : right.forgotten_) {
-    std::uint64_t& known = forgotten_[client];
-    known = std::max(known, latest);
-  }
-  limit_sessions(0);
+  sessions_.merge(right.sessions_);
   digest_ = core::fingerprint(digest_, right.digest_);
 }
 

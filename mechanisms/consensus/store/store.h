@@ -9,6 +9,7 @@
 #include "mechanisms/consensus/store/requests.h"
 #include "mechanisms/consensus/store/shape.h"
 #include "mechanisms/core/packed.h"
+#include "mechanisms/traffic/clients/session_table.h"
 
 namespace consensus {
 
@@ -19,18 +20,11 @@ std::string in_short(const core::Packed* packed);
 
 class Store {
  public:
-  struct Session {
-    std::uint64_t serial{};  // The serial number of the last applied command,
-    Result result;           // and its result.
-    Index used{};            // When it was last used: the session idle longest is evicted first.
-    FIELDS(Session, serial, result, used)
-  };
-
   Store() = default;
   explicit Store(Shape shape) : shape_(std::move(shape)) {}
 
-  // Applies the command at `index`, or returns the cached result if it was applied before.
-  Result apply(Index index, const Command& command, bool no_sessions);
+  // Applies the command, or returns the cached result if it was applied before.
+  Result apply(const Command& command, bool no_sessions);
   Result read(const std::string& key) const;
 
   // A fingerprint of everything applied, in order: equal stores have equal digests.
@@ -47,19 +41,14 @@ class Store {
   // The point at the median key; empty if there are too few keys.
   std::string middle() const;
 
-  FIELDS(Store, data_, sessions_, forgotten_, max_sessions_, digest_, done_, shape_)
-  static constexpr std::size_t kFirstFormat = 6;  // Older snapshots end here.
+  FIELDS(Store, data_, sessions_, digest_, done_, shape_)
 
  private:
   Result run(const Command& command);
-  Result apply_once(Index index, const Command& command);
-  void limit_sessions(std::uint32_t max_sessions);
-  void forget_idle();
+  Result apply_once(const Command& command);
 
   std::map<std::string, std::string> data_;
-  std::map<std::uint64_t, Session> sessions_;
-  std::map<std::uint64_t, std::uint64_t> forgotten_;  // Each client's latest evicted session.
-  std::uint32_t max_sessions_ = 1024;
+  clients::SessionTable<Result> sessions_;
   std::uint64_t digest_ = 0;
   std::uint64_t done_ = 0;
   Shape shape_;

@@ -5,13 +5,12 @@
 
 namespace coordination {
 
-LockClient::LockClient(const core::Roster& roster, const Settings& settings, Durable durable)
+LockClient::LockClient(const core::Roster& roster, const Settings& settings, Durable)
     : id_(roster.self),
       names_(roster.names),
       services_(roster.upstream.empty() ? std::vector<core::NodeId>{} : roster.upstream[0].nodes),
       stores_(roster.upstream.size() < 2 ? std::vector<core::NodeId>{} : roster.upstream[1].nodes),
       settings_(settings),
-      numbers_(durable),
       session_(services_, 0) {
   CHECK(!services_.empty());
 }
@@ -31,7 +30,7 @@ void LockClient::rest(Step& step) {
 
 void LockClient::queue_up(Step& step) {
   if (session_.session() == 0)
-    session_.open(step, settings_.session, static_cast<SessionId>(id_) << kSessionBits | numbers_.take(step));
+    session_.open(step, settings_.session, static_cast<SessionId>(id_) << kSessionBits | step.numbers->take());
   std::uint64_t first = step.rng->below(settings_.locks);
   second_.clear();
   if (settings_.nesting != Nesting::none && settings_.recipe == Recipe::lock && settings_.locks > 1) {

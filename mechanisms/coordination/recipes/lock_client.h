@@ -114,14 +114,14 @@ class LockClient {
   using Requests = core::Types<Hello>;
   using LaterRequests = core::Types<WriteFile>;
   using Alarms = core::Types<Alarm, SessionAlarm>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Settings = LockSettings;
   using Step = core::Step;
   static constexpr std::array kAdminCommands{core::AdminCommand{"release", "Release the lock now."}};
   static constexpr std::array kMetrics{&kAcquired, &kLost, &kWait, &kDeadlocks, &clients::kRetries};
   static constexpr std::string_view kLeadingRole = "holder", kEpochWord = "token";
 
-  LockClient(const core::Roster& roster, const Settings& settings, Durable durable);
+  LockClient(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step) { on_settings(step, settings_); }
   void on_message(Step& step, core::NodeId from, const SessionReply& m);
   void on_message(Step& step, core::NodeId from, const FileWritten& m);
@@ -169,7 +169,6 @@ class LockClient {
   core::Names names_;
   std::vector<core::NodeId> services_, stores_;
   Settings settings_;
-  clients::Numbers numbers_;
   SessionClient session_;
   Stage stage_ = Stage::idle;
   std::string lock_, own_;         // The paths of the queue and of its own node in it.

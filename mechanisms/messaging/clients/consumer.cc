@@ -9,12 +9,12 @@ using namespace std::chrono_literals;
 
 constexpr Offset kLatestOffset = ~Offset{0};  // Out of range in any log, so the broker says where its log ends.
 
-Consumer::Consumer(const core::Roster& roster, const Settings& settings, const Durable& durable)
-    : id_(roster.self), names_(roster.names), settings_(settings), leaders_(roster.servers()), numbers_(durable) {}
+Consumer::Consumer(const core::Roster& roster, const Settings& settings, Durable)
+    : id_(roster.self), names_(roster.names), settings_(settings), leaders_(roster.servers()) {}
 
 void Consumer::start(Step& step) {
   // Ignore replies to requests from before a crash.
-  last_number_ = beat_ = numbers_.take(step) << 32;
+  last_number_ = beat_ = step.numbers->take() << 32;
   idle_since_ = answered_at_ = step.now;
   leaders_.ask(step);
   step.set_timer(Alarm::heartbeat, kAskAgain);
@@ -91,9 +91,9 @@ void Consumer::take(Step& step, const Assigned& one) {
   Reading& reading = readings_[one.partition];
   start_at(reading, one.committed);
   reading.committed_at = step.now;
-  reading.session = std::uint64_t{id_} << 24 | numbers_.take(step);
+  reading.session = std::uint64_t{id_} << 24 | step.numbers->take();
   if (settings_.results != ResultMode::none)
-    reading.writer.emplace(settings_.group, one.partition, std::uint64_t{id_} << 24 | numbers_.take(step),
+    reading.writer.emplace(settings_.group, one.partition, std::uint64_t{id_} << 24 | step.numbers->take(),
                            settings_.results == ResultMode::transactional);
   if (reading.transactional()) drive_writer(step, one.partition);
   else poll(step, one.partition);
@@ -172,7 +172,7 @@ void Consumer::on_message(Step& step, core::NodeId, const PollReply& m) {
 void Consumer::go_to(Step& step, Reading& reading, Offset offset) {
   if (offset < reading.committed.offset) ++reading.next.rewinds;
   reading.next.offset = offset;
-  reading.session = std::uint64_t{id_} << 24 | numbers_.take(step);  // The history treats it as a new reader.
+  reading.session = std::uint64_t{id_} << 24 | step.numbers->take();  // The history treats it as a new reader.
   reading.serial = 0;
 }
 

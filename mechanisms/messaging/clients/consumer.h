@@ -119,7 +119,7 @@ class Consumer {
   using Messages = core::Types<PollReply, GroupReply, CommitReply, Leaders, ProduceReply, TransactionReply>;
   using Requests = core::Types<Poll, GroupHeartbeat, Commit, AskLeaders, Produce, TransactionRequest>;
   using Alarms = core::Types<Alarm>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Settings = ConsumerSettings;
   using Invariants = ConsumerInvariants;
   using Step = core::Step;
@@ -128,7 +128,7 @@ class Consumer {
       core::AdminCommand{"rewind DURATION", "Replay its partitions from this long ago."}};
   static constexpr std::array kMetrics{&kConsumed, &kAssigned, &kAge, &kPaused, &kStops, &kResets, &clients::kOperations};
 
-  Consumer(const core::Roster& roster, const Settings& settings, const Durable& durable);
+  Consumer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const PollReply& m);
   void on_message(Step& step, core::NodeId from, const GroupReply& m);
@@ -199,7 +199,6 @@ class Consumer {
   core::Names names_;
   Settings settings_;
   LeaderList leaders_;
-  clients::Numbers numbers_;
   std::map<Partition, Reading> readings_;
   std::uint64_t last_number_ = 0;
   std::uint64_t generation_ = 0, processed_ = 0;

@@ -11,7 +11,7 @@ void Consumer::write_results(Step& step, Partition partition, const std::vector<
   }
   std::vector<Message> results;
   for (const Record& record : batch) results.push_back({record.key, "done:" + record.value});
-  readings_[partition].writer->write(step, results, leaders_, id_, numbers_);
+  readings_[partition].writer->write(step, results, leaders_, id_);
   drive_writer(step, partition);
 }
 

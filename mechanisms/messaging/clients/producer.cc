@@ -8,8 +8,8 @@
 namespace messaging {
 using namespace std::chrono_literals;
 
-Producer::Producer(const core::Roster& roster, const Settings& settings, const Durable& durable)
-    : id_(roster.self), settings_(settings), leaders_(roster.servers()), numbers_(durable), source_(roster.self) {}
+Producer::Producer(const core::Roster& roster, const Settings& settings, Durable)
+    : id_(roster.self), settings_(settings), leaders_(roster.servers()), source_(roster.self) {}
 
 void Producer::start(Step& step) {
   leaders_.ask(step);
@@ -24,7 +24,7 @@ void Producer::on_timer(Step& step, core::Timer<Alarm> timer) {
       if (!settings_.active) return;
       step.set_timer(Alarm::arrival, clients::until_arrival(*step.rng, settings_.rate));
       const std::string key = settings_.keys == 0 ? "" : clients::Source::key(*step.rng, settings_.keys);
-      std::string value = source_.value(numbers_.next(), settings_.value_bytes);
+      std::string value = source_.value(step.numbers->next(), settings_.value_bytes);
       if (settings_.oversized > 0 && step.rng->chance(settings_.oversized)) {
         value.append(256, '_');
         step.count(kOversized);
@@ -79,7 +79,7 @@ void Producer::begin(Step& step, Partition partition) {
   line.batch.assign(line.waiting.begin(), line.waiting.begin() + count);
   line.waiting.erase(line.waiting.begin(), line.waiting.begin() + count);
   if (line.session == 0) {
-    line.session = std::uint64_t{id_} << 24 | numbers_.take(step);
+    line.session = std::uint64_t{id_} << 24 | step.numbers->take();
     line.serial = 0, line.sequence = 1;
   }
   ++line.serial;

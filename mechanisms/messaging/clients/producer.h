@@ -80,7 +80,7 @@ class Producer {
   using Messages = core::Types<ProduceReply, Leaders>;
   using Requests = core::Types<Produce, AskLeaders>;
   using Alarms = core::Types<Alarm>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Settings = ProducerSettings;
   using Step = core::Step;
   static constexpr std::array kAdminCommands{core::AdminCommand{"send KEY VALUE", "Send this message."}};
@@ -97,7 +97,7 @@ class Producer {
                                        &clients::kRetries,
                                        &clients::kLatency};
 
-  Producer(const core::Roster& roster, const Settings& settings, const Durable& durable);
+  Producer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
   void on_message(Step& step, core::NodeId from, const Leaders& m);
@@ -134,7 +134,6 @@ class Producer {
   core::NodeId id_;
   Settings settings_;
   LeaderList leaders_;
-  clients::Numbers numbers_;
   clients::Source source_;
   std::map<Partition, Line> lines_;
   std::vector<Message> early_;  // Held until the number of partitions is known.

@@ -18,8 +18,7 @@ void ResultWriter::ask(TransactionStep what) {
   asking_ = true;
 }
 
-void ResultWriter::write(core::Step& step, const std::vector<Message>& results, const LeaderList& leaders, core::NodeId self,
-                         clients::Numbers& numbers) {
+void ResultWriter::write(core::Step& step, const std::vector<Message>& results, const LeaderList& leaders, core::NodeId self) {
   auto& outputs = request_.outputs;
   if (!open_) {
     outputs.resize(leaders.results());
@@ -33,7 +32,7 @@ void ResultWriter::write(core::Step& step, const std::vector<Message>& results, 
     batches_[outputs[core::fingerprint(0, result.key) % outputs.size()]].messages.push_back(result);
   for (auto& [partition, batch] : batches_) {
     // A process of the history has one operation open at a time, so each batch is a process of its own.
-    const std::uint64_t process = std::uint64_t{self} << 24 | numbers.take(step);
+    const std::uint64_t process = std::uint64_t{self} << 24 | step.numbers->take();
     const std::uint64_t operation = clients::operation_of(process, 1);
     batch = {operation, partition, Acks::all, request_.session, sequences_[partition] + 1, std::move(batch.messages), operation};
     if (transactional_)

@@ -19,8 +19,7 @@ class ResultWriter {
   ResultWriter(const std::string& group, Partition input, std::uint64_t session, bool transactional);
 
   // Begins a transaction if it needs one. `leaders` knows at least one result partition.
-  void write(core::Step& step, const std::vector<Message>& results, const LeaderList& leaders, core::NodeId self,
-             clients::Numbers& numbers);
+  void write(core::Step& step, const std::vector<Message>& results, const LeaderList& leaders, core::NodeId self);
   void commit(Position position);
   // Sends whatever has not been answered.
   void send(core::Step& step, const LeaderList& leaders) const;

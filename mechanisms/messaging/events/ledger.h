@@ -111,7 +111,7 @@ class Ledger {
   static constexpr std::array kMetrics{&kLag, &kStale, &kQueryTime, &kReplayed, &kTotal, &kCommands, &kRejected, &kSnapshots};
 
   Ledger(const core::Roster& roster, const Settings& settings, Durable durable)
-      : roster_(roster), settings_(settings), log_(roster, durable.numbers), table_(std::move(durable.latest)) {}
+      : roster_(roster), settings_(settings), log_(roster), table_(std::move(durable.latest)) {}
   void start(core::Step& step);
   void on_message(core::Step& step, core::NodeId, const messaging::PollReply& m);
   void on_message(core::Step& step, core::NodeId, const messaging::ProduceReply& m) { log_.accept(step, m); }

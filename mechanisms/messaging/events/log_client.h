@@ -18,8 +18,8 @@ class LogClient {
   using Requests = core::Types<messaging::Produce, messaging::Poll, messaging::AskLeaders>;
   static constexpr std::uint32_t kBatch = 100;
 
-  LogClient(const core::Roster& roster, const clients::Taken& numbers)
-      : name_(roster.names.of(roster.self)), leaders_(roster.servers()), history_(roster.self, numbers) {}
+  explicit LogClient(const core::Roster& roster)
+      : name_(roster.names.of(roster.self)), leaders_(roster.servers()), history_(roster.self) {}
 
   // Each replaces the open request of its kind.
   void read(core::Step& step, Offset offset);

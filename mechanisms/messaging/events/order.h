@@ -60,11 +60,10 @@ struct OrderDatabase {
   std::map<std::string, core::Time> open;  // Orders that are not closed, and when they were placed.
   messaging::Offset next = 0;
   std::uint64_t trimmed = 0, starts = 0;
-  clients::Taken numbers;  // Of operations in the history.
 
   bool handled(const std::string& order, Stage cause) const { return inbox.contains({order, cause}); }
 
-  using Writes = core::Types<OrderChange, TrimOutbox, CountStart, clients::TakeNumbers>;
+  using Writes = core::Types<OrderChange, TrimOutbox, CountStart>;
   void apply(const OrderChange& change) {
     inbox.emplace(Event{change.order, change.cause}, changes.size());
     changes.push_back(change);
@@ -77,12 +76,10 @@ struct OrderDatabase {
     for (std::uint64_t i = 0; i < trim.rows && !outbox.empty(); ++i, ++trimmed) outbox.pop_front();
   }
   void apply(const CountStart& count) { starts = count.starts; }
-  void apply(const clients::TakeNumbers& taken) { numbers.apply(taken); }
   void image(core::Step& step) const {
     for (const OrderChange& change : changes) step.persist(change);
     step.persist(TrimOutbox{trimmed});
     step.persist(CountStart{starts});
-    numbers.image(step);
   }
 };
 

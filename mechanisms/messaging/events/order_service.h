@@ -86,11 +86,7 @@ class OrderService {
   static constexpr std::array kMetrics{&kClosed, &kOverdue, &kOutbox, &kOrderTime, &kPlaced, &kPhantoms, &kDuplicates};
 
   OrderService(const core::Roster& roster, const Settings& settings, Durable durable)
-      : roster_(roster),
-        settings_(settings),
-        data_(std::move(durable)),
-        log_(roster, data_.numbers),
-        unpublished_(data_.outbox) {}
+      : roster_(roster), settings_(settings), data_(std::move(durable)), log_(roster), unpublished_(data_.outbox) {}
   void start(core::Step& step);
   void on_message(core::Step& step, core::NodeId, const messaging::PollReply& m);
   void on_message(core::Step& step, core::NodeId, const messaging::ProduceReply& m);

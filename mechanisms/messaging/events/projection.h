@@ -62,14 +62,9 @@ struct Projection {
 
 struct SnapshotStore {
   Projection latest;
-  clients::Taken numbers;  // Of operations in the history.
-  using Writes = core::Types<Projection, clients::TakeNumbers>;
+  using Writes = core::Types<Projection>;
   void apply(const Projection& snapshot) { latest = snapshot; }
-  void apply(const clients::TakeNumbers& taken) { numbers.apply(taken); }
-  void image(core::Step& step) const {
-    step.persist(latest);
-    numbers.image(step);
-  }
+  void image(core::Step& step) const { step.persist(latest); }
 };
 
 }  // namespace events

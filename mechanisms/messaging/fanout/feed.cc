@@ -72,8 +72,9 @@ bool Feed::pushes(User author) const {
 }
 
 void Feed::post(core::Step& step, User author) {
-  const auto earlier = std::distance(data_.posts.lower_bound({author}), data_.posts.lower_bound({author + 1}));
-  const SavePost save{{author, static_cast<std::uint32_t>(earlier + 1), step.now}};
+  const auto after = data_.posts.lower_bound({author + 1});
+  const bool first = after == data_.posts.lower_bound({author});
+  const SavePost save{{author, first ? 1 : std::prev(after)->number + 1, step.now}};
   step.persist(save);
   data_.apply(save);
   push(step, save.post);
@@ -88,6 +89,7 @@ void Feed::push(core::Step& step, const Post& item) {
 
 // After a change of strategy, this also backfills the posts that readers no longer pull.
 void Feed::resend(core::Step& step) {
+  std::erase_if(acknowledged_, [&](const auto& one) { return !data_.unpushed.contains(one.first); });
   for (const Post& item : data_.unpushed) push(step, item);
   step.set_timer(Alarm::resend, std::chrono::milliseconds(250));
 }
@@ -98,11 +100,16 @@ void Feed::on_message(core::Step& step, core::NodeId from, const Delivery& m) {
   if (!settings_.flaws.queue_in_memory) step.persist(m);
   data_.apply(m);
   if (data_.queue.size() == 1) begin_chunk(step);
+  const auto oldest = data_.deliveries.lower_bound({m.post.author});
+  if (!oldest->second.done() || oldest->first.number + FeedStore::kKept > m.post.number) return;
+  const ForgetDelivery forget{oldest->first};
+  step.persist(forget);
+  data_.apply(forget);
 }
 
 void Feed::on_message(core::Step& step, core::NodeId from, const DeliveryQueued& m) {
   const auto shards = acknowledged_.find(m.post);
-  if (shards == acknowledged_.end()) return;
+  if (shards == acknowledged_.end() || !data_.unpushed.contains(m.post)) return;
   shards->second.insert(from);
   if (shards->second.size() < roster_.peers.size()) return;
   const SavePost save{shards->first, true};

@@ -34,17 +34,29 @@ struct Delivery {
   bool done() const { return next >= end; }
 };
 
+struct ForgetDelivery {
+  Post post;
+  FIELDS(ForgetDelivery, post)
+};
+
 struct FeedStore {
+  static constexpr std::uint32_t kKept = 32;  // Posts of one author. Timelines are shorter, so older ones are never shown.
+
   std::set<Post> posts, unpushed;
   std::map<Post, Delivery> deliveries;
   std::deque<Post> queue;  // Deliveries that are not done.
 
-  using Writes = core::Types<SavePost, Delivery>;
+  using Writes = core::Types<SavePost, Delivery, ForgetDelivery>;
   void apply(const SavePost& save) {
     posts.insert(save.post);
     if (save.pushed) unpushed.erase(save.post);
     else unpushed.insert(save.post);
+    if (save.post.number <= kKept) return;
+    const Post old{save.post.author, save.post.number - kKept};
+    posts.erase(old);
+    unpushed.erase(old);
   }
+  void apply(const ForgetDelivery& forget) { deliveries.erase(forget.post); }
   void apply(const Delivery& delivery) {
     if (deliveries.insert_or_assign(delivery.post, delivery).second) queue.push_back(delivery.post);
     if (delivery.done()) std::erase(queue, delivery.post);

@@ -55,14 +55,12 @@ struct Metadata {
   core::Time alive_at{};  // From its last Alive. Counting from arrival would let a delayed message renew an expired lease.
   OffsetReport progress{};
   FIELDS(Metadata, version, partitions, lease, alive_at, progress)
-  static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
 };
 struct Alive {
   std::uint64_t version{};  // The version of its metadata.
   core::Time at{};          // By its own clock.
   OffsetReport progress{};
   FIELDS(Alive, version, at, progress)
-  static constexpr std::size_t kFirstFormat = 2;  // Older recordings end here.
 };
 // A leader reports that followers have fallen behind or caught up.
 struct ChangeInSync {

@@ -59,14 +59,17 @@ struct NextMessages {
   std::string name;
   Offset acknowledged{};  // Up to and including this one.
   std::uint32_t most{};
-  FIELDS(NextMessages, number, name, acknowledged, most)
+  std::uint64_t most_bytes = 64 * 1024;  // A first message that is larger is sent alone,
+  bool strict{};                         // unless this is set.
+  FIELDS(NextMessages, number, name, acknowledged, most, most_bytes, strict)
 };
 struct Publications {
   std::uint64_t number{};
   Status status{};   // `not_a_member`: there is no such subscription.
   Offset dropped{};  // The last message that was dropped for lack of room.
   std::vector<Publication> messages{};
-  FIELDS(Publications, number, status, dropped, messages)
+  std::uint64_t next_bytes{};  // The size of the first message that did not fit; 0: there is none.
+  FIELDS(Publications, number, status, dropped, messages, next_bytes)
 };
 
 }  // namespace pubsub

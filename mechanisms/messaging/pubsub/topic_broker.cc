@@ -27,9 +27,14 @@ Status TopicBroker::admit(const Publish& m) const {
   const TopicState& state = topics_.state;
   if (m.retain && state.retained.size() >= Topics::kMostRetained && !state.retained.contains(m.topic))
     return Status::out_of_range;
+  if (m.retain && !m.messages.empty() && !m.messages.back().empty()) {
+    std::uint64_t bytes = m.messages.back().size();
+    for (const auto& [topic, message] : state.retained) bytes += topic == m.topic ? 0 : message.value.size();
+    if (bytes > Topics::kMostStored) return Status::out_of_range;
+  }
   if (settings_.when_full == WhenFull::block)
     for (const auto& [name, one] : state.subscriptions)
-      if ((one.backlog.size() >= settings_.room || one.bytes >= Subscription::kMostBytes) && one.wants(m.topic).has_value())
+      if ((one.backlog.size() >= settings_.room || one.bytes >= topics_.backlog_bytes()) && one.wants(m.topic).has_value())
         return Status::full;
   return Status::ok;
 }
@@ -40,8 +45,13 @@ void TopicBroker::shed(Step& step) {
   for (const auto& [name, one] : topics_.state.subscriptions) {
     std::uint64_t left = one.backlog.size(), bytes = one.bytes;
     Offset through = 0;
-    for (auto it = one.backlog.begin(); left > 0 && (left > settings_.room || bytes > Subscription::kMostBytes); ++it, --left)
-      through = it->first, bytes -= size_of(it->second);
+    // A single message may be larger than a backlog, unless the broker is full.
+    const std::uint64_t least = topics_.state.bytes > Topics::kMostStored ? 0 : 1;
+    for (auto it = one.backlog.begin(); left > settings_.room || (left > least && bytes > topics_.backlog_bytes());
+         ++it, --left) {
+      through = it->first;
+      bytes -= topics_.state.messages.at(through).size();
+    }
     if (through == 0) continue;
     trims.push_back({name, through, true});
     step.count(kDropped, static_cast<double>(one.backlog.size() - (settings_.when_full == WhenFull::disconnect ? 0 : left)));
@@ -84,9 +94,16 @@ Publications TopicBroker::next_of(const NextMessages& request) const {
   const auto it = topics_.state.subscriptions.find(request.name);
   if (it == topics_.state.subscriptions.end()) return {request.number, Status::not_a_member};
   Publications reply{request.number, Status::ok, it->second.dropped};
-  for (const auto& [offset, message] : it->second.backlog) {
+  std::uint64_t bytes = 0;
+  for (const auto& [offset, entry] : it->second.backlog) {
     if (reply.messages.size() >= request.most) break;
-    reply.messages.push_back(message);
+    const std::size_t size = topics_.state.messages.at(offset).size();
+    bytes += size;
+    if (bytes > request.most_bytes && (request.strict || !reply.messages.empty())) {
+      reply.next_bytes = size;
+      break;
+    }
+    reply.messages.push_back(topics_.publication(offset, entry));
   }
   return reply;
 }
@@ -94,7 +111,7 @@ Publications TopicBroker::next_of(const NextMessages& request) const {
 void TopicBroker::deliver(Step& step, bool even_if_empty) {
   std::erase_if(waiting_, [&](const auto& one) {
     const Publications reply = next_of(one.second.second);
-    if (reply.status == Status::ok && reply.messages.empty() && !even_if_empty) return false;
+    if (reply.status == Status::ok && reply.messages.empty() && reply.next_bytes == 0 && !even_if_empty) return false;
     step.send(one.second.first, reply);
     if (settings_.flaws.forget_when_sent && !reply.messages.empty())
       save(step, TrimBacklog{one.first, reply.messages.back().offset, false});

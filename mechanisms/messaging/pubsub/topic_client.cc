@@ -4,12 +4,12 @@
 
 namespace pubsub {
 
-TopicClient::TopicClient(const core::Roster& roster, const Settings& settings, const Durable& durable)
+TopicClient::TopicClient(const core::Roster& roster, const Settings& settings, Durable)
     : id_(roster.self),
       broker_(roster.servers().empty() ? core::kNobody : roster.servers().front()),
       name_(roster.names.of(roster.self)),
       settings_(settings),
-      history_(roster.self, durable) {}
+      history_(roster.self) {}
 
 void TopicClient::start(Step& step) {
   reader_ = history_.next_id(step);
@@ -24,7 +24,7 @@ void TopicClient::on_timer(Step& step, core::Timer<Alarm> timer) {
     plan_arrival(step);
     if (publishing_) return;
     const std::uint64_t number = history_.next_id(step);
-    publishing_ = {number, id_, number, settings_.topic, {source_.value(history_.life(), 0)}, false, true};
+    publishing_ = {number, id_, number, settings_.topic, {source_.value(step.numbers->next(), 0)}, false, true};
   }
   if (!publishing_) return;
   publish(step, *publishing_);

@@ -52,11 +52,11 @@ class TopicClient {
   using Messages = core::Types<PublishReply, SubscriptionReply, Publications>;
   using Requests = core::Types<Publish, ChangeSubscription, NextMessages>;
   using Alarms = core::Types<Alarm>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kReceived, &clients::kOperations, &clients::kLatency};
 
-  TopicClient(const core::Roster& roster, const Settings& settings, const Durable& durable);
+  TopicClient(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId, const PublishReply& m);
   void on_message(Step& step, core::NodeId, const SubscriptionReply& m);

@@ -23,10 +23,32 @@ std::optional<bool> Subscription::wants(std::string_view topic) const {
   return wanted;
 }
 
-void Subscription::add(Publication message) {
-  message.previous = std::exchange(newest, message.offset);
-  bytes += size_of(message);
-  backlog.emplace_hint(backlog.end(), newest, std::move(message));
+Publication Topics::publication(Offset offset, const BacklogEntry& entry) const {
+  const StoredMessage& message = state.messages.at(offset);
+  return {offset, message.topic, message.value, entry.confirmed, entry.retained, entry.previous};
+}
+
+void Topics::add(Subscription& to, Offset offset, const std::string& topic, const std::string& value, BacklogEntry entry) {
+  StoredMessage& message = state.messages[offset];
+  if (message.backlogs == 0) {
+    message = {topic, value};
+    state.bytes += message.size();
+  }
+  ++message.backlogs;
+  entry.previous = std::exchange(to.newest, offset);
+  to.bytes += message.size();
+  to.backlog.emplace_hint(to.backlog.end(), offset, entry);
+}
+
+void Topics::trim(Subscription& of, Offset through) {
+  while (!of.backlog.empty() && of.backlog.begin()->first <= through) {
+    const auto message = state.messages.find(of.backlog.begin()->first);
+    of.backlog.erase(of.backlog.begin());
+    of.bytes -= message->second.size();
+    if (--message->second.backlogs > 0) continue;
+    state.bytes -= message->second.size();
+    state.messages.erase(message);
+  }
 }
 
 void Topics::apply(const SavePublish& write) {
@@ -40,7 +62,7 @@ void Topics::apply(const SavePublish& write) {
     if (!confirmed) continue;
     ++last.receivers;
     for (std::size_t i = 0; i < m.messages.size(); ++i)
-      subscription.add({state.next + i, m.topic, m.messages[i], m.confirmed && *confirmed});
+      add(subscription, state.next + i, m.topic, m.messages[i], {.confirmed = m.confirmed && *confirmed});
   }
   state.next += m.messages.size();
   if (!m.retain || m.messages.empty()) return;
@@ -50,24 +72,26 @@ void Topics::apply(const SavePublish& write) {
 
 void Topics::apply(const SaveSubscription& write) {
   const ChangeSubscription& m = write.change;
-  if (m.end) return void(state.subscriptions.erase(m.name));
   Subscription& subscription = state.subscriptions[m.name];
+  if (m.end) {
+    trim(subscription, subscription.newest);
+    state.subscriptions.erase(m.name);
+    return;
+  }
   subscription.durable = m.durable;
   for (const auto& filter : m.remove) subscription.filters.erase(filter);
   for (const auto& [filter, confirmed] : m.add) {
     subscription.filters[filter] = confirmed;
     for (const auto& [topic, message] : state.retained)
-      if (subscription.bytes < Subscription::kMostBytes && matches(filter, topic))
-        subscription.add({state.next++, topic, message.value, message.confirmed && confirmed, true});
+      if (subscription.bytes < backlog_bytes() && state.bytes < 2 * kMostStored && matches(filter, topic))
+        add(subscription, state.next++, topic, message.value, {.confirmed = message.confirmed && confirmed, .retained = true});
   }
 }
 
 void Topics::apply(const TrimBacklog& write) {
   const auto it = state.subscriptions.find(write.name);
   if (it == state.subscriptions.end()) return;
-  auto& backlog = it->second.backlog;
-  while (!backlog.empty() && backlog.begin()->first <= write.through)
-    it->second.bytes -= size_of(backlog.extract(backlog.begin()).mapped());
+  trim(it->second, write.through);
   if (write.dropped) it->second.dropped = write.through;
 }
 

@@ -8,18 +8,30 @@ namespace pubsub {
 // MQTT 3.1.1, section 4.7: `/` separates levels, `+` matches one level, and a final `#` matches any number of them.
 bool matches(std::string_view filter, std::string_view topic);
 
+// A message is stored once, however many backlogs it is in.
+struct StoredMessage {
+  std::string topic, value;
+  std::uint32_t backlogs{};
+  FIELDS(StoredMessage, topic, value, backlogs)
+  std::size_t size() const { return topic.size() + value.size(); }
+};
+struct BacklogEntry {
+  bool confirmed{}, retained{};
+  Offset previous{};
+  FIELDS(BacklogEntry, confirmed, retained, previous)
+};
+
 struct Subscription {
   static constexpr std::uint64_t kMostBytes = 512 * 1024;
   bool durable{};
   Filters filters;
-  std::map<Offset, Publication> backlog;  // Not acknowledged yet.
-  std::uint64_t bytes{};                  // The size of the backlog.
-  Offset newest{}, dropped{};             // The last message that was added, and the last that was dropped.
+  std::map<Offset, BacklogEntry> backlog;  // Not acknowledged yet.
+  std::uint64_t bytes{};                   // The size of the backlog.
+  Offset newest{}, dropped{};              // The last message that was added, and the last that was dropped.
   FIELDS(Subscription, durable, filters, backlog, bytes, newest, dropped)
 
   // Whether messages on this topic must be confirmed. Empty if no filter matches.
   std::optional<bool> wants(std::string_view topic) const;
-  void add(Publication message);
 };
 struct LastBatch {
   std::uint64_t sequence{};
@@ -32,7 +44,9 @@ struct TopicState {
   std::map<std::string, Subscription> subscriptions;
   std::map<std::string, Publication> retained;   // By topic.
   std::map<std::uint64_t, LastBatch> producers;  // To recognize retries.
-  FIELDS(TopicState, next, subscriptions, retained, producers)
+  std::map<Offset, StoredMessage> messages;
+  std::uint64_t bytes{};  // Of those messages.
+  FIELDS(TopicState, next, subscriptions, retained, producers, messages, bytes)
 };
 
 struct SavePublish {
@@ -52,7 +66,12 @@ struct TrimBacklog {
 
 struct Topics {
   static constexpr std::size_t kMostRetained = 256, kMostProducers = 4096;
+  static constexpr std::uint64_t kMostStored = 16u << 20;  // Bytes in all backlogs, and again in retained messages.
   TopicState state;
+
+  // Backlogs get less room while the broker is full.
+  std::uint64_t backlog_bytes() const { return Subscription::kMostBytes / (state.bytes > kMostStored ? 8 : 1); }
+  Publication publication(Offset offset, const BacklogEntry& entry) const;
 
   using Writes = core::Types<SavePublish, SaveSubscription, TrimBacklog, TopicState>;
   void apply(const SavePublish& write);
@@ -61,8 +80,10 @@ struct Topics {
   void apply(const TopicState& write) { state = write; }
   void image(core::Step& step) const { step.persist(state); }
   friend bool operator==(const Topics&, const Topics&) = default;
-};
 
-inline std::size_t size_of(const Publication& message) { return message.topic.size() + message.value.size(); }
+ private:
+  void add(Subscription& to, Offset offset, const std::string& topic, const std::string& value, BacklogEntry entry);
+  void trim(Subscription& of, Offset through);
+};
 
 }  // namespace pubsub

@@ -5,11 +5,11 @@
 
 namespace messaging {
 
-Worker::Worker(const core::Roster& roster, const Settings& settings, const Durable& durable)
-    : id_(roster.self), queues_(roster.servers()), settings_(settings), numbers_(durable) {}
+Worker::Worker(const core::Roster& roster, const Settings& settings, Durable)
+    : id_(roster.self), queues_(roster.servers()), settings_(settings) {}
 
 void Worker::start(Step& step) {
-  number_ = numbers_.take(step) << 32;  // Answers to what it asked before a crash are not for it.
+  number_ = step.numbers->take() << 32;  // Answers to what it asked before a crash are not for it.
   job_.number = number_;
   take(step);
 }
@@ -30,7 +30,7 @@ void Worker::on_message(Step& step, core::NodeId from, const Job& m) {
   queue_ = from;
   job_ = m;
   // Jobs finish in any order, so each is a separate process in the history.
-  const std::uint64_t process = std::uint64_t{id_} << 24 | numbers_.take(step);
+  const std::uint64_t process = std::uint64_t{id_} << 24 | step.numbers->take();
   operation_ = clients::operation_of(process, 1);
   step.invoke({operation_, process, "poll", "p1", "workers", "unordered"});
   if (settings_.acknowledge_first) step.send(queue_, Finish{job_.job, job_.attempt, false});

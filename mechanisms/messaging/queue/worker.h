@@ -48,12 +48,12 @@ class Worker {
   using Messages = core::Types<Job>;
   using Requests = core::Types<Take, Finish>;
   using Alarms = core::Types<Alarm>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Settings = WorkerSettings;
   using Step = core::Step;
   static constexpr std::array kMetrics{&clients::kOperations, &clients::kFailed};
 
-  Worker(const core::Roster& roster, const Settings& settings, const Durable& durable);
+  Worker(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const Job& m);
   void on_timer(Step& step, core::Timer<Alarm> timer);
@@ -69,7 +69,6 @@ class Worker {
   core::NodeId id_;
   std::vector<core::NodeId> queues_;
   Settings settings_;
-  clients::Numbers numbers_;
   std::uint64_t number_ = 0;  // The number of the last Take.
   core::NodeId queue_{};      // The queue that its job came from.
   Job job_;                   // Job 0: none.

@@ -28,12 +28,12 @@ class LogRelay {
   using Messages = core::Types<Leaders, ProduceReply, PollReply, GroupReply, CommitReply>;
   using Requests = core::Types<AskLeaders, Produce, Poll, GroupHeartbeat, Commit>;
   using Alarms = core::Types<>;
-  using Durable = clients::Taken;
+  using Durable = core::Nothing;
   using Step = core::Step;
   static constexpr std::array kMetrics{&clients::kOperations, &clients::kLatency};
 
-  LogRelay(const core::Roster& roster, const Settings& settings, const Durable& durable)
-      : settings_(settings), leaders_(roster.servers()), history_(roster.self, durable) {}
+  LogRelay(const core::Roster& roster, const Settings& settings, Durable)
+      : settings_(settings), leaders_(roster.servers()), history_(roster.self) {}
   void start(Step&) {}
   std::uint64_t on_operation(Step& step, const clients::KvOperation& operation) {
     if (auto produce = relayed<Produce>(operation)) return send(step, *produce);

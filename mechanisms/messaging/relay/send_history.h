@@ -11,11 +11,11 @@ namespace messaging {
 
 class SendHistory {
  public:
-  SendHistory(core::NodeId node, const clients::Taken& durable) : node_(node), numbers_(durable) {}
+  explicit SendHistory(core::NodeId node) : node_(node) {}
 
   // An operation id. They increase, also across restarts.
   std::uint64_t next_id(core::Step& step) {
-    if (serial_ % kSerials == 0) session_ = std::uint64_t{node_} << 24 | numbers_.take(step);
+    if (serial_ % kSerials == 0) session_ = std::uint64_t{node_} << 24 | step.numbers->take();
     return clients::operation_of(session_, 1 + serial_++ % kSerials);
   }
   // Returns the operation's id. A retry of an open request belongs to the same operation.
@@ -40,7 +40,6 @@ class SendHistory {
     step.count(clients::kOperations);
     step.timing(clients::kLatency, core::in_ms(step.now - open.began));
   }
-  std::uint64_t life() const { return numbers_.next(); }  // Greater after each restart.
   std::size_t open() const { return open_.size(); }
   friend bool operator==(const SendHistory&, const SendHistory&) = default;
 
@@ -54,7 +53,6 @@ class SendHistory {
   };
 
   core::NodeId node_;
-  clients::Numbers numbers_;
   std::uint64_t session_ = 0, serial_ = 0;
   std::map<std::uint64_t, Open> open_;  // By request number.
 };

@@ -66,8 +66,8 @@ bool ClientProtocol::knows(const clients::KvOperation& wants) const {
   return core::parse(core::name_of(wants.function), function);
 }
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Session& session) const {
-  const auto take = [&] { return static_cast<std::uint64_t>(id_) << kNumberBits | numbers.take(step); };
+void ClientProtocol::begin(core::Step& step, Session& session) const {
+  const auto take = [&] { return static_cast<std::uint64_t>(id_) << kNumberBits | step.numbers->take(); };
   if (session.process == 0) session.process = take();
   session.operation = take();
 }

@@ -85,7 +85,7 @@ class ClientProtocol : public clients::PlainProtocol {
   clients::KvOperation draw(const Settings&, core::Step& step, clients::Source& source, const Session& session,
                             std::uint64_t life) const;
   bool knows(const clients::KvOperation& wants) const;
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session) const;
+  void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step& step, const Session& session) const;
   Request request(const Session& session) const;
   bool answers(const Reply& m, const Session& session) const { return m.id == session.operation; }

@@ -31,7 +31,6 @@ struct Insides {
   partitioning::Owners owners;
   std::uint32_t n{};  // Replicas per key.
   FIELDS(Insides, standing, keys, siblings, hints, open, suspected, newest, owners, n)
-  static constexpr std::size_t kFirstFormat = 6;  // Older recordings end here.
   friend core::Picture picture(const Insides& shown) {
     core::Picture all;
     all.keys = core::Keys{shown.keys, shown.newest};

@@ -5,8 +5,8 @@
 
 namespace single_leader {
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Open& session) const {
-  if (session.process == 0) session.process = static_cast<std::uint64_t>(id_) << kSessionBits | numbers.take(step);
+void ClientProtocol::begin(core::Step& step, Open& session) const {
+  if (session.process == 0) session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
   Own& own = session.own;
   ++own.serial;
   if (session.wants.function != Function::get) ++own.writes;

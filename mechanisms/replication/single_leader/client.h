@@ -66,7 +66,7 @@ class ClientProtocol : public clients::PlainProtocol {
                                        &kBackwards,           &kOldShare,         &kBackwardsShare};
 
   ClientProtocol(const core::Roster& roster, const Settings& s) : settings(s), id_(roster.self), nodes_(roster.servers()) {}
-  void begin(core::Step& step, clients::Numbers& numbers, Open& session) const;
+  void begin(core::Step& step, Open& session) const;
   core::NodeId target(core::Step& step, const Open& session) const;
   Request request(const Open& session) const;
   bool answers(const Reply& m, const Open& session) const {

@@ -41,7 +41,6 @@ struct Insides {
   std::vector<std::string> entries;      // Descriptions of the last log entries.
   FIELDS(Insides, epoch, primary, first, last, applied, commit, waiting, asynchronous, at_work, keys, changed_by_hand, epochs,
          replicas, entries)
-  static constexpr std::size_t kFirstFormat = 13;  // Older recordings end here.
   friend core::Picture picture(const Insides& shown) {
     core::Entries log{shown.last.index, shown.applied, {}, shown.entries};
     for (std::size_t i = 0; i < shown.entries.size(); ++i) {

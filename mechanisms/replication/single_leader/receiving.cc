@@ -178,11 +178,18 @@ void Replica::measure_lag(Step& step) {
   if (fresh_known_) step.gauge(kLagMs, std::max(0.0, core::in_ms(step.now - fresh_at_)));
 }
 
-// The log retains between `keep_entries` and twice that many entries.
+constexpr std::uint64_t kKeepBytes = 8u << 20;
+
+// The log retains between `keep_entries` and twice that many entries, or fewer if they are large.
 void Replica::keep_short(Step& step) {
-  if (log_.last() - log_.base() < 2 * std::uint64_t{settings_.keep_entries}) return;
-  const Index base = std::min(applied_, log_.last() - settings_.keep_entries);
-  if (base >= log_.base() + settings_.keep_entries) save_snapshot(step, base);
+  const std::uint64_t keep_bytes = std::max<std::uint64_t>(kKeepBytes, snapshot_.store.size());
+  const bool is_long = log_.last() - log_.base() >= 2 * std::uint64_t{settings_.keep_entries};
+  if (!is_long && log_.bytes() - log_.bytes(log_.base()) < 2 * keep_bytes) return;
+  Index base = std::min(applied_, is_long ? log_.last() - settings_.keep_entries : log_.base());
+  while (base < applied_ && log_.bytes() - log_.bytes(base) > keep_bytes) ++base;
+  if (base <= log_.base()) return;
+  if (base >= log_.base() + settings_.keep_entries || log_.bytes(base) - log_.bytes(log_.base()) >= keep_bytes)
+    save_snapshot(step, base);
 }
 
 void Replica::save_snapshot(Step& step, Index base) {

@@ -43,20 +43,16 @@ Store::Answer Store::apply(Index index, const Entry& entry) {
 }
 
 Store::Answer Store::once(Index index, const Command& command) {
-  auto known = sessions_.find(command.session);
-  const auto gone = forgotten_.find(command.session >> kSessionBits);
-  const bool maybe_gone = gone != forgotten_.end() && command.session <= gone->second;
+  const auto* const known = sessions_.find(command.session);
   // An unknown session was either evicted, or lost its first writes in a failover. This write may have been applied before, so it
   // must not be applied now.
-  if (known == sessions_.end() && (command.write != 1 || maybe_gone)) return {{Status::expired, {}}, index};
-  if (known == sessions_.end()) known = sessions_.emplace(command.session, Session{}).first;
-  Session& session = known->second;
-  if (command.write < session.write) return {{Status::expired, {}}, index};
-  if (command.write == session.write) return {session.result, session.index};
+  if (known == nullptr && (command.write != 1 || sessions_.may_have_forgotten(command.session)))
+    return {{Status::expired, {}}, index};
+  if (known != nullptr && command.write < known->serial) return {{Status::expired, {}}, index};
+  if (known != nullptr && command.write == known->serial) return known->reply;
   done_ = core::fingerprint(core::fingerprint(done_, command.session), command.write);
-  session = {command.write, run(command), index};
-  const Answer answer{session.result, index};
-  forget_idle();
+  const Answer answer{run(command), index};
+  sessions_.remember(command.session, command.write, answer);
   return answer;
 }
 
@@ -118,17 +114,6 @@ std::uint64_t Store::digest() const {
   std::uint64_t all = done_;
   for (const auto sum : sums_) all = core::fingerprint(all, sum);
   return all;
-}
-
-// Uses log indexes as time, so that every replica evicts the same session.
-void Store::forget_idle() {
-  if (sessions_.size() <= kMaxSessions) return;
-  auto idle = sessions_.begin();
-  for (auto it = sessions_.begin(); it != sessions_.end(); ++it)
-    if (it->second.index < idle->second.index) idle = it;
-  std::uint64_t& latest = forgotten_[idle->first >> kSessionBits];
-  latest = std::max(latest, idle->first);
-  sessions_.erase(idle);
 }
 
 }  // namespace single_leader

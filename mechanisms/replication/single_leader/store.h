@@ -6,23 +6,16 @@
 
 #include "mechanisms/core/codec.h"
 #include "mechanisms/replication/single_leader/types.h"
+#include "mechanisms/traffic/clients/session_table.h"
 
 namespace single_leader {
 
 class Store {
  public:
-  // The maximum number of client sessions; the one idle longest is evicted.
-  static constexpr std::size_t kMaxSessions = 1024;
-
-  struct Session {
-    std::uint64_t write{};  // The number of the last applied write,
-    Result result;          // its result,
-    Index index{};          // and its log index.
-    FIELDS(Session, write, result, index)
-  };
   struct Answer {
     Result result;
     Index index = 0;  // The index at which the write was first applied.
+    FIELDS(Answer, result, index)
   };
 
   // Applies the entry at `index`. For a command, returns its result, or the cached result if it was applied before.
@@ -38,7 +31,7 @@ class Store {
   // Changes this replica's data directly, bypassing the log.
   void change_by_hand(const std::string& key, const std::string& value) { put(key, value); }
 
-  FIELDS(Store, data_, sessions_, sums_, forgotten_, done_)
+  FIELDS(Store, data_, sessions_, sums_, done_)
 
  private:
   Answer once(Index index, const Command& command);
@@ -46,13 +39,11 @@ class Store {
   void put(const std::string& key, const std::string& value);
   void erase(const std::string& key);
   void replace_range(const Repair& repair);
-  void forget_idle();
 
   std::map<std::string, std::string> data_;
-  std::map<std::uint64_t, Session> sessions_;
+  clients::SessionTable<Answer> sessions_;
   Sums sums_{};
-  std::map<std::uint64_t, std::uint64_t> forgotten_;  // Each client's latest evicted session.
-  std::uint64_t done_ = 0;                            // A fingerprint of the applied writes.
+  std::uint64_t done_ = 0;  // A fingerprint of the applied writes.
 };
 
 }  // namespace single_leader

@@ -61,7 +61,6 @@ class Board {
     std::vector<std::string> last;  // The last lines of the board.
     core::Duration ahead{};         // How far the hybrid clock was ahead of the local clock at the last local post.
     FIELDS(Insides, posts, waiting, misplaced, last, ahead)
-    static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.log = core::Entries{shown.posts + shown.waiting, shown.posts}, .clock = core::ClockReading{shown.ahead, {}}};
     }

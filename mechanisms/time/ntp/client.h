@@ -61,7 +61,6 @@ class Client {
     std::vector<Line> servers;
     std::vector<core::PeerView> doubted;  // Servers that the majority outvoted, or that are silent.
     FIELDS(Insides, correction, error_bound, drift_ppm, steps, servers, doubted)
-    static constexpr std::size_t kFirstFormat = 5;  // Older recordings end here.
     friend core::Picture picture(const Insides& shown) {
       return {.members = shown.doubted, .clock = core::ClockReading{shown.correction, shown.error_bound}};
     }

@@ -20,7 +20,7 @@ template <class Protocol>
 class Client {
  public:
   using Alarm = clients::Alarm;
-  using Durable = Taken;
+  using Durable = core::Nothing;
   using Insides = typename Protocol::Insides;
   using Messages = core::Types<typename Protocol::Reply>;
   using Requests = core::Types<typename Protocol::Request>;
@@ -30,8 +30,8 @@ class Client {
   static constexpr auto& kAdminCommands = Protocol::kAdminCommands;
   static constexpr auto& kMetrics = Protocol::kMetrics;
 
-  Client(const core::Roster& roster, const Settings& settings, Durable durable)
-      : protocol_(roster, settings), servers_(roster.servers()), numbers_(durable), source_(roster.self) {
+  Client(const core::Roster& roster, const Settings& settings, Durable)
+      : protocol_(roster, settings), servers_(roster.servers()), source_(roster.self) {
     CHECK(Protocol::kIsCrowd || !servers_.empty());
     sessions_.resize(load().sessions);
   }
@@ -128,7 +128,7 @@ class Client {
     session.hops = 0;
     session.began = step.now;
     session.target = core::kNobody;
-    protocol_.begin(step, numbers_, session);
+    protocol_.begin(step, session);
     ++counts_.open;
     const KvOperation& o = session.wants;
     if (session.recorded)
@@ -167,12 +167,12 @@ class Client {
   void go_on(Step& step, std::size_t slot) {
     if (slot >= load().sessions) spare_.insert(slot);
     if (const auto after = protocol_.follows_up(sessions_[slot])) return think(step, slot, *after);
+    if (slot >= load().sessions) std::string().swap(sessions_[slot].wants.value);  // From outside, so it may be large.
     if (closed_loop() && slot < load().sessions) rest(step, slot);
   }
 
   Protocol protocol_;
   std::vector<core::NodeId> servers_;
-  Numbers numbers_;
   Source source_;
   std::vector<Session> sessions_;
 
@@ -183,7 +183,7 @@ class Client {
   bool closed_loop() const { return load().active && load().rate <= 0; }
   bool gives_up() const { return load().give_up > core::Duration{}; }
   KvOperation draw(Step& step, std::size_t slot) {
-    return protocol_.draw(protocol_.settings, step, source_, sessions_[slot], numbers_.next());
+    return protocol_.draw(protocol_.settings, step, source_, sessions_[slot], step.numbers->next());
   }
 
   void arm_arrival(Step& step) {

@@ -1,5 +1,5 @@
 // What all key-value clients share, regardless of the replication protocol: the workload and its timing, the admin commands that
-// issue operations, and generators of unique numbers and values.
+// issue operations, and a generator of unique values.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -114,7 +114,7 @@ core::Duration until_arrival(core::Rng& rng, double rate);
 // The same with the load's bursts and ramp, which count from `began`.
 core::Duration until_arrival(core::Step& step, const Load& load, core::Time began);
 
-// Numbers that are never reused, even after a crash: they are reserved durably, in blocks.
+// A durable counter, for numbers that a protocol must not use again after a crash.
 struct TakeNumbers {
   std::uint64_t next{};
   FIELDS(TakeNumbers, next)
@@ -125,21 +125,6 @@ struct Taken {
   void apply(const TakeNumbers& write) { next = write.next; }
   void image(core::Step& step) const { step.persist(TakeNumbers{next}); }
   friend bool operator==(const Taken&, const Taken&) = default;
-};
-class Numbers {
- public:
-  explicit Numbers(const Taken& durable) : next_(durable.next), taken_until_(durable.next) {}
-
-  std::uint64_t take(core::Step& step) {
-    if (next_ >= taken_until_) step.persist(TakeNumbers{taken_until_ = next_ + kBlock});
-    return next_++;
-  }
-  std::uint64_t next() const { return next_; }
-  friend bool operator==(const Numbers&, const Numbers&) = default;
-
- private:
-  static constexpr std::uint64_t kBlock = 64;
-  std::uint64_t next_, taken_until_;
 };
 
 // Generates values that are unique within the run, so that a checker can map each value to its write. `life` must increase with

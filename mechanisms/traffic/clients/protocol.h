@@ -8,7 +8,7 @@
 //   Settings settings;
 //
 //   Protocol(const core::Roster&, const Settings&);
-//   void begin(Step&, Numbers&, Session&);                      numbers the operation
+//   void begin(Step&, Session&);                                numbers the operation
 //   Insides insides(const Counts&);
 // If an operation is one request and its reply, the client sends it, retries it and follows redirects, with
 //   core::NodeId target(Step&, const Session&);                 the server to try; `session.target`, if set, has not replied

@@ -6,8 +6,6 @@
 namespace transactions {
 namespace {
 
-constexpr int kSessionBits = 24;  // A session id is the client's id, with a per-client number in the low bits.
-
 // One of `count` accounts or lists, counting from 0, with the load's skew and hot keys.
 std::uint64_t pick(clients::Load load, std::uint32_t count, clients::Source& source, core::Rng& rng) {
   load.keys = count;
@@ -55,9 +53,9 @@ std::string ClientSettings::conflict() const {
   return hot.empty() || numbered ? "" : "`hot_keys` takes k0 for the first account or list, or a range such as k0..k2";
 }
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Session& session) {
+void ClientProtocol::begin(core::Step& step, Session& session) {
   if (session.process == 0) {
-    session.process = static_cast<std::uint64_t>(id_) << kSessionBits | numbers.take(step);
+    session.process = static_cast<std::uint64_t>(id_) << clients::kSessionBits | step.numbers->take();
     session.own.serial = 0;
   }
   ++session.own.serial;
@@ -104,6 +102,8 @@ clients::Heard ClientProtocol::hear(core::Step&, core::NodeId from, const Transa
     case Ending::aborted:
       // A database forgets its aborts when it restarts, so a later life may be running the transaction again.
       return m.life < session.own.latest_life ? clients::Heard{} : clients::Heard::end(core::Outcome::failed);
+    case Ending::expired:
+      return clients::Heard::end(core::Outcome::unknown);
     case Ending::restarted:
       break;
   }

@@ -71,7 +71,7 @@ class ClientProtocol : public clients::PlainProtocol {
 
   ClientProtocol(const core::Roster& roster, const Settings& s)
       : settings(s), id_(roster.self), databases_(roster.servers()), leaders_(roster) {}
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session);
+  void begin(core::Step& step, Session& session);
   core::NodeId target(core::Step& step, const Session& session) const;
   TransactionRequest request(const Session& session) const;
   bool answers(const TransactionReply& m, const Session& session) const {

@@ -6,13 +6,16 @@
 namespace transactions {
 
 void Database::take(Step& step, core::NodeId from, const TransactionRequest& m) {
-  Session& session = sessions_[m.session];
-  const bool again = session.serial == m.serial && !settings_.flaws.forget_answers;
-  if (m.serial < session.serial || (again && !session.reply)) return;  // Already answered, or still running.
-  if (again) return step.send(from, *session.reply);
+  if (sessions_.may_have_forgotten(m.session))
+    return step.send(from, TransactionReply{m.session, m.serial, Ending::expired, {}, "", life_});
+  if (const auto* const last = sessions_.find(m.session)) {
+    const bool again = last->serial == m.serial && !settings_.flaws.forget_answers;
+    if (m.serial < last->serial || (again && !last->reply)) return;  // Already answered, or still running.
+    if (again) return step.send(from, *last->reply);
+  }
   if (replicated() && !recorded_) return;  // It may be committed without this database knowing yet.
   if (m.life != life_) return step.send(from, TransactionReply{m.session, m.serial, Ending::restarted, {}, "", life_});
-  session = {m.serial, std::nullopt};
+  sessions_.remember(m.session, m.serial, std::nullopt);
   Running transaction;
   transaction.client = from, transaction.session = m.session, transaction.serial = m.serial;
   transaction.accesses = m.accesses;
@@ -231,8 +234,7 @@ void Database::give_up(Step& step, Id id, const std::string& why, bool again) {
 void Database::answer(Step& step, const Running& t, TransactionReply reply) {
   if (reply.ending == Ending::committed) step.count(metrics::kCommits);
   else reply.life = life_;
-  Session& session = sessions_[t.session];
-  if (session.serial == t.serial) session.reply = reply;
+  if (sessions_.serial(t.session) == t.serial) sessions_.remember(t.session, t.serial, reply);
   step.send(t.client, reply);
 }
 

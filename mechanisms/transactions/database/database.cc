@@ -50,15 +50,14 @@ Database::Database(const core::Roster& roster, const Settings& settings, Durable
   }
   for (const auto& [key, version] : durable.data) data_.put_version(key, version);
   change_ = durable.ledger.change;
-  for (const auto& [session, last] : durable.sessions)
-    sessions_[session] = {last.serial, TransactionReply{session, last.serial, Ending::committed, last.seen, "", 0}};
+  sessions_ = durable.sessions.table;
   for (const auto& [key, versions] : data_.store().keys())
     if (is_account(key)) sum_ += number(versions.back().value);
   collecting_ = durable.collecting;
   decided_ = durable.decided;
   promising_ = durable.promising, ended_ = durable.outcomes;
   // Only the other databases know the outcome of these.
-  for (const auto& [id, one] : promising_) sessions_[one.answered.session] = {one.answered.serial, std::nullopt};
+  for (const auto& [id, one] : promising_) sessions_.remember(one.answered.session, one.answered.serial, std::nullopt);
   for (const auto& [id, prepared] : durable.prepared) restore(prepared);
   for (const Id id : durable.promised)
     if (const auto it = branches_.find(id); it != branches_.end()) it->second.promised = true;

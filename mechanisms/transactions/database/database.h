@@ -152,12 +152,6 @@ class Database {
     }
     friend bool operator==(const Branch&, const Branch&) = default;
   };
-  // The last transaction of a client's session.
-  struct Session {
-    std::uint64_t serial = 0;
-    std::optional<TransactionReply> reply;  // Empty while it is running.
-    friend bool operator==(const Session&, const Session&) = default;
-  };
 
   template <class M>
   void tell(Step& step, core::NodeId to, const M& message) {
@@ -262,7 +256,7 @@ class Database {
   Record record_;
   Id first_id_ = 0;  // The first id since the last restart, which is in the record if `recorded_`.
   bool recorded_ = false;
-  std::map<std::uint64_t, Session> sessions_;
+  clients::SessionTable<std::optional<TransactionReply>> sessions_;  // Without a reply: it is still running.
   std::int64_t first_sum_ = 0, change_ = 0, sum_ = 0;
   std::vector<Outcome> outcomes_;
   std::vector<core::Packed> own_;  // Messages to itself in this step.

@@ -102,11 +102,11 @@ void Database::on_decided(Step& step, const Decided& proposed) {
     t.mapped().proposed = false;
     running_.insert(std::move(t));
     give_up(step, id, "another database timed out waiting for it");
-  } else if (decided.commit && sessions_[decided.answered.session].serial < decided.answered.serial) {
+  } else if (const Answered& last = decided.answered;
+             decided.commit && sessions_.serial(last.session) < last.serial && !sessions_.may_have_forgotten(last.session)) {
     // It was decided when this database was down.
-    const Answered& last = decided.answered;
     log_write(step, last);
-    sessions_[last.session] = {last.serial, TransactionReply{last.session, last.serial, Ending::committed, last.seen, "", 0}};
+    sessions_.remember(last.session, last.serial, reply_of(last));
   }
   decided_[id] = decided;
   // They read the same record. Those that have not acknowledged by then are told; after a restart, the next entry may show that

@@ -8,6 +8,7 @@
 
 #include "mechanisms/consensus/any_server.h"
 #include "mechanisms/core/parts.h"
+#include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/database/messages.h"
 #include "mechanisms/transactions/mvcc/versions.h"
 
@@ -27,6 +28,15 @@ struct Answered {
   std::vector<Seen> seen;
   FIELDS(Answered, session, serial, seen)
 };
+
+// Compacted: the last transactions of all sessions. Without a reply, one is still running; that is never written.
+struct Sessions {
+  clients::SessionTable<std::optional<TransactionReply>> table;
+  FIELDS(Sessions, table)
+};
+inline TransactionReply reply_of(const Answered& last) {
+  return {last.session, last.serial, Ending::committed, last.seen, "", 0};
+}
 
 // A transaction local to this database.
 struct Committed {
@@ -114,7 +124,7 @@ struct Durable {
   Id reserved = 0;
   std::map<std::string, Version> data;
   Ledger ledger;
-  std::map<std::uint64_t, Answered> sessions;
+  Sessions sessions;
   std::map<Id, Prepared> prepared;
   std::set<Id> promised;
   std::map<Id, Promising> promising;
@@ -123,7 +133,7 @@ struct Durable {
   std::map<Id, Decided> decided;
 
   using Writes = core::Types<Reserve, Committed, Prepared, Promised, Finished, Promising, Collecting, Decided, Ended, Stored,
-                             Ledger, Answered>;
+                             Ledger, Answered, Sessions>;
   void apply(const Reserve& w) { reserved = std::max(reserved, w.until); }
   void apply(const Committed& w) {
     install(w.writes, w.writer, w.change, w.at);
@@ -154,15 +164,14 @@ struct Durable {
   void apply(const Ended& w) { decided.erase(w.id), collecting.erase(w.id), promising.erase(w.id); }
   void apply(const Stored& w) { data[w.key] = w.version; }
   void apply(const Ledger& w) { ledger = w; }
-  void apply(const Answered& w) {
-    if (Answered& last = sessions[w.session]; last.serial <= w.serial) last = w;
-  }
+  void apply(const Answered& w) { sessions.table.remember(w.session, w.serial, reply_of(w)); }
+  void apply(const Sessions& w) { sessions = w; }
 
   void image(core::Step& step) const {
     step.persist(Reserve{reserved});
     for (const auto& [key, version] : data) step.persist(Stored{key, version});
     step.persist(ledger);
-    for (const auto& [session, one] : sessions) step.persist(one);
+    step.persist(sessions);
     for (const auto& [id, commit] : outcomes) {
       step.persist(Prepared{id, {}, 0, {}, 0, 0, {core::NodeId(1)}});
       step.persist(Finished{id, commit, 0});

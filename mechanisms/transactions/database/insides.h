@@ -37,7 +37,6 @@ struct Insides {
   std::vector<core::KeyState> chains;  // With control=mvcc: the versions of some keys,
   std::vector<core::Strip> snapshots;  // and as of which commits the oldest transactions read.
   FIELDS(Insides, work, in_doubt, versions, accounts_sum, locks, keys, transactions, waits, index, chains, snapshots)
-  static constexpr std::size_t kFirstFormat = 9;  // Older recordings end here.
 };
 inline core::Picture picture(const Insides& shown) {
   core::Picture all{

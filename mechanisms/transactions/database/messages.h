@@ -35,8 +35,9 @@ enum class Ending : std::uint8_t {
   committed,
   aborted,    // It has changed nothing, and will not run again in this life.
   restarted,  // It was not started. Retry with this life.
+  expired,    // Its session is forgotten, so it was not started now, but it may have run before.
 };
-constexpr auto names(Ending) { return std::array<std::string_view, 3>{"committed", "aborted", "restarted"}; }
+constexpr auto names(Ending) { return std::array<std::string_view, 4>{"committed", "aborted", "restarted", "expired"}; }
 
 struct TransactionReply {
   std::uint64_t session{}, serial{};

@@ -86,7 +86,7 @@ void Database::conclude(Step& step, Id id, bool commit) {
   decided_[id] = decided;
   TransactionReply reply{last.session, last.serial, Ending::aborted, {}, "its coordinator has crashed", life_};
   if (commit) reply.ending = Ending::committed, reply.seen = last.seen, reply.why.clear();
-  if (Session& session = sessions_[last.session]; session.serial == last.serial) session.reply = reply;
+  if (sessions_.serial(last.session) == last.serial) sessions_.remember(last.session, last.serial, reply);
   announce_decision(step, decided);
 }
 

@@ -4,8 +4,8 @@ namespace indexes {
 
 using clients::Function;
 
-void ClientProtocol::begin(core::Step& step, clients::Numbers& numbers, Session& session) const {
-  if (session.process == 0) session.process = std::uint64_t{id_} << 24 | numbers.take(step);
+void ClientProtocol::begin(core::Step& step, Session& session) const {
+  if (session.process == 0) session.process = std::uint64_t{id_} << 24 | step.numbers->take();
   session.operation = clients::operation_of(session.process, ++session.own.serial);
 }
 
@@ -18,6 +18,7 @@ Query ClientProtocol::request(const Session& session) const {
 
 clients::Heard ClientProtocol::hear(core::Step& step, core::NodeId from, const QueryReply& m, Session& session) {
   leaders_.answered(home(session), from);
+  if (m.expired) return clients::Heard::end(core::Outcome::unknown);
   const clients::KvOperation& wants = session.wants;
   const double took = core::in_ms(step.now - session.began);
   if (wants.function == Function::put) step.timing(metrics::kWriteTime, took);

@@ -39,7 +39,7 @@ class ClientProtocol : public clients::PlainProtocol {
 
   ClientProtocol(const core::Roster& roster, const Settings& s)
       : settings(s), id_(roster.self), shards_(roster.servers()), leaders_(roster) {}
-  void begin(core::Step& step, clients::Numbers& numbers, Session& session) const;
+  void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step&, const Session& s) const { return leaders_.of(home(s)); }
   bool asks_again(const Session& session) {
     leaders_.timed_out(home(session), session.target, shards_);

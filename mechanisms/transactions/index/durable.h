@@ -2,6 +2,7 @@
 #pragma once
 #include <map>
 
+#include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/index/messages.h"
 
 namespace indexes {
@@ -22,28 +23,36 @@ struct Update {
   FIELDS(Update, rows, outbox, prepared, sessions, version)
 };
 
+// Compacted: each session's last committed write. A write has no result.
+struct Sessions {
+  clients::SessionTable<bool> table;
+  FIELDS(Sessions, table)
+};
+
 struct Durable {
   std::map<std::string, Row> rows;
   std::map<Entry, SetEntry> outbox;  // Not acknowledged yet.
   std::map<std::string, Query> prepared;
-  std::map<std::uint64_t, std::uint64_t> sessions;
+  clients::SessionTable<bool> sessions;
   std::uint64_t version = 0;
   std::map<Entry, SetEntry> entries;  // Its share of the global index. Absent ones stay, for their versions.
 
-  using Writes = core::Types<Update, SetEntry, EntrySet>;
+  using Writes = core::Types<Update, SetEntry, EntrySet, Sessions>;
   void apply(const Update& update) {
     for (const auto& [key, row] : update.rows) rows[key] = row, prepared.erase(key);
     for (const SetEntry& one : update.outbox) outbox[one.entry] = one;
     for (const auto& [key, query] : update.prepared) prepared[key] = query;
-    for (const auto& [session, serial] : update.sessions) sessions[session] = serial;
+    for (const auto& [session, serial] : update.sessions) sessions.remember(session, serial, true);
     version = update.version;
   }
+  void apply(const Sessions& all) { sessions = all.table; }
   void apply(const SetEntry& set) { entries[set.entry] = set; }
   void apply(const EntrySet& acknowledged) { outbox.erase(acknowledged.entry); }
   void image(core::Step& step) const {
-    Update all{rows, {}, prepared, sessions, version};
+    Update all{rows, {}, prepared, {}, version};
     for (const auto& [entry, set] : outbox) all.outbox.push_back(set);
     step.persist(all);
+    step.persist(Sessions{sessions});
     for (const auto& [entry, set] : entries) step.persist(set);
   }
 };

@@ -39,7 +39,8 @@ inline core::NodeId home_of(const Query& m, const std::vector<core::NodeId>& sha
 struct QueryReply {
   std::uint64_t operation{};
   std::vector<std::string> found{};
-  FIELDS(QueryReply, operation, found)
+  bool expired{};  // The write's session is forgotten, so it was not done now, but it may have been before.
+  FIELDS(QueryReply, operation, found, expired)
   core::Call call() const { return {0, operation, true}; }
 };
 

@@ -29,7 +29,9 @@ void Shard::publish(Step& step, Update update) {
 }
 
 void Shard::put(Step& step, core::NodeId client, const Query& query) {
-  if (query.serial <= data_.sessions[query.session]) return step.send(client, QueryReply{query.operation()});
+  if (data_.sessions.may_have_forgotten(query.session))
+    return step.send(client, QueryReply{.operation = query.operation(), .expired = true});
+  if (query.serial <= data_.sessions.serial(query.session)) return step.send(client, QueryReply{query.operation()});
   if (data_.prepared.contains(query.key)) return;  // The row is locked. The client will retry.
   writers_[query.key] = client;
   if (settings_.index != Index::global || settings_.flaws.skip_locks) return commit(step, query);

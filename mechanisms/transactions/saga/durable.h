@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/saga/messages.h"
 
 namespace saga {
@@ -37,10 +38,11 @@ struct Led {
   Stage stage{};
   FIELDS(Led, progress, stage)
 };
-// All of a session's sagas up to this one have ended: any further message about them is late.
+// This saga has ended, like all before it in its lane: any further message about them is late.
 struct Over {
-  std::uint64_t session{}, serial{};
-  FIELDS(Over, session, serial)
+  Id id{};
+  Ticket ticket;
+  FIELDS(Over, id, ticket)
 };
 // All services know that this saga has ended.
 struct Forgotten {
@@ -53,6 +55,11 @@ struct Answered {
   std::vector<Seen> seen;
   std::string why;
   FIELDS(Answered, session, serial, committed, seen, why)
+};
+// Compacted: the answers to all sessions.
+struct Sessions {
+  clients::SessionTable<Answered> table;
+  FIELDS(Sessions, table)
 };
 struct Started {
   std::uint64_t life{};
@@ -82,10 +89,10 @@ struct Durable {
   std::map<std::string, Changed> accounts;  // Only those that have ever changed.
   std::map<Id, std::map<std::uint32_t, StepState>> steps;
   std::map<Id, Led> led;
-  std::map<std::uint64_t, std::uint64_t> over;  // By session.
-  std::map<std::uint64_t, Answered> answered;
+  std::map<std::uint64_t, std::uint64_t> over;  // By lane: the number of its last saga that has ended.
+  clients::SessionTable<Answered> answered;
 
-  using Writes = core::Types<StepDone, StepUndone, Led, Over, Forgotten, Answered, Started, Changed>;
+  using Writes = core::Types<StepDone, StepUndone, Led, Over, Forgotten, Answered, Sessions, Started, Changed>;
   void apply(const StepDone& w) {
     steps[w.id][w.place] = {w.seen, w.change, w.before, false};
     if (w.change != 0) change(w.seen.access.key, w.change, w.id);
@@ -99,20 +106,20 @@ struct Durable {
   }
   void apply(const Led& w) { led[w.progress.id] = w; }
   void apply(const Over& w) {
-    over[w.session] = std::max(over[w.session], w.serial);
-    const auto gone = [&](const auto& one) { return session_of(one.first) == w.session && serial_of(one.first) <= w.serial; };
-    std::erase_if(steps, gone);
-    std::erase_if(led, [&](const auto& one) { return gone(one) && one.second.stage != Stage::ended; });
+    over[w.ticket.lane] = std::max(over[w.ticket.lane], w.ticket.number);
+    steps.erase(w.id);
+    if (const auto it = led.find(w.id); it != led.end() && it->second.stage != Stage::ended) led.erase(it);
   }
   void apply(const Forgotten& w) { led.erase(w.id); }
-  void apply(const Answered& w) { answered[w.session] = w; }
+  void apply(const Answered& w) { answered.remember(w.session, w.serial, w); }
+  void apply(const Sessions& w) { answered = w.table; }
   void apply(const Started& w) { life = w.life; }
   void apply(const Changed& w) { accounts[w.key] = w; }
 
   void image(core::Step& step) const {
     step.persist(Started{life});
-    for (const auto& [session, serial] : over) step.persist(Over{session, serial});
-    for (const auto& [session, one] : answered) step.persist(one);
+    for (const auto& [lane, number] : over) step.persist(Over{0, {lane, number}});
+    step.persist(Sessions{answered});
     for (const auto& [id, all] : steps)
       for (const auto& [place, one] : all) {
         step.persist(StepDone{id, place, one.seen, one.change, one.before});

@@ -15,6 +15,13 @@ using transactions::Seen;
 // The client's operation: a retry refers to the same saga.
 using Id = std::uint64_t;
 
+// Lets a service recognize a late message without remembering every saga. The first service runs each saga in one of its lanes,
+// and uses the lane again, with a higher number, only when all services know that the saga has ended.
+struct Ticket {
+  std::uint64_t lane{}, number{};
+  FIELDS(Ticket, lane, number)
+};
+
 // Everything needed to continue a saga.
 struct Progress {
   Id id{};
@@ -26,14 +33,16 @@ struct Progress {
   std::uint32_t left{};       // and how many of them are still to be undone.
   std::string why;            // The reason for compensating.
   std::uint32_t handovers{};  // How often it has passed from one service to the next.
-  FIELDS(Progress, id, client, first, accesses, seen, back, tried, left, why, handovers)
+  Ticket ticket;
+  FIELDS(Progress, id, client, first, accesses, seen, back, tried, left, why, handovers, ticket)
 };
 
 struct DoStep {
   Id id{};
   std::uint32_t place{};  // The step's position in the saga, from 0.
   Access access;
-  FIELDS(DoStep, id, place, access)
+  Ticket ticket{};
+  FIELDS(DoStep, id, place, access, ticket)
 };
 enum class Answer : std::uint8_t {
   done,
@@ -52,7 +61,8 @@ struct StepReply {
 struct Compensate {
   Id id{};
   std::uint32_t place{};
-  FIELDS(Compensate, id, place)
+  Ticket ticket{};
+  FIELDS(Compensate, id, place, ticket)
 };
 struct Compensated {
   Id id{};
@@ -62,7 +72,8 @@ struct Compensated {
 // The saga has ended, with either outcome: release its locks.
 struct Close {
   Id id{};
-  FIELDS(Close, id)
+  Ticket ticket{};
+  FIELDS(Close, id, ticket)
 };
 struct Closed {
   Id id{};

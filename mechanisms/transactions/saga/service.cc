@@ -96,11 +96,13 @@ Led* Service::leading(Id id) {
 
 void Service::take(Step& step, core::NodeId from, const transactions::TransactionRequest& m) {
   const Id id = clients::operation_of(m.session, m.serial);
-  if (const auto last = state_.answered.find(m.session); last != state_.answered.end() && last->second.serial >= m.serial) {
-    if (last->second.serial == m.serial) answer(step, from, m.session);
+  if (const auto* const last = state_.answered.find(m.session); last != nullptr && last->serial >= m.serial) {
+    if (last->serial == m.serial) answer(step, from, m.session);
     return;
   }
-  if (state_.led.count(id) > 0 || over(id)) return;  // Already in progress.
+  if (state_.led.contains(id)) return;  // Already in progress.
+  if (state_.answered.may_have_forgotten(m.session))
+    return step.send(from, TransactionReply{m.session, m.serial, Ending::expired, {}, "", 0});
   const bool can = !m.accesses.empty() && std::all_of(m.accesses.begin(), m.accesses.end(), [](const Access& one) {
     return one.does == Does::get || one.does == Does::add || one.does == Does::require || one.does == Does::rollback;
   });
@@ -110,6 +112,7 @@ void Service::take(Step& step, core::NodeId from, const transactions::Transactio
   }
   Progress progress;
   progress.id = id, progress.client = from, progress.first = roster_.self, progress.accesses = m.accesses;
+  progress.ticket = new_ticket(step.now);
   save(step, Led{progress, Stage::leading});
   step.set_timer(Alarm::patience, id, settings_.patience);
   go_on(step, id);
@@ -140,7 +143,7 @@ void Service::go_on(Step& step, Id id) {
   if (saga.stage == Stage::handed) return;
   if (saga.stage == Stage::ended) {
     const auto& others = closing_[id];
-    for (const core::NodeId other : others) step.send(other, Close{id});
+    for (const core::NodeId other : others) step.send(other, Close{id, saga.progress.ticket});
     if (others.empty()) {
       closing_.erase(id);
       return save(step, Forgotten{id});
@@ -163,7 +166,7 @@ void Service::forward(Step& step, Led& saga) {
   if (passes_on(step, saga, to)) return;
   if (done) return end(step, saga);
   step.set_timer(Alarm::go_on, p.id, settings_.ask_again);
-  tell(step, to, DoStep{p.id, static_cast<std::uint32_t>(p.seen.size()), p.accesses[p.seen.size()]});
+  tell(step, to, DoStep{p.id, static_cast<std::uint32_t>(p.seen.size()), p.accesses[p.seen.size()], p.ticket});
 }
 
 bool Service::holds(const Progress& p, const Access& requirement) const {
@@ -180,7 +183,7 @@ void Service::backward(Step& step, Led& saga) {
   if (passes_on(step, saga, to)) return;
   if (p.left == 0) return end(step, saga);
   step.set_timer(Alarm::go_on, p.id, settings_.ask_again);
-  tell(step, to, Compensate{p.id, undone_next(p)});
+  tell(step, to, Compensate{p.id, undone_next(p), p.ticket});
 }
 
 // With choreography, the service that runs the next step leads the saga.
@@ -204,7 +207,7 @@ void Service::take(Step& step, core::NodeId from, const HandOver& m) {
   const Progress& p = m.progress;
   const bool sound = p.seen.size() <= p.accesses.size() && p.tried <= p.accesses.size() && p.left <= p.tried;
   const auto it = state_.led.find(p.id);
-  const bool known = over(p.id) || (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
+  const bool known = over(p.ticket) || (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
   // A lying node may name a service or client that does not exist. Sending there would crash this node after every restart.
   const bool to_peer = std::find(roster_.peers.begin(), roster_.peers.end(), p.first) != roster_.peers.end();
   const bool asked_here = it != state_.led.end() && it->second.progress.client == p.client;
@@ -264,14 +267,14 @@ void Service::end(Step& step, Led& saga) {
   publish_news(p.back ? News::What::compensated : News::What::completed, p.id);
   save(step, Answered{session_of(p.id), serial_of(p.id), !p.back, p.back ? std::vector<Seen>{} : p.seen, p.why});
   save(step, Led{p, Stage::ended});
-  save(step, Over{session_of(p.id), serial_of(p.id)});
+  save(step, Over{p.id, p.ticket});
   answer(step, p.client, session_of(p.id));
   closing_[p.id] = others_of(p);
   go_on(step, p.id);
 }
 
 void Service::answer(Step& step, core::NodeId client, std::uint64_t session) const {
-  const Answered& last = state_.answered.at(session);
+  const Answered& last = state_.answered.find(session)->reply;
   step.send(client,
             TransactionReply{session, last.serial, last.committed ? Ending::committed : Ending::aborted, last.seen, last.why, 0});
 }
@@ -284,8 +287,8 @@ void Service::take(Step& step, core::NodeId from, const Closed& m) {
 }
 
 std::string Service::name_of(Id id) const {
-  constexpr int kClientBits = 24;  // The bits of a session id below the client's id.
-  return roster_.names.of(static_cast<core::NodeId>(session_of(id) >> kClientBits)) + "'s saga " + std::to_string(serial_of(id));
+  return roster_.names.of(static_cast<core::NodeId>(clients::client_of(session_of(id)))) + "'s saga " +
+         std::to_string(serial_of(id));
 }
 
 core::Picture picture(const Insides& shown) {

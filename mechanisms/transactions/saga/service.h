@@ -148,7 +148,8 @@ class Service {
   std::int64_t balance(const std::string& key) const;
   bool is_account(const std::string& key) const;
   Id locked_by(const std::string& key, Id but) const;
-  bool over(Id id) const;
+  Ticket new_ticket(core::Time now) const;
+  bool over(const Ticket& ticket) const;
 
   core::Roster roster_;
   Settings settings_;

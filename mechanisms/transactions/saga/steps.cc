@@ -31,9 +31,20 @@ std::string Service::below_zero() const {
   return "";
 }
 
-bool Service::over(Id id) const {
-  const auto it = state_.over.find(session_of(id));
-  return it != state_.over.end() && it->second >= serial_of(id);
+// The number grows with the clock, so that a service that has lost its disk does not start over.
+Ticket Service::new_ticket(core::Time now) const {
+  std::set<std::uint64_t> busy;
+  for (const auto& [id, saga] : state_.led) busy.insert(saga.progress.ticket.lane);
+  std::uint64_t lane = std::uint64_t{roster_.self} << 32;
+  while (busy.contains(lane)) ++lane;
+  const auto last = state_.over.find(lane);
+  const std::uint64_t next = last == state_.over.end() ? 1 : last->second + 1;
+  return {lane, std::max(next, static_cast<std::uint64_t>(std::max(core::in_ms(now - core::kStart), 0.0)))};
+}
+
+bool Service::over(const Ticket& ticket) const {
+  const auto last = state_.over.find(ticket.lane);
+  return last != state_.over.end() && last->second >= ticket.number;
 }
 
 // The saga that has changed this account and may still undo that; 0: none.
@@ -47,7 +58,7 @@ Id Service::locked_by(const std::string& key, Id but) const {
 
 void Service::take(Step& step, core::NodeId from, const DoStep& m) {
   const bool here = transactions::place_of(m.access.key, roster_.peers) == roster_.self;
-  if (over(m.id) || !here || (m.access.does != Does::get && m.access.does != Does::add)) return;
+  if (over(m.ticket) || !here || (m.access.does != Does::get && m.access.does != Does::add)) return;
   const auto steps = state_.steps.find(m.id);
   if (steps != state_.steps.end())
     if (const auto known = steps->second.find(m.place); known != steps->second.end()) {
@@ -84,7 +95,7 @@ StepReply Service::do_step(Step& step, const DoStep& m) {
 
 // Idempotent: the step is undone once. A step that has not arrived yet must never run.
 void Service::take(Step& step, core::NodeId from, const Compensate& m) {
-  if (!over(m.id)) {
+  if (!over(m.ticket)) {
     const StepState known = state_.steps[m.id][m.place];
     if (!known.undone) {
       save(step, StepUndone{m.id, m.place});
@@ -100,7 +111,7 @@ void Service::take(Step& step, core::NodeId from, const Compensate& m) {
 }
 
 void Service::take(Step& step, core::NodeId from, const Close& m) {
-  if (!over(m.id)) save(step, Over{session_of(m.id), serial_of(m.id)});
+  if (!over(m.ticket)) save(step, Over{m.id, m.ticket});
   tell(step, from, Closed{m.id});
 }
 

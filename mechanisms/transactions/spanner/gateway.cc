@@ -166,6 +166,8 @@ void Spanner::take(Step& step, core::NodeId, const Committed& m) {
   running_.erase(it);
   step.cancel_timer(Alarm::patience, m.id);
   finish(step, m.id, t, m.outcome);
+  if (m.earlier.serial == Answer::kExpired)
+    return step.send(t.client, TransactionReply{asked.session, asked.serial, Ending::expired, {}, "", 0});
   if (m.earlier.serial > asked.serial) return;  // The client has moved on.
   if (m.earlier.commit) step.count(metrics::kCommits);
   step.send(t.client, TransactionReply{asked.session, asked.serial, m.earlier.commit ? Ending::committed : Ending::aborted,

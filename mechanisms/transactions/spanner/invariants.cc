@@ -1,7 +1,6 @@
 #include "mechanisms/transactions/spanner/invariants.h"
 
 #include <algorithm>
-#include <set>
 
 namespace spanner {
 namespace {
@@ -40,7 +39,6 @@ std::string Invariants::check_sum(std::span<const Spanner* const> all) {
   until_sum_ = kSteps;
   const Cut cut = cut_through(all);
   std::int64_t sum = 0, expected = 0;
-  std::set<Id> counted;  // Both parts of a split range remember its deposits.
   for (const TabletState* const data : cut.ranges) {
     if (cut.at < data->horizon()) return "";
     const auto& keys = data->versions().keys();
@@ -49,7 +47,8 @@ std::string Invariants::check_sum(std::span<const Spanner* const> all) {
         __builtin_add_overflow(sum, number_in(data->read(it->first, cut.at).value), &sum);
     for (const auto& [id, amount] : data->deposits())
       if (const Outcome* const outcome = data->outcome(id); outcome != nullptr && outcome->commit && outcome->at <= cut.at)
-        if (counted.insert(id).second) __builtin_add_overflow(expected, amount, &expected);
+        __builtin_add_overflow(expected, amount, &expected);
+    __builtin_add_overflow(expected, data->deposited(), &expected);
     until_sum_ += data->deposits().size();
   }
   if (sum == expected) return "";
@@ -77,6 +76,7 @@ std::string Invariants::after(std::span<const Spanner* const> all, std::size_t s
                " a transaction that another range has " + (commit ? "aborted" : "committed");
     }
   }
+  while (outcomes_.size() > kWatched) outcomes_.erase(outcomes_.begin());
   return until_sum_-- == 0 ? check_sum(all) : "";
 }
 

@@ -20,7 +20,8 @@ class Invariants {
   std::string check_sum(std::span<const Spanner* const> all);
 
   std::size_t until_sum_ = 0;  // Steps until the accounts are added up again.
-  std::map<Id, bool> outcomes_;
+  static constexpr std::size_t kWatched = 20'000;
+  std::map<Id, bool> outcomes_;                         // Of the latest transactions, up to kWatched.
   std::vector<std::map<RangeId, std::uint64_t>> seen_;  // By node: the number of decisions seen for each range.
 };
 

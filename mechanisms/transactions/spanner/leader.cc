@@ -186,8 +186,7 @@ void Spanner::take(Step& step, core::NodeId from, const AskCommit& m) {
   const TabletState& data = copy(range)->data();
   if (const Outcome* const outcome = data.outcome(id)) {
     if (unreported_commit(*led, data, m.decide.session) != 0) return;  // The gateway will ask again.
-    const Answer* const answer = data.answer(m.decide.session);
-    return tell(step, from, Committed{id, *outcome, answer != nullptr ? *answer : Answer{}});
+    return tell(step, from, Committed{id, *outcome, data.answer(m.decide.session)});
   }
   Decide decide = m.decide;
   const auto it = led->branches.find(id);
@@ -226,8 +225,7 @@ void Spanner::commit_wait(Step& step, Id id) {
   if (outcome.commit) step.timing(metrics::kCommitWait, core::in_ms(step.now - since));
   if (it == led->second.branches.end()) return;
   const Branch branch = it->second;
-  const Answer* const answer = data.answer(branch.session);
-  tell(step, branch.gateway, Committed{id, outcome, answer != nullptr ? *answer : Answer{}});
+  tell(step, branch.gateway, Committed{id, outcome, data.answer(branch.session)});
   release(step, range, id);
   serve_reads(step);
 }

@@ -28,7 +28,6 @@ struct Locked {
   std::string refused;  // Why the transaction cannot go on; empty: it can.
   Id branch{};
   FIELDS(Locked, id, number, found, refused, branch)
-  static constexpr std::size_t kFirstFormat = 4;  // Older recordings end here.
 };
 // This node cannot grant the lock now: it does not serve the key, or the range is about to split or merge.
 struct TryLater {
@@ -54,7 +53,6 @@ struct Prepared {
   Timestamp at{}, until{};  // The commit must not be earlier, nor later.
   Id branch{};
   FIELDS(Prepared, id, key, yes, at, until, branch)
-  static constexpr std::size_t kFirstFormat = 5;  // Older recordings end here.
 };
 struct AskCommit {
   Decide decide;  // Without its timestamp.
@@ -63,7 +61,6 @@ struct AskCommit {
   Timestamp after{}, until{};
   std::int64_t deposit{};  // What the transaction adds to the sum of all accounts.
   FIELDS(AskCommit, decide, anchor, branch, after, until, deposit)
-  static constexpr std::size_t kFirstFormat = 5;  // Older recordings end here.
 };
 struct Committed {
   Id id{};
@@ -109,6 +106,13 @@ struct TooOld {
 struct OldestRead {
   Timestamp at{};
   FIELDS(OldestRead, at)
+};
+
+// From a leader, to all nodes: no transaction with a timestamp up to `at` is still prepared on these keys.
+struct Complete {
+  partitioning::Range span;
+  Timestamp at{};
+  FIELDS(Complete, span, at)
 };
 
 // Nothing more will commit at or before `at`, and everything that has is in the log up to `index`.

@@ -80,7 +80,7 @@ class Spanner {
     void image(core::Step& step) const { step.persist(ReserveIds{reserved}); }
   };
   using Messages = core::Types<TransactionRequest, Lock, Locked, TryLater, AskPrepare, Prepared, AskCommit, Committed, Finish,
-                               Inquire, ReadKey, ReadFound, Closed, TooOld, OldestRead, serving::AskTable>;
+                               Inquire, ReadKey, ReadFound, Closed, TooOld, OldestRead, Complete, serving::AskTable>;
   using Requests = core::Types<ntp::Request>;
   static constexpr bool kUpstreamIsOptional = true;  // Without NTP servers, it trusts its own clock.
   static constexpr bool kForwards = true;
@@ -185,6 +185,9 @@ class Spanner {
   void take(Step& step, core::NodeId from, const TooOld& m);
   void take(Step& step, core::NodeId from, const OldestRead& m);
   void report_oldest_read(Step& step, Timestamp now);
+  void take(Step& step, core::NodeId from, const Complete& m);
+  void report_complete(Step& step);
+  Timestamp complete_everywhere() const;
   void collect(Step& step);
 
   void settle(Step& step);
@@ -211,6 +214,8 @@ class Spanner {
   std::vector<Waiting> reads_;
   std::map<RangeId, ClosedRange> closed_;
   std::map<core::NodeId, std::pair<Timestamp, core::Time>> oldest_reads_;  // By gateway, and when it was reported.
+  std::map<std::string, Complete> complete_;                               // As reported, by the start of the span.
+  core::Time reported_{};                                                  // When this node last reported its own.
   Timestamp hybrid_ = 0;                                                   // The latest timestamp that it has seen.
   std::vector<core::Packed> own_;                                          // Messages to itself.
 };

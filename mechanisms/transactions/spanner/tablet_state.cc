@@ -11,15 +11,16 @@ namespace {
 struct Image {
   std::map<std::string, std::vector<transactions::Version>> keys;
   std::map<Id, Prepare> prepared;
-  std::map<Id, Outcome> outcomes;
-  std::map<std::uint64_t, Answer> answers;
+  std::map<Id, Decision> outcomes;
+  clients::SessionTable<Answer> answers;
   TakeLease lease;
   Timestamp newest{};
   consensus::Shape shape;
   std::map<Id, std::int64_t> deposits;
   Timestamp horizon{};
-  FIELDS(Image, keys, prepared, outcomes, answers, lease, newest, shape, deposits, horizon)
-  static constexpr std::size_t kFirstFormat = 8;  // Older snapshots end here.
+  Id forgotten{};
+  std::int64_t deposited{};
+  FIELDS(Image, keys, prepared, outcomes, answers, lease, newest, shape, deposits, horizon, forgotten, deposited)
 };
 
 }  // namespace
@@ -47,12 +48,14 @@ void TabletState::apply(const Prepare& command) {
 void TabletState::apply(const Decide& command) {
   Outcome outcome = command.outcome;
   const bool answers = command.session != 0;
-  const bool again = answers && answers_[command.session].serial >= command.answer.serial;
+  const bool again = answers && answer(command.session).serial >= command.answer.serial;
   if (again) outcome.commit = false;
-  if (!outcomes_.emplace(command.id, outcome).second) return;
-  heard_[decisions_++ % kRemembered] = {command.id, outcome.commit};
+  // The leader may have proposed a second decision already. No Collect before it in the log reaches the end of the lease.
+  if (!outcomes_.emplace(command.id, Decision{outcome, std::max(outcome.at, lease_.until)}).second) return;
+  // A late request about a forgotten transaction has lost its locks, so it is aborted. No range is left to act on that.
+  if (outcome.commit || command.id > forgotten_) heard_[decisions_++ % kRemembered] = {command.id, outcome.commit};
   if (outcome.commit) install(command.writes, command.writer, outcome.at);
-  if (answers && !again) answers_[command.session] = command.answer;
+  if (answers && !again) answers_.remember(command.session, command.answer.serial, command.answer);
   apply(Resolve{command.id, outcome});  // After a merge the coordinator may also be a participant.
 }
 
@@ -70,6 +73,14 @@ void TabletState::apply(const Resign& command) {
 void TabletState::apply(const Collect& command) {
   horizon_ = std::max(horizon_, command.horizon);
   versions_.collect(horizon_);
+  std::erase_if(outcomes_, [&](const auto& one) {
+    const auto& [id, decision] = one;
+    if (decision.until >= std::min(command.horizon, command.complete)) return false;
+    forgotten_ = std::max(forgotten_, id);
+    if (const auto deposit = deposits_.extract(id); deposit && decision.outcome.commit)
+      __builtin_add_overflow(deposited_, deposit.mapped(), &deposited_);
+    return true;
+  });
 }
 
 // Both parts keep all decisions and answers: a participant or a client that asks again may come to either.
@@ -78,7 +89,9 @@ TabletState TabletState::split_off(const std::string& at) {
   const transactions::VersionStore all = std::exchange(versions_, {});
   for (const auto& [key, versions] : all.keys())
     for (const auto& version : versions) (shape_.serves(key) ? versions_ : right.versions_).write(key, version);
-  right.outcomes_ = outcomes_, right.answers_ = answers_, right.deposits_ = deposits_;
+  right.outcomes_ = outcomes_;
+  right.forgotten_ = forgotten_;
+  right.answers_ = answers_;
   right.newest_ = newest_, right.horizon_ = horizon_;
   return right;
 }
@@ -89,8 +102,9 @@ void TabletState::absorb(consensus::RangeId id, const TabletState& right) {
     for (const auto& version : versions) versions_.write(key, version);
   outcomes_.insert(right.outcomes_.begin(), right.outcomes_.end());
   deposits_.insert(right.deposits_.begin(), right.deposits_.end());
-  for (const auto& [session, answer] : right.answers_)
-    if (Answer& known = answers_[session]; known.serial < answer.serial) known = answer;
+  __builtin_add_overflow(deposited_, right.deposited_, &deposited_);
+  forgotten_ = std::max(forgotten_, right.forgotten_);
+  answers_.merge(right.answers_);
   newest_ = std::max(newest_, right.newest_), horizon_ = std::max(horizon_, right.horizon_);
 }
 
@@ -117,16 +131,17 @@ Timestamp TabletState::written_between(const std::string& key, Timestamp after, 
 
 const Outcome* TabletState::outcome(Id id) const {
   const auto it = outcomes_.find(id);
-  return it == outcomes_.end() ? nullptr : &it->second;
+  return it == outcomes_.end() ? nullptr : &it->second.outcome;
 }
 
-const Answer* TabletState::answer(std::uint64_t session) const {
-  const auto it = answers_.find(session);
-  return it == answers_.end() ? nullptr : &it->second;
+Answer TabletState::answer(std::uint64_t session) const {
+  if (const auto* const last = answers_.find(session)) return last->reply;
+  return {answers_.may_have_forgotten(session) ? Answer::kExpired : 0, false, {}};
 }
 
 core::Bytes TabletState::image() const {
-  return core::encode(Image{versions_.keys(), prepared_, outcomes_, answers_, lease_, newest_, shape_, deposits_, horizon_});
+  return core::encode(Image{versions_.keys(), prepared_, outcomes_, answers_, lease_, newest_, shape_, deposits_, horizon_,
+                            forgotten_, deposited_});
 }
 
 TabletState TabletState::from(core::BytesView bytes) {
@@ -137,6 +152,8 @@ TabletState TabletState::from(core::BytesView bytes) {
   state.prepared_ = image.prepared, state.outcomes_ = image.outcomes, state.answers_ = image.answers;
   state.lease_ = image.lease, state.newest_ = image.newest, state.deposits_ = image.deposits;
   state.horizon_ = image.horizon;
+  state.forgotten_ = image.forgotten;
+  state.deposited_ = image.deposited;
   return state;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "mechanisms/consensus/store/shape.h"
+#include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/database/access.h"
 #include "mechanisms/transactions/mvcc/versions.h"
 
@@ -30,10 +31,18 @@ struct Outcome {
 };
 // The reply to a client's request, kept so that a retry does not run it again.
 struct Answer {
+  static constexpr std::uint64_t kExpired = ~std::uint64_t{0};
   std::uint64_t serial{};
   bool commit{};
   std::vector<Seen> seen;
   FIELDS(Answer, serial, commit, seen)
+};
+
+// A coordinator's decision. Once every range is complete up to `until`, no participant can still ask for it.
+struct Decision {
+  Outcome outcome;
+  Timestamp until{};
+  FIELDS(Decision, outcome, until)
 };
 
 // --- The commands in its log.
@@ -79,13 +88,13 @@ struct Deposit {
   std::int64_t amount{};
   Decide decide{};
   FIELDS(Deposit, id, amount, decide)
-  static constexpr std::size_t kFirstFormat = 2;  // In older recordings, the decision has an entry of its own.
 };
 
-// Drops the versions that no read at or after `horizon` can see.
+// Drops the versions that no read at or after `horizon` can see, and the decisions that nobody will ask for.
 struct Collect {
   Timestamp horizon{};
-  FIELDS(Collect, horizon)
+  Timestamp complete{};  // No range has a prepared transaction up to then.
+  FIELDS(Collect, horizon, complete)
 };
 
 // Accounts are the keys a1, a2, ..
@@ -121,7 +130,9 @@ class TabletState {
   const transactions::VersionStore& versions() const { return versions_; }
   const std::map<Id, Prepare>& prepared() const { return prepared_; }
   const Outcome* outcome(Id id) const;
-  const Answer* answer(std::uint64_t session) const;
+  bool has_outcomes() const { return !outcomes_.empty(); }
+  // The serial number is 0 if the session is new, and kExpired if it is forgotten.
+  Answer answer(std::uint64_t session) const;
   const TakeLease& lease() const { return lease_; }
 
   // For the invariants: the latest transaction outcomes, and their total count.
@@ -133,7 +144,9 @@ class TabletState {
   std::uint64_t decisions() const { return decisions_; }
   const Heard& decision(std::uint64_t number) const { return heard_[number % heard_.size()]; }
   static constexpr std::size_t kRemembered = 16;
+  // What transactions have added to the accounts: those whose decisions are kept, and the sum of the others.
   const std::map<Id, std::int64_t>& deposits() const { return deposits_; }
+  std::int64_t deposited() const { return deposited_; }
 
   core::Bytes image() const;
   static TabletState from(core::BytesView image);
@@ -145,9 +158,11 @@ class TabletState {
   consensus::Shape shape_;
   transactions::VersionStore versions_;
   std::map<Id, Prepare> prepared_;
-  std::map<Id, Outcome> outcomes_;
-  std::map<std::uint64_t, Answer> answers_;  // By session, to its last request.
+  std::map<Id, Decision> outcomes_;
+  Id forgotten_ = 0;  // The highest transaction whose decision was dropped.
+  clients::SessionTable<Answer> answers_;
   std::map<Id, std::int64_t> deposits_;
+  std::int64_t deposited_ = 0;
   TakeLease lease_;
   Timestamp newest_ = 0, horizon_ = 0;
   std::array<Heard, kRemembered> heard_{};

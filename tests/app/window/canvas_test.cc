@@ -9,6 +9,7 @@
 #include "tests/app/window/playing.h"
 #include "tests/app/window/scene.h"
 #include "tests/app/window/tester.h"
+#include "tests/support/program.h"
 
 namespace window {
 namespace {
@@ -27,10 +28,11 @@ struct Building {
           ImGui::EndChild();
         }) {
     stage.scale = scale;
-    canvas.save = [this](const std::string& text, const SystemCanvas::Written&) {
+    canvas.save = [this](const std::string& text, const Saved&) {
       saved.push_back(text);
       return std::string("/tmp/system.md");
     };
+    canvas.kept = KeptDrafts(folder / "drafts");
     canvas.open();
     tester.frame(2);
   }
@@ -52,6 +54,7 @@ struct Building {
   }
   std::vector<guide::Lab> labs{catalog::load_lab("cascade-and-recovery")};
   const Playing* playing = nullptr;  // The run behind the canvas.
+  program::Folder folder;
   std::vector<std::string> saved;
   ActionQueue commands;
   SystemCanvas canvas;
@@ -69,10 +72,9 @@ TEST(Canvas, ASystemOfSixNodesIsBuiltAndRunByMouseAlone) {
   EXPECT_TRUE(b.tester.sees("line:users>service") && b.tester.sees("line:service>quorum-store"));
   save_picture(b.stage, "canvas-six");
   b.tester.click("button:Run");
-  ASSERT_EQ(b.saved.size(), 1u) << b.tester.all();
-  EXPECT_EQ(wanted<OpenLab>(b.commands).at(0).lab, "/tmp/system.md");
+  EXPECT_TRUE(b.saved.empty());
   EXPECT_FALSE(b.canvas.is_open());
-  const auto lab = guide::read_lab("x", b.saved[0], catalog::all_kinds());
+  const auto lab = guide::read_lab("x", program::text_of(wanted<OpenLab>(b.commands).at(0).lab), catalog::all_kinds());
   EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"quorum-store"});
 }
 
@@ -84,11 +86,11 @@ TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
   EXPECT_TRUE(b.tester.sees("text:These two cannot talk to each other")) << b.tester.all();
   save_picture(b.stage, "canvas-refused");
   b.tester.click("button:Run");
-  EXPECT_TRUE(b.saved.empty()) << "it cannot run";
+  EXPECT_TRUE(wanted<OpenLab>(b.commands).empty()) << "it cannot run";
   b.tester.click("button:Add Key-value clients");
   EXPECT_TRUE(b.tester.sees("line:kv-client>raft") && !b.tester.sees("line:users>raft")) << b.tester.all();
   b.tester.click("button:Run");
-  EXPECT_EQ(b.saved.size(), 1u);
+  EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);
 }
 
 TEST(Canvas, ABoxWithoutALineSaysSoAndOneClickConnectsIt) {
@@ -231,11 +233,11 @@ TEST(Canvas, AChangedSystemTakesOverTheRunWithItsCommandsAtTheirTimes) {
 
 TEST(Canvas, AnUnwritableFileIsReportedAndNothingIsOpened) {
   Building b;
-  b.canvas.save = [](const std::string&, const SystemCanvas::Written&) -> std::string {
-    throw std::runtime_error("the disk is full");
-  };
+  b.canvas.save = [](const std::string&, const Saved&) -> std::string { throw std::runtime_error("the disk is full"); };
+  b.canvas.kept = KeptDrafts("/proc/none");
+  b.tester.click("button:Save as lab");
   b.tester.click("button:Run");
-  ASSERT_EQ(wanted<Say>(b.commands).size(), 1u);
+  ASSERT_EQ(wanted<Say>(b.commands).size(), 2u);
   EXPECT_NE(wanted<Say>(b.commands)[0].text.find("the disk is full"), std::string::npos);
   EXPECT_TRUE(wanted<OpenLab>(b.commands).empty());
 }

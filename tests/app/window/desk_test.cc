@@ -25,7 +25,7 @@ struct Sitting {
 TEST(TransactionDesk, OneClickShowsAnAnomalyAndAnotherLevelPreventsIt) {
   Sitting s;
   s.tester.click("cell:P4@read-committed");
-  EXPECT_TRUE(s.tester.sees("text:Anomaly: lost update") && s.tester.sees("outcome:1:10")) << s.tester.all();
+  EXPECT_TRUE(s.tester.sees("text:Anomaly: lost-update") && s.tester.sees("outcome:1:10")) << s.tester.all();
   save_picture(s.stage, "desk-lost-update");
   s.tester.click("choice:Snapshot");
   EXPECT_TRUE(s.tester.sees("T2:aborted") && s.tester.sees("outcome:4:aborted")) << s.tester.all();

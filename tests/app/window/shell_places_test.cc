@@ -96,7 +96,7 @@ TEST_F(ShellPlaces, AnExperimentKeepsOneFileAcrossStartsAndANewTitleMakesAnother
   start("Run");
   ASSERT_TRUE(until([&] { return shell().player() != nullptr; }));
   start("Run");
-  EXPECT_EQ(own_labs(labs), 1u);
+  EXPECT_EQ(own_labs(labs), 0u);
   start("Save as lab");
   EXPECT_EQ(own_labs(labs), 1u);
   // After a change it is still the same experiment, and manual edits to its file are not lost.
@@ -108,6 +108,46 @@ TEST_F(ShellPlaces, AnExperimentKeepsOneFileAcrossStartsAndANewTitleMakesAnother
   click("button:Save as lab");
   EXPECT_EQ(own_labs(labs), 2u);
   EXPECT_NE(library::content(labs + "/my-system.md").find("A word of mine."), std::string::npos);
+}
+
+TEST_F(ShellPlaces, OnlySaveWritesAPersonsFile) {
+  want(Ask{"new"});
+  click("button:Save as lab");
+  const std::string file = data("labs/my-system.md"), saved = library::content(file);
+  click("button:Run");
+  ASSERT_TRUE(until([&] { return shell().player() != nullptr; }));
+  want(Ask{"edit"});
+  click("template:Empty");
+  click("part:flood");
+  click("button:Apply");
+  ASSERT_TRUE(until([&] { return view().lab.system.groups.size() == 1; }));
+  EXPECT_EQ(library::content(file), saved);
+  want(Ask{"edit"});
+  click("button:Save as lab");
+  EXPECT_EQ(library::content(file), saved) << "a system begun from nothing is another lab, whatever its title";
+  EXPECT_EQ(own_labs(data("labs")), 2u);
+}
+
+TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
+  want(Ask{"new"});
+  click("part:flood");
+  click("template:Empty");
+  click("part:kv-client");  // It has no servers.
+  start_again();
+  want(Ask{"new"});
+  EXPECT_TRUE(sees("box:kv-client") && !sees("box:flood")) << all();
+  click("fold:other drafts");
+  click("draft:My system");
+  EXPECT_TRUE(sees("box:flood") && !sees("box:kv-client")) << all();
+  EXPECT_EQ(own_labs(data("labs")), 0u);
+}
+
+TEST_F(ShellPlaces, WhatALabIsAboutIsCheckedAsItRuns) {
+  want(OpenLab{"acks-and-loss", {}, false, {}, 3});  // After the step that loses a message.
+  want(Play{true});
+  EXPECT_TRUE(until([&] { return sees("checks:broken"); })) << all();
+  want(Show{"checks"});
+  EXPECT_TRUE(until([&] { return sees("verdict:not lossless"); })) << all();
 }
 
 TEST_F(ShellPlaces, ALabResumesAtTheStepWhereItWasLeft) {

@@ -160,12 +160,11 @@ TEST_F(SpaceTimeFold, ShowsHowEachEventRelatesToThePickedOne) {
   EXPECT_EQ(order_text(timeline::Cone{}, 1, 0), "") << "nothing is picked";
 }
 
-TEST_F(SpaceTimeFold, AnEventsCardSaysItsLamportStampIfItHasOne) {
+TEST_F(SpaceTimeFold, AnEventsCardSaysItsLamportStamp) {
   tell(10, Kind::note, 1);
   run_.on_event({core::kStart + 11ms, ++id_, Kind::note, 2, 0, 0, 0, 0, 137}, {});
   fold();
   EXPECT_NE(event_card(line_, 1).find("event 2   Lamport 137"), std::string::npos) << event_card(line_, 1);
-  EXPECT_EQ(event_card(line_, 0).find("Lamport"), std::string::npos) << "a run from before there were stamps";
 }
 
 TEST_F(SpaceTimeFold, OmitsHiddenTypesAndFilteredEvents) {

@@ -26,8 +26,9 @@ enum class Habit {
 
 class Crowd {
  public:
-  Crowd(std::uint16_t port, Habit habit, std::size_t count, std::string requests)
-      : habit_(habit), requests_(std::move(requests)), members_(count) {
+  // Each connection sends the greeting once, and then the requests over and over.
+  Crowd(std::uint16_t port, Habit habit, std::size_t count, const std::string& requests, const std::string& greeting = "")
+      : habit_(habit), greeting_(greeting.size()), requests_(greeting + requests), members_(count) {
     rlimit limit{};
     ::getrlimit(RLIMIT_NOFILE, &limit);
     limit.rlim_cur = limit.rlim_max;
@@ -74,8 +75,11 @@ class Crowd {
       wanted = {bytes, 1 + rng_.below(sizeof bytes)};
     }
     const ssize_t sent = ::send(one.socket, wanted.data(), wanted.size(), MSG_NOSIGNAL);
-    if (sent > 0)
-      one.at = (one.at + static_cast<std::size_t>(sent)) % requests_.size(), sent_ += static_cast<std::uint64_t>(sent);
+    if (sent > 0) {
+      one.at += static_cast<std::size_t>(sent);
+      sent_ += static_cast<std::uint64_t>(sent);
+    }
+    if (one.at >= requests_.size()) one.at = greeting_;
     bool gone = sent < 0 && errno != EAGAIN && errno != ENOTCONN;
     while (!gone && habit_ != Habit::deaf) {
       const ssize_t more = ::recv(one.socket, bytes, sizeof bytes, 0);
@@ -87,6 +91,7 @@ class Crowd {
   }
 
   const Habit habit_;
+  const std::size_t greeting_;  // The length of the greeting, with which these begin:
   const std::string requests_;
   sockaddr_in where_{};
   std::vector<Member> members_;

@@ -140,7 +140,7 @@ TEST_F(Resp, ErrorsUseRedisWording) {
   EXPECT_EQ(ask("GET a b"), "-ERR wrong number of arguments for 'get' command");
   EXPECT_EQ(ask("CONFIG GET"), "-ERR wrong number of arguments for 'config|get' command");
   EXPECT_EQ(ask("CONFIG BAKE cake"), "-ERR unknown subcommand 'BAKE' of 'config'");
-  EXPECT_EQ(ask("HELLO 3"), "-NOPROTO this gateway supports only protocol version 2");
+  EXPECT_EQ(ask("HELLO 4"), "-NOPROTO unsupported protocol version");
   EXPECT_EQ(ask("SELECT 1"), "-ERR DB index is out of range");
   EXPECT_EQ(ask("DBSIZE"), "-ERR the number of keys is unknown: the cluster is accessed one key at a time");
   EXPECT_EQ(ask("CLUSTER SLOTS").substr(0, 55), "-ERR This instance has cluster support disabled: the st");

@@ -145,9 +145,10 @@ TEST(Challenge, ABugIsNamedOnceAndCannotBeSwitchedOff) {
   const guide::Challenge& hunt = lab.challenges[0];
   Told told;
   guide::Attempt attempt(hunt, 2, told.facts);
+  const world::SimulatedWorld world(lab.system, 2);
   const std::size_t right = guide::bug_of(hunt, 2);
-  EXPECT_NE(attempt.refusal(world::parse_command("set raft.flaw.forget_log=off"), 0), "");
-  EXPECT_EQ(attempt.refusal(world::parse_command("crash S1"), 0), "");
+  EXPECT_NE(attempt.refusal(world::parse_command("set raft.flaw.forget_log=off"), world, 0), "");
+  EXPECT_EQ(attempt.refusal(world::parse_command("crash S1"), world, 0), "");
   attempt.answer(1 - right, told.facts);
   EXPECT_EQ(attempt.status().state, TryState::lost);
   attempt.answer(right, told.facts);

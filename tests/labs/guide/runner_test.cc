@@ -216,7 +216,7 @@ TEST(RunLab, WatchCanStopIt) {
 
 TEST(RunLab, ItRunsForTheRequestedTime) {
   guide::RunOptions options;
-  options.at_least = 7s;
+  options.until = 7s;
   EXPECT_EQ(walk("## One\n", options).ended, told::time(7s));
 }
 

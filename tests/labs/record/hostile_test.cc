@@ -84,35 +84,13 @@ TEST_F(Hostile, RowsWithoutTheirColumnsAreRefused) {
 
 TEST_F(Hostile, AnotherFormatIsRefused) {
   expect_refused("PRAGMA application_id = 0", "it is not a run file");
-  expect_refused("PRAGMA user_version = 5", "it has format version 5, but this program supports only up to 4");
-  expect_refused("PRAGMA user_version = 2147483647", "it has format version 2147483647");
-  expect_refused("PRAGMA user_version = 0", "it has no format version");
-  expect_refused("PRAGMA user_version = -5", "it has no format version");
+  for (const std::string version : {"4", "6", "2147483647", "0", "-5"})
+    expect_refused(("PRAGMA user_version = " + version).c_str(),
+                   ("it has format " + version + ", and this program reads only format 5").c_str());
   expect_refused("PRAGMA page_size = 512; VACUUM", "its pages are too small");
 }
 
-// Runs of one lab recorded by earlier versions: format 1 as of commit 62cdef4, with 17 kinds of events, and format 2, with three
-// more but no stamps yet.
-TEST_F(Hostile, FilesOfEarlierFormatsAreReadAsTheyAre) {
-  for (const auto& [name, events] : {std::pair("format_1.run", 376u), std::pair("format_2.run", 471u)}) {
-    const auto run = open_run((fs::path(source_path()) / "tests/labs/record" / name).string());
-    EXPECT_EQ(run->size(), events);
-    EXPECT_EQ(run->header().lab, "small");
-    std::size_t answers = 0;
-    run->visit(0, run->size(), [&](const Event& e, core::BytesView body) {
-      EXPECT_EQ(e.stamp, 0u);
-      if (e.kind != EventKind::complete) return;
-      const auto answer = core::decode<core::Completion>(body);
-      EXPECT_EQ(answer.id, e.ref);
-      EXPECT_TRUE(answer.siblings.empty() && answer.version.empty());
-      ++answers;
-    });
-    EXPECT_EQ(answers, 5u);
-  }
-}
-
-TEST_F(Hostile, AFileOfOneFormatWithTheTablesOfAnotherIsRefused) {
-  expect_refused("PRAGMA user_version = 2", "its tables do not match the run file schema");
+TEST_F(Hostile, AnInvalidStampIsRefused) {
   EXPECT_NE(after("UPDATE events SET stamp = NULL WHERE row = 3").find("its stamp is invalid"), std::string::npos);
   EXPECT_NE(after("UPDATE events SET stamp = -1 WHERE row = 3").find("its stamp is invalid"), std::string::npos);
 }

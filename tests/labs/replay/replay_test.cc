@@ -239,18 +239,6 @@ TEST(Replay, ExplainsWhyARunCannotBeReplayed) {
   EXPECT_NE(refused(spoken).find("one of its commands cannot be replayed: "), std::string::npos);
 }
 
-// The version that wrote it had no stamps, and used another name for a client write. The stamps are ignored, and the name is
-// reported as the divergence.
-TEST(Replay, AFileOfAnEarlierFormatIsComparedUntilItsVersionBehavedDifferently) {
-  const auto run = record::open_run(source_path("tests/labs/record/format_2.run"));
-  const Result result = replay(*run);
-  EXPECT_EQ(run->at(0).event.stamp, 0u);
-  EXPECT_GT(result.same, 0u);
-  ASSERT_TRUE(result.parting);
-  EXPECT_EQ(result.parting->row, result.same);
-  EXPECT_EQ(result.parting->differs.find("stamp"), std::string::npos) << result.parting->differs;
-}
-
 TEST(Replay, AnEmptyRunIsTheSame) {
   const auto run = exports::lab_run("raft-elections", 4);
   const Recording empty(run->header());

@@ -130,7 +130,6 @@ TEST_F(Lies, ALieIsPartOfANodesEnvironment) {
   world.apply("lie 2 off");
   const std::string honest = log.last(EventKind::environment)->body;
   EXPECT_EQ(core::decode<world::NodeEnvironment>(core::Bytes(honest.begin(), honest.end())), world::NodeEnvironment{});
-  EXPECT_LT(honest.size(), body.size()) << "recorded as it was before there were liars";
 }
 
 }  // namespace

@@ -68,19 +68,7 @@ TEST_F(Surroundings, SettingATimerIsRecordedWithItsDeadline) {
       << "by the world's clock";
 }
 
-// A link's faults as they were recorded before there were distributions.
-struct FaultsBefore {
-  core::Duration delay{}, jitter{};
-  double loss = 0, duplicate = 0, reorder = 0, corrupt = 0;
-  std::uint64_t bandwidth = 0;
-  bool cut = false, clogged = false;
-  FIELDS(FaultsBefore, delay, jitter, loss, duplicate, reorder, corrupt, bandwidth, cut, clogged)
-};
-
-TEST_F(Surroundings, ALinkWithoutADistributionIsRecordedAsItAlwaysWas) {
-  world.apply("delay 1 -> 2 20ms");
-  const core::Bytes before = core::encode(FaultsBefore{.delay = 20ms});
-  EXPECT_EQ(log.last(EventKind::link)->body, std::string(before.begin(), before.end()));
+TEST_F(Surroundings, ALinksDistributionIsRecorded) {
   world.apply("delay 1 -> 2 20ms+pareto(1ms,2)");
   EXPECT_EQ(body_of<world::LinkFaults>(*log.last(EventKind::link)), world.link(1, 2));
   EXPECT_EQ(world.link(1, 2).distribution, "pareto(1ms,2)");

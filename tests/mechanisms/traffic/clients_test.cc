@@ -77,28 +77,6 @@ TEST(ClientsInWords, InvalidFormsAreRejected) {
   EXPECT_EQ(expected_one_of(std::array{kGet, kPut}), "expected one of: get K, put K V");
 }
 
-TEST(ClientsNumbers, NoneIsReusedWheneverItCrashes) {
-  Taken disk;
-  std::size_t writes = 0;
-  std::set<std::uint64_t> taken;
-  // Each crash loses the unused part of the block, so try a block minus one, a block, and a block plus one.
-  for (const int before_the_crash : {1, 63, 64, 65, 130}) {
-    Numbers numbers(disk);
-    for (int i = 0; i < before_the_crash; ++i) {
-      const auto next = numbers.next();
-      core::Step step;
-      EXPECT_EQ(numbers.take(step), next);
-      writes += step.writes.size();
-      said::write_down(step, disk);
-      EXPECT_TRUE(taken.insert(next).second) << next;
-      EXPECT_LT(next, disk.next) << "it is used before it is taken durably";
-    }
-  }
-  EXPECT_EQ(writes, 1u + 1 + 1 + 2 + 3) << "a write for a block of 64, not for each number";
-  EXPECT_EQ(Taken{}.next, 1u) << "0 stands for no number";
-  EXPECT_EQ(said::reread(disk), disk);
-}
-
 TEST(ClientsSource, ValuesAreUniqueAcrossClientsAndRestarts) {
   std::set<std::string> seen;
   for (const core::NodeId id : {1u, 12u, 2u})

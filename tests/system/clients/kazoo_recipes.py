@@ -199,7 +199,18 @@ def a_session_comes_back(a):
     assert a.exists("/mine").ephemeralOwner == session
 
 
+def version_and_null(a):
+    assert a.server_version() == (3, 8, 0)
+    a.create("/null", None)
+    assert a.get("/null")[0] is None
+    a.set("/null", b"")
+    assert a.get("/null")[0] == b""
+    a.set("/null", None)
+    assert a.get("/null")[0] is None
+
+
 a, b = client(), client()
+version_and_null(a)
 nodes(a)
 watches(a, b)
 locks(a, b)

@@ -1,6 +1,7 @@
 // A topic broker through Debian's mosquitto_pub, mosquitto_sub and redis-cli, while it crashes and hostile clients connect.
 #include "tests/labs/gateways/topic_gateways.h"
 
+#include "tests/support/program.h"
 #include "tests/system/clients/real_client.h"
 
 namespace {
@@ -30,6 +31,14 @@ TEST_F(TopicClients, ADurableMosquittoSubGetsEverythingThoughTheBrokerCrashes) {
   town.world.run_for(std::chrono::milliseconds(100));
   town.world.apply("restart B1");
   EXPECT_EQ(reader.finish(), numbered_lines(0, 200));
+}
+
+TEST_F(TopicClients, AMessageOfAMegabyteIsDeliveredAndALongerOneEndsTheConnection) {
+  const program::Folder folder;
+  const std::string large(1'000'000, 'x');
+  EXPECT_EQ(run(pub + "-q 1 -r -t large -f " + folder.file("large", large)), "");
+  EXPECT_TRUE(run(sub + "-t large -C 1") == large + "\n");
+  EXPECT_NE(run(pub + "-q 1 -t large -f " + folder.file("larger", large + large)).find("Error"), std::string::npos);
 }
 
 TEST_F(TopicClients, RetainedMessagesAndWillsAreDelivered) {

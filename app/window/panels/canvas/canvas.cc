@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <random>
 #include <utility>
 
 #include "app/window/card.h"
@@ -41,6 +42,9 @@ void copy_settings(const world::System& from, world::System& to) {
 
 void SystemCanvas::begin(Draft fresh) {
   draft = std::move(fresh);
+  if (draft.id.empty()) draft.id = std::to_string(std::random_device()());
+  kept_contents_ = contents_of(draft);
+  kept_spots_ = draft.spots;
   diagram_.forget(), properties_.forget();
   begun_ = true;
 }
@@ -49,8 +53,9 @@ void SystemCanvas::open() {
   open_ = true, running_.reset(), thought_of_ = {};
   if (begun_ && !borrowed_) return;
   const auto& first = catalog::templates().front();
-  begin(draft_of("My system", 1, catalog::system_of(first)));
-  edits_ = {}, written_ = {}, borrowed_ = false;
+  begin(kept.all().empty() ? draft_of("My system", 1, catalog::system_of(first)) : kept.all().front());
+  edits_ = {};
+  borrowed_ = false;
 }
 
 void SystemCanvas::edit(const View& run, core::NodeId selected, const std::vector<guide::Lab>& labs) {
@@ -65,7 +70,8 @@ void SystemCanvas::edit(const View& run, core::NodeId selected, const std::vecto
     });
     const std::string title = own != labs.end() ? run.lab.title : own_title(run.lab.title);
     begin(draft_of(run.lab, title, run.seed, *running_));
-    edits_ = {}, written_ = own != labs.end() ? Written{own->name, own->text} : Written{}, written_title_ = title;
+    if (own != labs.end()) draft.saved = {own->name, own->text, title};
+    edits_ = {};
     borrowed_ = own == labs.end();
   } else if (!commands_between(draft.system, *running_).empty()) {
     copy_settings(*running_, draft.system);  // They were changed on the workbench.
@@ -103,21 +109,22 @@ void SystemCanvas::draw_head(ActionQueue& actions) {
   const float sign = ImGui::GetFrameHeight();
   place(sign);
   if (icon_button(Icon::close, "Close the canvas", {},
-                  running_ ? "Back to the run  Esc" : "Back to the labs. Your system stays here.  Esc"))
+                  running_ ? "Back to the run  Esc" : "Back to the labs. Your draft is kept.  Esc"))
     leave(actions);
   const ButtonLook run{.primary = true, .enabled = wrong_.empty() || (running_ && !restart_)};
   const std::string words = !running_ ? "Run" : !restart_ ? "Back to the run" : replays_ ? "Apply" : "Restart";
   place_words(words);
   if (button(words, run,
-             !running_   ? "Save as a lab and start it"
+             !running_   ? "Start it. This saves nothing over your files."
              : !restart_ ? ""
              : replays_  ? "Re-runs the changed system with your commands up to now, and goes on from there. Undo goes back."
                          : "Restarts with the new system. The current run is kept."))
     running_ && !restart_ ? leave(actions) : run_it(actions);
   place_words("Save as lab");
-  std::string path;
-  if (button("Save as lab", {.enabled = wrong_.empty()}, "Saves a lab file that you can share") && write(actions, path))
-    actions.want(Say{"Saved as " + path});
+  if (button("Save as lab", {.enabled = wrong_.empty()},
+             wrong_.empty() ? "Saves a lab file that you can share"
+                            : "Only a system that can run is a lab. Your draft is kept anyway."))
+    save_it(actions);
   place(sign);
   if (icon_button(Icon::redo, "Redo", {.enabled = edits_.can_redo()}, "Redo the last undone change  Ctrl+Shift+Z")) go(false);
   place(sign);
@@ -128,32 +135,49 @@ void SystemCanvas::draw_head(ActionQueue& actions) {
   }
 }
 
-bool SystemCanvas::write(ActionQueue& actions, std::string& path) {
+// A draft is kept from its first change on, between gestures.
+void SystemCanvas::keep(ActionQueue& actions) {
+  think();
+  if ((thought_of_ == kept_contents_ && draft.spots == kept_spots_) || ImGui::IsMouseDown(0)) return;
+  kept_contents_ = thought_of_;
+  kept_spots_ = draft.spots;
+  try {
+    kept.keep(draft);
+  } catch (const std::exception& why) { actions.want(Say{std::string("The draft could not be kept: ") + why.what(), true}); }
+}
+
+void SystemCanvas::save_it(ActionQueue& actions) {
   try {
     if (!save) throw std::runtime_error("no folder is available to save it in");
-    // A file with steps is never replaced by one without them.
-    const bool loses_steps = drops_steps(draft) && written_.text.find("\n## ") != std::string::npos;
-    if (written_title_ != draft.title || loses_steps) written_ = {};
+    // A new title means a new lab, and a file with steps is never replaced by one without them.
+    const bool loses_steps = drops_steps(draft) && draft.saved.text.find("\n## ") != std::string::npos;
     const std::string text = lab_text(draft);
-    path = save(text, written_);
-    written_ = {path, text}, written_title_ = draft.title, borrowed_ = false;
-    return true;
+    const std::string path = save(text, draft.saved.title != draft.title || loses_steps ? Saved{} : draft.saved);
+    draft.saved = {path, text, draft.title};
+    borrowed_ = false;
+    kept_contents_.clear();
+    actions.want(Say{"Saved as " + path});
   } catch (const std::exception& why) {
     actions.want(Say{std::string("The lab file could not be written: ") + why.what(), true});
-    return false;
   }
 }
 
 void SystemCanvas::run_it(ActionQueue& actions) {
   std::string path;
-  if (!write(actions, path)) return;
+  try {
+    kept.keep(draft);
+    path = kept.file_to_run(draft);
+  } catch (const std::exception& why) {
+    return actions.want(Say{std::string("The system could not be started: ") + why.what(), true});
+  }
+  borrowed_ = false;
   if (running_ && replays_) {
     Draft replayed = draft;
     replayed.system = before_commands(draft.system, first_, *running_);
     lab_of_run_ = lab_text(replayed);
     actions.want(ReplaceSystem{std::filesystem::path(path).stem().string(), lab_of_run_});
   } else {
-    lab_of_run_ = written_.text;
+    lab_of_run_ = lab_text(draft);
     actions.want(OpenLab{path, {}, running_ && loopback_, {}});
   }
   close();
@@ -176,7 +200,7 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const View* run, Ac
   const float right = narrow ? 0 : std::floor(px(size.x < px(1100) ? 232 : 292));
   if (!narrow || !chosen) {
     begin_column("mechanisms", at, {left, size.y});
-    const auto taken = shelf_.draw();
+    const auto taken = shelf_.draw(kept.all(), draft.id);
     ImGui::EndChild();
     if (taken) take(*taken), think();
   }
@@ -196,6 +220,7 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const View* run, Ac
   list.AddLine({at.x + left, at.y}, {at.x + left, at.y + size.y}, theme().line);
   if (!narrow) list.AddLine({at.x + size.x - right, at.y}, {at.x + size.x - right, at.y + size.y}, theme().line);
   take_keys(actions);
+  keep(actions);
   if (running_ && run != nullptr && !ImGui::IsAnyItemActive()) tell(*run, actions);
 }
 
@@ -204,7 +229,7 @@ void SystemCanvas::draw_sheet(const View* run) {
   think();  // Input may have changed the draft.
   if (draft.system.groups.empty()) return window::empty(wrong_);
   draw_state();
-  const bool ran = run != nullptr && (running_ || run->lab.text == written_.text);
+  const bool ran = run != nullptr && (running_ || run->lab.text == lab_of_run_);
   capacity_.draw(draft.system, estimate_, ran ? measure_capacity(*run, draft.system) : catalog::Capacity{});
   if (!troubles_.empty()) draw_trouble();
 }
@@ -254,6 +279,10 @@ void SystemCanvas::draw_trouble() {
 
 void SystemCanvas::take(const Shelf::Taken& taken) {
   if (taken.at && !diagram_.holds(*taken.at)) return;
+  if (taken.draft != nullptr) {
+    borrowed_ = false;
+    return begin(*taken.draft);
+  }
   if (taken.kind == nullptr) {
     const bool blank = taken.start == nullptr;
     return begin(draft_of(blank ? "My system" : std::string(taken.start->title), 1,

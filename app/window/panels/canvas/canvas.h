@@ -1,5 +1,5 @@
 // The editor for custom systems. Mechanisms from the list on the left become boxes, lines show which group calls which, and
-// settings are on the right. It fills the workbench while open. To run a system, it first saves an ordinary lab file. A running
+// settings are on the right. It fills the workbench while open. Drafts keep themselves (kept_drafts.h). A running
 // system can be edited too: settings apply immediately, and any other change re-runs it up to the present.
 #pragma once
 #include <functional>
@@ -10,6 +10,7 @@
 
 #include "app/window/panels/canvas/capacity_card.h"
 #include "app/window/panels/canvas/diagram.h"
+#include "app/window/panels/canvas/kept_drafts.h"
 #include "app/window/panels/canvas/properties.h"
 #include "app/window/panels/canvas/shelf.h"
 #include "app/window/view.h"
@@ -18,15 +19,12 @@ namespace window {
 
 class SystemCanvas {
  public:
-  // A saved lab file.
-  struct Written {
-    std::string path, text;
-  };
   // Saves a lab file and returns its path; throws on failure. `before`: the previous save of this system, which is replaced; its
   // path is empty for a new system.
-  std::function<std::string(const std::string& text, const Written& before)> save;
+  std::function<std::string(const std::string& text, const Saved& before)> save;
+  KeptDrafts kept;
 
-  // Restores the last state; starts with a template the first time.
+  // Restores the last draft; starts with a template the first time.
   void open();
   // Opens the current run's system and selects the selected node's group.
   void edit(const View& run, core::NodeId selected, const std::vector<guide::Lab>& labs);
@@ -50,7 +48,8 @@ class SystemCanvas {
   void tell(const View& run, ActionQueue& actions);
   void take_keys(ActionQueue& actions);
   void go(bool back);
-  bool write(ActionQueue& actions, std::string& path);
+  void keep(ActionQueue& actions);
+  void save_it(ActionQueue& actions);
   void run_it(ActionQueue& actions);
   void leave(ActionQueue& actions);
   void begin(Draft fresh);
@@ -61,10 +60,10 @@ class SystemCanvas {
   CapacityCard capacity_;
   Edits edits_;
   bool open_ = false, begun_ = false;
-  bool borrowed_ = false;      // The draft comes from a lab that is not the user's own.
-  std::string lab_of_run_;     // The lab text and settings of the run last edited or started.
-  Written written_;            // The last save of this system.
-  std::string written_title_;  // Its title then; a new title means a new system.
+  bool borrowed_ = false;         // The draft comes from a lab that is not the user's own.
+  std::string lab_of_run_;        // The lab text and settings of the run last edited or started.
+  std::string kept_contents_;     // The draft as it was begun or last kept,
+  std::vector<Spot> kept_spots_;  // and the places of its boxes.
 
   // The current state of the run being edited.
   std::optional<world::System> running_;

@@ -180,6 +180,16 @@ void set_value(world::SettingValues& values, const core::SettingInfo& info, cons
   if (!same) values.emplace_back(info.name, value);
 }
 
+std::string file_stem_of(const std::string& title) {
+  std::string stem;
+  for (const unsigned char c : title) {
+    if (std::isalnum(c)) stem += static_cast<char>(std::tolower(c));
+    else if (!stem.empty() && stem.back() != '-') stem += '-';
+  }
+  if (stem.ends_with('-')) stem.pop_back();
+  return stem.empty() ? "experiment" : stem;
+}
+
 std::string lab_text(const Draft& draft) { return rewritten(draft, !drops_steps(draft)); }
 
 bool drops_steps(const Draft& draft) {
@@ -224,6 +234,7 @@ bool Edits::go(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft) {
   if (from.empty()) return false;
   to.push_back(std::move(draft));
   draft = std::move(from.back());
+  if (draft.id == to.back().id) draft.saved = to.back().saved;  // Saving is not undone.
   from.pop_back();
   return true;
 }

@@ -17,12 +17,19 @@ struct Spot {
 };
 inline constexpr Spot kBoxSize{176, 78};
 
+// The lab file that a draft was last saved as.
+struct Saved {
+  std::string path, text, title;  // No path: it was never saved.
+};
+
 struct Draft {
   std::string title = "My system";
   std::string seed = "1";  // As typed.
   world::System system;
   std::vector<Spot> spots;  // By group.
   std::string source{};     // The lab file that it was made from, whose text and steps are kept; empty: none.
+  std::string id{};         // Names its file among the kept drafts.
+  Saved saved{};
 };
 // Also lays out the boxes.
 Draft draft_of(std::string title, std::uint64_t seed, world::System system);
@@ -50,6 +57,8 @@ const std::string* find_value(const world::SettingValues& values, const std::str
 // Default values are not stored, so later changes to the default apply.
 void set_value(world::SettingValues& values, const core::SettingInfo& info, const std::string& value);
 
+// `my-system` for `My system`.
+std::string file_stem_of(const std::string& title);
 // The lab file's text, used both for `Run` and for saving.
 std::string lab_text(const Draft& draft);
 // The source's steps or challenges name something that the system no longer has, so lab_text() leaves them out.

@@ -1,5 +1,6 @@
 #include "app/window/panels/canvas/shelf.h"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -23,7 +24,9 @@ void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& tit
 
 std::optional<Shelf::Taken> Shelf::item(const std::string& title, std::string_view help, const Taken& what) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size{ImGui::GetContentRegionAvail().x, px(27)};
-  const std::string name = what.kind != nullptr ? "part:" + what.kind->name : "template:" + title;  // Titles are not unique.
+  const std::string name = what.kind != nullptr
+                               ? "part:" + what.kind->name
+                               : (what.draft != nullptr ? "draft:" : "template:") + title;  // Titles are not unique.
   ImGui::PushID(name.c_str());
   const bool pressed = hit_area("item", size);
   ImGui::PopID();
@@ -36,11 +39,11 @@ std::optional<Shelf::Taken> Shelf::item(const std::string& title, std::string_vi
   const ImVec2 mouse = ImGui::GetIO().MousePos;
   if (held && dragged_)
     paint_item(*ImGui::GetForegroundDrawList(), {mouse.x - size.x / 2, mouse.y - size.y / 2}, size, title, theme().pressed);
-  if (left && std::exchange(dragged_, false)) return Taken{what.kind, what.start, mouse};
+  if (left && std::exchange(dragged_, false)) return Taken{what.kind, what.start, mouse, what.draft};
   return pressed ? std::optional(what) : std::nullopt;
 }
 
-std::optional<Shelf::Taken> Shelf::draw() {
+std::optional<Shelf::Taken> Shelf::draw(const std::vector<Draft>& drafts, const std::string& open) {
   std::optional<Taken> taken;
   const auto offer = [&](const std::string& title, std::string_view help, const Taken& what) {
     if (auto one = item(title, help, what)) taken = one;
@@ -51,6 +54,18 @@ std::optional<Shelf::Taken> Shelf::draw() {
     gap(6), section("Start from");
     for (const auto& one : catalog::templates()) offer(std::string(one.title), one.help, {nullptr, &one});
     offer("Empty", "An empty canvas. Undo restores the current system.", {});
+    // One row, always there, so that nothing moves under the mouse when the first draft is kept.
+    const auto others = std::ranges::count_if(drafts, [&](const Draft& one) { return one.id != open; });
+    gap(4);
+    fold("other drafts", drafts_shown_, std::to_string(others));
+    for (const Draft& one : drafts) {
+      if (!drafts_shown_ || one.id == open) continue;
+      std::string groups;
+      for (const world::Group& group : one.system.groups) groups += (groups.empty() ? "" : ", ") + group.name;
+      ImGui::PushID(one.id.c_str());
+      offer(one.title, groups.empty() ? "An empty canvas" : groups, {.draft = &one});
+      ImGui::PopID();
+    }
   }
   for (const auto purpose :
        {catalog::Purpose::traffic, catalog::Purpose::compute, catalog::Purpose::data, catalog::Purpose::messaging,

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "app/window/look.h"
+#include "app/window/panels/canvas/draft.h"
 #include "labs/catalog/templates.h"
 
 namespace window {
@@ -14,15 +15,16 @@ class Shelf {
     const world::Kind* kind = nullptr;         // A mechanism,
     const catalog::Template* start = nullptr;  // Or a template; neither: an empty canvas.
     std::optional<ImVec2> at{};                // The drop position; empty for a click.
+    const Draft* draft = nullptr;              // Instead of a template.
   };
-  // Draws in the current region.
-  std::optional<Taken> draw();
+  // Draws in the current region. `open`: the id of the draft on the canvas.
+  std::optional<Taken> draw(const std::vector<Draft>& drafts, const std::string& open);
 
  private:
   std::optional<Taken> item(const std::string& title, std::string_view help, const Taken& what);
 
   std::string search_;
-  bool dragged_ = false;
+  bool dragged_ = false, drafts_shown_ = false;
 };
 
 }  // namespace window

@@ -55,8 +55,8 @@ TEST(RaftReview, AllServersEvictTheSameSessionsWhateverTheirOwnSettings) {
 TEST(RaftReview, StoresWithDifferentHistoriesHaveDifferentFingerprints) {
   const auto after = [](const Command& command) {
     Store store;
-    store.apply(1, {1, 1, Function::put, "k", "a", ""}, false);
-    store.apply(2, command, false);
+    store.apply({1, 1, Function::put, "k", "a", ""}, false);
+    store.apply(command, false);
     return store.digest();
   };
   const Command put{1, 2, Function::put, "k", "b", ""};

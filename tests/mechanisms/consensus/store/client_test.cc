@@ -65,7 +65,6 @@ class Desk {
     const auto ended = said::completions(last_);
     return ended.empty() ? std::nullopt : std::optional(ended[0].outcome);
   }
-  const Client::Durable& disk() const { return disk_; }
   const Client& client() const { return *client_; }
 
  private:
@@ -73,6 +72,7 @@ class Desk {
   void step(const Handler& handler) {
     last_.clear();
     last_.rng = &rng_;
+    last_.numbers = &numbers_;
     handler(*client_, last_);
     said::write_down(last_, disk_);
     for (const auto& change : last_.timers) {
@@ -84,6 +84,7 @@ class Desk {
 
   ClientSettings settings_;
   core::Rng rng_;
+  core::UniqueNumbers numbers_;
   Client::Durable disk_;
   std::optional<Client> client_;
   std::set<std::pair<Client::Alarm, std::uint64_t>> timers_;
@@ -343,31 +344,6 @@ TEST(ConsensusClient, WithARateItIssuesOnlyWhatFindsAFreeSession) {
   EXPECT_TRUE(d.has_timer(Client::Alarm::arrival, 0));
 }
 
-TEST(ConsensusClient, NeverReusesASessionNumberEvenAfterACrash) {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    Desk d(quiet(), seed);
-    core::Rng rng(seed);
-    std::set<std::pair<std::uint64_t, std::uint64_t>> used;
-    std::set<std::uint64_t> before_crash, sessions;
-    for (int i = 0; i < 400; ++i) {
-      if (rng.chance(0.02)) {
-        before_crash = sessions;
-        d.restart();
-      }
-      d.tell(rng.chance(0.3) ? "get k" : "put k v");
-      const Command command = d.command();
-      ASSERT_TRUE(used.emplace(command.session, command.serial).second);
-      ASSERT_EQ(before_crash.count(command.session), 0u);
-      // The number is already covered on disk when the request is sent.
-      ASSERT_LT(command.session & ((1u << kSessionBits) - 1), d.disk().next);
-      sessions.insert(command.session);
-      d.reply(1, command, rng.chance(0.3) ? Status::expired : Status::ok);
-    }
-    EXPECT_GT(before_crash.size(), 0u);
-    EXPECT_GT(sessions.size(), 64u) << "more than a block of numbers";
-  }
-}
-
 // Reads that bypass the log never reach the store, which must still recognize a session's first write.
 TEST(ConsensusClient, ASessionThatHasOnlyReadSoFarCanStillWrite) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
@@ -375,16 +351,17 @@ TEST(ConsensusClient, ASessionThatHasOnlyReadSoFarCanStillWrite) {
     core::Rng rng(seed);
     Store store;
     d.tell("get k");
-    Index index = 0;
+    std::uint64_t writes = 0;
     for (int i = 0; i < 200; ++i) {
       const Command command = d.command();
       const bool get = command.function == Function::get;
-      const Result result = get ? store.read(command.key) : store.apply(++index, command, false);
+      const Result result = get ? store.read(command.key) : store.apply(command, false);
+      writes += get ? 0 : 1;
       ASSERT_EQ(result.status, Status::ok) << i;
       d.reply(1, command, result.status);
       d.tell(rng.chance(0.5) ? "get k" : "put k v");
     }
-    EXPECT_EQ(store.done(), index);
+    EXPECT_EQ(store.done(), writes);
   }
 }
 

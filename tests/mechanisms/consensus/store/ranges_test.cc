@@ -18,8 +18,7 @@ consensus::Command append(std::uint64_t session, int i) { return {session, 1, Fu
 
 consensus::Store full_store() {
   consensus::Store store;
-  for (int i = 0; i < 40; ++i)
-    store.apply(static_cast<consensus::Index>(i + 1), append(100 + static_cast<unsigned>(i), i), false);
+  for (int i = 0; i < 40; ++i) store.apply(append(100 + static_cast<unsigned>(i), i), false);
   return store;
 }
 
@@ -30,7 +29,7 @@ TEST(RangeShape, ASplitGivesEachKeyToOneHalfAndAMergeBringsThemTogetherAgain) {
   EXPECT_NEAR(static_cast<double>(left.keys()), 20, 1);
   for (int i = 0; i < 40; ++i) EXPECT_NE(left.read(key(i)).status == Status::ok, right.read(key(i)).status == Status::ok) << i;
   right.freeze();
-  EXPECT_EQ(right.apply(99, append(1, 1), false).status, Status::elsewhere);
+  EXPECT_EQ(right.apply(append(1, 1), false).status, Status::elsewhere);
   ASSERT_TRUE(left.shape().can_absorb(7, right.shape()));
   left.absorb(7, right);
   for (int i = 0; i < 40; ++i) EXPECT_EQ(left.read(key(i)).value, "x") << i;
@@ -43,7 +42,7 @@ TEST(RangeShape, BothHalvesKnowTheOperationsFromBeforeTheSplit) {
   consensus::Store right = left.split_off({7, left.middle()});
   for (int i = 0; i < 40; ++i) {
     consensus::Store& half = left.read(key(i)).status == Status::ok ? left : right;
-    half.apply(100, append(100 + static_cast<unsigned>(i), i), false);
+    half.apply(append(100 + static_cast<unsigned>(i), i), false);
     EXPECT_EQ(half.read(key(i)).value, "x") << i;
   }
 }

@@ -16,6 +16,7 @@ class Driven {
  public:
   explicit Driven(const ClientSettings& settings) : client_(core::Roster{9, {9}, {{"nodes", {1, 2, 3}}}, {}}, settings, {}) {
     step_.rng = &rng_;
+    step_.numbers = &numbers_;
     next([&] { client_.start(step_); });
   }
   std::string tell(const std::string& words) {
@@ -49,6 +50,7 @@ class Driven {
     for (const Request& request : step_.sent<Request>()) last_ = request;
   }
   core::Rng rng_{3};
+  core::UniqueNumbers numbers_;
   Client client_;
   Client::Step step_;
   Request last_;
@@ -190,23 +192,6 @@ TEST(LeaderlessClient, RejectsUnknownCommands) {
   Driven client(idle());
   EXPECT_EQ(client.tell("append k v"), "expected one of: get K, put K V, delete K");
   EXPECT_EQ(client.tell("put k"), "expected one of: get K, put K V, delete K");
-}
-
-TEST(LeaderlessClient, NumbersAreNotReusedEvenAfterACrash) {
-  const core::Roster roster{9, {9}, {{"nodes", {1, 2, 3}}}, {}};
-  core::Rng rng(1);
-  Client::Durable disk;
-  std::uint64_t last = 0;
-  for (int life = 0; life < 3; ++life) {
-    Client client(roster, idle(), disk);
-    Client::Step step;
-    step.rng = &rng;
-    client.start(step);
-    client.on_admin_command(step, "get k");
-    said::write_down(step, disk);
-    EXPECT_GT(said::invocations(step).at(0).id, last);
-    last = said::invocations(step).at(0).id;
-  }
 }
 
 }  // namespace

@@ -23,6 +23,7 @@ class ClientTest : public testing::Test {
     step_.clear();
     step_.now = now_;
     step_.rng = &rng_;
+    step_.numbers = &numbers_;
     handler(*client_, step_);
     for (const auto& send : step_.sends) {
       to_ = send.to;
@@ -56,6 +57,7 @@ class ClientTest : public testing::Test {
   std::optional<Client> client_;
   Client::Step step_;
   core::Rng rng_{1};
+  core::UniqueNumbers numbers_;
   core::Time now_{};
   core::NodeId to_ = 0;
   Request request_;

@@ -127,9 +127,9 @@ TEST(ReplicatedStore, ASessionWithAnUnknownStartIsRejected) {
 TEST(ReplicatedStore, TheLongestIdleSessionIsForgottenAndStaysForgotten) {
   Store store;
   const std::uint64_t client = std::uint64_t{3} << kSessionBits;
-  for (std::uint64_t i = 1; i <= Store::kMaxSessions + 1; ++i) store.apply(i, put(1, "k", "v", 1, client + i));
+  for (std::uint64_t i = 1; i <= clients::kMostSessions + 1; ++i) store.apply(i, put(1, "k", "v", 1, client + i));
   EXPECT_EQ(store.apply(5000, put(1, "k", "again", 1, client + 1)).result.status, Status::expired);
-  EXPECT_EQ(store.apply(5001, put(1, "k", "again", 2, client + 2)).result.status, Status::ok);
+  EXPECT_EQ(store.apply(5001, put(1, "k", "again", 2, client + clients::kMostSessions)).result.status, Status::ok);
 }
 
 TEST(ReplicationDisk, RoundTripsThroughItsImage) {

@@ -1,0 +1,85 @@
+// What keeps real clients from filling the memory, piece by piece. tests/system/clients/gateway_memory_test.cc tests the whole.
+#include <gtest/gtest.h>
+
+#include "labs/catalog/kinds.h"
+#include "labs/gateways/resp_words.h"
+#include "labs/record/recording.h"
+#include "tests/labs/gateways/visitor.h"
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// Counts the events of one kind that have this name.
+struct EventCount : record::Listener {
+  EventCount(record::EventKind of, std::string called) : kind(of), name(std::move(called)) {}
+  void on_name(record::NameId id, std::string_view word) override { type = word == name ? id : type; }
+  void on_event(const record::Event& event, core::BytesView) override {
+    count += event.kind == kind && type != 0 && event.type == type;
+  }
+  record::EventKind kind;
+  std::string name;
+  record::NameId type = 0;
+  std::size_t count = 0;
+};
+
+TEST(Backpressure, BlockedReadersShareOnePollAndAllAreWoken) {
+  world::System system;
+  system.groups = {{"brokers", catalog::find_kind("broker"), 3, {}, {}},
+                   {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
+                   {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
+  system.disk.files = false;
+  EventCount polls(record::EventKind::send, "Poll");
+  visits::Town town(system, 1ms);
+  town.world.listen(&polls);
+  const std::uint16_t port = town.open("resp");
+  auto writer = town.visitor(port);
+  ASSERT_TRUE(visits::run_until_true(town, [&] {
+    auto probe = town.visitor(port);
+    probe.say("XADD other * f v\r\n");
+    return probe.hear_bytes(1) == "$";
+  }));
+  std::vector<visits::Visitor> readers;
+  for (int i = 0; i < 100; ++i) readers.emplace_back(town.visitor(port)).say("XREAD BLOCK 0 STREAMS s 0\r\n");
+  town.world.run_for(500ms);
+  polls.count = 0;
+  town.world.run_for(500ms);
+  EXPECT_LE(polls.count, 10u);
+  writer.say("XADD s * f v\r\n");
+  for (auto& reader : readers) EXPECT_EQ(reader.hear_bytes(4), "*1\r\n");
+}
+
+TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
+  world::System system;
+  system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
+                   {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}, {"timeout", "1h"}}}};
+  system.disk.files = false;
+  EventCount dropped(record::EventKind::drop, "link full");
+  world::LoopbackWorld world(system, 1);
+  world.listen(&dropped);
+  world.run_for(1ms);
+  const auto send_megabytes = [&](int count) {
+    for (int i = 0; i < count; ++i) world.ask(2, {clients::Function::put, "k", std::string(1 << 20, 'x'), ""});
+    world.run_for(300ms);
+  };
+  world.apply("pause S1");
+  send_megabytes(20);
+  EXPECT_EQ(dropped.count, 12u);
+  world.apply("resume S1");
+  world.run_for(500ms);
+  send_megabytes(4);
+  EXPECT_EQ(dropped.count, 12u);
+}
+
+TEST(Backpressure, ARecordingOfRealClientsStaysWithinItsBudget) {
+  record::RunHeader header;
+  header.world = "loopback";
+  record::Recording recording(header);
+  const core::Bytes megabyte(1 << 20);
+  for (std::uint64_t id = 1; id <= 400; ++id)
+    recording.on_event({.id = id, .kind = id % 2 == 0 ? record::EventKind::send : record::EventKind::invoke}, megabyte);
+  EXPECT_LT(recording.memory(), 40u << 20);
+  EXPECT_FALSE(recording.gaps().empty()) << "it says what it has left out";
+}
+
+}  // namespace

@@ -1,0 +1,44 @@
+#include "mechanisms/traffic/clients/session_table.h"
+
+#include <gtest/gtest.h>
+
+#include "mechanisms/core/rng.h"
+
+namespace clients {
+namespace {
+
+constexpr std::uint64_t session_id(std::uint64_t client, std::uint64_t number) { return client << kSessionBits | number; }
+
+TEST(SessionTable, ForgetsTheIdleSessionsAndKnowsThatItHas) {
+  SessionTable<int> table;
+  for (std::uint64_t number = 1; number <= 10 * kMostSessions; ++number) {
+    table.remember(session_id(1, number), 1, 7);
+    table.touch(session_id(1, 1));
+    ASSERT_LE(table.size(), kMostSessions);
+  }
+  EXPECT_EQ(table.find(session_id(1, 1))->reply, 7) << "it is old, but in use";
+  EXPECT_TRUE(table.may_have_forgotten(session_id(1, 2)));
+  EXPECT_FALSE(table.may_have_forgotten(session_id(1, 10 * kMostSessions + 1)));
+  EXPECT_FALSE(table.may_have_forgotten(session_id(2, 2)));
+}
+
+// Two servers see parts of each session, forget some, and merge.
+TEST(SessionTable, NoRequestThatRanLooksNewAfterAMerge) {
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    core::Rng rng(seed);
+    std::array<SessionTable<int>, 2> tables;
+    for (auto& table : tables) table.limit(4);
+    std::map<std::uint64_t, std::uint64_t> last_run;
+    for (int i = 0; i < 30; ++i) {
+      const std::uint64_t session = session_id(1 + rng.below(2), 1 + rng.below(5));
+      auto& table = tables[rng.below(2)];
+      if (!table.may_have_forgotten(session)) table.remember(session, ++last_run[session], 0);
+    }
+    tables[0].merge(tables[1]);
+    for (const auto& [session, serial] : last_run)
+      ASSERT_TRUE(tables[0].may_have_forgotten(session) || tables[0].serial(session) == serial) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace clients
