@@ -29,6 +29,9 @@ std::uint64_t secret_of(const std::string& password) {
   return secret;
 }
 
+// The key under which the size of a node's list of children is noted.
+std::string children_of(const std::string& path) { return path == "/" ? "/*" : path + "/*"; }
+
 // Monitors and libraries send a word instead of a message. Empty if it is none of these.
 std::string four_letter_answer(std::string_view word) {
   const std::string version = "3.8.0-faultline";  // The release whose wire format this is.
@@ -135,21 +138,21 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
   // Every read of a node returns its data, even if the client has asked only whether it exists.
   void when_there_is_room(std::size_t request, const std::string& read, std::function<void()> then) {
     waits_for_room_ = true;
-    reply_->reserve(request, sizes_.of(read) + sizes_.of(read + "/"), [this, then = std::move(then)] {
+    reply_->reserve(request, sizes_.of(read) + sizes_.of(children_of(read)), [this, then = std::move(then)] {
       waits_for_room_ = false;
       then();
     });
   }
   void note_size(const coordination::Change& change) {
     sizes_.note_at_least(change.path, change.data.size());
-    if (change.verb != coordination::Verb::create || !coordination::is_path(change.path)) return;
-    const std::string children = coordination::parent_of(change.path) + "/";
-    sizes_.note(children, std::min(sizes_.of(children) + coordination::name_in(change.path).size() + 16, ZkLimits{}.message));
+    if (change.verb != coordination::Verb::create) return;
+    const std::string children = children_of(change.path.substr(0, change.path.rfind('/')));
+    sizes_.note(children, std::min(sizes_.of(children) + change.path.size(), ZkLimits{}.message));
   }
   void note_size(const coordination::Read& read, const coordination::Found& found) {
     std::size_t children = 0;
     for (const std::string& name : found.children) children += name.size() + 4;
-    if (read.list) sizes_.note(read.path + "/", children);
+    if (read.list) sizes_.note(children_of(read.path), children);
     sizes_.note(read.path, found.data.size());
     if (children + found.data.size() > kSmall) book_.ask({.guest = guest_, .intent = GuestIntent::taken});
   }

@@ -144,7 +144,9 @@ TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
 
 TEST_F(ShellPlaces, WhatALabIsAboutIsCheckedAsItRuns) {
   want(OpenLab{"acks-and-loss", {}, false, {}, 3});  // After the step that loses a message.
-  want(Play{true});
+  ASSERT_TRUE(until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 3; }));
+  for (int frame = 0; frame < 20; ++frame) window().frame(0.05);  // The guide scrolls to the step.
+  click("button:Skip");
   EXPECT_TRUE(until([&] { return sees("checks:broken"); })) << all();
   want(Show{"checks"});
   EXPECT_TRUE(until([&] { return sees("verdict:not lossless"); })) << all();

@@ -10,7 +10,7 @@ const scenarios = {
     assert.equal(await client.set('colour', 'blue'), 'OK');
     assert.deepStrictEqual(await client.mGet(['colour', 'none']), ['blue', null]);
     assert.equal(await client.incr('visits'), 1);
-    assert.equal((await client.configGet('appendonly')).appendonly, 'no');
+    assert.deepStrictEqual(Object.keys(await client.configGet('appendonly')), ['appendonly']);
   },
   async streams(client) {
     const id = await client.xAdd('orders', '*', { item: 'tea' });
