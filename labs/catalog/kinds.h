@@ -10,7 +10,5 @@ namespace catalog {
 const std::vector<const world::Kind*>& kinds();
 // Null if there is no kind with that name.
 const world::Kind* find_kind(std::string_view name);
-// Searches all kinds, since a metric name means the same in each. Null if no kind declares it.
-const core::Metric* find_metric(std::string_view name);
 
 }  // namespace catalog

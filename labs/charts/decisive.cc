@@ -8,7 +8,6 @@
 #include "labs/charts/trouble.h"
 #include "labs/charts/words.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/membership/agent.h"
 
 namespace charts {
 namespace {
@@ -31,13 +30,8 @@ const core::Metric* declared(const record::NodeInfo& node, const std::string& na
   return found == kind->metrics.end() ? nullptr : *found;
 }
 
-// If such a node leads without an epoch of its own, it leads only some of its parts, and other nodes lead the rest. A part
-// that runs SWIM has no leader.
-bool has_parts(const record::NodeInfo& node) {
-  const auto& messages = catalog::find_kind(node.kind)->messages;
-  return std::any_of(messages.begin(), messages.end(),
-                     [](const std::string& name) { return core::in_part(name) && !name.starts_with(membership::Agent::kWord); });
-}
+// If such a node leads without an epoch of its own, it leads only some of its parts, and other nodes lead the rest.
+bool has_parts(const record::NodeInfo& node) { return catalog::find_kind(node.kind)->has_parts; }
 
 }  // namespace
 

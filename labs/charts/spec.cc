@@ -114,16 +114,11 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
       info.nodes.push_back(node.id);
     }
   }
-  // For kinds unknown to this program, infer what we can from the metric names.
-  const std::size_t declared = all.size();
+  // A metric that no kind declares is shown as a gauge.
   for (const auto& series : line.series()) {
     const std::string name = run.name(series->name);
     if (core::in_part(name)) continue;  // The node's own metric has the total.
     MetricInfo& info = entry(name);
-    if (static_cast<std::size_t>(&info - all.data()) >= declared) {
-      if (name.ends_with("_total")) info.kind = MetricKind::counter;
-      if (name.ends_with("_ms")) info.kind = MetricKind::timing, info.unit = "ms";
-    }
     if (std::find(info.nodes.begin(), info.nodes.end(), series->node) == info.nodes.end()) info.nodes.push_back(series->node);
   }
   return all;

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/catalog/kinds.h"
+#include "labs/catalog/metrics.h"
 #include "labs/guide/figures.h"
 
 namespace compare {

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <map>
 
+#include "labs/catalog/metrics.h"
 #include "labs/guide/figures.h"
 #include "mechanisms/core/step.h"
 
@@ -17,8 +18,8 @@ class Means : public record::Listener {
   void on_name(record::NameId id, std::string_view name) override {
     if (metrics_.size() <= id) metrics_.resize(id + 1);
     metrics_[id].name = name;
-    metrics_[id].timing = name.ends_with("_ms");
-    metrics_[id].counter = name.ends_with("_total");
+    metrics_[id].timing = catalog::is_timing(name);
+    metrics_[id].counter = catalog::is_counter(name);
     metrics_[id].of_part = core::in_part(name);
   }
   void on_event(const record::Event& e, core::BytesView) override {

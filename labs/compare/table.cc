@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "labs/catalog/metrics.h"
 #include "labs/charts/spec.h"
 #include "labs/charts/words.h"
 #include "labs/compare/better.h"
@@ -77,7 +78,7 @@ std::vector<charts::MetricInfo> all_metrics(const Compared& compared) {
       for (charts::MetricInfo& info : charts::metrics_of(*one->line))
         if (charts::find_metric(all, info.name) == nullptr) {
           // A plot shows the unit next to its title, but a table does not, so keep it in the title: elections, not `Leader`.
-          if (info.name.ends_with("_total")) info.unit.clear();
+          if (info.kind == core::Metric::Kind::counter) info.unit.clear();
           all.push_back(std::move(info));
         }
   return all;
@@ -94,7 +95,7 @@ const std::vector<Figure>& numbers_of(const Compared& compared, std::size_t run,
 bool is_total(const std::string& figure) {
   static constexpr std::string_view kTotals[] = {"events",        "messages sent",     "messages delivered", "messages dropped",
                                                  "operations ok", "operations failed", "operations unknown"};
-  return figure.ends_with("_total") || std::find(std::begin(kTotals), std::end(kTotals), figure) != std::end(kTotals);
+  return catalog::is_counter(figure) || std::find(std::begin(kTotals), std::end(kTotals), figure) != std::end(kTotals);
 }
 // Likewise, but too few for a rate to be meaningful. Only zero is better than non-zero.
 bool is_few(const std::string& figure) { return figure == "crashes"; }

@@ -22,7 +22,7 @@ const char* type_of(MetricKind kind) {
 
 MetricFamily metric_family(const std::string& name, const core::Metric* declared) {
   MetricFamily family;
-  family.kind = declared != nullptr ? declared->kind : name.ends_with("_total") ? MetricKind::counter : MetricKind::gauge;
+  family.kind = declared != nullptr ? declared->kind : MetricKind::gauge;
   family.help = declared != nullptr ? std::string(declared->help) : "A metric that this version of the program does not know.";
   family.name = name;
   for (char& c : family.name)

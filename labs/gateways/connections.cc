@@ -136,6 +136,7 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   void reserve(std::uint64_t place, std::size_t request, std::size_t reply, std::function<void()> then) override {
     const auto inside = inside_.lock();
     if (gone_ || !inside) return;
+    release(place);  // Requests that hold room while they wait for more would wait for each other.
     ++waits_for_room_;
     inside->waiting.push_back({shared_from_this(), place, request, reply, std::move(then)});
     inside->grant_soon();
@@ -156,7 +157,7 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   void end_wait(Reservation& one) {
     --waits_for_room_;
     if (is_open(one.place)) {
-      rooms_[one.place] += one.request + one.reply;
+      rooms_[one.place] = one.request + one.reply;
       inside_.lock()->reserved += one.request + one.reply;
       std::exchange(one.then, nullptr)();
     }

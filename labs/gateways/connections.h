@@ -37,7 +37,7 @@ class Line {
   // Records how many bytes the request in this slot holds until it is answered. False: the client has left.
   virtual bool hold(std::uint64_t place, std::size_t bytes) = 0;
   // Calls `then` once the cluster has room for the request and the gateway for the reply, but not if the client leaves first.
-  // Until then no further request is read. The room is kept until the slot is filled, or released.
+  // Until then no further request is read. The room is kept until the slot is filled, released, or reserves again.
   virtual void reserve(std::uint64_t place, std::size_t request, std::size_t reply, std::function<void()> then) = 0;
   virtual void release(std::uint64_t place) = 0;
   // Reads no further requests from the client until this one is answered.

@@ -205,7 +205,6 @@ class ZkVisit : public std::enable_shared_from_this<ZkVisit> {
     if (watch_ == request_.watches.size()) return answer(zk_reply(kZkSetWatches, seen_, ZkError::ok));
     const coordination::Watch& watch = request_.watches[watch_];
     request_.read = {.path = watch.path, .list = watch.aspect == coordination::Aspect::children, .watch = true};
-    reply_->release();
     when_there_is_room(0, watch.path, [this] {
       GuestCall call = next(GuestIntent::ask);
       call.read = request_.read;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/catalog/metrics.h"
 #include "labs/guide/rules.h"
 #include "mechanisms/core/text.h"
 
@@ -117,7 +118,7 @@ std::string score_text(const Score& score, double value) {
     return core::text(static_cast<std::int64_t>(value)) + (value == 1 ? " command" : " commands");
   const std::string number = core::text(std::round(value * 100) / 100);
   if (score.kind == Score::Kind::time) return number + " s";
-  return number + (score.value.what.ends_with("_ms") ? " ms" : "");
+  return number + (catalog::is_in_milliseconds(score.value.what) ? " ms" : "");
 }
 
 }  // namespace guide

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/catalog/metrics.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 
@@ -98,7 +99,7 @@ void Facts::on_event(const record::Event& e, core::BytesView body) {
 void Facts::on_restart(core::NodeId node) {
   roles_[node - 1].up = true;
   for (auto& [metric, series] : metrics_) {
-    if (!metric.ends_with("_total")) continue;
+    if (!series.is_counter) continue;
     if (const auto last = series.last.find(node); last != series.last.end()) series.restarted += std::exchange(last->second, 0);
   }
 }
@@ -107,9 +108,9 @@ void Facts::on_restart(core::NodeId node) {
 void Facts::on_metric(const record::Event& e) {
   const std::string_view metric = name(e.type);
   auto it = metrics_.find(metric);
-  if (it == metrics_.end()) it = metrics_.emplace(metric, Series{}).first;
+  if (it == metrics_.end()) it = metrics_.emplace(metric, Series{catalog::is_counter(metric), catalog::is_timing(metric)}).first;
   Series& series = it->second;
-  if (metric.ends_with("_total")) {
+  if (series.is_counter) {
     double& last = series.last[e.node];
     if (e.value < last) series.restarted += last;
     last = e.value;
@@ -117,7 +118,7 @@ void Facts::on_metric(const record::Event& e) {
     series.last[e.node] = e.value;
   }
   // NaN is unordered, and could make std::nth_element run past the end.
-  if (metric.ends_with("_ms") && !std::isnan(e.value)) series.samples.push_back(e.value);
+  if (series.is_timing && !std::isnan(e.value)) series.samples.push_back(e.value);
   constexpr std::size_t kLittle = 100'000;
   if (keeps_little_ && series.samples.size() >= 2 * kLittle) {
     series.samples.erase(series.samples.begin(), series.samples.end() - kLittle);

@@ -67,12 +67,13 @@ class Facts : public record::Listener {
 
  private:
   struct Series {
-    std::map<core::NodeId, double> last;
-    std::vector<double> samples;   // For timings: all samples of the run,
-    std::size_t forgotten = 0;     // except this many from its start.
-    std::size_t step_samples = 0;  // How many there were when the step began.
-    double step_sum = 0;           // The sum of `last` when the step began.
-    double restarted = 0;          // What counters had reached before their nodes restarted.
+    bool is_counter = false, is_timing = false;
+    std::map<core::NodeId, double> last{};
+    std::vector<double> samples{};  // For timings: all samples of the run,
+    std::size_t forgotten = 0;      // except this many from its start.
+    std::size_t step_samples = 0;   // How many there were when the step began.
+    double step_sum = 0;            // The sum of `last` when the step began.
+    double restarted = 0;           // What counters had reached before their nodes restarted.
     double sum() const;
     std::size_t all_samples() const { return forgotten + samples.size(); }
   };

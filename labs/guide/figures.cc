@@ -4,13 +4,13 @@
 #include <cmath>
 #include <set>
 
+#include "labs/catalog/metrics.h"
+
 namespace guide {
 namespace {
 
 using Measure = Condition::Term;
-
-bool is_timing(std::string_view metric) { return metric.ends_with("_ms"); }
-bool is_counter(std::string_view metric) { return metric.ends_with("_total"); }
+using catalog::is_counter, catalog::is_timing;
 
 std::string of_all(const char* which, const std::string& gauge) { return which + ("(" + gauge + ")"); }
 
@@ -48,7 +48,7 @@ void add_judged(const Condition::Operand& operand, std::vector<std::string>& all
       return;
   }
   // A timing has only percentiles.
-  if (name.starts_with("m") && name.ends_with("_ms)")) name = operand.what + " p50";
+  if (name.ends_with(')') && is_timing(operand.what)) name = operand.what + " p50";
   if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(name);
 }
 

@@ -13,7 +13,6 @@
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/text.h"
-#include "mechanisms/membership/agent.h"
 
 namespace requests {
 namespace {
@@ -79,11 +78,9 @@ std::optional<core::Entries> log_shown(const record::Recording& run, const recor
   return core::Entries{number_in(last), number_in(commit)};
 }
 
-// For data. A part that runs SWIM only counts the starts of its node there.
 bool has_no_disk(const record::Recording& run, core::NodeId node) {
   const auto* const kind = run.node(node) == nullptr ? nullptr : catalog::find_kind(run.node(node)->kind);
-  const auto of_swim = [](const std::string& write) { return part_named_in(write) == membership::Agent::kWord; };
-  return kind != nullptr && std::all_of(kind->writes.begin(), kind->writes.end(), of_swim);
+  return kind != nullptr && !kind->stores_data;
 }
 
 }  // namespace

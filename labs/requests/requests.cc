@@ -182,7 +182,13 @@ std::optional<record::Event> Follower::timer_behind(const record::Event& questio
 bool Follower::is_retry_timer(record::NameId type) {
   if (type >= retry_names_.size()) retry_names_.resize(line_.recording().names());
   if (type >= retry_names_.size()) return false;
-  if (!retry_names_[type]) retry_names_[type] = line_.recording().name(type).ends_with("retry");
+  if (!retry_names_[type]) {
+    const std::string timer = line_.recording().name(type);
+    retry_names_[type] = std::ranges::any_of(line_.recording().header().nodes, [&](const record::NodeInfo& node) {
+      const world::Kind* const kind = catalog::find_kind(node.kind);
+      return kind != nullptr && kind->is_retry_timer(timer);
+    });
+  }
   return *retry_names_[type];
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/catalog/metrics.h"
 #include "mechanisms/core/text.h"
 
 namespace sweep {
@@ -35,7 +36,7 @@ double quantile(std::vector<double>& values, double part) {
 }
 
 void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<double>& values) {
-  if (figure.ends_with("_total")) values.resize(runs, 0);
+  if (catalog::is_counter(figure)) values.resize(runs, 0);
 }
 
 std::vector<CellSummary> summarize(const Grid& grid, const std::map<std::uint64_t, std::string>& lines,

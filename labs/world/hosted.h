@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/core/descriptor.h"
 #include "mechanisms/core/ground_truth.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/metric.h"
@@ -93,11 +94,13 @@ class Kind {
   };
   virtual ~Kind();
 
-  std::string name, help;
+  core::Descriptor descriptor;
+  std::string name, help;      // Its name and summary.
   std::string_view mechanism;  // The mechanism it belongs to, such as `raft` for its servers and clients.
   std::vector<core::SettingInfo> settings;
   // The names of its nodes' messages, timers and writes, including those of their parts (`range / AppendEntries`).
   std::vector<std::string> messages, timers, writes;
+  std::vector<std::string> retry_timers;  // Those that end the wait before a call is tried again.
   std::vector<core::TypeId> understands;  // Messages that others may send it,
   std::vector<Request> requests;          // those that nodes to which it is connected must understand,
   std::vector<Request> later_requests;    // if any, those for all such groups after the first,
@@ -109,7 +112,9 @@ class Kind {
   bool forwards = false;          // Any of its nodes takes any request, so a client can turn to another.
   std::string_view leading_role;  // The role that others follow; empty: there is no leader.
   std::string_view epoch_word = "epoch";  // Its name for the number that orders leaders.
-  bool works = false;                     // Its nodes have workers and a request queue.
+  // Both leave out auxiliary parts, such as a failure detector.
+  bool has_parts = false, stores_data = false;
+  bool works = false;  // Its nodes have workers and a request queue.
 
   // Creates a node from its disk: the bytes of its writes, in order. The settings have already been validated.
   virtual std::unique_ptr<Hosted> make(const core::Roster&, const SettingValues&, std::span<const core::Bytes> disk) const = 0;
@@ -128,6 +133,7 @@ class Kind {
   std::optional<std::string> message_text(std::string_view type, core::BytesView, const core::Names&) const;
   std::optional<std::string> write_text(std::string_view type, core::BytesView, const core::Names&) const;
   std::optional<std::string> insides_text(std::string_view part, core::BytesView, const core::Names&) const;
+  bool is_retry_timer(std::string_view timer) const;  // By its recorded name.
   // For one of `messages`.
   core::TypeId message_id(std::string_view type) const;
   // Of a message that such nodes understand. Nullopt if it belongs to no client operation.
@@ -144,10 +150,12 @@ class Kind {
   };
   enum class Use : std::uint8_t { message, write, insides };
 
-  Kind(std::string_view kind_name, std::string_view kind_help, core::TextWriter::Unpack unpack);
+  Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack);
   // `prefix`: `range / ` for a part's; empty for the node's own.
   void add_types(Use use, const std::string& prefix, std::span<const KnownType> types);
   void add_timers(const std::string& prefix, std::span<const std::string_view> words);
+  // `auxiliary`: the prefixes of such parts.
+  void classify_parts(const std::vector<std::string>& auxiliary);
   // Why the default settings reject this value, or an empty string.
   virtual std::string try_setting(std::string_view setting, std::string_view value) const = 0;
 

@@ -31,8 +31,8 @@ std::string detail::printed(void (*print)(core::BytesView, core::TextWriter&), c
   return text;
 }
 
-Kind::Kind(std::string_view kind_name, std::string_view kind_help, core::TextWriter::Unpack unpack)
-    : name(kind_name), help(kind_help), unpack_(unpack) {}
+Kind::Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack)
+    : descriptor(declared), name(declared.name), help(declared.summary), unpack_(unpack) {}
 
 Kind::~Kind() = default;
 
@@ -48,6 +48,16 @@ void Kind::add_types(Use use, const std::string& prefix, std::span<const KnownTy
 void Kind::add_timers(const std::string& prefix, std::span<const std::string_view> words) {
   for (const auto word : words) timers.push_back(prefix + std::string(word));
 }
+
+void Kind::classify_parts(const std::vector<std::string>& auxiliary) {
+  const auto counts = [&](const std::string& type) {
+    return std::ranges::none_of(auxiliary, [&](const std::string& prefix) { return type.starts_with(prefix); });
+  };
+  has_parts = std::ranges::any_of(messages, [&](const std::string& type) { return core::in_part(type) && counts(type); });
+  stores_data = std::ranges::any_of(writes, counts);
+}
+
+bool Kind::is_retry_timer(std::string_view timer) const { return std::ranges::count(retry_timers, without_numbers(timer)) > 0; }
 
 std::string Kind::check_setting(std::string_view setting, std::string_view value) const {
   for (const auto& info : settings)

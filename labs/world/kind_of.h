@@ -175,16 +175,23 @@ class KindOf final : public Kind {
   using Settings = typename Node::Settings;
   using Durable = typename Node::Durable;
 
-  KindOf(std::string_view kind_name, std::string_view kind_help) : Kind(kind_name, kind_help, detail::command_text<Node>) {
+  explicit KindOf(const core::Descriptor& declared) : Kind(declared, detail::command_text<Node>) {
     constexpr std::string_view node = core::detail::full_name<Node>();
     mechanism = node.substr(0, node.find("::"));
     settings = core::describe_settings<Settings>();
+    std::vector<std::string> auxiliary;
     detail::each_kind<Node>("", [&]<class N>(const std::string& prefix, std::type_identity<N>) {
+      if (requires { N::kAuxiliary; } && !prefix.empty()) auxiliary.push_back(prefix);
       add_types(Use::message, prefix, known(typename N::Messages{}));
       add_types(Use::write, prefix, known(typename N::Durable::Writes{}));
       add_types(Use::insides, prefix, known(core::Types<typename N::Insides>{}));
-      N::Alarms::each([&]<class Alarm>(std::type_identity<Alarm>) { this->add_timers(prefix, names(Alarm{})); });
+      N::Alarms::each([&]<class Alarm>(std::type_identity<Alarm>) {
+        this->add_timers(prefix, names(Alarm{}));
+        if constexpr (requires { retry_timer(Alarm{}); })
+          retry_timers.push_back(prefix + std::string(core::name_of(retry_timer(Alarm{}))));
+      });
     });
+    classify_parts(auxiliary);
     if constexpr (requires { typename Node::Requests; }) requests = requests_of(typename Node::Requests{});
     if constexpr (requires { typename Node::LaterRequests; }) later_requests = requests_of(typename Node::LaterRequests{});
     needs_upstream = !requests.empty() && !requires { Node::kUpstreamIsOptional; };

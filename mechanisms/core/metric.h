@@ -26,6 +26,8 @@ struct Metric {
   // For a counter that rises only on trouble: the text shown on the node, where `%` is replaced by the amount. For a gauge, the
   // text is shown from 1 upwards; for ms from one second, and for percent from 50.
   std::string_view trouble{};
+  // For a gauge that is 0 or 1: what holds when it is 1, as a clause.
+  std::string_view flag{};
 };
 
 // Joins the metrics of a node and its parts into one list.

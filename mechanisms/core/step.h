@@ -5,7 +5,8 @@
 // A node kind is a copyable class that has:
 //
 //   using Messages = core::Types<..>;          the messages it handles: FIELDS structs, with one on_message for each
-//   using Alarms   = core::Types<..>;          enums with names(): its timers, with one on_timer for each enum
+//   using Alarms   = core::Types<..>;          enums with names(): its timers, with one on_timer for each enum.
+//                                              An enum may also have retry_timer(): its timer that ends the wait before a retry
 //   struct Durable                             the state that survives a restart, or core::Nothing. It has
 //     using Writes = core::Types<..>;            FIELDS structs; one durable change each
 //     void apply(const W&);                      one overload for each
@@ -27,6 +28,7 @@
 //                                           kinds that handle all of them can be its upstreams
 //   using LaterRequests = core::Types<..>;                  optional: replaces Requests for all upstream groups but the first
 //   static constexpr bool kUpstreamIsOptional = true;       optional, with Requests: it also works when connected to nothing
+//   static constexpr bool kAuxiliary = true;                optional: as a part, it holds none of its node's data and has no leader
 //   using Awaits = core::Types<..>;                         optional: messages it must receive before it can do anything
 //   using Commands = core::Types<..>;                       optional: its consensus commands (mechanisms/consensus/agreement.h)
 //   static constexpr std::array kAdminCommands{core::AdminCommand{...}};    with on_admin_command: the commands it accepts
@@ -38,7 +40,7 @@
 //                                           the others follow, and what its epoch is called
 //
 // A node can be made of other nodes: see parts.h. labs/world/kind_of.h makes any such class hostable; labs/catalog/kinds/ lists
-// the kinds.
+// the kinds, each with its descriptor (descriptor.h).
 #pragma once
 #include <cstdint>
 #include <optional>

@@ -65,6 +65,7 @@ class Member {
     std::uint32_t life{}, refutations{};  // Its incarnation.
     FIELDS(Insides, alive, others, health, life, refutations)
   };
+  static constexpr bool kAuxiliary = true;
   using Messages = core::Types<Heartbeat, Ping, PingRequest, Ack, Nack>;
   using Alarms = core::Types<Alarm>;
   using Settings = membership::Settings;

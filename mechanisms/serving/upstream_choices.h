@@ -35,5 +35,6 @@ enum class UpstreamAlarm : std::uint8_t {
 constexpr auto names(UpstreamAlarm) {
   return std::array<std::string_view, 8>{"attempt", "room", "retry", "hedge", "probe", "silence", "gather", "lookup"};
 }
+constexpr UpstreamAlarm retry_timer(UpstreamAlarm) { return UpstreamAlarm::retry; }
 
 }  // namespace serving

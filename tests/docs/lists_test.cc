@@ -62,13 +62,15 @@ std::string kinds_page() {
       std::string(kNotice) +
       "# Kinds of nodes\n\nEach group of nodes in a [lab](writing-labs.md), and each box on the canvas, has one of these\n"
       "kinds. A flaw is a known bug that you can [switch on](guarantees.md).\n";
-  std::optional<catalog::Purpose> purpose;
-  for (const catalog::Mechanism& mechanism : catalog::mechanisms()) {
-    if (std::exchange(purpose, mechanism.purpose) != mechanism.purpose)
-      page += "\n## " + capitalized(core::text(mechanism.purpose)) +
-              "\n\n| Kind | On the canvas | What it is | Flaws |\n|---|---|---|--:|\n";
-    const auto flaws = std::ranges::count(mechanism.kind->settings, true, &core::SettingInfo::flaw);
-    page += table_row({"`" + mechanism.kind->name + "`", mechanism.title, mechanism.kind->help, std::to_string(flaws)});
+  std::optional<core::Purpose> purpose;
+  for (const world::Kind* kind : catalog::kinds_by_purpose()) {
+    const core::Descriptor& about = kind->descriptor;
+    if (std::exchange(purpose, about.purpose) != about.purpose)
+      page += "\n## " + capitalized(core::text(about.purpose)) +
+              "\n\n| Kind | On the canvas | What it is | As in | Flaws |\n|---|---|---|---|--:|\n";
+    const auto flaws = std::ranges::count(kind->settings, true, &core::SettingInfo::flaw);
+    page += table_row(
+        {"`" + kind->name + "`", std::string(about.title), kind->help, std::string(about.products), std::to_string(flaws)});
   }
   return page;
 }

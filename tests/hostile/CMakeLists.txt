@@ -55,7 +55,8 @@ units(sessions mechanisms/core mechanisms/clocks mechanisms/consensus/raft mecha
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/gossip mechanisms/broadcast
       mechanisms/partitioning/point.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
       labs/record labs/check labs/check/isolation labs/check/messages labs/guide labs/world labs/world/loopback labs/gateways labs/session
-      labs/catalog/labs.cc labs/exports/texts.cc labs/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
+      labs/catalog/labs.cc labs/catalog/metrics.cc
+      labs/exports/texts.cc labs/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)
 add_executable(sessions_test ${root}/tests/labs/session/gateways_under_load_test.cc)

@@ -273,13 +273,15 @@ void Checks::draw_promise(const View& view, const Promise& p, Selection& selecti
 void Checks::draw_reads(const View& view, Selection& selection, ActionQueue& actions) {
   section("What clients were promised");
   keep_chosen_ |= toggle("Keep checking", keep_, "Re-checks continuously as the run advances.");
-  std::size_t chosen = window_;
-  if (choice("window", kWindowWords, chosen)) {
-    window_ = chosen;
-    if (!findings_.empty()) wanted_ = true;
+  // Messages are always checked from the start.
+  if (std::size_t chosen = window_; log_.has_messages() != true) {
+    if (choice("window", kWindowWords, chosen)) {
+      window_ = chosen;
+      if (!findings_.empty()) wanted_ = true;
+    }
+    tooltip("How many operations before the current moment are checked.");
+    ImGui::SameLine(0, px(12));
   }
-  tooltip("How many operations before the current moment are checked.");
-  ImGui::SameLine(0, px(12));
   ButtonLook how;
   how.enabled = !judging_ && !wanted_ && asked_.any();
   if (button("Check now", how, "Checks the history up to " + time_text(view.at))) wanted_ = true;

@@ -55,8 +55,8 @@ core::Picture large_picture(core::BytesView bytes) {
 }
 
 template <class Node>
-void add(KindList& list, const char* name, const char* help) {
-  add_kind(list, new world::KindOf<Node>(name, help));
+void add(KindList& list, const core::Descriptor& descriptor) {
+  add_kind(list, new world::KindOf<Node>(descriptor));
   if constexpr (core::MadeOfParts<Node>)
     world::detail::each_kind<Node>("", [&]<class Part>(const std::string& prefix, std::type_identity<Part>) {
       add_part(list, prefix, large_picture<typename Part::Insides>);

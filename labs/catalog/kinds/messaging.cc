@@ -2,9 +2,12 @@
 #include "mechanisms/consensus/paxos/invariants.h"
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/messaging/clients/consumer.h"
+#include "mechanisms/messaging/clients/descriptors.h"
 #include "mechanisms/messaging/clients/producer.h"
 #include "mechanisms/messaging/log/controller.h"
+#include "mechanisms/messaging/log/descriptors.h"
 #include "mechanisms/messaging/log/invariants.h"
+#include "mechanisms/messaging/queue/descriptors.h"
 #include "mechanisms/messaging/queue/queue.h"
 #include "mechanisms/messaging/queue/worker.h"
 
@@ -12,13 +15,12 @@ namespace catalog {
 
 KindList messaging_kinds() {
   KindList list;
-  add<messaging::Broker>(list, "broker", "Stores partitions of a replicated log and serves producers and consumers, like Kafka.");
-  add<messaging::Controller>(list, "controller",
-                             "Assigns partition leaders to brokers. Multiple controllers agree through Raft.");
-  add<messaging::Producer>(list, "producer", "Sends messages to the brokers' log.");
-  add<messaging::Consumer>(list, "consumer", "A member of a consumer group: reads its share of the partitions.");
-  add<messaging::Queue>(list, "queue", "A work queue: every message is a job for one worker.");
-  add<messaging::Worker>(list, "worker", "Takes jobs from a work queue, one at a time.");
+  add<messaging::Broker>(list, descriptors::kBroker);
+  add<messaging::Controller>(list, descriptors::kController);
+  add<messaging::Producer>(list, descriptors::kProducer);
+  add<messaging::Consumer>(list, descriptors::kConsumer);
+  add<messaging::Queue>(list, descriptors::kQueue);
+  add<messaging::Worker>(list, descriptors::kWorker);
   add_event_kinds(list);
   add_pubsub_kinds(list);
   return list;

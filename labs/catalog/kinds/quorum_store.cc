@@ -4,11 +4,10 @@
 #include "mechanisms/consensus/paxos/invariants.h"
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
+#include "mechanisms/serving/descriptors.h"
 
 namespace catalog {
 
-void add_quorum_store(KindList& list) {
-  add<serving::QuorumStore>(list, "quorum-store", "A store behind a service: every write goes through Raft or Multi-Paxos.");
-}
+void add_quorum_store(KindList& list) { add<serving::QuorumStore>(list, descriptors::kQuorumStore); }
 
 }  // namespace catalog

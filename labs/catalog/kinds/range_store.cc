@@ -5,12 +5,10 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
+#include "mechanisms/serving/descriptors.h"
 
 namespace catalog {
 
-void add_range_store(KindList& list) {
-  add<serving::RangeStore>(list, "ranges",
-                           "A store whose key ranges each have their own Raft or Multi-Paxos group, and split, merge and move.");
-}
+void add_range_store(KindList& list) { add<serving::RangeStore>(list, descriptors::kRanges); }
 
 }  // namespace catalog

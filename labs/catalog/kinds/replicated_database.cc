@@ -3,13 +3,13 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/transactions/database/invariants.h"
+#include "mechanisms/transactions/replicated/descriptors.h"
 #include "mechanisms/transactions/replicated/invariants.h"
 
 namespace catalog {
 
 void add_replicated_database(KindList& list) {
-  add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(
-      list, "replicated-database", "A `database` whose shards are each replicated by a Raft or Paxos group.");
+  add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(list, descriptors::kReplicatedDatabase);
 }
 
 }  // namespace catalog

@@ -3,13 +3,13 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/transactions/index/shard.h"
+#include "mechanisms/transactions/replicated/descriptors.h"
 #include "mechanisms/transactions/replicated/invariants.h"
 
 namespace catalog {
 
 void add_replicated_table(KindList& list) {
-  add<replicated::Server<indexes::Shard, indexes::Query>>(list, "replicated-table",
-                                                          "A `table` whose shards are each replicated by a Raft or Paxos group.");
+  add<replicated::Server<indexes::Shard, indexes::Query>>(list, descriptors::kReplicatedTable);
 }
 
 }  // namespace catalog

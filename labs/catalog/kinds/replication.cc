@@ -1,7 +1,9 @@
 #include "labs/catalog/kinds/families.h"
 #include "mechanisms/replication/leaderless/client.h"
+#include "mechanisms/replication/leaderless/descriptors.h"
 #include "mechanisms/replication/leaderless/invariants.h"
 #include "mechanisms/replication/single_leader/client.h"
+#include "mechanisms/replication/single_leader/descriptors.h"
 #include "mechanisms/replication/single_leader/invariants.h"
 #include "mechanisms/replication/single_leader/monitor.h"
 
@@ -9,11 +11,11 @@ namespace catalog {
 
 KindList replication_kinds() {
   KindList list;
-  add<single_leader::Replica>(list, "replica", "A node in a group where one primary replicates its log to replicas.");
-  add<single_leader::Client>(list, "replica-client", "Clients of a primary and its replicas.");
-  add<single_leader::Monitor>(list, "monitor", "Monitors a primary and promotes a replica when the primary fails.");
-  add<leaderless::Replica>(list, "dynamo", "A node of a Dynamo-style leaderless cluster.");
-  add<leaderless::Client>(list, "dynamo-client", "Clients of a leaderless cluster.");
+  add<single_leader::Replica>(list, descriptors::kReplica);
+  add<single_leader::Client>(list, descriptors::kReplicaClient);
+  add<single_leader::Monitor>(list, descriptors::kMonitor);
+  add<leaderless::Replica>(list, descriptors::kDynamo);
+  add<leaderless::Client>(list, descriptors::kDynamoClient);
   return list;
 }
 

@@ -3,13 +3,11 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/time/ntp/invariants.h"
+#include "mechanisms/transactions/spanner/descriptors.h"
 #include "mechanisms/transactions/spanner/invariants.h"
 
 namespace catalog {
 
-void add_spanner(KindList& list) {
-  add<spanner::Spanner>(list, "spanner",
-                        "A database over many Raft or Paxos groups, whose timestamps come from clocks with a known error.");
-}
+void add_spanner(KindList& list) { add<spanner::Spanner>(list, descriptors::kSpanner); }
 
 }  // namespace catalog

@@ -1,6 +1,9 @@
 #include "labs/catalog/kinds/families.h"
+#include "mechanisms/discovery/descriptors.h"
 #include "mechanisms/discovery/registry.h"
 #include "mechanisms/serving/cache_server_invariants.h"
+#include "mechanisms/serving/descriptors.h"
+#include "mechanisms/sharding/descriptors.h"
 #include "mechanisms/sharding/placement_driver.h"
 #include "mechanisms/sharding/server_invariants.h"
 
@@ -8,10 +11,10 @@ namespace catalog {
 
 KindList storage_kinds() {
   KindList list;
-  add<serving::CacheServer>(list, "cache", "A cache: next to a store, in front of it, or at the edge in front of services.");
-  add<sharding::Server>(list, "shard", "A node of a sharded store. It holds the shards that the placement driver assigns to it.");
-  add<sharding::PlacementDriver>(list, "placement", "Assigns shards to nodes, and orders splits, merges and moves.");
-  add<discovery::Registry>(list, "registry", "A service registry: tells callers which instances are healthy.");
+  add<serving::CacheServer>(list, descriptors::kCache);
+  add<sharding::Server>(list, descriptors::kShard);
+  add<sharding::PlacementDriver>(list, descriptors::kPlacement);
+  add<discovery::Registry>(list, descriptors::kRegistry);
   return list;
 }
 

@@ -2,13 +2,14 @@
 #include "mechanisms/consensus/paxos/invariants.h"
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/transactions/database/database.h"
+#include "mechanisms/transactions/database/descriptors.h"
 #include "mechanisms/transactions/database/invariants.h"
 
 namespace catalog {
 
 KindList transaction_kinds() {
   KindList list;
-  add<transactions::Database>(list, "database", "A database with transactions over several keys, also over several databases.");
+  add<transactions::Database>(list, descriptors::kDatabase);
   add_sagas_and_clients(list);
   add_spanner(list);
   add_index_kinds(list);

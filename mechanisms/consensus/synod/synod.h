@@ -44,6 +44,7 @@ class Proposer {
  public:
   enum class Alarm : std::uint8_t { retry, next_decree };
   friend constexpr auto names(Alarm) { return std::array<std::string_view, 2>{"retry", "next_decree"}; }
+  friend constexpr Alarm retry_timer(Alarm) { return Alarm::retry; }
   using Messages = core::Types<Promise, Accepted, Rejected>;
   using Requests = core::Types<Prepare, Accept>;
   using Alarms = core::Types<Alarm>;

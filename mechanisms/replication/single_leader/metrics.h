@@ -44,8 +44,10 @@ inline constexpr core::Metric kRejected{
 inline constexpr core::Metric kWaitingAcks{"replication_unacknowledged_writes", Kind::gauge, "writes",
                                            "Writes waiting for replicas to acknowledge them.", core::Better::lower};
 inline constexpr core::Metric kSynchronous{
-    "replication_semi_sync_on", Kind::gauge, "",
-    "1: writes wait for replicas to acknowledge; 0: they do not, either by configuration or after a timeout."};
+    .name = "replication_semi_sync_on",
+    .unit = "",
+    .help = "1: writes wait for replicas to acknowledge; 0: they do not, either by configuration or after a timeout.",
+    .flag = "writes wait for replicas to acknowledge"};
 inline constexpr core::Metric kFallbacks{
     "replication_semi_sync_fallbacks_total", Kind::counter, "",
     "How often the primary stopped waiting for replicas and fell back to asynchronous replication.", core::Better::lower};

@@ -22,6 +22,7 @@ inline constexpr core::Metric kBiased{"sampling_biased",
                                       "1 if the last five error bars all missed the true mean on the same side.",
                                       Better::lower,
                                       "",
-                                      "the sample is biased"};
+                                      "the sample is biased",
+                                      "the last five error bars all missed the true mean on the same side"};
 
 }  // namespace sampling::metrics

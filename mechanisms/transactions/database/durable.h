@@ -171,7 +171,6 @@ struct Durable {
     step.persist(Reserve{reserved});
     for (const auto& [key, version] : data) step.persist(Stored{key, version});
     step.persist(ledger);
-    step.persist(sessions);
     for (const auto& [id, commit] : outcomes) {
       step.persist(Prepared{id, {}, 0, {}, 0, 0, {core::NodeId(1)}});
       step.persist(Finished{id, commit, 0});
@@ -181,6 +180,7 @@ struct Durable {
     for (const auto& [id, one] : promising) step.persist(one);
     for (const auto& [id, one] : collecting) step.persist(one);
     for (const auto& [id, one] : decided) step.persist(one);
+    step.persist(sessions);  // Last, or an old decision would bring back a session that was forgotten since.
   }
 
  private:

@@ -59,7 +59,8 @@ struct Answered {
 // Compacted: the answers to all sessions.
 struct Sessions {
   clients::SessionTable<Answered> table;
-  FIELDS(Sessions, table)
+  clients::SessionTable<bool> ended;
+  FIELDS(Sessions, table, ended)
 };
 struct Started {
   std::uint64_t life{};
@@ -91,6 +92,8 @@ struct Durable {
   std::map<Id, Led> led;
   std::map<std::uint64_t, std::uint64_t> over;  // By lane: the number of its last saga that has ended.
   clients::SessionTable<Answered> answered;
+  // Sagas that ended, whoever led them. It stops a retry that got a new ticket, from another or a wiped first service.
+  clients::SessionTable<bool> ended;
 
   using Writes = core::Types<StepDone, StepUndone, Led, Over, Forgotten, Answered, Sessions, Started, Changed>;
   void apply(const StepDone& w) {
@@ -107,19 +110,24 @@ struct Durable {
   void apply(const Led& w) { led[w.progress.id] = w; }
   void apply(const Over& w) {
     over[w.ticket.lane] = std::max(over[w.ticket.lane], w.ticket.number);
-    steps.erase(w.id);
-    if (const auto it = led.find(w.id); it != led.end() && it->second.stage != Stage::ended) led.erase(it);
+    ended.remember(session_of(w.id), serial_of(w.id), true);
+    const auto gone = [&](const auto& one) { return session_of(one.first) == session_of(w.id) && one.first <= w.id; };
+    std::erase_if(steps, gone);
+    std::erase_if(led, [&](const auto& one) { return gone(one) && one.second.stage != Stage::ended; });
   }
   void apply(const Forgotten& w) { led.erase(w.id); }
   void apply(const Answered& w) { answered.remember(w.session, w.serial, w); }
-  void apply(const Sessions& w) { answered = w.table; }
+  void apply(const Sessions& w) {
+    answered = w.table;
+    ended = w.ended;
+  }
   void apply(const Started& w) { life = w.life; }
   void apply(const Changed& w) { accounts[w.key] = w; }
 
   void image(core::Step& step) const {
     step.persist(Started{life});
     for (const auto& [lane, number] : over) step.persist(Over{0, {lane, number}});
-    step.persist(Sessions{answered});
+    step.persist(Sessions{answered, ended});
     for (const auto& [id, all] : steps)
       for (const auto& [place, one] : all) {
         step.persist(StepDone{id, place, one.seen, one.change, one.before});

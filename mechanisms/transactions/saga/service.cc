@@ -100,7 +100,7 @@ void Service::take(Step& step, core::NodeId from, const transactions::Transactio
     if (last->serial == m.serial) answer(step, from, m.session);
     return;
   }
-  if (state_.led.contains(id)) return;  // Already in progress.
+  if (state_.led.contains(id) || has_ended(id)) return;  // Already in progress.
   if (state_.answered.may_have_forgotten(m.session))
     return step.send(from, TransactionReply{m.session, m.serial, Ending::expired, {}, "", 0});
   const bool can = !m.accesses.empty() && std::all_of(m.accesses.begin(), m.accesses.end(), [](const Access& one) {
@@ -207,7 +207,7 @@ void Service::take(Step& step, core::NodeId from, const HandOver& m) {
   const Progress& p = m.progress;
   const bool sound = p.seen.size() <= p.accesses.size() && p.tried <= p.accesses.size() && p.left <= p.tried;
   const auto it = state_.led.find(p.id);
-  const bool known = over(p.ticket) || (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
+  const bool known = over(p.id, p.ticket) || (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
   // A lying node may name a service or client that does not exist. Sending there would crash this node after every restart.
   const bool to_peer = std::find(roster_.peers.begin(), roster_.peers.end(), p.first) != roster_.peers.end();
   const bool asked_here = it != state_.led.end() && it->second.progress.client == p.client;

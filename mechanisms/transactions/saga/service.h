@@ -149,7 +149,8 @@ class Service {
   bool is_account(const std::string& key) const;
   Id locked_by(const std::string& key, Id but) const;
   Ticket new_ticket(core::Time now) const;
-  bool over(const Ticket& ticket) const;
+  bool has_ended(Id id) const;
+  bool over(Id id, const Ticket& ticket) const;
 
   core::Roster roster_;
   Settings settings_;

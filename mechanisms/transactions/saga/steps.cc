@@ -42,9 +42,14 @@ Ticket Service::new_ticket(core::Time now) const {
   return {lane, std::max(next, static_cast<std::uint64_t>(std::max(core::in_ms(now - core::kStart), 0.0)))};
 }
 
-bool Service::over(const Ticket& ticket) const {
+bool Service::has_ended(Id id) const {
+  const auto* const last = state_.ended.find(session_of(id));
+  return last != nullptr && last->serial >= serial_of(id);
+}
+
+bool Service::over(Id id, const Ticket& ticket) const {
   const auto last = state_.over.find(ticket.lane);
-  return last != state_.over.end() && last->second >= ticket.number;
+  return has_ended(id) || (last != state_.over.end() && last->second >= ticket.number);
 }
 
 // The saga that has changed this account and may still undo that; 0: none.
@@ -58,7 +63,7 @@ Id Service::locked_by(const std::string& key, Id but) const {
 
 void Service::take(Step& step, core::NodeId from, const DoStep& m) {
   const bool here = transactions::place_of(m.access.key, roster_.peers) == roster_.self;
-  if (over(m.ticket) || !here || (m.access.does != Does::get && m.access.does != Does::add)) return;
+  if (over(m.id, m.ticket) || !here || (m.access.does != Does::get && m.access.does != Does::add)) return;
   const auto steps = state_.steps.find(m.id);
   if (steps != state_.steps.end())
     if (const auto known = steps->second.find(m.place); known != steps->second.end()) {
@@ -95,7 +100,7 @@ StepReply Service::do_step(Step& step, const DoStep& m) {
 
 // Idempotent: the step is undone once. A step that has not arrived yet must never run.
 void Service::take(Step& step, core::NodeId from, const Compensate& m) {
-  if (!over(m.ticket)) {
+  if (!over(m.id, m.ticket)) {
     const StepState known = state_.steps[m.id][m.place];
     if (!known.undone) {
       save(step, StepUndone{m.id, m.place});
@@ -111,7 +116,7 @@ void Service::take(Step& step, core::NodeId from, const Compensate& m) {
 }
 
 void Service::take(Step& step, core::NodeId from, const Close& m) {
-  if (!over(m.ticket)) save(step, Over{m.id, m.ticket});
+  if (!over(m.id, m.ticket) || state_.steps.contains(m.id)) save(step, Over{m.id, m.ticket});
   tell(step, from, Closed{m.id});
 }
 

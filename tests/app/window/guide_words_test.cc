@@ -26,7 +26,7 @@ TEST(GuideWords, RolesAndCountsAreSentences) {
   EXPECT_EQ(words("ops ok > 100"), "more than 100 operations are answered");
   EXPECT_EQ(words("dropped(partition) > 10"), "more than 10 messages are lost at a partition");
   EXPECT_EQ(words("elapsed >= 2s"), "at least 2 s have passed");
-  EXPECT_EQ(words("no violation"), "no promise is broken");
+  EXPECT_EQ(words("no violation"), "no invariant is broken");
   EXPECT_EQ(words("not linearizable"), "what the clients see is not linearizable");
   EXPECT_EQ(words("not duplicate-free"), "a message is processed twice");
 }

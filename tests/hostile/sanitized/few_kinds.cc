@@ -9,8 +9,8 @@
 namespace catalog {
 
 const std::vector<const world::Kind*>& kinds() {
-  static const world::KindOf<consensus::StoreServer<raft::Server>> server("raft", "");
-  static const world::KindOf<consensus::Client> client("kv-client", "");
+  static const world::KindOf<consensus::StoreServer<raft::Server>> server({.name = "raft"});
+  static const world::KindOf<consensus::Client> client({.name = "kv-client"});
   static const std::vector<const world::Kind*> both{&server, &client};
   return both;
 }

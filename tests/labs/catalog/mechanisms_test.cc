@@ -12,20 +12,19 @@
 namespace {
 
 TEST(Mechanisms, EveryKindIsListedOnceWithAUniqueTitle) {
-  std::set<std::string> titles;
-  for (const auto& one : catalog::mechanisms()) {
-    EXPECT_FALSE(one.title.empty()) << one.kind->name;
-    EXPECT_TRUE(titles.insert(one.title).second) << one.title;
-    EXPECT_EQ(&catalog::mechanism_of(*one.kind), &one);
+  std::set<std::string_view> titles;
+  for (const world::Kind* kind : catalog::kinds_by_purpose()) {
+    EXPECT_FALSE(kind->descriptor.title.empty() || kind->descriptor.summary.empty()) << kind->name;
+    EXPECT_TRUE(titles.insert(kind->descriptor.title).second) << kind->descriptor.title;
   }
   EXPECT_EQ(titles.size(), catalog::kinds().size());
 }
 
 TEST(Mechanisms, PromisesNameTheNodesThatTheyNeed) {
-  const auto promises = catalog::promises_of(*catalog::find_kind("raft"), 5);
+  const auto promises = catalog::guarantees_of(*catalog::find_kind("raft"), 5);
   EXPECT_EQ(promises.back(), "Works while 3 of 5 nodes can talk to each other");
   for (const auto* kind : catalog::kinds())
-    for (const auto& words : catalog::promises_of(*kind, 3)) EXPECT_EQ(words.find('{'), words.npos) << words;
+    for (const auto& words : catalog::guarantees_of(*kind, 3)) EXPECT_EQ(words.find('{'), words.npos) << words;
 }
 
 // Every system that is offered must run.

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "labs/catalog/kinds.h"
+#include "labs/catalog/metrics.h"
 #include "labs/guide/figures.h"
 #include "tests/labs/compare/recipes.h"
 

@@ -23,7 +23,7 @@ struct EventCount : record::Listener {
   std::size_t count = 0;
 };
 
-TEST(Backpressure, BlockedReadersShareOnePollAndAllAreWoken) {
+TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
   world::System system;
   system.groups = {{"brokers", catalog::find_kind("broker"), 3, {}, {}},
                    {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
@@ -47,6 +47,12 @@ TEST(Backpressure, BlockedReadersShareOnePollAndAllAreWoken) {
   EXPECT_LE(polls.count, 10u);
   writer.say("XADD s * f v\r\n");
   for (auto& reader : readers) EXPECT_EQ(reader.hear_bytes(4), "*1\r\n");
+
+  // These need room twice: for the long request, and then for the reply.
+  const std::string long_read = "XREAD STREAMS s " + std::string(60'000, 'n') + " 0 0\r\n";
+  readers.clear();
+  for (int i = 0; i < 100; ++i) readers.emplace_back(town.visitor(port)).say(long_read);
+  for (auto& reader : readers) ASSERT_EQ(reader.hear_bytes(4), "*1\r\n");
 }
 
 TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {

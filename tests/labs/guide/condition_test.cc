@@ -90,7 +90,7 @@ TEST(Condition, SumMaxMinAndOfLookAtTheLastValueOfEachNode) {
 TEST(Condition, AnUnmeasuredMetricIsNeitherSmallNorLarge) {
   Told told;
   for (const char* line : {"sum(lag) < 5", "sum(lag) >= 5", "max(lag) == 0", "min(lag) == 0", "lag of S1 == 0",
-                           "p50(took_ms) < 5", "p99(took_ms) >= 0"}) {
+                           "p50(client_latency_ms) < 5", "p99(client_latency_ms) >= 0"}) {
     EXPECT_FALSE(told.holds(line)) << line;
     EXPECT_EQ(told.judge(line).now, "nothing yet") << line;
   }
@@ -100,41 +100,42 @@ TEST(Condition, AnUnmeasuredMetricIsNeitherSmallNorLarge) {
 
 TEST(Condition, GainedCountsFromTheStartOfTheStep) {
   Told told;
-  told.metric(1, "won_total", 2).metric(2, "won_total", 1);
-  EXPECT_TRUE(told.holds("gained(won_total) == 3"));
+  told.metric(1, "consensus_leader_elections_total", 2).metric(2, "consensus_leader_elections_total", 1);
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 3"));
   told.step();
-  EXPECT_TRUE(told.holds("gained(won_total) == 0"));
-  told.metric(2, "won_total", 2);
-  EXPECT_TRUE(told.holds("gained(won_total) == 1"));
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 0"));
+  told.metric(2, "consensus_leader_elections_total", 2);
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 1"));
 }
 
 TEST(Condition, ACounterThatResetsOnRestartLosesNothing) {
   Told told;
-  told.metric(1, "won_total", 1).step();
-  told.crash(1).restart(1).metric(1, "won_total", 1);
-  EXPECT_TRUE(told.holds("gained(won_total) == 1")) << "the first count after the restart equals the last before it";
-  told.metric(1, "won_total", 2).metric(1, "won_total", 3);
-  EXPECT_TRUE(told.holds("gained(won_total) == 3"));
-  told.crash(1).restart(1).metric(1, "won_total", 5);
-  EXPECT_TRUE(told.holds("gained(won_total) == 8")) << "it may also come back higher";
+  told.metric(1, "consensus_leader_elections_total", 1).step();
+  told.crash(1).restart(1).metric(1, "consensus_leader_elections_total", 1);
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 1"))
+      << "the first count after the restart equals the last before it";
+  told.metric(1, "consensus_leader_elections_total", 2).metric(1, "consensus_leader_elections_total", 3);
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 3"));
+  told.crash(1).restart(1).metric(1, "consensus_leader_elections_total", 5);
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 8")) << "it may also come back higher";
 }
 
 TEST(Condition, PercentilesCoverOnlyTheStepsSamples) {
   Told told;
-  told.metric(1, "took_ms", 900).step();
-  for (int i = 1; i <= 100; ++i) told.metric(1, "took_ms", i);
-  EXPECT_TRUE(told.holds("p50(took_ms) == 50"));
-  EXPECT_TRUE(told.holds("p99(took_ms) == 99"));
-  EXPECT_TRUE(told.holds("p99(took_ms) < 100ms"));
+  told.metric(1, "client_latency_ms", 900).step();
+  for (int i = 1; i <= 100; ++i) told.metric(1, "client_latency_ms", i);
+  EXPECT_TRUE(told.holds("p50(client_latency_ms) == 50"));
+  EXPECT_TRUE(told.holds("p99(client_latency_ms) == 99"));
+  EXPECT_TRUE(told.holds("p99(client_latency_ms) < 100ms"));
 }
 
 TEST(Condition, PercentilesCoverAtMostTheLastThousandSamples) {
   Told told;
   told.step();
-  for (int i = 0; i < 50'000; ++i) told.metric(1, "took_ms", 900);
-  for (int i = 0; i < 999; ++i) told.metric(1, "took_ms", 4);
-  EXPECT_TRUE(told.holds("p50(took_ms) == 4"));
-  EXPECT_TRUE(told.holds("p99(took_ms) == 4"));
+  for (int i = 0; i < 50'000; ++i) told.metric(1, "client_latency_ms", 900);
+  for (int i = 0; i < 999; ++i) told.metric(1, "client_latency_ms", 4);
+  EXPECT_TRUE(told.holds("p50(client_latency_ms) == 4"));
+  EXPECT_TRUE(told.holds("p99(client_latency_ms) == 4"));
 }
 
 TEST(Condition, OneTermCanBeComparedWithAnother) {
@@ -254,17 +255,18 @@ TEST(Condition, ForIsReadInEveryForm) {
 TEST(Condition, EitherSideTakesEveryTerm) {
   Told told;
   told.show(1, "leader", 2).show(2, "follower", 2).show(3, "follower", 1).ok(3).send("Vote").drop("loss");
-  told.metric(1, "lag", 4).metric(2, "won_total", 2).metric(1, "took_ms", 2).at(5ms);
+  told.metric(1, "lag", 4).metric(2, "consensus_leader_elections_total", 2).metric(1, "client_latency_ms", 2).at(5ms);
   // Each has a distinct value, smallest first.
-  const std::vector<std::string> terms{"dropped(loss)", "gained(won_total)", "ops ok", "lag of S1", "elapsed"};
+  const std::vector<std::string> terms{"dropped(loss)", "gained(consensus_leader_elections_total)", "ops ok", "lag of S1",
+                                       "elapsed"};
   for (std::size_t i = 0; i < terms.size(); ++i)
     for (std::size_t j = 0; j < terms.size(); ++j) {
       EXPECT_EQ(told.holds(terms[i] + " < " + terms[j]), i < j) << terms[i] << " < " << terms[j];
       EXPECT_EQ(told.holds(terms[i] + " == " + terms[j] + " for 1s"), i == j) << terms[i] << " == " << terms[j];
     }
-  for (const char* line :
-       {"count(leader) < count(follower)", "epoch of S3 < epoch of leader", "max(epoch) == epoch of S1",
-        "sent(Vote) == dropped(any)", "p50(took_ms) == p99(took_ms)", "sum(lag) == min(lag)", "ops unknown == ops failed"})
+  for (const char* line : {"count(leader) < count(follower)", "epoch of S3 < epoch of leader", "max(epoch) == epoch of S1",
+                           "sent(Vote) == dropped(any)", "p50(client_latency_ms) == p99(client_latency_ms)",
+                           "sum(lag) == min(lag)", "ops unknown == ops failed"})
     EXPECT_TRUE(told.holds(line)) << line;
 }
 

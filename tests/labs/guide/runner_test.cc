@@ -73,13 +73,13 @@ TEST(Progress, WhatHeldBeforeTheStepBeganDoesNotCount) {
 
 TEST(Progress, EventsBeforeTheStepBeganDoNotCount) {
   Told told;
-  told.ok(5).note("steps down").metric(1, "won_total", 3).send("Vote").drop("loss");
-  guide::Progress progress(
-      step_of({"ops ok >= 1", "heard /steps down/", "gained(won_total) >= 1", "sent(Vote) >= 1", "dropped(loss) >= 1"}),
-      told.facts);
+  told.ok(5).note("steps down").metric(1, "consensus_leader_elections_total", 3).send("Vote").drop("loss");
+  guide::Progress progress(step_of({"ops ok >= 1", "heard /steps down/", "gained(consensus_leader_elections_total) >= 1",
+                                    "sent(Vote) >= 1", "dropped(loss) >= 1"}),
+                           told.facts);
   EXPECT_FALSE(progress.update(told.facts));
   for (const auto& line : progress.lines()) EXPECT_FALSE(line.holds) << line.text;
-  told.ok().note("steps down").metric(1, "won_total", 4).send("Vote").drop("loss");
+  told.ok().note("steps down").metric(1, "consensus_leader_elections_total", 4).send("Vote").drop("loss");
   EXPECT_TRUE(progress.update(told.facts));
 }
 

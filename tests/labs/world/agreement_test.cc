@@ -77,7 +77,7 @@ using namespace std::chrono_literals;
 template <class Server>
 struct AnAgreement : testing::Test {
   static world::System three() {
-    static const world::KindOf<chronicle::Node<Server>> kind("chronicle", "Keeps what was said.");
+    static const world::KindOf<chronicle::Node<Server>> kind({.name = "chronicle"});
     world::System system;
     system.groups.push_back({"nodes", &kind, 3, {}, {{"snapshot_after", "10"}}});
     system.link.delay = 1ms;
@@ -123,7 +123,7 @@ TYPED_TEST(AnAgreement, GivesAllNodesTheSameStateThroughCrashesAndSnapshots) {
 }
 
 TEST(AgreementText, ShowsCommandsInTheirOwnersTextForm) {
-  const world::KindOf<chronicle::Node<raft::Server>> kind("chronicle", "");
+  const world::KindOf<chronicle::Node<raft::Server>> kind({.name = "chronicle"});
   const raft::AppendEntries message{1, 0, 0, 0, 0, {{1, chronicle::Said{"hello"}}}};
   const auto text = kind.message_text("order / AppendEntries", core::encode(message), {});
   ASSERT_TRUE(text);

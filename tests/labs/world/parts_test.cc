@@ -79,7 +79,7 @@ using record::EventKind;
 
 struct PartsInAWorld : testing::Test {
   static world::System three_towns() {
-    static const world::KindOf<town::Node> kind("town", "Has halls.");
+    static const world::KindOf<town::Node> kind({.name = "town"});
     world::System system;
     system.groups.push_back({"towns", &kind, 3, {}, {}});
     system.link.delay = 1ms;

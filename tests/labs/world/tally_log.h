@@ -45,7 +45,7 @@ struct Log : record::Listener {
 };
 
 inline const world::Kind& tally_kind() {
-  static const world::KindOf<tally::Node> kind("tally", "Counts.");
+  static const world::KindOf<tally::Node> kind({.name = "tally"});
   return kind;
 }
 

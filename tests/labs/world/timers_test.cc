@@ -63,7 +63,7 @@ using namespace std::chrono_literals;
 
 struct Timers : testing::Test {
   static world::System one() {
-    static const world::KindOf<alarms::Node> kind("alarms", "Rings.");
+    static const world::KindOf<alarms::Node> kind({.name = "alarms"});
     world::System system;
     system.groups.push_back({"clocks", &kind, 1, {}, {}});
     return system;

@@ -151,13 +151,13 @@ void Diagram::draw_offers(Draft& draft) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(6, 6));
   if (ImGui::BeginPopup(kOffers)) {
     bool any = false;
-    for (const auto& one : catalog::mechanisms()) {
+    for (const world::Kind* const offered : catalog::kinds_by_purpose()) {
       if (open_end_.box >= draft.spots.size()) break;
       const world::Kind& own = *draft.system.groups[open_end_.box].kind;
-      if (!(open_end_.out ? fits(own, *one.kind) : fits(*one.kind, own))) continue;
+      if (!(open_end_.out ? fits(own, *offered) : fits(*offered, own))) continue;
       any = true;
-      if (!menu_row(one.title, open_end_.out ? "callee" : "caller")) continue;
-      const std::size_t added = add_group(draft, *one.kind, open_end_.spot);
+      if (!menu_row(std::string(offered->descriptor.title), open_end_.out ? "callee" : "caller")) continue;
+      const std::size_t added = add_group(draft, *offered, open_end_.spot);
       open_end_.out ? connect(draft, open_end_.box, added) : connect(draft, added, open_end_.box);
       chosen = {added};
     }

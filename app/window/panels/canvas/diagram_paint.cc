@@ -77,7 +77,7 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
   const float count_room = count.empty() ? 0 : text_size(count, f.mono).x * std::max(1.0f, zoom_) + 6 * u;
   write(list, {left, least.y + 11 * u}, group.name, t.text, f.strong, room - count_room);
   write(list, {greatest.x - 14 * u, least.y + 12 * u}, count, t.muted, f.mono, room, 1);
-  write(list, {left, least.y + 33 * u}, catalog::mechanism_of(*group.kind).title, t.muted, f.small, room);
+  write(list, {left, least.y + 33 * u}, std::string(group.kind->descriptor.title), t.muted, f.small, room);
   if (zoom_ >= kAllLines) write(list, {left, least.y + 52 * u}, fact.words, fact.ink != 0 ? fact.ink : t.faint, f.small, room);
   probe("box:" + group.name, least, greatest);
   for (const bool out : {false, true}) {

@@ -118,8 +118,7 @@ Draft draft_of(const guide::Lab& lab, std::string title, std::uint64_t seed, wor
 }
 
 std::size_t add_group(Draft& draft, const world::Kind& kind, Spot spot) {
-  draft.system.groups.push_back(
-      {fresh_name(draft.system, kind.name), &kind, std::max<std::size_t>(1, catalog::mechanism_of(kind).nodes), {}, {}});
+  draft.system.groups.push_back({fresh_name(draft.system, kind.name), &kind, kind.descriptor.nodes, {}, {}});
   draft.spots.push_back(free_spot(draft.spots, spot));
   return draft.spots.size() - 1;
 }

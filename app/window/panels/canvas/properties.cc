@@ -51,14 +51,14 @@ void Properties::draw(Draft& draft, Diagram& diagram, const std::vector<guide::L
 
 void Properties::draw_group(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs, ActionQueue& actions) {
   const world::Kind& kind = *draft.system.groups[of_].kind;
-  text(catalog::mechanism_of(kind).title, theme().text, look().fonts.strong);
+  text(kind.descriptor.title, theme().text, look().fonts.strong);
   paragraph(kind.help);
   gap(8);
   ImGui::Indent(px(10));  // Margin for the changed-setting marks.
   draw_name(draft, of_);
   draw_settings(draft.system.groups[of_]);
   ImGui::Unindent(px(10));
-  if (const auto promises = catalog::promises_of(kind, draft.system.groups[of_].count); !promises.empty()) {
+  if (const auto promises = catalog::guarantees_of(kind, draft.system.groups[of_].count); !promises.empty()) {
     gap(14), section("Promises");
     for (const auto& one : promises) check_mark(one);
   }
@@ -127,17 +127,19 @@ void Properties::draw_partners(Draft& draft, Diagram& diagram) {
   section("Goes with");
   const float right = ImGui::GetCursorPosX() + ImGui::GetContentRegionAvail().x;
   std::size_t shown = 0;
-  for (const auto& one : catalog::mechanisms()) {
-    const bool asks = fits(own, *one.kind), asked = !asks && fits(*one.kind, own);
-    if (one.kind == &own || (!asks && !asked) || shown == kMostPartners) continue;
-    const float wide = text_size(one.title).x + ImGui::GetStyle().FramePadding.x * 2 + px(6);
+  for (const world::Kind* const offered : catalog::kinds_by_purpose()) {
+    const bool asks = fits(own, *offered), asked = !asks && fits(*offered, own);
+    if (offered == &own || (!asks && !asked) || shown == kMostPartners) continue;
+    const float wide = text_size(std::string(offered->descriptor.title)).x + ImGui::GetStyle().FramePadding.x * 2 + px(6);
     if (shown++ > 0) {
       ImGui::SameLine(0, px(6));
       if (ImGui::GetCursorPosX() + wide > right) ImGui::NewLine();
     }
-    if (!button(one.title, {}, asks ? "Add it as an upstream of this group." : "Add it as a caller of this group.")) continue;
+    if (!button(std::string(offered->descriptor.title), {},
+                asks ? "Add it as an upstream of this group." : "Add it as a caller of this group."))
+      continue;
     const Spot spot = draft.spots[which];
-    const std::size_t added = add_group(draft, *one.kind, {spot.x + (asks ? 1.0f : -1.0f) * (kBoxSize.x + 72), spot.y});
+    const std::size_t added = add_group(draft, *offered, {spot.x + (asks ? 1.0f : -1.0f) * (kBoxSize.x + 72), spot.y});
     asks ? connect(draft, which, added) : connect(draft, added, which);
     diagram.chosen = {added};
     return;

@@ -49,7 +49,6 @@ std::optional<Shelf::Taken> Shelf::draw(const std::vector<Draft>& drafts, const 
     if (auto one = item(title, help, what)) taken = one;
   };
   field("search mechanisms", search_, "Find a mechanism");
-  bool any = false;
   if (search_.empty()) {
     gap(6), section("Start from");
     for (const auto& one : catalog::templates()) offer(std::string(one.title), one.help, {nullptr, &one});
@@ -67,19 +66,19 @@ std::optional<Shelf::Taken> Shelf::draw(const std::vector<Draft>& drafts, const 
       ImGui::PopID();
     }
   }
-  for (const auto purpose :
-       {catalog::Purpose::traffic, catalog::Purpose::compute, catalog::Purpose::data, catalog::Purpose::messaging,
-        catalog::Purpose::streams, catalog::Purpose::coordination, catalog::Purpose::time}) {
-    bool begun = false;
-    for (const auto& one : catalog::mechanisms()) {
-      const bool found = contains(one.title, search_) || contains(one.kind->name, search_) || contains(one.kind->help, search_);
-      if (one.purpose != purpose || !found) continue;
-      if (!std::exchange(begun, true)) gap(8), section(core::name_of(purpose));
-      offer(one.title, one.kind->help, {one.kind});
-      any = true;
+  std::optional<core::Purpose> purpose;
+  for (const world::Kind* const kind : catalog::kinds_by_purpose()) {
+    const core::Descriptor& about = kind->descriptor;
+    const auto matches = [&](std::string_view text) { return contains(text, search_); };
+    if (std::ranges::none_of(std::array{about.title, about.name, about.summary, about.products}, matches)) continue;
+    if (std::exchange(purpose, about.purpose) != about.purpose) {
+      gap(8);
+      section(core::name_of(about.purpose));
     }
+    offer(std::string(about.title), kind->help + (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),
+          {kind});
   }
-  if (!any) muted("No mechanism matches.");
+  if (!purpose) muted("No mechanism matches.");
   return taken;
 }
 

@@ -30,16 +30,16 @@ std::string said_plainly(std::string why) {
 Trouble misfit_of(const world::System& system, std::size_t from, std::size_t to, const std::string& why) {
   const world::Kind &caller = *system.groups[from].kind, &called = *system.groups[to].kind;
   Trouble trouble{from, to, "These two cannot talk to each other", said_plainly(why), {}};
-  const auto purpose = catalog::mechanism_of(called).purpose;
-  for (const auto& one : catalog::mechanisms())
-    if (trouble.helps.empty() && one.kind->takes_operations == caller.takes_operations && fits_after({}, *one.kind, called))
-      trouble.helps.push_back({one.kind, true, "Add " + one.title});
+  const auto purpose = called.descriptor.purpose;
+  for (const world::Kind* const offered : catalog::kinds_by_purpose())
+    if (trouble.helps.empty() && offered->takes_operations == caller.takes_operations && fits_after({}, *offered, called))
+      trouble.helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
   // Prefer a kind with the same leader model, such as a Raft-based store for a Raft cluster.
   for (const bool alike : {true, false})
-    for (const auto& one : catalog::mechanisms())
-      if (trouble.helps.size() < kMostHelps && alike == (one.kind->leading_role == called.leading_role) &&
-          one.purpose == purpose && one.kind->awaits.empty() && fits_after({}, caller, *one.kind))
-        trouble.helps.push_back({one.kind, false, "Use a " + one.title});
+    for (const world::Kind* const offered : catalog::kinds_by_purpose())
+      if (trouble.helps.size() < kMostHelps && alike == (offered->leading_role == called.leading_role) &&
+          offered->descriptor.purpose == purpose && offered->awaits.empty() && fits_after({}, caller, *offered))
+        trouble.helps.push_back({offered, false, "Use a " + std::string(offered->descriptor.title)});
   return trouble;
 }
 
@@ -68,10 +68,10 @@ Trouble unconnected(const world::System& system, std::size_t which) {
                   "Drag from its right edge to the box that it should call, or add one.",
                   {}};
   for (const bool self_contained : {true, false})
-    for (const auto& one : catalog::mechanisms())
-      if (trouble.helps.size() < kMostHelps && fits_after({}, *group.kind, *one.kind) && one.kind != group.kind &&
-          self_contained == (!one.kind->needs_upstream && one.kind->awaits.empty()))
-        trouble.helps.push_back({one.kind, false, "Add " + one.title});
+    for (const world::Kind* const offered : catalog::kinds_by_purpose())
+      if (trouble.helps.size() < kMostHelps && fits_after({}, *group.kind, *offered) && offered != group.kind &&
+          self_contained == (!offered->needs_upstream && offered->awaits.empty()))
+        trouble.helps.push_back({offered, false, "Add " + std::string(offered->descriptor.title)});
   return trouble;
 }
 
@@ -107,9 +107,9 @@ std::vector<Trouble> troubles_of(const world::System& system) {
                       groups[to].name + " cannot start alone",
                       "It needs a " + awaited.name + " first, and nothing here sends one.",
                       {}};
-      for (const auto& one : catalog::mechanisms())
-        if (sends(*one.kind, awaited) && fits(*one.kind, *groups[to].kind))
-          trouble.helps.push_back({one.kind, true, "Add " + one.title});
+      for (const world::Kind* const offered : catalog::kinds_by_purpose())
+        if (sends(*offered, awaited) && fits(*offered, *groups[to].kind))
+          trouble.helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
       troubles.push_back(std::move(trouble));
     }
   for (std::size_t i = 0; i < groups.size(); ++i)

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "app/window/charts.h"
+#include "labs/catalog/metrics.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -50,13 +51,12 @@ const core::Metric* metric_in(const guide::Lab& lab, const Condition::Operand& o
   return nullptr;
 }
 
-// Its help says what 1 stands for: `1 if ...` or `1: ...`.
-bool is_flag(const core::Metric& metric) { return metric.help.starts_with("1 if ") || metric.help.starts_with("1: "); }
+bool is_flag(const core::Metric& metric) { return !metric.flag.empty(); }
 
 // The first clause of a metric's help: `requests waiting to be served`.
 std::string clause_of(const core::Metric& metric) {
+  if (is_flag(metric)) return "whether " + std::string(metric.flag);
   std::string words(metric.help);
-  if (is_flag(metric)) words = "whether" + words.substr(words[1] == ':' ? 2 : 4);
   if (const auto colon = words.find(": "); colon != words.npos && colon < words.find(' ')) words.erase(0, colon + 2);  // `SWIM: `
   for (const char* const end : {". ", ", ", ": ", "; ", " ("}) words.resize(std::min(words.size(), words.find(end)));
   if (words.ends_with('.')) words.pop_back();
@@ -95,7 +95,7 @@ std::string state_words(const core::Metric& metric, double value) {
 std::string value_words(const guide::Lab& lab, const Condition::Operand& o, double value) {
   const core::Metric* const metric = metric_in(lab, o);
   const std::string unit(metric != nullptr ? metric->unit : "");
-  if (o.term == Term::elapsed || unit == "ms" || o.what.ends_with("_ms"))
+  if (o.term == Term::elapsed || catalog::is_in_milliseconds(o.what))
     return duration_words(core::Duration(static_cast<std::int64_t>(std::clamp(value, -1e12, 1e12) * 1e6)));
   if (unit == "percent") return count_text(value) + " %";
   if (unit == "bytes") return bytes_text(value);
@@ -242,7 +242,7 @@ std::string condition_words(const guide::Lab& lab, const Condition& c) {
     case Condition::Kind::read:
       return "a client reads \"" + c.what + "\"";
     case Condition::Kind::violation:
-      return c.negated        ? "no promise is broken"
+      return c.negated        ? "no invariant is broken"
              : c.what.empty() ? "a promise is broken"
                               : "a promise is broken: \"" + c.what + "\"";
     case Condition::Kind::promise:

@@ -114,7 +114,7 @@ void Settings::draw_part(const View& view, const Part& part, const std::vector<V
     // Settings made by the lab are worth showing, but do not count as changed.
     const GroupValue now = group_value(info, values, part.nodes);
     changed += now.mixed || now.value != lab_value(part, info) ? 1 : 0;
-    if (all || plain < kAtFirst || now.changed) shown.push_back(&info);
+    if (all || plain < kAtFirst || now.changed || lab_value(part, info) != info.initial) shown.push_back(&info);
     else ++hidden;
     ++plain;
   }

@@ -180,7 +180,7 @@ struct NodeBuilder {
     const auto alike = group.roles.find(spell.role);
     const auto* const own_kind = catalog::find_kind(info.kind);
     const bool one_leads = own_kind != nullptr && !own_kind->leading_role.empty();
-    const bool usual = role.empty() || role == "follower" || role == "replica" || role == "backup" || role == "member" ||
+    const bool usual = role.empty() || (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
                        ((!one_leads || places.groups[site.group].nodes.size() > kFew) && alike != group.roles.end() &&
                         alike->second * 2 > places.groups[site.group].nodes.size());
     node.look = !spell.up                           ? Way::down

@@ -1,0 +1,16 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kBroadcast{
+    .name = "broadcast",
+    .title = "Broadcast",
+    .summary = "Broadcasts posts: best effort, reliable, FIFO, causal or in total order.",
+    .purpose = core::Purpose::coordination,
+    .nodes = 3,
+    .guarantees = {"No post is delivered twice"},
+};
+
+}  // namespace descriptors

@@ -1,0 +1,26 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kPbft{
+    .name = "pbft",
+    .title = "PBFT cluster",
+    .summary = "A replica of a key-value store that stays correct while some replicas lie.",
+    .products = "BFT-SMaRt",
+    .purpose = core::Purpose::data,
+    .nodes = 4,
+    .guarantees = {"Linearizable for each key", "Replicas that don't lie agree while fewer than a third of them lie"},
+    .usual_role = "backup",
+};
+
+inline constexpr core::Descriptor kPbftClient{
+    .name = "pbft-client",
+    .title = "PBFT clients",
+    .summary = "Clients of a key-value store on PBFT.",
+    .purpose = core::Purpose::traffic,
+    .nodes = 2,
+};
+
+}  // namespace descriptors

@@ -1,0 +1,36 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kRaft{
+    .name = "raft",
+    .title = "Raft cluster",
+    .summary = "A server of a Raft cluster that keeps a key-value store.",
+    .products = "etcd, Consul",
+    .purpose = core::Purpose::data,
+    .nodes = 5,
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+inline constexpr core::Descriptor kPaxos{
+    .name = "paxos",
+    .title = "Paxos cluster",
+    .summary = "A server of a Multi-Paxos cluster that keeps a key-value store.",
+    .products = "Chubby, Spanner",
+    .purpose = core::Purpose::data,
+    .nodes = 5,
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+inline constexpr core::Descriptor kKvClient{
+    .name = "kv-client",
+    .title = "Key-value clients",
+    .summary = "Clients of a key-value store on Raft or Paxos.",
+    .purpose = core::Purpose::traffic,
+};
+
+}  // namespace descriptors

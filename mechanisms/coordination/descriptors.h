@@ -1,0 +1,37 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kCoordination{
+    .name = "coordination",
+    .title = "Coordination service",
+    .summary = "A server of a coordination service on Raft, with a tree of small nodes, sessions and watches.",
+    .products = "ZooKeeper, etcd",
+    .purpose = core::Purpose::coordination,
+    .common = true,
+    .nodes = 3,
+    .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout", core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+inline constexpr core::Descriptor kCoordinationPaxos{
+    .name = "coordination-paxos",
+    .title = "Coordination service on Paxos",
+    .summary = "The same coordination service on Multi-Paxos.",
+    .products = "Chubby",
+    .purpose = core::Purpose::coordination,
+    .nodes = 3,
+    .guarantees = {core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+inline constexpr core::Descriptor kCoordinationClient{
+    .name = "coordination-client",
+    .title = "Coordination clients",
+    .summary = "Clients that use a coordination service as a key-value store.",
+    .purpose = core::Purpose::traffic,
+};
+
+}  // namespace descriptors

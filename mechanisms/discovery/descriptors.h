@@ -1,0 +1,16 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kRegistry{
+    .name = "registry",
+    .title = "Service registry",
+    .summary = "A service registry: tells callers which instances are healthy.",
+    .products = "Consul, Eureka",
+    .purpose = core::Purpose::coordination,
+    .guarantees = {"Only instances that pass their health checks are listed"},
+};
+
+}  // namespace descriptors

@@ -1,0 +1,24 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kProducer{
+    .name = "producer",
+    .title = "Producers",
+    .summary = "Sends messages to the brokers' log.",
+    .products = "Kafka",
+    .purpose = core::Purpose::messaging,
+};
+
+inline constexpr core::Descriptor kConsumer{
+    .name = "consumer",
+    .title = "Consumers",
+    .summary = "A member of a consumer group: reads its share of the partitions.",
+    .products = "Kafka",
+    .purpose = core::Purpose::messaging,
+    .nodes = 2,
+};
+
+}  // namespace descriptors

@@ -1,0 +1,24 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kTopicBroker{
+    .name = "topic-broker",
+    .title = "Topic broker",
+    .summary = "Publish and subscribe: copies each message to every subscription of its topic.",
+    .products = "MQTT, Mosquitto, Redis Pub/Sub",
+    .purpose = core::Purpose::messaging,
+    .guarantees = {"A durable subscriber gets every message, unless its backlog overflows"},
+};
+
+inline constexpr core::Descriptor kTopicClient{
+    .name = "topic-client",
+    .title = "Topic clients",
+    .summary = "Publishes to a topic broker, subscribes to its topics, or both.",
+    .purpose = core::Purpose::messaging,
+    .nodes = 2,
+};
+
+}  // namespace descriptors

@@ -1,0 +1,26 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kQueue{
+    .name = "queue",
+    .title = "Work queue",
+    .summary = "A work queue: every message is a job for one worker.",
+    .products = "SQS, RabbitMQ",
+    .purpose = core::Purpose::messaging,
+    .common = true,
+    .guarantees = {"Every job is done at least once, or ends up in the dead-letter queue"},
+};
+
+inline constexpr core::Descriptor kWorker{
+    .name = "worker",
+    .title = "Queue workers",
+    .summary = "Takes jobs from a work queue, one at a time.",
+    .purpose = core::Purpose::messaging,
+    .common = true,
+    .nodes = 2,
+};
+
+}  // namespace descriptors

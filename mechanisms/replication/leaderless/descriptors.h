@@ -1,0 +1,26 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kDynamo{
+    .name = "dynamo",
+    .title = "Dynamo cluster",
+    .summary = "A node of a Dynamo-style leaderless cluster.",
+    .products = "Cassandra, Riak",
+    .purpose = core::Purpose::data,
+    .nodes = 5,
+    .guarantees = {"With R + W > N, a read sees every acknowledged write",
+                   "No write replaces a value that its client has not read"},
+    .usual_role = "replica",
+};
+
+inline constexpr core::Descriptor kDynamoClient{
+    .name = "dynamo-client",
+    .title = "Dynamo clients",
+    .summary = "Clients of a leaderless cluster.",
+    .purpose = core::Purpose::traffic,
+};
+
+}  // namespace descriptors

@@ -1,0 +1,27 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kShard{
+    .name = "shard",
+    .title = "Sharded store",
+    .summary = "A node of a sharded store. It holds the shards that the placement driver assigns to it.",
+    .products = "Redis Cluster, Vitess, HBase",
+    .purpose = core::Purpose::data,
+    .nodes = 3,
+    .guarantees = {"Every key has one owner", "Linearizable for each key",
+                   "No acknowledged write is lost when shards split or move"},
+};
+
+inline constexpr core::Descriptor kPlacement{
+    .name = "placement",
+    .title = "Shard placement",
+    .summary = "Assigns shards to nodes, and orders splits, merges and moves.",
+    .products = "TiKV Placement Driver",
+    .purpose = core::Purpose::coordination,
+    .guarantees = {"Every key belongs to exactly one shard"},
+};
+
+}  // namespace descriptors

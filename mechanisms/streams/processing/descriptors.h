@@ -1,0 +1,33 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kStreamSource{
+    .name = "stream-source",
+    .title = "Event stream",
+    .summary = "One partition of a stream of events, which can be replayed.",
+    .purpose = core::Purpose::streams,
+    .nodes = 2,
+};
+
+inline constexpr core::Descriptor kStreamWorker{
+    .name = "stream-worker",
+    .title = "Stream workers",
+    .summary = "Reads from stream sources and aggregates its share of the keys in windows.",
+    .products = "Flink",
+    .purpose = core::Purpose::streams,
+    .nodes = 3,
+};
+
+inline constexpr core::Descriptor kStreamJob{
+    .name = "stream-job",
+    .title = "Stream job",
+    .summary = "Runs a query on stream workers, takes checkpoints and publishes the results.",
+    .products = "Flink",
+    .purpose = core::Purpose::streams,
+    .guarantees = {"With checkpoints, every event that is not late counts exactly once"},
+};
+
+}  // namespace descriptors

@@ -1,0 +1,25 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kNtpServer{
+    .name = "ntp-server",
+    .title = "NTP server",
+    .summary = "An NTP server. Its local clock is the time reference.",
+    .products = "ntpd, chrony",
+    .purpose = core::Purpose::time,
+    .nodes = 3,
+};
+
+inline constexpr core::Descriptor kNtpClient{
+    .name = "ntp-client",
+    .title = "NTP client",
+    .summary = "Synchronizes its clock with NTP servers.",
+    .products = "ntpd, chrony",
+    .purpose = core::Purpose::time,
+    .guarantees = {"The clock stays within its reported error bound", "The clock never runs backwards"},
+};
+
+}  // namespace descriptors

@@ -1,0 +1,19 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kSpanner{
+    .name = "spanner",
+    .title = "Spanner database",
+    .summary = "A database over many Raft or Paxos groups, whose timestamps come from clocks with a known error.",
+    .products = "Spanner, CockroachDB",
+    .purpose = core::Purpose::data,
+    .nodes = 3,
+    .guarantees = {"Strictly serializable, as long as every clock stays within its error bound",
+                   "No committed transaction is lost", core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+}  // namespace descriptors
