@@ -44,7 +44,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (FAULTLINE_SANITIZE OR CMAKE_CXX_COM
   add_compile_options(-Wno-maybe-uninitialized)
 endif()
 # Code that runs once per event needs -O2. The rest of labs/ and app/ (COLD) compiles in three quarters of the time with -O1
-# and, as `faultline bench` shows, runs just as fast. -Og would save another quarter, but a world would run at half speed.
+# and, as tests/bench/run shows, runs just as fast. -Og would save another quarter, but a world would run at half speed.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(COLD $<$<CONFIG:Release>:-O1>)
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
@@ -71,55 +71,7 @@ pkg_check_modules(IMGUI REQUIRED IMPORTED_TARGET imgui)
 find_file(INTER Inter-Regular.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
 find_file(INTER_STRONG Inter-SemiBold.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
 find_file(MONO JetBrainsMono-Regular.ttf PATHS /usr/share/fonts/truetype/jetbrains-mono REQUIRED)
-configure_file(app/window/fonts.S.in fonts.S @ONLY)
-
-file(GLOB_RECURSE MECHANISMS_SOURCES CONFIGURE_DEPENDS mechanisms/*.cc)
-add_library(mechanisms STATIC ${MECHANISMS_SOURCES})
-target_include_directories(mechanisms PUBLIC ${CMAKE_SOURCE_DIR})
-target_precompile_headers(mechanisms PRIVATE <algorithm> <functional> <map> <string> <vector> <mechanisms/core/codec.h>
-                          <mechanisms/core/settings.h> <mechanisms/core/step.h>)
-
-file(GLOB_RECURSE LABS_SOURCES CONFIGURE_DEPENDS labs/*.cc)
-set(HOT_SOURCES ${LABS_SOURCES})
-list(FILTER HOT_SOURCES INCLUDE REGEX "/labs/(world|record|timeline|charts)/[a-z_]+\\.cc$")
-list(REMOVE_ITEM LABS_SOURCES ${HOT_SOURCES})
-add_library(hot OBJECT ${HOT_SOURCES})
-target_link_libraries(hot PRIVATE mechanisms SQLite::SQLite3)
-# Embed the lab files in the program. This needs a separate script, because CMake lists split at semicolons.
-file(GLOB LAB_FILES CONFIGURE_DEPENDS labs/catalog/*.md)
-add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/lab_files.cc
-  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_SOURCE_DIR}/labs/catalog -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc
-          -P ${CMAKE_SOURCE_DIR}/labs/catalog/embed.cmake
-  DEPENDS ${LAB_FILES} labs/catalog/embed.cmake)
-add_library(labs STATIC ${LABS_SOURCES} $<TARGET_OBJECTS:hot> ${CMAKE_BINARY_DIR}/lab_files.cc)
-target_compile_options(labs PRIVATE ${COLD})
-# Asio 1.22 picks its allocator from a standard library macro whose visibility depends on include order. Fix the choice so that
-# all files agree.
-target_compile_definitions(labs PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
-target_link_libraries(labs PUBLIC mechanisms SQLite::SQLite3 Threads::Threads)
-target_precompile_headers(labs PRIVATE <algorithm> <functional> <map> <memory> <string> <vector>
-                          <labs/timeline/timeline.h>)
-
-# The whole program except main(), so that the tests can call it.
-file(GLOB_RECURSE APP_SOURCES CONFIGURE_DEPENDS app/*.cc)
-list(FILTER APP_SOURCES EXCLUDE REGEX "/app/main\\.cc$")
-# The benchmark baseline must be fast.
-set(BENCH_SOURCES ${APP_SOURCES})
-list(FILTER BENCH_SOURCES INCLUDE REGEX "/app/bench/")
-list(REMOVE_ITEM APP_SOURCES ${BENCH_SOURCES})
-add_library(bench OBJECT ${BENCH_SOURCES})
-add_library(app STATIC ${APP_SOURCES} $<TARGET_OBJECTS:bench> ${CMAKE_BINARY_DIR}/fonts.S)
-target_compile_definitions(app PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
-# determinism/compare.sh compiles this code but never runs it.
-target_compile_options(app PRIVATE ${COLD} $<$<CONFIG:None>:-O0>)
-# Suppress warnings from third-party headers.
-target_include_directories(app SYSTEM PUBLIC ${IMGUI_INCLUDE_DIRS})
-# The headers shared by all panels take two thirds of a panel's compile time.
-target_precompile_headers(app PRIVATE <algorithm> <functional> <map> <memory> <string> <thread> <vector> <imgui.h>
-                          <app/window/view.h>)
-foreach(target bench app)
-  target_link_libraries(${target} PUBLIC labs nlohmann_json::nlohmann_json PkgConfig::IMGUI Freetype::Freetype glfw GL)
-endforeach()
+configure_file(app/window/platform/fonts.S.in fonts.S @ONLY)
 
 # Release presets (CMAKE_UNITY_BUILD) compile the files of a folder together, in order and up to 24 per unit, which takes less
 # than half the time. File-scope names must therefore be unique within a folder. The other builds check that each file compiles on
@@ -129,8 +81,8 @@ function(unite target)
   list(FILTER sources INCLUDE REGEX "^/")   # Exclude the objects of other targets.
   foreach(source ${sources})
     file(RELATIVE_PATH path ${CMAKE_SOURCE_DIR} ${source})
-    # Each kinds file takes as long to compile as a whole folder.
-    if(path MATCHES "^labs/catalog/kinds/" OR (FAULTLINE_APART AND path MATCHES "${FAULTLINE_APART}"))
+    # A family's list of kinds takes as long to compile as a whole folder.
+    if(path MATCHES "^labs/families/[a-z]+/[a-z]+\\.cc$" OR (FAULTLINE_APART AND path MATCHES "${FAULTLINE_APART}"))
       set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
     elseif(path MATCHES "^(.*)/[a-z0-9_]+\\.cc$")
       set(folder ${CMAKE_MATCH_1})
@@ -142,12 +94,95 @@ function(unite target)
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
 endfunction()
-foreach(target mechanisms hot labs bench app)
+include_directories(${CMAKE_SOURCE_DIR})
+set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
+set(CMAKE_LINK_DEPENDS_NO_SHARED ON)  # A change inside the engine does not link its users again.
+# Code for a shared library, as fast as in a program: nothing may replace its functions at run time.
+set(SHARED_CODE -fPIC -fno-semantic-interposition -fvisibility-inlines-hidden)
+set(SHARED_LINK LINKER:-Bsymbolic-functions $<$<NOT:$<BOOL:${FAULTLINE_SANITIZE}>>:LINKER:--no-undefined>)
+
+# Each folder of mechanisms is a static library: mechanisms/consensus/raft is `mechanisms.consensus.raft`.
+file(GLOB_RECURSE folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} mechanisms/*.cc)
+list(TRANSFORM folders REPLACE "/[^/]*$" "")
+list(PREPEND folders mechanisms/core)  # The others use its precompiled header.
+list(REMOVE_DUPLICATES folders)
+list(TRANSFORM folders REPLACE "/" "." OUTPUT_VARIABLE MECHANISMS)
+foreach(folder target IN ZIP_LISTS folders MECHANISMS)
+  file(GLOB sources ${folder}/*.cc)
+  add_library(${target} STATIC ${sources})
+  target_compile_options(${target} PRIVATE ${SHARED_CODE} -fvisibility=hidden)
+  unite(${target})
+  if(target STREQUAL "mechanisms.core")
+    target_precompile_headers(${target} PRIVATE <algorithm> <functional> <map> <string> <vector> <mechanisms/core/codec.h>
+                              <mechanisms/core/settings.h> <mechanisms/core/step.h>)
+  else()
+    target_precompile_headers(${target} REUSE_FROM mechanisms.core)
+  endif()
+endforeach()
+
+# link_mechanisms(TARGET SCOPE FOLDER..): links to those folders of mechanisms/ and to the folders below them. `serving/.` is only
+# the folder itself.
+function(link_mechanisms target scope)
+  set(patterns core interfaces ${ARGN})
+  list(TRANSFORM patterns REPLACE "/\\.$" "$")
+  list(TRANSFORM patterns REPLACE "/" "[.]")
+  list(JOIN patterns "|" pattern)
+  set(used ${MECHANISMS})
+  list(FILTER used INCLUDE REGEX "^mechanisms[.](${pattern})")
+  list(JOIN used "," used)
+  target_link_libraries(${target} ${scope} "$<LINK_GROUP:RESCAN,${used}>")
+endfunction()
+
+# The engine: all of labs/ but the families and the gateways, which it loads when they are needed. It links to no family.
+file(GLOB_RECURSE ENGINE_SOURCES CONFIGURE_DEPENDS labs/engine/*.cc labs/analysis/*.cc labs/guide/*.cc labs/output/*.cc)
+set(HOT_SOURCES ${ENGINE_SOURCES})
+list(FILTER HOT_SOURCES INCLUDE REGEX "/labs/(engine/(world|record|timeline)|output/charts)/[a-z_]+\\.cc$")
+list(REMOVE_ITEM ENGINE_SOURCES ${HOT_SOURCES})
+add_library(hot OBJECT ${HOT_SOURCES})
+target_compile_options(hot PRIVATE ${SHARED_CODE})
+target_link_libraries(hot PRIVATE SQLite::SQLite3)
+# Embed the lab files in the program. This needs a separate script, because CMake lists split at semicolons.
+file(GLOB_RECURSE LAB_FILES CONFIGURE_DEPENDS labs/course/*)
+add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/lab_files.cc
+  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_SOURCE_DIR}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc
+          -P ${CMAKE_SOURCE_DIR}/labs/engine/catalog/embed.cmake
+  DEPENDS ${LAB_FILES} labs/engine/catalog/embed.cmake)
+add_library(engine SHARED ${ENGINE_SOURCES} ${CMAKE_SOURCE_DIR}/labs/gateways/gateways.cc $<TARGET_OBJECTS:hot>
+            ${CMAKE_BINARY_DIR}/lab_files.cc)
+set_target_properties(engine PROPERTIES OUTPUT_NAME faultline)
+target_compile_options(engine PRIVATE ${COLD} ${SHARED_CODE})
+target_link_options(engine PRIVATE ${SHARED_LINK})
+# Asio 1.22 picks its allocator from a standard library macro whose visibility depends on include order. Fix the choice so that
+# all files agree.
+target_compile_definitions(engine PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
+target_link_libraries(engine PUBLIC SQLite::SQLite3 Threads::Threads PRIVATE ${CMAKE_DL_LIBS})
+link_mechanisms(engine PRIVATE)
+target_precompile_headers(engine PRIVATE <algorithm> <functional> <map> <memory> <string> <vector>
+                          <labs/engine/timeline/timeline.h>)
+
+# The whole program except main(), so that the tests can call it.
+file(GLOB_RECURSE APP_SOURCES CONFIGURE_DEPENDS app/*.cc)
+list(FILTER APP_SOURCES EXCLUDE REGEX "/app/main\\.cc$")
+add_library(app STATIC ${APP_SOURCES} ${CMAKE_BINARY_DIR}/fonts.S)
+target_compile_definitions(app PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
+# determinism/compare.sh compiles this code but never runs it.
+target_compile_options(app PRIVATE ${COLD} $<$<CONFIG:None>:-O0>)
+# Suppress warnings from third-party headers.
+target_include_directories(app SYSTEM PUBLIC ${IMGUI_INCLUDE_DIRS})
+# The headers shared by all panels take two thirds of a panel's compile time.
+target_precompile_headers(app PRIVATE <algorithm> <functional> <map> <memory> <string> <thread> <vector> <imgui.h>
+                          <app/window/shell/view.h>)
+target_link_libraries(app PUBLIC engine nlohmann_json::nlohmann_json PkgConfig::IMGUI Freetype::Freetype glfw GL)
+foreach(target hot engine app)
   unite(${target})
 endforeach()
 
 add_executable(faultline app/main.cc)
 target_link_libraries(faultline PRIVATE app)
+link_mechanisms(faultline PRIVATE)
+
+include(GNUInstallDirs)
+add_subdirectory(labs/families)
 include(assets/desktop/package.cmake)
 
 if(FAULTLINE_TESTS)

@@ -126,14 +126,23 @@ run_apt() {
   return "${PIPESTATUS[0]}"
 }
 
+# locked COMMAND..: runs it while no other build uses this folder.
+locked() {
+  mkdir -p build || exit 1
+  {
+    flock -n 9 || { say "Waiting for another build in this folder..." && flock 9; }
+    "$@"
+  } 9>build/lock
+}
+
 # configure NAME=VALUE..: runs CMake unless the build folder already has these options.
-configure() {
+configure() { locked configure_now "$@"; }
+configure_now() {
   local option made=1
   for option in "$@"; do
     grep -qs "^${option%%=*}:[A-Z]*=${option#*=}$" build/CMakeCache.txt || made=
   done
   [ -n "$made" ] && [ -f build/build.ninja ] && return
-  mkdir -p build || exit 1
   cmake --preset release "${@/#/-D}" >build/configure.log 2>&1 || {
     tail -n 20 build/configure.log >&2
     give_up "CMake could not configure the build. If this folder was moved, or the system upgraded, remove $PWD/build and try again."
@@ -153,7 +162,8 @@ compile_jobs() {
 }
 
 # build TARGET..: silent when there is nothing to do. An interrupted build resumes on the next call.
-build() {
+build() { locked build_now "$@"; }
+build_now() {
   local began=$SECONDS log=build/build.log status
   : >"$log" || exit 1
   NINJA_STATUS='[%f/%t] ' cmake --build build --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(compile_jobs)}" --target "$@" 2>&1 | {
@@ -174,4 +184,13 @@ build() {
     give_up "The compiler ran out of memory. Close other programs, or compile one file at a time: CMAKE_BUILD_PARALLEL_LEVEL=1 $0"
   grep -q 'No space left' "$log" && give_up "The disk is full. The build needs about 500 MB in $PWD/build, and 2 GB with the tests."
   give_up "The build failed. The full log is in $PWD/$log; run this again to resume."
+}
+
+# Removes the libraries whose sources have changed, so that the program has them built again when it needs them.
+remove_stale_libraries() {
+  local name
+  echo 'include build.ninja' >build/dry-run.ninja  # With build.ninja itself, a dry run ends at the check for new files.
+  for name in $(ninja -C build -f dry-run.ninja -n libraries 2>/dev/null | sed -n 's/.* Publishing //p'); do
+    rm -f "build/lib/families/$name.so"
+  done
 }

@@ -1,11 +1,10 @@
-# One test program for each folder, named after it: tests/labs/check becomes labs_check_test. tests/run builds the programs that
+# One test program for each folder, named after it: tests/labs/analysis/check becomes labs_analysis_check_test. tests/run builds the programs that
 # it needs and runs them with test_runner. CTest sees each program outside of system/ as one test.
 find_package(GTest REQUIRED)
 find_package(EXPAT REQUIRED)
 
 # With -O0, tests take longer to compile, and run up to ten times slower. determinism/compare.sh compiles them but never runs them.
 add_compile_options(${COLD} $<$<CONFIG:None>:-O0>)
-include_directories(${CMAKE_SOURCE_DIR})
 
 file(GLOB sources CONFIGURE_DEPENDS runner/*.cc)
 add_executable(test_runner ${sources})
@@ -26,9 +25,11 @@ function(test_layer layer)
                             <string> <thread> <vector> ${ARG_HEADERS})
 endfunction()
 test_layer(plain)
+add_library(mechanisms INTERFACE)
+link_mechanisms(mechanisms INTERFACE .)
 test_layer(mechanisms LIBRARIES mechanisms rapidcheck HEADERS <mechanisms/core/codec.h> <mechanisms/core/step.h>)
-test_layer(labs LIBRARIES labs rapidcheck nlohmann_json::nlohmann_json EXPAT::EXPAT HEADERS <labs/session/session.h>)
-test_layer(app LIBRARIES app HEADERS <imgui.h> <app/window/view.h>)
+test_layer(labs LIBRARIES engine gateways mechanisms rapidcheck nlohmann_json::nlohmann_json EXPAT::EXPAT HEADERS <labs/engine/session/session.h>)
+test_layer(app LIBRARIES app gateways mechanisms HEADERS <imgui.h> <app/window/shell/view.h>)
 
 function(test_program folder layer)
   string(REPLACE "/" "_" name ${folder}_test)
@@ -53,7 +54,7 @@ endfunction()
 function(test_programs_below parent)
   file(GLOB_RECURSE tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${parent}/*_test.cc)
   list(FILTER tests INCLUDE REGEX "/.*/")
-  list(TRANSFORM tests REPLACE "^([^/]+/[^/]+)/.*$" "\\1")
+  list(TRANSFORM tests REPLACE "^((labs/(engine|analysis|output)|[^/]+)/[^/]+)/.*$" "\\1")
   list(REMOVE_DUPLICATES tests)
   foreach(folder ${tests})
     test_program(${folder} ${ARGN})
@@ -70,6 +71,8 @@ test_program(lint plain)
 test_program(scripts plain)
 test_programs_below(system app RUNS_FAULTLINE)
 
+target_sources(app_window_test PRIVATE bench/flood.cc)  # For TopologyCost.
+set_target_properties(labs_engine_catalog_test PROPERTIES LINK_DEPENDS $<TARGET_FILE:faultline>)  # It reads the program's symbols.
 set_target_properties(hostile_test PROPERTIES UNITY_BUILD OFF)
 set_source_files_properties(system/screen/drop_source.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # X11 defines too many macros.
 
@@ -79,6 +82,15 @@ target_link_libraries(sample_cases PRIVATE plain_layer)
 target_precompile_headers(sample_cases REUSE_FROM plain_layer)
 add_dependencies(scripts_test sample_cases test_runner)
 
+# The benchmarks, each with its baseline: tests/bench/run. A baseline must be fast.
+file(GLOB sources CONFIGURE_DEPENDS bench/*.cc)
+add_executable(bench EXCLUDE_FROM_ALL ${sources} support/paths.cc)
+target_compile_options(bench PRIVATE $<$<CONFIG:Release>:-O2>)
+target_link_libraries(bench PRIVATE app gateways mechanisms)
+add_dependencies(bench faultline libraries)
+unite(bench)
+
 # Built by two compilers, for Determinism.SameBytesUnderTwoCompilers.
 add_executable(digests EXCLUDE_FROM_ALL determinism/digests.cc)
-target_link_libraries(digests PRIVATE labs)
+target_link_libraries(digests PRIVATE engine mechanisms)
+add_dependencies(digests libraries)

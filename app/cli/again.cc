@@ -4,18 +4,18 @@
 
 #include "app/cli/cli.h"
 #include "app/cli/interruptible.h"
-#include "app/cli/progress.h"
+#include "app/cli/text/progress.h"
 #include "app/version.h"
-#include "labs/check/history.h"
-#include "labs/compare/decided.h"
-#include "labs/compare/what_if.h"
-#include "labs/record/open_run.h"
+#include "labs/analysis/check/history.h"
+#include "labs/analysis/compare/decided.h"
+#include "labs/analysis/compare/what_if.h"
+#include "labs/engine/catalog/runs.h"
 #include "mechanisms/core/codec.h"
 
 namespace cli {
 
 replay::Recipe recipe_in(const std::string& path) {
-  replay::Recipe recipe = replay::recipe_of(*record::open_run(path));
+  replay::Recipe recipe = replay::recipe_of(*catalog::open_run(path));
   recipe.header.program = app::program_version();
   return recipe;
 }

@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "labs/replay/recipe.h"
+#include "labs/engine/replay/recipe.h"
 
 namespace cli {
 

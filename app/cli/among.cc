@@ -1,18 +1,18 @@
 // `faultline among RUN`: ranks a run among other seeds with the same lab, settings and commands.
-#include "labs/compare/among.h"
+#include "labs/analysis/compare/among.h"
 
 #include <cstdio>
 #include <iostream>
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
-#include "labs/compare/table.h"
-#include "labs/sweep/grid.h"
-#include "labs/sweep/summary.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
+#include "labs/analysis/compare/table.h"
+#include "labs/analysis/sweep/grid.h"
+#include "labs/analysis/sweep/summary.h"
 
 namespace cli {
 namespace {

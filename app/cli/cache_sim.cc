@@ -9,8 +9,8 @@
 #include <unordered_set>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/table.h"
 #include "app/cli/trace.h"
 #include "mechanisms/caching/policies/cache.h"
 #include "mechanisms/core/text.h"

@@ -8,13 +8,13 @@
 #include <nlohmann/json.hpp>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "labs/check/isolation/isolation.h"
-#include "labs/check/messages/messages.h"
-#include "labs/check/object.h"
-#include "labs/check/promise.h"
-#include "labs/check/read_history.h"
-#include "labs/record/open_run.h"
+#include "app/cli/text/plain.h"
+#include "labs/analysis/check/isolation/isolation.h"
+#include "labs/analysis/check/messages/messages.h"
+#include "labs/analysis/check/object.h"
+#include "labs/analysis/check/promise.h"
+#include "labs/analysis/check/read_history.h"
+#include "labs/engine/catalog/runs.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -33,7 +33,7 @@ check::History history_of(const std::string& path) {
   if (std::filesystem::is_directory(path, ignored)) throw check::BadHistory("it is a folder");
   if (::access(path.c_str(), R_OK) != 0) throw check::BadHistory("it cannot be read");
   if (!record::is_run_file(path)) return check::read_history_file(path);
-  const auto run = record::open_run(path);
+  const auto run = catalog::open_run(path);
   // A missing write would make a correct read look wrong.
   for (const record::Gap& gap : run->gaps())
     if (run->size() > 0 && gap.last < run->at(run->size() - 1).event.id)
@@ -78,9 +78,9 @@ const char* word(Answer answer) { return answer == Answer::kept ? "kept" : answe
 
 // Unknown or inapplicable fields are omitted.
 Json json_of(const check::Operation& o) {
-  Json json{{"id", o.id}, {"process", o.process}, {"function", o.function}, {"key", o.key}};
-  if (o.function == "cas") json["expected"] = o.expected;
-  if (!check::is_read(o) && o.function != "delete") json["value"] = o.value;
+  Json json{{"id", o.id}, {"process", o.process}, {"function", core::text(o.function)}, {"key", o.key}};
+  if (o.function == core::Function::cas) json["expected"] = o.expected;
+  if (!check::is_read(o) && o.function != core::Function::del) json["value"] = o.value;
   json["outcome"] = core::text(o.outcome);
   if (check::is_read(o) && o.outcome == core::Outcome::ok && o.result_known) {
     json["result"] = o.result ? Json(*o.result) : Json();

@@ -97,12 +97,6 @@ struct ShotArguments {
 };
 int shot(const ShotArguments& arguments);
 
-struct BenchArguments {
-  std::string name;
-  bool json = false;
-};
-int bench(const BenchArguments& arguments);
-
 struct CacheSimArguments {
   std::string path, policies = "all", sizes;
   bool json = false;
@@ -162,6 +156,11 @@ struct AmongArguments {
   unsigned jobs = 0;
 };
 int among(const AmongArguments& arguments);
+
+struct NewFamilyArguments {
+  std::string name;
+};
+int new_family(const NewFamilyArguments& arguments);
 
 // Prints `faultline: WHY` on one line and returns the code.
 int fail(int code, const std::string& why);

@@ -3,12 +3,12 @@
 #include <nlohmann/json.hpp>
 
 #include "app/cli/cli.h"
-#include "app/cli/comparison_text.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/table.h"
-#include "labs/compare/seeds.h"
-#include "labs/record/open_run.h"
+#include "app/cli/text/comparison_text.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/table.h"
+#include "labs/analysis/compare/seeds.h"
+#include "labs/engine/record/open_run.h"
 #include "mechanisms/core/codec.h"
 
 namespace cli {

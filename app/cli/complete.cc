@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <iostream>
 
-#include "app/bench/bench.h"
 #include "app/cli/cli.h"
 #include "app/cli/usage.h"
-#include "labs/catalog/fuzz_targets.h"
-#include "labs/catalog/kinds.h"
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/fuzz_targets.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/libraries.h"
 #include "labs/gateways/gateways.h"
 
 namespace cli {
@@ -67,6 +67,15 @@ void complete_setting(const Completion& out, const std::string& lab) {
   }
 }
 
+void complete_flaw(const Completion& out, const std::string& target) {
+  try {
+    if (const auto* mechanism = catalog::find_fuzz_target(target))
+      for (const auto& flaw : mechanism->flaws) out.add(flaw);
+  } catch (const catalog::NotReady&) {
+    // Completion never builds a family.
+  }
+}
+
 // `target`: the subcommand's first argument. It determines a lab's settings or a mechanism's flaws.
 void complete_option_value(const Completion& out, const OptionUsage& option, const std::string& target) {
   for (const auto& choice : option.choices) out.add(choice);
@@ -76,9 +85,7 @@ void complete_option_value(const Completion& out, const OptionUsage& option, con
   if (option.value == "THEME") out.add_files("toml");
   if (option.value == "GATEWAY")
     for (const auto& protocol : gateways::protocols()) out.add(protocol.name);
-  if (option.value == "FLAW")
-    if (const auto* mechanism = catalog::find_fuzz_target(target))
-      for (const auto& flaw : mechanism->flaws) out.add(flaw);
+  if (option.value == "FLAW") complete_flaw(out, target);
 }
 
 void complete_argument(const Completion& out, const std::string& name) {
@@ -89,9 +96,7 @@ void complete_argument(const Completion& out, const std::string& name) {
   if (name == "history" || name == "trace") out.add_files();
   if (name == "folders") out.add_files("/");
   if (name == "mechanism")
-    for (const auto& mechanism : catalog::fuzz_targets()) out.add(mechanism.name);
-  if (name == "name")
-    for (const auto& benchmark : bench::all()) out.add(benchmark.name);
+    for (const std::string& target : catalog::fuzz_target_names()) out.add(target);
 }
 
 const OptionUsage* find_option(const CommandUsage& command, const std::string& name) {

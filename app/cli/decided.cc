@@ -1,5 +1,5 @@
 // `faultline decided RUN`: finds the point after which a run's failure was inevitable, whatever the seed.
-#include "labs/compare/decided.h"
+#include "labs/analysis/compare/decided.h"
 
 #include <cstdio>
 #include <iostream>
@@ -7,10 +7,10 @@
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
 
 namespace cli {
 namespace {

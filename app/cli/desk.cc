@@ -4,10 +4,10 @@
 #include <iterator>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/table.h"
-#include "labs/catalog/desk/anomalies.h"
-#include "labs/check/isolation/isolation.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/table.h"
+#include "labs/analysis/check/isolation/isolation.h"
+#include "labs/analysis/desk/anomalies.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {

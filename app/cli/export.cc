@@ -3,11 +3,11 @@
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/table.h"
-#include "labs/exports/exports.h"
-#include "labs/record/open_run.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/table.h"
+#include "labs/engine/catalog/runs.h"
+#include "labs/output/exports/exports.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -21,7 +21,7 @@ int export_run(const ExportArguments& a) {
   request.progress = progress_line();
   return with_run_file(a.path, [&] {
     try {
-      const auto recording = record::open_run(a.path);
+      const auto recording = catalog::open_run(a.path);
       if (a.format == kPicture) return export_picture(a, recording);
       const auto written = exports::write(*recording, request);
       std::cout << grouped(written.events) << (written.events == 1 ? " event" : " events") << " written to " << plain_line(a.out)

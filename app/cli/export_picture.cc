@@ -3,10 +3,10 @@
 #include <iostream>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/window/off_screen.h"
-#include "labs/exports/output.h"
-#include "labs/exports/svg.h"
+#include "app/cli/text/plain.h"
+#include "app/window/platform/off_screen.h"
+#include "labs/output/exports/output.h"
+#include "labs/output/exports/svg.h"
 
 namespace cli {
 namespace {

@@ -1,5 +1,5 @@
 // `faultline fuzz MECHANISM`: exit 1 when a seed fails. A failure is shrunk to a short script, printed, and saved.
-#include "labs/check/fuzz.h"
+#include "labs/analysis/fuzz/fuzz.h"
 
 #include <unistd.h>
 
@@ -12,14 +12,14 @@
 #include <sstream>
 
 #include "app/cli/cli.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
 #include "app/version.h"
-#include "labs/catalog/fuzz_targets.h"
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/fuzz_targets.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/run_file.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
-#include "labs/record/run_file.h"
-#include "labs/world/simulated.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -156,8 +156,7 @@ Tally search(const check::FuzzTarget& target, std::uint64_t first, std::uint64_t
 int fuzz(const FuzzArguments& a) {
   const check::FuzzTarget* target = catalog::find_fuzz_target(a.mechanism);
   if (target == nullptr) {
-    std::vector<std::string> known;
-    for (const auto& one : catalog::fuzz_targets()) known.push_back(one.name);
+    const std::vector<std::string> known = catalog::fuzz_target_names();
     const std::string near = core::nearest(a.mechanism, known);
     return fail(kUsage, "unknown mechanism `" + a.mechanism + "` to fuzz" +
                             (near.empty() ? "; available: " + listed(known) : ", did you mean `" + near + "`?"));

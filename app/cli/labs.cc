@@ -1,12 +1,12 @@
 // `faultline labs` lists the labs, and `faultline explain` defines terms.
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 
 #include <algorithm>
 #include <iostream>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/table.h"
 #include "labs/guide/course.h"
 #include "mechanisms/core/text.h"
 
@@ -15,7 +15,7 @@ namespace {
 
 std::vector<guide::Lab> all_labs() {
   std::vector<guide::Lab> all;
-  for (const auto& file : catalog::lab_files()) all.push_back(catalog::load_lab(std::string(file.name)));
+  for (const auto& file : catalog::lab_files()) all.push_back(guide::read_outline(std::string(file.name), file.text).lab);
   return all;
 }
 

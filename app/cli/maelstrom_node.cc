@@ -11,9 +11,10 @@
 
 #include "app/cli/cli.h"
 #include "app/cli/interruptible.h"
-#include "app/cli/plain.h"
-#include "labs/catalog/labs.h"
-#include "labs/gateways/maelstrom_works.h"
+#include "app/cli/text/plain.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/libraries.h"
+#include "labs/gateways/maelstrom/maelstrom_works.h"
 #include "mechanisms/core/check.h"
 
 namespace cli {
@@ -68,8 +69,9 @@ int maelstrom_node(const MaelstromNodeArguments& a) {
   std::random_device chance;
   const std::uint64_t high = chance(), low = chance();
   try {
-    gateways::MaelstromNode node(gateways::maelstrom_work(a.mechanism, a.settings, catalog::all_kinds(), high << 32 | low));
-    return serve(node);
+    const auto make = catalog::entry_point<decltype(gateways::faultline_maelstrom_node)>("gateways", "faultline_maelstrom_node");
+    const std::unique_ptr<gateways::MaelstromNode> node(make(a.mechanism, a.settings, catalog::all_kinds(), high << 32 | low));
+    return serve(*node);
   } catch (const guide::BadLab& bad) { return fail(kUsage, bad.what()); } catch (const core::CheckFailed& bug) {
     return fail(kBroken, std::string("the node crashed: ") + bug.what());
   }

@@ -2,11 +2,11 @@
 #include <iostream>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/sweep_table.h"
-#include "app/cli/table.h"
-#include "labs/catalog/labs.h"
-#include "labs/record/run_file.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/sweep_table.h"
+#include "app/cli/text/table.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/run_file.h"
 
 namespace cli {
 namespace {

@@ -1,15 +1,15 @@
 // `faultline replay RUN`: re-runs a recorded run from its file and reports whether every event is identical.
-#include "labs/replay/replay.h"
+#include "labs/engine/replay/replay.h"
 
 #include <iostream>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
 #include "app/version.h"
-#include "labs/record/open_run.h"
+#include "labs/engine/catalog/runs.h"
 
 namespace cli {
 namespace {
@@ -31,7 +31,7 @@ void print_parting(const record::RunHeader& header, const replay::Result& result
 
 int replay_run(const ReplayArguments& a) {
   try {
-    const auto recording = record::open_run(a.path);
+    const auto recording = catalog::open_run(a.path);
     const auto& header = recording->header();
     std::cout << origin(header) << std::flush;
     const replay::Result result = replay::replay(*recording, progress_line());

@@ -8,11 +8,11 @@
 #include <thread>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
+#include "app/cli/text/plain.h"
 #include "app/version.h"
-#include "app/window/off_screen.h"
-#include "app/window/opening.h"
-#include "labs/catalog/labs.h"
+#include "app/window/platform/off_screen.h"
+#include "app/window/shell/opening.h"
+#include "labs/engine/catalog/labs.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {

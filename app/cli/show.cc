@@ -5,13 +5,13 @@
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
-#include "app/window/charts.h"
-#include "app/window/decode.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "labs/engine/catalog/runs.h"
 #include "labs/guide/facts.h"
-#include "labs/record/open_run.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -83,7 +83,7 @@ void print_run(const record::Recording& recording, const std::string& path) {
 
 int show(const ShowArguments& a) {
   return with_run_file(a.path, [&] {
-    const auto recording = record::open_run(a.path);
+    const auto recording = catalog::open_run(a.path);
     if (a.lab) std::cout << plain(recording->header().lab_text);
     else print_run(*recording, a.path);
     return kValid;

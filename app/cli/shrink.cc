@@ -1,18 +1,18 @@
 // `faultline shrink RUN`: reduces a run's commands to a short script that reproduces its violation. Exit 0: found; 2: there was
 // no violation, or it does not reproduce.
-#include "labs/compare/shrink.h"
+#include "labs/analysis/compare/shrink.h"
 
 #include <fstream>
 #include <iostream>
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
-#include "labs/record/run_file.h"
-#include "labs/replay/make.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
+#include "labs/engine/record/run_file.h"
+#include "labs/engine/replay/make.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {

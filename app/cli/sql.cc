@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "app/cli/cli.h"
-#include "app/cli/plain.h"
-#include "app/cli/table.h"
-#include "labs/exports/texts.h"
-#include "labs/record/open_run.h"
-#include "labs/sql/cells.h"
-#include "labs/sql/query.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/table.h"
+#include "labs/analysis/sql/cells.h"
+#include "labs/analysis/sql/query.h"
+#include "labs/engine/catalog/runs.h"
+#include "labs/output/exports/texts.h"
 
 namespace cli {
 namespace {
@@ -131,7 +131,7 @@ std::string sql_guide() {
 int sql(const SqlArguments& a) {
   if (a.csv && a.json) return fail(kUsage, "--csv and --json cannot be combined");
   try {
-    const auto recording = record::open_run(a.path);
+    const auto recording = catalog::open_run(a.path);
     if (a.question.find_first_not_of(" \t\r\n;") == std::string::npos) std::cout << sql_guide();
     else answer(*recording, a);
     return kValid;

@@ -1,6 +1,6 @@
 // `faultline sweep LAB`: runs a grid of settings over many seeds on all cores. Results go to a folder from which an interrupted
 // sweep resumes. Exit 0 means that every run completed; the table shows their outcomes.
-#include "labs/sweep/sweep.h"
+#include "labs/analysis/sweep/sweep.h"
 
 #include <unistd.h>
 
@@ -11,13 +11,13 @@
 
 #include "app/cli/cli.h"
 #include "app/cli/interruptible.h"
-#include "app/cli/plain.h"
-#include "app/cli/summary.h"
-#include "app/cli/sweep_table.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/sweep_table.h"
+#include "app/cli/text/table.h"
 #include "app/version.h"
-#include "labs/catalog/labs.h"
-#include "labs/record/run_file.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/run_file.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {

@@ -5,12 +5,12 @@
 
 #include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/comparison_text.h"
-#include "app/cli/plain.h"
-#include "app/cli/progress.h"
-#include "labs/compare/what_if.h"
-#include "labs/record/open_run.h"
-#include "labs/replay/make.h"
+#include "app/cli/text/comparison_text.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/progress.h"
+#include "labs/analysis/compare/what_if.h"
+#include "labs/engine/catalog/runs.h"
+#include "labs/engine/replay/make.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -33,7 +33,7 @@ compare::WhatIf what_if_of(const WhatIfArguments& a) {
 }
 
 int whatif_checked(const WhatIfArguments& a) {
-  const auto recorded = record::open_run(a.path);
+  const auto recorded = catalog::open_run(a.path);
   const compare::Changed change = compare::changed(recipe_in(a.path), what_if_of(a));
   const auto line = interruptible_line();
   const auto part_of = [&](double from, double share) {

@@ -1,4 +1,4 @@
-// Reads and compares runs (labs/compare) on a background thread, with progress and cancellation. Partial results are published
+// Reads and compares runs (labs/analysis/compare) on a background thread, with progress and cancellation. Partial results are published
 // atomically.
 #pragma once
 #include <atomic>
@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "labs/compare/compared.h"
+#include "labs/analysis/compare/compared.h"
 
 namespace library {
 
@@ -36,7 +36,7 @@ class Comparison {
   };
   std::optional<Work> work() const;          // Empty once done or cancelled.
   void cancel();                             // Keeps the partial results.
-  void align(const std::string& alignment);  // See labs/compare/align.h.
+  void align(const std::string& alignment);  // See labs/analysis/compare/align.h.
   void set_baseline(std::size_t which);
   void wait();  // Blocks until done; for tests.
 

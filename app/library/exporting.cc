@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "labs/record/open_run.h"
+#include "labs/engine/catalog/runs.h"
 #include "mechanisms/core/codec.h"
 
 namespace library {
@@ -48,7 +48,7 @@ Exporting::Done Exporting::write() {
     done.trouble = job_.to_path + " already exists.", done.exists = true;
     return done;
   }
-  const auto run = job_.run ? job_.run : record::open_run(job_.from_path, &cancelled_);
+  const auto run = job_.run ? job_.run : catalog::open_run(job_.from_path, &cancelled_);
   exports::Request request{job_.format, job_.to_path, job_.force, job_.range};
   request.metric = job_.metric;
   request.progress = [&](double part) {

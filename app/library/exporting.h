@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-#include "labs/exports/exports.h"
+#include "labs/output/exports/exports.h"
 
 namespace library {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "app/library/atomic_file.h"
-#include "labs/record/run_store.h"
+#include "labs/engine/record/run_store.h"
 
 namespace library {
 

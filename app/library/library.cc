@@ -19,8 +19,8 @@
 #include "app/library/json_forms.h"
 #include "app/library/run_folder.h"
 #include "app/library/unnamed_runs.h"
-#include "labs/record/open_run.h"
-#include "labs/session/session.h"
+#include "labs/engine/record/open_run.h"
+#include "labs/engine/session/session.h"
 
 namespace library {
 namespace {

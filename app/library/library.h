@@ -85,7 +85,7 @@ struct Preferences {
   bool slow_down = true;                                  // Automatically, at decisive moments.
   std::uint64_t run_limit = 0;                            // Maximum bytes per run file; 0: unlimited.
   std::uint64_t unnamed_limit = 2'000'000'000;            // Maximum bytes for all unnamed runs; 0: unlimited.
-  std::map<std::string, std::vector<std::string>> plots;  // Which plots a lab shows: see panels/plots.h.
+  std::map<std::string, std::vector<std::string>> plots;  // Which plots a lab shows: see panels/plots/plots.h.
   LastLook last;
   std::string report_seen;  // The newest dismissed crash report: see crash_report.h.
   bool operator==(const Preferences&) const = default;

@@ -12,7 +12,7 @@
 #include <filesystem>
 
 #include "app/library/atomic_file.h"
-#include "labs/record/open_run.h"
+#include "labs/engine/record/open_run.h"
 
 namespace library {
 namespace {

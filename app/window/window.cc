@@ -11,10 +11,10 @@
 #include "app/crash_report.h"
 #include "app/library/atomic_file.h"
 #include "app/version.h"
-#include "app/window/host.h"
-#include "app/window/look.h"
-#include "app/window/shell.h"
-#include "app/window/state_file.h"
+#include "app/window/platform/host.h"
+#include "app/window/platform/state_file.h"
+#include "app/window/shell/shell.h"
+#include "app/window/widgets/look.h"
 
 namespace window {
 namespace {
@@ -92,6 +92,7 @@ class Loop {
     out.full_screen = [this](bool on) { host_.full_screen(on); };
     out.program = app::program_version();
     out.folders = library::standard_folders();
+    out.build_command = library::build_command();
     return out;
   }
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Run files: SQLite databases whose application_id is "Fltl" (labs/record/run_file.h). -->
+<!-- Run files: SQLite databases whose application_id is "Fltl" (labs/engine/record/run_file.h). -->
 <mime-info xmlns="http://www.freedesktop.org/standards/shared-mime-info">
   <mime-type type="application/x-faultline-run">
     <comment>Faultline run</comment>

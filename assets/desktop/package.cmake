@@ -1,10 +1,11 @@
 # `cmake --install build` puts the program where desktops, shells and `man` look for it. `cpack --config build/CPackConfig.cmake`
-# makes a Debian package of the same files, for the Debian release it runs on.
-include(GNUInstallDirs)
+# makes a Debian package of the same files, for the Debian release it runs on. Both need the target `libraries`: run app/build first.
 set(desktop ${CMAKE_CURRENT_LIST_DIR})
 set(share ${CMAKE_INSTALL_DATADIR})
 
+set_target_properties(faultline PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/faultline")
 install(TARGETS faultline)
+install(TARGETS engine DESTINATION lib/faultline)
 install(FILES ${desktop}/faultline.desktop DESTINATION ${share}/applications)
 install(FILES ${desktop}/faultline-mime.xml DESTINATION ${share}/mime/packages RENAME faultline.xml)
 install(FILES ${desktop}/faultline.svg DESTINATION ${share}/icons/hicolor/scalable/apps)
@@ -52,5 +53,6 @@ set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXE
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION education)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "g++, cmake, ninja-build, libgtest-dev")  # For `faultline new-family`.
 set(CPACK_PRE_BUILD_SCRIPTS ${desktop}/debian.cmake)
 include(CPack)

@@ -5,7 +5,7 @@
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
-#include "labs/gateways/as_transaction.h"
+#include "labs/gateways/resp/as_transaction.h"
 #include "mechanisms/core/codec.h"
 
 namespace gateways {
@@ -16,7 +16,8 @@ ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node, std
       sizes_(std::move(sizes)),
       name_(node == core::kNobody ? "nobody" : world.nodes()[node - 1].name) {
   if (node != core::kNobody)
-    for (const std::string_view word : names(clients::Function{})) {
+    for (std::size_t i = 0; i < core::kStoreFunctionCount; ++i) {
+      const std::string_view word = core::name_of(static_cast<core::Function>(i));
       // Nodes list what they support as admin commands: `cas K FROM TO`.
       const auto& tells = world.kind(node).admin_commands;
       can_.push_back(std::any_of(tells.begin(), tells.end(),
@@ -30,11 +31,11 @@ ClusterClient::~ClusterClient() {
   *here_ = false;
 }
 
-bool ClusterClient::can(clients::Function function) const {
-  return understands(function) || (understands(clients::Function::txn) && as_transaction({function, "", "", ""}));
+bool ClusterClient::can(core::Function function) const {
+  return understands(function) || (understands(core::Function::txn) && as_transaction({function, "", "", ""}));
 }
 
-bool ClusterClient::understands(clients::Function function) const {
+bool ClusterClient::understands(core::Function function) const {
   const auto which = static_cast<std::size_t>(function);
   return which < can_.size() && can_[which];
 }
@@ -63,8 +64,8 @@ void ClusterClient::after(core::Duration time, std::function<void()> then) {
 
 void ClusterClient::note_sizes(Waiting& one) {
   const clients::KvOperation& what = one.what;
-  if (what.function != clients::Function::get) {
-    const std::size_t before = what.function == clients::Function::append ? sizes_->of(what.key) : 0;
+  if (what.function != core::Function::get) {
+    const std::size_t before = what.function == core::Function::append ? sizes_->of(what.key) : 0;
     return sizes_->note_at_least(what.key, before + what.value.size());
   }
   one.then = [this, key = what.key, then = std::move(one.then)](const Answer& got) {
@@ -83,7 +84,7 @@ void ClusterClient::begin(Waiting one) {
   if (possible && !understands(function)) {
     one.what = *as_transaction(one.what);
     one.then = [function, then = std::move(one.then)](Answer answer) {
-      answer.value = function == clients::Function::get && answer.value ? value_read(*answer.value) : std::nullopt;
+      answer.value = function == core::Function::get && answer.value ? value_read(*answer.value) : std::nullopt;
       then(answer);
     };
   }

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "labs/engine/world/loopback/loopback.h"
 #include "labs/gateways/value_sizes.h"
-#include "labs/world/loopback/loopback.h"
 #include "mechanisms/core/operation.h"
 
 namespace gateways {
@@ -50,7 +50,7 @@ class ClusterClient final : public record::Listener {
   // For a source with one operation at a time.
   void ask(clients::KvOperation what, Then then) { ask(now(), std::move(what), std::move(then)); }
   void after(core::Duration time, std::function<void()> then);
-  bool can(clients::Function function) const;  // Whether the store supports this, if necessary as a transaction.
+  bool can(core::Function function) const;  // Whether the store supports this, if necessary as a transaction.
   // How large a value a read of this key will probably return.
   std::size_t size_of(std::string_view key) const { return sizes_->of(key); }
   core::NodeId node() const { return node_; }
@@ -66,7 +66,7 @@ class ClusterClient final : public record::Listener {
     clients::KvOperation what;
     Then then;
   };
-  bool understands(clients::Function function) const;
+  bool understands(core::Function function) const;
   void note_sizes(Waiting& one);
   void begin(Waiting one);
   void end(std::uint64_t operation, Answer answer);

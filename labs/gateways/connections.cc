@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
+#include "labs/engine/world/loopback/trouble.h"
 #include "labs/gateways/bulk_window.h"
-#include "labs/world/loopback/trouble.h"
 
 namespace gateways {
 namespace {
@@ -29,6 +29,7 @@ constexpr std::size_t kReadAtOnce = 16 * 1024;  // As Redis.
 constexpr int kSendBuffer = 64 * 1024;          // The system's default grows to megabytes for a client that does not read.
 constexpr std::size_t kAlways = 4 * 1024;       // A client that uses no more than this is served however little memory is left.
 constexpr std::size_t kKept = 4 * 1024;         // What a buffer may keep beyond its needs.
+constexpr auto kTurn = std::chrono::microseconds(20);  // How long one client's requests are read while others wait for a turn.
 constexpr auto kLookAgain = std::chrono::milliseconds(10);
 
 // Each client needs one descriptor. With too few descriptors, fewer clients are accepted.
@@ -75,6 +76,8 @@ struct Connections::Inside : std::enable_shared_from_this<Inside> {
   bool gateway_has_room(const Reservation& one) const {
     return one.reply == 0 || unsent <= kSendBuffer || unsent + reserved + one.reply <= limits.memory / 4;
   }
+  void wait_for_turn(std::shared_ptr<Client> client);
+  void next_turn();
   void forget_waits(const Client* of);
   void grant_soon();
   void grant();
@@ -95,8 +98,9 @@ struct Connections::Inside : std::enable_shared_from_this<Inside> {
   std::size_t unsent = 0;                            // Those of replies that are ready.
   std::size_t reserved = 0;
   BulkWindow window;
-  std::list<Reservation> waiting;  // For room, oldest first.
-  bool granting = false;           // grant() is scheduled.
+  std::list<Reservation> waiting;             // For room, oldest first.
+  std::deque<std::shared_ptr<Client>> turns;  // Clients with more requests than one turn takes.
+  bool granting = false;                      // grant() is scheduled.
   std::uint64_t came = 0, turned_away = 0, cut_off = 0;
   bool over = false;
 };
@@ -203,6 +207,10 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
     if (begin_of_request_) begin_of_request_ = wrote_;
   }
   std::size_t taken() const { return taken_; }
+  void take_turn() {
+    waits_for_turn_ = false;
+    go_on();
+  }
   void go_on_if_stopped() {
     if (stopped_) go_on();
   }
@@ -282,10 +290,18 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   }
 
   void go_on() {
-    if (gone_) return;
+    const auto inside = inside_.lock();
+    if (gone_ || !inside) return;
+    if (waits_for_turn_) return write();
     taking_ = true;
     std::size_t taken = 0;
+    const auto turn_ends = Clock::now() + (inside->turns.empty() ? 50 * kTurn : kTurn);
     while (!hanging_up_ && taken < in_.size() && !busy() && !squeezed()) {
+      if (taken > 0 && Clock::now() > turn_ends) {
+        waits_for_turn_ = true;
+        inside->wait_for_turn(shared_from_this());
+        break;
+      }
       const std::size_t more = conversation_->take(std::string_view(in_).substr(taken));
       partial_ = more == 0;
       if (partial_) break;
@@ -297,13 +313,11 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
     weigh();
     if (in_.empty()) begin_of_request_.reset();
     else if (taken > 0 || !begin_of_request_) begin_of_request_ = Clock::now();
-    const auto inside = inside_.lock();
-    if (!inside) return;
     // Requests queued behind the client's open ones do not count as stalling, but a partial request does. Waiting for memory also
     // times out, since the client may have left, which is noticed only on the next read.
     if (busy() || !(partial_ || squeezed())) begin_of_request_.reset();
     if (in_.size() > inside->limits.request) return ++inside->cut_off, leave();
-    stopped_ = busy() || squeezed();
+    stopped_ = waits_for_turn_ || busy() || squeezed();
     if (squeezed()) inside->look_again();
     write();
     end_if_done();
@@ -354,7 +368,8 @@ class Connections::Inside::Client final : public Line, public std::enable_shared
   std::optional<Clock::time_point> begin_of_request_;  // Since when a partial request has been waiting.
   bool reading_ = false, writing_ = false, taking_ = false;
   bool partial_ = false;  // The input starts with a partial request.
-  bool stopped_ = false;  // Reading is paused: the client is busy or squeezed.
+  bool stopped_ = false;  // Reading is paused: the client is busy or squeezed, or waits for its turn.
+  bool waits_for_turn_ = false;
   bool hanging_up_ = false, gone_ = false;
 };
 
@@ -431,6 +446,21 @@ void Connections::Inside::make_room() {
   }
 }
 
+void Connections::Inside::wait_for_turn(std::shared_ptr<Client> client) {
+  turns.push_back(std::move(client));
+  if (turns.size() == 1) next_turn();
+}
+
+// One turn for each round of the loop, so that a client with a single request waits for one turn, and not for all.
+void Connections::Inside::next_turn() {
+  asio::post(acceptor.get_executor(), [self = shared_from_this()] {
+    if (self->over) return;
+    self->turns.front()->take_turn();
+    self->turns.pop_front();
+    if (!self->turns.empty()) self->next_turn();
+  });
+}
+
 // Frees the requests of a client that has left. Their entries stay, because grant() may be walking the list.
 void Connections::Inside::forget_waits(const Client* of) {
   for (Reservation& one : waiting)
@@ -503,6 +533,7 @@ void Connections::Inside::close() {
     client->leave();
   }
   waiting.clear();
+  turns.clear();
   ended.clear();
   meet = nullptr;
 }

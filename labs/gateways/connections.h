@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/world/system.h"
+#include "labs/engine/world/system.h"
 
 namespace asio {
 class io_context;

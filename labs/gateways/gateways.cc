@@ -2,14 +2,7 @@
 
 #include <algorithm>
 
-#include "labs/gateways/dns.h"
-#include "labs/gateways/http.h"
-#include "labs/gateways/kafka.h"
-#include "labs/gateways/memcached.h"
-#include "labs/gateways/metrics.h"
-#include "labs/gateways/mqtt.h"
-#include "labs/gateways/resp.h"
-#include "labs/gateways/zookeeper.h"
+#include "labs/engine/catalog/libraries.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways {
@@ -21,19 +14,24 @@ std::string names_of_protocols() {
   return all;
 }
 
+auto load_gateways() {
+  try {
+    return catalog::entry_point<decltype(faultline_open_gateway)>("gateways", "faultline_open_gateway");
+  } catch (const catalog::NotReady& error) { throw world::BadCommand(error.what()); }
+}
+
 }  // namespace
 
 const std::vector<Protocol>& protocols() {
   static const std::vector<Protocol> all{
-      {"resp", "The Redis protocol, for redis-cli, redis-benchmark and other Redis clients", open_resp},
-      {"http", "HTTP: every key is a resource, for curl, wrk and browsers", open_http},
-      {"memcached", "The memcached text protocol, for any memcached client", open_memcached},
-      {"kafka", "The Kafka protocol, for kcat, in front of a replicated log", open_kafka},
-      {"mqtt", "MQTT 3.1.1, for mosquitto_pub and mosquitto_sub, in front of a topic broker", open_mqtt},
-      {"zookeeper", "The ZooKeeper protocol, for zkCli.sh, kazoo and Curator, in front of a coordination service",
-       open_zookeeper},
-      {"metrics", "A page of all metrics, for Prometheus to scrape", open_metrics, false},
-      {"dns", "DNS, for dig: the instances that a registry lists", open_dns, false},
+      {"resp", "The Redis protocol, for redis-cli, redis-benchmark and other Redis clients"},
+      {"http", "HTTP: every key is a resource, for curl, wrk and browsers"},
+      {"memcached", "The memcached text protocol, for any memcached client"},
+      {"kafka", "The Kafka protocol, for kcat, in front of a replicated log"},
+      {"mqtt", "MQTT 3.1.1, for mosquitto_pub and mosquitto_sub, in front of a topic broker"},
+      {"zookeeper", "The ZooKeeper protocol, for zkCli.sh, kazoo and Curator, in front of a coordination service"},
+      {"metrics", "A page of all metrics, for Prometheus to scrape", false},
+      {"dns", "DNS, for dig: the instances that a registry lists", false},
   };
   return all;
 }
@@ -82,9 +80,11 @@ Seen Gateways::open(const Request& request) {
   const auto protocol = std::find_if(all.begin(), all.end(), [&](const Protocol& one) { return one.name == request.protocol; });
   if (protocol == all.end())
     throw world::BadCommand("there is no gateway `" + request.protocol + "`; available: " + names_of_protocols());
+  const auto open_gateway = load_gateways();
   for (core::NodeId node = protocol->asks ? client(request.node) : core::kNobody;;) {
     try {
-      open_.push_back({request.protocol, protocol->open({world_, node, *this, sizes_}, request.port, limits_)});
+      std::unique_ptr<Gateway> gateway(open_gateway(request.protocol, {world_, node, *this, sizes_}, request.port, limits_));
+      open_.push_back({request.protocol, std::move(gateway)});
       return seen(open_.back());
     } catch (const world::BadCommand&) {
       // Not every client node suits this protocol. If none was named, try the next one.

@@ -2,7 +2,7 @@
 // world. They bind to 127.0.0.1, and open only on request. Incoming requests become operations of one of the world's client nodes
 // (cluster_client.h), and are recorded, checked and affected by faults like any others.
 //
-// To add a protocol, add one file here and one line to the list in gateways.cc.
+// To add a protocol, add a folder here, and a line to gateways.cc and to open.cc.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -57,10 +57,13 @@ class Gateway {
 struct Protocol {
   std::string name;  // "resp"
   std::string help;  // "The Redis protocol, for redis-cli, redis-benchmark and other Redis clients"
-  std::unique_ptr<Gateway> (*open)(const House& house, std::uint16_t port, const Limits& limits);  // Throws world::Trouble.
   bool asks = true;  // False: it needs no client node.
 };
 const std::vector<Protocol>& protocols();
+
+// The entry to the library of gateways; the engine itself has only gateways.cc. The caller owns the result. Throws world::Trouble.
+extern "C" Gateway* faultline_open_gateway(std::string_view protocol, const House& house, std::uint16_t port,
+                                           const Limits& limits);
 
 // The open gateways of one world. It must not outlive the world.
 class Gateways {

@@ -6,7 +6,7 @@
 namespace gateways {
 namespace {
 
-using clients::Function;
+using core::Function;
 using core::Outcome;
 using Kind = KeyCommand::Kind;
 

@@ -50,7 +50,7 @@ inline bool found_nothing(const Answer& deleted) { return deleted.outcome == cor
 class KeyCommands {
  public:
   explicit KeyCommands(ClusterClient& asker)
-      : cluster_(asker), swaps_(asker.can(clients::Function::cas) && asker.can(clients::Function::create)) {}
+      : cluster_(asker), swaps_(asker.can(core::Function::cas) && asker.can(core::Function::create)) {}
 
   // Commands for the same key run in order; commands for different keys run concurrently.
   void give(const std::string& key, KeyCommand command);

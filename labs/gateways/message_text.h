@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "labs/gateways/http_words.h"
+#include "labs/gateways/http/http_words.h"
 
 namespace gateways {
 

@@ -2,7 +2,7 @@
 
 namespace gateways {
 
-constexpr std::size_t kPageBytes = 64 * 1024;
+constexpr std::size_t kFeedBytes = 64 * 1024;
 
 TopicAccess::TopicAccess(Gateway& gateway) : relay(gateway) {
   if (!Relay::carries(gateway.house, core::type_id<pubsub::Publish>))
@@ -47,7 +47,7 @@ void TopicFeed::change(pubsub::Filters add, std::vector<std::string> remove,
 void TopicFeed::fetch() {
   if (line_->closing()) return;
   if (line_->backed_up()) return fetch_later();
-  if (next_bytes_ > 0) return fetch_large(std::max(std::exchange(next_bytes_, 0), kPageBytes));
+  if (next_bytes_ > 0) return fetch_large(std::max(std::exchange(next_bytes_, 0), kFeedBytes));
   relay_.call<pubsub::Publications>(pubsub::NextMessages{0, name_, acknowledged(), 1000, kSmall, true},
                                     [weak = weak_from_this()](const pubsub::Publications* reply) {
                                       if (const auto self = weak.lock()) self->forward(reply, Reply(self->line_));

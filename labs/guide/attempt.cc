@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/catalog/metrics.h"
+#include "labs/engine/catalog/metrics.h"
 #include "labs/guide/rules.h"
 #include "mechanisms/core/text.h"
 

@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include "labs/engine/world/command.h"
 #include "labs/guide/condition.h"
-#include "labs/world/command.h"
 
 namespace guide {
 

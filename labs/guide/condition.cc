@@ -51,8 +51,7 @@ std::size_t read_operand(std::span<const std::string> words, std::string_view li
     return 1;
   }
   if (words[0] == "ops" && words.size() > 1) {
-    core::Outcome outcome{};
-    if (!core::parse(words[1], outcome)) fail(line, number, "expected ops ok, ops failed or ops unknown");
+    if (!core::parse(words[1], o.outcome)) fail(line, number, "expected ops ok, ops failed or ops unknown");
     o.term = Measure::ops;
     o.what = words[1];
     return 2;
@@ -138,9 +137,7 @@ bool value_of(const Condition::Operand& o, const Facts& facts, double& value) {
       value = static_cast<double>(facts.elapsed().count()) / 1e6;
       return true;
     case Measure::ops: {
-      core::Outcome outcome{};
-      core::parse(o.what, outcome);
-      value = static_cast<double>(facts.operations(outcome));
+      value = static_cast<double>(facts.operations(o.outcome));
       return true;
     }
     case Measure::max_epoch:

@@ -24,7 +24,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/check/promise.h"
+#include "labs/analysis/check/promise.h"
 #include "labs/guide/facts.h"
 
 namespace guide {
@@ -36,9 +36,10 @@ struct Condition {
   // One side of a comparison.
   struct Operand {
     Term term{};
-    std::string what;  // The metric, role, message, reason or outcome.
-    std::string node;  // METRIC of NODE
-    double value = 0;  // For a number. Durations are in ms.
+    std::string what;         // The metric, role, message, reason or outcome.
+    std::string node;         // METRIC of NODE
+    double value = 0;         // For a number. Durations are in ms.
+    core::Outcome outcome{};  // For ops.
   };
 
   std::string text;  // As it was written.

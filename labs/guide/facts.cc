@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "labs/catalog/metrics.h"
+#include "labs/engine/catalog/metrics.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 
@@ -83,6 +83,7 @@ void Facts::on_event(const record::Event& e, core::BytesView body) {
     }
     case EventKind::timer:
     case EventKind::persist:
+    case EventKind::fact:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "labs/check/history.h"
-#include "labs/record/event.h"
+#include "labs/analysis/check/history.h"
+#include "labs/engine/record/event.h"
 
 namespace guide {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "labs/catalog/metrics.h"
+#include "labs/engine/catalog/metrics.h"
 
 namespace guide {
 namespace {

@@ -1,4 +1,4 @@
-// The glossary: every term that the labs use, in a sentence or two. Written as a page (labs/catalog/glossary.md):
+// The glossary: every term that the labs use, in a sentence or two. Written as a page (labs/course/glossary.md):
 //
 //   ## Quorum (quorums)      the term, and its other forms
 //   What it means. See `quorum-table`.     the lab that demonstrates it, if any

@@ -48,7 +48,8 @@ void trim_lines(std::string& text) {
 // The parser's state.
 struct Reading {
   Lab lab;
-  const Kinds& kinds;
+  const Kinds* kinds = nullptr;  // Null for an outline.
+  std::vector<std::string> kind_names{};
   Moment moment{};
   bool has_lab = false, has_system = false;
   int without_line = 0;
@@ -213,7 +214,8 @@ void read_block(const Block& block, Reading& reading) {
   if (block.info == "lab" && top) return read_lab_block(block.text, block.first_line, reading);
   if (block.info == "system" && top) {
     if (std::exchange(reading.has_system, true)) fail(fence, "there is a second system block");
-    lab.system = read_system(block.text, reading.kinds, block.first_line);
+    if (reading.kinds == nullptr) reading.kind_names = read_kind_names(block.text, block.first_line);
+    else lab.system = read_system(block.text, *reading.kinds, block.first_line);
     return;
   }
   if (!top && std::find(in_step.begin(), in_step.end(), block.info) != in_step.end()) {
@@ -296,16 +298,7 @@ void check_without(const Reading& reading) {
   }
 }
 
-}  // namespace
-
-bool checks_promises(const Lab& lab) {
-  return std::any_of(lab.steps.begin(), lab.steps.end(), [](const LabStep& step) {
-    return std::any_of(step.until.begin(), step.until.end(),
-                       [](const Condition& one) { return one.kind == Condition::Kind::promise; });
-  });
-}
-
-Lab read_lab(std::string name, std::string_view text, const Kinds& kinds) {
+Reading parse_lab(std::string name, std::string_view text, const Kinds* kinds) {
   if (text.size() > kMaxFile) throw BadLab("a lab file can be at most 1 MiB");
   if (text.find('\0') != std::string_view::npos) throw BadLab("this is not a text file");
   Reading reading{{}, kinds};
@@ -330,10 +323,30 @@ Lab read_lab(std::string name, std::string_view text, const Kinds& kinds) {
     for (std::string* const words : {&step.act, &step.watch, &step.explain}) trim_lines(*words);
   if (lab.title.empty()) fail(1, "a lab must begin with its title, `# ...`");
   if (!reading.has_system) fail(lines.number, "the file ends without a system block");
+  for (Challenge& challenge : lab.challenges) trim_lines(challenge.prose);
+  return reading;
+}
+
+}  // namespace
+
+bool checks_promises(const Lab& lab) {
+  return std::any_of(lab.steps.begin(), lab.steps.end(), [](const LabStep& step) {
+    return std::any_of(step.until.begin(), step.until.end(),
+                       [](const Condition& one) { return one.kind == Condition::Kind::promise; });
+  });
+}
+
+Lab read_lab(std::string name, std::string_view text, const Kinds& kinds) {
+  Reading reading = parse_lab(std::move(name), text, &kinds);
   check_without(reading);
-  for (Challenge& challenge : lab.challenges) trim_lines(challenge.prose), check_challenge(lab, challenge);
-  check_names(lab);
+  for (const Challenge& challenge : reading.lab.challenges) check_challenge(reading.lab, challenge);
+  check_names(reading.lab);
   return std::move(reading.lab);
+}
+
+LabOutline read_outline(std::string name, std::string_view text) {
+  Reading reading = parse_lab(std::move(name), text, nullptr);
+  return {std::move(reading.lab), std::move(reading.kind_names)};
 }
 
 }  // namespace guide

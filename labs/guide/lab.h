@@ -5,7 +5,7 @@
 //   ### Predict
 //   ```ask               the question, then `[ ] choice` or `[x] the right one`, each followed by indented lines that explain it
 //   ### Act              what to do, with the mouse first
-//   ```do                commands (labs/world/command.h): what `Do it for me` runs
+//   ```do                commands (labs/engine/world/command.h): what `Do it for me` runs
 //   ```hint              where to look; without one, the window says where the commands are found
 //   ### Watch            what to look at while it happens
 //   ```until             conditions (condition.h), one per line; the step is done when all of them hold
@@ -21,10 +21,10 @@
 #include <string_view>
 #include <vector>
 
+#include "labs/engine/world/command.h"
 #include "labs/guide/challenge.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/system_toml.h"
-#include "labs/world/command.h"
 
 namespace guide {
 
@@ -75,5 +75,13 @@ bool checks_promises(const Lab& lab);
 
 // Throws BadLab, with the line.
 Lab read_lab(std::string name, std::string_view text, const Kinds& kinds);
+
+// What can be read without the kinds of nodes: enough to list a lab, but not to run it.
+struct LabOutline {
+  Lab lab;                         // Its system is empty.
+  std::vector<std::string> kinds;  // The kind of each group.
+};
+// Throws BadLab, with the line.
+LabOutline read_outline(std::string name, std::string_view text);
 
 }  // namespace guide

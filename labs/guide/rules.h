@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/world/world.h"
+#include "labs/engine/world/world.h"
 
 namespace guide {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "labs/engine/world/world.h"
 #include "labs/guide/lab.h"
-#include "labs/world/world.h"
 
 namespace guide {
 

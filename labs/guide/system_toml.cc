@@ -173,9 +173,25 @@ world::System read_system(std::string_view text, const Kinds& kinds, int first_l
         fail_at(*groups->as_array()->get(i), first_line,
                 "group `" + system.groups[i].name + "` is connected to `" + to + "`, which is not a group");
   std::vector<const world::Kind*> known;
-  for (const auto& name : kinds.names()) known.push_back(kinds.find(name));
+  if (kinds.loaded) {
+    known = kinds.loaded();
+  } else {
+    for (const auto& name : kinds.names()) known.push_back(kinds.find(name));
+  }
   if (const std::string why = world::misfit(system, known); !why.empty()) fail_at(*groups, first_line, why);
   return system;
+}
+
+std::vector<std::string> read_kind_names(std::string_view text, int first_line) {
+  const toml::table root = parse_toml(text, first_line, "system");
+  const auto* const groups = root.get("group");
+  std::vector<std::string> names;
+  if (groups == nullptr || !groups->is_array()) return names;
+  for (const auto& group : *groups->as_array()) {
+    const auto* const kind = group.is_table() ? group.as_table()->get("kind") : nullptr;
+    if (kind != nullptr && kind->is_string()) names.push_back(*kind->value_exact<std::string>());
+  }
+  return names;
 }
 
 std::string write_system(const world::System& system) {

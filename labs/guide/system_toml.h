@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "labs/world/system.h"
+#include "labs/engine/world/system.h"
 #include "mechanisms/core/brief.h"
 
 namespace guide {
@@ -29,10 +29,14 @@ struct BadLab : std::runtime_error {
 struct Kinds {
   std::function<const world::Kind*(std::string_view)> find;
   std::function<std::vector<std::string>()> names;
+  // The kinds that an error may suggest instead, if finding all of `names` would cost too much.
+  std::function<std::vector<const world::Kind*>()> loaded{};
 };
 
 // `first_line`: where the block begins in its file. Throws BadLab.
 world::System read_system(std::string_view toml, const Kinds& kinds, int first_line = 1);
+// The kind of each group, without looking it up. Throws BadLab only for invalid TOML.
+std::vector<std::string> read_kind_names(std::string_view toml, int first_line = 1);
 std::string write_system(const world::System& system);
 
 // Applies settings such as `raft.heartbeat=20ms` or `servers.count=7` (by kind or group), `link.delay=5ms` or `disk.sync=1ms`;

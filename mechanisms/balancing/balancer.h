@@ -52,6 +52,9 @@ constexpr auto names(Policy) {
   return std::array<std::string_view, 8>{
       "round_robin", "weighted_round_robin", "least_connections", "two_choices", "ip_hash", "bounded_hash", "random", "modulo"};
 }
+constexpr bool uses_hash(Policy policy) {
+  return policy == Policy::ip_hash || policy == Policy::bounded_hash || policy == Policy::modulo;
+}
 
 inline constexpr core::Metric kActiveRequests{"upstream_requests_active", core::Metric::Kind::gauge, "requests",
                                               "Requests sent to backends and not yet answered."};

@@ -4,8 +4,8 @@
 
 namespace coordination {
 
-using clients::Function;
 using clients::KvOperation;
+using core::Function;
 
 namespace {
 

@@ -31,6 +31,7 @@ struct ClientSettings {
       SessionSettings::kDeclared[0]};
 
   SessionSettings session() const { return {session_timeout, load.timeout, load.only}; }
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 struct ClientInsides {

@@ -1,4 +1,4 @@
-// The session of an external client, connected through a gateway (labs/gateways/zookeeper.h). The gateway submits each call as an
+// The session of an external client, connected through a gateway (labs/gateways/zookeeper/zookeeper.h). The gateway submits each call as an
 // operation of the client node and reads the reply from the node's insides, so the reply is recorded too.
 #pragma once
 #include <array>

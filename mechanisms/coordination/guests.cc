@@ -41,19 +41,21 @@ void Client::hear_guest(Step& step, core::NodeId from, const SessionReply& m) {
 // request can make several. Sequential nodes are omitted: their names are not known in advance.
 void Client::begin_writes(Step& step, const GuestCall& call) {
   if (call.intent != GuestIntent::ask) return;
-  const auto invoke = [&](std::string_view function, const Change& change) {
+  const auto invoke = [&](core::Function function, const Change& change) {
     const std::uint64_t process = protocol_.new_session(step);
     const std::uint64_t operation = clients::operation_of(process, 1);
-    step.invoke({operation, process, std::string(function), change.path.substr(1), change.data, ""});
+    step.invoke({operation, process, function, change.path.substr(1), change.data, ""});
     return operation;
   };
   for (const Change& change : call.changes) {
     const bool writes = change.verb == Verb::create || change.verb == Verb::set || change.verb == Verb::remove;
     if (!writes || change.sequential || !is_path(change.path) || change.path == "/") continue;
-    const char* const function = change.verb == Verb::create ? "create" : change.verb == Verb::set ? "put" : "delete";
+    const core::Function function = change.verb == Verb::create ? core::Function::create
+                                    : change.verb == Verb::set  ? core::Function::put
+                                                                : core::Function::del;
     writes_[call.guest].push_back(invoke(function, change));
     // It is deleted with its session, at an unknown time.
-    if (change.ephemeral) invoke("delete", {Verb::remove, change.path});
+    if (change.ephemeral) invoke(core::Function::del, {Verb::remove, change.path});
   }
 }
 

@@ -11,6 +11,7 @@
 
 #include "mechanisms/coordination/tree.h"
 #include "mechanisms/core/packed.h"
+#include "mechanisms/traffic/clients/operation_number.h"
 
 namespace coordination {
 
@@ -92,6 +93,6 @@ class State {
 };
 
 // A session id is the client's id, with a per-client number in the low bits.
-inline constexpr int kSessionBits = 24;
+using clients::kSessionBits;
 
 }  // namespace coordination

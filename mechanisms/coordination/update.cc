@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace coordination {
 
 OptimisticUpdate::OptimisticUpdate(clients::KvOperation wants) : wants_(std::move(wants)), keys_{wants_.key} {
-  if (wants_.function != clients::Function::txn) return;
+  if (wants_.function != core::Function::txn) return;
   auto accesses = clients::read_accesses(wants_.value);
   std::erase_if(accesses, [](const clients::Access& one) { return one.writes; });
   keys_ = clients::keys_of(accesses);

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "mechanisms/coordination/session_client.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
+#include "mechanisms/interfaces/store/kv_operation.h"
 
 namespace coordination {
 

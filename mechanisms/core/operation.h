@@ -1,19 +1,58 @@
 // Client operations as a checker sees them: an invocation, and possibly a later completion.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "mechanisms/core/fields.h"
 
 namespace core {
 
+// What a client operation does.
+enum class Function : std::uint8_t {
+  // Key-value stores.
+  get,
+  put,
+  append,
+  cas,
+  del,
+  create,  // Writes a value if the key has none. Never part of the automatic load.
+  add,     // Adds an integer to a counter and returns the sum. A missing key counts as 0.
+  insert,  // Adds a word to a set.
+  txn,     // Gets and puts of several keys at once: interfaces/store/transaction.h.
+  // Logs and queues.
+  send,
+  poll,
+  // Registers and locks, in Jepsen's histories. No mechanism invokes these; they select the checker's model.
+  read,
+  write,
+  acquire,
+  release,
+  scan,  // Of a range of keys. Only in calls between nodes.
+};
+constexpr auto names(Function) {
+  return std::array<std::string_view, 16>{"get", "put",  "append", "cas",  "delete", "create",  "add",     "insert",
+                                          "txn", "send", "poll",   "read", "write",  "acquire", "release", "scan"};
+}
+
+// The functions of a key-value store come first, so that they can index tables of this size.
+inline constexpr std::size_t kStoreFunctionCount = static_cast<std::size_t>(Function::txn) + 1;
+
+constexpr bool is_store_function(Function function) { return function <= Function::txn; }
+constexpr bool is_message_function(Function function) { return function == Function::send || function == Function::poll; }
+// Whether it returns the value of one key or register.
+constexpr bool is_read(Function function) { return function == Function::get || function == Function::read; }
+// Whether it unconditionally replaces the value of one key or register.
+constexpr bool is_overwrite(Function function) { return function == Function::put || function == Function::write; }
+
 // The start of a client operation.
 struct Invocation {
   std::uint64_t id{};       // Unique in the run.
   std::uint64_t process{};  // The logical client. It has at most one open operation and is not reused after `unknown`.
-  std::string function;     // "get", "put", "append", "cas", "delete", "read", "write", ...
+  Function function{};
   std::string key;
   std::string value;     // The value written; empty for reads.
   std::string expected;  // The value that a cas compares with; otherwise empty.
@@ -43,6 +82,7 @@ struct Call {
   std::uint64_t operation = 0;  // Not needed in a response.
   std::uint64_t number = 0;     // Chosen by the caller and echoed in the response.
   bool answer = false;
+  std::optional<Function> function{};  // If the calls for one operation may differ in it, as a cache's get and fill do.
 };
 
 }  // namespace core

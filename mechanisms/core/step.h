@@ -11,7 +11,9 @@
 //     using Writes = core::Types<..>;            FIELDS structs; one durable change each
 //     void apply(const W&);                      one overload for each
 //     void image(Step&) const;                   persists the minimal writes that recreate it (used to compact the disk)
-//   struct Settings                            see settings.h
+//   struct Settings                            see settings.h. It may have
+//     core::LoadModel load_model(std::size_t nodes) const;   the load that a node in a group of this size generates, serves and
+//                                                passes on (load_model.h). Capacity estimates use only this
 //   struct Insides                             FIELDS; a small summary of its state for the inspector
 //
 //   Node(const core::Roster&, const Settings&, Durable);    also called on restart after a crash
@@ -39,7 +41,7 @@
 //   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "term";   optional: the role_info() of the node that
 //                                           the others follow, and what its epoch is called
 //
-// A node can be made of other nodes: see parts.h. labs/world/kind_of.h makes any such class hostable; labs/catalog/kinds/ lists
+// A node can be made of other nodes: see parts.h. labs/engine/world/kind_of.h makes any such class hostable; labs/families/ lists
 // the kinds, each with its descriptor (descriptor.h).
 #pragma once
 #include <cstdint>
@@ -131,6 +133,11 @@ struct Effects {
     std::string word;  // The function for an invocation, the outcome for a completion.
     std::uint32_t begin = 0, end = 0;
   };
+  struct Fact {
+    std::uint32_t part = 0;
+    std::uint64_t index = 0;           // Of the log entry; 0: none.
+    std::uint32_t begin = 0, end = 0;  // A KeyFact.
+  };
 
   Bytes bytes;
   std::vector<Send> sends;
@@ -138,6 +145,7 @@ struct Effects {
   std::vector<Said> writes;
   std::vector<LogLine> notes;
   std::vector<Sample> samples;
+  std::vector<Fact> facts;
   std::vector<Operation> operations;  // In order: a completion can be followed by an invocation in the same step.
   std::vector<std::string> parts;     // The parts that produced effects.
 
@@ -164,11 +172,12 @@ struct Effects {
   }
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() && operations.empty() &&
-           parts.empty();
+           facts.empty() && parts.empty();
   }
   // Keeps the allocated memory.
   void clear() {
     bytes.clear(), sends.clear(), timers.clear(), writes.clear(), notes.clear(), samples.clear();
+    facts.clear();
     operations.clear(), parts.clear();
   }
 };
@@ -216,7 +225,11 @@ struct Step : Effects {
   void count(const Metric& metric, double more = 1) { samples.push_back({part_, &metric, more}); }
   void gauge(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
   void timing(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
-  void invoke(const Invocation& operation) { operate(false, operation.id, operation.function, operation); }
+  // This node's copy of the key now has this value; empty: it has none. With an index: its log is committed up to that entry.
+  void stored(std::string_view key, std::string_view value, std::uint64_t index = 0) { report(false, key, value, index); }
+  // The key will have this value if this log entry is committed. It replaces any earlier entry at its index.
+  void proposed(std::string_view key, std::string_view value, std::uint64_t index) { report(true, key, value, index); }
+  void invoke(const Invocation& operation) { operate(false, operation.id, name_of(operation.function), operation); }
   void complete(const Completion& result) { operate(true, result.id, name_of(result.outcome), result); }
 
   void clear() { Effects::clear(), part_ = 0; }
@@ -242,6 +255,7 @@ struct Step : Effects {
     encode(value, bytes);
     operations.push_back({completed, id, std::string(word), begin, static_cast<std::uint32_t>(bytes.size())});
   }
+  void report(bool proposed, std::string_view key, std::string_view value, std::uint64_t index);
   std::uint32_t enter(std::string_view part);
 
   std::uint32_t part_ = 0;  // Who speaks.

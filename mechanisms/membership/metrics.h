@@ -20,11 +20,11 @@ inline constexpr core::Metric kPhi{
     "membership_phi", Kind::gauge, "",
     "The highest phi of all nodes that are considered alive, when this one last sent a heartbeat."};
 inline constexpr core::Metric kSuspicions{"membership_suspicions_total", Kind::counter, "nodes",
-                                          "SWIM: how often this node suspected another one, because it did not answer."};
+                                          "How often this node suspected another one, because it did not answer. SWIM only."};
 inline constexpr core::Metric kRefutations{"membership_refutations_total", Kind::counter, "",
-                                           "SWIM: how often this node refuted a claim that it was suspected or dead."};
+                                           "How often this node refuted a claim that it was suspected or dead. SWIM only."};
 inline constexpr core::Metric kHealth{
     "membership_local_health", Kind::gauge, "",
-    "Lifeguard: 0 while this node's own pings succeed. At 3, it waits 4 times as long for an answer.", Better::lower};
+    "0 while this node's own pings succeed. At 3, it waits 4 times as long for an answer. Lifeguard only.", Better::lower};
 
 }  // namespace membership

@@ -53,9 +53,9 @@ Request ClientProtocol::request(Session& session) const {
 bool ClientProtocol::answers(const Reply& m, const Session& session) const { return m.id == last_attempt_id(session); }
 
 clients::Heard ClientProtocol::hear(Step&, core::NodeId, const Reply& m, Session& session) const {
-  const clients::Function function = session.wants.function;
+  const core::Function function = session.wants.function;
   if (serving::answered(m.status) || m.status == Status::unsupported ||
-      (m.status == Status::timed_out && function != clients::Function::get))
+      (m.status == Status::timed_out && function != core::Function::get))
     return {clients::Heard::Next::end, core::kNobody, completion_of(function, m)};
   session.own.unanswered = false;
   return {clients::Heard::Next::elsewhere, m.newer.empty() ? core::kNobody : m.newer.front().owner, {}};

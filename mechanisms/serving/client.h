@@ -17,6 +17,7 @@ struct ClientSettings {
   clients::Changes changes;
   FIELDS(ClientSettings, load, changes)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {
@@ -52,7 +53,7 @@ class ClientProtocol : public clients::PlainProtocol {
   clients::Heard hear(Step& step, core::NodeId from, const Reply& m, Session& session) const;
   // Not every store on the path recognizes a repeated write, so a write is only repeated after it was rejected.
   bool asks_again(const Session& session) const {
-    return session.wants.function == clients::Function::get || !session.own.unanswered;
+    return session.wants.function == core::Function::get || !session.own.unanswered;
   }
   Insides insides(const clients::Counts& counts) const { return {counts.open, counts.answered, counts.unknown, counts.failed}; }
   friend bool operator==(const ClientProtocol&, const ClientProtocol&) = default;

@@ -16,10 +16,14 @@ namespace serving {
 
 using core::Step;
 
-// The functions of clients::Function, and scans. operations.h applies them.
+// The store functions of core::Function, and scans. operations.h applies them.
 enum class Function : std::uint8_t { get, put, append, del, scan, cas, create, add, insert, txn };
 constexpr auto names(Function) {
   return std::array<std::string_view, 10>{"get", "put", "append", "delete", "scan", "cas", "create", "add", "insert", "txn"};
+}
+constexpr core::Function declared(Function function) {
+  using enum core::Function;
+  return std::array{get, put, append, del, scan, cas, create, add, insert, txn}[static_cast<std::size_t>(function)];
 }
 // Whether it may write.
 constexpr bool is_write(Function f) { return f != Function::get && f != Function::scan; }
@@ -43,7 +47,7 @@ struct Request {
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience, attempt, version, epoch, lease,
          within, expected)
   core::Traffic traffic() const { return attempt > 0 ? core::Traffic::again : core::Traffic::ordinary; }
-  core::Call call() const { return {operation, id, false}; }
+  core::Call call() const { return {.operation = operation, .number = id, .function = declared(function)}; }
 };
 
 enum class Status : std::uint8_t {
@@ -108,7 +112,7 @@ struct AskTable {
   FIELDS(AskTable)
 };
 
-// Service discovery: a caller asks a registry (mechanisms/discovery) for the service's instances.
+// Service discovery: a caller asks a registry (mechanisms/membership/discovery) for the service's instances.
 struct Lookup {
   FIELDS(Lookup)
 };

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace serving {
 namespace {
 
-// By clients::Function.
+// By core::Function.
 constexpr std::array kFunctions{Function::get,    Function::put, Function::append, Function::cas, Function::del,
                                 Function::create, Function::add, Function::insert, Function::txn};
-static_assert(kFunctions.size() == names(clients::Function{}).size());
+static_assert(kFunctions.size() == core::kStoreFunctionCount);
 
 bool returns_new_value(Function function) {
   return function == Function::append || function == Function::add || function == Function::insert;
@@ -38,8 +38,8 @@ struct PendingWrites {
 }  // namespace
 
 bool is_request(const clients::KvOperation& operation) {
-  return operation.also.empty() &&
-         (operation.function != clients::Function::txn || !clients::read_accesses(operation.value).empty());
+  return core::is_store_function(operation.function) && operation.also.empty() &&
+         (operation.function != core::Function::txn || !clients::read_accesses(operation.value).empty());
 }
 
 Request request_of(const clients::KvOperation& operation) {
@@ -56,8 +56,8 @@ core::Outcome outcome_of(Status status) {
 }
 
 // To the checkers, a failure without a reason means that the operation's condition did not hold.
-core::Completion completion_of(clients::Function function, const Reply& reply) {
-  using clients::Function, core::Outcome;
+core::Completion completion_of(core::Function function, const Reply& reply) {
+  using core::Function, core::Outcome;
   const bool conditional = function == Function::del || function == Function::cas || function == Function::create;
   const bool returns = function == Function::get || function == Function::add || function == Function::txn;
   if (reply.status == Status::ok) return {0, Outcome::ok, returns ? std::optional(reply.value) : std::nullopt};
@@ -67,9 +67,9 @@ core::Completion completion_of(clients::Function function, const Reply& reply) {
   return {0, Outcome::failed, conditional ? std::optional(std::string(core::name_of(reply.status))) : std::nullopt};
 }
 
-clients::Function kv_function(Function function) {
+core::Function kv_function(Function function) {
   const auto it = std::find(kFunctions.begin(), kFunctions.end(), function);
-  return it == kFunctions.end() ? clients::Function::get : static_cast<clients::Function>(it - kFunctions.begin());
+  return it == kFunctions.end() ? core::Function::get : static_cast<core::Function>(it - kFunctions.begin());
 }
 
 std::vector<std::string> keys_of(const Request& request) {
@@ -91,7 +91,7 @@ Reply unsupported(std::string_view why) {
 
 Performed perform(const Request& request, const std::function<const std::string*(const std::string& key)>& find) {
   struct Command {
-    clients::Function function;
+    core::Function function;
     const std::string &key, &value, &expected;
   };
   struct Result {

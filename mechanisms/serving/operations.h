@@ -1,14 +1,14 @@
 // Key-value operations on the request path: how clients turn them into requests and replies into history, and how stores and caches
-// apply them. What each function means is defined once for all stores, in mechanisms/traffic/clients/perform.h.
+// apply them. What each function means is defined once for all stores, in mechanisms/interfaces/store/perform.h.
 #pragma once
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "mechanisms/interfaces/store/kv_operation.h"
+#include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/serving/messages.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
-#include "mechanisms/traffic/clients/transaction.h"
 
 namespace serving {
 
@@ -20,11 +20,11 @@ Request request_of(const clients::KvOperation& operation);
 // Whether the request was answered, definitely not done, or neither.
 core::Outcome outcome_of(Status status);
 // What the history says about it.
-core::Completion completion_of(clients::Function function, const Reply& reply);
+core::Completion completion_of(core::Function function, const Reply& reply);
 
 // --- For stores.
 
-clients::Function kv_function(Function function);  // A scan counts as a get.
+core::Function kv_function(Function function);  // A scan counts as a get.
 // The keys that it reads or writes, and those that it may write.
 std::vector<std::string> keys_of(const Request& request);
 std::vector<std::string> written_keys(const Request& request);

@@ -48,6 +48,7 @@ struct ProxySettings {
       std::array{core::Setting{"layer", "", "", "", "Balance each request (layer 7) or each connection (layer 4)."},
                  core::Setting{"connection_life", "0", "24h", "",
                                "Maximum connection lifetime; the next request opens a new one. 0: unlimited."}};
+  core::LoadModel load_model(std::size_t) const { return {.service = requests.work.service()}; }
 
  private:
   // It only forwards requests.

@@ -227,14 +227,14 @@ void Service::fill(Step& step, const Request& request, const Reply& reply, std::
 }
 
 Reply Service::keep_once(Step& step, const Request& request) {
-  if (!settings_.idempotent || !is_write(request.function)) return keep(request);
+  if (!settings_.idempotent || !is_write(request.function)) return keep(step, request);
   if (const auto before = deduplicator_.before(step, request)) return *before;
-  const Reply reply = keep(request);
+  const Reply reply = keep(step, request);
   deduplicator_.done(step, request, reply);
   return reply;
 }
 
-Reply Service::keep(const Request& request) {
+Reply Service::keep(Step& step, const Request& request) {
   Reply reply;
   if (request.function == Function::scan) {
     for (auto at = kept_.lower_bound(request.key); at != kept_.end() && at->first < request.value; ++at)
@@ -254,6 +254,7 @@ Reply Service::keep(const Request& request) {
   if (!done.writes.empty()) done.reply.version = ++versions_;
   else if (it != kept_.end() && request.function != Function::txn) done.reply.version = it->second.second;
   for (auto& [key, value] : done.writes) {
+    step.stored(key, value.value_or(""));
     if (value) kept_[key] = {std::move(*value), versions_};
     else kept_.erase(key);
   }

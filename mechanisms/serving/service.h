@@ -55,6 +55,16 @@ struct ServiceSettings {
       core::Setting{"errors", "0", "1", "", "Share of requests that fail, simulating a bug."},
       core::Setting{"on_write", "", "", "", "What a write does to the cache: invalidate the entry, update it, or nothing."},
       core::Setting{"idempotent", "", "", "", "Without a store: a retried write with the same ID is applied only once."}};
+  core::LoadModel load_model(std::size_t) const {
+    using CacheWrite = core::LoadModel::CacheWrite;
+    core::LoadModel model{.service = requests.work.service(),
+                          .forwarding = core::LoadModel::Forwarding::cache_aside,
+                          .routes_by_key = cache.route == Route::table || balancing::uses_hash(cache.balance.policy)};
+    model.service->blocks = hold_workers;
+    if (on_write == OnWrite::update) model.cache_write = CacheWrite::update;
+    if (on_write == OnWrite::keep) model.cache_write = CacheWrite::keep;
+    return model;
+  }
 };
 
 class Service {
@@ -140,7 +150,7 @@ class Service {
   void refreshed(Step& step, UpstreamClient::Tag tag, const Reply& reply);
   void answer(Step& step, Ticket ticket, const Reply& reply);
   Reply keep_once(Step& step, const Request& request);
-  Reply keep(const Request& request);
+  Reply keep(Step& step, const Request& request);
 
   core::Names names_;
   Settings settings_;

@@ -9,7 +9,7 @@
 // Targets are either a pool with balancing, health checks and outlier ejection (balancing/pool.h), or shard owners found in the
 // routing table (partitioning/table.h). With a table, a scan is scattered to every shard it covers and gathered until all have
 // answered or the deadline passes (partitioning/scatter.h); the reply names any missing shards. Reads may also go to a shard's
-// replicas, though only the owner has the newest data (sharding/read_replicas.h), and hot keys may be salted
+// replicas, though only the owner has the newest data (shards/read_replicas.h), and hot keys may be salted
 // (partitioning/salt.h).
 //
 // Guarantees

@@ -19,11 +19,11 @@ clients::Load load_of(const UsersSettings& settings) {
 }
 
 // The first operation of an action.
-clients::Function function_of(workload::Action action) {
+core::Function function_of(workload::Action action) {
   using workload::Action;
-  if (action == Action::update || action == Action::insert) return clients::Function::put;
-  if (action == Action::append) return clients::Function::append;
-  return action == Action::remove ? clients::Function::del : clients::Function::get;
+  if (action == Action::update || action == Action::insert) return core::Function::put;
+  if (action == Action::append) return core::Function::append;
+  return action == Action::remove ? core::Function::del : core::Function::get;
 }
 
 }  // namespace
@@ -59,11 +59,11 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step, clients::S
     std::string key = action == Action::insert           ? keys_.add()
                       : mix.mix == workload::Mix::ycsb_d ? keys_.pick_latest(rng)
                                                          : keys_.pick(rng);
-    const clients::Function update = clients::Source::draw_type(rng, mix.counters, mix.sets, key);
-    clients::Function function = function_of(action);
-    if (update != clients::Function::put && action != Action::read && action != Action::scan) function = update;
-    else if (action == Action::read_modify_write) session.own.then = clients::Function::put;
-    else if (action == Action::compare_and_swap) session.own.then = clients::Function::cas;
+    const core::Function update = clients::Source::draw_type(rng, mix.counters, mix.sets, key);
+    core::Function function = function_of(action);
+    if (update != core::Function::put && action != Action::read && action != Action::scan) function = update;
+    else if (action == Action::read_modify_write) session.own.then = core::Function::put;
+    else if (action == Action::compare_and_swap) session.own.then = core::Function::cas;
     wants = source.operation(rng, function, std::move(key), life, settings.value_bytes);
     if (action == Action::scan) wants.value = wants.key + "~";
   }
@@ -76,7 +76,7 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step, clients::S
 
 std::optional<std::string> UsersProtocol::read(const std::vector<std::string>& words, clients::KvOperation& into) const {
   if (words.size() != 3 || words[0] != "scan") return std::nullopt;
-  into = {clients::Function::get, words[1], words[2], ""};
+  into = {core::Function::get, words[1], words[2], ""};
   return "";
 }
 
@@ -149,8 +149,8 @@ void UsersProtocol::count(Step& step, core::Outcome outcome) {
 }
 
 void UsersProtocol::notice_age(Step& step, const Session& session, const Reply& reply) {
-  if (is_scan(session.wants) || session.wants.function == clients::Function::txn) return;
-  const bool reads = session.wants.function == clients::Function::get;
+  if (is_scan(session.wants) || session.wants.function == core::Function::txn) return;
+  const bool reads = session.wants.function == core::Function::get;
   if (reads) step.timing(kAge, core::in_ms(reply.age));
   if (reply.version == 0 || reply.status == Status::mismatch) return;
   if (reads && reply.version < session.own.told) step.count(kStale);
@@ -192,8 +192,8 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply) {
     return go_on(step, slot);
   }
   clients::KvOperation write{*then, session.wants.key, source_.value(step.numbers->next(), protocol_.settings.value_bytes), ""};
-  if (*then == clients::Function::cas && reply.status == Status::absent) write.function = clients::Function::create;
-  if (write.function == clients::Function::cas) write.expected = reply.value;
+  if (*then == core::Function::cas && reply.status == Status::absent) write.function = core::Function::create;
+  if (write.function == core::Function::cas) write.expected = reply.value;
   begin(step, slot, std::move(write));
 }
 

@@ -102,6 +102,20 @@ struct UsersSettings {
   std::string conflict() const {
     return vital + sheddable > 1 ? "the shares of vital and sheddable requests add up to more than 1" : "";
   }
+  core::LoadModel load_model(std::size_t) const {
+    core::LoadModel model;
+    model.source = {.active = active,
+                    .peak_rate = arrive.peak(rate),
+                    .sessions = sessions,
+                    .think = rate > 0 ? core::Duration{} : think,
+                    .read_share = mix.read_share(),
+                    .keys = keys.distribution()};
+    if (own.on) {
+      model.cache = own.keep.model(own.read.ttl);
+      model.forwarding = core::LoadModel::Forwarding::misses;
+    }
+    return model;
+  }
 };
 
 class UsersProtocol : public clients::PlainProtocol {
@@ -112,9 +126,9 @@ class UsersProtocol : public clients::PlainProtocol {
   struct Own {
     std::uint64_t user = 1;
     resilience::Criticality criticality = resilience::Criticality::critical;
-    std::optional<clients::Function> then{};  // For the get of a read-modify-write: the put or cas that follows.
-    std::uint64_t told = 0;                   // For a get: the newest version these users had seen when it began.
-    caching::Lease lease = 0;                 // The lease for filling the local cache.
+    std::optional<core::Function> then{};  // For the get of a read-modify-write: the put or cas that follows.
+    std::uint64_t told = 0;                // For a get: the newest version these users had seen when it began.
+    caching::Lease lease = 0;              // The lease for filling the local cache.
     friend bool operator==(const Own&, const Own&) = default;
   };
   using Session = clients::Session<Own>;
@@ -158,7 +172,7 @@ class UsersProtocol : public clients::PlainProtocol {
   static constexpr std::size_t kMostTold = 100000;  // Cleared above this size; stale reads may then be missed.
 
   // A scan is a get with the end of its range as the value.
-  static bool is_scan(const clients::KvOperation& o) { return o.function == clients::Function::get && !o.value.empty(); }
+  static bool is_scan(const clients::KvOperation& o) { return o.function == core::Function::get && !o.value.empty(); }
   void set(Step& step, const Settings& now);
   std::uint64_t number(Step& step) const;
   Request request(const Session& session) const;

@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/resilience/shedding_queue.h"
@@ -41,6 +42,9 @@ class WorkerPool {
         core::Setting{"slow_share", "0", "1", "", "Share of requests that take much longer,"},
         core::Setting{"slow_factor", "1", "1000", "times", "and how much longer these take."},
         core::Setting{"drop_late", "", "", "", "Drop queued requests whose deadline has passed."}};
+    core::LoadModel::Service service() const {
+      return {.workers = workers, .time = time, .slowdown = 1 + slow_share * (slow_factor - 1)};
+    }
   };
 
   struct Arrival {

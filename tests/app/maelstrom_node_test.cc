@@ -2,7 +2,7 @@
 // clients whose history is checked.
 #include <gtest/gtest.h>
 
-#include "labs/check/linearizability.h"
+#include "labs/analysis/check/linearizability.h"
 #include "maelstrom_workbench.h"
 
 namespace {
@@ -30,15 +30,18 @@ class Clients {
  private:
   void next(std::uint64_t process) {
     if (stopped_) return;
-    core::Invocation asked{++operations_, process, "get", std::to_string(chance_.below(keys_)), "", ""};
+    core::Invocation asked{++operations_, process, core::Function::get, std::to_string(chance_.below(keys_)), "", ""};
     Json body{{"type", "read"}, {"key", asked.key}};
     const std::uint64_t what = chance_.below(10);
     if (what < 4) {
-      asked.function = "put", asked.value = std::to_string(operations_);
+      asked.function = core::Function::put;
+      asked.value = std::to_string(operations_);
       body["type"] = "write", body["value"] = operations_;
     } else if (what < 6) {
       const std::uint64_t from = last_seen_[asked.key];
-      asked.function = "cas", asked.expected = std::to_string(from), asked.value = std::to_string(operations_);
+      asked.function = core::Function::cas;
+      asked.expected = std::to_string(from);
+      asked.value = std::to_string(operations_);
       body["type"] = "cas", body["from"] = from, body["to"] = operations_;
     }
     const auto& nodes = bench_.nodes();
@@ -48,10 +51,10 @@ class Clients {
   void ended(const core::Invocation& asked, const Json& answer) {
     core::Completion completion{asked.id, core::Outcome::ok};
     const int error = code(answer);
-    if (asked.function == "get" && error == -1) {
+    if (asked.function == core::Function::get && error == -1) {
       last_seen_[asked.key] = answer["value"];
       completion.value = answer["value"].dump();
-    } else if (error != -1 && !(asked.function == "get" && error == 20)) {
+    } else if (error != -1 && !(asked.function == core::Function::get && error == 20)) {
       completion.outcome = error == 0 ? core::Outcome::unknown : core::Outcome::failed;
     }
     history_.end(completion);

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "labs/catalog/labs.h"
-#include "labs/exports/exports.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/output/exports/exports.h"
 #include "tests/support/program.h"
 
 namespace {

@@ -4,7 +4,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
-#include "tests/labs/record/foreign_file.h"
+#include "tests/labs/engine/record/foreign_file.h"
 #include "tests/support/program.h"
 
 namespace {

@@ -1,9 +1,9 @@
 // Words and numbers as the program prints them.
 #include <gtest/gtest.h>
 
-#include "app/cli/plain.h"
-#include "app/cli/summary.h"
-#include "app/cli/table.h"
+#include "app/cli/text/plain.h"
+#include "app/cli/text/summary.h"
+#include "app/cli/text/table.h"
 
 namespace {
 

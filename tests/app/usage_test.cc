@@ -12,9 +12,9 @@ using program::has;
 using program::Ran;
 using program::Words;
 
-const Words kSubcommands{"run",     "labs",  "explain",   "show",  "export", "replay",         "sql",    "check",   "desk",
-                         "fuzz",    "bench", "cache-sim", "sweep", "merge",  "maelstrom-node", "whatif", "compare", "shrink",
-                         "decided", "among", "open",      "shot"};
+const Words kSubcommands{"run",   "labs",       "explain", "show",  "export",         "replay", "sql",     "check",  "desk",
+                         "fuzz",  "cache-sim",  "sweep",   "merge", "maelstrom-node", "whatif", "compare", "shrink", "decided",
+                         "among", "new-family", "open",    "shot"};
 
 // The line after `Example:`.
 std::string example(const std::string& help) {
@@ -85,11 +85,10 @@ TEST(Usage, EveryHelpExampleWorksAsWritten) {
     for (auto& word : words) {
       if (word.starts_with("/tmp/")) word = folder / word.substr(5);
       if (word == "1..1000") word = program::failing_seed();
-      // The smallest bench, not the longest.
-      if (name == "bench" && word == "world") word = "checker";
     }
     program::How how;
     how.time = std::chrono::seconds(60);
+    how.folder = folder.path();
     const Ran ran = faultline(words, how);
     if (name == "open") {  // A window needs a display: tests/system/screen opens it.
       EXPECT_EQ(ran.code, 69);
@@ -97,7 +96,6 @@ TEST(Usage, EveryHelpExampleWorksAsWritten) {
     }
     EXPECT_EQ(ran.code, name == "fuzz" ? 1 : 0) << ::testing::PrintToString(words) << ran.out << ran.err;
     EXPECT_EQ(ran.err, "") << name;
-    if (name == "bench") { EXPECT_TRUE(has(ran.out, "\"program\": \"faultline ")) << ran.out; }
   }
 }
 
@@ -116,18 +114,16 @@ TEST(Usage, ATypoSuggestsTheClosestMatch) {
   expect_refused({"check", "x", "--model", "registr"}, "did you mean `register`?");
   expect_refused({"fuzz", "raaft"}, "did you mean `raft`?");
   expect_refused({"fuzz", "raft", "--flaw", "forget_vot"}, "did you mean `forget_vote`?");
-  expect_refused({"bench", "wrold"}, "did you mean `world`?");
   expect_refused({"export", "x", "--format", "jsn", "--out", "y"}, "did you mean `json`?");
 }
 
 TEST(Usage, AWordWithNoCloseMatchListsAllChoices) {
   expect_refused({"xyzzy"},
-                 "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, bench, cache-sim, sweep, merge, "
+                 "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, cache-sim, sweep, merge, "
                  "maelstrom-node, "
-                 "whatif, compare, shrink, decided, among, open and shot");
+                 "whatif, compare, shrink, decided, among, new-family, open and shot");
   expect_refused({"run", "zzzzzzzzzzzzzz"}, "`faultline labs` lists them");
-  expect_refused({"fuzz", "zzzzzzzzzzz"}, "available: raft");
-  expect_refused({"bench", "zzzzzzzzzzz"}, "checker");
+  expect_refused({"fuzz", "zzzzzzzzzzz"}, "raft, paxos");
   expect_refused({"check", "x", "--model", "zzzzzzzzzzz"}, "register, cas-register, kv, mutex and multi-register");
   expect_refused({"fuzz", "raft", "--flaw", "zzzzzzz"}, "forget_vote");
   expect_refused({"export", "x", "--format", "toml2", "--out", "y"}, "csv, json, perfetto");
@@ -157,6 +153,23 @@ TEST(Usage, AMissingOrExtraArgumentGivesAOneLineError) {
   expect_refused({"labs", "all"}, "does not take `all`");
   expect_refused({"--seed", "3"}, "has no option `--seed`");
   expect_refused({"run", "two\nlines"}, "two lines");
+}
+
+TEST(Usage, ANewFamilyNeedsAnUnusedLowercaseName) {
+  for (const char* name : {"Ring", "my_ring", "../ring", "ring-", "2pc"}) expect_refused({"new-family", name}, "lowercase words");
+  expect_refused({"new-family", "consensus"}, "already the name of a family");
+  expect_refused({"new-family", "raft"}, "already the name of a kind");
+  expect_refused({"new-family", "ntp"}, "already the name of a fuzz target");
+}
+
+TEST(Usage, ANewFamilyOverwritesNothing) {
+  const program::Folder folder;
+  program::How how;
+  how.folder = folder.path();
+  ASSERT_EQ(faultline({"new-family", "my-ring"}, how).code, 0);
+  const std::string lab = folder.file("my-ring/my-ring.md", "edited");
+  EXPECT_EQ(faultline({"new-family", "my-ring"}, how).code, 73);
+  EXPECT_EQ(program::text_of(lab), "edited");
 }
 
 TEST(Usage, ASettingBeforeTheLabLeavesTheLabAlone) {

@@ -2,12 +2,12 @@
 // builds this with two compilers and compares what they print.
 #include <cstdio>
 
-#include "labs/catalog/fuzz_targets.h"
-#include "labs/catalog/labs.h"
-#include "labs/check/fuzz.h"
+#include "labs/analysis/fuzz/fuzz.h"
+#include "labs/engine/catalog/fuzz_targets.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/recording.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
-#include "labs/record/recording.h"
-#include "labs/world/simulated.h"
 #include "tests/support/trials.h"
 
 namespace {

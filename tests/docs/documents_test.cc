@@ -1,4 +1,4 @@
-// The README and the manual: their commands work and their links lead somewhere. tests/system/docs runs the commands that need a
+// The README and the manual: their commands work and their links lead somewhere. tests/system runs the commands that need a
 // display, a real client or a compiler.
 #include <gtest/gtest.h>
 
@@ -24,8 +24,8 @@ TEST_P(Documents, CommandsWorkAsWritten) {
 
 // Otherwise a typo after the fence would exempt a block from the tests.
 TEST_P(Documents, EveryBlockSaysWhatItIs) {
-  const std::set<std::string> known{"sh",   "sh server", "sh window", "sh setup", "text",   "cpp",
-                                    "toml", "edn",       "sql",       "markdown", "mermaid"};
+  const std::set<std::string> known{"sh",  "sh server", "sh window", "sh setup", "sh compiler", "text",
+                                    "cpp", "toml",      "edn",       "sql",      "markdown",    "mermaid"};
   for (const CodeBlock& block : document.blocks)
     EXPECT_TRUE(known.contains(block.info) || !block.file_name().empty()) << "```" << block.info << "\n" << block.text;
 }

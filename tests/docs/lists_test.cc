@@ -5,8 +5,8 @@
 #include <cctype>
 #include <fstream>
 
-#include "labs/catalog/labs.h"
-#include "labs/catalog/mechanisms.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
 #include "mechanisms/core/text.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
@@ -51,8 +51,8 @@ std::string labs_page() {
   for (const auto& [name, labs] : subjects()) {
     page += "\n## " + capitalized(name) + "\n\n| Lab | Name | What it shows | Level | Minutes |\n|---|---|---|---|--:|\n";
     for (const guide::Lab& lab : labs)
-      page += table_row({"[" + lab.title + "](../../labs/catalog/" + lab.name + ".md)", "`" + lab.name + "`", lab.summary,
-                         core::text(lab.level), std::to_string(lab.minutes)});
+      page += table_row({"[" + lab.title + "](../../labs/course/" + name + "/" + lab.name + ".md)", "`" + lab.name + "`",
+                         lab.summary, core::text(lab.level), std::to_string(lab.minutes)});
   }
   return page;
 }
@@ -63,7 +63,7 @@ std::string kinds_page() {
       "# Kinds of nodes\n\nEach group of nodes in a [lab](writing-labs.md), and each box on the canvas, has one of these\n"
       "kinds. A flaw is a known bug that you can [switch on](guarantees.md).\n";
   std::optional<core::Purpose> purpose;
-  for (const world::Kind* kind : catalog::kinds_by_purpose()) {
+  for (const world::Kind* kind : catalog::kinds()) {
     const core::Descriptor& about = kind->descriptor;
     if (std::exchange(purpose, about.purpose) != about.purpose)
       page += "\n## " + capitalized(core::text(about.purpose)) +

@@ -40,7 +40,9 @@ function(units name)
       list(APPEND sources ${root}/${place})
     else()
       file(GLOB found CONFIGURE_DEPENDS ${root}/${place}/*.cc)
-      set_source_files_properties(${found} PROPERTIES UNITY_GROUP ${place})
+      # All protocols share one unit, so that Asio is compiled once. Their file-scope names must not clash.
+      string(REGEX REPLACE "^labs/gateways/.*" labs/gateways unit ${place})
+      set_source_files_properties(${found} PROPERTIES UNITY_GROUP ${unit})
       list(APPEND sources ${found})
     endif()
   endforeach()
@@ -50,21 +52,25 @@ function(units name)
   target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads nlohmann_json::nlohmann_json)
 endfunction()
 
-execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/catalog -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/catalog/embed.cmake)
-units(sessions mechanisms/core mechanisms/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
-      mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/gossip mechanisms/broadcast
+file(GLOB_RECURSE gateways CONFIGURE_DEPENDS RELATIVE ${root} ${root}/labs/gateways/*.cc)
+list(TRANSFORM gateways REPLACE "/[^/]*$" "")
+list(REMOVE_DUPLICATES gateways)
+
+execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
+units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
+      mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/partitioning/point.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
-      labs/record labs/check labs/check/isolation labs/check/messages labs/guide labs/world labs/world/loopback labs/gateways labs/session
-      labs/catalog/labs.cc labs/catalog/metrics.cc
-      labs/exports/texts.cc labs/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
+      labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
+      labs/engine/catalog/labs.cc labs/engine/catalog/metrics.cc
+      labs/output/exports/texts.cc labs/output/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)
-add_executable(sessions_test ${root}/tests/labs/session/gateways_under_load_test.cc)
+add_executable(sessions_test ${root}/tests/labs/engine/session/gateways_under_load_test.cc)
 target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_main)
 
 if(NOT THREADS)
-  units(readers labs/sql labs/sweep labs/timeline/filter.cc labs/timeline/filter_read.cc labs/timeline/text_tree.cc labs/catalog/body_text.cc
-        labs/exports/output.cc app/cli/trace.cc app/library/atomic_file.cc app/library/json_forms.cc app/window/theme.cc app/window/theme_file.cc
+  units(readers labs/analysis/sql labs/analysis/sweep labs/engine/timeline/filter.cc labs/engine/timeline/filter_read.cc labs/engine/timeline/text_tree.cc labs/engine/catalog/body_text.cc
+        labs/output/exports/output.cc app/cli/trace.cc app/library/atomic_file.cc app/library/json_forms.cc app/window/widgets/theme.cc app/window/widgets/theme_file.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
   target_link_libraries(readers PUBLIC sessions)
   add_executable(hostile_test hostile_test.cc guard.cc mutate.cc)

@@ -4,10 +4,10 @@
 #include <functional>
 #include <stdexcept>
 
-#include "labs/gateways/http_words.h"
-#include "labs/gateways/memcached_words.h"
-#include "labs/gateways/resp_value.h"
-#include "labs/gateways/resp_words.h"
+#include "labs/gateways/http/http_words.h"
+#include "labs/gateways/memcached/memcached_words.h"
+#include "labs/gateways/resp/resp_value.h"
+#include "labs/gateways/resp/resp_words.h"
 #include "mechanisms/core/text.h"
 #include "tests/labs/gateways/messaging_samples.h"
 

@@ -6,7 +6,7 @@
 namespace hostile {
 namespace {
 
-constexpr std::size_t kPage = 8192;         // Page size of a run file: see labs/record/run_file.cc.
+constexpr std::size_t kPage = 8192;         // Page size of a run file: see labs/engine/record/run_file.cc.
 constexpr std::size_t kLargest = 1u << 20;  // Nothing is doubled beyond this.
 constexpr std::string_view kSqlite = "SQLite format 3";
 

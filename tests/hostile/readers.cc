@@ -9,22 +9,22 @@
 #include "app/cli/trace.h"
 #include "app/library/atomic_file.h"
 #include "app/library/json_forms.h"
-#include "app/window/theme_file.h"
+#include "app/window/widgets/theme_file.h"
 #include "gateway_readers.h"
-#include "labs/catalog/body_text.h"
-#include "labs/catalog/kinds.h"
-#include "labs/check/promise.h"
-#include "labs/check/read_history.h"
-#include "labs/gateways/maelstrom_works.h"
+#include "labs/analysis/check/promise.h"
+#include "labs/analysis/check/read_history.h"
+#include "labs/analysis/sql/query.h"
+#include "labs/analysis/sweep/folder.h"
+#include "labs/engine/catalog/body_text.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/record/open_run.h"
+#include "labs/engine/record/run_store.h"
+#include "labs/engine/timeline/filter.h"
+#include "labs/engine/world/command.h"
+#include "labs/gateways/maelstrom/maelstrom_works.h"
 #include "labs/guide/facts.h"
-#include "labs/record/open_run.h"
-#include "labs/record/run_store.h"
-#include "labs/sql/query.h"
-#include "labs/sweep/folder.h"
-#include "labs/timeline/filter.h"
-#include "labs/world/command.h"
 #include "mechanisms/core/codec.h"
-#include "tests/labs/record/made_run.h"
+#include "tests/labs/engine/record/made_run.h"
 #include "tests/support/paths.h"
 
 namespace hostile {
@@ -62,7 +62,7 @@ void make_run(const std::string& path, std::uint64_t rows) {
   for (std::uint64_t i = 0; i < 2; ++i) {
     record::Event event = record::made_event(rows + 2 * i).event;
     event.kind = record::EventKind::invoke, event.type = 1, event.ref = i + 1;
-    recording.on_event(event, core::encode(core::Invocation{i + 1, i, "put", "k", "v", ""}));
+    recording.on_event(event, core::encode(core::Invocation{i + 1, i, core::Function::put, "k", "v", ""}));
     event = record::made_event(rows + 2 * i + 1).event;
     event.kind = record::EventKind::complete, event.type = 1, event.ref = i + 1;
     recording.on_event(event, core::encode(core::Completion{i + 1, core::Outcome::ok, {}, {}, {}}));
@@ -113,7 +113,7 @@ std::string read_lab(const std::string& text) {
 // The catalog's labs whose node kinds are linked into this program: see sanitized/few_kinds.cc.
 std::vector<std::string> lab_files() {
   std::vector<std::string> all;
-  for (const auto& entry : fs::directory_iterator(source_path("labs/catalog"))) {
+  for (const auto& entry : fs::directory_iterator(source_path("labs/engine/catalog"))) {
     if (entry.path().extension() != ".md") continue;
     std::string text = bytes_in(entry.path().string());
     if (read_lab(text).empty()) all.push_back(std::move(text));
@@ -144,8 +144,8 @@ std::string read_history(const std::string& text) {
   try {
     const check::History history = check::read_history(text);
     if (history.operations().empty()) return "";
-    const std::string& function = history.operations().front().function;
-    const bool by_key = function == "get" || function == "put";
+    const core::Function function = history.operations().front().function;
+    const bool by_key = function == core::Function::get || function == core::Function::put;
     check::judge(history, check::Promise::linearizable, by_key ? check::Model::kv : check::Model::cas_register, {1000, 100ms});
     return "";
   } catch (const check::BadHistory& bad) { return bad.what(); }

@@ -70,27 +70,38 @@ TEST(Tidy, MechanismsCallNoClockAndNoRandomDevice) {
       << "time and chance come through Step; a C library's log() is not the same on every machine (see rng.cc)";
 }
 
-// Dependencies between the families of mechanisms. Any family may use `core`.
+// `mechanisms/consensus/raft/log.h` -> `consensus/raft`; `mechanisms/serving/proxy.h` -> `serving`
+std::string mechanism_folder(const std::string& path) {
+  const std::string folder = fs::path(path).parent_path().lexically_relative("mechanisms");
+  const std::size_t slash = folder.find('/');
+  return slash == folder.npos ? folder : folder.substr(0, folder.find('/', slash + 1));
+}
+
+std::string family_of(const std::string& folder) { return folder.substr(0, folder.find('/')); }
+
+// Two families may use each other's mechanisms, but two mechanisms of different families may not.
 TEST(Tidy, FamiliesFormNoCycle) {
   std::map<std::string, std::set<std::string>> uses;
-  const std::regex include(R"re(#include "mechanisms/(\w+)/)re");
+  const std::regex include(R"re(#include "(mechanisms/[^"]+)")re");
   for (const auto& source : sources("mechanisms")) {
-    const std::string family = source.path.substr(11, source.path.find('/', 11) - 11);
+    const std::string folder = mechanism_folder(source.path);
     for (const auto& line : source.lines) {
-      std::smatch other;
-      if (std::regex_search(line, other, include) && other[1] != family && other[1] != "core") uses[family].insert(other[1]);
+      std::smatch header;
+      if (!std::regex_search(line, header, include)) continue;
+      const std::string other = mechanism_folder(header[1]);
+      if (family_of(other) != family_of(folder)) uses[folder].insert(other);
     }
   }
   EXPECT_GT(uses.size(), 5u);
-  // Repeatedly remove families that use none of the remaining ones, until none is left.
+  // Repeatedly remove folders that use none of the remaining ones, until none is left.
   for (bool fewer = true; fewer;) {
     fewer = std::erase_if(uses, [&](const auto& one) {
               return std::none_of(one.second.begin(), one.second.end(), [&](const auto& other) { return uses.count(other) > 0; });
             }) > 0;
   }
   std::string circle;
-  for (const auto& [family, others] : uses)
-    for (const auto& other : others) circle += family + " -> " + other + "\n";
+  for (const auto& [folder, others] : uses)
+    for (const auto& other : others) circle += folder + " -> " + other + "\n";
   EXPECT_EQ(circle, "") << "plain objects stand below the nodes that use them";
 }
 
@@ -126,7 +137,7 @@ TEST(Tidy, NoCodeUsesCoroutines) {
 }
 
 TEST(Tidy, WorldsUseNoOrderThatDiffersBetweenMachines) {
-  EXPECT_EQ(matches("labs/world", R"re(std::unordered_|std::\w+_distribution)re"), "");
+  EXPECT_EQ(matches("labs/engine/world", R"re(std::unordered_|std::\w+_distribution)re"), "");
 }
 
 TEST(Tidy, FilesAreShortEnoughToRead) {
@@ -136,6 +147,27 @@ TEST(Tidy, FilesAreShortEnoughToRead) {
       // A header should be at most 250 lines; templates may need more.
       if (source.path.ends_with(".h")) { EXPECT_LE(source.lines.size(), 300u) << source.path << ": split it by concept"; }
     }
+}
+
+TEST(Tidy, NoFolderHasMoreThanFortyFiles) {
+  std::map<fs::path, int> files;
+  for (const char* top : {"mechanisms", "labs", "app", "assets", "tests"})
+    for (const auto& entry : fs::recursive_directory_iterator(source_path(top)))
+      if (entry.is_regular_file()) ++files[entry.path().parent_path()];
+  for (const auto& [folder, count] : files) EXPECT_LE(count, 40) << folder << ": split it by concept";
+}
+
+TEST(Tidy, EveryLabIsInTheFolderOfItsFamily) {
+  std::size_t labs = 0;
+  for (const auto& entry : fs::recursive_directory_iterator(source_path("labs/course"))) {
+    if (entry.path().extension() != ".md" || entry.path().filename() == "glossary.md") continue;
+    std::stringstream text;
+    text << std::ifstream(entry.path()).rdbuf();
+    const std::string folder = entry.path().parent_path().filename();
+    EXPECT_NE(text.str().find("\nfamily = \"" + folder + "\"\n"), std::string::npos) << entry.path();
+    ++labs;
+  }
+  EXPECT_GT(labs, 100u);
 }
 
 TEST(Tidy, EveryHeaderIsGuardedAndEverySourceSaysWhatItIs) {
@@ -170,7 +202,7 @@ TEST(Tidy, SecurityMdMatchesTheLimitsInTheCode) {
   for (std::string line; std::getline(page, line);) {
     std::smatch said;
     if (!std::regex_search(line, said, row)) continue;
-    const std::string file = said[2].matched ? "labs/world/system.h" : said[4].str();
+    const std::string file = said[2].matched ? "labs/engine/world/system.h" : said[4].str();
     const std::regex definition("\\b" + said[3].str() + "(?: = |\\{)([^;]*);");
     std::ifstream source(fs::path(source_path()) / file);
     std::smatch found;

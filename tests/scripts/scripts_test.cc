@@ -22,10 +22,12 @@ namespace fs = std::filesystem;
 const std::string kRoot = source_path();
 
 // A project with our scripts, two test programs and a system test (all with the cases of sample/cases.cc), and a `faultline` program that echoes its arguments.
+// Its libraries are copies of text files.
 class Scripts : public ::testing::Test {
  protected:
   Scripts() {
-    for (const char* script : {"app/run", "app/setup.sh", "tests/run"})
+    for (const char* script :
+         {"app/run", "app/build", "app/setup.sh", "tests/run", "tests/bench/run", "labs/families/family.cmake"})
       folder_.file(script, program::text_of(kRoot + "/" + script), true);
     folder_.file("CMakePresets.json",
                  R"({"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja",
@@ -34,6 +36,16 @@ class Scripts : public ::testing::Test {
       project(small LANGUAGES NONE)
       file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
       add_custom_target(faultline COMMAND cp ${CMAKE_SOURCE_DIR}/program faultline)
+      add_custom_target(bench COMMAND cp ${CMAKE_SOURCE_DIR}/program tests/bench)
+      include(labs/families/family.cmake)
+      add_custom_target(libraries)
+      foreach(name serving consensus)
+        add_library(family.${name} MODULE IMPORTED)
+        set_target_properties(family.${name} PROPERTIES IMPORTED_LOCATION ${CMAKE_SOURCE_DIR}/${name})
+        publish_library(family.${name} ${name} ${CMAKE_BINARY_DIR}/lib/families)
+        add_dependencies(libraries library.${name})
+      endforeach()
+      add_custom_target(library.slow COMMAND timeout 15 ${CMAKE_SOURCE_DIR}/slow)
       add_custom_target(test_runner COMMAND ln -sf ${REAL}/test_runner tests/)
       foreach(program labs_one_test labs_two_test system_three_test)
         add_custom_target(${program} COMMAND ln -sf ${REAL}/sample_cases tests/${program})
@@ -44,6 +56,8 @@ class Scripts : public ::testing::Test {
     folder_.file("tests/system/three/c_test.cc", "TEST(Late, FailsAtExit) {}\n");
     folder_.file("tests/tiers.txt", "# A comment.\nsystem SeesTheCount\nlong Counts\n");
     folder_.file("program", "#!/bin/sh\necho \"$PWD: $*\"\n", true);
+    folder_.file("serving", "first");
+    folder_.file("consensus", "first");
     installed("*");
     tool("dpkg", "exit 0");
     tool("npm", "exit 0");
@@ -89,6 +103,7 @@ class Scripts : public ::testing::Test {
   }
 
   bool built(const std::string& program) const { return fs::exists(folder_ / ("build/tests/" + program)); }
+  std::string library(const std::string& name) const { return folder_ / ("build/lib/families/" + name + ".so"); }
 
   Folder folder_;
 };
@@ -180,6 +195,79 @@ TEST_F(Scripts, AppRunPassesItsArgumentsAndStaysInTheCallersFolder) {
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(ran.out, "/usr: run a b\n");
   EXPECT_EQ(asked(), "");
+}
+
+TEST_F(Scripts, AppRunBuildsOnlyWhatTheFirstWindowNeeds) {
+  EXPECT_EQ(script("app/run", {"labs"}).code, 0);
+  EXPECT_FALSE(fs::exists(library("serving")));
+  EXPECT_EQ(script("app/run").code, 0);
+  EXPECT_TRUE(fs::exists(library("serving")));
+  EXPECT_FALSE(fs::exists(library("consensus")));
+}
+
+TEST_F(Scripts, AppRunTellsTheProgramHowToBuildALibrary) {
+  folder_.file("program", "#!/bin/sh\nexec \"$FAULTLINE_BUILD\" consensus\n", true);
+  const Ran ran = script("app/run", {"labs"}, "/usr");
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_TRUE(fs::exists(library("consensus")));
+}
+
+TEST_F(Scripts, AppBuildBuildsTheNamedLibrariesOrAll) {
+  EXPECT_EQ(script("app/build", {"consensus"}).code, 0);
+  EXPECT_TRUE(fs::exists(library("consensus")));
+  EXPECT_FALSE(fs::exists(library("serving")));
+  EXPECT_EQ(script("app/build").code, 0);
+  EXPECT_TRUE(fs::exists(library("serving")));
+  EXPECT_NE(script("app/build", {"nothing"}).code, 0);
+}
+
+TEST_F(Scripts, AppRunRemovesALibraryWhoseSourcesChanged) {
+  ASSERT_EQ(script("app/build").code, 0);
+  folder_.file("consensus", "second");
+  fs::last_write_time(library("consensus"), fs::last_write_time(folder_ / "consensus") - std::chrono::hours(1));
+  EXPECT_EQ(script("app/run", {"labs"}).code, 0);
+  EXPECT_FALSE(fs::exists(library("consensus")));
+  EXPECT_TRUE(fs::exists(library("serving")));
+  EXPECT_EQ(script("app/build", {"consensus"}).code, 0);
+  EXPECT_EQ(program::text_of(library("consensus")), "second");
+}
+
+TEST_F(Scripts, ASecondBuildWaitsForTheFirst) {
+  // It fails if it runs twice at once.
+  folder_.file("slow", "#!/bin/sh\nmkdir busy || exit 1\nuntil [ -e finish ]; do sleep 0.02; done\nrmdir busy\n", true);
+  folder_.file("both", R"(#!/bin/sh
+    app/build slow &
+    first=$!
+    until [ -d build/busy ]; do sleep 0.02; done
+    app/build slow 2>second.log &
+    second=$!
+    until grep -qs 'Waiting for another build' second.log; do sleep 0.02; done
+    touch build/finish
+    wait $first && wait $second)",
+               true);
+  const Ran ran = script("both", {}, folder_.path());
+  EXPECT_EQ(ran.code, 0) << ran.err << program::text_of(folder_ / "second.log");
+}
+
+TEST_F(Scripts, TestsRunBuildsEveryLibrary) {
+  EXPECT_EQ(script("tests/run", {"Good.First"}).code, 0);
+  EXPECT_TRUE(fs::exists(library("serving")));
+  EXPECT_TRUE(fs::exists(library("consensus")));
+}
+
+TEST_F(Scripts, TheLongTierBuildsTheBenchmarks) {
+  // Nothing is really built, so the sample cases that misbehave do not run.
+  tool("cmake", "echo \"cmake $*\" >>\"$LOG\"");
+  script("tests/run", {"--system"});
+  EXPECT_FALSE(has(asked(), " bench ")) << asked();
+  script("tests/run", {"--long"});
+  EXPECT_TRUE(has(asked(), " bench ")) << asked();
+}
+
+TEST_F(Scripts, BenchRunBuildsTheBenchmarksAndPassesItsArguments) {
+  const Ran ran = script("tests/bench/run", {"world", "--json"}, "/usr");
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_TRUE(ran.out.ends_with(": world --json\n")) << ran.out;
 }
 
 TEST_F(Scripts, ABuildThatFailsShowsWhyAndStops) {

@@ -1,7 +1,7 @@
 #include "app/window/panels/bookmarks.h"
 
-#include "app/window/charts.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 #include "imgui.h"
 
 namespace window {

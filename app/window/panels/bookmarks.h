@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "app/window/look.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/look.h"
 
 namespace window {
 

@@ -4,10 +4,10 @@
 #include <cmath>
 #include <thread>
 
-#include "app/window/card.h"
-#include "app/window/input.h"
-#include "app/window/widgets.h"
-#include "labs/compare/table.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/analysis/compare/table.h"
 
 namespace window {
 namespace {

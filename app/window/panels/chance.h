@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "app/window/working.h"
+#include "app/window/shell/working.h"
 #include "imgui.h"
-#include "labs/compare/among.h"
-#include "labs/compare/decided.h"
+#include "labs/analysis/compare/among.h"
+#include "labs/analysis/compare/decided.h"
 
 namespace window {
 

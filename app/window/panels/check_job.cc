@@ -5,14 +5,14 @@
 #include <map>
 #include <set>
 
-#include "labs/check/messages/messages.h"
-#include "labs/check/witness.h"
+#include "labs/analysis/check/messages/messages.h"
+#include "labs/analysis/check/witness.h"
 #include "mechanisms/core/codec.h"
 
 namespace window {
 
 void OperationLog::add(Said said) {
-  if (!messages_ && said.what == Said::What::begins) messages_ = check::is_message_function(said.invocation.function);
+  if (!messages_ && said.what == Said::What::begins) messages_ = core::is_message_function(said.invocation.function);
   if (!last_) last_ = std::make_shared<Block>(), last_->reserve(kBlock);
   last_->push_back(std::move(said));
   ++size_;
@@ -93,11 +93,11 @@ bool leaves(const check::Operation& o, std::optional<std::string>& value) {
     if (o.result_known) value = o.result;
     return o.result_known;
   }
-  if (o.function == "put" || o.function == "write" || o.function == "cas" || o.function == "create") {
+  if (core::is_overwrite(o.function) || o.function == core::Function::cas || o.function == core::Function::create) {
     value = o.value;
     return true;
   }
-  if (o.function == "delete") {
+  if (o.function == core::Function::del) {
     value.reset();
     return true;
   }
@@ -150,7 +150,7 @@ class Retelling {
   explicit Retelling(Excerpt& excerpt) : excerpt_(excerpt) {}
 
   void value(const std::string& key, const std::string& value) {
-    excerpt_.history.begin({++id_, process(), "put", key, value, ""});
+    excerpt_.history.begin({++id_, process(), core::Function::put, key, value, ""});
     excerpt_.history.end({id_, core::Outcome::ok, std::nullopt});
     excerpt_.places.emplace_back();
   }

@@ -8,9 +8,9 @@
 #include <thread>
 #include <vector>
 
-#include "labs/check/isolation/anomaly_graph.h"
-#include "labs/check/promise.h"
-#include "labs/record/recording.h"
+#include "labs/analysis/check/isolation/anomaly_graph.h"
+#include "labs/analysis/check/promise.h"
+#include "labs/engine/record/recording.h"
 
 namespace window {
 

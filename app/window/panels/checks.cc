@@ -5,10 +5,10 @@
 #include <map>
 #include <set>
 
-#include "app/window/anomaly_drawing.h"
-#include "app/window/card.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/widgets/anomaly_drawing.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 #include "labs/guide/promises.h"
 
 namespace window {

@@ -3,9 +3,9 @@
 #include <cmath>
 #include <filesystem>
 
-#include "app/window/card.h"
-#include "app/window/input.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

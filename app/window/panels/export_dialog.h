@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "app/library/exporting.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 #include "imgui.h"
 
 namespace window {

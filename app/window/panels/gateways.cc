@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "app/window/card.h"
-#include "app/window/charts.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 #include "imgui.h"
 #include "labs/gateways/gateways.h"
 

@@ -1,7 +1,7 @@
 // Gateways for real clients in a loopback run: a switch and an address per protocol. All start closed, and they accept only local
 // connections.
 #pragma once
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

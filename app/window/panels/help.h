@@ -1,6 +1,6 @@
 // The `?` sheet: keyboard shortcuts, generated from the action list, and mouse controls for the stage.
 #pragma once
-#include "app/window/actions.h"
+#include "app/window/shell/actions.h"
 
 namespace window {
 

@@ -4,9 +4,10 @@
 #include <set>
 #include <utility>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
+#include "mechanisms/core/text.h"
 
 namespace window {
 namespace {
@@ -195,15 +196,15 @@ void KeyHistoryView::draw_client(const View& view, core::NodeId client, Selectio
   float said = left_;
   for (const auto& use : all) {
     if (use.client != client) continue;
-    const bool old = use.stale > core::Duration{}, read = use.function == "get";
+    const bool old = use.stale > core::Duration{}, read = use.function == core::Function::get;
     const ImVec2 middle{marker_x(use), y};
     const Colour ink = old ? t.bad : use.outcome != core::Outcome::ok ? t.faint : read ? t.good : t.accent;
     if (read) list.AddCircleFilled(middle, px(old ? 4.5f : 3.5f), ink, 12);
     else list.AddRectFilled({middle.x - px(3.5f), y - px(3.5f)}, {middle.x + px(3.5f), y + px(3.5f)}, ink, px(1));
     const auto index = static_cast<std::size_t>(&use - history_->uses().data());
     if (!read) writes_at_[index] = middle;
-    const std::string words = (read ? "read " : "v" + std::to_string(use.version) + ": " + use.function + " ") + use.value +
-                              (old ? ", stale by " + seconds_text(use.stale) : "");
+    const std::string words = (read ? "read " : "v" + std::to_string(use.version) + ": " + core::text(use.function) + " ") +
+                              use.value + (old ? ", stale by " + seconds_text(use.stale) : "");
     const float room = old ? px(160) : few && !read ? room_after(middle.x) : 0;
     if (room >= px(24) && middle.x > said && middle.x + px(90) < left_ + wide_) {
       const std::string fits = shortened(words, room, look().fonts.small);

@@ -5,10 +5,10 @@
 #include <span>
 #include <string>
 
-#include "app/window/look.h"
-#include "app/window/view.h"
-#include "labs/charts/axis.h"
-#include "labs/requests/key.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/look.h"
+#include "labs/analysis/requests/key.h"
+#include "labs/output/charts/axis.h"
 
 namespace window {
 

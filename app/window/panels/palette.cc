@@ -6,12 +6,12 @@
 #include <optional>
 #include <set>
 
-#include "app/window/focus.h"
-#include "app/window/input.h"
+#include "app/window/pages/runs_list.h"
 #include "app/window/panels/palette_files.h"
-#include "app/window/panels/runs_list.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/focus.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
 
 namespace window {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "app/library/library.h"
-#include "app/window/actions.h"
+#include "app/window/shell/actions.h"
 #include "imgui.h"
 
 namespace window {

@@ -5,10 +5,10 @@
 #include <cstdio>
 #include <utility>
 
-#include "app/window/card.h"
-#include "app/window/input.h"
-#include "app/window/theme_file.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/theme_file.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 void PreferencesDialog::draw(library::Preferences& present, ActionQueue& actions) {

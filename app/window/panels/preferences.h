@@ -1,7 +1,7 @@
 // The Ctrl+comma dialog: scale, theme, what pauses a run, and disk space limits.
 #pragma once
 #include "app/library/library.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

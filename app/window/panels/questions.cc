@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <chrono>
 
-#include "app/window/card.h"
-#include "app/window/charts.h"
-#include "app/window/keys.h"
-#include "app/window/widgets.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 #include "imgui.h"
 #include "imgui_stdlib.h"
-#include "labs/exports/texts.h"
-#include "labs/sql/cells.h"
+#include "labs/analysis/sql/cells.h"
+#include "labs/output/exports/texts.h"
 
 namespace window {
 namespace {

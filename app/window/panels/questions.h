@@ -1,4 +1,4 @@
-// SQL queries on the run (labs/sql): the query on the left, the result on the right. Queries run on a background thread, so the
+// SQL queries on the run (labs/analysis/sql): the query on the left, the result on the right. Queries run on a background thread, so the
 // window stays responsive and they can be cancelled.
 #pragma once
 #include <atomic>
@@ -7,8 +7,8 @@
 #include <thread>
 #include <vector>
 
-#include "app/window/view.h"
-#include "labs/sql/query.h"
+#include "app/window/shell/view.h"
+#include "labs/analysis/sql/query.h"
 
 namespace window {
 

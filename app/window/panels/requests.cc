@@ -4,10 +4,11 @@
 #include <cmath>
 #include <utility>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/core/text.h"
 
 namespace window {
 namespace {
@@ -18,7 +19,9 @@ constexpr float kHopRow = 22, kHopNames = 190;
 
 bool went_well(const requests::Request& one) { return one.end != timeline::kNone && one.outcome == core::Outcome::ok; }
 
-std::string asked_text(const core::Invocation& asked) { return asked.function + (asked.key.empty() ? "" : " " + asked.key); }
+std::string asked_text(const core::Invocation& asked) {
+  return core::text(asked.function) + (asked.key.empty() ? "" : " " + asked.key);
+}
 
 std::string end_text(const requests::Hop& hop) {
   using End = requests::Hop::End;

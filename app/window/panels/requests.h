@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "app/window/look.h"
 #include "app/window/panels/key_history.h"
-#include "app/window/view.h"
-#include "labs/requests/lengths.h"
-#include "labs/requests/requests.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/look.h"
+#include "labs/analysis/requests/lengths.h"
+#include "labs/analysis/requests/requests.h"
 
 namespace window {
 

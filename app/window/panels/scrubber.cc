@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/charts.h"
 #include "app/window/panels/bookmarks.h"
 #include "app/window/panels/plots/plots.h"
-#include "app/window/plot/wheel.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/plot/wheel.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

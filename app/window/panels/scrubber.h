@@ -1,10 +1,10 @@
 // The whole run in one strip: activity, commands, the visible range and the current time. Click or drag to seek. The frame marks
 // the range shown by the plots and the diagram, and can be moved and resized. Branches appear below as forking lines.
 #pragma once
-#include "app/window/charts.h"
 #include "app/window/panels/scrubber_strip.h"
-#include "app/window/plot/paint.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/plot/paint.h"
 
 namespace window {
 

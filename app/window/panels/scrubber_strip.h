@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "app/window/charts.h"
-#include "labs/timeline/timeline.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/timeline/timeline.h"
 
 namespace window {
 

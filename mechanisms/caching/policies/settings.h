@@ -6,6 +6,7 @@
 #include <string>
 
 #include "mechanisms/caching/policies/slab.h"
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 
 namespace caching {
@@ -40,6 +41,9 @@ struct CacheSettings {
   // With both limits, queues are measured in bytes; the entry limit is still enforced.
   Measure measure() const { return bytes > 0 ? Measure::bytes : Measure::entries; }
   std::uint64_t capacity() const { return bytes > 0 ? bytes : entries; }
+  core::LoadModel::Cache model(core::Duration ttl) const {
+    return {.entries = entries, .ttl = ttl, .policy = core::name_of(policy)};
+  }
 };
 
 // A share of a capacity, at least 1: a queue with 1 % of ten entries still holds one.

@@ -10,7 +10,7 @@
 //   2. No acknowledged command is lost.
 //   3. Reads are linearizable, regardless of clocks.
 //   4. All servers agree on the members of each generation.
-// invariants.h checks 1 and 4 after every step; the history checkers (labs/check) cover 2 and 3.
+// invariants.h checks 1 and 4 after every step; the history checkers (labs/analysis/check) cover 2 and 3.
 //
 // Commands are opaque; the owning node interprets them (mechanisms/consensus/agreement.h). This server can replace a raft::Server
 // anywhere. Unlike Raft's log, this one may have gaps: slots are chosen independently, but delivered in order. Also, any server

@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -47,6 +48,7 @@ struct Settings {
       core::Setting{"max_in_flight", "1", "1000", "messages", "Maximum number of messages with commands awaiting acceptance."},
       core::Setting{"snapshot_after", "1", "100000000", "entries", "Compact the log after it has grown by this many entries."},
       core::Setting{"snapshot_chunk", "1", "1MiB", "bytes", "Size of the snapshot chunk sent in each message."}};
+  core::LoadModel load_model(std::size_t nodes) const { return consensus::majority_load_model(nodes, /*lease_reads=*/false); }
 };
 
 }  // namespace paxos

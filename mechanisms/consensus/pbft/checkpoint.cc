@@ -1,6 +1,7 @@
 // Checkpoints: once a quorum has the same state, earlier messages can be discarded (section 4.3). A replica that missed them
 // receives the state instead.
 #include "mechanisms/consensus/pbft/pbft.h"
+#include "mechanisms/interfaces/store/key_facts.h"
 
 namespace pbft {
 namespace {
@@ -85,7 +86,8 @@ void Replica::on_message(Step& step, core::NodeId from, const Transfer& m) {
     return;
   }
   if (digest_of_state(m.data) != m.state.digest) throw core::Malformed("the state does not match the checkpoint");
-  store_ = core::decode<consensus::Store>(m.data);
+  const consensus::Store before = std::exchange(store_, core::decode<consensus::Store>(m.data));
+  clients::report_replaced(step, before.data(), store_.data());
   executed_ = m.state.sequence, last_ = std::max(last_, executed_);
   executed_bytes_ = 0;
   // Some of these may have been executed. If not, their clients will retry.

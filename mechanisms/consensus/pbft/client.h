@@ -21,6 +21,7 @@ struct ClientSettings {
   ClientFlaws flaws;
   FIELDS(ClientSettings, load, changes, flaws)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {

@@ -2,7 +2,8 @@
 #include <set>
 
 #include "mechanisms/consensus/pbft/pbft.h"
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/key_facts.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace pbft {
 namespace {
@@ -99,6 +100,7 @@ void Replica::execute(Step& step) {
 void Replica::answer(Step& step, const Request& request) {
   const consensus::Command& command = request.command;
   const Reply reply{view_, command.session, command.serial, store_.apply(command, false)};
+  clients::report_applied(step, command, store_.data());
   step.send(request.signature.signer, reply);
   answers_.remember(command.session, command.serial, reply);
   executed_bytes_ += command.key.size() + command.value.size() + command.expected.size();

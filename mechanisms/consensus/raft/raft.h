@@ -15,7 +15,7 @@
 //   6. No acknowledged command is lost.
 //   7. Reads are linearizable in every mode. Lease reads also require that clocks stay within `lease_drift_bound`, and that no
 //      server's minimum election timeout is below the leader's.
-// invariants.h checks 1 to 6 after every step. The history checker (labs/check) covers 7.
+// invariants.h checks 1 to 6 after every step. The history checker (labs/analysis/check) covers 7.
 //
 // Commands are opaque to Raft. The node that owns this server interprets them (mechanisms/consensus/agreement.h), for example the
 // key-value store in mechanisms/consensus/store.

@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -71,6 +72,9 @@ struct Settings {
       core::Setting{"read_mode", "", "", "", "How the leader ensures that a read is not stale."},
       core::Setting{"lease_drift_bound", "0", "0.9", "",
                     "Lease reads assume that clock rates differ by at most this much, and that clocks never jump."}};
+  core::LoadModel load_model(std::size_t nodes) const {
+    return consensus::majority_load_model(nodes, read_mode == ReadMode::lease);
+  }
 };
 
 }  // namespace raft

@@ -14,6 +14,7 @@ struct ClientSettings {
   clients::Changes changes;
   FIELDS(ClientSettings, load, changes)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {

@@ -9,15 +9,15 @@
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
+#include "mechanisms/interfaces/store/kv_operation.h"
 #include "mechanisms/traffic/clients/operation_number.h"
 
 namespace consensus {
 
-using clients::Function;
+using core::Function;
 
 // A session id is the client's id, with a per-client counter in the low bits.
-inline constexpr int kSessionBits = 24;
+using clients::kSessionBits;
 
 // A client's request to the key-value store. `session` and `serial` identify retries (Raft paper, section 8).
 struct Command {

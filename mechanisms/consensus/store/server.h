@@ -21,6 +21,8 @@
 #include "mechanisms/consensus/store/requests.h"
 #include "mechanisms/consensus/store/store.h"
 #include "mechanisms/core/parts.h"
+#include "mechanisms/interfaces/store/key_facts.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace consensus {
 
@@ -60,6 +62,7 @@ class StoreServer {
     StoreSettings store;
     FIELDS(Settings, agreement, store)
     static constexpr std::array<core::Setting, 0> kDeclared{};
+    core::LoadModel load_model(std::size_t nodes) const { return agreement.load_model(nodes); }
   };
   using Insides = typename Server::Insides;
   using Invariants = StoreInvariants<Server>;
@@ -159,18 +162,22 @@ class StoreServer {
   }
 
   // The last entries are displayed after every step, so decode each only once.
-  void read_log() {
+  void read_log(Step& step) {
     const Index last = server().last();
     for (Index i = std::max(server().compacted(), last < kLines ? 0 : last - kLines) + 1; i <= last; ++i) {
       Line& line = lines_[i % kLines];
       if (line.index == i && line.epoch == server().epoch(i)) continue;
-      line = {i, server().epoch(i), in_short(server().command(i))};
+      const core::Packed* const entry = server().command(i);
+      const auto command = entry != nullptr ? command_of(*entry) : std::nullopt;
+      line = {i, server().epoch(i), command ? clients::in_short(command->function, command->key, command->value) : ""};
+      if (command) clients::report_proposed(step, *command, store_.data(), i);
+      else step.proposed("", "", i);
     }
   }
 
   // Handles the protocol's notifications after any input to it.
   void settle(Step& step) {
-    read_log();
+    read_log(step);
     for (const auto& news : server_.find(0)->take_news()) std::visit([&](const auto& one) { on_news(step, one); }, news);
     // Snapshot after a split so that a restart never replays it: the new range may have moved away by then.
     if (std::exchange(reshaped_, false) || server().wants_snapshot(step))
@@ -178,10 +185,14 @@ class StoreServer {
   }
   void on_news(Step& step, const Decided& news) {
     Result result{Status::expired, {}};
-    // An undecodable entry is the same on all servers, and they all skip it.
-    if (const auto command = command_of(news.command)) result = store_.apply(*command, settings_.flaws.no_sessions);
-    else if (reshapes(news)) reshaped_ = true;
-    else step.refuse("entry " + std::to_string(news.index) + " is not a command");
+    if (const auto command = command_of(news.command)) {
+      result = store_.apply(*command, settings_.flaws.no_sessions);
+      clients::report_applied(step, *command, store_.data(), news.index);
+    } else if (reshapes(news)) {
+      reshaped_ = true;
+    } else {  // An undecodable entry is the same on all servers, and they all skip it.
+      step.refuse("entry " + std::to_string(news.index) + " is not a command");
+    }
     if (const auto client = waiting_.extract(news.index)) answer(step, client.mapped(), std::move(result), id_);
   }
   bool reshapes(const Decided& news) {
@@ -193,7 +204,8 @@ class StoreServer {
   }
   void on_news(Step& step, const Restored& news) {
     try {
-      store_ = core::decode<Store>(news.state);
+      const Store before = std::exchange(store_, core::decode<Store>(news.state));
+      clients::report_replaced(step, before.data(), store_.data());
     } catch (const core::Malformed&) {
       store_ = {};
       step.refuse("the snapshot cannot be read: starting with an empty store");

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "mechanisms/core/fingerprint.h"
+#include "mechanisms/interfaces/store/perform.h"
 #include "mechanisms/partitioning/point.h"
-#include "mechanisms/traffic/clients/perform.h"
 
 namespace consensus {
 
@@ -12,11 +12,6 @@ std::optional<Command> command_of(const core::Packed& packed) {
   try {
     return packed.as<Command>();
   } catch (const core::Malformed&) { return std::nullopt; }
-}
-
-std::string in_short(const core::Packed* packed) {
-  const auto command = packed != nullptr ? command_of(*packed) : std::nullopt;
-  return command ? clients::in_short(command->function, command->key, command->value) : "";
 }
 
 Result Store::apply(const Command& command, bool no_sessions) {

@@ -15,8 +15,6 @@ namespace consensus {
 
 // Nullopt if it is not a command of this store.
 std::optional<Command> command_of(const core::Packed& packed);
-// A short form for display, such as `k3=7`. Empty for null, or for anything that is not a command of this store.
-std::string in_short(const core::Packed* packed);
 
 class Store {
  public:
@@ -29,6 +27,7 @@ class Store {
 
   // A fingerprint of everything applied, in order: equal stores have equal digests.
   std::uint64_t digest() const { return digest_; }
+  const std::map<std::string, std::string>& data() const { return data_; }
   std::size_t keys() const { return data_.size(); }
   // The number of commands actually applied, excluding deduplicated retries.
   std::uint64_t done() const { return done_; }

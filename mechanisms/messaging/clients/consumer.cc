@@ -207,7 +207,7 @@ void Consumer::work(Step& step, Partition partition) {
   reading.state = State::working;
   step.cancel_timer(Alarm::attempt, partition);
   ++reading.serial;
-  step.invoke({clients::operation_of(reading.session, reading.serial), reading.session, "poll",
+  step.invoke({clients::operation_of(reading.session, reading.serial), reading.session, core::Function::poll,
                partition_name(settings_.topic, partition), settings_.group, reading.transactional() ? "transactional" : ""});
   const core::Duration needed = settings_.work * static_cast<core::Duration::rep>(reading.batch.size());
   if (needed > core::Duration{}) step.set_timer(Alarm::work, partition, needed);

@@ -87,7 +87,7 @@ void Producer::begin(Step& step, Partition partition) {
   line.repeated = false;
   std::string values;
   for (const Message& one : line.batch) values += (values.empty() ? "" : " ") + one.value;
-  step.invoke({operation(line), line.session, "send", "p" + std::to_string(partition), std::move(values), ""});
+  step.invoke({operation(line), line.session, core::Function::send, "p" + std::to_string(partition), std::move(values), ""});
   step.set_timer(Alarm::give_up, partition, settings_.give_up);
   attempt(step, partition);
 }

@@ -40,7 +40,7 @@ void ResultWriter::write(core::Step& step, const std::vector<Message>& results, 
     sequences_[partition] += batch.messages.size();
     std::string values;
     for (const Message& one : batch.messages) values += (values.empty() ? "" : " ") + one.value;
-    step.invoke({operation, process, "send", partition_name(Topic::results, partition), std::move(values), ""});
+    step.invoke({operation, process, core::Function::send, partition_name(Topic::results, partition), std::move(values), ""});
   }
 }
 

@@ -7,23 +7,28 @@ namespace events {
 std::string OrderService::Invariants::after(std::span<const OrderService* const> all, std::size_t stepped) {
   const OrderService* const reader = all[stepped];
   if (reader == nullptr) return "";
-  const OrderDatabase& data = reader->data_;
-  if (data.changes.size() != data.inbox.size())
-    for (std::size_t i = 0; i < data.changes.size(); ++i)
-      if (const OrderChange& made = data.changes[i]; data.inbox.at({made.order, made.cause}) != i)
-        return "An event takes effect once: `" + made.order + " " + core::text(made.cause) + "` was handled twice";
+  if (std::string broken = check_repeats(*reader); !broken.empty()) return broken;
   for (const OrderService* writer : all)
     if (writer != nullptr)
       if (std::string broken = check_gaps(*reader, *writer); !broken.empty()) return broken;
   return "";
 }
 
+std::string OrderService::Invariants::check_repeats(const OrderService& reader) {
+  const OrderDatabase& data = reader.data_;
+  const std::uint64_t checked = std::exchange(unique_[reader.roster_.self], data.changes);
+  for (std::uint64_t i = std::max(checked, data.first_recent()); i < data.changes; ++i)
+    if (const OrderChange& made = data.change(i); data.inbox.at(made.cause).at(made.order) != i)
+      return "An event takes effect once: `" + made.order + " " + core::text(made.cause) + "` was handled twice";
+  return "";
+}
+
 // An outbox publishes in order, so an event is lost if the reader has handled the next one without it.
 std::string OrderService::Invariants::check_gaps(const OrderService& reader, const OrderService& writer) {
-  std::size_t& checked = checked_[{reader.roster_.self, writer.roster_.self}];
+  std::uint64_t& checked = checked_[{reader.roster_.self, writer.roster_.self}];
   const OrderChange* missing = nullptr;
-  for (std::size_t i = checked; i < writer.data_.changes.size(); ++i) {
-    const OrderChange& made = writer.data_.changes[i];
+  for (std::uint64_t i = std::max(checked, writer.data_.first_recent()); i < writer.data_.changes; ++i) {
+    const OrderChange& made = writer.data_.change(i);
     if (made.outbox && reader.reaction_to(made.result) != nullptr) {
       const bool handled = reader.data_.handled(made.order, made.result);
       if (missing != nullptr)

@@ -25,7 +25,8 @@ void LogClient::record_processed(core::Step& step, std::span<const messaging::Re
   for (const messaging::Record& record : records)
     words += (words.empty() ? "" : " ") + std::to_string(record.offset) + "=" + history_word(record.key, record.value);
   const std::uint64_t operation = history_.next_id(step);
-  step.invoke({operation, reader_, "poll", messaging::partition_name(messaging::Topic::events, kPartition), name_, ""});
+  step.invoke(
+      {operation, reader_, core::Function::poll, messaging::partition_name(messaging::Topic::events, kPartition), name_, ""});
   step.complete({operation, core::Outcome::ok, std::move(words)});
 }
 
@@ -41,8 +42,8 @@ void LogClient::append(core::Step& step, std::vector<messaging::Message> message
   for (const messaging::Message& message : produce_->messages)
     words += (words.empty() ? "" : " ") + history_word(message.key, message.value);
   const std::uint64_t operation = produce_->operation = history_.next_id(step);
-  step.invoke(
-      {operation, operation, "send", messaging::partition_name(messaging::Topic::events, kPartition), std::move(words), ""});
+  step.invoke({operation, operation, core::Function::send, messaging::partition_name(messaging::Topic::events, kPartition),
+               std::move(words), ""});
   send(step, Alarm::produce);
 }
 

@@ -1,6 +1,5 @@
 // The life of an order as a chain of events, and the database in which each service records its part.
 #pragma once
-#include <deque>
 #include <map>
 
 #include "mechanisms/core/step.h"
@@ -53,34 +52,30 @@ struct CountStart {
 };
 
 struct OrderDatabase {
-  using Event = std::pair<std::string, Stage>;
-  std::vector<OrderChange> changes;
-  std::map<Event, std::size_t> inbox;  // The events that were handled, and by which change.
-  std::deque<OrderChange> outbox;
+  // The inbox keeps at least this many events of each stage. One service publishes a stage, and repeats only its last batch.
+  static constexpr std::size_t kInboxRows = 1000;
+  static constexpr std::size_t kRecentChanges = kInboxRows / 4;
+
+  using Inbox = std::map<std::string, std::uint64_t>;  // By order: the number of the change that handled the event.
+  std::vector<OrderChange> recent;
+  std::uint64_t changes = 0;  // Including those that are no longer recent.
+  std::map<Stage, Inbox> inbox;
+  std::vector<OrderChange> outbox;
   std::map<std::string, core::Time> open;  // Orders that are not closed, and when they were placed.
   messaging::Offset next = 0;
-  std::uint64_t trimmed = 0, starts = 0;
+  std::uint64_t starts = 0;
+  FIELDS(OrderDatabase, recent, changes, inbox, outbox, open, next, starts)
 
-  bool handled(const std::string& order, Stage cause) const { return inbox.contains({order, cause}); }
+  std::uint64_t first_recent() const { return changes - recent.size(); }
+  const OrderChange& change(std::uint64_t number) const { return recent[number - first_recent()]; }
+  bool handled(const std::string& order, Stage cause) const { return inbox.contains(cause) && inbox.at(cause).contains(order); }
 
-  using Writes = core::Types<OrderChange, TrimOutbox, CountStart>;
-  void apply(const OrderChange& change) {
-    inbox.emplace(Event{change.order, change.cause}, changes.size());
-    changes.push_back(change);
-    next = std::max(next, change.next);
-    if (change.outbox) outbox.push_back(change);
-    if (change.result == Stage::placed) open[change.order] = change.at;
-    if (change.result == Stage::closed) open.erase(change.order);
-  }
-  void apply(const TrimOutbox& trim) {
-    for (std::uint64_t i = 0; i < trim.rows && !outbox.empty(); ++i, ++trimmed) outbox.pop_front();
-  }
+  using Writes = core::Types<OrderChange, TrimOutbox, CountStart, OrderDatabase>;
+  void apply(const OrderChange& made);
+  void apply(const TrimOutbox& trim);
   void apply(const CountStart& count) { starts = count.starts; }
-  void image(core::Step& step) const {
-    for (const OrderChange& change : changes) step.persist(change);
-    step.persist(TrimOutbox{trimmed});
-    step.persist(CountStart{starts});
-  }
+  void apply(const OrderDatabase& snapshot) { *this = snapshot; }
+  void image(core::Step& step) const { step.persist(*this); }
 };
 
 }  // namespace events

@@ -67,7 +67,7 @@ void OrderService::handle(core::Step& step, const messaging::Record& event) {
   const Reaction* const reaction = core::parse(event.value, cause) ? reaction_to(cause) : nullptr;
   if (reaction == nullptr) return;
   if (knows(event.key, cause) && !settings_.flaws.skip_inbox) return step.count(kDuplicates);
-  if (reaction->service == Service::orders && !knows(event.key, Stage::requested)) {
+  if (reaction->service == Service::orders && !data_.open.contains(event.key) && !knows(event.key, Stage::requested)) {
     step.count(kPhantoms);
     step.refuse("has no record of order " + event.key);
   }
@@ -133,8 +133,8 @@ void OrderService::audit(core::Step& step) {
 }
 
 OrderService::Insides OrderService::insides() const {
-  Insides shown{data_.changes.size(), unpublished_.size(), data_.open.size()};
-  for (const OrderChange& made : std::span(data_.changes).last(std::min<std::size_t>(data_.changes.size(), 4)))
+  Insides shown{data_.changes, unpublished_.size(), data_.open.size()};
+  for (const OrderChange& made : std::span(data_.recent).last(std::min<std::size_t>(data_.recent.size(), 4)))
     shown.newest.push_back(made.order + " " + core::text(made.result));
   return shown;
 }

@@ -5,9 +5,11 @@
 // afterwards.
 //
 // Guarantees
-//   1. A service acts on an event at most once.
+//   1. A service acts on an event at most once, unless a copy arrives a thousand orders late.
 //   2. It misses no event that went through an outbox.
 #pragma once
+#include <deque>
+
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/messaging/events/log_client.h"
@@ -73,8 +75,10 @@ class OrderService {
     std::string after(std::span<const OrderService* const> all, std::size_t stepped);
 
    private:
+    std::string check_repeats(const OrderService& reader);
     std::string check_gaps(const OrderService& reader, const OrderService& writer);
-    std::map<std::pair<core::NodeId, core::NodeId>, std::size_t>
+    std::map<core::NodeId, std::uint64_t> unique_;  // By reader: how many of its changes are known to be no repeats.
+    std::map<std::pair<core::NodeId, core::NodeId>, std::uint64_t>
         checked_;  // By reader and writer: how many of the writer's changes.
   };
   using Messages = core::Types<messaging::PollReply, messaging::ProduceReply, messaging::Leaders>;
@@ -86,7 +90,11 @@ class OrderService {
   static constexpr std::array kMetrics{&kClosed, &kOverdue, &kOutbox, &kOrderTime, &kPlaced, &kPhantoms, &kDuplicates};
 
   OrderService(const core::Roster& roster, const Settings& settings, Durable durable)
-      : roster_(roster), settings_(settings), data_(std::move(durable)), log_(roster), unpublished_(data_.outbox) {}
+      : roster_(roster),
+        settings_(settings),
+        data_(std::move(durable)),
+        log_(roster),
+        unpublished_(data_.outbox.begin(), data_.outbox.end()) {}
   void start(core::Step& step);
   void on_message(core::Step& step, core::NodeId, const messaging::PollReply& m);
   void on_message(core::Step& step, core::NodeId, const messaging::ProduceReply& m);

@@ -86,7 +86,7 @@ void TopicClient::process(Step& step) {
   if (inbox_.empty()) return;
   const Publication& message = inbox_.front();
   const std::uint64_t operation = history_.next_id(step);
-  step.invoke({operation, reader_, "poll", message.topic, name_, "subscription"});
+  step.invoke({operation, reader_, core::Function::poll, message.topic, name_, "subscription"});
   step.complete({operation, core::Outcome::ok, std::to_string(message.offset) + "=" + message.value});
   step.count(kReceived);
   step.count(clients::kOperations);

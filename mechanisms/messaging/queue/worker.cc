@@ -32,7 +32,7 @@ void Worker::on_message(Step& step, core::NodeId from, const Job& m) {
   // Jobs finish in any order, so each is a separate process in the history.
   const std::uint64_t process = std::uint64_t{id_} << 24 | step.numbers->take();
   operation_ = clients::operation_of(process, 1);
-  step.invoke({operation_, process, "poll", "p1", "workers", "unordered"});
+  step.invoke({operation_, process, core::Function::poll, "p1", "workers", "unordered"});
   if (settings_.acknowledge_first) step.send(queue_, Finish{job_.job, job_.attempt, false});
   step.set_timer(Alarm::done, settings_.work);
 }

@@ -3,21 +3,20 @@
 #include <optional>
 
 #include "mechanisms/core/codec.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
+#include "mechanisms/interfaces/store/kv_operation.h"
 
 namespace messaging {
 
 template <class Request>
 clients::KvOperation to_relay(const Request& request) {
   const core::Bytes bytes = core::encode(request);
-  return {
-      clients::Function::txn, std::string(Request::kTypeName), {reinterpret_cast<const char*>(bytes.data()), bytes.size()}, ""};
+  return {core::Function::txn, std::string(Request::kTypeName), {reinterpret_cast<const char*>(bytes.data()), bytes.size()}, ""};
 }
 
 // Empty if the operation holds something else.
 template <class Request>
 std::optional<Request> relayed(const clients::KvOperation& operation) {
-  if (operation.function != clients::Function::txn || operation.key != Request::kTypeName) return std::nullopt;
+  if (operation.function != core::Function::txn || operation.key != Request::kTypeName) return std::nullopt;
   return core::decode<Request>(
       core::BytesView(reinterpret_cast<const std::uint8_t*>(operation.value.data()), operation.value.size()));
 }

@@ -29,7 +29,7 @@ class SendHistory {
       words.append(words.empty() ? "" : " ").append(value);
       open.has_gaps |= value.empty();
     }
-    step.invoke({open.id, open.id, "send", key, std::move(words), ""});
+    step.invoke({open.id, open.id, core::Function::send, key, std::move(words), ""});
     return open.id;
   }
   void acknowledged(core::Step& step, std::uint64_t request, Offset offset) {

@@ -47,10 +47,10 @@ clients::KvOperation ClientProtocol::draw(const Settings&, core::Step& step, cli
   one.key = source.key(*step.rng, settings.load);
   if (!settings.probe && step.rng->chance(settings.load.reads)) return one;
   if (step.rng->chance(settings.load.deletes)) {
-    one.function = clients::Function::del;
+    one.function = core::Function::del;
     return one;
   }
-  one.function = clients::Function::put;
+  one.function = core::Function::put;
   one.value = source.value(life, settings.load.value_bytes);
   const auto known = session.own.read.find(one.key);
   if (settings.merge == Merge::set && known != session.own.read.end()) {
@@ -73,7 +73,7 @@ void ClientProtocol::begin(core::Step& step, Session& session) const {
 }
 
 core::NodeId ClientProtocol::target(core::Step& step, const Session& session) const {
-  const bool reads = session.wants.function == clients::Function::get;
+  const bool reads = session.wants.function == core::Function::get;
   if (reads && settings.only_reads != 0) return settings.only_reads;
   if (settings.load.only != 0) return settings.load.only;
   std::vector<core::NodeId> others;
@@ -96,27 +96,26 @@ Request ClientProtocol::request(const Session& session) const {
 core::Outcome ClientProtocol::given_up(Session& session) const {
   session.own.probes = false;
   // A read has no effect, so its outcome is never in doubt.
-  return session.wants.function == clients::Function::get ? core::Outcome::failed : core::Outcome::unknown;
+  return session.wants.function == core::Function::get ? core::Outcome::failed : core::Outcome::unknown;
 }
 
 clients::Heard ClientProtocol::hear(core::Step& step, core::NodeId, const Reply& m, Session& session) {
-  const clients::Function function = session.wants.function;
+  const core::Function function = session.wants.function;
   if (m.status != Status::ok) {
     session.own.probes = false;
     // A checker takes a failed delete to mean that the key was absent. This one was rejected, so it says nothing about the key
     // (seed 702283).
-    const bool done_nothing =
-        function == clients::Function::get || (m.status == Status::refused && function != clients::Function::del);
+    const bool done_nothing = function == core::Function::get || (m.status == Status::refused && function != core::Function::del);
     return clients::Heard::end(done_nothing ? core::Outcome::failed : core::Outcome::unknown);
   }
   session.own.read[session.wants.key] = m.versions;
-  if (function != clients::Function::get) return clients::Heard::end(core::Outcome::ok);
+  if (function != core::Function::get) return clients::Heard::end(core::Outcome::ok);
   if (m.versions.values().size() > 1) ++sibling_reads_, step.count(kSiblingReads);
   return {clients::Heard::Next::end, core::kNobody, merged(m.versions)};
 }
 
 void ClientProtocol::answered(core::Step& step, Session& session) {
-  const bool reads = session.wants.function == clients::Function::get;
+  const bool reads = session.wants.function == core::Function::get;
   step.timing(reads ? kReadLatency : kWriteLatency, core::in_ms(step.now - session.began));
   Own& own = session.own;
   const clocks::VectorClock seen = own.read[session.wants.key].context();

@@ -45,6 +45,7 @@ struct ClientSettings {
     if (n > 0 && r > n) return "R = " + core::text(r) + " answers can never come from N = " + core::text(n) + " nodes";
     return "";
   }
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 
  private:
   static clients::Load patient() {
@@ -90,7 +91,7 @@ class ClientProtocol : public clients::PlainProtocol {
   Request request(const Session& session) const;
   bool answers(const Reply& m, const Session& session) const { return m.id == session.operation; }
   clients::Heard hear(core::Step& step, core::NodeId from, const Reply& m, Session& session);
-  bool asks_again(const Session& session) const { return session.wants.function == clients::Function::get; }
+  bool asks_again(const Session& session) const { return session.wants.function == core::Function::get; }
   core::Outcome given_up(Session& session) const;
   void answered(core::Step& step, Session& session);
   std::optional<core::Duration> follows_up(const Session& session) const {

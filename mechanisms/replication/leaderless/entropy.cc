@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/brief.h"
+#include "mechanisms/core/key_fact.h"
 #include "mechanisms/replication/leaderless/replica.h"
 
 namespace leaderless {
@@ -43,6 +44,11 @@ bool Replica::keep(Step& step, const std::string& key, const Versions& versions)
   if (!tree || is_deleted(it->second)) offers_.try_emplace(place);
   show_key(key, it->second);
   step.persist(SaveKey{key, it->second});
+  std::string siblings;
+  for (const auto& [server, writes] : it->second.by_server)
+    for (const auto& value : writes.values)
+      if (!value.gone) siblings.append(siblings.empty() ? "" : core::kBetweenSiblings).append(value.text);
+  step.stored(key, siblings);
   return true;
 }
 

@@ -5,12 +5,12 @@
 #include <variant>
 #include <vector>
 
-#include "mechanisms/clocks/dotted.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/time.h"
 #include "mechanisms/replication/leaderless/merkle.h"
+#include "mechanisms/time/clocks/dotted.h"
 
 namespace leaderless {
 

@@ -170,6 +170,7 @@ void Replica::drop(Step& step, const Place& place, bool collected) {
   std::erase_if(newest_, [&](const core::KeyState& one) { return one.key == place.second; });
   ++changes_;
   step.persist(DropKey{place.second});
+  step.stored(place.second, "");
 }
 
 }  // namespace leaderless

@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -119,6 +120,14 @@ struct Settings {
     if (w > n) return "W = " + core::text(w) + " acknowledgements can never come from N = " + core::text(n) + " nodes";
     if (r > n) return "R = " + core::text(r) + " answers can never come from N = " + core::text(n) + " nodes";
     return "";
+  }
+  core::LoadModel load_model(std::size_t nodes) const {
+    // A node that does not store the key forwards the request to one that does.
+    const double forwarded = nodes > n ? 1 - n / static_cast<double>(nodes) : 0;
+    core::LoadModel::Replication replication;
+    replication.read_delays += forwarded + (r > 1 ? 2 : 0);
+    replication.write_delays += forwarded + (w > 1 ? 2 : 0);
+    return {.replication = replication};
   }
 };
 

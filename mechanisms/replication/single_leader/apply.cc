@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "mechanisms/interfaces/store/key_facts.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
 namespace single_leader {
@@ -72,6 +73,10 @@ void Replica::apply_one(Step& step, Index index) {
   Store::Answer answer;
   const bool skips = settings_.flaws.skip_entry && !leads() && index % 7 == 3;
   if (!skips) answer = store_.apply(index, entry);
+  if (const auto* command = std::get_if<Command>(&entry.payload)) {
+    clients::report_applied(step, *command, store_.data());
+    for (const auto& [key, value] : command->also) step.stored(key, clients::value_of(store_.data(), key));
+  }
   applied_ = index;
   if (const auto* sums = std::get_if<Checksums>(&entry.payload)) compare(step, *sums);
   auto* leading = std::get_if<Leading>(&role_);

@@ -35,6 +35,7 @@ struct ClientSettings {
       core::Setting{"reads_at", "", "", "", "Whether gets go to the primary, to replicas, or to any node."},
       core::Setting{"session", "", "", "", "How a session ensures that it reads its own writes and never goes back in time."},
       core::Setting{"pin", "0", "1h", "", "With sticky sessions: reads go to the primary for this long after a write."}};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {

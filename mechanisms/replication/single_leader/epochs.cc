@@ -230,6 +230,7 @@ std::string Replica::on_admin_command(Step& step, std::string_view line) {
   }
   if (verb == "change" && words.size() == 3) {
     store_.change_by_hand(words[1], words[2]);
+    step.stored(words[1], words[2]);
     by_hand_ = true;
     save_snapshot(step, log_.base());
     step.log("its copy of " + words[1] + " was changed by hand, bypassing the log");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/key_facts.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
 namespace single_leader {
@@ -74,7 +75,11 @@ void Replica::throw_away(Step& step, Index from) {
   acknowledged_ = std::min(acknowledged_, from - 1);
   log_.truncate(from);
   forget_queue(step);
-  if (applied_ >= from) roll_back(from - 1);
+  if (applied_ >= from) {
+    const Store before = std::move(store_);
+    roll_back(from - 1);
+    clients::report_replaced(step, before.data(), store_.data());
+  }
   next_ = applied_ + 1;
 }
 
@@ -140,6 +145,7 @@ void Replica::install(Step& step, const Snapshot& whole) {
   acknowledged_ = 0;
   forget_queue(step);
   log_.restart(whole.index, whole.log_bytes, whole.history);
+  clients::report_replaced(step, store_.data(), fresh.data());
   store_ = std::move(fresh);
   applied_ = whole.index;
   next_ = applied_ + 1;

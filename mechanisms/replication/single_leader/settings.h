@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -102,6 +103,14 @@ struct Settings {
       return "a lease of " + core::text(lease) + " would expire between heartbeats of " + core::text(heartbeat) +
              ": make it longer than two heartbeats";
     return "";
+  }
+  core::LoadModel load_model(std::size_t nodes) const {
+    core::LoadModel::Replication replication;
+    if (nodes > 1 && mode != Mode::async) replication.write_delays += 2;
+    // Every replica applies each write.
+    if (nodes > 1 && apply_cost > core::Duration{})
+      replication.max_write_rate = workers / std::chrono::duration<double>(apply_cost).count();
+    return {.replication = replication};
   }
 };
 

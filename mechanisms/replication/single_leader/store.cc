@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/fingerprint.h"
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace single_leader {
 namespace {

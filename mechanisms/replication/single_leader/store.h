@@ -26,6 +26,7 @@ class Store {
   std::uint64_t digest() const;  // Covers all data and sessions.
   static std::uint32_t range_of(const std::string& key);
   std::vector<std::pair<std::string, std::string>> range(std::uint32_t range) const;
+  const std::map<std::string, std::string>& data() const { return data_; }
   std::size_t keys() const { return data_.size(); }
 
   // Changes this replica's data directly, bypassing the log.

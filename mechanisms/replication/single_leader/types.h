@@ -12,7 +12,8 @@
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/time.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
+#include "mechanisms/interfaces/store/kv_operation.h"
+#include "mechanisms/traffic/clients/operation_number.h"
 
 namespace single_leader {
 
@@ -37,10 +38,10 @@ inline Epoch next_epoch(Epoch after, std::uint64_t stride, std::uint64_t rest) {
   return next > after ? next : next + stride;
 }
 
-using clients::Function;
+using core::Function;
 
 // A session id is the client's id, with a per-client counter in the low bits.
-inline constexpr int kSessionBits = 24;
+using clients::kSessionBits;
 
 // A client's request. `session` and `write` identify retries, so that a write is not applied twice.
 struct Command {

@@ -10,7 +10,9 @@ namespace {
 
 // Posts per sync reply. Must exceed what is posted between syncs, or catching up takes very long.
 constexpr std::size_t kPostsAtOnce = 256;
-constexpr std::size_t kMostWords = 200;  // Bytes of a post.
+constexpr std::size_t kMostWords = 200;     // Bytes of a post.
+constexpr std::size_t kKeptPosts = 1000;    // The newest posts are not deleted.
+constexpr std::size_t kMaxWaiting = 10000;  // Further posts are dropped, and recovered by a later sync.
 constexpr std::size_t kLastLines = 8;
 
 std::uint64_t sum(const clocks::VectorClock& vector) {
@@ -43,7 +45,11 @@ bool stands_before(const Post& a, const Post& b, SortBy by) {
 
 Board::Board(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self), peers_(roster.peers), names_(roster.names), settings_(settings) {
-  if (settings_.flaws.forget_posts) durable.posts.clear();
+  if (settings_.flaws.forget_posts) durable = {};
+  shown_up_to_ = deleted_ = durable.trim.up_to;
+  lamport_.time = durable.trim.lamport;
+  hybrid_.last = durable.trim.hybrid;
+  vector_ = durable.trim.vector;
   for (const Post& post : durable.posts) {
     remember(post);
     lamport_.time = std::max(lamport_.time, post.lamport);
@@ -81,10 +87,11 @@ void Board::on_timer(Step& step, core::Timer<Alarm> timer) {
       return;
     case Alarm::sync: {
       step.set_timer(Alarm::sync, settings_.sync);
+      delete_old_posts(step);
       if (peers_.size() < 2) return;
       core::NodeId other = peers_[step.rng->below(peers_.size() - 1)];
       if (other == id_) other = peers_.back();
-      Have have{shown_up_to_};
+      Have have{.posts = shown_up_to_, .shown = shown_up_to_};
       for (const core::NodeId author : peers_)
         for (std::uint64_t next = have.posts.of(author) + 1; posts_.count({author, next}) + waiting_.count({author, next}) != 0;
              ++next)
@@ -96,6 +103,7 @@ void Board::on_timer(Step& step, core::Timer<Alarm> timer) {
 }
 
 void Board::on_message(Step& step, core::NodeId from, const Have& m) {
+  reported_[from] = m.shown;
   std::size_t sent = 0;
   for (const core::NodeId author : peers_)
     for (auto it = posts_.lower_bound({author, m.posts.of(author) + 1});
@@ -105,7 +113,8 @@ void Board::on_message(Step& step, core::NodeId from, const Have& m) {
 
 void Board::on_message(Step& step, core::NodeId, const Post& m) {
   if (std::find(peers_.begin(), peers_.end(), m.id.author) == peers_.end() || m.id.number == 0) return;
-  if (posts_.count(m.id) != 0 || waiting_.count(m.id) != 0) return;  // A duplicate.
+  if (is_deleted(m.id) || posts_.contains(m.id) || waiting_.contains(m.id)) return;  // A duplicate.
+  if (waiting_.size() >= kMaxWaiting && !may_show(m)) return;
   waiting_.emplace(m.id, Waiting{m, step.now});
   show_ready(step);
 }
@@ -159,7 +168,8 @@ void Board::begin_question(Step& step, const Post& question) {
   // Random rather than sequential: a board that forgot its posts would reuse an operation number.
   const std::uint64_t operation = step.rng->next() >> 8;
   open_[question.id] = {operation, step.now};
-  step.invoke({operation, operation, "put", names_.of(id_) + "/" + std::to_string(question.id.number), question.text, ""});
+  step.invoke(
+      {operation, operation, core::Function::put, names_.of(id_) + "/" + std::to_string(question.id.number), question.text, ""});
 }
 
 void Board::end_question(Step& step, const Post& answer) {
@@ -191,6 +201,25 @@ void Board::put(Step& step, Post post) {
   step.gauge(kMisplaced, static_cast<double>(misplaced_));
 }
 
+void Board::delete_old_posts(Step& step) {
+  if (shown_.size() < kKeptPosts + kKeptPosts / 4) return;
+  const clocks::VectorClock before = deleted_;
+  for (const PostId id : std::span(shown_).first(shown_.size() - kKeptPosts)) {
+    const auto has_it = [&](core::NodeId board) {
+      return id.number <= (board == id_ ? shown_up_to_ : reported_[board]).of(id.author);
+    };
+    if (!is_deleted(id) && std::ranges::all_of(peers_, has_it)) deleted_.counts[id.author] = id.number;
+  }
+  if (deleted_ == before) return;
+  step.persist(Trim{.up_to = deleted_, .lamport = lamport_.time, .hybrid = hybrid_.last, .vector = vector_});
+  for (const auto& [id, question] : open_)
+    if (is_deleted(id)) step.complete({question.operation, core::Outcome::unknown, {}});
+  std::erase_if(open_, [&](const auto& question) { return is_deleted(question.first); });
+  std::erase_if(posts_, [&](const auto& post) { return is_deleted(post.first); });
+  std::erase_if(shown_, [&](PostId id) { return is_deleted(id); });
+  sort_again();
+}
+
 void Board::remember(const Post& post) {
   posts_.emplace(post.id, post);
   shown_.push_back(post.id);
@@ -200,7 +229,8 @@ void Board::remember(const Post& post) {
 
 bool Board::is_misplaced(const Post& answer) const {
   const auto question = posts_.find(*answer.answers);
-  return question == posts_.end() || stands_before(answer, question->second, settings_.sort_by);
+  if (question == posts_.end()) return !is_deleted(*answer.answers);
+  return stands_before(answer, question->second, settings_.sort_by);
 }
 
 void Board::say_if_misplaced(Step& step, const Post& answer) {
@@ -268,7 +298,7 @@ std::string Board::line(const Post& post) const {
 }
 
 Board::Insides Board::insides() const {
-  Insides shown{posts_.size(), waiting_.size(), misplaced_, {}, ahead_};
+  Insides shown{posts_.size() + sum(deleted_), waiting_.size(), misplaced_, {}, ahead_};
   const std::size_t from = order_.size() - std::min(order_.size(), kLastLines);
   for (std::size_t i = from; i < order_.size(); ++i) shown.last.push_back(line(posts_.at(order_[i])));
   return shown;

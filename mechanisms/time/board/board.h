@@ -13,20 +13,22 @@
 //      within e of all of them.
 //   5. Every post reaches every board that is not permanently cut off, and is identical everywhere, even after crashes.
 //
+// A board deletes old posts once they are stable, that is, once every board has them.
+//
 // Not implemented: ABCAST and views (membership is fixed by the lab); rejecting posts from clocks that are far ahead
-// (clocks/hybrid.h can), which would leave gaps and break guarantee 5; deleting old posts.
+// (clocks/hybrid.h can), which would leave gaps and break guarantee 5.
 #pragma once
 #include <array>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "mechanisms/clocks/lamport.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/time/board/metrics.h"
 #include "mechanisms/time/board/post.h"
 #include "mechanisms/time/board/settings.h"
+#include "mechanisms/time/clocks/lamport.h"
 
 namespace board {
 
@@ -47,11 +49,25 @@ class Board {
     Post post{};
     FIELDS(Keep, post)
   };
+  // Deletes each author's posts up to a number. The clocks must not go back for lack of their stamps.
+  struct Trim {
+    clocks::VectorClock up_to{};
+    std::uint64_t lamport{};
+    clocks::HybridStamp hybrid{};
+    clocks::VectorClock vector{};
+    FIELDS(Trim, up_to, lamport, hybrid, vector)
+  };
   struct Durable {
     std::vector<Post> posts;  // In the order in which they were shown.
-    using Writes = core::Types<Keep>;
+    Trim trim{};
+    using Writes = core::Types<Keep, Trim>;
     void apply(const Keep& write) { posts.push_back(write.post); }
+    void apply(const Trim& write) {
+      trim = write;
+      std::erase_if(posts, [&](const Post& post) { return post.id.number <= trim.up_to.of(post.id.author); });
+    }
     void image(core::Step& step) const {
+      step.persist(trim);
       for (const Post& post : posts) step.persist(Keep{post});
     }
     friend bool operator==(const Durable&, const Durable&) = default;
@@ -91,6 +107,7 @@ class Board {
   const std::map<PostId, Post>& posts() const { return posts_; }
   const std::vector<PostId>& shown() const { return shown_; }  // In the order in which they were shown,
   const std::vector<PostId>& order() const { return order_; }  // and in sort order.
+  const clocks::VectorClock& deleted() const { return deleted_; }
   std::uint64_t misplaced() const { return misplaced_; }
   std::size_t waiting() const { return waiting_.size(); }
   friend bool operator==(const Board&, const Board&) = default;
@@ -117,6 +134,8 @@ class Board {
   void show_ready(Step& step);
   void hear(core::Time now, const Post& post);
   void put(Step& step, Post post);
+  void delete_old_posts(Step& step);
+  bool is_deleted(PostId id) const { return id.number <= deleted_.of(id.author); }
   void remember(const Post& post);
   bool is_misplaced(const Post& answer) const;
   void say_if_misplaced(Step& step, const Post& answer);
@@ -131,9 +150,11 @@ class Board {
   Settings settings_;
   clocks::Lamport lamport_;
   clocks::Hybrid hybrid_;
-  clocks::VectorClock vector_;       // Per author, the number of posts seen here, directly or transitively.
-  clocks::VectorClock shown_up_to_;  // Per author, all posts up to this number are shown.
-  std::map<PostId, Post> posts_;     // Those shown.
+  clocks::VectorClock vector_;                            // Per author, the number of posts seen here, directly or transitively.
+  clocks::VectorClock shown_up_to_;                       // Per author, all posts up to this number are shown.
+  clocks::VectorClock deleted_;                           // The same, for deleted posts.
+  std::map<core::NodeId, clocks::VectorClock> reported_;  // What each other board has shown, when it last said so.
+  std::map<PostId, Post> posts_;                          // Those shown.
   std::vector<PostId> shown_, order_;
   std::map<PostId, Waiting> waiting_;
   std::uint64_t misplaced_ = 0;

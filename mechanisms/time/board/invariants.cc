@@ -46,10 +46,15 @@ std::string Invariants::after(std::span<const Board* const> all, std::size_t ste
   Summary& summary = summaries_[stepped];
   const Board* board = all[stepped];
   if (board == nullptr) return "";
+  std::size_t deleted = 0;
+  for (const auto& [author, count] : board->deleted().counts) deleted += count;
   // A crash lost posts that were not on disk yet.
-  if (board->shown().size() < summary.seen.size()) summary = {};
+  if (deleted + board->shown().size() < summary.seen.size()) summary = {};
+  if (summary.seen.size() < deleted)
+    for (const auto& [author, count] : board->deleted().counts)
+      for (std::uint64_t number = 1; number <= count; ++number) summary.seen.insert({author, number});
   std::string broken;
-  for (std::size_t i = summary.seen.size(); i < board->shown().size() && broken.empty(); ++i) {
+  for (std::size_t i = summary.seen.size() - deleted; i < board->shown().size() && broken.empty(); ++i) {
     const Post& post = board->posts().at(board->shown()[i]);
     const auto [known, is_new] = posts_.emplace(post.id, post);
     if (!is_new && !(known->second == post)) broken = "Two different posts are both " + name(post.id);

@@ -5,11 +5,11 @@
 #include <string>
 #include <variant>
 
-#include "mechanisms/clocks/hybrid.h"
-#include "mechanisms/clocks/vector_clock.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/time/clocks/hybrid.h"
+#include "mechanisms/time/clocks/vector_clock.h"
 
 namespace board {
 
@@ -33,6 +33,7 @@ struct Post {
 // The number of posts that the sender has from each author. A board that has more sends them, which recovers lost posts.
 struct Have {
   clocks::VectorClock posts{};
-  FIELDS(Have, posts)
+  clocks::VectorClock shown{};  // Those of them that are on its disk.
+  FIELDS(Have, posts, shown)
 };
 }  // namespace board

@@ -1,5 +1,5 @@
 // The invariants of an NTP client, checked after every step. No node can know whether its clock is within the bound of the true
-// time, but the world can (core/truth.h), and it also knows whether the guarantee's assumptions hold.
+// time, but the world can (core/ground_truth.h), and it also knows whether the guarantee's assumptions hold.
 #pragma once
 #include <map>
 #include <span>

@@ -106,6 +106,7 @@ class Client {
     return "";
   }
   std::uint64_t on_operation(Step& step, KvOperation wants) {
+    if (!core::is_store_function(wants.function)) return 0;
     if (!protocol_.knows(wants) || !protocol_.admits(step, counts_)) return 0;
     const std::size_t slot = extra();
     begin(step, slot, std::move(wants));
@@ -132,8 +133,7 @@ class Client {
     ++counts_.open;
     const KvOperation& o = session.wants;
     if (session.recorded)
-      step.invoke({session.operation, session.process, std::string(core::name_of(o.function)), o.key, Protocol::told(session),
-                   o.expected});
+      step.invoke({session.operation, session.process, o.function, o.key, Protocol::told(session), o.expected});
     if (gives_up()) step.set_timer(Alarm::give_up, slot, load().give_up);
     send(step, slot);
   }

@@ -1,9 +1,11 @@
 #include "mechanisms/traffic/clients/clients.h"
 
 #include "mechanisms/core/text.h"
-#include "mechanisms/traffic/clients/transaction.h"
+#include "mechanisms/interfaces/store/transaction.h"
 
 namespace clients {
+
+using core::Function;
 
 bool read_operation(const std::vector<std::string>& words, KvOperation& into) {
   constexpr std::size_t kWords[] = {2, 3, 3, 4, 2, 3, 3, 3};
@@ -15,8 +17,8 @@ bool read_operation(const std::vector<std::string>& words, KvOperation& into) {
     into.value = in_words(accesses);
     return !accesses.empty();
   }
-  if (words.empty() || !core::parse(words[0], into.function) || words.size() != kWords[static_cast<std::size_t>(into.function)])
-    return false;
+  if (words.empty() || !core::parse(words[0], into.function) || !core::is_store_function(into.function)) return false;
+  if (words.size() != kWords[static_cast<std::size_t>(into.function)]) return false;
   into.key = words[1];
   if (into.function == Function::cas) into.expected = words[2];
   if (words.size() > 2) into.value = words.back();

@@ -10,10 +10,11 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/traffic/clients/kv_operation.h"
+#include "mechanisms/interfaces/store/kv_operation.h"
 #include "mechanisms/traffic/workload/workload.h"
 
 namespace clients {
@@ -86,6 +87,14 @@ struct Load {
       core::Setting{"hot_share", "0", "1", "", "Share of operations that go to the hot keys."}};
   workload::KeySettings key_settings() const { return {keys, key_skew, false, hot_keys, hot_share, ""}; }
   std::string conflict() const { return key_settings().conflict(); }
+  core::LoadModel::Source source() const {
+    return {.active = active,
+            .peak_rate = arrive.peak(rate),
+            .sessions = sessions,
+            .think = rate > 0 ? core::Duration{} : think,
+            .read_share = reads,
+            .keys = {.count = keys}};
+  }
 };
 
 // Extra operations for stores that apply commands in sequence, on identical replicas.
@@ -141,9 +150,9 @@ class Source {
   // The steps of draw(), for a client with a mix of its own.
   KvOperation transaction(core::Rng& rng, workload::Keys& keys, double reads, std::uint64_t life, std::uint32_t bytes);
   // With these shares, renames `key` to a counter or a set. Returns the function that updates it: add, insert, or else put.
-  static Function draw_type(core::Rng& rng, double counters, double sets, std::string& key);
+  static core::Function draw_type(core::Rng& rng, double counters, double sets, std::string& key);
   // The operation with the arguments that its function needs.
-  KvOperation operation(core::Rng& rng, Function function, std::string key, std::uint64_t life, std::uint32_t bytes);
+  KvOperation operation(core::Rng& rng, core::Function function, std::string key, std::uint64_t life, std::uint32_t bytes);
   friend bool operator==(const Source&, const Source&) = default;
 
  private:

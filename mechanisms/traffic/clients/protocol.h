@@ -25,9 +25,9 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/metrics.h"
-#include "mechanisms/traffic/clients/transaction.h"
 
 namespace clients {
 
@@ -125,7 +125,7 @@ struct PlainProtocol {
   template <class S>
   static std::string told(const S& session) {
     const KvOperation& o = session.wants;
-    return o.function == Function::txn ? in_edn(read_accesses(o.value)) : o.value;
+    return o.function == core::Function::txn ? in_edn(read_accesses(o.value)) : o.value;
   }
   // Whether the store supports this operation.
   bool knows(const KvOperation&) const { return true; }

@@ -39,14 +39,14 @@ double Arrivals::rate_at(core::Time now) const {
   return rate;
 }
 
-double Arrivals::peak() const {
-  const double most = settings_.ramp_over > core::Duration{} ? std::max(rate_, settings_.ramp_to) : rate_;
-  return settings_.burst_every > core::Duration{} ? most * settings_.burst_factor : most;
+double ArrivalSettings::peak(double rate) const {
+  const double most = ramp_over > core::Duration{} ? std::max(rate, ramp_to) : rate;
+  return burst_every > core::Duration{} ? most * burst_factor : most;
 }
 
 core::Duration Arrivals::until_next(core::Rng& rng, core::Time now) const {
   if (settings_.rhythm == Rhythm::even) return core::Duration(static_cast<core::Duration::rep>(1e9 / rate_at(now)));
-  const double most = peak();
+  const double most = settings_.peak(rate_);
   const core::Duration gap(static_cast<core::Duration::rep>(1e9 / most));
   core::Duration wait{};
   do wait += rng.exponential(gap);
@@ -94,6 +94,14 @@ std::string KeySettings::conflict() const {
   if (!numbered && hot.find("..") != std::string::npos) return "`hot` takes a key, or a range such as k10..k19";
   if (numbered && last >= count) return "the range of hot keys extends past the last key";
   return {};
+}
+
+core::LoadModel::KeyDistribution KeySettings::distribution() const {
+  if (hot.empty()) return {.count = count, .skew = skew};
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+  const std::uint64_t hot_keys = read_range(hot, first, last) ? last - first + 1 : 1;
+  return {.count = count, .skew = skew, .hot = hot_keys, .hot_share = hot_share};
 }
 
 Keys::Keys(const KeySettings& settings, bool padded)
@@ -159,6 +167,12 @@ Action draw_action(core::Rng& rng, const MixSettings& mix) {
   if (other < mix.appends + mix.deletes + mix.scans) return Action::scan;
   if (other < mix.appends + mix.deletes + mix.scans + mix.cas) return Action::compare_and_swap;
   return Action::update;
+}
+
+double MixSettings::read_share() const {
+  if (mix == Mix::own) return reads;
+  if (mix == Mix::ycsb_a || mix == Mix::ycsb_f) return 0.5;
+  return mix == Mix::ycsb_c ? 1 : 0.95;
 }
 
 }  // namespace workload

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 
@@ -38,6 +39,8 @@ struct ArrivalSettings {
                  core::Setting{"ramp_to", "0", "1000000", "/s", "The rate at the end of the ramp."},
                  core::Setting{"ramp_over", "0", "24h", "", "How long the ramp takes; 0: the rate stays constant."}};
   std::string conflict() const;
+  // The highest rate that ramps and bursts make of `rate`.
+  double peak(double rate) const;
 };
 
 class Arrivals {
@@ -50,8 +53,6 @@ class Arrivals {
   friend bool operator==(const Arrivals&, const Arrivals&) = default;
 
  private:
-  double peak() const;
-
   ArrivalSettings settings_;
   double rate_;
   core::Time began_;
@@ -92,6 +93,7 @@ struct KeySettings {
       core::Setting{"hot_share", "0", "1", "", "Share of all requests that go to the hot keys."},
       core::Setting{"trace", "", "", "", "Request these keys in order, repeatedly, instead of random ones."}};
   std::string conflict() const;
+  core::LoadModel::KeyDistribution distribution() const;
 };
 
 class Keys {
@@ -159,6 +161,7 @@ struct MixSettings {
       kSets,
       kTransactions};
   std::string conflict() const;
+  double read_share() const;
 };
 Action draw_action(core::Rng& rng, const MixSettings& mix);
 

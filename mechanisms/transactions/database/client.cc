@@ -120,13 +120,13 @@ clients::KvOperation ClientProtocol::draw(const Settings& now, core::Step& step,
   const std::string words = kind < now.transfers                ? transfer(now, source, *step.rng)
                             : kind < now.transfers + now.audits ? audit(now)
                                                                 : lists(now, *step.rng, source, session.own.serial, life);
-  return {clients::Function::txn, "", words, ""};
+  return {core::Function::txn, "", words, ""};
 }
 
 std::optional<std::string> ClientProtocol::read(const std::vector<std::string>& words, clients::KvOperation& into) const {
   if (words.empty() || words[0] != "txn") return std::nullopt;
   for (std::size_t i = 1; i < words.size(); ++i) into.value += (i > 1 ? " " : "") + clients::as_word(words[i]);
-  into.function = clients::Function::txn;
+  into.function = core::Function::txn;
   return read_accesses(into.value).empty() ? clients::expected_one_of(kAdminCommands) : "";
 }
 

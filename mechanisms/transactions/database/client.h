@@ -1,5 +1,5 @@
 // Database clients. They transfer money between accounts, read all accounts, append to lists, or run the user's transactions.
-// Their history can be checked against isolation levels (labs/check/isolation). The rest is the generic client:
+// Their history can be checked against isolation levels (labs/analysis/check/isolation). The rest is the generic client:
 // mechanisms/traffic/clients/client.h.
 #pragma once
 #include <map>
@@ -38,6 +38,7 @@ struct ClientSettings {
                     "Fetch Spanner's table of ranges, and send each transaction to the leader of its first key."}};
   // `key_skew` and `hot_keys` apply to accounts and to lists: k0 stands for the first of either.
   std::string conflict() const;
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {
@@ -85,7 +86,7 @@ class ClientProtocol : public clients::PlainProtocol {
                             std::uint64_t life) const;
   std::optional<std::string> read(const std::vector<std::string>& words, clients::KvOperation& into) const;
   bool knows(const clients::KvOperation& wants) const {
-    return wants.function == clients::Function::txn && !read_accesses(wants.value).empty();
+    return wants.function == core::Function::txn && !read_accesses(wants.value).empty();
   }
   Insides insides(const clients::Counts& counts) const { return {counts.open, counts.answered, counts.failed, counts.unknown}; }
   friend bool operator==(const ClientProtocol&, const ClientProtocol&) = default;

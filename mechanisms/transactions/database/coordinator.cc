@@ -137,6 +137,7 @@ void Database::commit_here(Step& step, Id id) {
   // Under locks other transactions cannot have changed these keys, and under versions conflict() has said that none has.
   data_.commit(id, t.writer());
   install({}, 0, change);
+  for (const auto& [key, value] : writes) step.stored(key, value);
   drop_branch(step, id);
   running_.erase(id);
   step.cancel_timer(Alarm::patience, id);

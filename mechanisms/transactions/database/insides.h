@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "mechanisms/core/picture.h"
-#include "mechanisms/transactions/database/access.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace transactions {
 

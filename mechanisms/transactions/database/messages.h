@@ -10,8 +10,8 @@
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/packed.h"
 #include "mechanisms/core/step.h"
+#include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/traffic/clients/operation_number.h"
-#include "mechanisms/transactions/database/access.h"
 
 namespace transactions {
 

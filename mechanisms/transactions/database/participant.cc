@@ -178,7 +178,10 @@ void Database::finish_branch(Step& step, Id id, bool commit) {
   log_write(step, Finished{id, commit, data_.last() + 1});
   outcomes_.push_back({id, commit});
   if (!branch.participants.empty()) Durable::remember(ended_, id, commit);
-  if (commit) install(branch.writes, branch.writer, branch.change);
+  if (commit) {
+    install(branch.writes, branch.writer, branch.change);
+    for (const auto& [key, value] : branch.writes) step.stored(key, value);
+  }
   drop_branch(step, id);
 }
 

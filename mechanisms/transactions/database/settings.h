@@ -113,6 +113,7 @@ struct Settings {
     return decisions == Decisions::replicated ? "the coordinator's shard is already replicated: leave decisions at coordinator"
                                               : "";
   }
+  core::LoadModel load_model(std::size_t nodes) const { return log.load_model(nodes); }
 };
 
 }  // namespace transactions

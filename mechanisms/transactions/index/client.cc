@@ -2,7 +2,7 @@
 
 namespace indexes {
 
-using clients::Function;
+using core::Function;
 
 void ClientProtocol::begin(core::Step& step, Session& session) const {
   if (session.process == 0) session.process = std::uint64_t{id_} << 24 | step.numbers->take();

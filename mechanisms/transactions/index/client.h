@@ -15,6 +15,7 @@ struct ClientSettings {
   FIELDS(ClientSettings, load, values)
   static constexpr std::array kDeclared{
       core::Setting{"values", "1", "100000", "values", "They write the values v1, v2, .. up to this one."}};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
 };
 
 class ClientProtocol : public clients::PlainProtocol {
@@ -60,9 +61,7 @@ class ClientProtocol : public clients::PlainProtocol {
 
  private:
   // A find is a get by value. Its key, if it has one, is the row that it should return.
-  static bool is_find(const clients::KvOperation& wants) {
-    return wants.function == clients::Function::get && !wants.value.empty();
-  }
+  static bool is_find(const clients::KvOperation& wants) { return wants.function == core::Function::get && !wants.value.empty(); }
 
   core::NodeId home(const Session& session) const { return home_of(request(session), shards_); }
 

@@ -87,6 +87,7 @@ void Shard::save(Step& step, Update update) {
     if (!set.deferred) step.send(shard_of(set.entry.value, roster_.peers), set);
   }
   step.persist(update);
+  for (const auto& [key, row] : update.rows) step.stored(key, row.value);
   data_.apply(update);
   step.gauge(metrics::kBacklog, static_cast<double>(data_.outbox.size()));
   if (!update.outbox.empty() && !std::exchange(outbox_armed_, true))

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/check.h"
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/perform.h"
 
 namespace transactions {
 

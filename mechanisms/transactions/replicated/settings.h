@@ -50,6 +50,7 @@ struct Settings {
       return "nodes report to each other every 200 ms: set `replace_after` to at least 400ms";
     return "";
   }
+  core::LoadModel load_model(std::size_t nodes) const { return of_log().load_model(nodes); }
 };
 
 }  // namespace replicated

@@ -83,6 +83,7 @@ struct Settings {
     return staleness >= retention ? "reads would ask for versions that are gone: set `retention` above `staleness`"
                                   : of_ranges().conflict();
   }
+  core::LoadModel load_model(std::size_t nodes) const { return log.load_model(nodes); }
 };
 
 namespace metrics {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "mechanisms/consensus/store/shape.h"
+#include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/traffic/clients/session_table.h"
-#include "mechanisms/transactions/database/access.h"
 #include "mechanisms/transactions/mvcc/versions.h"
 
 namespace spanner {

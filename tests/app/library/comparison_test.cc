@@ -1,6 +1,6 @@
 #include "app/library/comparison.h"
 
-#include "labs/compare/table.h"
+#include "labs/analysis/compare/table.h"
 #include "tests/app/library/made_runs.h"
 
 namespace library {

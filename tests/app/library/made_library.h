@@ -8,8 +8,8 @@
 #include <string>
 
 #include "app/library/library.h"
-#include "labs/record/run_store.h"
-#include "tests/labs/record/made_run.h"
+#include "labs/engine/record/run_store.h"
+#include "tests/labs/engine/record/made_run.h"
 
 namespace library {
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "labs/catalog/labs.h"
-#include "labs/session/session.h"
-#include "tests/labs/record/made_run.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/session/session.h"
+#include "tests/labs/engine/record/made_run.h"
 
 namespace library {
 

@@ -1,7 +1,7 @@
 // Runs that the user recorded but never named stay within a disk quota.
 #include <filesystem>
 
-#include "labs/record/bookmarks.h"
+#include "labs/engine/record/bookmarks.h"
 #include "tests/app/library/made_library.h"
 
 namespace library {

@@ -1,15 +1,15 @@
 // The list of actions: it is complete and consistent, and the keyboard and the palette reach it.
-#include "app/window/actions.h"
+#include "app/window/shell/actions.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 #include <set>
 
-#include "app/window/input.h"
 #include "app/window/panels/palette.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/labs.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/labs.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/tester.h"
 

@@ -1,4 +1,4 @@
-#include "app/window/background_closer.h"
+#include "app/window/shell/background_closer.h"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
 // Runs whose file turns out to be damaged or invalid only when it is read: the window reports it and keeps working.
 #include <atomic>
 
-#include "app/window/shell.h"
-#include "app/window/stage.h"
+#include "app/window/platform/stage.h"
+#include "app/window/shell/shell.h"
 #include "imgui.h"
-#include "labs/record/open_run.h"
-#include "playing.h"
+#include "labs/engine/record/open_run.h"
 #include "tests/app/library/made_library.h"
+#include "tests/app/window/playing.h"
 
 namespace window {
 namespace {

@@ -1,4 +1,4 @@
-#include "app/window/icon.h"
+#include "app/window/platform/icon.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
 // No input is lost, however low the frame rate.
-#include "app/window/input.h"
+#include "app/window/platform/input.h"
 
 #include <gtest/gtest.h>
 
-#include "app/window/stage.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/stage.h"
+#include "app/window/widgets/widgets.h"
 #include "imgui.h"
 
 namespace window {

@@ -2,7 +2,7 @@
 // rendered picture, panel by panel, not against a hand-kept list of colours.
 #include <map>
 
-#include "app/window/off_screen.h"
+#include "app/window/platform/off_screen.h"
 #include "tests/app/window/letters.h"
 #include "tests/app/window/playing.h"
 

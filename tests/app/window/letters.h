@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "app/window/stage.h"
+#include "app/window/platform/stage.h"
 
 namespace window {
 

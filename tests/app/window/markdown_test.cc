@@ -1,4 +1,4 @@
-#include "app/window/markdown.h"
+#include "app/window/widgets/markdown.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "app/window/opening.h"
+#include "app/window/shell/opening.h"
 
 #include <condition_variable>
 

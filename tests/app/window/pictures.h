@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "app/window/stage.h"
+#include "app/window/platform/stage.h"
 #include "tests/support/paths.h"
 
 namespace window {

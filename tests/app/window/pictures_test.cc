@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "app/window/off_screen.h"
+#include "app/window/platform/off_screen.h"
 #include "tests/app/library/made_runs.h"
 #include "tests/app/window/playing.h"
 #include "tests/support/wait.h"

@@ -6,8 +6,8 @@
 #include <functional>
 #include <thread>
 
-#include "app/window/player.h"
-#include "labs/catalog/labs.h"
+#include "app/window/shell/player.h"
+#include "labs/engine/catalog/labs.h"
 #include "tests/support/wait.h"
 
 namespace window {

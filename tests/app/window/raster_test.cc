@@ -1,13 +1,13 @@
 // The software rasterizer: which pixels a shape covers, and how many times.
-#include "app/window/raster.h"
+#include "app/window/platform/raster.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <iterator>
 
-#include "app/window/stage.h"
-#include "tests/labs/record/made_run.h"
+#include "app/window/platform/stage.h"
+#include "tests/labs/engine/record/made_run.h"
 
 namespace window {
 namespace {

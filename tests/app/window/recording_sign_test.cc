@@ -1,5 +1,5 @@
 // What the window shows about the file a run is recorded to, especially when the disk is full.
-#include "app/window/recording_sign.h"
+#include "app/window/shell/recording_sign.h"
 
 #include "tests/app/window/playing.h"
 #include "tests/app/window/whole.h"

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "app/window/off_screen.h"
+#include "app/window/platform/off_screen.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 #include "tests/support/paths.h"

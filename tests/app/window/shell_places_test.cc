@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "app/window/shell.h"
+#include "app/window/shell/shell.h"
 #include "tests/app/library/made_library.h"
 #include "tests/app/window/whole.h"
 

@@ -1,8 +1,8 @@
 // Time slows down automatically at decisive moments: only at normal speeds, not too often, and only if enabled.
-#include "app/window/slow_motion.h"
+#include "app/window/shell/slow_motion.h"
 
+#include "tests/app/window/panels/plot_run.h"
 #include "tests/app/window/playing.h"
-#include "tests/app/window/plot_run.h"
 
 namespace window {
 namespace {

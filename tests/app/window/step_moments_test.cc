@@ -1,5 +1,5 @@
 // A step's four moments in a real run: what waits for the prediction, where time slows down, and what the explanation links to.
-#include "app/window/step_moments.h"
+#include "app/window/shell/step_moments.h"
 
 #include "app/window/panels/guide/page.h"
 #include "tests/app/window/pictures.h"

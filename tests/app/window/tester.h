@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "app/window/player.h"
-#include "app/window/stage.h"
+#include "app/window/platform/stage.h"
+#include "app/window/shell/player.h"
 #include "imgui.h"
 
 namespace window {

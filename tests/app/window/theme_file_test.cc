@@ -1,5 +1,5 @@
 // Theme files: named colours override the base theme, and errors are reported with their line.
-#include "app/window/theme_file.h"
+#include "app/window/widgets/theme_file.h"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
 // Every theme's colours are legible, and distinguishable with any colour vision.
-#include "app/window/theme.h"
+#include "app/window/widgets/theme.h"
 
 #include <gtest/gtest.h>
 
 #include <array>
 #include <cmath>
 
-#include "labs/exports/svg.h"
+#include "labs/output/exports/svg.h"
 
 namespace window {
 namespace {

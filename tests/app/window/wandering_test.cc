@@ -9,7 +9,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/text.h"
 #include "tests/app/window/whole.h"

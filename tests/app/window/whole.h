@@ -9,8 +9,8 @@
 #include <thread>
 #include <vector>
 
-#include "app/window/off_screen.h"
-#include "tests/labs/record/made_run.h"
+#include "app/window/platform/off_screen.h"
+#include "tests/labs/engine/record/made_run.h"
 #include "tests/support/wait.h"
 
 namespace window {

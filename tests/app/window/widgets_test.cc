@@ -1,4 +1,4 @@
-#include "app/window/widgets.h"
+#include "app/window/widgets/widgets.h"
 
 #include "tests/app/window/tester.h"
 

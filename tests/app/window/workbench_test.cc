@@ -1,19 +1,19 @@
 // The workbench as a whole: what is visible in a small window, what the stage shows, and what its fault menu does.
-#include "app/window/workbench.h"
+#include "app/window/shell/workbench.h"
 
 #include <gtest/gtest.h>
 
-#include "app/window/off_screen.h"
 #include "app/window/panels/topology/overload.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/platform/off_screen.h"
+#include "labs/engine/catalog/kinds.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 
 namespace window {
 namespace {
 
-struct Shown {
-  Shown(int width, int height, float scale = 1) : screen(setup(width, height, scale)) { screen.settle_all(); }
+struct OpenWorkbench {
+  OpenWorkbench(int width, int height, float scale = 1) : screen(setup(width, height, scale)) { screen.settle_all(); }
   static OffScreen::Setup setup(int width, int height, float scale) {
     OffScreen::Setup s;
     s.width = width, s.height = height, s.scale = scale;
@@ -44,7 +44,7 @@ struct Shown {
 };
 
 TEST(Workbench, InASmallWindowStagePlotsAndTaskAreAllVisible) {
-  Shown shown(1280, 800);
+  OpenWorkbench shown(1280, 800);
   shown.open("raft-losing-the-leader", 2s);
   // Even after the user has dragged the columns across the whole window.
   for (const float column : {0.2f, 0.6f}) {
@@ -62,7 +62,7 @@ TEST(Workbench, InASmallWindowStagePlotsAndTaskAreAllVisible) {
 }
 
 TEST(Workbench, ARightClickLeavesThePlotsWhereTheyAre) {
-  Shown shown(1280, 800);
+  OpenWorkbench shown(1280, 800);
   shown.open("raft-losing-the-leader", 2s);
   shown.click("node:S2", 1);
   EXPECT_NE(shown.find("menu:Crash"), nullptr);
@@ -75,7 +75,7 @@ TEST(Workbench, ARightClickLeavesThePlotsWhereTheyAre) {
 
 TEST(Workbench, HelpAndPreferencesAreInTheTopBar) {
   for (const int width : {1280, 1600}) {
-    Shown shown(width, 800);
+    OpenWorkbench shown(width, 800);
     shown.click("button:Help");
     EXPECT_NE(shown.find("text:Keys"), nullptr);
     shown.screen.stage().input.key(kEscape, true), shown.screen.stage().input.key(kEscape, false);
@@ -104,7 +104,7 @@ TEST(StageLegend, SaysWhatThisRunCanShowAndNothingElse) {
 }
 
 TEST(StageLegend, OpensOnTheStage) {
-  Shown shown(1280, 800);
+  OpenWorkbench shown(1280, 800);
   shown.open("raft-elections", 1s);
   shown.click("button:Legend");
   EXPECT_NE(shown.find("meaning:leader"), nullptr);

@@ -1,10 +1,10 @@
 // Long-running background work on a run: progress, cancellation and results.
-#include "app/window/working.h"
+#include "app/window/shell/working.h"
 
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
 #include "tests/app/window/whole.h"
-#include "tests/labs/compare/recipes.h"
+#include "tests/labs/analysis/compare/recipes.h"
 #include "tests/support/wait.h"
 
 namespace window {

@@ -1,9 +1,9 @@
 // What keeps real clients from filling the memory, piece by piece. tests/system/clients/gateway_memory_test.cc tests the whole.
 #include <gtest/gtest.h>
 
-#include "labs/catalog/kinds.h"
-#include "labs/gateways/resp_words.h"
-#include "labs/record/recording.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/record/recording.h"
+#include "labs/gateways/resp/resp_words.h"
 #include "tests/labs/gateways/visitor.h"
 
 namespace {
@@ -65,7 +65,7 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   world.listen(&dropped);
   world.run_for(1ms);
   const auto send_megabytes = [&](int count) {
-    for (int i = 0; i < count; ++i) world.ask(2, {clients::Function::put, "k", std::string(1 << 20, 'x'), ""});
+    for (int i = 0; i < count; ++i) world.ask(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
     world.run_for(300ms);
   };
   world.apply("pause S1");
@@ -75,6 +75,24 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   world.run_for(500ms);
   send_megabytes(4);
   EXPECT_EQ(dropped.count, 12u);
+}
+
+TEST(Backpressure, ASlowReceiverSlowsItsSenderAndLosesNothing) {
+  world::System system;
+  system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
+                   {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}, {"timeout", "1h"}}}};
+  system.disk.files = false;
+  EventCount dropped(record::EventKind::drop, "link full"), sent(record::EventKind::send, "ClientRequest");
+  world::LoopbackWorld world(system, 1);
+  world.listen(&dropped);
+  world.listen(&sent);
+  world.run_for(1ms);
+  world.apply("slow S1 5ms");
+  for (int i = 0; i < 20; ++i) world.ask(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
+  EXPECT_EQ(sent.count, 4u);
+  for (int i = 0; i < 1000 && sent.count < 20; ++i) world.run_for(10ms);
+  EXPECT_GE(sent.count, 20u);
+  EXPECT_EQ(dropped.count, 0u);
 }
 
 TEST(Backpressure, ARecordingOfRealClientsStaysWithinItsBudget) {

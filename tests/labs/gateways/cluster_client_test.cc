@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 #include "labs/guide/facts.h"
-#include "tests/labs/gateways/resp_client.h"
+#include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
 
-using clients::Function;
+using core::Function;
 using core::Outcome;
 using gateways::Answer;
 using namespace std::chrono_literals;

@@ -5,8 +5,8 @@
 
 #include <thread>
 
-#include "labs/world/loopback/trouble.h"
-#include "tests/labs/gateways/resp_client.h"
+#include "labs/engine/world/loopback/trouble.h"
+#include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
 

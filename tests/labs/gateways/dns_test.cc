@@ -1,5 +1,5 @@
 // The DNS gateway's answers to long and hostile queries.
-#include "labs/gateways/dns.h"
+#include "labs/gateways/dns/dns.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The HTTP gateway over a loopback cluster: requests, responses and access control.
-#include "labs/gateways/http.h"
+#include "labs/gateways/http/http.h"
 
 #include <gtest/gtest.h>
 

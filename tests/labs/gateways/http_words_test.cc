@@ -1,5 +1,5 @@
 // Parsing HTTP requests and writing responses: the grammar, and hostile input.
-#include "labs/gateways/http_words.h"
+#include "labs/gateways/http/http_words.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Consumer groups as the Kafka gateway keeps them. tests/system/clients has the gateway with real clients.
-#include "labs/gateways/kafka_groups.h"
+#include "labs/gateways/kafka/kafka_groups.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/labs/gateways/resp_client.h"
+#include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
 
@@ -81,7 +81,7 @@ TEST_F(KeyCommands, RunInOrder) {
 TEST_F(KeyCommands, AConcurrentWriteIsNotLost) {
   for (int round = 0; round < 30; ++round) {
     count("n"), count("n");
-    other.ask({clients::Function::append, "n", "0", ""}, [](const Answer&) {});  // Times ten.
+    other.ask({core::Function::append, "n", "0", ""}, [](const Answer&) {});  // Times ten.
     count("n");
     ASSERT_TRUE(comes(3));
     const int last = std::stoi(told[2]);

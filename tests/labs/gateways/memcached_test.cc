@@ -1,7 +1,7 @@
 // The memcached gateway over a loopback cluster, and how its values are stored.
 #include <gtest/gtest.h>
 
-#include "labs/gateways/memcached_words.h"
+#include "labs/gateways/memcached/memcached_words.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"
 

@@ -1,7 +1,7 @@
 // Valid requests in Kafka's protocol and MQTT, for tests to send and to damage.
 #pragma once
-#include "labs/gateways/kafka_words.h"
-#include "labs/gateways/mqtt_words.h"
+#include "labs/gateways/kafka/kafka_words.h"
+#include "labs/gateways/mqtt/mqtt_words.h"
 
 namespace samples {
 

@@ -5,9 +5,9 @@
 #include <atomic>
 #include <thread>
 
-#include "labs/gateways/http.h"
-#include "labs/gateways/memcached.h"
-#include "labs/gateways/metrics.h"
+#include "labs/gateways/http/http.h"
+#include "labs/gateways/memcached/memcached.h"
+#include "labs/gateways/metrics/metrics.h"
 #include "labs/guide/facts.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"

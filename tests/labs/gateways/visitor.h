@@ -13,9 +13,9 @@
 #include <string_view>
 #include <utility>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/loopback/loopback.h"
 #include "labs/gateways/gateways.h"
-#include "labs/world/loopback/loopback.h"
 #include "tests/support/wait.h"
 
 namespace visits {

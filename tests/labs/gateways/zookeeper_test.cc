@@ -1,7 +1,7 @@
 // ZooKeeper's protocol over a loopback cluster: raw messages and hostile clients.
 #include <gtest/gtest.h>
 
-#include "labs/gateways/zookeeper_words.h"
+#include "labs/gateways/zookeeper/zookeeper_words.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"
 

@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <regex>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/operation.h"
+#include "mechanisms/core/text.h"
 
 namespace golden {
 
@@ -30,7 +31,7 @@ std::string in_short(std::string text) {
 }
 
 std::string operation_text(const core::Invocation& o) {
-  std::string all = o.function + (o.key.empty() ? "" : " " + o.key);
+  std::string all = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
   if (!o.expected.empty()) all += " " + o.expected;
   return all + (o.value.empty() ? "" : " " + o.value);
 }

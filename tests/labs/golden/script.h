@@ -1,4 +1,4 @@
-// The interpreter for golden scripts (golden.h): cluster scenarios written in the product's own commands (labs/world/command.h),
+// The interpreter for golden scripts (golden.h): cluster scenarios written in the product's own commands (labs/engine/world/command.h),
 // on a simulated network without delay. The first lines define the system; the world starts at the first other command.
 //
 //   group NAME KIND [COUNT] [SETTING=VALUE ..] [-> GROUP ..]     a group of nodes, and the groups they call
@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/world/simulated.h"
+#include "labs/engine/world/simulated.h"
 
 namespace golden {
 

@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/attempt.h"
-#include "labs/world/simulated.h"
 #include "tests/labs/guide/told.h"
 
 namespace {

@@ -156,7 +156,9 @@ TEST(Condition, OperationsMessagesAndDropsCountFromTheStartOfTheStep) {
   told.ok(3).send("Vote").drop("loss").step();
   for (const char* line : {"ops ok == 0", "sent(Vote) == 0", "sent(any) == 0", "dropped(loss) == 0", "dropped(any) == 0"})
     EXPECT_TRUE(told.holds(line)) << line;
-  told.ok(2).operation(1, "put", "k", "v", core::Outcome::failed).operation(2, "put", "k", "v", core::Outcome::unknown);
+  told.ok(2)
+      .operation(1, core::Function::put, "k", "v", core::Outcome::failed)
+      .operation(2, core::Function::put, "k", "v", core::Outcome::unknown);
   told.send("Vote").send("Vote").send("Append").drop("loss").drop("partition");
   for (const char* line : {"ops ok == 2", "ops failed == 1", "ops unknown == 1", "sent(Vote) == 2", "sent(any) == 3",
                            "dropped(loss) == 1", "dropped(any) == 2"})
@@ -175,12 +177,12 @@ TEST(Condition, HeardMatchesNotesAndRefusalsSinceTheStartOfTheStep) {
 
 TEST(Condition, ReadMatchesTheWholeOfTheLatestValueReadInTheStep) {
   Told told;
-  told.operation(1, "get", "k", "", core::Outcome::ok, "red").step();
+  told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "red").step();
   EXPECT_FALSE(told.holds("read /red/"));
-  told.operation(1, "get", "k", "", core::Outcome::ok, "blue").ok();
-  told.operation(1, "cas", "k", "", core::Outcome::failed, "the reason for a refusal");
+  told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "blue").ok();
+  told.operation(1, core::Function::cas, "k", "", core::Outcome::failed, "the reason for a refusal");
   EXPECT_TRUE(told.holds("read /blue/"));
-  told.operation(1, "get", "k", "", core::Outcome::ok, "blue,blue");
+  told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "blue,blue");
   EXPECT_FALSE(told.holds("read /blue/"));
   EXPECT_EQ(told.judge("read /blue/").now, "\"blue,blue\"");
 }
@@ -218,18 +220,19 @@ TEST(Condition, AViolationIsPermanent) {
 
 TEST(Condition, LinearizableJudgesTheHistoryOfTheWholeRun) {
   Told told;
-  told.operation(1, "put", "k", "new", core::Outcome::ok);
+  told.operation(1, core::Function::put, "k", "new", core::Outcome::ok);
   EXPECT_TRUE(told.holds("linearizable"));
   EXPECT_FALSE(told.holds("not linearizable"));
-  told.operation(2, "get", "k", "", core::Outcome::ok, "old").step();
+  told.operation(2, core::Function::get, "k", "", core::Outcome::ok, "old").step();
   EXPECT_TRUE(told.holds("not linearizable"));
   EXPECT_FALSE(told.holds("linearizable"));
 }
 
 TEST(Condition, EveryPromiseIsJudgedByItsName) {
   Told told;
-  told.operation(1, "put", "k", "a", core::Outcome::ok).operation(1, "put", "k", "b", core::Outcome::ok);
-  told.operation(1, "get", "k", "", core::Outcome::ok, "a");
+  told.operation(1, core::Function::put, "k", "a", core::Outcome::ok)
+      .operation(1, core::Function::put, "k", "b", core::Outcome::ok);
+  told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "a");
   for (const char* broken : {"linearizable", "sequential", "causal", "read-your-writes"}) {
     EXPECT_TRUE(told.holds("not " + std::string(broken))) << broken;
     EXPECT_FALSE(told.holds(broken)) << broken;

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 
 namespace {
 

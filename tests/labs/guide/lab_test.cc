@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 
 namespace {
 

@@ -1,9 +1,9 @@
 // Lab files are untrusted. Parsing one gives a Lab or throws BadLab, and never crashes.
 #include <gtest/gtest.h>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
-#include "labs/world/simulated.h"
 #include "mechanisms/core/rng.h"
 #include "tests/support/trials.h"
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/labs.h"
-#include "labs/world/simulated.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
 
 namespace {
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/labs.h"
-#include "labs/world/simulated.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
 #include "tests/labs/guide/told.h"
 
 namespace {
@@ -106,10 +106,10 @@ TEST(Progress, LinesShowCurrentValues) {
 TEST(Progress, TheHistoryIsCheckedOnceAllElseHoldsAndThenPeriodically) {
   Told told;
   guide::Progress progress(step_of({"linearizable", "S1 is leader"}), told.facts);
-  told.operation(1, "put", "k", "new", core::Outcome::ok);
+  told.operation(1, core::Function::put, "k", "new", core::Outcome::ok);
   EXPECT_FALSE(progress.update(told.facts));
   EXPECT_EQ(progress.lines()[0].now, "") << "not judged: the other condition does not hold yet";
-  told.show(1, "leader").operation(2, "get", "k", "", core::Outcome::ok, "old");
+  told.show(1, "leader").operation(2, core::Function::get, "k", "", core::Outcome::ok, "old");
   EXPECT_FALSE(progress.update(told.facts));
   EXPECT_TRUE(progress.lines()[0].now.starts_with("not linearizable")) << progress.lines()[0].now;
 }
@@ -117,9 +117,9 @@ TEST(Progress, TheHistoryIsCheckedOnceAllElseHoldsAndThenPeriodically) {
 TEST(Progress, AViolationLaterInTheHistoryIsStillFound) {
   Told told;
   guide::Progress progress(step_of({"not linearizable"}), told.facts);
-  told.operation(1, "put", "k", "new", core::Outcome::ok);
+  told.operation(1, core::Function::put, "k", "new", core::Outcome::ok);
   EXPECT_FALSE(progress.update(told.facts));
-  told.operation(2, "get", "k", "", core::Outcome::ok, "old");
+  told.operation(2, core::Function::get, "k", "", core::Outcome::ok, "old");
   EXPECT_FALSE(progress.update(told.at(249ms).facts)) << "judged four times a second";
   EXPECT_TRUE(progress.update(told.at(250ms).facts));
 }

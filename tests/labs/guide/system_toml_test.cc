@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/catalog/fuzz_targets.h"
-#include "labs/catalog/kinds.h"
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/fuzz_targets.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/toml_text.h"
-#include "labs/world/simulated.h"
 #include "mechanisms/core/rng.h"
-#include "tests/labs/world/tally_log.h"
+#include "tests/labs/engine/world/tally_log.h"
 
 namespace {
 
@@ -190,8 +190,7 @@ TEST(SystemToml, AnInvalidConnectionIsRejectedWithAlternatives) {
   const auto wrong = why_refused(
       "[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"crowd\"\nkind = \"users\"\nto = [\"servers\"]\n");
   EXPECT_NE(wrong.find("`crowd` (users) cannot be connected to `servers` (raft), which does not handle its Request; these "
-                       "do: proxy, service, "
-                       "quorum-store, ranges, cache, shard"),
+                       "do: proxy, service, cache"),
             std::string::npos)
       << wrong;
   const auto mute = why_refused("[[group]]\nkind = \"raft\"\n[[group]]\nkind = \"dynamo\"\ncount = 3\nto = [\"raft\"]\n");

@@ -41,16 +41,17 @@ struct Told {
   Told& refuse(std::string_view text) { return event(EventKind::refuse, 1, "", 0, bytes(text)); }
   Told& violation(std::string_view text) { return event(EventKind::violation, 1, "raft", 0, bytes(text)); }
   // One whole operation of a process.
-  Told& operation(std::uint64_t process, std::string_view function, std::string_view key, std::string_view value,
+  Told& operation(std::uint64_t process, core::Function function, std::string_view key, std::string_view value,
                   core::Outcome outcome, std::optional<std::string> result = {}) {
     const std::uint64_t id = ++operations_;
-    event(EventKind::invoke, 1, function, 0,
-          core::encode(core::Invocation{id, process, std::string(function), std::string(key), std::string(value), ""}));
+    event(EventKind::invoke, 1, core::name_of(function), 0,
+          core::encode(core::Invocation{id, process, function, std::string(key), std::string(value), ""}));
     return event(EventKind::complete, 1, core::name_of(outcome), 0,
                  core::encode(core::Completion{id, outcome, std::move(result)}));
   }
   Told& ok(int times = 1) {
-    for (; times > 0; --times) operation(1000 + operations_, "put", "k", "v" + std::to_string(operations_), core::Outcome::ok);
+    for (; times > 0; --times)
+      operation(1000 + operations_, core::Function::put, "k", "v" + std::to_string(operations_), core::Outcome::ok);
     return *this;
   }
 

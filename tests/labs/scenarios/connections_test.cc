@@ -1,7 +1,7 @@
 // Every connection that world::misfit accepts works.
 #include <set>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 #include "tests/labs/scenarios/scenario.h"
 
 namespace {

@@ -20,9 +20,9 @@ bool log_results_are_exact(const Scenario& s) {
   std::set<std::string> records;
   std::multiset<std::string> wanted, got;
   for (const auto& o : s.facts.history().operations()) {
-    std::istringstream words(o.function == "send" ? o.value : o.result.value_or(""));
+    std::istringstream words(o.function == core::Function::send ? o.value : o.result.value_or(""));
     for (std::string word; words >> word;) {
-      if (o.function == "send" && o.key == "p1") wanted.insert("done:" + word);
+      if (o.function == core::Function::send && o.key == "p1") wanted.insert("done:" + word);
       if (o.value == "readers" && records.insert(o.key + " " + word).second) got.insert(word.substr(word.find('=') + 1));
     }
   }
@@ -164,7 +164,7 @@ TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
   // Jobs are numbered as they arrive. The first may have gone to the crashed worker.
   std::vector<std::size_t> done, expected;
   for (const auto& o : s.facts.history().operations())
-    if (o.function == "poll" && o.result && std::stoul(*o.result) > 1) done.push_back(std::stoul(*o.result));
+    if (o.function == core::Function::poll && o.result && std::stoul(*o.result) > 1) done.push_back(std::stoul(*o.result));
   for (std::size_t job = normal + 1; job <= normal + urgent; ++job) expected.push_back(job);
   for (std::size_t job = 2; job <= normal; ++job) expected.push_back(job);
   EXPECT_EQ(done, expected);

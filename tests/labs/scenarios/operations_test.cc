@@ -106,20 +106,21 @@ TEST(EveryStore, ThatRunsTransactionsHasTheOperationsAsSteps) {
 }
 
 // How many operations of this function succeeded.
-std::ptrdiff_t succeeded(const Scenario& system, const std::string& function) {
+std::ptrdiff_t succeeded(const Scenario& system, core::Function function) {
   const auto& all = system.facts.history().operations();
   return std::count_if(all.begin(), all.end(),
                        [&](const auto& o) { return o.function == function && o.outcome == core::Outcome::ok; });
 }
 
-void expect_linearizable_under(Scenario system, const std::string& faults, const std::vector<std::string>& functions) {
+void expect_linearizable_under(Scenario system, const std::string& faults, const std::vector<core::Function>& functions) {
   system.run("wait 1500ms; duplicate all 10%; loss all 5%; jitter all 5ms; wait 1s;" + faults +
              "; wait 1s; loss all off; wait 1s");
-  for (const std::string& function : functions) EXPECT_GT(succeeded(system, function), 3) << function;
+  for (const core::Function function : functions) EXPECT_GT(succeeded(system, function), 3) << core::name_of(function);
   EXPECT_TRUE(system.shows("linearizable; no violation"));
 }
 
-const std::vector<std::string> kRichFunctions{"cas", "add", "insert", "txn"};
+const std::vector<core::Function> kRichFunctions{core::Function::cas, core::Function::add, core::Function::insert,
+                                                 core::Function::txn};
 const std::string kRetryingUsers =
     "users users 2 >front rate=0 sessions=2 think=10ms keys.count=2 mix.reads=0.3 mix.cas=0.6 mix.counters=0.2 mix.sets=0.2 "
     "mix.transactions=0.2 patience=3s call.timeout=60ms call.retry.attempts=30 call.retry.base=5ms call.retry.cap=50ms ";
@@ -135,7 +136,9 @@ TEST(RichOperations, StayLinearizableOnAServiceAndThroughCaches) {
         "front cache 1 >store ttl=1h store.timeout=20ms store.retry.attempts=30 store.retry.cap=10ms store.retry.base=1ms mode=" +
         mode;
     expect_linearizable_under(Scenario({"store service 1 time=1ms", cache, kRetryingUsers}), "tell F1 clear",
-                              mode == "write_back" ? std::vector<std::string>{"cas", "add", "insert"} : kRichFunctions);
+                              mode == "write_back"
+                                  ? std::vector<core::Function>{core::Function::cas, core::Function::add, core::Function::insert}
+                                  : kRichFunctions);
   }
 }
 

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/text.h"

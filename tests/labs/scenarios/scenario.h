@@ -2,9 +2,9 @@
 #pragma once
 #include <gtest/gtest.h>
 
+#include "labs/engine/world/loopback/loopback.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/facts.h"
-#include "labs/world/loopback/loopback.h"
-#include "labs/world/simulated.h"
 #include "mechanisms/core/picture.h"
 
 template <class World>

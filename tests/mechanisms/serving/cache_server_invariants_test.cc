@@ -1,5 +1,5 @@
 // A write-back cache's guarantees for acknowledged writes: they hold under any events, and each flaw breaks them.
-#include "mechanisms/serving/cache_server_invariants.h"
+#include "mechanisms/caching/server/cache_server_invariants.h"
 
 #include <gtest/gtest.h>
 

@@ -7,13 +7,13 @@
 #include <variant>
 #include <vector>
 
-#include "mechanisms/serving/cache_server.h"
+#include "mechanisms/caching/server/cache_server.h"
+#include "mechanisms/partitioning/shards/placement_driver.h"
+#include "mechanisms/partitioning/shards/server_invariants.h"
+#include "mechanisms/replication/quorum_store/quorum_store.h"
 #include "mechanisms/serving/proxy.h"
-#include "mechanisms/serving/quorum_store.h"
 #include "mechanisms/serving/service.h"
 #include "mechanisms/serving/users.h"
-#include "mechanisms/sharding/placement_driver.h"
-#include "mechanisms/sharding/server_invariants.h"
 #include "tests/mechanisms/small_world.h"
 
 namespace path_world {

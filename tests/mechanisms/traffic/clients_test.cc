@@ -8,10 +8,13 @@
 #include <set>
 
 #include "mechanisms/core/text.h"
-#include "mechanisms/traffic/clients/perform.h"
+#include "mechanisms/interfaces/store/perform.h"
 #include "tests/mechanisms/said.h"
 
 namespace clients {
+
+using core::Function;
+
 namespace {
 
 using namespace std::chrono_literals;

@@ -1,27 +1,46 @@
-// The mechanism and the test that the manual's tutorial writes must compile and pass.
+// Follows the manual's tutorial: creates a family outside the repository, builds it, and runs its lab, its tests and the fuzzer.
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "tests/support/document.h"
-#include "tests/support/paths.h"
 
 namespace docs {
 namespace {
 
-TEST(Tutorial, ItsMechanismCompilesAndPassesItsTest) {
+constexpr const char* kTutorial = "assets/docs/adding-a-mechanism.md";
+
+TEST(Tutorial, ItsExcerptsAreInTheFilesOfANewFamily) {
   const ReaderShell shell;
-  program::Words compile{"g++", "-std=c++20", "-I.", "-I" + source_path(), "-o", "tutorial_test"};
-  for (const CodeBlock& block : read_document("assets/docs/adding-a-mechanism.md").blocks) {
-    shell.follow(block);
-    if (block.file_name().ends_with(".cc")) compile.push_back(block.file_name());
+  shell.expect_works({.text = "faultline new-family my-ring"});
+  std::string written;
+  for (const auto& entry : std::filesystem::directory_iterator(shell.folder() / "my-ring"))
+    written += program::text_of(entry.path());
+  std::size_t excerpts = 0;
+  for (const CodeBlock& block : read_document(kTutorial).blocks) {
+    if (block.info != "cpp" && block.info != "markdown") continue;
+    EXPECT_TRUE(program::has(written, block.text)) << block.text;
+    ++excerpts;
   }
-  compile.insert(compile.end(), {build_path("liblabs.a"), build_path("libmechanisms.a"), "-lsqlite3", "-lgtest", "-lgtest_main"});
+  EXPECT_GT(excerpts, 0u);
+}
+
+// One test for all commands, so that the family is built once.
+TEST(Tutorial, ItsFamilyBuildsAndPassesItsLabItsTestsAndTheFuzzer) {
+  const ReaderShell shell;
   program::How how = shell.how();
   how.time = std::chrono::minutes(3);
-  const program::Ran compiled = program::run(compile, how);
-  ASSERT_EQ(compiled.code, 0) << compiled.err;
-  const program::Ran ran = program::run({"./tutorial_test"}, shell.how());
-  EXPECT_EQ(ran.code, 0) << ran.out;
-  EXPECT_TRUE(program::has(ran.out, "[       OK ]")) << ran.out;
+  std::string output;
+  for (const CodeBlock& block : read_document(kTutorial).blocks) {
+    if (block.info != "sh" && block.info != "sh compiler") continue;
+    for (const Command& command : block.commands()) {
+      const program::Ran ran = program::run({"bash", "-c", command.text}, how);
+      ASSERT_EQ(ran.code, command.exit_code) << command.text << "\n" << ran.out << ran.err;
+      output += ran.out;
+    }
+  }
+  for (const char* expected : {"[       OK ] TokenRing.", "no seed failed", "saved; to run it"})
+    EXPECT_TRUE(program::has(output, expected)) << expected << "\n" << output;
 }
 
 }  // namespace

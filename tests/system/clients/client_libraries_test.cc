@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 #include "tests/system/clients/open_gateways.h"
 
 namespace {

@@ -9,7 +9,7 @@
 #include <regex>
 
 #include "labs/gateways/gateways.h"
-#include "labs/gateways/resp_words.h"
+#include "labs/gateways/resp/resp_words.h"
 #include "tests/labs/gateways/crowd.h"
 #include "tests/labs/gateways/messaging_samples.h"
 #include "tests/support/paths.h"
@@ -215,8 +215,6 @@ std::vector<Attack> attacks() {
   };
   const std::string query =
       Out().text(Out().i16(7).i16(256).i16(1).i16(0).i32(0).raw("\7servers\11faultline\0"s).i16(1).i16(1).out).out;
-  std::string queries;
-  for (int i = 0; i < 200; ++i) queries += query;
   std::vector<Attack> all{
       kafka_attack(),
       mqtt_attack("subscribers_that_do_not_read", Habit::deaf, 250, "16MiB"),
@@ -242,7 +240,7 @@ std::vector<Attack> attacks() {
        {},
        {{Habit::deaf, 1000, "", http("GET /metrics")}},
        {{http("GET /"), "Prometheus"}}},
-      {"unread_answers", "dns", "address-that-was-gone", "16MiB", {}, {{Habit::deaf, 1000, queries, ""}}, {{query, "servers"}}}};
+      {"unread_answers", "dns", "address-that-was-gone", "16MiB", {}, {{Habit::deaf, 1000, "", query}}, {{query, "servers"}}}};
   for (const auto& more : {redis_attacks(), zookeeper_attacks()}) all.insert(all.end(), more.begin(), more.end());
   return all;
 }

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <limits>
 
-#include "tests/labs/exports/exported.h"
-#include "tests/labs/exports/lab_run.h"
+#include "tests/labs/output/exports/exported.h"
+#include "tests/labs/output/exports/lab_run.h"
 
 namespace exports {
 namespace {

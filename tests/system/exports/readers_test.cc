@@ -4,8 +4,8 @@
 #include <array>
 #include <cstdio>
 
-#include "tests/labs/exports/exported.h"
-#include "tests/labs/exports/lab_run.h"
+#include "tests/labs/output/exports/exported.h"
+#include "tests/labs/output/exports/lab_run.h"
 
 namespace exports {
 namespace {

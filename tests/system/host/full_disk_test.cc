@@ -1,4 +1,4 @@
-// A recording on a real file system that fills up. tests/labs/record has the same with a simulated one.
+// A recording on a real file system that fills up. tests/labs/engine/record has the same with a simulated one.
 #include <gtest/gtest.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -7,9 +7,9 @@
 
 #include <fstream>
 
-#include "labs/record/gaps.h"
-#include "labs/record/open_run.h"
-#include "tests/labs/record/made_run.h"
+#include "labs/engine/record/gaps.h"
+#include "labs/engine/record/open_run.h"
+#include "tests/labs/engine/record/made_run.h"
 #include "tests/support/wait.h"
 
 namespace record {

@@ -62,6 +62,14 @@ TEST_F(Install, TheDesktopHasAMenuEntryThatOpensRunFiles) {
   EXPECT_TRUE(has(run({"gio", "mime", "application/x-faultline-run"}).out, "faultline.desktop"));
 }
 
+// The tutorial's test covers the rest, with the build folder instead of an installation.
+TEST_F(Install, ANewFamilyBuildsFromTheInstalledFilesAlone) {
+  ASSERT_EQ(run({"faultline", "new-family", "my-ring"}).code, 0);
+  const Ran ran = run({"my-ring/run", "run", "my-ring.md"});
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  EXPECT_FALSE(has(program::text_of(prefix / "lib/faultline/FaultlineConfig.cmake"), source_path("")));
+}
+
 TEST_F(Install, TheManPageHasEveryCommand) {
   const Ran man = run({"man", "--warnings", "faultline"});
   EXPECT_EQ(man.err, "");
@@ -108,6 +116,10 @@ TEST(DebianPackage, DependsOnTheLibrariesOfTheProgramAndOnNoCompiler) {
   for (const char* library : {"libc6 ", "libstdc++6 ", "libsqlite3-0 ", "libglfw3 ", "libgl1"})
     EXPECT_TRUE(has(depends, library)) << library << "\n" << depends;
   EXPECT_FALSE(has(depends, "-dev")) << depends;
+  const std::string files = program::run({"dpkg-deb", "--contents", package}).out;
+  for (const char* file : {"libfaultline.so", "families/consensus.so", "families/consensus.txt", "families/gateways.so",
+                           "FaultlineConfig.cmake", "libmechanisms.core.a", "new_family/run"})
+    EXPECT_TRUE(has(files, std::string("./usr/lib/faultline/") + file)) << file;
 }
 
 }  // namespace

@@ -10,10 +10,10 @@
 #include <random>
 #include <thread>
 
-#include "labs/record/open_run.h"
-#include "labs/record/run_store.h"
-#include "labs/record/spill.h"
-#include "tests/labs/record/made_run.h"
+#include "labs/engine/record/open_run.h"
+#include "labs/engine/record/run_store.h"
+#include "labs/engine/record/spill.h"
+#include "tests/labs/engine/record/made_run.h"
 #include "tests/support/sanitized.h"
 #include "tests/support/trials.h"
 

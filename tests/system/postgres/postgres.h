@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/catalog/desk/run.h"
+#include "labs/analysis/desk/run.h"
 
 namespace postgres {
 

@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "labs/catalog/desk/anomalies.h"
+#include "labs/analysis/desk/anomalies.h"
 
 namespace {
 

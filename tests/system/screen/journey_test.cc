@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "app/crash_report.h"
-#include "labs/record/open_run.h"
-#include "labs/session/session.h"
+#include "labs/engine/record/open_run.h"
+#include "labs/engine/session/session.h"
 #include "tests/system/screen/screen.h"
 
 namespace window {

@@ -11,7 +11,7 @@
 
 namespace window {
 
-// The window's latest state: see app/window/state_file.cc.
+// The window's latest state: see app/window/platform/state_file.cc.
 struct Seen {
   std::map<std::string, std::string> facts;
   struct Box {

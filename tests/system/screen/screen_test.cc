@@ -7,7 +7,7 @@
 #include <fstream>
 #include <thread>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 #include "tests/support/paths.h"
 #include "tests/system/screen/drop_source.h"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "labs/catalog/labs.h"
+#include "labs/engine/catalog/labs.h"
 #include "tests/support/trials.h"
 #include "tests/system/screen/screen.h"
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/keys.h"
-#include "app/window/message_style.h"
 #include "app/window/panels/events/menu.h"
-#include "app/window/widgets.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/message_style.h"
+#include "app/window/widgets/widgets.h"
 #include "mechanisms/core/text.h"
 
 namespace window {

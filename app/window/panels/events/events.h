@@ -3,8 +3,8 @@
 #include <optional>
 
 #include "app/window/panels/events/filter.h"
-#include "app/window/view.h"
-#include "labs/timeline/search.h"
+#include "app/window/shell/view.h"
+#include "labs/engine/timeline/search.h"
 
 namespace window {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/window/decode.h"
-#include "app/window/focus.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/focus.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 

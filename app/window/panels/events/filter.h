@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "app/window/view.h"
-#include "labs/timeline/filter.h"
+#include "app/window/shell/view.h"
+#include "labs/engine/timeline/filter.h"
 
 namespace window {
 

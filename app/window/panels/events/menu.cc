@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "app/window/decode.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 #include "mechanisms/core/fields.h"
 
 namespace window {

@@ -2,7 +2,7 @@
 #pragma once
 #include <string>
 
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "app/window/charts.h"
 #include "app/window/panels/guide/words.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/figures.h"
-#include "labs/world/simulated.h"
 
 namespace window {
 namespace {

@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "labs/session/session.h"
+#include "labs/engine/session/session.h"
 
 namespace window {
 

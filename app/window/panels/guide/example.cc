@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/window/card.h"
-#include "app/window/charts.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "app/window/panels/topology/topology.h"
-#include "app/window/player.h"
+#include "app/window/shell/player.h"
 #include "labs/guide/glossary.h"
 
 namespace window {

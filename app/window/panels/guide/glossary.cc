@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
-#include "app/window/card.h"
-#include "app/window/input.h"
-#include "app/window/markdown.h"
 #include "app/window/panels/guide/example.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/labs.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/markdown.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
 
 namespace window {
 
@@ -29,6 +30,7 @@ void GlossaryDialog::show(const std::string& name) {
   example_.reset();
   const guide::Term* const term = guide::find_term(catalog::glossary(), term_);
   if (term == nullptr || term->lab.empty()) return;
+  if (!catalog::missing_families(catalog::load_outline(term->lab).kinds).empty()) return;  // No example until it is built.
   const guide::Lab lab = catalog::load_lab(term->lab);
   if (fits_example(lab)) example_ = std::make_unique<LiveExample>(lab, step_about(lab, *term), closer_);
 }

@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
-#include "app/window/background_closer.h"
-#include "app/window/view.h"
+#include "app/window/shell/background_closer.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

@@ -4,11 +4,11 @@
 #include <cmath>
 #include <utility>
 
-#include "app/window/card.h"
-#include "app/window/markdown.h"
 #include "app/window/panels/guide/words.h"
-#include "app/window/step_moments.h"
-#include "app/window/widgets.h"
+#include "app/window/shell/step_moments.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/markdown.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -6,7 +6,7 @@
 #include "app/library/library.h"
 #include "app/window/panels/guide/best.h"
 #include "app/window/panels/guide/page.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 #include "imgui.h"
 
 namespace window {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/charts/cases.h"
+#include "labs/output/charts/cases.h"
 
 namespace window {
 namespace {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <numeric>
 
-#include "app/window/charts.h"
-#include "app/window/markdown.h"
 #include "app/window/panels/guide/hint.h"
 #include "app/window/panels/guide/words.h"
-#include "labs/catalog/labs.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/markdown.h"
+#include "labs/engine/catalog/labs.h"
 
 namespace window {
 namespace {

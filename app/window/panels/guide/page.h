@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "app/library/library.h"
-#include "labs/session/session.h"
+#include "labs/engine/session/session.h"
 
 namespace window {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/card.h"
-#include "app/window/markdown.h"
 #include "app/window/panels/guide/guide.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/markdown.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

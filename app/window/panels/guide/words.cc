@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "app/window/charts.h"
-#include "labs/catalog/metrics.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/catalog/metrics.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -57,7 +57,6 @@ bool is_flag(const core::Metric& metric) { return !metric.flag.empty(); }
 std::string clause_of(const core::Metric& metric) {
   if (is_flag(metric)) return "whether " + std::string(metric.flag);
   std::string words(metric.help);
-  if (const auto colon = words.find(": "); colon != words.npos && colon < words.find(' ')) words.erase(0, colon + 2);  // `SWIM: `
   for (const char* const end : {". ", ", ", ": ", "; ", " ("}) words.resize(std::min(words.size(), words.find(end)));
   if (words.ends_with('.')) words.pop_back();
   if (words.size() > 1 && !std::isupper(static_cast<unsigned char>(words[1])))
@@ -118,8 +117,8 @@ std::string amount(Op op, const std::string& value) {
   return std::string(kWords[static_cast<std::size_t>(op)]) + value;
 }
 
-std::string outcome_words(const std::string& outcome) {
-  return outcome == "ok" ? "answered" : outcome == "failed" ? "refused" : "left without an answer";
+std::string outcome_words(core::Outcome outcome) {
+  return outcome == core::Outcome::ok ? "answered" : outcome == core::Outcome::failed ? "refused" : "left without an answer";
 }
 
 // Follows `lost`.
@@ -141,7 +140,7 @@ std::string counting_words(const guide::Lab& lab, const Condition& c) {
   const std::string much = none ? "no" : some ? "at least 1" : amount(c.op, value_words(lab, o, c.right.value));
   const std::string are = one ? " is " : "s are ";
   if (o.term == Term::count) return much + " node" + are + (one ? one_role(lab, o.what) : many_roles(o.what));
-  if (o.term == Term::ops) return much + " operation" + are + outcome_words(o.what);
+  if (o.term == Term::ops) return much + " operation" + are + outcome_words(o.outcome);
   if (o.term == Term::sent) return much + " " + message_name(o.what) + are + "sent";
   if (o.term == Term::dropped) return much + " message" + are + "lost" + loss_words(o.what);
   if (o.term == Term::elapsed) return much + (c.right.value == 1000 ? " has passed" : " have passed");
@@ -199,7 +198,7 @@ std::string operand_words(const guide::Lab& lab, const Condition::Operand& o) {
     case Term::count:
       return "nodes that are " + many_roles(o.what);
     case Term::ops:
-      return "operations that are " + outcome_words(o.what);
+      return "operations that are " + outcome_words(o.outcome);
     case Term::sent:
       return message_name(o.what) + "s sent";
     case Term::dropped:
@@ -213,7 +212,7 @@ std::string operand_words(const guide::Lab& lab, const Condition::Operand& o) {
 std::string first_words(const guide::Lab& lab, const Condition::Operand& o) {
   if (o.term == Term::sent) return "first " + message_name(o.what) + " sent";
   if (o.term == Term::dropped) return "first message lost" + loss_words(o.what);
-  if (o.term == Term::ops) return "first operation " + outcome_words(o.what);
+  if (o.term == Term::ops) return "first operation " + outcome_words(o.outcome);
   const std::string words = measured_words(lab, o);
   if (words.starts_with("how often ")) return words.substr(10) + " for the first time";
   return words.starts_with("times ") ? words.substr(6) + " for the first time" : "first " + words;

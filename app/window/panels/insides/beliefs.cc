@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <set>
 
-#include "app/window/decode.h"
 #include "app/window/panels/insides/insides.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -3,10 +3,10 @@
 #include <map>
 #include <numbers>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
 #include "app/window/panels/insides/insides.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 #include "mechanisms/core/text.h"
 
 namespace window {

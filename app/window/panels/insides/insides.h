@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "app/window/look.h"
 #include "app/window/panels/insides/known_insides.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/look.h"
 #include "mechanisms/core/picture.h"
 
 namespace window {

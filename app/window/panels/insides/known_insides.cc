@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/window/charts.h"
-#include "labs/catalog/kinds.h"
-#include "labs/catalog/part_picture.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 namespace {
@@ -70,7 +68,7 @@ const std::vector<PartInsides>& KnownInsides::parts(const View& view, const reco
     if (end == std::string::npos) continue;
     PartInsides& part = known.all.emplace_back();
     part.name = name.substr(0, end), part.role = name.substr(end + core::kInside.size());
-    part.leads = part.role == "leader" || leads(info.kind, part.role);
+    part.leads = std::ranges::count(kind->leading_roles, part.role) > 0;
     part.picture = catalog::part_picture(*kind, part.name, shown.body);
     if (part.picture.log && !part.picture.keys) part.picture.keys = keys_of(*part.picture.log);
   }

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 #include "mechanisms/core/picture.h"
 
 namespace window {

@@ -1,9 +1,9 @@
 // Logs with their readers, and event-time windows. Both show positions and counts, not single events, so any rate is readable.
 #include <algorithm>
 
-#include "app/window/charts.h"
 #include "app/window/panels/insides/insides.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

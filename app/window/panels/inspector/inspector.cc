@@ -4,12 +4,12 @@
 #include <cmath>
 #include <span>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
 #include "app/window/panels/events/menu.h"
 #include "app/window/panels/insides/insides.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/body_text.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/body_text.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/text.h"
 

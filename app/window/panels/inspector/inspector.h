@@ -6,7 +6,7 @@
 
 #include "app/window/panels/insides/known_insides.h"
 #include "app/window/panels/inspector/tree.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/timeline/text_tree.h"
+#include "labs/engine/timeline/text_tree.h"
 
 namespace window {
 

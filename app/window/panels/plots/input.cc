@@ -3,8 +3,8 @@
 #include <cmath>
 
 #include "app/window/panels/plots/plots.h"
-#include "app/window/plot/wheel.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/plot/wheel.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

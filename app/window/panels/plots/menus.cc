@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/window/focus.h"
-#include "app/window/input.h"
 #include "app/window/panels/plots/plots.h"
-#include "app/window/plot/csv.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/focus.h"
+#include "app/window/widgets/plot/csv.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

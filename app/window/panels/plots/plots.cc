@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/keys.h"
-#include "app/window/widgets.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "app/window/charts.h"
-#include "app/window/plot/paint.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/plot/paint.h"
 
 namespace window {
 
@@ -17,7 +17,7 @@ void go_along(const View& view, Selection& selection);
 struct Plots {
   void draw(const View& view, Selection& selection, ActionQueue& actions);
 
-  // The visible plots, one line each (plot/spec.h), or "none" if the user removed them all. Empty while the lab's defaults apply.
+  // The visible plots, one line each (charts/spec.h), or "none" if the user removed them all. Empty while the lab's defaults apply.
   std::vector<std::string> layout() const;
   void set_layout(const std::vector<std::string>& lines);
   void add(const std::string& metric);  // Appends the plot if it is new, and scrolls to it.
@@ -72,7 +72,7 @@ struct Plots {
   bool legend_entry(Frame& frame, One& one, const Entry& entry, ImVec2& at);
   std::vector<Entry> legend_of(const Frame& frame, const One& one);
   Colour colour_of(const PlotLine& line) const;
-  void handle_input(Frame& frame, const char* id, const Area& area, std::size_t plot);  // plots_hands.cc
+  void handle_input(Frame& frame, const char* id, const Area& area, std::size_t plot);  // input.cc
   void use_wheel(Frame& frame);
   void draw_add(Frame& frame);  // Defined in menus.cc
   void draw_menu(Frame& frame);

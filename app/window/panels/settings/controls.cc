@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/card.h"
-#include "app/window/focus.h"
-#include "app/window/keys.h"
 #include "app/window/panels/settings/values.h"
-#include "app/window/widgets.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/focus.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "app/window/card.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 namespace {

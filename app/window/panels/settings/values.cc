@@ -4,10 +4,10 @@
 #include <cmath>
 #include <cstdio>
 
-#include "app/window/charts.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/select.h"
 #include "labs/guide/system_toml.h"
-#include "labs/world/select.h"
 
 namespace window {
 

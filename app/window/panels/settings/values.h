@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 #include "mechanisms/core/settings.h"
 
 namespace window {

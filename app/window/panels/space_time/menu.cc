@@ -1,9 +1,9 @@
 // The space-time diagram's context menu.
 #include "app/window/panels/events/menu.h"
 
-#include "app/window/decode.h"
 #include "app/window/panels/space_time/space_time.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 

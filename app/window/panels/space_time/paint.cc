@@ -4,12 +4,12 @@
 #include <cmath>
 #include <optional>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/message_style.h"
 #include "app/window/panels/space_time/bands.h"
 #include "app/window/panels/space_time/signs.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/message_style.h"
+#include "app/window/widgets/widgets.h"
 #include "imgui_internal.h"
 
 namespace window {

@@ -2,12 +2,12 @@
 #pragma once
 #include <vector>
 
-#include "app/window/charts.h"
-#include "app/window/theme.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/theme.h"
 #include "imgui.h"
-#include "labs/charts/decisive.h"
-#include "labs/charts/insides_bands.h"
+#include "labs/output/charts/decisive.h"
+#include "labs/output/charts/insides_bands.h"
 
 namespace window {
 

@@ -1,7 +1,7 @@
 #include "app/window/panels/space_time/signs.h"
 
-#include "app/window/look.h"
 #include "app/window/panels/space_time/paint.h"
+#include "app/window/widgets/look.h"
 
 namespace window {
 

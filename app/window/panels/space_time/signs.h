@@ -1,7 +1,7 @@
 // The glyphs on a space-time diagram's lanes. Each has a distinct shape.
 #pragma once
-#include "app/window/charts.h"
-#include "app/window/theme.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/theme.h"
 #include "imgui.h"
 
 namespace window {

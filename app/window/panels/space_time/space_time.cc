@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/decode.h"
-#include "app/window/input.h"
 #include "app/window/panels/events/menu.h"
 #include "app/window/panels/space_time/paint.h"
-#include "app/window/plot/wheel.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/plot/wheel.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -4,11 +4,11 @@
 #include <set>
 #include <string>
 
-#include "app/window/charts.h"
 #include "app/window/panels/events/filter.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
+#include "app/window/widgets/charts.h"
 #include "imgui.h"
-#include "labs/charts/insides_bands.h"
+#include "labs/output/charts/insides_bands.h"
 
 namespace window {
 

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "app/window/panels/space_time/space_time.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -1,12 +1,12 @@
 // Tooltips for the space-time diagram: an event and its outcome, a command, a node's role and its duration, and the current time.
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
 #include "app/window/panels/events/menu.h"
 #include "app/window/panels/space_time/bands.h"
 #include "app/window/panels/space_time/space_time.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

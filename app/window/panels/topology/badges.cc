@@ -5,9 +5,9 @@
 #include <numbers>
 #include <set>
 
-#include "app/window/charts.h"
-#include "app/window/panels/topology/paint.h"
-#include "app/window/widgets.h"
+#include "app/window/panels/topology/paint/paint.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

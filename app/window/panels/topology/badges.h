@@ -2,8 +2,8 @@
 #pragma once
 #include <vector>
 
-#include "app/window/look.h"
-#include "app/window/panels/topology/drawing.h"
+#include "app/window/panels/topology/paint/drawing.h"
+#include "app/window/widgets/look.h"
 
 namespace window {
 

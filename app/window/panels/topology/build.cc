@@ -3,8 +3,8 @@
 #include <map>
 #include <utility>
 
-#include "app/window/charts.h"
 #include "app/window/panels/settings/values.h"
+#include "app/window/widgets/charts.h"
 
 namespace window {
 namespace {

@@ -2,10 +2,10 @@
 #pragma once
 #include <string>
 
-#include "app/window/panels/topology/drawing.h"
 #include "app/window/panels/topology/known_names.h"
 #include "app/window/panels/topology/lens.h"
-#include "app/window/view.h"
+#include "app/window/panels/topology/paint/drawing.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

@@ -2,11 +2,11 @@
 
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
 #include "app/window/panels/topology/words.h"
-#include "labs/catalog/kinds.h"
-#include "labs/charts/trouble.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/trouble.h"
 
 namespace window {
 namespace {

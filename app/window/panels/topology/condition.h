@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "app/window/panels/topology/build.h"
-#include "app/window/panels/topology/drawing.h"
-#include "labs/world/hosted.h"
+#include "app/window/panels/topology/paint/drawing.h"
+#include "labs/engine/world/hosted.h"
 
 namespace window {
 

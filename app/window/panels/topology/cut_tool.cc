@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "app/window/charts.h"
-#include "app/window/input.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

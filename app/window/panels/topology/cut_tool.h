@@ -9,7 +9,7 @@
 
 #include "app/window/panels/topology/cuts.h"
 #include "app/window/panels/topology/menu.h"
-#include "app/window/panels/topology/paint.h"
+#include "app/window/panels/topology/paint/paint.h"
 
 namespace window {
 

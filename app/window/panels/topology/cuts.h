@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "app/window/panels/topology/places.h"
-#include "labs/timeline/timeline.h"
+#include "labs/engine/timeline/timeline.h"
 
 namespace window {
 

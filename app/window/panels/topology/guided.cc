@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "app/window/panels/topology/wrong.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

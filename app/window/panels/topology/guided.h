@@ -1,7 +1,7 @@
 // What a lab's guide does to the stage: it hides the numbers while a prediction is open, and names a decisive moment beside the
 // node where it happens.
 #pragma once
-#include "app/window/panels/topology/paint.h"
+#include "app/window/panels/topology/paint/paint.h"
 
 namespace window {
 

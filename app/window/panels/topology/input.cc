@@ -1,10 +1,10 @@
 // Mouse input for the topology panel: selecting, moving nodes, panning, zooming and opening the menu.
-#include "app/window/input.h"
+#include "app/window/platform/input.h"
 
 #include <cmath>
 
 #include "app/window/panels/topology/topology.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 

@@ -1,10 +1,10 @@
 // A large view of a node's insides over the stage, or a comparison of two nodes, at the current time.
-#include "app/window/charts.h"
-#include "app/window/input.h"
 #include "app/window/panels/insides/insides.h"
 #include "app/window/panels/topology/topology.h"
 #include "app/window/panels/topology/words.h"
-#include "app/window/widgets.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "app/window/message_style.h"
-#include "labs/record/recording.h"
+#include "app/window/widgets/message_style.h"
+#include "labs/engine/record/recording.h"
 
 namespace window {
 

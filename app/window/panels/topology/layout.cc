@@ -1,8 +1,8 @@
 // Places the legend and the titles of nodes, and finds what is under the mouse.
 #include "app/window/panels/topology/badges.h"
-#include "app/window/panels/topology/paint.h"
+#include "app/window/panels/topology/paint/paint.h"
 #include "app/window/panels/topology/wrong.h"
-#include "app/window/widgets.h"
+#include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {

@@ -4,11 +4,11 @@
 #include <numbers>
 #include <set>
 
-#include "app/window/card.h"
-#include "app/window/charts.h"
-#include "app/window/panels/topology/paint.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/panels/topology/paint/paint.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "app/window/panels/topology/drawing.h"
-#include "app/window/view.h"
+#include "app/window/panels/topology/paint/drawing.h"
+#include "app/window/shell/view.h"
 #include "imgui.h"
 
 namespace window {

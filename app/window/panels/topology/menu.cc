@@ -2,10 +2,10 @@
 
 #include <cmath>
 
-#include "app/window/keys.h"
 #include "app/window/panels/topology/overload.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
 
 namespace window {

@@ -6,7 +6,7 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/cuts.h"
-#include "app/window/view.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

@@ -4,13 +4,13 @@
 #include <tuple>
 #include <utility>
 
-#include "app/window/charts.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/badges.h"
 #include "app/window/panels/topology/build.h"
 #include "app/window/panels/topology/condition.h"
 #include "app/window/panels/topology/words.h"
-#include "labs/catalog/kinds.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
 
 namespace window {

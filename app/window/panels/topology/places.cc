@@ -2,7 +2,7 @@
 
 #include <numbers>
 
-#include "labs/catalog/kinds.h"
+#include "labs/engine/catalog/kinds.h"
 
 namespace window {
 namespace {
@@ -31,7 +31,9 @@ bool refers(const GroupPlace& caller, const GroupPlace& middle, const std::vecto
   if (from == nullptr || via == nullptr || via->works || from->requests.empty() || middle.to.empty() || !all[middle.to[0]].cards)
     return false;
   const core::TypeId request = from->requests[0].type;
-  const auto& understood = catalog::find_kind(all[middle.to[0]].kind)->understands;
+  const world::Kind* const worker = catalog::find_kind(all[middle.to[0]].kind);
+  if (worker == nullptr) return false;
+  const auto& understood = worker->understands;
   return std::count(understood.begin(), understood.end(), request) > 0 &&
          (via->requests.empty() || via->requests[0].type != request);
 }

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "app/window/panels/topology/plane.h"
-#include "labs/record/event.h"
-#include "labs/world/system.h"
+#include "labs/engine/record/event.h"
+#include "labs/engine/world/system.h"
 
 namespace window {
 

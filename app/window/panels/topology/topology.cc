@@ -2,13 +2,13 @@
 
 #include <cmath>
 
-#include "app/window/charts.h"
-#include "app/window/decode.h"
-#include "app/window/input.h"
 #include "app/window/panels/topology/guided.h"
 #include "app/window/panels/topology/wrong.h"
-#include "app/window/widgets.h"
-#include "labs/catalog/body_text.h"
+#include "app/window/platform/input.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/decode.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/body_text.h"
 
 namespace window {
 

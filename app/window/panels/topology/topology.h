@@ -12,8 +12,8 @@
 
 #include "app/window/panels/topology/cut_tool.h"
 #include "app/window/panels/topology/menu.h"
-#include "app/window/panels/topology/paint.h"
-#include "app/window/view.h"
+#include "app/window/panels/topology/paint/paint.h"
+#include "app/window/shell/view.h"
 
 namespace window {
 

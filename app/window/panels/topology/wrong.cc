@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 
-#include "app/window/charts.h"
 #include "app/window/panels/topology/condition.h"
-#include "labs/catalog/kinds.h"
-#include "labs/charts/trouble.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/trouble.h"
 
 namespace window {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "app/window/panels/topology/cuts.h"
-#include "app/window/panels/topology/paint.h"
+#include "app/window/panels/topology/paint/paint.h"
 
 namespace window {
 

@@ -45,7 +45,7 @@ struct Replicas {
 
   static pbft::Request request(std::uint64_t serial, const std::string& value, std::uint64_t session = 1) {
     const consensus::Command command{
-        std::uint64_t{kClient} << consensus::kSessionBits | session, serial, clients::Function::put, "k", value, "", 0};
+        std::uint64_t{kClient} << consensus::kSessionBits | session, serial, core::Function::put, "k", value, "", 0};
     return {command, pbft::Signer(kClient).sign(command)};
   }
   template <class M>

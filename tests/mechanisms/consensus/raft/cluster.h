@@ -23,12 +23,12 @@ using namespace std::chrono_literals;
 using consensus::ClientReply;
 using consensus::ClientRequest;
 using consensus::Command;
-using consensus::Function;
 using consensus::Result;
 using consensus::Status;
 using consensus::Store;
 using consensus::StoreFacts;
 using consensus::StoreSettings;
+using core::Function;
 using StoreServer = consensus::StoreServer<Server>;
 using StoreInvariants = consensus::StoreInvariants<Server>;
 

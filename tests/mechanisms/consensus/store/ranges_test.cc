@@ -9,8 +9,8 @@
 namespace {
 
 using namespace std::chrono_literals;
-using consensus::Function;
 using consensus::Status;
+using core::Function;
 
 std::string key(int i) { return "k" + std::to_string(i); }
 

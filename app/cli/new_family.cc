@@ -1,0 +1,107 @@
+// `faultline new-family NAME`: copies assets/new_family, a small working family of mechanisms, to ./NAME under that name.
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+
+#include "app/cli/cli.h"
+#include "labs/engine/catalog/libraries.h"
+
+namespace cli {
+namespace {
+
+constexpr std::size_t kMaxFamilyNameLength = 40;
+
+bool is_family_name(const std::string& name) {
+  if (name.empty() || name.size() > kMaxFamilyNameLength) return false;
+  if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos) return false;
+  return name.front() >= 'a' && name.back() != '-' && name.find("--") == std::string::npos;
+}
+
+// What already has this name; empty if it is free.
+std::string owner_of_name(const std::string& name) {
+  if (catalog::family_of(name) != nullptr) return "a kind of node";
+  for (const catalog::Library& library : catalog::libraries()) {
+    if (library.name == name) return "a family";
+    if (std::ranges::count(library.fuzz_targets, name) > 0) return "a fuzz target";
+  }
+  return "";
+}
+
+std::string replace_placeholder(std::string text, std::string_view placeholder, const std::string& value) {
+  for (auto at = text.find(placeholder); at != std::string::npos; at = text.find(placeholder, at + value.size()))
+    text.replace(at, placeholder.size(), value);
+  return text;
+}
+
+// `my-ring` becomes `My ring`.
+std::string family_title(std::string name) {
+  std::ranges::replace(name, '-', ' ');
+  name.front() = static_cast<char>(std::toupper(name.front()));
+  return name;
+}
+
+// In a clone this is app/run, which keeps the program up to date and builds other families on demand.
+std::string faultline_launcher() {
+  const char* const build_script = std::getenv("FAULTLINE_BUILD");
+  if (build_script != nullptr && *build_script != '\0') return std::filesystem::path(build_script).replace_filename("run");
+  return std::filesystem::read_symlink("/proc/self/exe");
+}
+
+std::string fill_family_template(std::string text, const std::string& name) {
+  text = replace_placeholder(text, "token-ring", name);
+  text = replace_placeholder(text, "Token ring", family_title(name));
+  // The script has the path in single quotes.
+  return replace_placeholder(text, "@FAULTLINE@", replace_placeholder(faultline_launcher(), "'", "'\\''"));
+}
+
+bool copy_family_template(const std::filesystem::path& from, const std::string& name) {
+  for (const auto& entry : std::filesystem::directory_iterator(from)) {
+    if (!entry.is_regular_file()) continue;
+    std::ifstream in(entry.path());
+    const std::string text{std::istreambuf_iterator<char>(in), {}};
+    std::ofstream out(name + "/" + fill_family_template(entry.path().filename(), name));
+    out << fill_family_template(text, name) << std::flush;
+    if (!in || !out) return false;
+  }
+  std::error_code error;
+  std::filesystem::permissions(name + "/run", std::filesystem::perms::owner_exec, std::filesystem::perm_options::add, error);
+  return !error;
+}
+
+}  // namespace
+
+int new_family(const NewFamilyArguments& arguments) {
+  const std::string& name = arguments.name;
+  if (!is_family_name(name))
+    return fail(kUsage, "a family's name is lowercase words joined by hyphens, such as my-ring, with at most " +
+                            std::to_string(kMaxFamilyNameLength) + " characters; not `" + name + "`");
+  if (const std::string owner = owner_of_name(name); !owner.empty())
+    return fail(kUsage, "`" + name + "` is already the name of " + owner + "; choose another name");
+
+  std::error_code error;
+  const std::string source = catalog::engine_folder() + "/new_family";
+  if (!std::filesystem::is_directory(source, error)) return fail(kBroken, source + " is missing; install Faultline again");
+  if (std::filesystem::exists(name, error))
+    return fail(kCannotWrite, "./" + name + " already exists; remove it, or choose another name");
+  if (!std::filesystem::create_directory(name, error))
+    return fail(kCannotWrite, "cannot create ./" + name + ": " + error.message());
+  if (!copy_family_template(source, name)) {
+    std::filesystem::remove_all(name, error);
+    return fail(kCannotWrite, "cannot write the files in ./" + name);
+  }
+
+  std::cout << fill_family_template(
+      "Created token-ring/ with a small mechanism (token_ring.h), a lab, a test and a fuzz target.\n\n"
+      "Build it and open its lab:\n  token-ring/run\n"
+      "Run the lab over real sockets:\n  token-ring/run run token-ring.md --world loopback\n"
+      "Search for bugs:\n  token-ring/run fuzz token-ring\n"
+      "Run its tests:\n  token-ring/run test\n",
+      name);
+  return kValid;
+}
+
+}  // namespace cli

@@ -1,0 +1,16 @@
+// Formats the differences between runs as text or JSON, for `compare` and `whatif`.
+#pragma once
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "labs/analysis/compare/compared.h"
+
+namespace cli {
+
+// A, B, C, ...: a run's label in the tables.
+std::string sign_of(std::size_t run);
+// The runs' inputs, commands, divergence points and metrics. `all`: include unchanged values.
+std::string comparison_text(const compare::Compared& compared, bool all);
+nlohmann::ordered_json comparison_json(const compare::Compared& compared);
+
+}  // namespace cli

@@ -1,0 +1,28 @@
+// Output and parsing helpers shared by all subcommands (cli.h).
+#include <iostream>
+
+#include "app/cli/cli.h"
+#include "app/cli/text/plain.h"
+#include "mechanisms/core/text.h"
+
+namespace cli {
+
+int fail(int code, const std::string& why) {
+  std::cerr << "faultline: " << plain_line(why) << std::endl;
+  return code;
+}
+
+std::string listed(const std::vector<std::string>& words, const std::string& last) {
+  std::string out;
+  for (std::size_t i = 0; i < words.size(); ++i) out += (i == 0 ? "" : i + 1 < words.size() ? ", " : " " + last + " ") + words[i];
+  return out;
+}
+
+bool read_range(const std::string& text, std::uint64_t& first, std::uint64_t& last) {
+  const auto dots = text.find("..");
+  if (!core::parse(text.substr(0, dots), first)) return false;
+  last = first;
+  return (dots == std::string::npos || core::parse(text.substr(dots + 2), last)) && first <= last;
+}
+
+}  // namespace cli

@@ -1,0 +1,255 @@
+#include "app/window/pages/canvas/draft.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <sstream>
+#include <utility>
+
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/guide/toml_text.h"
+#include "mechanisms/core/text.h"
+
+namespace window {
+namespace {
+
+std::string one_line(std::string words) {
+  for (char& c : words)
+    if (static_cast<unsigned char>(c) < ' ') c = ' ';
+  const auto begin = words.find_first_not_of(' ');
+  return begin == std::string::npos ? "" : words.substr(begin, words.find_last_not_of(' ') - begin + 1);
+}
+
+std::string fresh_name(const world::System& system, const std::string& wanted) {
+  const auto taken = [&](const std::string& name) {
+    return std::any_of(system.groups.begin(), system.groups.end(), [&](const auto& group) { return group.name == name; });
+  };
+  std::string name = wanted;
+  for (int i = 2; taken(name); ++i) name = wanted + std::to_string(i);
+  return name;
+}
+
+// A comment in the system block says where a box is: `# box users at 0 -54`.
+constexpr std::string_view kBoxComment = "# box ";
+constexpr std::string_view kOwnSummary = "A custom system: ";
+constexpr std::string_view kBlankLab = "# Title\n\n```lab\n```\n\nBreak it and see what happens.\n\n```system\n```\n";
+
+std::string system_block(const Draft& draft) {
+  std::string text = guide::write_system(draft.system);
+  if (draft.spots.empty() || draft.spots == arranged(draft.system)) return text;
+  text += "\n";
+  for (std::size_t i = 0; i < draft.spots.size(); ++i)
+    text += std::string(kBoxComment) + one_line(draft.system.groups[i].name) + " at " +
+            std::to_string(std::lround(draft.spots[i].x)) + " " + std::to_string(std::lround(draft.spots[i].y)) + "\n";
+  return text;
+}
+
+// The lines of the source's lab block that still hold, and those that the draft decides.
+std::string lab_block(const Draft& draft, const std::vector<std::string>& old, bool steps) {
+  std::string kept, nodes;
+  bool summary = false;
+  for (const std::string& line : old) {
+    const std::string key = one_line(line.substr(0, line.find('=')));
+    if (key == "family" || key == "number" || key == "seed") continue;
+    if (key == "summary" && line.find(kOwnSummary) != std::string::npos) continue;
+    kept += line + "\n", summary = summary || key == "summary";
+  }
+  if (!steps) kept.clear(), summary = false;
+  for (const auto& group : draft.system.groups)
+    nodes += (nodes.empty() ? "" : ", ") + std::to_string(group.count) + " " + group.name;
+  if (!summary) kept += "summary = " + guide::toml_quoted(std::string(kOwnSummary) + nodes + ".") + "\n";
+  std::uint64_t seed = 1;
+  core::parse(draft.seed, seed);
+  return "family = " + guide::toml_quoted(kOwnFamily) + "\n" + kept + "seed = " + std::to_string(seed) + "\n";
+}
+
+// The source with the draft's title, lab block and system block. Without `steps`, it ends before the first step or challenge.
+std::string rewritten(const Draft& draft, bool steps) {
+  std::istringstream in(draft.source.empty() ? std::string(kBlankLab) : draft.source);
+  std::string body, block;
+  std::vector<std::string> lab_lines;
+  bool inside = false, titled = false;
+  for (std::string line; std::getline(in, line);) {
+    if (line.starts_with("\xef\xbb\xbf")) line.erase(0, 3);
+    const bool fence = line.starts_with("```"), plain = !inside && !fence;
+    if (plain && !steps && line.starts_with("## ")) break;
+    if (plain && line.starts_with("# ") && !std::exchange(titled, true)) continue;
+    if (fence && !inside) block = one_line(line.substr(3));
+    if (fence) inside = !inside;
+    if (plain || (block != "lab" && block != "system")) body += line + "\n";
+    else if (block == "lab" && !fence) lab_lines.push_back(line);
+    else if (block == "system" && !inside) body += "```system\n" + system_block(draft) + "```\n";
+  }
+  body.erase(0, body.find_first_not_of("\r\n"));
+  return "# " + one_line(draft.title) + "\n\n```lab\n" + lab_block(draft, lab_lines, steps) + "```\n\n" + body;
+}
+
+bool is_lab(const std::string& text) {
+  try {
+    guide::read_lab("canvas", text, catalog::all_kinds());
+    return true;
+  } catch (const guide::BadLab&) { return false; }
+}
+
+}  // namespace
+
+Draft draft_of(std::string title, std::uint64_t seed, world::System system) {
+  Draft draft{std::move(title), std::to_string(seed), std::move(system), {}};
+  draft.spots = arranged(draft.system);
+  return draft;
+}
+
+Draft draft_of(const guide::Lab& lab, std::string title, std::uint64_t seed, world::System system) {
+  constexpr int kFarthest = 100'000;
+  Draft draft = draft_of(std::move(title), seed, std::move(system));
+  draft.source = lab.text;
+  std::istringstream in(lab.text);
+  for (std::string line; std::getline(in, line);) {
+    if (!line.starts_with(kBoxComment)) continue;
+    std::istringstream words(line.substr(kBoxComment.size()));
+    std::string name, at;
+    int x = 0, y = 0;
+    if (!(words >> name >> at >> x >> y) || std::min(x, y) < -kFarthest || std::max(x, y) > kFarthest) continue;
+    for (std::size_t i = 0; i < draft.spots.size(); ++i)
+      if (draft.system.groups[i].name == name) draft.spots[i] = {static_cast<float>(x), static_cast<float>(y)};
+  }
+  return draft;
+}
+
+std::size_t add_group(Draft& draft, const world::Kind& kind, Spot spot) {
+  draft.system.groups.push_back({fresh_name(draft.system, kind.name), &kind, kind.descriptor.nodes, {}, {}});
+  draft.spots.push_back(free_spot(draft.spots, spot));
+  return draft.spots.size() - 1;
+}
+
+std::size_t copy_group(Draft& draft, std::size_t which) {
+  world::Group copy = draft.system.groups[which];
+  copy.name = fresh_name(draft.system, copy.name);
+  draft.system.groups.push_back(std::move(copy));
+  draft.spots.push_back(free_spot(draft.spots, draft.spots[which]));
+  return draft.spots.size() - 1;
+}
+
+void remove_group(Draft& draft, std::size_t which) {
+  auto& groups = draft.system.groups;
+  const std::string old = groups[which].name;
+  groups.erase(groups.begin() + static_cast<std::ptrdiff_t>(which));
+  draft.spots.erase(draft.spots.begin() + static_cast<std::ptrdiff_t>(which));
+  for (auto& group : groups) std::erase(group.to, old);
+}
+
+void rename_group(Draft& draft, std::size_t which, const std::string& name) {
+  const std::string old = std::exchange(draft.system.groups[which].name, name);
+  for (auto& group : draft.system.groups) std::replace(group.to.begin(), group.to.end(), old, name);
+}
+
+bool is_connected(const world::System& system, std::size_t from, std::size_t to) {
+  const auto& known = system.groups[from].to;
+  return std::find(known.begin(), known.end(), system.groups[to].name) != known.end();
+}
+
+void connect(Draft& draft, std::size_t from, std::size_t to) {
+  if (!is_connected(draft.system, from, to)) draft.system.groups[from].to.push_back(draft.system.groups[to].name);
+}
+
+void disconnect(Draft& draft, std::size_t from, std::size_t to) {
+  std::erase(draft.system.groups[from].to, std::string(draft.system.groups[to].name));
+}
+
+std::vector<std::size_t> called_by(const world::System& system, std::size_t from) {
+  std::vector<std::size_t> called;
+  for (const auto& name : system.groups[from].to)
+    for (std::size_t i = 0; i < system.groups.size(); ++i)
+      if (system.groups[i].name == name) called.push_back(i);
+  return called;
+}
+
+const std::string* find_value(const world::SettingValues& values, const std::string& name) {
+  for (const auto& [known, value] : values)
+    if (known == name) return &value;
+  return nullptr;
+}
+
+void set_value(world::SettingValues& values, const core::SettingInfo& info, const std::string& value) {
+  std::erase_if(values, [&](const auto& one) { return one.first == info.name; });
+  bool on = false;
+  const bool same = value == info.initial ||
+                    (info.type == core::SettingInfo::Type::toggle && core::parse(value, on) && core::text(on) == info.initial);
+  if (!same) values.emplace_back(info.name, value);
+}
+
+std::string file_stem_of(const std::string& title) {
+  std::string stem;
+  for (const unsigned char c : title) {
+    if (std::isalnum(c)) stem += static_cast<char>(std::tolower(c));
+    else if (!stem.empty() && stem.back() != '-') stem += '-';
+  }
+  if (stem.ends_with('-')) stem.pop_back();
+  return stem.empty() ? "experiment" : stem;
+}
+
+std::string lab_text(const Draft& draft) { return rewritten(draft, !drops_steps(draft)); }
+
+bool drops_steps(const Draft& draft) {
+  return !draft.source.empty() && !is_lab(rewritten(draft, true)) && is_lab(rewritten(draft, false));
+}
+
+std::string contents_of(const Draft& draft) {
+  return one_line(draft.title) + "\n" + draft.seed + "\n" + guide::write_system(draft.system) + draft.source;
+}
+
+std::string trouble_with(const Draft& draft) {
+  const std::string title = one_line(draft.title);
+  std::uint64_t seed = 0;
+  if (draft.system.groups.empty()) return "Drag a mechanism onto the canvas, or start from a template.";
+  if (title.empty()) return "The system needs a title.";
+  if (title.size() > 80) return "A title can have at most 80 characters.";
+  if (!core::parse(draft.seed, seed) || seed > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))
+    return "The seed must be an integer, such as 42.";
+  try {
+    guide::read_lab("canvas", lab_text(draft), catalog::all_kinds());
+    return "";
+  } catch (const guide::BadLab& bad) {
+    // The line number refers to a file that the user has never seen.
+    const std::string why = bad.what();
+    const auto colon = why.find(": ");
+    return why.starts_with("line ") && colon != std::string::npos ? why.substr(colon + 2) : why;
+  }
+}
+
+namespace {
+
+bool same(const Draft& a, const Draft& b) { return a.spots == b.spots && contents_of(a) == contents_of(b); }
+
+}  // namespace
+
+void Edits::rest(const Draft& draft) {
+  if (std::exchange(begun_, true) && !same(draft, now_)) past_.push_back(now_), undone_.clear();
+  now_ = draft;
+}
+
+bool Edits::go(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft) {
+  if (from.empty()) return false;
+  to.push_back(std::move(draft));
+  draft = std::move(from.back());
+  if (draft.id == to.back().id) draft.saved = to.back().saved;  // Saving is not undone.
+  from.pop_back();
+  return true;
+}
+
+bool Edits::undo(Draft& draft) {
+  rest(draft);
+  const bool done = go(past_, undone_, draft);
+  now_ = draft;
+  return done;
+}
+
+bool Edits::redo(Draft& draft) {
+  rest(draft);
+  const bool done = go(undone_, past_, draft);
+  now_ = draft;
+  return done;
+}
+
+}  // namespace window

@@ -1,0 +1,12 @@
+// The short summary shown in each group's box on the canvas.
+#pragma once
+#include <vector>
+
+#include "app/window/pages/canvas/diagram.h"
+#include "labs/analysis/capacity/capacity.h"
+
+namespace window {
+
+std::vector<Diagram::Fact> facts_of(const world::System& system, const catalog::Capacity& estimate);
+
+}  // namespace window

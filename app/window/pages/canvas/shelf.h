@@ -1,0 +1,30 @@
+// The canvas's left panel: templates, and all mechanisms grouped by purpose. Click an item to add it, or drag it into place.
+#pragma once
+#include <optional>
+#include <string>
+
+#include "app/window/pages/canvas/draft.h"
+#include "app/window/widgets/look.h"
+#include "labs/engine/catalog/templates.h"
+
+namespace window {
+
+class Shelf {
+ public:
+  struct Taken {
+    const world::Kind* kind = nullptr;         // A mechanism,
+    const catalog::Template* start = nullptr;  // Or a template; neither: an empty canvas.
+    std::optional<ImVec2> at{};                // The drop position; empty for a click.
+    const Draft* draft = nullptr;              // Instead of a template.
+  };
+  // Draws in the current region. `open`: the id of the draft on the canvas. `note`: shown above the mechanisms.
+  std::optional<Taken> draw(const std::vector<Draft>& drafts, const std::string& open, std::string_view note = {});
+
+ private:
+  std::optional<Taken> item(const std::string& title, std::string_view help, const Taken& what);
+
+  std::string search_;
+  bool dragged_ = false, drafts_shown_ = false;
+};
+
+}  // namespace window

@@ -1,0 +1,56 @@
+// The database's state after the last executed step.
+#include "app/window/pages/desk/desk.h"
+#include "app/window/widgets/widgets.h"
+
+namespace window {
+namespace {
+
+std::string lock_words(const std::vector<std::string>& all) {
+  std::string words;
+  for (const auto& one : all) words += (words.empty() ? "" : ", ") + one;
+  return words;
+}
+
+// A name on the left and its value on the right.
+void lock_row(const std::string& name, const std::string& words, Colour colour) {
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const float width = ImGui::GetContentRegionAvail().x, left = px(84);
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  draw_text(list, at, shortened(name, left - px(6), look().fonts.mono), theme().muted, look().fonts.mono);
+  draw_text(list, {at.x + left, at.y}, shortened(words, width - left, look().fonts.mono), colour, look().fonts.mono);
+  ImGui::Dummy({width, px(22)});
+  tooltip(name + ": " + words);
+}
+
+}  // namespace
+
+void TransactionDesk::draw_database() {
+  text("The database", theme().text, look().fonts.title);
+  muted(moment_ == 0 ? "before the first step" : "after step " + std::to_string(moment_));
+  gap(12);
+  section("Committed data");
+  gap(4);
+  if (result_.moments.empty()) {
+    for (const auto& [key, value] : script_.given) lock_row(key, value, theme().text);
+    return;
+  }
+  const desk::Moment& now = result_.moments.back();
+  for (const auto& key : now.keys)
+    lock_row(key.key, key.value + (key.versions > 1 ? "  (" + std::to_string(key.versions) + " versions)" : ""), theme().text);
+  gap(14);
+  section("Locks");
+  gap(4);
+  if (now.locks.empty()) muted("none");
+  for (const auto& lock : now.locks) {
+    lock_row(lock.key.empty() ? "all keys" : lock.key, lock_words(lock.held), theme().text);
+    if (!lock.waiting.empty()) lock_row("", "waiting: " + lock_words(lock.waiting), theme().warn);
+  }
+  gap(10);
+  if (!now.locks.empty()) {
+    ImGui::PushFont(look().fonts.small);
+    paragraph("S: shared, X: exclusive, IS and IX: intention locks.", theme().faint);
+    ImGui::PopFont();
+  }
+}
+
+}  // namespace window

@@ -1,0 +1,43 @@
+#include "app/window/shell/slow_chip.h"
+
+#include <cmath>
+
+#include "app/window/widgets/widgets.h"
+
+namespace window {
+
+void draw_slow_chip(const View& view, bool veiled, ActionQueue& actions) {
+  if (view.slowed.empty()) return;
+  const ImVec2 least = region_least(), greatest = region_greatest();
+  const float icon = px(14), height = px(28);
+  const float room = greatest.x - least.x - px(60) - icon;
+  // A moment at one node is named beside that node.
+  const bool unnamed = veiled || view.decisive.node != core::kNobody;
+  const std::string said = unnamed ? view.slowed.substr(0, view.slowed.find(" \u00b7")) : view.slowed;
+  const std::string words = shortened(said, room);
+  const float width = text_size(words).x + icon + px(34);
+  const ImVec2 at{least.x + px(20), std::floor(greatest.y - height - px(40))};
+  ImGui::SetCursorScreenPos(at);
+  // Use a separate window; otherwise the stage below would get the mouse.
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
+  ImGui::BeginChild("slow", {width, height}, false, ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse);
+  if (hit_area("slow chip", {width, height})) {
+    actions.want(SlowDown{false});
+    actions.want(Say{"Automatic slow motion is off. Turn it back on in Preferences."});
+  }
+  const Theme& t = theme();
+  const bool hovered = ImGui::IsItemHovered();
+  tooltip("Click for full speed. This turns off automatic slow motion; turn it back on in Preferences.");
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  const ImVec2 end{at.x + width, at.y + height};
+  list.AddRectFilled(at, end, t.ground, height / 2);
+  list.AddRectFilled(at, end, faded(t.warn, hovered ? 0.26f : 0.16f), height / 2);
+  list.AddRect({at.x + 0.5f, at.y + 0.5f}, {end.x - 0.5f, end.y - 0.5f}, t.warn, height / 2);
+  draw_text(list, {at.x + px(14), at.y + (height - ImGui::GetFontSize()) / 2}, words, t.warn);
+  draw_icon(list, Icon::close, {end.x - px(10) - icon / 2, at.y + height / 2}, icon, t.warn);
+  probe("slow:" + said, at, end);
+  ImGui::EndChild();
+  ImGui::PopStyleVar();
+}
+
+}  // namespace window

@@ -1,0 +1,248 @@
+// Everything that a user can do in the window, and the queue through which panels ask for it.
+#pragma once
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "labs/analysis/compare/what_if.h"
+#include "labs/engine/session/session.h"
+#include "labs/output/charts/cases.h"
+
+namespace window {
+using charts::Cases;
+enum class Place : std::uint8_t { labs, workbench, runs };
+
+// --- User actions. `Give` changes the world; the others change only the view.
+struct Give {
+  std::string command;
+};  // A command in its text form: `partition S1 | S2 S3`.
+struct GiveTogether {
+  std::vector<std::string> commands;
+};  // Commands from one gesture, undone together.
+// Nodes and connections cannot change while a world runs, so these two re-run the changed system with the user's commands up to
+// the current time. A loopback run restarts.
+struct SetNodeCount {
+  std::string group;
+  std::size_t count = 1;
+};
+struct ReplaceSystem {
+  std::string lab_name, lab_text;
+};
+struct Undo {};  // Takes back the user's last command or change to the system.
+struct Redo {};
+struct Play {
+  bool on = true;
+};
+struct SetSpeed {
+  double times = 1;
+};  // 0: as fast as possible.
+struct StepForward {
+  session::Session::Unit unit{};
+};
+struct StepBack {
+  session::Session::Unit unit{};
+};
+struct Seek {
+  core::Time to{};
+};                 // Jumps to a time and pauses there.
+struct GoLive {};  // Jumps to the end of the run.
+struct Fork {
+  core::Time at{};
+};  // Starts a branch there and switches to it.
+struct SwitchBranch {
+  std::size_t to = 0;
+};
+struct CloseBranch {
+  std::size_t which = 0;
+};
+struct AddBookmark {};  // At the current time.
+struct SetBookmarks {
+  record::Bookmarks all;
+};  // Applies to the current run.
+struct OpenGateway {
+  std::string where;
+};  // Accepts real clients: see gateways::parse_request.
+struct CloseGateway {
+  std::string protocol;
+};
+struct LayOver {
+  std::size_t branch = 0;
+  bool on = true;
+};  // In the plots.
+struct StopAtViolation {
+  bool on = true;
+};
+struct SlowDown {
+  bool on = true;
+};  // Automatically, at decisive moments.
+struct LimitRunFiles {
+  std::uint64_t bytes = 0;
+};  // 0: no limit.
+struct GuideNext {};
+struct GuideBegin {
+  std::size_t step = 0;
+};  // Jumps to this step, keeping the current state.
+struct GuideRestart {
+  std::size_t step = 0;
+};                  // Starts a branch where the step began.
+struct GuideDo {};  // Do it for me.
+struct NameBug {
+  std::size_t bug = 0;
+};  // The answer to a find-the-bug challenge.
+struct Answered {
+  std::size_t step = 0, ask = 0, choice = 0;
+  std::size_t sure = 0;  // 0: a guess, 1: fairly, 2: certain.
+};                       // A prediction, saved in the user's progress.
+struct HintUsed {
+  std::size_t step = 0;
+};
+struct Reviewed {  // A wrong prediction was asked again.
+  std::string lab;
+  std::size_t step = 0, ask = 0;
+  bool right = false;
+};
+struct SkipLab {
+  std::string lab;
+  bool on = true;
+};                // On the map: the user already knows this lab.
+struct OpenLab {  // A name or a path.
+  std::string lab;
+  std::optional<std::uint64_t> seed;
+  bool loopback = false;
+  std::vector<std::string> settings;
+  std::size_t step = 0;  // The starting step; earlier steps run immediately.
+};
+struct TryChallenge {
+  std::size_t which = 0;
+};  // Starts a challenge of the open lab in a new run.
+struct OpenRun {
+  std::string path;
+};
+struct Continue {};  // Restores the view from the last session.
+struct DeleteLab {
+  std::string path;
+};  // Moves one of the user's labs to the trash.
+struct RestoreLab {
+  std::string path;
+};                     // Restores it from the trash.
+struct ReportSeen {};  // Dismisses the crash report.
+// --- Actions on the library's runs, identified by path.
+struct RenameRun {
+  std::string path, name;
+};
+struct NoteRun {
+  std::string path, note;
+};
+struct TagRun {
+  std::string path;
+  std::vector<std::string> tags;
+};
+struct DeleteRuns {
+  std::vector<std::string> paths;
+};
+struct RestoreRuns {
+  std::vector<std::string> paths;
+};  // Restores deleted runs.
+struct ExportRun {
+  std::string path;
+};  // Asks for format and location. Empty: the current run.
+struct CompareRuns {
+  std::vector<std::string> paths;
+};
+struct MakeOther {
+  compare::WhatIf what;
+};                    // Re-runs the current run with one change, and compares the two.
+struct ShrinkRun {};  // Reduces the current run's commands to those that cause its violation.
+struct ImportRuns {
+  std::vector<std::string> paths;
+};  // Copies external files into the library.
+struct Reopen {
+  bool loopback = false;
+};  // Restarts the same lab.
+struct GoTo {
+  Place place{};
+};
+struct Show {
+  std::string panel;
+};  // Brings a tab to the front: "events", "inspector", ...
+struct Ask {
+  std::string dialog;
+};  // Opens a dialog: "palette", "help", "preferences", "export", "chance", "what if", "new".
+struct Say {
+  std::string text;
+  bool bad = false;
+};  // Briefly shows a message at the bottom.
+struct CopyText {
+  std::string text;
+};
+struct CopyCommands {};  // Copies the user's commands as a script.
+struct FindEvents {};    // Focuses the filter field.
+struct NextResult {
+  bool forward = true;
+};  // The next filter match, starting at the selected event.
+struct ZoomTime {
+  double factor = 1;
+};  // Zooms the visible range around the current time.
+struct PanTime {
+  double part = 0;
+};                  // As a fraction of the visible range.
+struct FitTime {};  // Shows the whole run.
+struct ClearSelection {};
+struct SelectNode {
+  core::NodeId node{};
+};
+struct AddPlot {
+  std::string metric;
+};
+// Saves part of the screen as an image named after its content. Coordinates are pixels in the next frame.
+struct SavePicture {
+  std::string name;
+  float left = 0, top = 0, right = 0, bottom = 0;
+};
+struct SetScale {
+  float scale = 1;
+};
+struct SetTheme {
+  std::string name;
+};  // A name, or the path of a theme file.
+struct FullScreen {};
+struct Quit {};
+
+// Actions on the current run.
+using RunAction =
+    std::variant<Give, GiveTogether, SetNodeCount, ReplaceSystem, Undo, Redo, Play, SetSpeed, StepForward, StepBack, Seek, GoLive,
+                 Fork, SwitchBranch, CloseBranch, AddBookmark, SetBookmarks, OpenGateway, CloseGateway, LayOver, StopAtViolation,
+                 SlowDown, LimitRunFiles, GuideNext, GuideBegin, GuideRestart, GuideDo, NameBug>;
+// Actions on the library.
+using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, NoteRun, TagRun, DeleteRuns, RestoreRuns, ImportRuns>;
+// Actions on the window itself.
+using WindowAction = std::variant<Answered, HintUsed, Reviewed, SkipLab, OpenLab, TryChallenge, OpenRun, Continue, ReportSeen,
+                                  ExportRun, CompareRuns, MakeOther, ShrinkRun, Reopen, GoTo, Show, Ask, Say, CopyText,
+                                  CopyCommands, FindEvents, NextResult, SavePicture, ZoomTime, PanTime, FitTime, ClearSelection,
+                                  SelectNode, AddPlot, SetScale, SetTheme, FullScreen, Quit>;
+
+template <class... Groups>
+struct Joined;
+template <class... A, class... B, class... C>
+struct Joined<std::variant<A...>, std::variant<B...>, std::variant<C...>> {
+  using Type = std::variant<A..., B..., C...>;
+};
+// Any action. Player::act() and Shell::act() handle each type explicitly, so a missing one is a compile error.
+using UiAction = Joined<RunAction, LibraryAction, WindowAction>::Type;
+
+// Actions run in order after the frame.
+class ActionQueue {
+ public:
+  // Not inline: moving a variant with this many types takes seconds to compile.
+  void want(UiAction action);
+  void give(std::string command);
+  void give(std::vector<std::string> of_one_gesture);
+  std::vector<UiAction> take();
+  const std::vector<UiAction>& all() const { return all_; }
+
+ private:
+  std::vector<UiAction> all_;
+};
+
+}  // namespace window

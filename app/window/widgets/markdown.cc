@@ -1,0 +1,405 @@
+#include "app/window/widgets/markdown.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/command.h"
+
+namespace window {
+namespace {
+
+using Style = Span::Style;
+
+std::string_view trimmed(std::string_view s) {
+  while (!s.empty() && (s.front() == ' ' || s.front() == '\t' || s.front() == '\r')) s.remove_prefix(1);
+  while (!s.empty() && (s.back() == ' ' || s.back() == '\t' || s.back() == '\r')) s.remove_suffix(1);
+  return s;
+}
+
+void add(std::vector<Span>& spans, Style style, std::string_view words, std::string_view to = {}) {
+  if (words.empty()) return;
+  if (!spans.empty() && spans.back().style == style && style != Style::link) spans.back().words += words;
+  else spans.push_back({style, std::string(words), std::string(to)});
+}
+
+// True if `mark` at `at` opens a span that is closed later; `inside` receives its content. A mark before a space opens nothing:
+// `2 * 3` is arithmetic.
+bool enclosed(std::string_view s, std::size_t at, std::string_view mark, std::string_view& inside) {
+  if (s.substr(at, mark.size()) != mark) return false;
+  const std::size_t begin = at + mark.size();
+  const std::size_t end = s.find(mark, begin);
+  if (end == std::string_view::npos || end == begin || s[begin] == ' ') return false;
+  inside = s.substr(begin, end - begin);
+  return true;
+}
+
+// [words](where)
+bool link_at(std::string_view s, std::size_t at, std::string_view& words, std::string_view& to) {
+  if (s[at] != '[') return false;
+  const std::size_t middle = s.find("](", at);
+  if (middle == std::string_view::npos || middle == at + 1) return false;
+  const std::size_t end = s.find(')', middle);
+  if (end == std::string_view::npos) return false;
+  words = s.substr(at + 1, middle - at - 1);
+  to = s.substr(middle + 2, end - middle - 2);
+  return words.find('[') == std::string_view::npos;
+}
+
+std::vector<Span> read_spans(std::string_view s) {
+  std::vector<Span> spans;
+  for (std::size_t i = 0; i < s.size();) {
+    std::string_view inside, to;
+    if (enclosed(s, i, "`", inside)) {
+      add(spans, Style::code, inside), i += inside.size() + 2;
+    } else if (enclosed(s, i, "**", inside)) {
+      add(spans, Style::strong, inside), i += inside.size() + 4;
+    } else if (s[i] == '*' && enclosed(s, i, "*", inside)) {
+      add(spans, Style::emphasis, inside), i += inside.size() + 2;
+    } else if (link_at(s, i, inside, to)) {
+      add(spans, Style::link, inside, to), i += inside.size() + to.size() + 4;
+    } else {
+      add(spans, Style::plain, s.substr(i, 1)), ++i;
+    }
+  }
+  return spans;
+}
+
+// The length of the bullet or number that starts a list item; 0 if there is none.
+std::size_t item_mark(std::string_view line, std::string& mark) {
+  if (line.size() > 2 && (line[0] == '-' || line[0] == '*' || line[0] == '+') && line[1] == ' ') {
+    mark = "\u2022";
+    return 2;
+  }
+  std::size_t digits = 0;
+  while (digits < line.size() && digits < 3 && line[digits] >= '0' && line[digits] <= '9') ++digits;
+  if (digits == 0 || line.substr(digits, 2) != ". ") return 0;
+  mark = std::string(line.substr(0, digits + 1));
+  return digits + 2;
+}
+
+}  // namespace
+
+std::vector<Block> read_markdown(std::string_view text) {
+  std::vector<Block> blocks;
+  std::string words;  // The last block's text, with its lines joined.
+  bool open = false;
+  const auto close = [&] {
+    if (open) blocks.back().spans = read_spans(words);
+    words.clear(), open = false;
+  };
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    const std::string_view line = text.substr(0, end), content = trimmed(line);
+    text.remove_prefix(std::min(end + 1, text.size()));
+    std::string mark;
+    if (content.empty()) {
+      close();
+    } else if (const auto skip = item_mark(content, mark); skip > 0) {
+      close();
+      const std::size_t indented = line.find_first_not_of(' ');
+      blocks.push_back({Block::Kind::item, static_cast<int>(std::min<std::size_t>(indented / 2, 4)), mark, {}});
+      words = trimmed(content.substr(skip)), open = true;
+    } else if (content[0] == '#') {
+      close();
+      blocks.push_back({Block::Kind::heading,
+                        0,
+                        "",
+                        {{Style::strong,
+                          std::string(trimmed(content.substr(std::min(content.find_first_not_of('#'), content.size())))), ""}}});
+    } else {
+      if (!open) blocks.push_back({}), open = true;
+      words += (words.empty() ? "" : " ") + std::string(content);
+    }
+  }
+  close();
+  return blocks;
+}
+
+std::string plain_words(const Block& block) {
+  std::string all;
+  for (const Span& span : block.spans) all += span.words;
+  return all;
+}
+
+namespace {
+
+// Splits out glossary terms. A following comma stays with the term so that it cannot start a line.
+void split_at_terms(const Span& span, std::set<std::string>& marked, std::vector<Span>& out) {
+  static const guide::TermFinder finder(catalog::glossary());
+  std::size_t done = 0;
+  const auto upto = [&](std::size_t end) {
+    if (end > done) out.push_back({span.style, span.words.substr(done, end - done), ""});
+    done = end;
+  };
+  for (const auto& mention : finder.find(span.words)) {
+    if (!marked.insert(mention.term->name).second) continue;
+    upto(mention.at);
+    const std::size_t end = std::min(span.words.find(' ', mention.at + mention.length), span.words.size());
+    out.push_back({span.style, span.words.substr(mention.at, end - mention.at), std::string(kTerm) + mention.term->name});
+    done = end;
+  }
+  upto(span.words.size());
+}
+
+}  // namespace
+
+void mark_terms(std::vector<Block>& blocks, std::set<std::string>& marked) {
+  for (Block& block : blocks) {
+    if (block.kind == Block::Kind::heading) continue;
+    std::vector<Span> spans;
+    for (const Span& span : block.spans)
+      if (span.style == Style::code || span.style == Style::link) spans.push_back(span);
+      else split_at_terms(span, marked, spans);
+    block.spans = std::move(spans);
+  }
+}
+
+namespace {
+
+// Lays out words in sequence, wrapping when one does not fit.
+class Lines {
+ public:
+  Lines(Prose& prose, float left, float width, float y, const Measures& measures)
+      : prose_(prose), left_(left), right_(width), x_(left), y_(y), measures_(measures) {}
+
+  // `next`: the text after the span.
+  void put(const Span& span, std::string_view next) {
+    if (span.style == Style::code) return put_code(span, next.substr(0, next.find_first_not_of(".,;:)")));
+    for (std::string_view rest = span.words; !rest.empty();) {
+      const std::size_t blank = rest.find_first_not_of(' ');
+      if (blank != 0) space_ = true;
+      if (blank == std::string_view::npos) return;
+      rest.remove_prefix(blank);
+      const std::size_t end = std::min(rest.find(' '), rest.size());
+      word(span, rest.substr(0, end));
+      rest.remove_prefix(end);
+    }
+  }
+  float bottom() const { return y_ + measures_.line; }
+
+ private:
+  // Code is one chip. If it is wider than a line, it breaks between its words and names, or else after an underscore.
+  // The punctuation after it must not start a line.
+  void put_code(const Span& span, std::string_view punctuation) {
+    const float edge = right_;
+    right_ -= measures_.width(punctuation, Style::plain);
+    for (std::string_view rest = trimmed(span.words); !rest.empty();) {
+      std::size_t end = fitting(rest, " .=");
+      if (end == 0) end = fitting(rest, "_-/");
+      if (end == 0) end = std::min(rest.find(' '), rest.size());
+      word(span, trimmed(rest.substr(0, end)));
+      rest = trimmed(rest.substr(end));
+      if (!rest.empty()) x_ = left_, y_ += measures_.line;
+    }
+    right_ = edge;
+  }
+  // The length of the longest beginning of `code` that fits a line, and is all of it or ends with one of `marks`.
+  std::size_t fitting(std::string_view code, std::string_view marks) const {
+    for (std::size_t end = code.size(); end > 0; --end) {
+      const bool digit_follows = end < code.size() && code[end - 1] == '.' && code[end] >= '0' && code[end] <= '9';
+      if (end < code.size() && (marks.find(code[end - 1]) == marks.npos || digit_follows)) continue;
+      if (measures_.width(trimmed(code.substr(0, end)), Style::code) <= right_ - left_) return end;
+    }
+    return 0;
+  }
+  void word(const Span& span, std::string_view words) {
+    const float wide = measures_.width(words, span.style);
+    const float before = space_ && x_ > left_ ? measures_.width(" ", Style::plain) : 0;
+    if (x_ + before + wide > right_ && x_ > left_) {
+      x_ = left_, y_ += measures_.line;
+      // An opening bracket goes with the code after it.
+      Piece& last = prose_.pieces.back();
+      if (!space_ && last.words == "(" && last.width + wide <= right_ - left_) last.x = x_, last.y = y_, x_ += last.width;
+    } else {
+      x_ += before;
+    }
+    space_ = false;
+    if (wide > right_ - left_) return broken(span, words);
+    place(span, words, wide);
+  }
+  // Breaks a word that is wider than a whole line, such as a path.
+  void broken(const Span& span, std::string_view words) {
+    while (!words.empty()) {
+      std::size_t fits = 0;
+      for (std::size_t next = 1; next <= words.size(); ++next) {
+        if (next < words.size() && (static_cast<unsigned char>(words[next]) & 0xc0u) == 0x80u) continue;
+        if (fits > 0 && x_ + measures_.width(words.substr(0, next), span.style) > right_) break;
+        fits = next;
+      }
+      place(span, words.substr(0, fits), measures_.width(words.substr(0, fits), span.style));
+      words.remove_prefix(fits);
+      if (!words.empty()) x_ = left_, y_ += measures_.line;
+    }
+  }
+  void place(const Span& span, std::string_view words, float wide) {
+    prose_.pieces.push_back({span.style, std::string(words), span.style == Style::code ? span.words : span.to, x_, y_, wide});
+    x_ += wide;
+  }
+
+  Prose& prose_;
+  float left_, right_, x_, y_;
+  const Measures& measures_;
+  bool space_ = false;
+};
+
+}  // namespace
+
+Prose lay_out(const std::vector<Block>& blocks, float width, const Measures& measures) {
+  Prose prose;
+  float y = 0;
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    const Block& block = blocks[i];
+    const bool item = block.kind == Block::Kind::item;
+    if (i > 0) y += item && blocks[i - 1].kind == Block::Kind::item ? measures.paragraph / 3 : measures.paragraph;
+    float left = item ? measures.indent * static_cast<float>(block.depth + 1) : 0;
+    left = std::min(left, width / 2);
+    if (item)
+      prose.pieces.push_back(
+          {Style::plain, block.mark, "", std::max(0.0f, left - measures.indent), y, measures.width(block.mark, Style::plain)});
+    Lines lines(prose, left, width, y, measures);
+    for (std::size_t s = 0; s < block.spans.size(); ++s)
+      lines.put(block.spans[s], s + 1 < block.spans.size() ? std::string_view(block.spans[s + 1].words) : "");
+    y = lines.bottom();
+  }
+  prose.height = y;
+  return prose;
+}
+
+namespace {
+
+ImFont* font_of(Style style) {
+  const Fonts& fonts = look().fonts;
+  return style == Style::strong ? fonts.strong : style == Style::code ? fonts.mono : fonts.body;
+}
+
+// As the recording writes it; empty for code that is no command, such as a metric's name.
+std::string as_command(const std::string& words) {
+  try {
+    return world::command_text(world::parse_command(words));
+  } catch (const world::BadCommand&) { return ""; }
+}
+
+// One line of a command. A command that was run is green, and its last line has a check mark.
+bool command_button(const Piece& piece, ImVec2 at, const ImFont* font, int id, bool done) {
+  const ImVec2 least{at.x, at.y - px(2)}, greatest{at.x + piece.width, at.y + font->FontSize + px(2)};
+  ImGui::SetCursorScreenPos(least);
+  ImGui::PushID(id);  // It may span lines or appear twice.
+  const bool pressed = hit_area(piece.to.c_str(), {greatest.x - least.x, greatest.y - least.y});
+  ImGui::PopID();
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  const Colour colour = done ? theme().good : theme().accent;
+  if (done) list.AddRectFilled(least, greatest, faded(colour, 0.14f), px(4));
+  list.AddRect(least, greatest, ImGui::IsItemHovered() ? colour : faded(colour, 0.6f), px(4));
+  if (ImGui::IsItemHovered()) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
+  if (done && trimmed(piece.to).ends_with(piece.words)) {
+    const ImVec2 corner{greatest.x, least.y};
+    list.AddCircleFilled(corner, px(5.5f), colour);
+    draw_icon(list, Icon::check, corner, px(8), theme().ground);
+    probe("ran:" + piece.to, least, greatest);
+  }
+  probe("command:" + piece.to, least, greatest);
+  tooltip(done ? "Done. Click to run it again" : "Click to run");
+  return pressed;
+}
+
+}  // namespace
+
+namespace {
+
+std::string clicked_term;
+
+// Each term is marked only at its first occurrence on the screen.
+std::set<std::string>& marked_in_this_frame() {
+  static std::set<std::string> marked;
+  static int frame = -1;
+  if (std::exchange(frame, ImGui::GetFrameCount()) != ImGui::GetFrameCount()) marked.clear();
+  return marked;
+}
+
+// A subtle dotted underline, since most readers know most terms.
+void draw_term(ImDrawList& list, const Piece& piece, ImVec2 at, const ImFont* font, int id) {
+  const std::string name = piece.to.substr(kTerm.size());
+  const float line = at.y + font->FontSize + px(1);
+  ImGui::SetCursorScreenPos(at);
+  ImGui::PushID(name.c_str());
+  ImGui::PushID(id);  // It may span several words.
+  if (hit_area("term", {piece.width, font->FontSize + px(2)})) clicked_term = name;
+  ImGui::PopID();
+  ImGui::PopID();
+  const bool hovered = ImGui::IsItemHovered();
+  if (hovered) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
+  const Colour ink = hovered ? theme().accent : theme().faint;
+  for (float x = at.x; x < at.x + piece.width - px(1); x += px(3))
+    list.AddRectFilled({x, line}, {x + px(1.2f), line + px(1.2f)}, ink);
+  probe("term:" + name, at, {at.x + piece.width, line});
+  if (const guide::Term* const term = guide::find_term(catalog::glossary(), name)) tooltip(term->name + "\n" + term->text);
+}
+
+// `line`: the height of a line. Returns the command that was clicked.
+std::string draw_blocks(const std::vector<Block>& blocks, float line, Colour colour, bool commands,
+                        const std::vector<std::string>& given) {
+  std::string clicked;
+  const Theme& t = theme();
+  const Colour base = colour != 0 ? colour : t.muted;
+  const float chip = px(4);  // Padding around code, inside its background.
+  Measures measures;
+  measures.width = [&](std::string_view words, Style style) {
+    return text_size(words, font_of(style)).x + (style == Style::code ? 2 * chip : 0);
+  };
+  measures.line = std::floor(line);
+  measures.paragraph = px(10), measures.indent = px(16);
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const Prose prose = lay_out(blocks, ImGui::GetContentRegionAvail().x, measures);
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  for (const Piece& piece : prose.pieces) {
+    ImFont* const font = font_of(piece.style);
+    const ImVec2 place{at.x + piece.x, at.y + piece.y + std::floor((measures.line - font->FontSize) / 2)};
+    const bool code = piece.style == Style::code;
+    if (code)
+      list.AddRectFilled({place.x, place.y - px(2)}, {place.x + piece.width, place.y + font->FontSize + px(2)}, t.raised, px(4));
+    const Colour ink = piece.style == Style::plain ? base : piece.style == Style::link ? t.accent : t.text;
+    draw_text(list, {place.x + (code ? chip : 0), place.y}, piece.words, ink, font);
+    const int id = static_cast<int>(&piece - prose.pieces.data());
+    if (const std::string command = code && commands ? as_command(piece.to) : ""; !command.empty())
+      if (command_button(piece, place, font, id, std::find(given.begin(), given.end(), command) != given.end()))
+        clicked = piece.to;
+    if (!code && piece.to.starts_with(kTerm)) draw_term(list, piece, place, font, id);
+    if (piece.style != Style::link) continue;
+    list.AddLine({place.x, place.y + font->FontSize + 1}, {place.x + piece.width, place.y + font->FontSize + 1},
+                 faded(ink, 0.5f));
+    const ImVec2 end{place.x + piece.width, place.y + font->FontSize};
+    probe("link:" + piece.to, place, end);
+    ImGui::SetCursorScreenPos(place);
+    ImGui::Dummy({end.x - place.x, end.y - place.y});
+    tooltip(piece.to);
+  }
+  ImGui::SetCursorScreenPos(at);
+  ImGui::Dummy({ImGui::GetContentRegionAvail().x, prose.height});
+  return clicked;
+}
+
+}  // namespace
+
+std::string take_clicked_term() { return std::exchange(clicked_term, {}); }
+
+std::string markdown(std::string_view text, Colour colour, bool commands, const std::vector<std::string>& given) {
+  auto blocks = read_markdown(text);
+  mark_terms(blocks, marked_in_this_frame());
+  return draw_blocks(blocks, look().fonts.body->FontSize * 1.5f, colour, commands, given);
+}
+
+void strong_with_terms(std::string_view words) {
+  std::vector<Block> blocks(1);
+  blocks[0].spans = read_spans(words);
+  for (Span& span : blocks[0].spans)
+    if (span.style != Style::code) span.style = Style::strong;
+  std::set<std::string> marked;
+  mark_terms(blocks, marked);
+  ImGui::PushID(words.data(), words.data() + words.size());
+  draw_blocks(blocks, look().fonts.strong->FontSize + px(3), theme().text, false, {});
+  ImGui::PopID();
+}
+
+}  // namespace window

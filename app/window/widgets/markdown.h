@@ -1,0 +1,64 @@
+// The Markdown subset that labs use: paragraphs, lists, **bold**, *emphasis*, `code` and links. Parsing and layout do not depend
+// on ImGui, so tests can check every word's position; painting just walks the result.
+#pragma once
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/window/widgets/theme.h"
+
+namespace window {
+
+struct Span {
+  enum class Style : std::uint8_t { plain, strong, emphasis, code, link } style{};
+  std::string words;
+  std::string to;  // For links: the target. It is shown but never opened.
+};
+
+struct Block {
+  enum class Kind : std::uint8_t { paragraph, item, heading } kind{};
+  int depth = 0;     // For list items: the nesting depth.
+  std::string mark;  // For list items: a bullet, or `2.`
+  std::vector<Span> spans;
+};
+
+// Marks the first mention of each glossary term; the span's `to` holds the term's name.
+inline constexpr std::string_view kTerm = "term:";
+void mark_terms(std::vector<Block>& blocks, std::set<std::string>& marked);
+
+// Never fails: unrecognized or unclosed markup is treated as text.
+std::vector<Block> read_markdown(std::string_view text);
+
+// A block's text without markup.
+std::string plain_words(const Block& block);
+
+// A piece of a line, positioned relative to the top left corner.
+struct Piece {
+  Span::Style style{};
+  std::string words;
+  std::string to;  // A link's or term's target. For code: the whole span, which may wrap.
+  float x = 0, y = 0, width = 0;
+};
+struct Prose {
+  std::vector<Piece> pieces;  // In reading order.
+  float height = 0;
+};
+struct Measures {
+  std::function<float(std::string_view, Span::Style)> width;
+  float line = 20, paragraph = 10, indent = 18;  // Line height, block spacing, list indent.
+};
+// No piece extends beyond `width`, unless a single character does.
+Prose lay_out(const std::vector<Block>& blocks, float width, const Measures& measures);
+
+// Draws at the full width of the current region. `colour` 0: muted. With `commands`, commands in the text are clickable, and the
+// clicked one is returned. Those in `given` (as world::command_text writes them) are marked as done.
+std::string markdown(std::string_view prose, Colour colour = 0, bool commands = false,
+                     const std::vector<std::string>& given = {});
+// A question or an answer, in bold. Its terms can be clicked even if a text above has marked them already.
+void strong_with_terms(std::string_view words);
+// The glossary term clicked in this frame; empty if none.
+std::string take_clicked_term();
+
+}  // namespace window

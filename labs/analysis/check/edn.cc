@@ -1,0 +1,150 @@
+#include "labs/analysis/check/edn.h"
+
+#include "labs/analysis/check/history.h"
+
+namespace check {
+namespace {
+
+constexpr std::size_t kMaxDepth = 16;
+constexpr std::size_t kMaxValues = 100'000;  // In one map.
+
+}  // namespace
+
+void bad_line(std::uint64_t line, const std::string& why) { throw BadHistory("line " + std::to_string(line) + ": " + why); }
+
+std::string shown(std::string_view word) {
+  std::string out = "`";
+  for (const char c : word.substr(0, 40)) out += c >= ' ' && c <= '~' ? c : '?';
+  return out + (word.size() > 40 ? "..`" : "`");
+}
+
+std::string text(const Edn& value) {
+  switch (value.kind) {
+    case Edn::Kind::nil:
+      return "nil";
+    case Edn::Kind::word:
+    case Edn::Kind::number:
+      return value.text;
+    case Edn::Kind::keyword:
+      return ":" + value.text;
+    case Edn::Kind::text: {
+      std::string all = "\"";
+      for (const char c : value.text) {
+        if (c == '"' || c == '\\') all += '\\';
+        all += c;
+      }
+      return all + '"';
+    }
+    case Edn::Kind::list:
+    case Edn::Kind::map:
+      break;
+  }
+  std::string all;
+  for (const Edn& one : value.items) all += (all.empty() ? "" : " ") + text(one);
+  return value.kind == Edn::Kind::list ? "[" + all + "]" : "{" + all + "}";
+}
+
+Edn EdnReader::value(std::size_t depth) {
+  if (depth > kMaxDepth) fail("nested too deeply");
+  if (++values_ > kMaxValues) fail("more than 100,000 values in one map");
+  skip_blank();
+  if (in_.empty()) fail("unexpected end of input");
+  const char c = in_.front();
+  if (c == '{' || c == '[' || c == '(') return list(c, depth, c == '{' ? Edn::Kind::map : Edn::Kind::list);
+  if (c == '"') return quoted();
+  if (c == '^') {  // Metadata of the value that follows.
+    in_.remove_prefix(1);
+    value(depth + 1);
+    return value(depth + 1);
+  }
+  if (c == '#') {
+    in_.remove_prefix(1);
+    if (peek() == '{') return list('{', depth, Edn::Kind::list);  // A set.
+    // A tag, such as #jepsen.history.Op{..}: only what it tags matters.
+    while (!in_.empty() && !is_delimiter(in_.front())) in_.remove_prefix(1);
+    return value(depth + 1);
+  }
+  return word();
+}
+
+bool EdnReader::is_delimiter(char c) {
+  return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '{' || c == '}' || c == '[' || c == ']' ||
+         c == '(' || c == ')' || c == '"';
+}
+
+void EdnReader::skip_blank() {
+  while (!in_.empty()) {
+    const char c = in_.front();
+    if (c == ';') {
+      while (!in_.empty() && in_.front() != '\n') in_.remove_prefix(1);
+      continue;
+    }
+    if (c == '\n') ++line_;
+    if (in_.starts_with("#_") && !discarding_) {  // Discards the value that follows.
+      in_.remove_prefix(2);
+      discarding_ = true;
+      value(1);
+      discarding_ = false;
+      continue;
+    }
+    if (c != ' ' && c != '\t' && c != '\n' && c != '\r' && c != ',') return;
+    in_.remove_prefix(1);
+  }
+}
+
+Edn EdnReader::list(char open, std::size_t depth, Edn::Kind kind) {
+  const char close = open == '{' ? '}' : open == '[' ? ']' : ')';
+  const std::uint64_t begins = line_;
+  Edn v;
+  v.kind = kind;
+  in_.remove_prefix(1);
+  while (!take(close)) {
+    if (in_.empty()) bad_line(begins, "`" + std::string(1, open) + "` is not closed");
+    v.items.push_back(value(depth + 1));
+  }
+  if (v.kind == Edn::Kind::map && v.items.size() % 2 != 0) fail("a map has a key without a value");
+  return v;
+}
+
+Edn EdnReader::quoted() {
+  Edn v;
+  v.kind = Edn::Kind::text;
+  const std::uint64_t begins = line_;
+  in_.remove_prefix(1);
+  for (;;) {
+    if (in_.empty()) bad_line(begins, "a string is not closed");
+    char c = in_.front();
+    in_.remove_prefix(1);
+    if (c == '"') return v;
+    if (c == '\n') ++line_;
+    if (c == '\\' && !in_.empty()) {
+      const char e = in_.front();
+      if (e == '\n') ++line_;
+      c = e == 'n' ? '\n' : e == 't' ? '\t' : e == 'r' ? '\r' : e;
+      in_.remove_prefix(1);
+    }
+    v.text += c;
+  }
+}
+
+Edn EdnReader::word() {
+  std::size_t n = in_.front() == '\\' && in_.size() > 1 ? 2 : 0;  // A character literal, such as \{.
+  while (n < in_.size() && !is_delimiter(in_[n])) ++n;
+  if (n == 0) fail(shown(in_.substr(0, 1)) + " is not expected here");
+  Edn v;
+  v.text = in_.substr(0, n);
+  in_.remove_prefix(n);
+  const char c = v.text[0];
+  if (v.text == "nil") {
+    v.kind = Edn::Kind::nil;
+    v.text.clear();
+  } else if (c == ':') {
+    v.kind = Edn::Kind::keyword;
+    v.text.erase(0, 1);
+  } else {
+    v.kind = c == '-' || (c >= '0' && c <= '9') ? Edn::Kind::number : Edn::Kind::word;
+  }
+  return v;
+}
+
+}  // namespace check

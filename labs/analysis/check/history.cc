@@ -1,0 +1,83 @@
+#include "labs/analysis/check/history.h"
+
+#include "mechanisms/core/text.h"
+
+namespace check {
+
+void History::begin(const core::Invocation& i, std::uint64_t line) {
+  if (const auto open = busy_.find(i.process); has_gaps && open != busy_.end()) open_.erase(open->second), busy_.erase(open);
+  if (!busy_.emplace(i.process, i.id).second)
+    throw BadHistory("process " + std::to_string(i.process) + " begins an operation while another is open");
+  if (!open_.emplace(i.id, operations_.size()).second) throw BadHistory("operation " + std::to_string(i.id) + " begins twice");
+  Operation operation;
+  operation.id = i.id, operation.process = i.process;
+  operation.function = i.function;
+  operation.key = i.key;
+  operation.value = i.value, operation.expected = i.expected;
+  operation.call = ++position_;
+  operation.line = line;
+  operations_.push_back(std::move(operation));
+}
+
+void History::end(const core::Completion& c, bool result_known) {
+  const auto it = open_.find(c.id);
+  if (it == open_.end() && has_gaps) return;
+  if (it == open_.end()) throw BadHistory("operation " + std::to_string(c.id) + " ends but never began");
+  Operation& operation = operations_[it->second];
+  operation.outcome = c.outcome;
+  // A failure's value is the reason why it was refused, so it says nothing about the key.
+  const bool refused = c.outcome == core::Outcome::failed && c.value;
+  if (!refused) operation.result = c.value;
+  operation.siblings = c.siblings;
+  operation.version = c.version;
+  operation.result_known = result_known && !refused;
+  ++position_;
+  // With an unknown outcome the process learned nothing, so the operation stays open forever.
+  if (c.outcome != core::Outcome::unknown) operation.end = position_;
+  busy_.erase(operation.process);
+  open_.erase(it);
+}
+
+History History::until(std::uint64_t position) const {
+  History cut;
+  cut.empty_is_absent = empty_is_absent;
+  cut.position_ = position;
+  if (quiet_ && *quiet_ <= position) cut.quiet_ = quiet_;
+  for (const Operation& operation : operations_) {
+    if (operation.call > position) break;
+    cut.operations_.push_back(operation);
+    if (operation.end == Operation::kNever || operation.end <= position) continue;
+    Operation& open = cut.operations_.back();
+    open.end = Operation::kNever;
+    open.outcome = core::Outcome::unknown;
+    open.result.reset();
+    open.result_known = true;
+    open.siblings.clear();
+    open.version.clear();
+  }
+  return cut;
+}
+
+std::string words(const Operation& o) {
+  std::string all = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
+  const bool compares = !o.expected.empty() && o.function != core::Function::poll;
+  if (compares) all += " from " + core::text(o.expected);
+  if (o.function == core::Function::txn) all += " " + (o.result ? *o.result : o.value);
+  else if (!o.value.empty()) all += (compares ? " to " : " ") + core::text(o.value);
+  if (o.outcome == core::Outcome::ok && is_read(o)) {
+    all += " -> " + (o.result ? core::text(*o.result) : o.result_known ? "nothing" : "anything");
+    for (const auto& sibling : o.siblings) all += " and " + core::text(sibling);
+  }
+  if (o.outcome == core::Outcome::failed) all += " (failed)";
+  if (o.outcome == core::Outcome::unknown) all += " (unknown)";
+  return all + " by process " + std::to_string(o.process);
+}
+
+bool says_quiet(std::string_view command) {
+  constexpr std::string_view kMark = "mark quiet";
+  return command.starts_with(kMark) && (command.size() == kMark.size() || command[kMark.size()] == ' ');
+}
+
+bool is_read(const Operation& o) { return core::is_read(o.function); }
+
+}  // namespace check

@@ -1,0 +1,28 @@
+// Runs are overlaid at one point in each: its start, or the first event that matches. A few events have their own names; all
+// others are selected with an event filter (labs/engine/timeline/filter.h).
+#pragma once
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/analysis/compare/figures.h"
+#include "labs/engine/timeline/timeline.h"
+
+namespace compare {
+
+// Neither a known name nor a valid filter; the message says why.
+struct BadAlignment : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+inline constexpr std::string_view kAtStart = "start";
+inline constexpr std::string_view kAtParting = "parting";  // Where each run diverges from the baseline; resolved by the caller.
+// `start`, `parting`, `first command`, `first partition`, `leader elected`.
+const std::vector<std::string_view>& alignments();
+
+// When the event happens in this run; nullopt if it never does, or `words` is empty. Throws BadAlignment.
+std::optional<core::Time> moment_of(const std::string& words, const timeline::Timeline& line, const Progress& progress);
+
+}  // namespace compare

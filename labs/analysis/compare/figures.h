@@ -1,0 +1,29 @@
+// A recorded run's figures, by name: those that a sweep keeps for each run (labs/guide/figures.h), plus the means of timings and
+// gauges, which need the whole recording. Computed for the whole run, or for the parts before and after a given time.
+#pragma once
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "labs/engine/record/recording.h"
+
+namespace compare {
+
+// Called periodically with the fraction done. It may throw to cancel the work; the exception propagates.
+using Progress = std::function<void(double)>;
+
+struct Figure {
+  std::string name, unit;
+  std::optional<double> value;  // Nullopt: this run never measured it.
+};
+
+std::vector<Figure> figures_of(const record::Recording& run, const Progress& progress);
+
+// Events before the given time count towards the first half; events at or after it, towards the second.
+struct Halves {
+  std::vector<Figure> before, after;
+};
+Halves halves_of(const record::Recording& run, core::Time moment, const Progress& progress);
+
+}  // namespace compare

@@ -1,0 +1,128 @@
+// Client requests and their paths through the nodes, derived from the recording of either kind of world.
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "labs/analysis/requests/carriers.h"
+#include "labs/engine/timeline/timeline.h"
+#include "mechanisms/core/operation.h"
+
+namespace requests {
+
+struct Request {
+  std::size_t row = 0;                // Where it began.
+  std::size_t end = timeline::kNone;  // Where it ended; kNone: it has not.
+  core::Time at{};
+  core::Duration took{};  // Up to its end, or the end of what is known.
+  core::Outcome outcome = core::Outcome::unknown;
+};
+
+// All requests of a run, updated as it grows.
+class Requests {
+ public:
+  // Reads up to the given number of further rows; false: there are more.
+  bool read(const record::Recording& run, std::size_t rows, std::size_t at_most = 200'000);
+  // In the order in which they began.
+  const std::vector<Request>& all() const { return all_; }
+
+ private:
+  std::vector<Request> all_;
+  std::unordered_map<std::uint64_t, std::size_t> open_;  // By operation.
+  std::size_t read_ = 0;
+};
+
+// A message from one node to another on behalf of a request, and its reply. It is either a call, which names the request, or a
+// relay, which is found by its causes or its contents (relays.h).
+struct Hop {
+  enum class End : unsigned char {
+    answered,
+    refused,    // The reply reported a failure.
+    silent,     // No reply arrived before the request ended.
+    lost,       // The call or its reply was lost in transit.
+    overtaken,  // A parallel attempt was answered first.
+    delivered,  // A relay arrived, and got no reply.
+    processed,  // A consumer processed the message,
+    failed,     // or failed to.
+  };
+  core::NodeId from{}, to{};
+  std::size_t row = 0;                   // The call's row.
+  std::uint64_t number = 0;              // Identifies the reply.
+  std::size_t parent = timeline::kNone;  // The hop that brought the request to `from`; kNone: `from` is the client.
+  std::size_t depth = 0;                 // 0: the client's own.
+  std::uint32_t attempt = 1;             // The attempt number of `from`, at this node or others in its group.
+  std::size_t beside = timeline::kNone;  // For a hedge: the slow hop that it duplicates.
+  core::Time asked{}, arrived{};         // `arrived` is kNever if it never did.
+  core::Time replied{}, ended{};         // When the reply was sent, and when `from` received it or stopped waiting.
+  core::Duration waited{};               // The part of the time at `to` spent in its queue.
+  std::optional<core::Function> function{};
+  End end = End::silent;
+  std::size_t reply = timeline::kNone;  // The reply's row.
+  std::string message{};                // A relay's message type; empty for a call.
+  std::string note{};                   // "hit" or "miss" at a cache; or the function, if it is not that of an earlier call.
+  core::Duration held{};                // Before `asked`: a retry's back-off, or how long `from` stored a relayed message.
+  bool awaited = false;                 // A relay that a call's reply had to wait for.
+};
+inline constexpr core::Time kNever = core::Time::max();
+
+struct Trace {
+  Request request;
+  core::NodeId client{};
+  core::Invocation asked;
+  std::vector<Hop> hops;  // The calls in the order in which they began, then the relays. Parents come before children.
+  core::Time until{};     // When the last hop ended. Relays may outlast the request.
+  // Time spent per node, largest first; kNobody: the network, and the client's own waiting.
+  std::vector<std::pair<core::NodeId, core::Duration>> shares;
+  std::string sentence;  // "1.52 s: 61 % in the queue of S2, 18 % at S2, 12 % backing off"
+};
+
+// Traces requests while a run is read. The cost per request is proportional to its messages, however many are concurrent.
+class Follower {
+ public:
+  // `only`: trace just the request with this operation id; `value`: if it is a `send`, the one of its values to follow.
+  explicit Follower(const timeline::Timeline& line, std::optional<std::uint64_t> only = {}, std::string value = "")
+      : line_(line), only_(only), value_(std::move(value)) {}
+  // Call for every event, in order. Returns a request's trace when it ends.
+  std::optional<Trace> see(std::size_t row, const record::Event& e, core::BytesView body);
+  // The trace of a request that has not ended by then.
+  std::optional<Trace> cut_off(std::uint64_t operation, core::Time at);
+
+ private:
+  using Asked = std::tuple<core::NodeId, std::uint64_t, core::NodeId>;  // Caller, call number and callee.
+
+  void begin(std::size_t row, const record::Event& e, core::BytesView body);
+  void question(std::size_t row, const record::Event& e, const core::Call& call);
+  void answer(std::size_t row, const record::Event& e, const core::Call& call);
+  void arm(const record::Event& e, core::BytesView body);
+  bool alike(const Hop& a, const Hop& b) const;
+  std::optional<record::Event> timer_behind(const record::Event& question) const;
+  core::Duration back_off(const record::Event& timer, const Hop& previous, core::Time asked);
+  bool is_retry_timer(record::NameId type);
+  bool is_hit(const Hop& hop) const;
+  void note_cache_results(Trace& trace) const;
+  static void end_overtaken(std::vector<Hop>& hops);
+  core::Time arrival(std::size_t send) const;
+  Trace close(std::uint64_t operation, core::Time end);
+
+  const timeline::Timeline& line_;
+  std::optional<std::uint64_t> only_;
+  std::string value_;
+  std::optional<Carriers> carriers_;                                        // From the first `send` on.
+  std::map<std::pair<core::NodeId, core::Time>, core::Time> retry_timers_;  // When each was set, by node and due time.
+  std::vector<std::optional<bool>> retry_names_;                            // By name id.
+  std::unordered_map<std::uint64_t, Trace> open_;                           // By operation.
+  std::map<Asked, std::pair<std::uint64_t, std::size_t>> unanswered_;       // The operation, and which of its hops.
+};
+
+// How many rows after a request's start are searched for its messages.
+inline constexpr std::size_t kTracedRows = 400'000;
+
+// One request, with the time that it waited in queues. For a `poll`, this is the trace of the `send` that it is the end of.
+Trace follow(const timeline::Timeline& line, const Request& request);
+
+}  // namespace requests

@@ -1,0 +1,25 @@
+// What a family's kinds.cc needs to list its kinds of nodes. A new mechanism adds one line there.
+#pragma once
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/kind_of.h"
+
+// Each family's library defines this.
+extern "C" [[gnu::visibility("default")]] void faultline_kinds(catalog::KindList& kinds);
+
+namespace catalog {
+
+template <class Insides>
+core::Picture large_picture(core::BytesView bytes) {
+  return world::detail::picture_of(core::decode<Insides>(bytes), true);
+}
+
+template <class Node>
+void add(KindList& kinds, const core::Descriptor& descriptor) {
+  kinds.push_back({.kind = new world::KindOf<Node>(descriptor)});
+  if constexpr (core::MadeOfParts<Node>)
+    world::detail::each_kind<Node>("", [&]<class Part>(const std::string& prefix, std::type_identity<Part>) {
+      kinds.back().parts.push_back({.prefix = prefix, .picture = large_picture<typename Part::Insides>});
+    });
+}
+
+}  // namespace catalog

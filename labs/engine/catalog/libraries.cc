@@ -1,0 +1,116 @@
+#include "labs/engine/catalog/libraries.h"
+
+#include <dlfcn.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <mutex>
+#include <sstream>
+
+namespace catalog {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Libraries are never unloaded: nodes and recordings point into them.
+struct Loader {
+  std::mutex mutex;
+  std::map<std::string, void*, std::less<>> handles;
+  std::map<std::string, std::string, std::less<>> errors;
+  std::mutex builder_mutex;  // Held while the builder runs.
+  Builder builder;
+};
+Loader& loader() {
+  static Loader& only = *new Loader;
+  return only;
+}
+
+// A list has lines such as `kind raft` and `fuzz raft`.
+std::vector<Library> libraries_in(const fs::path& folder) {
+  std::vector<Library> all;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    if (entry.path().extension() != ".txt") continue;
+    Library library{.name = entry.path().stem(), .path = fs::path(entry.path()).replace_extension(".so")};
+    std::ifstream list(entry.path());
+    for (std::string sort, name; list >> sort >> name;) (sort == "kind" ? library.kinds : library.fuzz_targets).push_back(name);
+    all.push_back(std::move(library));
+  }
+  std::ranges::sort(all, {}, &Library::name);
+  return all;
+}
+
+// Null if it is not built, or cannot be loaded.
+void* load(std::string_view name) {
+  const std::lock_guard lock(loader().mutex);
+  if (const auto known = loader().handles.find(name); known != loader().handles.end()) return known->second;
+  const auto library = std::ranges::find(libraries(), name, &Library::name);
+  std::error_code ignored;
+  if (library == libraries().end() || !fs::exists(library->path, ignored)) return nullptr;
+  void* const handle = ::dlopen(library->path.c_str(), RTLD_NOW | RTLD_LOCAL);
+  if (handle != nullptr) loader().handles[library->name] = handle;
+  else loader().errors[library->name] = std::string("a library cannot be loaded: ") + ::dlerror();
+  return handle;
+}
+
+}  // namespace
+
+std::string engine_folder() {
+  Dl_info engine{};
+  ::dladdr(reinterpret_cast<void*>(&engine_folder), &engine);
+  return fs::absolute(engine.dli_fname).parent_path().lexically_normal();
+}
+
+const std::vector<Library>& libraries() {
+  static const auto all = [] {
+    std::vector<Library> found = libraries_in(fs::path(engine_folder()) / "families");
+    const char* const more = std::getenv("FAULTLINE_FAMILIES");
+    std::istringstream folders(more == nullptr ? "" : more);
+    for (std::string folder; std::getline(folders, folder, ':');)
+      if (!folder.empty()) std::ranges::move(libraries_in(fs::absolute(folder)), std::back_inserter(found));
+    return found;
+  }();
+  return all;
+}
+
+const Library* family_of(std::string_view kind) {
+  for (const Library& library : libraries())
+    if (std::ranges::count(library.kinds, kind) > 0) return &library;
+  return nullptr;
+}
+
+bool is_ready(std::string_view library) { return load(library) != nullptr; }
+
+bool make_ready(std::string_view library) {
+  if (is_ready(library)) return true;
+  const std::lock_guard building(loader().builder_mutex);
+  if (!loader().builder) return false;
+  if (std::string error = loader().builder(std::string(library)); !error.empty()) {
+    const std::lock_guard lock(loader().mutex);
+    loader().errors[std::string(library)] = std::move(error);
+  }
+  return is_ready(library);
+}
+
+std::string why_not_ready(std::string_view library) {
+  const std::lock_guard lock(loader().mutex);
+  if (const auto error = loader().errors.find(library); error != loader().errors.end()) return error->second;
+  return "the library `" + std::string(library) + "` is not built; start Faultline with app/run, which builds it";
+}
+
+void set_builder(Builder builder) {
+  const std::lock_guard lock(loader().builder_mutex);
+  loader().builder = std::move(builder);
+}
+
+void* find_symbol(std::string_view library, const char* symbol) {
+  if (!make_ready(library)) throw NotReady(why_not_ready(library));
+  void* const address = ::dlsym(load(library), symbol);
+  if (address == nullptr) throw NotReady("the library `" + std::string(library) + "` does not define " + symbol);
+  return address;
+}
+
+}  // namespace catalog

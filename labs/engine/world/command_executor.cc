@@ -1,0 +1,427 @@
+// Applies commands to a world. `CommandExecutor` resolves all targets before changing anything, so a failed command leaves no
+// trace.
+#include "labs/engine/world/command_executor.h"
+
+#include <algorithm>
+
+#include "labs/engine/world/select.h"
+#include "mechanisms/core/text.h"
+
+namespace world {
+
+namespace {
+
+Candidates candidates_of(const World& world) {
+  Candidates all;
+  for (const auto& info : world.nodes()) {
+    const Hosted* node = world.node(info.id);
+    all.push_back({&info, node ? node->role_info() : core::RoleInfo{}});
+  }
+  return all;
+}
+
+SettingValues with(SettingValues settings, const std::string& setting, const std::string& value) {
+  const auto known = std::find_if(settings.begin(), settings.end(), [&](const auto& p) { return p.first == setting; });
+  if (known != settings.end()) known->second = value;
+  else settings.emplace_back(setting, value);
+  return settings;
+}
+
+}  // namespace
+
+std::vector<core::NodeId> World::select(const Who& who) const { return select_groups(candidates_of(*this), {who}).front(); }
+
+void World::apply(const Command& command) {
+  start_once();
+  CommandExecutor(*this).run(command);
+}
+
+void World::do_command(std::uint32_t index) {
+  const Scheduled due = scheduled_[index];
+  if (due.generation != composites_) return;
+  try {
+    if (std::holds_alternative<Composite>(due.command)) return CommandExecutor(*this, due.by).go_on(index);
+    CommandExecutor(*this, due.by).run(due.command);
+  } catch (const BadCommand& error) {
+    // A composite continues if one of its commands matches no node, since its target may have crashed.
+    emit_text(record::EventKind::refuse, core::kNobody, error.what());
+  }
+}
+
+void CommandExecutor::run(const Command& command) {
+  text_ = command_text(command);
+  std::visit(*this, command);
+}
+
+void CommandExecutor::begin() {
+  world_.emit_text(record::EventKind::command, core::kNobody, text_, 0, by_);
+  world_.follows_ = world_.stamps_[core::kNobody];
+}
+
+std::vector<CommandExecutor::Ids> CommandExecutor::groups(const std::vector<Who>& who) const {
+  return select_groups(candidates_of(world_), who);
+}
+
+template <class Change>
+void CommandExecutor::change_link(core::NodeId from, core::NodeId to, const Change& change) {
+  if (from == to) return;
+  const LinkFaults before = world_.links_.faults(from, to);
+  LinkFaults faults = before;
+  change(faults);
+  if (faults == before) return;
+  world_.links_.set_faults(from, to, faults);
+  world_.emit_coded(record::EventKind::link, from, to, 0, 0, faults);
+  if (before.clogged && !faults.clogged) unclog(from, to);
+}
+
+void CommandExecutor::unclog(core::NodeId from, core::NodeId to) {
+  auto& held = world_.held_;
+  const auto freed = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
+    const auto& packet = world_.packets_[waiting.second];
+    return packet.from != from || packet.to != to;
+  });
+  for (auto it = freed; it != held.end(); ++it) world_.plan(std::max(it->first, world_.now_), World::Plan::packet, it->second);
+  held.erase(freed, held.end());
+}
+
+void CommandExecutor::reset(core::NodeId a, core::NodeId b) {
+  for (auto& packet : world_.packets_)
+    if (packet.used && ((packet.from == a && packet.to == b) || (packet.from == b && packet.to == a))) packet.reset = true;
+  world_.on_reset(a, b);
+}
+
+void CommandExecutor::refuse_overlap(const std::vector<Ids>& sides) const {
+  std::vector<core::NodeId> seen;
+  for (const auto& side : sides)
+    for (const auto id : side) {
+      if (std::find(seen.begin(), seen.end(), id) != seen.end())
+        throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is on both sides");
+      seen.push_back(id);
+    }
+}
+
+void CommandExecutor::operator()(const Partition& c) {
+  const auto sides = groups(c.groups);
+  refuse_overlap(sides);
+  begin();
+  for (std::size_t i = 0; i < sides.size(); ++i)
+    for (std::size_t j = 0; j < sides.size(); ++j) {
+      if (i == j || (c.one_way && i > j)) continue;
+      for (const auto a : sides[i])
+        for (const auto b : sides[j]) {
+          change_link(a, b, [](LinkFaults& faults) { faults.cut = true; });
+          if (c.reset && a != b) reset(a, b);
+        }
+    }
+}
+
+void CommandExecutor::operator()(const Heal& c) {
+  const auto uncut = [](LinkFaults& faults) { faults.cut = false; };
+  if (c.groups.empty()) {
+    begin();
+    for (const auto& a : world_.infos_)
+      for (const auto& b : world_.infos_)
+        if (world_.links_.faults(a.id, b.id).cut) change_link(a.id, b.id, uncut);
+    return;
+  }
+  const auto sides = groups(c.groups);
+  begin();
+  for (std::size_t i = 0; i < sides.size(); ++i)
+    for (std::size_t j = 0; j < sides.size(); ++j) {
+      if (i == j || (c.one_way && i > j)) continue;
+      for (const auto a : sides[i])
+        for (const auto b : sides[j]) change_link(a, b, uncut);
+    }
+}
+
+void CommandExecutor::operator()(const Disturb& c) {
+  std::vector<Who> who{c.where.from};
+  if (!c.where.to.empty()) who.push_back(c.where.to);
+  const auto sides = groups(who);
+  if (sides.size() == 2 && sides[0].size() == 1 && sides[0] == sides[1])
+    throw BadCommand("`" + text_ + "`: " + world_.infos_[sides[0][0] - 1].name + " has no link to itself");
+  begin();
+  const auto change = [&](LinkFaults& faults) {
+    switch (c.fault) {
+      case LinkFault::delay:
+        faults.delay = c.duration, faults.distribution = c.distribution;
+        break;
+      case LinkFault::jitter:
+        faults.jitter = c.duration;
+        break;
+      case LinkFault::loss:
+        faults.loss = c.probability;
+        break;
+      case LinkFault::duplicate:
+        faults.duplicate = c.probability;
+        break;
+      case LinkFault::reorder:
+        faults.reorder = c.probability;
+        break;
+      case LinkFault::corrupt:
+        faults.corrupt = c.probability;
+        break;
+      case LinkFault::bandwidth:
+        faults.bandwidth = c.amount;
+        break;
+      case LinkFault::clog:
+        faults.clogged = c.amount != 0;
+        break;
+    }
+  };
+  Ids others;
+  if (sides.size() == 2) others = sides[1];
+  else
+    for (const auto& info : world_.infos_) others.push_back(info.id);
+  for (const auto a : sides[0])
+    for (const auto b : others) {
+      change_link(a, b, change);
+      if (c.where.both || c.where.to.empty()) change_link(b, a, change);
+    }
+}
+
+void CommandExecutor::operator()(const Lifecycle& c) {
+  const Ids who = groups({c.who}).front();
+  using Condition = World::Condition;
+  const auto fits = [&](core::NodeId id) {
+    const Condition is = world_.slot(id).condition;
+    switch (c.what) {
+      case Life::crash:
+        return is != Condition::down;
+      case Life::restart:
+        return is == Condition::down;
+      case Life::pause:
+        return is == Condition::up;
+      case Life::resume:
+        return is == Condition::paused;
+    }
+    return false;
+  };
+  if (std::none_of(who.begin(), who.end(), fits)) {
+    constexpr std::string_view kNeeds[] = {"is up", "is down", "is up and not paused", "is paused"};
+    throw BadCommand("`" + text_ + "`: none of them " + std::string(kNeeds[static_cast<std::size_t>(c.what)]));
+  }
+  begin();
+  for (const auto id : who)
+    if (fits(id)) live(c, id);
+}
+
+void CommandExecutor::live(const Lifecycle& c, core::NodeId id) {
+  auto& s = world_.slot(id);
+  switch (c.what) {
+    case Life::crash:
+      return world_.stop_node(id, "crash");
+    case Life::restart:
+      if (c.wipe) {
+        s.disk.wipe();
+        world_.on_disk_replaced(id);
+      }
+      return world_.start_node(id);
+    case Life::pause:
+      s.condition = World::Condition::paused;
+      world_.emit(record::EventKind::pause, id);
+      return;
+    case Life::resume:
+      s.condition = World::Condition::up;
+      world_.emit(record::EventKind::resume, id);
+      if (std::exchange(s.finish_on_resume, false)) world_.finish(id);
+      world_.drain(id);
+      return;
+  }
+}
+
+void CommandExecutor::operator()(const Slow& c) {
+  const Ids who = groups({c.who}).front();
+  begin();
+  for (const auto id : who) {
+    const NodeEnvironment before = world_.environment_of(id);
+    world_.slot(id).slow = c.each_step;
+    world_.record_environment(id, before);
+  }
+}
+
+void CommandExecutor::operator()(const Clock& c) {
+  const Ids who = groups({c.who}).front();
+  begin();
+  for (const auto id : who) {
+    const NodeEnvironment before = world_.environment_of(id);
+    NodeClock& clock = world_.slot(id).clock;
+    switch (c.fault) {
+      case ClockFault::skew:
+        clock.set_skew(world_.now_, c.by);
+        break;
+      case ClockFault::jump:
+        clock.jump(world_.now_, c.by);
+        break;
+      case ClockFault::drift:
+        clock.set_drift(world_.now_, c.ppm);
+        break;
+    }
+    world_.record_environment(id, before);
+  }
+}
+
+void CommandExecutor::operator()(const DiskCommand& c) {
+  const Ids who = groups({c.who}).front();
+  begin();
+  for (const auto id : who) {
+    const NodeEnvironment before = world_.environment_of(id);
+    DiskFaults& faults = world_.slot(id).disk.faults;
+    switch (c.fault) {
+      case DiskFault::ok:
+        world_.slot(id).disk.mend();
+        break;
+      case DiskFault::slow:
+        faults.slow = c.slow;
+        break;
+      case DiskFault::full:
+        faults.full = true;
+        break;
+      case DiskFault::failing:
+        faults.failing = c.probability;
+        break;
+      case DiskFault::torn:
+        faults.torn = true;
+        break;
+      case DiskFault::lossy:
+        faults.lossy = true;
+        break;
+    }
+    world_.record_environment(id, before);
+  }
+}
+
+void CommandExecutor::operator()(const LieCommand& c) {
+  const Ids who = groups({c.who}).front();
+  begin();
+  for (const auto id : who) Liar(world_, id).become(c.how);
+}
+
+void CommandExecutor::set_on(core::NodeId id, const std::string& setting, const std::string& value) {
+  auto& s = world_.slot(id);
+  s.settings = with(std::move(s.settings), setting, value);
+  world_.emit_text(record::EventKind::setting, id, value, 0, world_.name(setting));
+  if (s.node) world_.set(id, setting, value);
+}
+
+void CommandExecutor::operator()(const Load& c) {
+  Ids clients;
+  for (const auto& info : world_.infos_)
+    if (world_.kind(info.id).check_setting("rate", "1").empty() && world_.kind(info.id).check_setting("active", "on").empty())
+      clients.push_back(info.id);
+  if (clients.empty()) throw BadCommand("`" + text_ + "`: no node in this run issues operations");
+  begin();
+  for (const auto id : clients) {
+    if (c.rate > 0) {
+      std::string share;
+      core::TextWriter(share).put(c.rate / static_cast<double>(clients.size()));
+      set_on(id, "rate", share);
+    }
+    set_on(id, "active", c.rate > 0 ? "on" : "off");
+  }
+}
+
+void CommandExecutor::operator()(const Set& c) {
+  Ids who;
+  if (c.who.empty())
+    for (const auto& info : world_.infos_) who.push_back(info.id);
+  else who = groups({c.who}).front();
+  const auto dot = c.name.find('.');
+  const std::string family = dot == std::string::npos ? "" : c.name.substr(0, dot + 1);  // With its dot.
+  std::string wanted = c.name;
+  std::vector<std::pair<core::NodeId, std::string>> fitting;
+  std::string why;                 // Some node has the setting, but rejects the value.
+  std::vector<std::string> known;  // The settings of all target nodes.
+  for (const auto id : who) {
+    const auto& info = world_.infos_[id - 1];
+    const std::string_view setting = c.of(info.kind, info.group);
+    const bool meant = family.empty() || setting.size() < c.name.size();
+    bool has = false;
+    for (const auto& one : world_.kind(id).settings) {
+      has = has || one.name == setting;
+      if (meant) known.push_back(one.name), wanted = setting;
+      else if (one.name.starts_with(family)) known.push_back(one.name);
+    }
+    if (!has) continue;
+    std::string refused = world_.kind(id).check_setting(setting, c.value);
+    const auto& slot = world_.slot(id);
+    if (refused.empty())
+      refused = world_.kind(id).conflict(with(slot.settings, std::string(setting), c.value), slot.roster.peers.size());
+    if (refused.empty()) fitting.emplace_back(id, setting);
+    else why = refused;
+  }
+  if (fitting.empty() && why.empty()) {
+    const std::string near = core::nearest(wanted, known);
+    if (known.empty()) why = "there is no kind or group `" + family.substr(0, family.size() - 1) + "`";
+    else why = "none of these nodes has a setting `" + wanted + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?");
+  }
+  if (fitting.empty()) throw BadCommand("`" + text_ + "`: " + why);
+  begin();
+  for (const auto& [id, setting] : fitting) set_on(id, setting, c.value);
+}
+
+void CommandExecutor::operator()(const NodeCommand& c) {
+  const Ids who = groups({c.who}).front();
+  for (const auto id : who)
+    if (world_.slot(id).condition != World::Condition::up)
+      throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is not running");
+  begin();
+  std::string why;
+  for (const auto id : who) {
+    const std::string refused = world_.admin_command(id, c.words);
+    if (!refused.empty()) why = world_.infos_[id - 1].name + ": " + refused;
+  }
+  if (!why.empty()) throw BadCommand("`" + text_ + "`: " + why);
+}
+
+void CommandExecutor::operator()(const ByHand& c) {
+  std::vector<Ids> sides;
+  if (!c.from.empty()) sides = groups({c.from, c.to});
+  std::uint64_t left = c.count == 0 ? ~std::uint64_t{0} : c.count;
+  const auto meant = [&](const World::Packet& packet) {
+    const auto has = [](const Ids& ids, core::NodeId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); };
+    return sides.empty() || (has(sides[0], packet.from) && has(sides[1], packet.to));
+  };
+  auto& held = world_.held_;
+  const auto taken = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
+    return left == 0 || !meant(world_.packets_[waiting.second]) || (--left, false);
+  });
+  const std::vector<std::pair<core::Time, std::uint32_t>> all(taken, held.end());
+  held.erase(taken, held.end());
+  if (all.empty()) throw BadCommand("`" + text_ + "`: no messages are held there; use `clog` to make links hold them");
+  begin();
+  for (const auto& [at, index] : all) {
+    const World::Packet& packet = world_.packets_[index];
+    if (c.drop) world_.drop(index, packet.from, packet.to, world_.lost_);
+    else world_.plan(world_.now_, World::Plan::packet, index);
+  }
+}
+
+void CommandExecutor::operator()(const Fire& c) {
+  std::vector<std::string> set;
+  std::vector<std::pair<core::NodeId, World::TimerSet*>> meant;
+  const Ids who = groups({c.who}).front();
+  for (const auto id : who)
+    for (auto& timer : world_.slot(id).timers) {
+      const std::string name = world_.names_.word(world_.labels_[timer.kind].word);
+      if (timer.armed && name == c.timer) meant.emplace_back(id, &timer);
+      if (timer.armed && std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
+    }
+  if (meant.empty()) {
+    std::string all;
+    for (const auto& name : set) all += (all.empty() ? "" : ", ") + name;
+    throw BadCommand("`" + text_ + "`: none of them has a pending timer `" + c.timer +
+                     "`; pending timers: " + (all.empty() ? "none" : all));
+  }
+  begin();
+  for (const auto& [id, timer] : meant) {
+    timer->due = world_.now_;
+    world_.plan_timer(*timer, id);
+  }
+}
+
+void CommandExecutor::operator()(const Mark&) { begin(); }
+
+void CommandExecutor::operator()(const Wait&) { throw BadCommand("`" + text_ + "` is only allowed in a script"); }
+
+}  // namespace world

@@ -1,0 +1,25 @@
+#include "labs/engine/world/disk.h"
+
+#include "mechanisms/core/codec.h"
+
+namespace world {
+
+core::Bytes on_disk(const core::Effects& effects, const core::Effects::Said& write) {
+  const core::BytesView said = effects.view(write);
+  core::Bytes bytes;
+  bytes.reserve(said.size() + 6);
+  core::encode(std::pair(std::string(effects.part_name(write.part)), write.type), bytes);
+  bytes.insert(bytes.end(), said.begin(), said.end());
+  return bytes;
+}
+
+DiskWrite from_disk(core::BytesView bytes) {
+  core::Reader in(bytes);
+  DiskWrite write;
+  in.get(write.part);
+  in.get(write.type);
+  write.bytes = bytes.last(in.left());
+  return write;
+}
+
+}  // namespace world

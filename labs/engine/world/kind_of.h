@@ -1,0 +1,282 @@
+// Makes any class that follows mechanisms/core/step.h hostable. Included only by the families' lists of kinds, so that each mechanism's
+// templates are compiled once. Avoids make_unique, which would instantiate a unique_ptr for each of its classes.
+#pragma once
+#include <tuple>
+#include <type_traits>
+
+#include "labs/engine/world/disk.h"
+#include "labs/engine/world/hosted.h"
+#include "labs/engine/world/invariants_of.h"
+#include "mechanisms/core/parts.h"
+#include "mechanisms/core/picture.h"
+#include "mechanisms/core/text.h"
+
+namespace world {
+namespace detail {
+
+template <class T>
+void print(core::BytesView bytes, core::TextWriter& out) {
+  out.put(core::decode<T>(bytes));
+}
+std::string printed(void (*print)(core::BytesView, core::TextWriter&), core::BytesView bytes, const core::Names& names,
+                    core::TextWriter::Unpack unpack = nullptr);
+
+// Calls visit(prefix, std::type_identity<N>{}) for a node kind, with an empty prefix, and for each of its parts: `range / `.
+template <class Node, class Visit>
+void each_kind(const std::string& prefix, const Visit& visit) {
+  visit(prefix, std::type_identity<Node>{});
+  if constexpr (core::MadeOfParts<Node>)
+    std::apply(
+        [&]<class... P>(P Node::*...) {
+          (each_kind<typename P::Node>(P::kWord.empty() ? prefix : prefix + std::string(P::kWord) + std::string(core::kInside),
+                                       visit),
+           ...);
+        },
+        Node::kParts);
+}
+
+// The commands that its parts carry for it.
+template <class Node>
+std::string command_text(const core::Packed& packed, const core::Names& names) {
+  std::string text = core::text(core::Bytes(packed.bytes().begin(), packed.bytes().end()));
+  each_kind<Node>("", [&]<class N>(const std::string&, std::type_identity<N>) {
+    if constexpr (requires { typename N::Commands; })
+      N::Commands::find(packed.type(), [&]<class C>(std::type_identity<C>) { text = printed(print<C>, packed.bytes(), names); });
+  });
+  return text;
+}
+
+// False: the leading words do not name a part, so the command is for the node itself.
+template <class Node>
+bool command_part(Node& node, core::Step& step, std::string_view part, std::string_view words, std::string& refused) {
+  try {
+    return core::act_as(node, step, part, [&]<class Target>(Target& target) {
+      if constexpr (requires { Target::kAdminCommands; }) refused = target.on_admin_command(step, words);
+      else refused = "this part accepts no admin commands";
+      return true;
+    });
+  } catch (const core::Malformed&) { return false; }
+}
+
+template <class M>
+std::optional<core::Call> read_call(core::BytesView bytes) {
+  try {
+    return core::decode<M>(bytes).call();
+  } catch (const core::Malformed&) { return std::nullopt; }
+}
+
+template <class Insides>
+core::Picture picture_of(const Insides& shown, bool large) {
+  core::Picture all = [&] {
+    if constexpr (requires { picture(shown); }) return picture(shown);
+    else return core::Picture{};
+  }();
+  if constexpr (requires { ring(shown); })
+    if (large) all.ring = ring(shown);
+  return all;
+}
+
+}  // namespace detail
+
+template <class Node>
+class HostedNode final : public Hosted {
+ public:
+  using Settings = typename Node::Settings;
+
+  HostedNode(const core::Roster& roster, const Settings& settings, typename Node::Durable durable)
+      : node_(roster, settings, std::move(durable)), settings_(settings) {}
+
+  const Node& node() const { return node_; }
+
+  std::unique_ptr<Hosted> clone() const override { return std::unique_ptr<Hosted>(new HostedNode(*this)); }
+
+  void start(core::Step& step) override { node_.start(step); }
+  bool on_message(core::Step& step, std::string_view part, core::NodeId from, core::TypeId type,
+                  core::BytesView message) override {
+    return core::deliver(node_, step, part, from, type, [&]<class M>(std::type_identity<M>) -> const M& {
+      M& m = static_cast<Kept<M>&>(last_).message;
+      core::decode_into(m, message);
+      return m;
+    });
+  }
+  void on_timer(core::Step& step, std::string_view part, core::TypeId alarm, std::uint64_t key) override {
+    core::ring(node_, step, part, alarm, key);
+  }
+  // `range 7 / snapshot` addresses a single part.
+  std::string on_admin_command(core::Step& step, std::string_view words) override {
+    if constexpr (core::MadeOfParts<Node>) {
+      std::string refused;
+      if (const auto inside = words.find(core::kInside); inside != words.npos)
+        if (detail::command_part(node_, step, words.substr(0, inside), words.substr(inside + core::kInside.size()), refused))
+          return refused;
+    }
+    if constexpr (requires { Node::kAdminCommands; }) return node_.on_admin_command(step, words);
+    else return "this kind of node accepts no admin commands";
+  }
+  std::uint64_t on_operation(core::Step& step, [[maybe_unused]] clients::KvOperation what) override {
+    if constexpr (requires { &Node::on_operation; }) return node_.on_operation(step, std::move(what));
+    else return 0;
+  }
+  std::string set(core::Step& step, std::string_view setting, std::string_view value) override {
+    std::string refused = core::set_setting(settings_, setting, value);
+    if (refused.empty()) node_.on_settings(step, settings_);
+    return refused;
+  }
+  std::string get(std::string_view setting) const override { return core::get_setting(settings_, setting); }
+  core::RoleInfo role_info() const override { return node_.role_info(); }
+  std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override {
+    std::optional<core::RoleInfo> standing;
+    core::look_at(node_, part, [&](const auto& target) {
+      core::encode(target.insides(), out);
+      standing = target.role_info();
+    });
+    return standing;
+  }
+
+ private:
+  // The last message of each type, kept only to reuse its memory; not part of the node.
+  template <class M>
+  struct Kept {
+    M message{};
+  };
+  template <class... M>
+  struct Last : Kept<M>... {
+    Last() = default;
+    Last(const Last&) : Last() {}
+  };
+  template <class... M>
+  static Last<M...> one_of_each(core::Types<M...>);
+
+  Node node_;
+  Settings settings_;
+  decltype(one_of_each(core::understood_by<Node>())) last_;
+};
+
+template <class Node>
+class InvariantCheckerOf final : public InvariantChecker {
+ public:
+  std::unique_ptr<InvariantChecker> clone() const override {
+    return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf(*this));
+  }
+  std::string after(std::span<const Hosted* const> all, std::size_t stepped, const core::GroundTruth& truth) override {
+    nodes_.clear();
+    for (const Hosted* hosted : all) nodes_.push_back(hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr);
+    return invariants_.after(nodes_, stepped, truth);
+  }
+
+ private:
+  InvariantsOf<Node> invariants_;
+  std::vector<const Node*> nodes_;  // Scratch space for after(), kept to reuse its memory.
+};
+
+template <class Node>
+class KindOf final : public Kind {
+ public:
+  using Settings = typename Node::Settings;
+  using Durable = typename Node::Durable;
+
+  explicit KindOf(const core::Descriptor& declared) : Kind(declared, detail::command_text<Node>) {
+    constexpr std::string_view node = core::detail::full_name<Node>();
+    mechanism = node.substr(0, node.find("::"));
+    settings = core::describe_settings<Settings>();
+    std::vector<std::string> auxiliary;
+    detail::each_kind<Node>("", [&]<class N>(const std::string& prefix, std::type_identity<N>) {
+      if (requires { N::kAuxiliary; } && !prefix.empty()) auxiliary.push_back(prefix);
+      if constexpr (requires { N::kLeadingRole; }) leading_roles.push_back(N::kLeadingRole);
+      add_types(Use::message, prefix, known(typename N::Messages{}));
+      add_types(Use::write, prefix, known(typename N::Durable::Writes{}));
+      add_types(Use::insides, prefix, known(core::Types<typename N::Insides>{}));
+      N::Alarms::each([&]<class Alarm>(std::type_identity<Alarm>) {
+        this->add_timers(prefix, names(Alarm{}));
+        if constexpr (requires { retry_timer(Alarm{}); })
+          retry_timers.push_back(prefix + std::string(core::name_of(retry_timer(Alarm{}))));
+      });
+    });
+    classify_parts(auxiliary);
+    if constexpr (requires { typename Node::Requests; }) requests = requests_of(typename Node::Requests{});
+    if constexpr (requires { typename Node::LaterRequests; }) later_requests = requests_of(typename Node::LaterRequests{});
+    needs_upstream = !requests.empty() && !requires { Node::kUpstreamIsOptional; };
+    if constexpr (requires { typename Node::Awaits; }) awaits = requests_of(typename Node::Awaits{});
+    if constexpr (requires { Node::kAdminCommands; })
+      admin_commands.assign(Node::kAdminCommands.begin(), Node::kAdminCommands.end());
+    if constexpr (requires { Node::kMetrics; }) metrics.assign(Node::kMetrics.begin(), Node::kMetrics.end());
+    forwards = requires { Node::kForwards; };
+    takes_operations = requires { &Node::on_operation; };
+    if constexpr (requires { Node::kLeadingRole; }) leading_role = Node::kLeadingRole;
+    if constexpr (requires { Node::kEpochWord; }) epoch_word = Node::kEpochWord;
+    works = detail::picture_of(typename Node::Insides{}, false).workers.has_value();
+  }
+
+  std::unique_ptr<Hosted> make(const core::Roster& roster, const SettingValues& values,
+                               std::span<const core::Bytes> disk) const override {
+    return std::unique_ptr<Hosted>(new HostedNode<Node>(roster, settings_of(values), fold(disk)));
+  }
+  std::vector<core::Bytes> compact(std::span<const core::Bytes> disk) const override {
+    core::Step step;
+    core::image(fold(disk), step);
+    std::vector<core::Bytes> fewest;
+    for (const auto& write : step.writes) fewest.push_back(on_disk(step, write));
+    return fewest;
+  }
+  std::string conflict(const SettingValues& values, [[maybe_unused]] std::size_t nodes) const override {
+    const Settings chosen = settings_of(values);
+    std::string why = core::conflict_of(chosen);
+    if constexpr (requires { chosen.too_few(nodes); })
+      if (why.empty()) why = chosen.too_few(nodes);
+    return why;
+  }
+  core::LoadModel load_model([[maybe_unused]] const SettingValues& values, [[maybe_unused]] std::size_t nodes) const override {
+    if constexpr (requires { &Settings::load_model; }) return settings_of(values).load_model(nodes);
+    else return {};
+  }
+  std::unique_ptr<InvariantChecker> make_checker() const override {
+    if constexpr (core::MadeOfParts<Node> || requires { typename Node::Invariants; })
+      return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf<Node>());
+    else return nullptr;
+  }
+
+  std::optional<core::Call> call_of(std::string_view type, core::BytesView bytes) const override {
+    std::optional<core::Call> call;
+    Node::Messages::each([&]<class M>(std::type_identity<M>) {
+      if constexpr (requires(const M& m) { m.call(); })
+        if (!call && type == M::kTypeName) call = detail::read_call<M>(bytes);
+    });
+    return call;
+  }
+  core::Picture picture(core::BytesView bytes, bool large) const override {
+    try {
+      return detail::picture_of(core::decode<typename Node::Insides>(bytes), large);
+    } catch (const core::Malformed&) { return {}; }
+  }
+
+ private:
+  template <class... T>
+  static std::span<const KnownType> known(core::Types<T...>) {
+    static constexpr std::array<KnownType, sizeof...(T)> kAll{KnownType{T::kTypeName, core::type_id<T>, detail::print<T>}...};
+    return kAll;
+  }
+  template <class... M>
+  static std::vector<Request> requests_of(core::Types<M...>) {
+    return {Request{core::type_id<M>, std::string(M::kTypeName)}...};
+  }
+  std::string try_setting(std::string_view setting, std::string_view value) const override {
+    Settings trial;
+    return core::set_setting(trial, setting, value);
+  }
+  static Settings settings_of(const SettingValues& values) {
+    Settings chosen;
+    for (const auto& [setting, value] : values) core::set_setting(chosen, setting, value);
+    return chosen;
+  }
+  static Durable fold(std::span<const core::Bytes> disk) {
+    Durable durable;
+    for (const auto& bytes : disk) {
+      const DiskWrite write = from_disk(bytes);
+      if (!core::restore(durable, write.part, write.type, write.bytes))
+        throw core::Malformed("unknown durable write for this kind of node");
+    }
+    return durable;
+  }
+};
+
+}  // namespace world

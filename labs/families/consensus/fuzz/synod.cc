@@ -1,0 +1,20 @@
+// Proposers that compete for decree after decree, under every fault: only one value is ever chosen for each.
+#include "labs/analysis/fuzz/draws.h"
+#include "labs/engine/catalog/kinds.h"
+
+namespace catalog {
+
+check::Draw draw_synod(core::Rng& rng, const std::vector<std::string>& flaws) {
+  const world::Group acceptors{"acceptors", require_kind("acceptor"), pick<std::size_t>(rng, {3, 4, 5}), {"learners"}, {}};
+  const world::Group proposers{
+      "proposers", require_kind("proposer"), 3, {"acceptors"}, {{"decree_every", "200ms"}, {"retry", "20ms..80ms"}}};
+  check::Draw draw = draw_of({acceptors, proposers, {"learners", require_kind("learner"), 1, {}, {}}},
+                             std::chrono::milliseconds(100), rng, flaws);
+  draw.faults.push_back({"crash P1", "restart all"});
+  draw.faults.push_back({"partition P2 | $$", "heal"});
+  draw.unserved = {"preparing", "proposing"};
+  draw.converge = std::chrono::milliseconds(4700);  // Not in step with the decrees.
+  return draw;
+}
+
+}  // namespace catalog

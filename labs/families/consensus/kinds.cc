@@ -1,0 +1,25 @@
+#include "labs/engine/catalog/family.h"
+#include "mechanisms/consensus/broadcast/descriptors.h"
+#include "mechanisms/consensus/broadcast/process.h"
+#include "mechanisms/consensus/paxos/invariants.h"
+#include "mechanisms/consensus/pbft/client.h"
+#include "mechanisms/consensus/pbft/descriptors.h"
+#include "mechanisms/consensus/pbft/invariants.h"
+#include "mechanisms/consensus/raft/invariants.h"
+#include "mechanisms/consensus/store/client.h"
+#include "mechanisms/consensus/store/descriptors.h"
+#include "mechanisms/consensus/store/invariants.h"
+#include "mechanisms/consensus/synod/descriptors.h"
+#include "mechanisms/consensus/synod/synod.h"
+
+void faultline_kinds(catalog::KindList& kinds) {
+  catalog::add<consensus::StoreServer<raft::Server>>(kinds, descriptors::kRaft);
+  catalog::add<consensus::StoreServer<paxos::Server>>(kinds, descriptors::kPaxos);
+  catalog::add<consensus::Client>(kinds, descriptors::kKvClient);
+  catalog::add<pbft::Replica>(kinds, descriptors::kPbft);
+  catalog::add<pbft::Client>(kinds, descriptors::kPbftClient);
+  catalog::add<synod::Proposer>(kinds, descriptors::kProposer);
+  catalog::add<synod::Acceptor>(kinds, descriptors::kAcceptor);
+  catalog::add<synod::Learner>(kinds, descriptors::kLearner);
+  catalog::add<broadcast::Process>(kinds, descriptors::kBroadcast);
+}

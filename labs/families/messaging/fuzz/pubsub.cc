@@ -1,0 +1,29 @@
+// A topic broker under every fault: subscribers get messages in order, and durable ones miss none as long as publishers are made
+// to wait.
+#include "labs/analysis/fuzz/draws.h"
+#include "labs/engine/catalog/kinds.h"
+
+namespace catalog {
+
+check::Draw draw_pubsub(core::Rng& rng, const std::vector<std::string>& flaws) {
+  const std::string when_full = pick(rng, {"block", "block", "drop_oldest", "disconnect"});
+  const bool durable = rng.chance(0.75);
+  world::Group broker{"broker", require_kind("topic-broker"), 1, {}, {}};
+  broker.settings = {{"when_full", when_full}, {"room", pick(rng, {"3", "50"})}, {"expiry", "500ms"}};
+  world::Group clients{"clients", require_kind("topic-client"), pick<std::size_t>(rng, {2, 3}), {"broker"}, {}};
+  clients.settings = {{"rate", "10"},
+                      {"durable", durable ? "on" : "off"},
+                      {"work", pick(rng, {"0s", "60ms"})},
+                      {"prefetch", pick(rng, {"1", "5"})}};
+  check::Draw draw = draw_of({broker, clients}, std::chrono::milliseconds(100), rng, flaws);
+  draw.promises = {check::Promise::ordered, check::Promise::phantom_free};
+  if (durable && when_full == "block") {
+    draw.promises.push_back(check::Promise::lossless);
+    draw.drain = {"set clients rate=0"};
+  }
+  draw.faults.push_back({"crash C1", "restart all"});
+  draw.faults.push_back({"isolate C1", "heal"});
+  return draw;
+}
+
+}  // namespace catalog

@@ -1,0 +1,16 @@
+#include "labs/engine/catalog/family.h"
+#include "mechanisms/serving/client.h"
+#include "mechanisms/serving/descriptors.h"
+#include "mechanisms/serving/flood/descriptors.h"
+#include "mechanisms/serving/flood/flood.h"
+#include "mechanisms/serving/proxy.h"
+#include "mechanisms/serving/service.h"
+#include "mechanisms/serving/users.h"
+
+void faultline_kinds(catalog::KindList& kinds) {
+  catalog::add<serving::Users>(kinds, descriptors::kUsers);
+  catalog::add<serving::Proxy>(kinds, descriptors::kProxy);
+  catalog::add<serving::Service>(kinds, descriptors::kService);
+  catalog::add<serving::Client>(kinds, descriptors::kServiceClient);
+  catalog::add<flood::Node>(kinds, descriptors::kFlood);
+}

@@ -1,0 +1,60 @@
+// A stream job under every fault, while it is rescaled and changed: its results are those of a single machine. And samplers under
+// every fault: their estimates stay unbiased.
+#include "labs/analysis/fuzz/draws.h"
+#include "labs/engine/catalog/kinds.h"
+
+namespace catalog {
+
+check::Draw draw_streams(core::Rng& rng, const std::vector<std::string>& flaws) {
+  world::Group workers{"workers", require_kind("stream-worker"), pick<std::size_t>(rng, {3, 4}), {"sources"}, {}};
+  workers.settings = {{"capacity", pick(rng, {"1000", "100000"})}};
+  world::Group sources{"sources", require_kind("stream-source"), pick<std::size_t>(rng, {1, 2, 2, 3}), {}, {}};
+  sources.settings = {{"rate", pick(rng, {"40", "200"})},
+                      {"keys", pick(rng, {"2", "7"})},
+                      {"delayed", pick(rng, {"0", "0.3"})},
+                      {"delay", "200ms"}};
+  world::Group job{"job", require_kind("stream-job"), 1, {"workers"}, {}};
+  job.settings = {{"window", pick(rng, {"tumbling", "sliding", "session"})},
+                  {"size", "200ms"},
+                  {"slide", pick(rng, {"70ms", "300ms"})},
+                  {"join", pick(rng, {"off", "off", "on"})},
+                  {"min_amount", pick(rng, {"1", "30"})},
+                  {"multiply", "3"},
+                  {"buffer", pick(rng, {"20", "100"})},
+                  {"checkpoint_every", pick(rng, {"50ms", "200ms"})},
+                  {"timeout", "300ms"}};
+  check::Draw draw = draw_of({workers, sources, job}, std::chrono::milliseconds(200), rng, flaws);
+  draw.unserved = {"recovering", "lagging"};
+  for (const std::string node : {"S1", "J1"})
+    draw.faults.insert(draw.faults.end(), {{"crash " + node, "restart all"},
+                                           {"disk " + node + " torn", "restart all"},
+                                           {"pause " + node, "resume all"},
+                                           {"skew " + node + " +300ms", "skew all off"}});
+  draw.faults.insert(draw.faults.end(), {{"set job.parallelism=3", ""},
+                                         {"set job.parallelism=1", "set job.parallelism=2"},
+                                         {"set job.tolerance=0s", "set job.tolerance=300ms"},
+                                         {"set job.size=130ms", "set job.gap=20ms"},
+                                         {"set job.window=session", "set job.window=sliding"},
+                                         {"set S1 rate=0", "set S1 rate=100"}});
+  return draw;
+}
+
+check::Draw draw_sampling(core::Rng& rng, const std::vector<std::string>& flaws) {
+  world::Group services{"services", require_kind("traced-service"), 3, {"collector"}, {}};
+  services.settings = {{"method", pick(rng, {"head", "tail", "reservoir"})},
+                       {"rate", pick(rng, {"200", "2000"})},
+                       {"stalled", pick(rng, {"0.02", "0.5"})},
+                       {"share", pick(rng, {"0.05", "0.5"})},
+                       {"reservoir", pick(rng, {"5", "150"})}};
+  const world::Group collector{"collector", require_kind("trace-collector"), 1, {}, {}};
+  check::Draw draw = draw_of({services, collector}, std::chrono::milliseconds(200), rng, flaws);
+  draw.unserved = {"waiting"};
+  // The first service never falls silent: without any requests, the collector is right to wait.
+  draw.faults.insert(draw.faults.end(), {{"crash C1", "restart all"},
+                                         {"set 2 3 rate=0", "set $ rate=5000"},
+                                         {"set $ stalled=1", ""},
+                                         {"set $ method=tail", "set $ method=reservoir"}});
+  return draw;
+}
+
+}  // namespace catalog

@@ -1,0 +1,18 @@
+// Apart from the other kinds, because together they take too much memory to compile.
+#include "labs/engine/catalog/family.h"
+#include "mechanisms/consensus/paxos/invariants.h"
+#include "mechanisms/consensus/raft/invariants.h"
+#include "mechanisms/consensus/store/ranges_invariants.h"
+#include "mechanisms/transactions/database/database.h"
+#include "mechanisms/transactions/database/invariants.h"
+#include "mechanisms/transactions/index/shard.h"
+#include "mechanisms/transactions/replicated/descriptors.h"
+#include "mechanisms/transactions/replicated/invariants.h"
+#include "mechanisms/transactions/saga/invariants.h"
+
+void add_replicated_kinds(catalog::KindList& kinds) {
+  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(kinds,
+                                                                                             descriptors::kReplicatedDatabase);
+  catalog::add<replicated::Server<saga::Service, transactions::TransactionRequest>>(kinds, descriptors::kReplicatedSaga);
+  catalog::add<replicated::Server<indexes::Shard, indexes::Query>>(kinds, descriptors::kReplicatedTable);
+}

@@ -1,0 +1,277 @@
+#include "labs/gateways/kafka/kafka.h"
+
+#include "labs/gateways/gather.h"
+#include "labs/gateways/kafka/kafka_groups.h"
+#include "labs/gateways/log_client.h"
+
+namespace gateways {
+namespace kafka {
+namespace {
+
+constexpr std::string_view kTopic = "events";
+constexpr int kBrokerId = 1;
+
+using messaging::Offset, messaging::PollReply;
+
+// A request that is being answered.
+struct Exchange {
+  ApiRequest request;
+  Respond respond;
+  Reply reply;
+  std::shared_ptr<Line> line;
+  core::Time deadline{};  // Until when a Fetch waits for records.
+};
+
+// The answer for one partition when there is nothing but an error code.
+WireWriter refusal(Api api, Error error) {
+  if (api == Api::offset_commit) return WireWriter().i16(error);
+  if (api == Api::offset_fetch) return WireWriter().i64(-1).text("").i16(error);
+  WireWriter out = WireWriter().i16(error).i64(-1).i64(-1);
+  return api == Api::fetch ? out.i32(0).blob("") : out;
+}
+
+WireWriter by_topic(const ApiRequest& request, const std::vector<WireWriter>& answers) {
+  std::map<std::string, std::vector<std::size_t>> topics;
+  for (std::size_t i = 0; i < answers.size(); ++i) topics[request.partitions[i].topic].push_back(i);
+  WireWriter out;
+  out.i32(topics.size());
+  for (const auto& [topic, indexes] : topics) {
+    out.text(topic).i32(indexes.size());
+    for (const std::size_t i : indexes) out.i32(request.partitions[i].index).raw(answers[i].out);
+  }
+  if (request.api == Api::produce) out.i32(0);  // Throttle time.
+  return out;
+}
+
+// A client that uses a newer version is told which one to use (KIP-511).
+WireWriter api_versions(const ApiRequest& request) {
+  WireWriter out;
+  const bool supported = is_supported(request.api, request.version);
+  out.i16(supported ? kNone : kUnsupportedVersion).i32(kVersions.size());
+  for (const Versions& one : kVersions) out.i16(static_cast<std::uint64_t>(one.api)).i16(one.oldest).i16(one.newest);
+  if (supported && request.version > 0) out.i32(0);  // Throttle time.
+  return out;
+}
+
+class KafkaGateway final : public Gateway {
+ public:
+  KafkaGateway(const House& of, std::uint16_t port, const Limits& limits)
+      : Gateway(of),
+        connections_(
+            of.world.loop(), port,
+            [this](std::shared_ptr<Line> line) { return std::make_unique<Client>(*this, std::move(line)); }, limits) {
+    expire_members();
+  }
+  std::vector<std::uint16_t> ports() const override { return {connections_.port()}; }
+  std::size_t clients() const override { return connections_.clients(); }
+  std::uint64_t cut_off() const override { return malformed_ + connections_.cut_off() + connections_.turned_away(); }
+
+ private:
+  struct Client final : Conversation {
+    Client(KafkaGateway& at, std::shared_ptr<Line> to) : gateway(at), line(std::move(to)) {}
+    std::size_t take(std::string_view bytes) override { return gateway.take(line, bytes); }
+    KafkaGateway& gateway;
+    std::shared_ptr<Line> line;
+  };
+
+  std::size_t take(const std::shared_ptr<Line>& line, std::string_view bytes) {
+    ApiRequest request;
+    std::size_t length = 0;
+    try {
+      length = read_request(bytes, request);
+    } catch (const BadWire&) { ++malformed_, line->hang_up(); }
+    if (length == 0) return 0;
+    const Reply reply(line);
+    reply.hold(2 * length);
+    if (request.api != Api::produce) reply.finish_first();
+    WireWriter head = WireWriter().i32(request.correlation);
+    if (begins_with_throttle_time(request)) head.i32(0);
+    const Respond respond = [this, reply, head, silent = request.acks == 0](const WireWriter& body) {
+      std::string text = silent ? "" : WireWriter().i32(head.out.size() + body.out.size()).raw(head.out).raw(body.out).out;
+      log_.relay.post([reply, text = std::move(text)]() mutable { reply(std::move(text)); });
+    };
+    const core::Time deadline = log_.relay.now() + std::chrono::milliseconds(std::min(request.wait_ms, 5000));
+    // A search by time reads a page from each partition.
+    const auto by_time = [](const PartitionRequest& one) { return one.offset >= 0; };
+    const auto pages = request.api == Api::list_offsets ? std::ranges::count_if(request.partitions, by_time) : 0;
+    const auto open = std::make_shared<Exchange>(Exchange{std::move(request), respond, reply, line, deadline});
+    reply.reserve(length + std::min<std::size_t>(pages, log_.relay.partitions()) * LogClient::kPageBytes, 0,
+                  [this, open] { dispatch(open); });
+    return length;
+  }
+
+  void dispatch(const std::shared_ptr<Exchange>& open) {
+    const ApiRequest& request = open->request;
+    const Respond& respond = open->respond;
+    const core::Time now = log_.relay.now();
+    switch (request.api) {
+      case Api::api_versions:
+        return respond(api_versions(request));
+      case Api::metadata:
+        return respond(metadata(request));
+      case Api::find_coordinator:
+        return respond(WireWriter().i16(kNone).raw(address()));
+      case Api::join_group:
+        open->reply.release();  // It waits for the other members, and never reaches the cluster.
+        return groups_.join(now, request.group, respond);
+      case Api::sync_group:
+        open->reply.release();
+        return groups_.sync(request.group, respond);
+      case Api::heartbeat:
+        return respond(WireWriter().i16(groups_.heartbeat(now, request.group)));
+      case Api::leave_group:
+        return respond(WireWriter().i16(groups_.leave(now, request.group)));
+      case Api::fetch:
+        return look(open);
+      default:
+        return ask_partitions(open);
+    }
+  }
+
+  std::string address() const { return WireWriter().i32(kBrokerId).text("127.0.0.1").i32(connections_.port()).out; }
+
+  WireWriter metadata(const ApiRequest& request) const {
+    const auto topics = request.topics ? std::set(request.topics->begin(), request.topics->end()) : std::set{std::string(kTopic)};
+    WireWriter out;
+    out.i32(1).raw(address());
+    if (request.version >= 1) out.i16(-1);            // No rack.
+    if (request.version >= 2) out.text("faultline");  // The cluster's id.
+    if (request.version >= 1) out.i32(kBrokerId);     // The controller.
+    out.i32(topics.size());
+    for (const std::string& topic : topics) {
+      const std::uint32_t partitions = topic == kTopic ? log_.relay.partitions() : 0;
+      out.i16(topic != kTopic ? kUnknownTopicOrPartition : partitions == 0 ? kLeaderNotAvailable : kNone);
+      out.text(topic);
+      if (request.version >= 1) out.i8(0);  // It is not internal.
+      out.i32(partitions);
+      for (std::uint32_t p = 0; p < partitions; ++p)
+        out.i16(kNone).i32(p).i32(kBrokerId).i32(1).i32(kBrokerId).i32(1).i32(kBrokerId);
+    }
+    return out;
+  }
+
+  bool exists(const PartitionRequest& one) const {
+    return one.topic == kTopic && static_cast<std::uint32_t>(one.index) < log_.relay.partitions();
+  }
+
+  // A Fetch first asks where the partitions end. It waits until one has records or an error to report, and reserves room for those.
+  void look(const std::shared_ptr<Exchange>& open) {
+    auto& partitions = open->request.partitions;
+    const auto counted = gather_answers<int>(partitions.size(), [this, open](const std::vector<int>& has_page) {
+      const auto pages = static_cast<std::size_t>(std::ranges::count(has_page, 1));
+      const auto& all = open->request.partitions;
+      const bool idle = std::ranges::all_of(all, [](const PartitionRequest& one) { return one.at_end; });
+      if (!idle || log_.relay.now() >= open->deadline || open->line->closing())
+        return open->reply.reserve(0, pages * LogClient::kPageBytes, [this, open] { ask_partitions(open); });
+      LogClient::Offsets from;
+      for (const PartitionRequest& one : all) from.emplace_back(one.index + 1, one.offset);
+      open->reply.release();
+      log_.wait(std::move(from), open->deadline, open->line, [this, open] { look(open); });
+    });
+    for (std::size_t i = 0; i < partitions.size(); ++i) {
+      PartitionRequest& one = partitions[i];
+      if (!exists(one)) counted(i, 0);
+      else
+        log_.bounds(one.index + 1, [&one, counted, i](const PollReply* bounds) {
+          if (!bounds) one.error = kLeaderNotAvailable;
+          one.at_end = bounds && bounds->watermark == static_cast<Offset>(one.offset);
+          counted(i, bounds && !one.at_end ? 1 : 0);
+        });
+    }
+  }
+
+  void ask_partitions(const std::shared_ptr<Exchange>& open) {
+    ApiRequest& request = open->request;
+    const auto answer = gather_answers<WireWriter>(
+        request.partitions.size(), [open](const std::vector<WireWriter>& all) { open->respond(by_topic(open->request, all)); });
+    for (std::size_t i = 0; i < request.partitions.size(); ++i) {
+      PartitionRequest& one = request.partitions[i];
+      const Respond respond = [answer, i](const WireWriter& part) { answer(i, part); };
+      if (!exists(one)) one.error = kUnknownTopicOrPartition;
+      if (one.error != kNone) respond(refusal(request.api, one.error));
+      else if (request.api == Api::produce) produce(one, request.acks, respond);
+      else if (request.api == Api::fetch) fetch(one, respond);
+      else if (request.api == Api::list_offsets) list_offset(one, respond);
+      else if (request.api == Api::offset_commit) commit(one, request.group, respond);
+      else committed(one, request.group, respond);
+    }
+  }
+
+  void produce(PartitionRequest& one, int acks, const Respond& respond) {
+    log_.append(one.index + 1, std::move(one.messages), acks < 0 ? messaging::Acks::all : messaging::Acks::leader,
+                [respond](const messaging::ProduceReply* reply) {
+                  respond(reply ? WireWriter().i16(kNone).i64(reply->offset).i64(-1) : refusal(Api::produce, kTimedOut));
+                });
+  }
+
+  void fetch(const PartitionRequest& one, const Respond& respond) {
+    const Offset from = one.offset;
+    if (one.at_end) return respond(WireWriter().i16(kNone).i64(from).i64(from).i32(0).blob(""));
+    log_.read(one.index + 1, from, [=, this](const PollReply* reply) {
+      const Error error = !reply ? kLeaderNotAvailable : reply->status == messaging::Status::ok ? kNone : kOffsetOutOfRange;
+      if (error != kNone) return respond(refusal(Api::fetch, error));
+      respond(WireWriter()
+                  .i16(kNone)
+                  .i64(reply->watermark)
+                  .i64(reply->watermark)
+                  .i32(0)
+                  .blob(write_batch(reply->records, from, reply->next, epoch_ms_)));
+    });
+  }
+
+  void list_offset(const PartitionRequest& one, const Respond& respond) {
+    log_.bounds(one.index + 1, [=, this](const PollReply* reply) {
+      if (!reply) respond(refusal(Api::list_offsets, kLeaderNotAvailable));
+      else if (one.offset < 0) respond(WireWriter().i16(kNone).i64(-1).i64(one.offset == -1 ? reply->watermark : reply->start));
+      else bisect(one, reply->start, reply->watermark, refusal(Api::list_offsets, kNone), respond);
+    });
+  }
+
+  // Finds the first record at or after a time. `best` is the answer if there is none from `low` to before `high`.
+  void bisect(const PartitionRequest& one, Offset low, Offset high, const WireWriter& best, const Respond& respond) {
+    if (low >= high) return respond(best);
+    const Offset middle = low + (high - low) / 2;
+    log_.read(one.index + 1, middle, [=, this](const PollReply* reply) {
+      if (!reply || reply->status != messaging::Status::ok) return respond(refusal(Api::list_offsets, kLeaderNotAvailable));
+      if (reply->records.empty()) return bisect(one, low, middle, best, respond);
+      const std::int64_t at = epoch_ms_ + world_ms(reply->records[0].at);
+      if (at < one.offset) bisect(one, middle + 1, high, best, respond);
+      else bisect(one, low, middle, WireWriter().i16(kNone).i64(at).i64(reply->records[0].offset), respond);
+    });
+  }
+
+  void commit(const PartitionRequest& one, const GroupRequest& group, const Respond& respond) {
+    if (const Error error = one.offset < 0 ? kOffsetOutOfRange : groups_.may_commit(group))
+      return respond(WireWriter().i16(error));
+    log_.commit("kafka:" + group.name, one.index + 1, one.offset, true,
+                [respond](bool ok) { respond(WireWriter().i16(ok ? kNone : kCoordinatorNotAvailable)); });
+  }
+
+  void committed(const PartitionRequest& one, const GroupRequest& group, const Respond& respond) {
+    log_.committed("kafka:" + group.name, [respond, partition = one.index + 1](const LogClient::Positions* all) {
+      if (all && all->contains(partition)) respond(WireWriter().i64(all->at(partition).offset).text("").i16(kNone));
+      else respond(refusal(Api::offset_fetch, all ? kNone : kCoordinatorNotAvailable));
+    });
+  }
+
+  void expire_members() {
+    groups_.expire(log_.relay.now());
+    log_.relay.after(std::chrono::milliseconds(100), [this] { expire_members(); });
+  }
+
+  LogClient log_{*this};
+  Groups groups_;
+  const std::int64_t epoch_ms_ =
+      std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1) - world_ms(log_.relay.now());
+  std::uint64_t malformed_ = 0;
+  Connections connections_;
+};
+
+}  // namespace
+}  // namespace kafka
+
+std::unique_ptr<Gateway> open_kafka(const House& house, std::uint16_t port, const Limits& limits) {
+  return std::make_unique<kafka::KafkaGateway>(house, port, limits);
+}
+
+}  // namespace gateways

@@ -1,0 +1,61 @@
+#include "labs/gateways/resp/resp3.h"
+
+#include <charconv>
+
+namespace gateways::resp3 {
+namespace {
+
+// What the arrays at the first levels of a reply become.
+enum class Shape {
+  plain,
+  push,
+  map,           // Keys and values in turn.
+  map_of_pairs,  // Arrays of a key and its value.
+  documents,     // Maps at every level.
+};
+
+// Moves one value from `in` to `out`.
+void translate(std::string_view& in, std::string& out, Shape shape, int depth) {
+  const std::string_view line = in.substr(0, in.find('\n') + 1);
+  in.remove_prefix(line.size());
+  long long count = 0;
+  if (line[0] == '$' || line[0] == '*') std::from_chars(line.data() + 1, line.data() + line.size(), count);
+  if (count < 0) {
+    out += "_\r\n";
+    return;
+  }
+  if (line[0] != '*') {
+    const std::size_t payload = line[0] == '$' ? static_cast<std::size_t>(count) + 2 : 0;
+    out.append(line).append(in.substr(0, payload));
+    in.remove_prefix(payload);
+    return;
+  }
+  const auto header = [&](char type, long long length) { out += type + std::to_string(length) + "\r\n"; };
+  if (shape == Shape::documents || (shape == Shape::map && depth == 0)) header('%', count / 2);
+  else if (shape == Shape::map_of_pairs && depth == 0) header('%', count);
+  else if (shape == Shape::push && depth == 0) header('>', count);
+  else if (shape != Shape::map_of_pairs || depth != 1) header('*', count);
+  for (; count > 0; --count) translate(in, out, shape, depth + 1);
+}
+
+template <Shape kShape>
+std::string translated(std::string replies) {
+  std::string out;
+  out.reserve(replies.size());
+  for (std::string_view in = replies; !in.empty();) translate(in, out, kShape, 0);
+  return out;
+}
+
+}  // namespace
+
+std::string plain(std::string reply) { return translated<Shape::plain>(std::move(reply)); }
+std::string pushes(std::string replies) { return translated<Shape::push>(std::move(replies)); }
+
+Reply::Translate translation_for(std::string_view command) {
+  if (command == "hello" || command == "config|get") return translated<Shape::map>;
+  if (command == "xread" || command == "xreadgroup") return translated<Shape::map_of_pairs>;
+  if (command == "subscribe" || command == "unsubscribe") return pushes;
+  return command == "command|docs" ? translated<Shape::documents> : plain;
+}
+
+}  // namespace gateways::resp3

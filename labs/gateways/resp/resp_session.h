@@ -1,0 +1,118 @@
+// Shared by the files of the Redis gateway: the gateway, one client's session, one request, and the command table.
+#pragma once
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/gateways/gateways.h"
+#include "labs/gateways/many_keys.h"
+#include "labs/gateways/resp/resp_channels.h"
+#include "labs/gateways/resp/resp_slots.h"
+#include "labs/gateways/resp/resp_store.h"
+#include "labs/gateways/resp/resp_streams.h"
+#include "labs/gateways/resp/resp_transaction.h"
+#include "labs/gateways/resp/resp_words.h"
+
+namespace gateways {
+
+// Has one port, like most gateways, or one per shard node if the world is sharded by slot.
+class RespGateway final : public Gateway {
+ public:
+  RespGateway(const House& of, std::uint16_t port, const Limits& limits);
+
+  std::vector<std::uint16_t> ports() const override;
+  std::size_t clients() const override;
+  std::uint64_t cut_off() const override;
+
+  bool cluster() const { return slots.has_value(); }
+  std::uint16_t port(core::NodeId node) const;
+  bool up(core::NodeId node) const { return house.world.node(node) != nullptr; }
+  std::uint64_t came() const;  // Connections so far.
+  std::size_t memory() const;  // Bytes used by all clients.
+
+  RespStore store;
+  ManyKeys many_keys;
+  std::optional<RespSlots> slots;      // Of a cluster.
+  std::optional<RespStreams> streams;  // If its node is connected to a log,
+  std::optional<TopicAccess> topics;   // or to a topic broker.
+  Limits limits;
+  std::chrono::steady_clock::time_point opened = std::chrono::steady_clock::now();
+  std::uint64_t commands = 0;
+  std::uint64_t refused = 0;      // Clients that sent HTTP or garbage,
+  std::uint64_t moved = 0;        // and keys requested at the wrong node's port.
+  std::uint64_t last_client = 0;  // Clients are numbered from 1.
+
+ private:
+  struct Port {
+    core::NodeId node{};  // kNobody if this is the only port.
+    std::unique_ptr<Connections> connections;
+  };
+  std::vector<Port> ports_;  // Declared last, so destroyed first.
+};
+
+struct RespCall;
+struct RespCommand {
+  const char* name;               // "get"; for a subcommand, "config|get".
+  int arity;                      // Word count including the name; -3: three or more. As in Redis' COMMAND.
+  void (*run)(const RespCall&);   // Null: only a container for subcommands.
+  const char* flags;              // "readonly fast"
+  int first_key, last_key, step;  // Which words are keys; 0: none; -1: to the last word.
+  const char* group;              // "string"
+  const char* summary;
+};
+const std::vector<RespCommand>& resp_commands();
+const RespCommand* find_resp_command(std::string_view name);  // Null if not found.
+std::string resp_lower(std::string_view word);
+std::string resp_arity_error(std::string_view command);
+
+class RespSession final : public Conversation {
+ public:
+  // `node`: the node whose port the client connected to.
+  RespSession(RespGateway& gateway, core::NodeId node, std::shared_ptr<Line> line);
+
+  std::size_t take(std::string_view bytes) override;
+
+  void hang_up() { line_->hang_up(); }
+  const std::shared_ptr<Line>& line() const { return line_; }
+
+  RespGateway& gateway;
+  const core::NodeId node;
+  const std::uint64_t id;
+  std::string name;  // CLIENT SETNAME.
+  int protocol = 2;  // HELLO.
+  ClusterClient::Source requests;
+  RespTransaction transaction;
+  RespChannels channels;
+
+ private:
+  void answer(std::vector<std::string> words, std::size_t bytes);
+  std::size_t stored_bytes(const RespCommand& command, const std::vector<std::string>& words) const;
+  void reject(std::string error);
+  void refuse(const std::string& why);
+  // Why streams or channels rule out this command, or an empty string.
+  std::string messaging_error(const RespCommand& command, std::size_t bytes) const;
+  // Why these keys cannot be served at this port, or an empty string.
+  std::string elsewhere(const RespCommand& command, const std::vector<std::string>& words);
+
+  std::shared_ptr<Line> line_;
+  RespReader reader_;
+};
+
+// One request. Apart from the reply, its members are valid only while the request is being started.
+struct RespCall {
+  RespSession& session;
+  const RespCommand& command;
+  std::vector<std::string>& words;
+  std::size_t bytes;  // Memory that it holds while it is open.
+  Reply answer;
+
+  RespGateway& gateway() const { return session.gateway; }
+  RespStore& store() const { return session.gateway.store; }
+  ClusterClient::Turn turn() const { return session.gateway.asker.turn(session.requests); }
+};
+
+}  // namespace gateways

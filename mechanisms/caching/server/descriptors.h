@@ -1,0 +1,17 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kCache{
+    .name = "cache",
+    .title = "Cache",
+    .summary = "A cache: next to a store, in front of it, or at the edge in front of services.",
+    .products = "Redis, memcached",
+    .purpose = core::Purpose::data,
+    .common = true,
+    .guarantees = {"No value is served as fresh past its time to live", "A value fetched before a change is not kept after it"},
+};
+
+}  // namespace descriptors

@@ -1,0 +1,20 @@
+// A client's operation on a key-value store, regardless of the replication protocol. perform.h applies it to the data.
+#pragma once
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "mechanisms/core/operation.h"
+
+namespace clients {
+
+// An operation and its arguments.
+struct KvOperation {
+  core::Function function{};  // One for which core::is_store_function() holds.
+  std::string key, value;
+  std::string expected;                                     // For a cas.
+  std::vector<std::pair<std::string, std::string>> also{};  // Additional puts applied atomically with this one.
+  friend bool operator==(const KvOperation&, const KvOperation&) = default;
+};
+
+}  // namespace clients

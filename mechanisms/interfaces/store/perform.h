@@ -1,0 +1,85 @@
+// Applies an operation to a store's keys and values. Shared by all replication protocols.
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "mechanisms/interfaces/store/kv_operation.h"
+#include "mechanisms/interfaces/store/transaction.h"
+
+namespace clients {
+
+// The sum of two counters; nullopt if either is not an integer, or on overflow.
+std::optional<std::string> sum(std::string_view counter, std::string_view more);
+// Adds a word to a set. Words are sorted, so that equal sets are equal strings.
+std::string with_word(std::string_view set, const std::string& word);
+
+// A write in a form short enough for a log entry in a diagram, such as `k3=7`.
+std::string in_short(core::Function function, std::string_view key, std::string_view value);
+
+// Keys and values in a map, for perform().
+struct MapData {
+  std::map<std::string, std::string>& all;
+  const std::string* find(const std::string& key) const {
+    const auto it = all.find(key);
+    return it == all.end() ? nullptr : &it->second;
+  }
+  void put(const std::string& key, std::string value) { all.insert_or_assign(key, std::move(value)); }
+  void erase(const std::string& key) { all.erase(key); }
+};
+
+// Applies a command to `data`, which has MapData's interface. A `Result` has a status (ok, absent or mismatch here) and a value.
+template <class Result, class Data, class Command>
+Result perform(Data& data, const Command& command) {
+  using Status = decltype(Result::status);
+  const std::string* const there = data.find(command.key);
+  switch (command.function) {
+    case core::Function::get:
+      return {Status::ok, there != nullptr ? std::optional(*there) : std::nullopt};
+    case core::Function::put:
+      data.put(command.key, command.value);
+      return {Status::ok, {}};
+    case core::Function::append:
+      data.put(command.key, (there != nullptr ? *there : "") + command.value);
+      return {Status::ok, {}};
+    case core::Function::cas:
+      if (there == nullptr) return {Status::absent, {}};
+      if (*there != command.expected) return {Status::mismatch, {}};
+      data.put(command.key, command.value);
+      return {Status::ok, {}};
+    case core::Function::del:
+      if (there == nullptr) return {Status::absent, {}};
+      data.erase(command.key);
+      return {Status::ok, {}};
+    case core::Function::create:
+      if (there != nullptr) return {Status::mismatch, {}};
+      data.put(command.key, command.value);
+      return {Status::ok, {}};
+    case core::Function::add: {
+      const auto all = sum(there != nullptr ? *there : "0", command.value);
+      if (!all) return {Status::mismatch, {}};
+      data.put(command.key, *all);
+      return {Status::ok, all};
+    }
+    case core::Function::insert:
+      data.put(command.key, with_word(there != nullptr ? *there : "", command.value));
+      return {Status::ok, {}};
+    case core::Function::txn: {
+      auto all = read_accesses(command.value);
+      for (const Access& one : all) {
+        const std::string* const found = data.find(one.key);
+        if (one.expected && *one.expected != (found != nullptr ? *found : "")) return {Status::mismatch, {}};
+      }
+      for (Access& one : all) {
+        if (one.writes) data.put(one.key, *one.value);
+        else if (const std::string* found = data.find(one.key)) one.value = *found;
+      }
+      return {Status::ok, in_edn(all)};
+    }
+    default:  // Not a store's function; only a corrupt or forged message has one.
+      return {Status::mismatch, {}};
+  }
+}
+
+}  // namespace clients

@@ -1,0 +1,19 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kRanges{
+    .name = "ranges",
+    .title = "Store with many ranges",
+    .summary = "A store whose key ranges each have their own Raft or Multi-Paxos group, and split, merge and move.",
+    .products = "TiKV, CockroachDB",
+    .purpose = core::Purpose::data,
+    .nodes = 3,
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost when ranges split, merge or move",
+                   "A crash stops only the ranges that the node led"},
+    .usual_role = "follower",
+};
+
+}  // namespace descriptors

@@ -1,0 +1,116 @@
+#include "mechanisms/partitioning/ranges/range_store.h"
+
+#include <algorithm>
+
+#include "mechanisms/consensus/store/ranges_orders.h"
+
+template class consensus::Ranges<serving::StoreCopy>;
+
+namespace serving {
+
+RangeStore::RangeStore(const core::Roster& roster, const Settings& settings, Durable durable)
+    : StoreFront(settings.front.requests) {
+  ranges_.put(0, Ranges(roster, settings.ranges, settings.front.of_copy(), durable.ranges.take(0)));
+}
+
+void RangeStore::start(Step& step) {
+  queue_.start(step);
+  ranges_.start(step);
+  answer_all(step);
+}
+
+void RangeStore::on_settings(Step& step, const Settings& settings) {
+  queue_.set(step, settings.front.requests);
+  ranges_.act(step, 0, [&](Ranges& all) { all.on_settings(step, settings.ranges, settings.front.of_copy()); });
+}
+
+std::string RangeStore::on_admin_command(Step& step, std::string_view words) {
+  std::string refused;
+  ranges_.act(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+  answer_all(step);
+  return refused;
+}
+
+void RangeStore::answer_all(Step& step) {
+  for (const auto range : ranges_.find(0)->take_touched()) {
+    StoreCopy* const copy = ranges_.find(0)->find(range);
+    if (copy == nullptr) {
+      abandon(step, range);
+      continue;
+    }
+    for (const auto& answer : copy->take_answers()) {
+      const Request* const request = request_of(answer);
+      if (request == nullptr) continue;
+      if (answer.result.status == consensus::Status::elsewhere) finish(step, *copy, answer, owner_of(request->key));
+      else finish(step, *copy, answer, ranges().leader_of(range));
+    }
+  }
+}
+
+partitioning::Table RangeStore::table() const {
+  partitioning::Table now = ranges().directory().table();
+  for (const auto range : ranges().numbers())
+    if (const auto shard = ranges().leader_of(range)) now.absorb(*shard);
+  return now;
+}
+
+const partitioning::Shard& RangeStore::range_of(const std::string& key) const {
+  const auto& known = ranges().directory().table();
+  return *known.find(partitioning::point_of(known.order, key));
+}
+
+partitioning::Shard RangeStore::owner_of(const std::string& key) const {
+  const partitioning::Shard& reported = range_of(key);
+  const auto own = ranges().leader_of(reported.id);
+  return own && own->epoch > reported.epoch ? *own : reported;
+}
+
+// Rejected requests count too, since they are the load that a split should relieve.
+void RangeStore::on_message(Step& step, core::NodeId from, const Request& m) {
+  ranges_.find(0)->count(step, m.key, m.function == Function::get);
+  queue_.take(step, from, m);
+}
+
+// If no leader is known, the preferred leader is as good a guess as any.
+void RangeStore::on_message(Step& step, core::NodeId from, const AskTable&) { step.send(from, table()); }
+
+void RangeStore::on_message(Step& step, core::NodeId from, const Probe& m) {
+  const auto all = ranges().numbers();
+  const bool reachable = std::any_of(all.begin(), all.end(), [&](auto range) { return ranges().leader_of(range).has_value(); });
+  queue_.probe(step, from, m, reachable);
+}
+
+void RangeStore::on_timer(Step& step, core::Timer<QueueAlarm> timer) {
+  if (timer.kind == QueueAlarm::measure) show_leaders();
+  const Request* const request = ready_request(step, timer);
+  if (request == nullptr) return;
+  const consensus::RangeId range = range_of(request->key).id;
+  const StoreCopy* const copy = ranges().find(range);
+  if (copy == nullptr) return redirect(step, timer.key, owner_of(request->key));
+  consensus::Command command = begin(step, timer.key, range, *copy);
+  ranges_.act(step, 0,
+              [&](Ranges& all) { all.act(step, range, [&](StoreCopy& store) { store.ask(step, std::move(command)); }); });
+  answer_all(step);
+}
+
+void RangeStore::show_leaders() {
+  partitioning::Table led = table();
+  for (auto& shard : led.shards)
+    if (ranges().find(shard.id) != nullptr && !ranges().leader_of(shard.id)) shard.owner = core::kNobody;
+  leaders_ = partitioning::owners_of(led);
+}
+
+RangeStore::Insides RangeStore::insides() const {
+  const auto copies = ranges().numbers();
+  Insides shown{copies.size(), ranges().led().size(), 0, queue_.open(), queue_.shown(), leaders_};
+  for (const auto range : copies) shown.keys += ranges().find(range)->store().keys();
+  return shown;
+}
+
+// A node counts as a leader if it leads at least one range.
+core::RoleInfo RangeStore::role_info() const {
+  const auto copies = ranges().numbers();
+  return copies.size() == 1 ? ranges().find(copies[0])->role_info() : ranges().role_info();
+}
+
+}  // namespace serving

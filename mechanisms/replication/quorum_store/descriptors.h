@@ -1,0 +1,19 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kQuorumStore{
+    .name = "quorum-store",
+    .title = "Raft store",
+    .summary = "A store behind a service: every write goes through Raft or Multi-Paxos.",
+    .products = "etcd, Consul",
+    .purpose = core::Purpose::data,
+    .common = true,
+    .nodes = 3,
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .usual_role = "follower",
+};
+
+}  // namespace descriptors

@@ -1,0 +1,257 @@
+// The canvas by mouse: building a system, fixing errors, undoing and running.
+#include "app/window/pages/canvas/canvas.h"
+
+#include <gtest/gtest.h>
+
+#include "app/window/pages/canvas/running.h"
+#include "labs/engine/catalog/labs.h"
+#include "tests/app/window/panels/scene.h"
+#include "tests/app/window/pictures.h"
+#include "tests/app/window/playing.h"
+#include "tests/app/window/tester.h"
+#include "tests/support/program.h"
+
+namespace window {
+namespace {
+
+struct Building {
+  explicit Building(int width = 1600, int height = 1000, float scale = 1)
+      : stage(width, height), tester(stage, [this] {
+          ImGui::SetCursorPos(px(340, 8));
+          ImGui::Dummy({1, 1});
+          if (!canvas.is_open()) return;
+          canvas.draw_head(commands);
+          ImGui::SetCursorPos({0, px(44)});
+          ImGui::BeginChild("place", {0, 0}, false, ImGuiWindowFlags_NoScrollbar);
+          const auto view = playing != nullptr ? std::optional(playing->view()) : std::nullopt;
+          canvas.draw(labs, view ? &*view : nullptr, commands);
+          ImGui::EndChild();
+        }) {
+    stage.scale = scale;
+    canvas.save = [this](const std::string& text, const Saved&) {
+      saved.push_back(text);
+      return std::string("/tmp/system.md");
+    };
+    canvas.kept = KeptDrafts(folder / "drafts");
+    canvas.open();
+    tester.frame(2);
+  }
+  ImVec2 on_sheet(float across, float down) {
+    const Probe* const sheet = stage.find("sheet");
+    return {sheet->least.x + (sheet->greatest.x - sheet->least.x) * across,
+            sheet->least.y + (sheet->greatest.y - sheet->least.y) * down};
+  }
+  void put(const std::string& kind, float across, float down) {
+    tester.drag({tester.centre("part:" + kind), on_sheet(across, down)});
+  }
+  void pull(const std::string& from, const std::string& to) {
+    tester.drag({tester.centre("out:" + from), tester.centre("box:" + to)});
+  }
+  std::size_t nodes() const {
+    std::size_t count = 0;
+    for (const auto& group : canvas.draft.system.groups) count += group.count;
+    return count;
+  }
+  std::vector<guide::Lab> labs{catalog::load_lab("cascade-and-recovery")};
+  const Playing* playing = nullptr;  // The run behind the canvas.
+  program::Folder folder;
+  std::vector<std::string> saved;
+  ActionQueue commands;
+  SystemCanvas canvas;
+  Stage stage;
+  Tester tester;
+};
+
+TEST(Canvas, ASystemOfSixNodesIsBuiltAndRunByMouseAlone) {
+  Building b;
+  b.tester.click("template:Empty");
+  ASSERT_TRUE(b.canvas.draft.system.groups.empty());
+  b.put("users", 0.15f, 0.3f), b.put("service", 0.45f, 0.3f), b.put("quorum-store", 0.8f, 0.3f);
+  ASSERT_EQ(b.nodes(), 6u) << b.tester.all();
+  b.pull("users", "service"), b.pull("service", "quorum-store");
+  EXPECT_TRUE(b.tester.sees("line:users>service") && b.tester.sees("line:service>quorum-store"));
+  save_picture(b.stage, "canvas-six");
+  b.tester.click("button:Run");
+  EXPECT_TRUE(b.saved.empty());
+  EXPECT_FALSE(b.canvas.is_open());
+  const auto lab = guide::read_lab("x", program::text_of(wanted<OpenLab>(b.commands).at(0).lab), catalog::all_kinds());
+  EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"quorum-store"});
+}
+
+TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
+  Building b;
+  b.tester.click("template:Empty");
+  b.put("users", 0.2f, 0.3f), b.put("raft", 0.7f, 0.3f);
+  b.pull("users", "raft");
+  EXPECT_TRUE(b.tester.sees("text:These two cannot talk to each other")) << b.tester.all();
+  save_picture(b.stage, "canvas-refused");
+  b.tester.click("button:Run");
+  EXPECT_TRUE(wanted<OpenLab>(b.commands).empty()) << "it cannot run";
+  b.tester.click("button:Add Key-value clients");
+  EXPECT_TRUE(b.tester.sees("line:kv-client>raft") && !b.tester.sees("line:users>raft")) << b.tester.all();
+  b.tester.click("button:Run");
+  EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);
+}
+
+TEST(Canvas, ABoxWithoutALineSaysSoAndOneClickConnectsIt) {
+  Building b;
+  b.tester.click("template:Empty");
+  b.put("users", 0.2f, 0.3f);
+  b.tester.frame(2);
+  EXPECT_TRUE(b.tester.sees("text:users is not connected")) << b.tester.all();
+  EXPECT_EQ(b.tester.clipped(), "");
+  save_picture(b.stage, "canvas-unconnected");
+  b.tester.click("button:Add Service");
+  EXPECT_TRUE(b.tester.sees("line:users>service")) << b.tester.all();
+  EXPECT_FALSE(b.tester.sees("text:users is not connected"));
+}
+
+TEST(Canvas, ADanglingConnectionSuggestsTargets) {
+  Building b;
+  b.tester.click("template:Empty");
+  b.put("users", 0.2f, 0.3f);
+  b.tester.drag({b.tester.centre("out:users"), b.on_sheet(0.6f, 0.3f)});
+  b.tester.frame(2);
+  EXPECT_FALSE(b.tester.sees("menu:Raft cluster")) << "users do not speak with it";
+  b.tester.click("menu:Service");
+  EXPECT_TRUE(b.tester.sees("line:users>service")) << b.tester.all();
+}
+
+TEST(Canvas, BoxesAndLinesAreMovedRemovedAndRestored) {
+  Building b;
+  const auto text = [&] { return lab_text(b.canvas.draft); };
+  const std::string first = text();
+  const Spot spot = b.canvas.draft.spots[0];
+  const ImVec2 at = b.tester.centre("box:users");
+  b.tester.drag({at, {at.x, at.y + 60}});
+  EXPECT_GT(b.canvas.draft.spots[0].y, spot.y + 20);
+  b.tester.click("button:Undo");
+  EXPECT_EQ(b.canvas.draft.spots[0], spot) << "a drag is one change";
+  b.tester.click("line:users>balancer");
+  b.tester.key({kDelete});
+  EXPECT_FALSE(b.tester.sees("line:users>balancer"));
+  b.tester.key({kCtrl, kZ});
+  EXPECT_EQ(text(), first);
+  b.tester.click("box:cache", 1);
+  b.tester.frame(2);
+  b.tester.click("menu:Remove");
+  EXPECT_FALSE(b.tester.sees("box:cache"));
+  b.tester.click("button:Undo");
+  EXPECT_EQ(text(), first);
+  b.tester.click("button:Redo");
+  EXPECT_FALSE(b.tester.sees("box:cache"));
+  b.tester.click("template:Raft cluster");
+  b.tester.key({kCtrl, kZ});
+  EXPECT_TRUE(b.tester.sees("box:balancer")) << "a template takes nothing away for good";
+}
+
+TEST(Canvas, TheSelectedBoxIsConfiguredOnTheRight) {
+  Building b;
+  b.tester.click("box:shop");
+  EXPECT_TRUE(b.tester.sees("text:Every request is answered exactly once")) << b.tester.all();
+  save_picture(b.stage, "canvas-chosen");
+  b.tester.click("button:Lab: A bad afternoon");
+  EXPECT_EQ(wanted<OpenLab>(b.commands).at(0).lab, "cascade-and-recovery");
+  std::string more;
+  for (const auto& probe : b.stage.probes())
+    if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:")) more = probe.name;
+  b.tester.click(more);
+  b.tester.click("switch:drop late");
+  EXPECT_NE(lab_text(b.canvas.draft).find("drop_late"), std::string::npos) << b.tester.all();
+  b.tester.click("switch:drop late");
+  EXPECT_EQ(lab_text(b.canvas.draft).find("drop_late"), std::string::npos) << "as by default: not written down";
+}
+
+TEST(Canvas, MeasurementsAreShownBesideTheEstimate) {
+  Playing playing("cache-stampede");
+  Building b;
+  playing.run_to(3s);
+  // The store has four workers, and each request takes 20 ms.
+  const catalog::Capacity measured = measure_capacity(playing.view(), playing.view().lab.system);
+  EXPECT_NEAR(measured.groups[0].capacity, 200, 20);
+  EXPECT_NEAR(measured.groups[2].offered, 200, 30);
+  b.playing = &playing;
+  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  b.tester.frame(2);
+  EXPECT_NE(b.tester.all().find(". Measured: "), std::string::npos) << b.tester.all();
+  save_picture(b.stage, "canvas-measured");
+}
+
+TEST(Canvas, TheMeasuredLimitIsWhereTheSystemSaturates) {
+  Playing playing(lab_session("cache-stampede", {"users.rate=1", "writer.rate=100"}));
+  playing.run_to(5s);
+  const catalog::Capacity measured = measure_capacity(playing.view(), playing.view().lab.system);
+  EXPECT_EQ(measured.first, 0u);
+  EXPECT_NEAR(measured.holds, 200, 20);
+}
+
+TEST(Canvas, ASettingThatIsChangedReachesTheLiveRun) {
+  Playing playing("cache-stampede");
+  Building b;
+  playing.run_to(500ms);
+  b.playing = &playing;
+  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  b.tester.frame(2);
+  b.tester.click("box:store");
+  if (!b.tester.sees("switch:drop late"))
+    for (const auto& probe : std::vector(b.stage.probes()))
+      if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:")) b.tester.click(probe.name);
+  b.tester.click("switch:drop late");
+  b.tester.frame(2);
+  for (const Give& give : wanted<Give>(b.commands)) playing.want(give);
+  playing.rest();
+  playing.run_to(600ms);
+  EXPECT_EQ(find_value(system_of(playing.view()).groups[0].settings, "drop_late"), nullptr) << "back to the default, which is on";
+  EXPECT_NE(find_value(playing.view().lab.system.groups[0].settings, "drop_late"), nullptr);
+}
+
+TEST(Canvas, AChangedSystemTakesOverTheRunWithItsCommandsAtTheirTimes) {
+  Playing playing("cache-stampede");
+  Building b;
+  playing.run_to(300ms);
+  playing.want(Give{"set users.rate=50"});
+  playing.rest();
+  playing.run_to(600ms);
+  const std::size_t nodes = playing.view().run.header().nodes.size();
+  b.playing = &playing;
+  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  const std::size_t added = copy_group(b.canvas.draft, 2);
+  const std::string name = b.canvas.draft.system.groups[added].name;
+  b.tester.frame(2);
+  save_picture(b.stage, "canvas-apply");
+  b.tester.click("button:Apply");
+  playing.want(wanted<ReplaceSystem>(b.commands).at(0));
+  playing.rest();
+  const View view = playing.view();
+  EXPECT_EQ(view.run.header().nodes.size(), nodes + 1);
+  EXPECT_EQ(view.run.header().nodes.back().group, name);
+  EXPECT_EQ(view.at, core::kStart + 600ms);
+  EXPECT_EQ(session::script_of(session::commands_of(view.run)), "at 300ms set users.rate=50\n");
+  EXPECT_EQ(*find_value(view.lab.system.groups[2].settings, "rate"), "200") << "until the command changes it";
+  EXPECT_EQ(*find_value(system_of(view).groups[2].settings, "rate"), "50");
+}
+
+TEST(Canvas, AnUnwritableFileIsReportedAndNothingIsOpened) {
+  Building b;
+  b.canvas.save = [](const std::string&, const Saved&) -> std::string { throw std::runtime_error("the disk is full"); };
+  b.canvas.kept = KeptDrafts("/proc/none");
+  b.tester.click("button:Save as lab");
+  b.tester.click("button:Run");
+  ASSERT_EQ(wanted<Say>(b.commands).size(), 2u);
+  EXPECT_NE(wanted<Say>(b.commands)[0].text.find("the disk is full"), std::string::npos);
+  EXPECT_TRUE(wanted<OpenLab>(b.commands).empty());
+}
+
+TEST(Canvas, NothingIsClippedAtAnySizeAndScale) {
+  const std::tuple<int, int, float> sizes[] = {{1600, 1000, 1.0f}, {1280, 800, 1.0f}, {1600, 1000, 2.0f}, {2560, 1440, 2.0f}};
+  for (const auto& [width, height, scale] : sizes) {
+    Building b(width, height, scale);
+    const std::string name = std::to_string(width) + "x" + std::to_string(height) + " at " + std::to_string(scale);
+    EXPECT_EQ(b.tester.clipped(), "") << name;
+    b.tester.click("box:shop");
+    EXPECT_EQ(b.tester.clipped(), "") << name;
+  }
+}
+
+}  // namespace
+}  // namespace window

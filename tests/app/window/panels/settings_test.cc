@@ -1,0 +1,307 @@
+#include "app/window/panels/settings/settings.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <limits>
+
+#include "labs/engine/catalog/kinds.h"
+#include "tests/app/window/panels/scene.h"
+#include "tests/app/window/tester.h"
+
+namespace window {
+namespace {
+
+using core::SettingInfo;
+using std::chrono::milliseconds;
+
+const std::string kManySettings = R"(# Settings
+
+```system
+[link]
+delay = "4ms"
+
+[[group]]
+name = "servers"
+kind = "raft"
+count = 3
+settings = { heartbeat = "70ms" }
+
+[[group]]
+name = "clients"
+kind = "kv-client"
+to = ["servers"]
+settings = { rate = 120 }
+```
+)";
+
+const SettingInfo& info_of(const std::string& kind, const std::string& name) {
+  for (const auto& info : catalog::find_kind(kind)->settings)
+    if (info.name == name) return info;
+  throw std::runtime_error(name);
+}
+
+struct Sliding {
+  explicit Sliding(int width = 420, int height = 2600, float scale = 1)
+      : stage(width, height), tester(stage, [this] {
+          ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(20, 16));
+          ImGui::BeginChild("panel", {0, 0}, false, ImGuiWindowFlags_AlwaysUseWindowPadding);
+          ImGui::PopStyleVar();
+          settings.draw(scene.view(), scene.selection, scene.commands);
+          ImGui::EndChild();
+        }) {
+    stage.scale = scale;
+    tester.frame();
+  }
+  std::vector<std::string> given() const {
+    std::vector<std::string> all;
+    for (const auto& one : wanted<Give>(scene.commands)) all.push_back(one.command);
+    return all;
+  }
+  Scene scene{kManySettings};
+  Settings settings;
+  Stage stage;
+  Tester tester;
+};
+
+TEST(Settings, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
+  Sliding s;
+  s.tester.click("value:nodes");
+  s.tester.frame(2);
+  EXPECT_NE(s.tester.all().find("Restarts the run"), std::string::npos) << s.tester.all();
+  s.tester.key({kCtrl, kA});
+  s.tester.type("7");
+  s.tester.key({kEnter});
+  const auto counts = wanted<SetNodeCount>(s.scene.commands);
+  ASSERT_EQ(counts.size(), 1u);
+  EXPECT_EQ(counts[0].group, "servers");
+  EXPECT_EQ(counts[0].count, 7u);
+  s.scene.status.attempt.emplace();
+  s.tester.frame();
+  EXPECT_FALSE(s.tester.sees("value:nodes")) << "a challenge fixes its system";
+}
+
+TEST(Settings, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
+  for (const auto* kind : catalog::kinds())
+    for (const auto& info : kind->settings) {
+      if (info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
+          info.type != SettingInfo::Type::real)
+        continue;
+      const Along a = along(info);
+      const double value = number_of(info, info.initial);
+      const double back = a.value_at(a.part_of(value));
+      EXPECT_NEAR(back, value, std::max(1e-6, value * 1e-6)) << kind->name << " " << info.name;
+    }
+  EXPECT_TRUE(along(info_of("raft", "heartbeat")).logarithmic);
+  EXPECT_FALSE(along(info_of("raft", "lease_drift_bound")).logarithmic);
+}
+
+TEST(Settings, EverySliderPositionIsAValidValue) {
+  for (const auto* kind : catalog::kinds())
+    for (const auto& info : kind->settings) {
+      const bool span = info.type == SettingInfo::Type::span;
+      if (!span && info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
+          info.type != SettingInfo::Type::real)
+        continue;
+      const Along a = along(info);
+      for (int i = 0; i <= 100; ++i) {
+        const double value = a.value_at(i / 100.0);
+        const std::string text = span ? span_text(info, value, a.value_at(1)) : text_of(info, value);
+        EXPECT_EQ(kind->check_setting(info.name, text), "") << info.name << " at " << i;
+      }
+    }
+}
+
+TEST(Settings, ANumberThatNoTypeHoldsIsStillAValue) {
+  for (const char* name : {"election_timeout", "heartbeat", "max_batch_bytes"})
+    for (const double number : {1e300, -1e300, std::nan(""), std::numeric_limits<double>::infinity()}) {
+      const auto& info = info_of("raft", name);
+      core::Duration time{};
+      std::uint64_t count = 0;
+      const std::string text = text_of(info, number);
+      EXPECT_TRUE(core::parse(text, time) || core::parse(text, count)) << name << " " << text;
+      EXPECT_FALSE(shown_value(info, "1e300").empty());
+    }
+}
+
+TEST(Settings, SaysValuesWithTheirUnits) {
+  EXPECT_EQ(shown_value(info_of("raft", "election_timeout"), "150ms..300ms"), "150\u2013300 ms");
+  EXPECT_EQ(shown_value(info_of("raft", "election_timeout"), "500ms..2s"), "500 ms\u20132 s");
+  EXPECT_EQ(shown_value(info_of("raft", "max_batch_bytes"), "65536"), "64 KiB");
+  EXPECT_EQ(shown_value(info_of("raft", "snapshot_after"), "10000"), "10 k entries");
+  EXPECT_EQ(shown_value(info_of("kv-client", "reads"), "0.2"), "20 %");
+}
+
+TEST(Settings, CurrentValuesIncludeChangesUpToTheMoment) {
+  Scene scene(kManySettings);
+  for (const core::NodeId node : {1u, 2u, 3u}) scene.setting(milliseconds(100), node, "heartbeat", "20ms");
+  scene.setting(milliseconds(200), 2, "heartbeat", "30ms");
+  scene.setting(milliseconds(300), 2, "flaw.forget_vote", "on");
+  scene.setting(milliseconds(400), 4, "rate", "300");
+  scene.setting(milliseconds(500), 4, "active", "off");
+  SettingsTracker fold;
+  const auto value = [&](milliseconds at, core::NodeId node, const char* name) {
+    scene.at = core::kStart + at;
+    return fold.at(scene.view())[node - 1].find(name)->second;
+  };
+  EXPECT_EQ(value(milliseconds(50), 1, "heartbeat"), "70ms");
+  EXPECT_EQ(value(milliseconds(150), 1, "heartbeat"), "20ms");
+  EXPECT_EQ(value(milliseconds(250), 1, "heartbeat"), "20ms");
+  EXPECT_EQ(value(milliseconds(250), 2, "heartbeat"), "30ms");
+  EXPECT_EQ(value(milliseconds(250), 2, "flaw.forget_vote"), "false");
+  EXPECT_EQ(value(milliseconds(350), 2, "flaw.forget_vote"), "true");
+  EXPECT_EQ(value(milliseconds(450), 4, "rate"), "300");
+  EXPECT_EQ(value(milliseconds(550), 4, "active"), "false");
+  EXPECT_EQ(value(milliseconds(50), 4, "rate"), "120");  // Back again.
+}
+
+TEST(Settings, InvalidChangesDoNotCauseAFailure) {
+  Scene scene(kManySettings);
+  scene.setting(milliseconds(100), 1, "", "");
+  scene.setting(milliseconds(200), 9, "heartbeat", "20ms");
+  scene.setting(milliseconds(300), 1, "heartbeat", "\xff\xfe");
+  SettingsTracker fold;
+  EXPECT_EQ(fold.at(scene.view())[0].find("heartbeat")->second, "70ms");
+}
+
+TEST(Settings, ADragIsOneCommandAndIsGivenOnRelease) {
+  Sliding s;
+  const ImVec2 knob = s.tester.centre("slider:heartbeat");
+  s.tester.drag({knob, {knob.x + 60, knob.y}});
+  ASSERT_EQ(s.given().size(), 1u) << s.tester.all();
+  EXPECT_EQ(s.given()[0].substr(0, 22), "set servers heartbeat=");
+  EXPECT_NE(s.given()[0], "set servers heartbeat=70ms");
+}
+
+TEST(Settings, AClickThatMovesNothingGivesNothing) {
+  Sliding s;
+  s.tester.click("slider:heartbeat");
+  EXPECT_TRUE(s.given().empty()) << s.given()[0];
+}
+
+TEST(Settings, MovingOneEndOfARangeKeepsTheOther) {
+  Sliding s;
+  const ImVec2 low = s.tester.centre("low:election timeout"), high = s.tester.centre("high:election timeout");
+  EXPECT_LT(low.x, high.x);
+  s.tester.drag({high, {high.x + 40, high.y}});
+  ASSERT_EQ(s.given().size(), 1u);
+  EXPECT_EQ(s.given()[0].substr(0, 36), "set servers election_timeout=150ms..");
+  s.tester.drag({low, {low.x - 30, low.y}});
+  ASSERT_EQ(s.given().size(), 2u);
+  EXPECT_TRUE(s.given()[1].ends_with("..300ms")) << s.given()[1];
+}
+
+TEST(Settings, SwitchesAndResetsAreCommands) {
+  Sliding s;
+  for (const core::NodeId node : {1u, 2u, 3u}) s.scene.setting(milliseconds(10), node, "heartbeat", "20ms");
+  s.tester.frame();
+  s.tester.click("switch:pre vote");
+  s.tester.click("reset:heartbeat");
+  ASSERT_EQ(s.given().size(), 2u);
+  EXPECT_EQ(s.given()[0], "set servers pre_vote=off");
+  EXPECT_EQ(s.given()[1], "set servers heartbeat=70ms") << "as the lab has it";
+}
+
+TEST(Settings, AValueCanBeTypedAndAnInvalidOneIsNotApplied) {
+  Sliding s;
+  const auto type = [&](const std::string& words) {
+    s.tester.click("value:heartbeat");
+    s.tester.frame(2);
+    s.tester.key({kCtrl, kA});
+    s.tester.type(words);
+    s.tester.key({kEnter});
+  };
+  type("33ms");
+  ASSERT_EQ(s.given().size(), 1u) << s.tester.all();
+  EXPECT_EQ(s.given()[0], "set servers heartbeat=33ms");
+  type("a while");
+  EXPECT_EQ(s.given().size(), 1u);
+}
+
+TEST(Settings, OnlyValuesThatDifferFromTheLabAreMarked) {
+  Sliding s;
+  EXPECT_FALSE(s.tester.sees("reset:heartbeat"));
+  s.scene.setting(milliseconds(10), 1, "heartbeat", "20ms");
+  s.tester.frame();
+  EXPECT_TRUE(s.tester.sees("reset:heartbeat"));
+  EXPECT_FALSE(s.tester.sees("reset:election timeout"));
+}
+
+TEST(Settings, ASettingCanApplyToThePickedNodeOnly) {
+  Sliding s;
+  s.scene.selection.node = 2;
+  s.tester.frame();
+  s.tester.click("switch:pre vote");
+  ASSERT_EQ(s.given().size(), 1u);
+  EXPECT_EQ(s.given()[0], "set servers pre_vote=off") << "a node that was picked for a crash is not meant";
+  s.tester.click("choice:only S2");
+  s.tester.click("switch:pre vote");
+  EXPECT_EQ(s.given().back(), "set S2 pre_vote=off");
+}
+
+TEST(Settings, ShowsWhenNodesDiffer) {
+  Sliding s;
+  s.scene.setting(milliseconds(10), 2, "heartbeat", "30ms");
+  s.tester.frame();
+  EXPECT_TRUE(s.tester.sees("text:differs")) << s.tester.all();
+}
+
+TEST(Settings, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
+  Sliding s;
+  EXPECT_FALSE(s.tester.sees("switch:commit old term"));
+  s.tester.click("fold:known bugs to switch on");
+  s.tester.click("switch:commit old term");
+  ASSERT_EQ(s.given().size(), 1u);
+  EXPECT_EQ(s.given()[0], "set servers flaw.commit_old_term=on");
+}
+
+TEST(Settings, SearchingFindsByNameAndByHelp) {
+  Sliding s;
+  s.tester.click("field:search settings");
+  s.tester.type("snapshot");
+  EXPECT_TRUE(s.tester.sees("slider:snapshot after")) << s.tester.all();
+  EXPECT_TRUE(s.tester.sees("slider:snapshot chunk"));
+  EXPECT_FALSE(s.tester.sees("slider:heartbeat"));
+}
+
+TEST(Settings, LinksAndLoadAreCommandsForAll) {
+  Sliding s;
+  EXPECT_TRUE(s.tester.sees("text:120 /s")) << s.tester.all();
+  const ImVec2 knob = s.tester.centre("slider:added delay");
+  s.tester.drag({knob, {knob.x + 120, knob.y}});
+  const ImVec2 load = s.tester.centre("slider:load");
+  s.tester.drag({load, {load.x - 300, load.y}});
+  ASSERT_EQ(s.given().size(), 2u);
+  EXPECT_EQ(s.given()[0].substr(0, 10), "delay all ");
+  EXPECT_NO_THROW(world::parse_command(s.given()[0]));
+  EXPECT_EQ(s.given()[1], "load off");
+}
+
+TEST(Settings, ADelayMayBeADistributionThatIsTyped) {
+  Sliding s;
+  s.tester.click("value:added delay");
+  s.tester.frame(2);
+  s.tester.key({kCtrl, kA});
+  s.tester.type("pareto(1ms,2.5)");
+  s.tester.key({kEnter});
+  EXPECT_EQ(s.given(), std::vector<std::string>{"delay all pareto(1ms,2.5)"});
+}
+
+TEST(Settings, SwitchingWorldsNeedsConfirmation) {
+  Sliding s;
+  s.tester.click("choice:loopback");
+  EXPECT_TRUE(wanted<Reopen>(s.scene.commands).empty());
+  s.tester.click("button:Restart in this world");
+  ASSERT_EQ(wanted<Reopen>(s.scene.commands).size(), 1u);
+  EXPECT_TRUE(wanted<Reopen>(s.scene.commands)[0].loopback);
+}
+
+TEST(Settings, OnlyLongNamesAreClippedInANarrowPanel) {
+  for (const float scale : {1.0f, 2.0f}) {
+    Sliding s(static_cast<int>(260 * scale), static_cast<int>(2600 * scale), scale);
+    EXPECT_EQ(s.tester.clipped(), "");
+  }
+}
+
+}  // namespace
+}  // namespace window

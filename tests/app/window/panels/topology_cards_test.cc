@@ -1,0 +1,85 @@
+// Nodes that serve requests: the stage shows a newcomer what is wrong, and where.
+#include "app/window/panels/topology/topology.h"
+#include "tests/app/window/panels/scene.h"
+#include "tests/app/window/playing.h"
+#include "tests/app/window/tester.h"
+
+namespace window {
+namespace {
+
+struct TopologyCards : testing::Test {
+  Playing playing{"cascade-and-recovery"};
+  Stage stage{960, 680};
+  Topology panel;
+  Selection selection;
+  ActionQueue commands;
+  Tester tester{stage, [this] { panel.draw(playing.view(), selection, commands); }};
+
+  void after(std::initializer_list<const char*> given, core::Duration end) {
+    playing.run_to(2s);
+    for (const char* command : given) playing.want(Give{command});
+    playing.run_to(end);
+    tester.frame(2);
+  }
+  const DrawnNode& node(const std::string& name) const {
+    for (const auto& one : panel.drawing().nodes)
+      if (one.name.starts_with(name)) return one;
+    throw std::out_of_range(name);
+  }
+  const DrawnFlow& flow(const std::string& from, const std::string& to) const {
+    const auto nodes = playing.view().run.header().nodes;
+    const auto id = [&](const std::string& name) {
+      return std::find_if(nodes.begin(), nodes.end(), [&](const auto& info) { return info.name == name; })->id;
+    };
+    for (const auto& one : panel.drawing().flows)
+      if (one.both && one.from == id(from) && one.to == id(to)) return one;
+    throw std::out_of_range(from + " > " + to);
+  }
+};
+
+TEST_F(TopologyCards, NothingIsRedInAHealthySystem) {
+  after({}, 4s);
+  for (const auto& one : panel.drawing().nodes) {
+    EXPECT_TRUE(one.card) << one.name;
+    EXPECT_EQ(one.trouble, "") << one.name;
+  }
+  EXPECT_TRUE(panel.drawing().switches.empty());
+  EXPECT_GT(flow("U1", "P1").rate, 50);
+  EXPECT_EQ(flow("U1", "P1").lost, 0);
+  ASSERT_TRUE(node("S1").workers);
+  EXPECT_EQ(node("S1").workers->count, 16u);
+}
+
+TEST_F(TopologyCards, AnOverloadAndItsEffectsAreVisible) {
+  after({"set users.rate=300", "crash C1"}, 7s);
+  EXPECT_NE(node("U1").trouble.find("/s fail"), std::string::npos) << node("U1").trouble;
+  EXPECT_NE(node("S1").trouble.find("cache timeouts"), std::string::npos) << node("S1").trouble;
+  EXPECT_EQ(node("C1").look, DrawnNode::Look::down);
+  EXPECT_GT(flow("S1", "C1").lost, 0.9 * flow("S1", "C1").rate) << "nobody answers";
+  EXPECT_GT(flow("U1", "P1").again, 0);
+  ASSERT_FALSE(panel.drawing().switches.empty());
+  EXPECT_TRUE(tester.sees("legend:requests"));
+  EXPECT_TRUE(tester.sees("legend:failed"));
+}
+
+struct CardsOfAGroup : testing::TestWithParam<int> {};
+INSTANTIATE_TEST_SUITE_P(Sizes, CardsOfAGroup, testing::Values(2, 6, 20));
+
+TEST_P(CardsOfAGroup, CardsDoNotOverlap) {
+  Playing playing(lab_session("cascade-and-recovery", {"services.count=" + std::to_string(GetParam())}));
+  playing.run_to(1s);
+  Stage stage(700, 420);
+  Topology panel;
+  Selection selection;
+  ActionQueue commands;
+  Tester(stage, [&] { panel.draw(playing.view(), selection, commands); }).frame(2);
+  const auto& nodes = panel.drawing().nodes;
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    for (std::size_t j = i + 1; j < nodes.size(); ++j)
+      EXPECT_FALSE(overlap({nodes[i].at - nodes[i].half, nodes[i].at + nodes[i].half},
+                           {nodes[j].at - nodes[j].half, nodes[j].at + nodes[j].half}))
+          << nodes[i].name << " and " << nodes[j].name;
+}
+
+}  // namespace
+}  // namespace window

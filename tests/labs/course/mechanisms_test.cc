@@ -1,0 +1,57 @@
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/templates.h"
+#include "labs/engine/world/simulated.h"
+#include "labs/guide/facts.h"
+
+namespace {
+
+TEST(Mechanisms, EveryKindIsListedOnceWithAUniqueTitle) {
+  std::set<std::string_view> titles;
+  for (const world::Kind* kind : catalog::kinds()) {
+    EXPECT_FALSE(kind->descriptor.title.empty() || kind->descriptor.summary.empty()) << kind->name;
+    EXPECT_TRUE(titles.insert(kind->descriptor.title).second) << kind->descriptor.title;
+  }
+  EXPECT_EQ(titles.size(), catalog::kinds().size());
+}
+
+TEST(Mechanisms, PromisesNameTheNodesThatTheyNeed) {
+  const auto promises = catalog::find_kind("raft")->guarantees(5);
+  EXPECT_EQ(promises.back(), "Works while 3 of 5 nodes can talk to each other");
+  for (const auto* kind : catalog::kinds())
+    for (const auto& words : kind->guarantees(3)) EXPECT_EQ(words.find('{'), words.npos) << words;
+}
+
+// Every system that is offered must run.
+TEST(Templates, EachServesItsClientsUnmodified) {
+  for (const auto& one : catalog::templates()) {
+    const world::System system = catalog::system_of(one);
+    EXPECT_EQ(world::misfit(system, catalog::kinds()), "") << one.title;
+    world::SimulatedWorld world(system, 1);
+    guide::Facts facts(world.nodes());
+    world.listen(&facts);
+    world.run_for(std::chrono::seconds(3));
+    facts.begin_step();
+    world.run_for(std::chrono::seconds(3));
+    const auto ok = facts.operations(core::Outcome::ok), failed = facts.operations(core::Outcome::failed);
+    EXPECT_GT(ok, 50u) << one.title;
+    EXPECT_LT(failed * 50, ok) << one.title;
+    EXPECT_FALSE(world.violated()) << one.title;
+  }
+}
+
+TEST(Kinds, EverySettingTakesTheEndsOfItsOwnRange) {
+  for (const world::Kind* kind : catalog::kinds())
+    for (const core::SettingInfo& setting : kind->settings)
+      for (const std::string& bound : {setting.low, setting.high}) {
+        if (bound.empty() || setting.type == core::SettingInfo::Type::text) continue;
+        const std::string value = setting.type == core::SettingInfo::Type::span ? bound + ".." + bound : bound;
+        EXPECT_EQ(kind->check_setting(setting.name, value), "") << kind->name;
+      }
+}
+
+}  // namespace

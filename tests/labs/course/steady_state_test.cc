@@ -1,0 +1,192 @@
+// Under a steady load on a few keys, no kind of node keeps growing, in memory or on its disk. Clients restart often, so that servers
+// see ever new sessions.
+#include <gtest/gtest.h>
+#include <malloc.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/simulated.h"
+#include "tests/support/sanitized.h"
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// A load on few keys, without lists that grow, and limits that a short run reaches. Each applies to the settings whose names end like this.
+const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
+                                                      {"snapshot_after", "50"},
+                                                      {"keep_entries", "50"},
+                                                      {"retention", "500ms"},
+                                                      {"segment_bytes", "1KiB"},
+                                                      {"retention_bytes", "4KiB"},
+                                                      {"history", "50"},
+                                                      {"users", "8"},
+                                                      {"give_up", "1s"},
+                                                      {"active", "on"},
+                                                      {"count", "8"},
+                                                      {"failures", "0.5"},
+                                                      {"ranges", "2"},
+                                                      {"transfers", "0.75"},
+                                                      {"audits", "0.25"},
+                                                      {"checkpoint_every", "10"}};
+
+world::System with_small_limits(world::System system) {
+  system.judge = false;
+  for (world::Group& group : system.groups)
+    for (const core::SettingInfo& setting : group.kind->settings) {
+      const auto limit = kSmallLimits.find(setting.name.substr(setting.name.rfind('.') + 1));
+      if (limit == kSmallLimits.end() || !group.kind->check_setting(setting.name, limit->second).empty()) continue;
+      std::erase_if(group.settings, [&](const auto& one) { return one.first == setting.name; });
+      group.settings.emplace_back(setting.name, limit->second);
+    }
+  return system;
+}
+
+std::size_t bytes_allocated() {
+  const auto heap = ::mallinfo2();
+  return heap.uordblks + heap.hblkhd;
+}
+
+// A node is a value, so its size is what a copy takes.
+std::size_t size_of(const world::World& world, core::NodeId id) {
+  const std::size_t before = bytes_allocated();
+  const auto copy = world.node(id)->clone();
+  std::size_t bytes = bytes_allocated() - std::min(before, bytes_allocated());
+  for (const core::Bytes& write : world.kind(id).compact(world.disk(id).writes())) bytes += write.size();
+  return bytes;
+}
+
+// Restarts the clients whenever half of the operations that they began have ended.
+class Restarts : public record::Listener {
+ public:
+  explicit Restarts(const world::System& system) {
+    // A Dynamo client that has lost its contexts writes siblings, and those are data.
+    for (const world::Group& group : system.groups)
+      if (group.kind->takes_operations && group.kind->name != "dynamo-client") clients_ += " " + group.name;
+  }
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView) override {
+    begun_ += event.kind == record::EventKind::invoke;
+    ended_ += event.kind == record::EventKind::complete;
+  }
+  bool is_due() const { return !clients_.empty() && ended_ > 0 && 2 * ended_ >= begun_; }
+  void restart(world::World& world) {
+    begun_ = ended_ = 0;
+    world.apply("crash" + clients_);
+    world.apply("restart" + clients_);
+  }
+
+ private:
+  std::string clients_;
+  std::uint64_t begun_ = 0, ended_ = 0;
+};
+
+// The largest size of all nodes of each kind, in each half of a run.
+std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& system, std::uint64_t events) {
+  constexpr std::uint64_t kSamples = 40;
+  world::SimulatedWorld world(system, 1);
+  Restarts restarts(system);
+  world.listen(&restarts);
+  std::map<std::string, std::array<std::size_t, 2>> peaks;
+  for (std::uint64_t sample = 0; sample < kSamples; ++sample) {
+    const core::Time end = world.now() + 1h;
+    const auto enough = [&] { return world.events() > (sample + 1) * events / kSamples; };
+    while (!world.run_until(end, [&] { return enough() || restarts.is_due(); }) && !enough()) restarts.restart(world);
+    std::map<std::string, std::size_t> sizes;
+    for (const record::NodeInfo& node : world.nodes())
+      if (world.node(node.id) != nullptr) sizes[node.kind] += size_of(world, node.id);
+    for (const auto& [kind, bytes] : sizes) {
+      std::size_t& peak = peaks[kind][2 * sample / kSamples];
+      peak = std::max(peak, bytes);
+    }
+  }
+  return peaks;
+}
+
+struct Trial {
+  std::string lab;
+  std::uint64_t events = 400'000;
+  std::string instead_of{}, kind{};  // Replaces a kind by one that no lab has.
+};
+constexpr std::uint64_t kFillsSessions = 3'000'000;  // Enough events to fill the servers' session tables in the first half.
+
+const std::vector<Trial> kTrials{{"a-sample-that-lies"},
+                                 {"acks-and-loss"},
+                                 {"actors"},
+                                 {"address-that-was-gone"},
+                                 {"bully-and-ring"},
+                                 {"cascade-and-recovery", kFillsSessions},
+                                 {"causality-not-chronology", 200'000},
+                                 {"celebrity-post"},
+                                 {"clock-skew-and-ntp"},
+                                 {"commit-wait", 2 * kFillsSessions},
+                                 {"failover-and-lost-writes"},
+                                 {"first-message", 400'000, "users", "service-client"},
+                                 {"five-broadcasts"},
+                                 {"hot-shard"},
+                                 {"late-events"},
+                                 {"lost-update", kFillsSessions},
+                                 {"many-ranges", kFillsSessions},
+                                 {"nobody-wins"},
+                                 {"one-decree"},
+                                 {"outbox", kFillsSessions},
+                                 {"poison-message"},
+                                 {"quorum-table"},
+                                 {"quota-stops-the-cluster"},
+                                 {"quota-stops-the-cluster", 400'000, "coordination", "coordination-paxos"},
+                                 {"rebalance-stops-the-world"},
+                                 {"rebuilding-a-projection"},
+                                 {"rumours-spread"},
+                                 {"rumours-spread", 400'000, "gossip", "flood"},
+                                 {"saga-half-done", kFillsSessions},
+                                 {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},
+                                 {"lost-update", 4 * kFillsSessions, "database", "replicated-database"},
+                                 {"slow-subscriber"},
+                                 {"stragglers"},
+                                 {"the-liar", kFillsSessions},
+                                 {"two-hold-the-lock"},
+                                 {"who-is-dead"},
+                                 {"wrong-index", kFillsSessions},
+                                 {"wrong-index", 2 * kFillsSessions, "table", "replicated-table"}};
+
+world::System system_of(const Trial& trial) {
+  world::System system = catalog::load_lab(trial.lab).system;
+  for (world::Group& group : system.groups) {
+    if (group.kind->name != trial.instead_of) continue;
+    group.kind = catalog::find_kind(trial.kind);
+    if (trial.kind.starts_with("replicated")) group.count = 3;
+    std::erase_if(group.settings, [&](const auto& one) { return !group.kind->check_setting(one.first, one.second).empty(); });
+  }
+  return with_small_limits(system);
+}
+
+void PrintTo(const Trial& trial, std::ostream* out) { *out << trial.lab; }
+
+struct SteadyState : testing::TestWithParam<Trial> {};
+
+TEST_P(SteadyState, IsNoLargerInTheSecondHalf) {
+  if (kSanitized) GTEST_SKIP() << "a sanitizer has its own allocator";
+  for (const auto& [kind, peak] : peaks_of(system_of(GetParam()), GetParam().events)) {
+    // Logs and tables are cut back from time to time, and the samples may miss their peaks.
+    EXPECT_LE(peak[1], peak[0] + peak[0] / 6 + 4096) << kind << " grows";
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(, SteadyState, testing::ValuesIn(kTrials), [](const auto& one) {
+  std::string name = one.param.kind.empty() ? one.param.lab : one.param.kind;
+  std::ranges::replace(name, '-', '_');
+  return name;
+});
+
+TEST(SteadyStateTrials, CoverEveryKind) {
+  std::set<const world::Kind*> covered;
+  for (const Trial& trial : kTrials)
+    for (const world::Group& group : system_of(trial).groups) covered.insert(group.kind);
+  for (const world::Kind* kind : catalog::kinds()) EXPECT_TRUE(covered.contains(kind)) << "add a trial for " << kind->name;
+}
+
+}  // namespace

@@ -1,0 +1,87 @@
+// The transactions family over real sockets and files: each kind serves, loses a node, gets it back, and keeps its promises.
+#include <gtest/gtest.h>
+
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/loopback/loopback.h"
+#include "labs/guide/condition.h"
+
+namespace {
+
+struct TransactionsCase {
+  const char *name, *kind, *client;
+  world::SettingValues settings;
+  const char* progress;  // A condition that shows what the kind is about.
+  const char* promise;
+};
+void PrintTo(const TransactionsCase& one, std::ostream* out) { *out << one.name; }
+
+class LoopbackTransactions : public testing::TestWithParam<TransactionsCase> {};
+
+TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
+  using namespace std::chrono_literals;
+  const TransactionsCase& one = GetParam();
+  world::System system;
+  system.groups.push_back({"servers", catalog::find_kind(one.kind), 3, {}, one.settings});
+  system.groups.push_back({"clients", catalog::find_kind(one.client), 2, {"servers"}, {{"think", "5ms"}, {"timeout", "200ms"}}});
+  if (one.kind == std::string("saga"))
+    system.groups[1].settings.insert(system.groups[1].settings.end(), {{"transfers", "1"}, {"audits", "0"}, {"update", "add"}});
+  // Otherwise one session may change a row's value before another looks it up, which would count as a miss.
+  if (one.kind == std::string("table"))
+    system.groups[1].settings.insert(system.groups[1].settings.end(), {{"values", "1"}, {"keys", "100000"}});
+  world::LoopbackWorld world(system, 1);
+  guide::Facts facts(world.nodes());
+  world.listen(&facts);
+  const auto holds = [&](const char* condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; };
+  const auto comes_true = [&](const char* condition) {
+    for (int i = 0; i < 1500 && !holds(condition); ++i) world.run_for(20ms);
+    return holds(condition);
+  };
+  ASSERT_TRUE(comes_true("ops ok > 20"));
+  world.apply("crash S2");
+  world.run_for(100ms);
+  world.apply("restart S2");
+  facts.begin_step();
+  EXPECT_TRUE(comes_true("ops ok > 40"));
+  EXPECT_TRUE(comes_true(one.progress)) << one.progress;
+  world.apply("set clients.active=off");
+  EXPECT_TRUE(comes_true(one.promise)) << one.promise;
+  EXPECT_TRUE(holds("no violation")) << facts.violation();
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Kinds, LoopbackTransactions,
+    testing::Values(TransactionsCase{"database",
+                                     "database",
+                                     "transaction-client",
+                                     {{"control", "locking"}, {"patience", "200ms"}},
+                                     "sent(Vote) > 10",
+                                     "strict-serializable"},
+                    TransactionsCase{
+                        "orchestrated", "saga", "transaction-client", {}, "sent(DoStep) > 10", "sum(saga_accounts_sum) == 1000"},
+                    TransactionsCase{"choreographed",
+                                     "saga",
+                                     "transaction-client",
+                                     {{"way", "choreographed"}},
+                                     "sent(HandOver) > 10",
+                                     "sum(saga_accounts_sum) == 1000"},
+                    TransactionsCase{"table",
+                                     "table",
+                                     "table-client",
+                                     {{"index", "global"}},
+                                     "gained(index_entries_written_total) > 10",
+                                     "gained(index_missed_total) == 0"},
+                    TransactionsCase{"replicated",
+                                     "replicated-database",
+                                     "transaction-client",
+                                     {{"control", "locking"}, {"patience", "200ms"}},
+                                     "sent(Vote) > 10",
+                                     "strict-serializable"},
+                    TransactionsCase{"spanner",
+                                     "spanner",
+                                     "transaction-client",
+                                     {{"split_keys", "3"}},
+                                     "sum(store_splits_total) > 0",
+                                     "strict-serializable"}),
+    [](const auto& one) { return std::string(one.param.name); });
+
+}  // namespace

@@ -1,0 +1,160 @@
+// A gossiping node's guarantees, its known bugs, and how it handles invalid messages.
+#include <gtest/gtest.h>
+
+#include "mechanisms/membership/gossip/invariants.h"
+#include "tests/mechanisms/small_world.h"
+
+namespace gossip {
+namespace {
+
+using namespace std::chrono_literals;
+
+class Gossip {
+ public:
+  explicit Gossip(std::size_t count, const Settings& settings, std::uint64_t seed = 1) : settings_(settings) {
+    for (core::NodeId id = 1; id <= count; ++id) ids.push_back(id);
+    world.judge = [this](core::NodeId stepped) {
+      std::vector<const Gossiper*> all;
+      for (const core::NodeId id : ids) all.push_back(built_ >= id && world.up(id) ? &world.node(id) : nullptr);
+      return invariants_.after(all, stepped - 1);
+    };
+    for (const core::NodeId id : ids) {
+      built_ = id;
+      const core::Roster roster{id, ids, {}, {}};
+      world.add(
+          id, [this, roster](Gossiper::Durable disk) { return Gossiper(roster, settings_, std::move(disk)); }, seed);
+    }
+  }
+  Gossip(const Gossip&) = delete;
+  Gossip& operator=(const Gossip&) = delete;
+  void set(const Settings& settings) {
+    settings_ = settings;
+    for (const core::NodeId id : ids)
+      if (world.up(id)) world.step(id, [&](Gossiper& node, core::Step& step) { node.on_settings(step, settings); });
+  }
+  std::size_t known(core::NodeId id) { return world.node(id).known().size(); }
+
+  std::vector<core::NodeId> ids;
+  small_world::World<Gossiper> world;
+
+ private:
+  Settings settings_;
+  core::NodeId built_ = 0;
+  Invariants invariants_;
+};
+
+// Guarantee 3, for each mode that offers it: seeds x cuts x crashes, and then all nodes agree.
+TEST(Gossiper, AllNodesEventuallyKnowEverything) {
+  std::size_t rumours = 0;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    core::Rng rng(core::derive_seed(seed, "faults"));
+    Settings settings;
+    settings.spread = static_cast<Spread>(seed % 3), settings.exchange = static_cast<Exchange>(rng.below(3));
+    settings.backup = 5, settings.news_every = 2s;
+    const std::size_t count = 2 + rng.below(5);
+    Gossip g(count, settings, seed);
+    g.world.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, 150ms); };
+    const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
+    for (int i = 0; i < 40; ++i) {
+      g.world.run_for(rng.between(10ms, 500ms));
+      const core::NodeId one = any();
+      if (rng.chance(0.4)) g.world.cut.insert({one, any()});
+      else if (rng.chance(0.3)) g.world.cut.clear();
+      else if (!g.world.up(one)) g.world.restart(one);
+      else if (rng.chance(0.3)) g.world.crash(one);
+    }
+    g.world.cut.clear();
+    for (const core::NodeId id : g.ids)
+      if (!g.world.up(id)) g.world.restart(id);
+    settings.news_every = 0s;
+    g.set(settings);
+    g.world.run_for(30s);
+    ASSERT_EQ(g.world.broken, "") << "seed " << seed;
+    for (const core::NodeId id : g.ids) ASSERT_EQ(g.world.node(id).known(), g.world.node(1).known()) << "seed " << seed;
+    rumours += g.known(1);
+  }
+  EXPECT_GT(rumours, 500u);
+}
+
+TEST(Gossiper, TheBackupReachesNodesThatARumourMissed) {
+  for (const std::uint32_t backup : {0u, 10u}) {
+    Settings settings;
+    settings.interest = 1, settings.backup = backup;
+    Gossip g(40, settings);
+    g.world.tell(1, "say hello");
+    g.world.run_for(20s);
+    const auto missed = std::count_if(g.ids.begin(), g.ids.end(), [&](core::NodeId id) { return g.known(id) == 0; });
+    EXPECT_EQ(missed == 0, backup != 0) << missed;
+    EXPECT_EQ(g.world.node(1).role_info().role, "quiet");
+  }
+}
+
+TEST(Gossiper, AFloodEndsWhenTheModeChanges) {
+  Settings settings;
+  settings.spread = Spread::flood;
+  Gossip g(5, settings);
+  g.world.tell(1, "say hello");
+  g.world.run_for(1ms + 500us);  // No receipt has come yet.
+  settings.spread = Spread::rumours;
+  g.set(settings);
+  g.world.run_for(1s);
+  const double copies = g.world.sampled(1, kCopies);
+  g.world.run_for(10s);
+  EXPECT_EQ(g.world.sampled(1, kCopies), copies);
+}
+
+struct Flaw {
+  std::string name;
+  bool Flaws::*bug;
+  std::string broken;
+};
+class GossipFlaws : public testing::TestWithParam<Flaw> {};
+
+TEST_P(GossipFlaws, IsCaughtAndIsTheOnlyCause) {
+  for (const bool on : {false, true}) {
+    Settings settings;
+    settings.flaws.*GetParam().bug = on;
+    Gossip g(4, settings);
+    for (const char* words : {"say before", "say after"}) {
+      g.world.tell(2, words);
+      g.world.run_for(5s);
+      g.world.crash(2);
+      g.world.restart(2);
+    }
+    EXPECT_TRUE(g.world.broken.starts_with(on ? GetParam().broken : "")) << g.world.broken;
+    EXPECT_EQ(g.world.broken.empty(), !on);
+  }
+}
+INSTANTIATE_TEST_SUITE_P(Each, GossipFlaws,
+                         testing::Values(Flaw{"never_tired", &Flaws::never_tired, "Still spreads rumour 1 of node 2"},
+                                         Flaw{"forget_old_rumours", &Flaws::forget_old_rumours, "A node has forgotten a rumour"},
+                                         Flaw{"forget_numbers", &Flaws::forget_numbers,
+                                              "Two different rumours have the same id: rumour 1 of node 2"}),
+                         [](const auto& one) { return one.param.name; });
+
+TEST(Gossiper, RumoursWithoutAnOriginAndAbsurdOnesAreIgnored) {
+  for (const Spread spread : {Spread::rumours, Spread::anti_entropy, Spread::flood}) {
+    Settings settings;
+    settings.spread = spread;
+    Gossip g(3, settings);
+    const std::vector<Rumour> lies{{{core::NodeId(99), 1}, {}, "who"},
+                                   {{core::NodeId(2), 0}, {}, "none"},
+                                   {{core::NodeId(2), 1}, {}, std::string(100'000, 'x')}};
+    const auto tell = [&](const auto& message) { g.world.post(g.world.packet(2, 1, message), 0ms); };
+    tell(News{lies});
+    tell(OldNews{{{core::NodeId(99), 1}}});
+    tell(Digest{{{{core::NodeId(99), ~std::uint64_t{0}}, {core::NodeId(2), ~std::uint64_t{0}}}}, true, true});
+    tell(Received{7});
+    std::vector<std::string> values;
+    for (const Rumour& lie : lies) {
+      const core::Bytes bytes = core::encode(lie);
+      values.emplace_back(bytes.begin(), bytes.end());
+    }
+    tell(Parcel{1, values});
+    g.world.run_for(1s);
+    EXPECT_EQ(g.known(1), 0u);
+  }
+}
+
+}  // namespace
+}  // namespace gossip
