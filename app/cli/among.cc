@@ -1,7 +1,6 @@
 // `faultline among RUN`: ranks a run among other seeds with the same lab, settings and commands.
 #include "labs/analysis/compare/among.h"
 
-#include <cstdio>
 #include <iostream>
 
 #include "app/cli/again.h"
@@ -13,26 +12,19 @@
 #include "labs/analysis/compare/table.h"
 #include "labs/analysis/sweep/grid.h"
 #include "labs/analysis/sweep/summary.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
 
 constexpr std::size_t kBins = 20, kLongestBar = 50;
 
-std::string signed_number(double value) { return (value < 0 ? "-" : "") + rounded(std::abs(value)); }
-
-std::string percentile_text(const compare::Standing& standing) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f", 100 * standing.place());
-  return text;
-}
-
 void print_standings(const std::vector<compare::Standing>& all) {
   std::vector<std::vector<std::string>> rows{{"metric", "this run", "percentile", "p10", "median", "p90"}};
   for (const auto& standing : all)
-    rows.push_back({plain_line(standing.name), signed_number(standing.value), percentile_text(standing),
-                    signed_number(standing.quantile(0.1)), signed_number(standing.quantile(0.5)),
-                    signed_number(standing.quantile(0.9))});
+    rows.push_back({plain_line(standing.name), strings::format_number(standing.value),
+                    strings::format_fixed(100 * standing.place(), 1), strings::format_number(standing.percentile(0.1)),
+                    strings::format_number(standing.percentile(0.5)), strings::format_number(standing.percentile(0.9))});
   std::cout << table(rows);
 }
 
@@ -45,8 +37,8 @@ void print_histogram(const compare::Standing& standing) {
   for (std::size_t i = 0; i < histogram.counts.size(); ++i) {
     const std::size_t bar = most == 0 ? 0 : (histogram.counts[i] * kLongestBar + most - 1) / most;
     rows.push_back(
-        {signed_number(histogram.low + width * static_cast<double>(i)), grouped(histogram.counts[i]),
-         "|" + std::string(bar, '#') + (i == histogram.marker ? " <- this run, " + signed_number(standing.value) : "")});
+        {strings::format_number(histogram.low + width * static_cast<double>(i)), strings::format_integer(histogram.counts[i]),
+         "|" + std::string(bar, '#') + (i == histogram.marker ? " <- this run, " + strings::format_number(standing.value) : "")});
   }
   std::cout << list(rows);
 }
@@ -64,21 +56,22 @@ std::vector<compare::Standing> wanted(const compare::Among& all, const std::stri
 int among_checked(const AmongArguments& a) {
   std::uint64_t first = 0, last = 0;
   if (!read_range(a.seeds, first, last) || last - first >= sweep::kMostRuns)
-    return fail(kUsage, "--seeds takes A..B, at most " + grouped(sweep::kMostRuns) + " seeds, not `" + a.seeds + "`");
+    return fail(kUsage,
+                "--seeds takes A..B, at most " + strings::format_integer(sweep::kMostRuns) + " seeds, not `" + a.seeds + "`");
   const replay::Recipe recipe = recipe_in(a.path);
   if (!a.metric.empty()) sweep::wanted_figures(a.metric, recipe.lab);  // Validate the arguments before running anything.
   const auto line = interruptible_line();
   const compare::Among all = compare::among(recipe, first, last, jobs_of(a.jobs), line);
   line(1);
   if (all.seeds < 2) return fail(kUsage, "--seeds takes at least two seeds other than the run's own");
-  std::cout << origin(recipe.header) << "among " << grouped(all.seeds) << " other seeds with the same "
-            << grouped(recipe.commands.size()) << " commands\n\n";
+  std::cout << origin(recipe.header) << "among " << strings::format_integer(all.seeds) << " other seeds with the same "
+            << strings::format_integer(recipe.commands.size()) << " commands\n\n";
   const auto some = wanted(all, a.metric, recipe.lab);
   print_standings(some);
   if (!a.metric.empty())
     for (const auto& standing : some) print_histogram(standing);
   if (all.with_refusals > 0)
-    std::cout << "\nin " << grouped(all.with_refusals)
+    std::cout << "\nin " << strings::format_integer(all.with_refusals)
               << " of them a command was refused because its target did not exist at that time\n";
   return kValid;
 }

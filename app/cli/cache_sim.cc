@@ -12,6 +12,8 @@
 #include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
 #include "app/cli/trace.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/caching/policies/cache.h"
 #include "mechanisms/core/text.h"
 
@@ -28,21 +30,12 @@ struct BadWords : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-std::vector<std::string> between_commas(const std::string& text) {
-  std::vector<std::string> all{""};
-  for (const char c : text) {
-    if (c == ',') all.emplace_back();
-    else all.back() += c;
-  }
-  return all;
-}
-
 std::vector<caching::Policy> policies_of(const std::string& words) {
   std::vector<caching::Policy> all;
   std::vector<std::string> known;
   for (const auto name : names(caching::Policy{})) known.emplace_back(name);
   known.emplace_back("all");
-  for (const auto& word : between_commas(words)) {
+  for (const auto& word : strings::split<std::string>(words, ',')) {
     caching::Policy policy{};
     if (word == "all") {
       for (std::size_t i = 0; i < names(policy).size(); ++i) all.push_back(static_cast<caching::Policy>(i));
@@ -51,7 +44,7 @@ std::vector<caching::Policy> policies_of(const std::string& words) {
     } else {
       const std::string near = core::nearest(word, known);
       throw BadWords("unknown policy `" + word + "`" +
-                     (near.empty() ? "; available: " + listed(known) : ", did you mean `" + near + "`?"));
+                     (near.empty() ? "; available: " + strings::join_list(known) : ", did you mean `" + near + "`?"));
     }
   }
   return all;
@@ -156,16 +149,10 @@ double rate_of(const Simulated& one, const Totals& totals) {
   return one.took.count() <= 0 ? 0 : static_cast<double>(totals.requests) / one.took.count();
 }
 
-std::string with_two_digits(double number) {
-  char buffer[64];
-  std::snprintf(buffer, sizeof buffer, "%.2f", number);
-  return buffer;
-}
-
 std::string room_of(const Simulated& one) {
   const auto& settings = one.cache.settings();
-  const std::string room = settings.bytes > 0 ? grouped(settings.bytes) + " bytes"
-                                              : grouped(settings.entries) + (settings.entries == 1 ? " object" : " objects");
+  const std::string room = settings.bytes > 0 ? strings::format_integer(settings.bytes) + " bytes"
+                                              : strings::format_integer(settings.entries, "object");
   return one.size.of == Size::Of::footprint ? one.size.words + " = " + room : room;
 }
 
@@ -173,12 +160,13 @@ void print(const std::vector<Simulated>& all, const Totals& totals) {
   std::vector<std::vector<std::string>> rows{{"policy", "size", "hits %", "evictions", "requests/s"}};
   if (totals.sizes) rows[0].insert(rows[0].begin() + 3, "hit bytes %");
   for (const auto& one : all) {
-    auto& row = rows.emplace_back(std::vector<std::string>{core::text(one.policy), room_of(one),
-                                                           with_two_digits(percent_of(one.cache.counts().hits, totals.requests)),
-                                                           grouped(one.cache.counts().evictions), rounded(rate_of(one, totals))});
-    if (totals.sizes) row.insert(row.begin() + 3, with_two_digits(percent_of(one.hit_bytes, totals.bytes)));
+    auto& row = rows.emplace_back(std::vector<std::string>{
+        core::text(one.policy), room_of(one), strings::format_fixed(percent_of(one.cache.counts().hits, totals.requests), 2),
+        strings::format_integer(one.cache.counts().evictions), strings::format_number(rate_of(one, totals))});
+    if (totals.sizes) row.insert(row.begin() + 3, strings::format_fixed(percent_of(one.hit_bytes, totals.bytes), 2));
   }
-  std::cout << grouped(totals.requests) << " requests" << (totals.sizes ? " of " + grouped(totals.bytes) + " bytes" : "") << "\n"
+  std::cout << strings::format_integer(totals.requests) << " requests"
+            << (totals.sizes ? " of " + strings::format_integer(totals.bytes) + " bytes" : "") << "\n"
             << table(rows);
 }
 
@@ -230,7 +218,7 @@ int cache_sim(const CacheSimArguments& a) {
     const auto policies = policies_of(a.policies);
     std::vector<Size> sizes;
     bool twice = false;
-    for (const auto& word : between_commas(a.sizes)) {
+    for (const auto& word : strings::split<std::string>(a.sizes, ',')) {
       sizes.push_back(size_of(word));
       twice = twice || sizes.back().of == Size::Of::footprint;
     }

@@ -19,6 +19,7 @@
 #include "app/version.h"
 #include "app/window/window.h"
 #include "labs/engine/catalog/libraries.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -38,14 +39,15 @@ std::string misplaced(const CLI::App& app, const std::string& word) {
   if (given.empty() && !is_option) {
     if (word == "help") return "unknown subcommand `help`, did you mean `--help`?";
     for (const auto* sub : app.get_subcommands([](const CLI::App*) { return true; })) known.push_back(sub->get_name());
-    return "unknown subcommand `" + word + "`" + did_you_mean(word, known, "; available: " + listed(known));
+    return "unknown subcommand `" + word + "`" + did_you_mean(word, known, "; available: " + strings::join_list(known));
   }
   add_options(given.empty() ? app : *given.front());
   const std::string command = given.empty() ? "faultline" : "faultline " + given.front()->get_name();
   if (!is_option) return "`" + command + "` does not take `" + word + "`; `" + command + " --help` shows an example";
   const auto flag = word.substr(0, word.find('='));
   if (std::find(known.begin(), known.end(), flag) != known.end()) return "`" + flag + "` must come after `" + command + "`";
-  return "`" + command + "` has no option `" + flag + "`" + did_you_mean(flag, known, "; available: " + listed(known));
+  return "`" + command + "` has no option `" + flag + "`" +
+         did_you_mean(flag, known, "; available: " + strings::join_list(known));
 }
 
 std::string in_words(const CLI::App& app, const CLI::ParseError& error) {

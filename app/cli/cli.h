@@ -164,8 +164,6 @@ int new_family(const NewFamilyArguments& arguments);
 
 // Prints `faultline: WHY` on one line and returns the code.
 int fail(int code, const std::string& why);
-// `world, record and fuzz`
-std::string listed(const std::vector<std::string>& words, const std::string& last = "and");
 // Parses `1..200` or `7`; returns false otherwise.
 bool read_range(const std::string& text, std::uint64_t& first, std::uint64_t& last);
 

@@ -9,6 +9,8 @@
 #include "app/cli/text/table.h"
 #include "labs/analysis/compare/seeds.h"
 #include "labs/engine/record/open_run.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 
 namespace cli {
@@ -35,20 +37,19 @@ int compare_runs(const CompareArguments& a) {
   if (!compared.trouble.empty()) {
     std::vector<std::string> known;
     for (const auto words : compare::alignments()) known.emplace_back("`" + std::string(words) + "`");
-    return fail(kUsage, "--align takes " + listed(known) + ", or an event filter. " + compared.trouble);
+    return fail(kUsage, "--align takes " + strings::join_list(known) + ", or an event filter. " + compared.trouble);
   }
   if (a.json) std::cout << comparison_json(compared).dump(2, ' ', false, Json::error_handler_t::replace) << "\n";
   else std::cout << comparison_text(compared, a.all);
   return kValid;
 }
 
-std::string mean_text(double value) { return (value < 0 ? "-" : "") + rounded(std::abs(value)); }
-std::string signed_text(double value) { return (value > 0 ? "+" : "") + mean_text(value); }
+std::string signed_text(double value) { return (value > 0 ? "+" : "") + strings::format_number(value); }
 
 std::string point_text(const compare::Point& point) {
   std::string out = plain_line(point.name + "  lab " + point.lab);
   for (const auto& setting : point.settings) out += "  " + plain_line(setting);
-  return out + "  " + grouped(point.seeds.size()) + " runs\n";
+  return out + "  " + strings::format_integer(point.seeds.size()) + " runs\n";
 }
 
 void print_effects(const compare::Effects& effects, bool all) {
@@ -58,20 +59,19 @@ void print_effects(const compare::Effects& effects, bool all) {
     const bool shown = effect.verdict != compare::Verdict::none;
     if (!shown) ++silent;
     if (!shown && !all) continue;
-    char percent[32] = "-";
-    if (effect.mean != 0)
-      std::snprintf(percent, sizeof percent, "%+.1f %%", effect.difference.mean / std::abs(effect.mean) * 100);
-    rows.push_back({plain_line(effect.name), mean_text(effect.mean), mean_text(effect.other), signed_text(effect.difference.mean),
+    const std::string percent = effect.mean == 0 ? "-" : strings::format_change(effect.difference.mean / std::abs(effect.mean));
+    rows.push_back({plain_line(effect.name), strings::format_number(effect.mean), strings::format_number(effect.other),
+                    signed_text(effect.difference.mean),
                     signed_text(effect.difference.low) + " .. " + signed_text(effect.difference.high), percent,
                     std::string(core::name_of(effect.verdict))});
   }
   if (rows.size() > 1) std::cout << table(rows);
   if (silent > 0 && !all)
-    std::cout << (rows.size() > 1 ? "\n" : "") << "no significant difference in " << grouped(silent)
+    std::cout << (rows.size() > 1 ? "\n" : "") << "no significant difference in " << strings::format_integer(silent)
               << " other metrics (--all lists them)\n";
-  std::cout << "\nPaired t intervals over " << grouped(effects.seeds) << " seeds. Of " << grouped(effects.all.size())
-            << " metrics about " << rounded(static_cast<double>(effects.all.size()) / 20)
-            << " would look different by chance alone.\n";
+  std::cout << "\nPaired t intervals over " << strings::format_integer(effects.seeds) << " seeds. Of "
+            << strings::format_integer(effects.all.size()) << " metrics about "
+            << strings::format_number(static_cast<double>(effects.all.size()) / 20) << " would look different by chance alone.\n";
 }
 
 Json effects_json(const compare::Point& baseline, const compare::Point& other, const compare::Effects& effects) {

@@ -1,7 +1,6 @@
 // `faultline decided RUN`: finds the point after which a run's failure was inevitable, whatever the seed.
 #include "labs/analysis/compare/decided.h"
 
-#include <cstdio>
 #include <iostream>
 #include <nlohmann/json.hpp>
 
@@ -11,6 +10,7 @@
 #include "app/cli/text/progress.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
@@ -19,19 +19,13 @@ using Json = nlohmann::ordered_json;
 
 constexpr std::size_t kBar = 40;  // Characters in a full bar.
 
-std::string share_text(double share) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f %%", 100 * share);
-  return text;
-}
-
 void print_fates(const compare::Decided& decided) {
   std::vector<std::vector<std::string>> rows{{"from", "same outcome", "95 % CI", ""}};
   for (const auto& fate : decided.fates) {
     const auto sure = fate.sure();
     const auto filled = static_cast<std::size_t>(fate.share() * static_cast<double>(kBar) + 0.5);
-    rows.push_back({seconds(fate.at.time_since_epoch()), share_text(fate.share()),
-                    share_text(sure.low) + " .. " + share_text(sure.high),
+    rows.push_back({strings::format_seconds(fate.at.time_since_epoch()), strings::format_percent(fate.share(), 1),
+                    strings::format_percent(sure.low, 1) + " .. " + strings::format_percent(sure.high, 1),
                     "|" + std::string(filled, '#') + std::string(kBar - filled, ' ') + "|"});
   }
   std::cout << table(rows) << "\n" << compare::in_words(decided) << "\n";
@@ -66,8 +60,8 @@ int decided(const DecidedArguments& a) {
       return kValid;
     }
     std::cout << origin(recipe.header) << "`" << plain_line(result.condition) << "` at "
-              << seconds(result.ended.time_since_epoch()) << "; each point is continued with " << grouped(a.seeds)
-              << " other seeds\n\n";
+              << strings::format_seconds(result.ended.time_since_epoch()) << "; each point is continued with "
+              << strings::format_integer(a.seeds) << " other seeds\n\n";
     print_fates(result);
     return kValid;
   });

@@ -8,6 +8,7 @@
 #include "app/cli/text/table.h"
 #include "labs/analysis/check/isolation/isolation.h"
 #include "labs/analysis/desk/anomalies.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -82,7 +83,7 @@ int desk(const DeskArguments& a) {
       if (!in) {
         std::vector<std::string> known;
         for (const auto& one : desk::anomalies()) known.emplace_back(one.name);
-        return fail(kUsage, "unknown anomaly or file `" + a.what + "`; the anomalies are " + listed(known));
+        return fail(kUsage, "unknown anomaly or file `" + a.what + "`; the anomalies are " + strings::join_list(known));
       }
       text.assign(std::istreambuf_iterator<char>(in), {});
     }

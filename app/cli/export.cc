@@ -8,6 +8,7 @@
 #include "app/cli/text/table.h"
 #include "labs/engine/catalog/runs.h"
 #include "labs/output/exports/exports.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -24,8 +25,7 @@ int export_run(const ExportArguments& a) {
       const auto recording = catalog::open_run(a.path);
       if (a.format == kPicture) return export_picture(a, recording);
       const auto written = exports::write(*recording, request);
-      std::cout << grouped(written.events) << (written.events == 1 ? " event" : " events") << " written to " << plain_line(a.out)
-                << "\n";
+      std::cout << strings::format_integer(written.events, "event") << " written to " << plain_line(a.out) << "\n";
       if (!written.warning.empty()) std::cerr << written.warning << "\n";
       return kValid;
     } catch (const exports::NotThis& bad) { return fail(kBadData, bad.what()); }

@@ -20,6 +20,8 @@
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -114,15 +116,19 @@ void print_tally(const Tally& t, double took) {
   const double hours = std::chrono::duration<double>(t.simulated).count() / 3600;
   std::cout << table(
       {{"seeds", "sim-hours", "events", "commands", "ops", "twice", "undecided", "violations", "stalled", "seconds", "seeds/s"},
-       {grouped(t.seeds), rounded(hours), grouped(t.events), grouped(t.commands), grouped(t.operations), grouped(t.twice),
-        grouped(t.undecided), grouped(t.violations), grouped(t.dead), rounded(took),
-        rounded(static_cast<double>(t.seeds) / took)}});
+       {strings::format_integer(t.seeds), strings::format_number(hours), strings::format_integer(t.events),
+        strings::format_integer(t.commands), strings::format_integer(t.operations), strings::format_integer(t.twice),
+        strings::format_integer(t.undecided), strings::format_integer(t.violations), strings::format_integer(t.dead),
+        strings::format_number(took), strings::format_number(static_cast<double>(t.seeds) / took)}});
   std::vector<std::string> named = t.failed;
   if (named.size() > kNamed) named.resize(kNamed), named.emplace_back("others");
   if (named.empty())
     std::cout << "\nno seed failed" << (t.undecided > 0 ? ", but some histories were too hard to check" : "") << "\n";
 
-  else std::cout << "\n" << grouped(t.failed.size()) << " of " << grouped(t.seeds) << " seeds failed: " << listed(named) << "\n";
+  else
+    std::cout << "\n"
+              << strings::format_integer(t.failed.size()) << " of " << strings::format_integer(t.seeds)
+              << " seeds failed: " << strings::join_list(named) << "\n";
   if (t.undecided > 0) std::cout << t.undecided_why << "\n";
 }
 
@@ -159,14 +165,15 @@ int fuzz(const FuzzArguments& a) {
     const std::vector<std::string> known = catalog::fuzz_target_names();
     const std::string near = core::nearest(a.mechanism, known);
     return fail(kUsage, "unknown mechanism `" + a.mechanism + "` to fuzz" +
-                            (near.empty() ? "; available: " + listed(known) : ", did you mean `" + near + "`?"));
+                            (near.empty() ? "; available: " + strings::join_list(known) : ", did you mean `" + near + "`?"));
   }
   if (a.list_flaws) return list_flaws(*target);
   for (const auto& flaw : a.flaws)
     if (std::find(target->flaws.begin(), target->flaws.end(), flaw) == target->flaws.end()) {
       const std::string near = core::nearest(flaw, target->flaws);
-      return fail(kUsage, target->name + " has no flaw `" + flaw + "`" +
-                              (near.empty() ? "; available: " + listed(target->flaws) : ", did you mean `" + near + "`?"));
+      return fail(kUsage,
+                  target->name + " has no flaw `" + flaw + "`" +
+                      (near.empty() ? "; available: " + strings::join_list(target->flaws) : ", did you mean `" + near + "`?"));
     }
   std::uint64_t first = 0, last = 0;
   if (!read_range(a.seeds, first, last)) return fail(kUsage, "--seeds takes A..B, not `" + a.seeds + "`");

@@ -8,6 +8,7 @@
 #include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
 #include "labs/guide/course.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -79,11 +80,10 @@ int explain(const ExplainArguments& arguments) {
   if (arguments.words.empty()) {
     std::vector<std::string> names;
     for (const auto& term : terms) names.push_back(term.name);
-    std::cout << wrapped(listed(names, "and"));
+    std::cout << wrapped(strings::join_list(names, "and"));
     return kValid;
   }
-  std::string wanted;
-  for (const auto& word : arguments.words) wanted += (wanted.empty() ? "" : " ") + word;
+  const std::string wanted = strings::join(arguments.words, " ");
   const guide::Term* const term = guide::find_term(terms, wanted);
   if (term == nullptr) {
     std::vector<std::string> forms;

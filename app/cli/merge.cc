@@ -7,6 +7,7 @@
 #include "app/cli/text/table.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
@@ -24,7 +25,8 @@ int merge_checked(const MergeArguments& a) {
   for (const auto& [cell, runs] : lacking) {
     std::string line = "faultline: cell " + std::to_string(cell + 1);
     for (const auto& setting : grid.settings_of(cell)) line += " " + setting;
-    std::cerr << plain_line(line) << " is missing " << grouped(runs) << " of " << grouped(grid.seeds()) << " runs\n";
+    std::cerr << plain_line(line) << " is missing " << strings::format_integer(runs) << " of "
+              << strings::format_integer(grid.seeds()) << " runs\n";
   }
   return lacking.empty() ? kValid : kUnknown;
 }

@@ -1,6 +1,5 @@
 // `faultline new-family NAME`: copies assets/new_family, a small working family of mechanisms, to ./NAME under that name.
 #include <algorithm>
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -9,6 +8,7 @@
 
 #include "app/cli/cli.h"
 #include "labs/engine/catalog/libraries.h"
+#include "labs/text/strings.h"
 
 namespace cli {
 namespace {
@@ -31,19 +31,6 @@ std::string owner_of_name(const std::string& name) {
   return "";
 }
 
-std::string replace_placeholder(std::string text, std::string_view placeholder, const std::string& value) {
-  for (auto at = text.find(placeholder); at != std::string::npos; at = text.find(placeholder, at + value.size()))
-    text.replace(at, placeholder.size(), value);
-  return text;
-}
-
-// `my-ring` becomes `My ring`.
-std::string family_title(std::string name) {
-  std::ranges::replace(name, '-', ' ');
-  name.front() = static_cast<char>(std::toupper(name.front()));
-  return name;
-}
-
 // In a clone this is app/run, which keeps the program up to date and builds other families on demand.
 std::string faultline_launcher() {
   const char* const build_script = std::getenv("FAULTLINE_BUILD");
@@ -52,10 +39,11 @@ std::string faultline_launcher() {
 }
 
 std::string fill_family_template(std::string text, const std::string& name) {
-  text = replace_placeholder(text, "token-ring", name);
-  text = replace_placeholder(text, "Token ring", family_title(name));
+  text = strings::replace_all(text, "token-ring", name);
+  const std::string title = strings::capitalize(strings::replace_all(name, "-", " "));
+  text = strings::replace_all(text, "Token ring", title);
   // The script has the path in single quotes.
-  return replace_placeholder(text, "@FAULTLINE@", replace_placeholder(faultline_launcher(), "'", "'\\''"));
+  return strings::replace_all(text, "@FAULTLINE@", strings::replace_all(faultline_launcher(), "'", "'\\''"));
 }
 
 bool copy_family_template(const std::filesystem::path& from, const std::string& name) {

@@ -10,16 +10,15 @@
 #include "app/cli/text/table.h"
 #include "app/version.h"
 #include "labs/engine/catalog/runs.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
 
-std::string events_text(std::size_t count) { return grouped(count) + (count == 1 ? " event" : " events"); }
-
 void print_parting(const record::RunHeader& header, const replay::Result& result) {
   const auto& parting = *result.parting;
-  std::cout << "the runs diverge at row " << parting.row << ", after " << events_text(result.same) << " that matched"
-            << (parting.differs.empty() ? "" : "; what differs: " + parting.differs) << "\n"
+  std::cout << "the runs diverge at row " << parting.row << ", after " << strings::format_integer(result.same, "event")
+            << " that matched" << (parting.differs.empty() ? "" : "; what differs: " + parting.differs) << "\n"
             << "  recorded  " << plain_line(parting.recorded) << "\n"
             << "  replayed  " << plain_line(parting.again) << "\n";
   if (header.program != app::program_version())
@@ -36,7 +35,7 @@ int replay_run(const ReplayArguments& a) {
     std::cout << origin(header) << std::flush;
     const replay::Result result = replay::replay(*recording, progress_line());
     if (result.parting) print_parting(header, result);
-    else std::cout << events_text(result.same) << ", identical\n";
+    else std::cout << strings::format_integer(result.same, "event") << ", identical\n";
     if (const std::string missing = replay::not_compared(header); !missing.empty())
       std::cout << "not compared: " << missing << "\n";
     return result.parting ? kInvalid : kValid;

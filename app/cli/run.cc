@@ -24,20 +24,19 @@
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/gateways.h"
 #include "labs/guide/attempt.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
 namespace {
 
 using Wall = std::chrono::steady_clock;
-using charts::bytes_text;
 
 // "34.2 MB recorded, 0.6 MB/s, room for 312 min"
 std::string file_text(const record::StoreStatus& file) {
-  std::string words = bytes_text(static_cast<double>(file.bytes)) + " recorded";
-  if (file.bytes_per_second > 0) words += ", " + bytes_text(file.bytes_per_second) + "/s";
-  if (file.lasts) words += ", room for " + grouped(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
+  std::string words = strings::format_bytes(static_cast<double>(file.bytes)) + " recorded";
+  if (file.bytes_per_second > 0) words += ", " + strings::format_bytes(file.bytes_per_second) + "/s";
+  if (file.lasts) words += ", room for " + strings::format_integer(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
   return words;
 }
 
@@ -52,7 +51,7 @@ class Pace {
       said_ = Wall::now();
       if (store_) tell_of_file();
       if (talk_)
-        std::fprintf(stderr, "\r%8.2f s  %s events  %-50s", passed, grouped(facts.events).c_str(),
+        std::fprintf(stderr, "\r%8.2f s  %s events  %-50s", passed, strings::format_integer(facts.events).c_str(),
                      store_ ? file_text(store_->status()).c_str() : "");
     }
     return !interrupted;
@@ -123,7 +122,7 @@ void print_steps(const guide::LabResult& result) {
     rows.push_back({step.done ? "  done"
                     : begun   ? "  not done"
                               : "  not begun",
-                    begun ? seconds(step.ended.time_since_epoch()) : "", plain_line(step.title)});
+                    begun ? strings::format_seconds(step.ended.time_since_epoch()) : "", plain_line(step.title)});
   }
   std::istringstream lines(list(rows));
   std::string line;
@@ -176,9 +175,9 @@ void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
 
 void print_gateways(const gateways::Gateways& gateways) {
   for (const auto& seen : gateways.seen())
-    std::cout << "gateway " << seen.protocol << ": " << grouped(seen.asked) << " operations"
-              << (seen.cut_off == 0 ? "" : ", " + grouped(seen.cut_off) + " connections dropped")
-              << (seen.refused == 0 ? "" : ", " + grouped(seen.refused) + " cross-site requests refused") << "\n";
+    std::cout << "gateway " << seen.protocol << ": " << strings::format_integer(seen.asked) << " operations"
+              << (seen.cut_off == 0 ? "" : ", " + strings::format_integer(seen.cut_off) + " connections dropped")
+              << (seen.refused == 0 ? "" : ", " + strings::format_integer(seen.refused) + " cross-site requests refused") << "\n";
 }
 
 std::unique_ptr<world::World> make_world(const RunArguments& a, const world::System& system, std::uint64_t seed) {
@@ -209,7 +208,7 @@ int print_attempt(const guide::Challenge& challenge, const guide::AttemptResult&
   if (status.answer) std::cout << "  answer: " << plain_line(challenge.bugs[*status.answer].text) << "\n";
   for (const auto& refused : result.refused) std::cout << "  refused: " << plain_line(refused) << "\n";
   if (result.won()) {
-    std::cout << "\nwon after " << seconds(status.ended.time_since_epoch());
+    std::cout << "\nwon after " << strings::format_seconds(status.ended.time_since_epoch());
     if (status.score) std::cout << ", score: " << guide::score_text(challenge.score, *status.score);
     std::cout << "\n";
     return kValid;

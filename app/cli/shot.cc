@@ -11,7 +11,7 @@
 #include "app/cli/text/plain.h"
 #include "app/version.h"
 #include "app/window/platform/off_screen.h"
-#include "app/window/shell/opening.h"
+#include "app/window/shell/open_file.h"
 #include "labs/engine/catalog/labs.h"
 #include "mechanisms/core/text.h"
 

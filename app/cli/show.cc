@@ -1,5 +1,4 @@
 // `faultline show RUN`: summarizes a run file.
-#include <cstdio>
 #include <iostream>
 #include <map>
 
@@ -12,6 +11,7 @@
 #include "app/window/widgets/decode.h"
 #include "labs/engine/catalog/runs.h"
 #include "labs/guide/facts.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -29,7 +29,8 @@ std::string groups_text(const std::vector<record::NodeInfo>& nodes) {
     for (; end < nodes.size() && nodes[end].group == nodes[i].group; ++end)
       if (end - i < kNamesSaid) members += (members.empty() ? "" : " ") + nodes[end].name;
     if (end - i > kNamesSaid) members += " .. " + nodes[end - 1].name;
-    rows.push_back({plain_line(nodes[i].group), plain_line(nodes[i].kind), grouped(end - i), plain_line(members)});
+    rows.push_back(
+        {plain_line(nodes[i].group), plain_line(nodes[i].kind), strings::format_integer(end - i), plain_line(members)});
     i = end;
   }
   return list(rows);
@@ -53,28 +54,27 @@ void print_run(const record::Recording& recording, const std::string& path) {
     facts.on_event(e, body);
     ++kinds[std::string(core::name_of(e.kind))];
     if (e.kind == record::EventKind::command)
-      commands.push_back(
-          {seconds(e.at.time_since_epoch()), plain_line({reinterpret_cast<const char*>(body.data()), body.size()})});
+      commands.push_back({strings::format_seconds(e.at.time_since_epoch()),
+                          plain_line({reinterpret_cast<const char*>(body.data()), body.size()})});
   });
-  char digest[24];
-  std::snprintf(digest, sizeof digest, "%016llx", static_cast<unsigned long long>(recording.digest()));
-  std::cout << origin(h) << "digest " << digest
+  std::cout << origin(h) << "digest " << strings::format_hex(recording.digest(), 16)
             << (h.level == record::Level::bodies ? "" : "  level " + std::string(core::name_of(h.level))) << "\n"
             << (recording.began() ? "began " + window::wall_text(*recording.began()) + "\n\n" : "\n");
   if (record::read_brief(path).unfinished)
     std::cout << "not finished: this run is still being recorded, or its recording was cut short. The file ends at "
-              << seconds(recording.end().time_since_epoch()) << ".\n\n";
+              << strings::format_seconds(recording.end().time_since_epoch()) << ".\n\n";
   for (const record::Gap& gap : recording.gaps()) std::cout << "gap: " << record::gap_text(gap) << "\n";
   if (!recording.gaps().empty()) std::cout << "\n";
   if (!facts.violation().empty()) std::cout << "violation: " << plain(facts.violation()) << "\n\n";
   std::cout << groups_text(h.nodes) << "\n" << summary(facts, recording.size()) << "\n";
   std::vector<std::vector<std::string>> rows{{"event", "count"}};
-  for (const auto& [kind, count] : kinds) rows.push_back({kind, grouped(count)});
+  for (const auto& [kind, count] : kinds) rows.push_back({kind, strings::format_integer(count)});
   std::cout << table(rows);
   if (!commands.empty()) std::cout << "\ncommands\n" << list(commands);
   std::vector<std::vector<std::string>> bookmarks;
   for (const auto& one : *recording.bookmarks())
-    bookmarks.push_back({seconds(one.at.time_since_epoch()), one.opens ? "opens here" : "", plain_line(one.text)});
+    bookmarks.push_back(
+        {strings::format_seconds(one.at.time_since_epoch()), one.opens ? "opens here" : "", plain_line(one.text)});
   if (!bookmarks.empty()) std::cout << "\nbookmarks\n" << list(bookmarks);
   print_again(h, path);
 }

@@ -13,12 +13,11 @@
 #include "app/cli/text/table.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/replay/make.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
 namespace {
-
-std::string commands_word(std::size_t count) { return grouped(count) + (count == 1 ? " command" : " commands"); }
 
 // The command that reproduces the violation from the lab alone.
 std::string again_line(const ShrinkArguments& a, const replay::Recipe& recipe, const std::string& script) {
@@ -44,9 +43,9 @@ int shrink_checked(const ShrinkArguments& a) {
   line(1);
   const std::string script = session::script_of(shrunk.recipe.commands);
   std::cout << origin(recipe.header) << "violated: " << plain_line(compare::name_of(shrunk.broken)) << "\n"
-            << commands_word(shrunk.given) << ", of which " << shrunk.recipe.commands.size()
-            << (shrunk.recipe.commands.size() == 1 ? " is" : " are") << " needed; replayed " << grouped(shrunk.reruns)
-            << " times\n\n"
+            << strings::format_integer(shrunk.given, "command") << ", of which " << shrunk.recipe.commands.size()
+            << (shrunk.recipe.commands.size() == 1 ? " is" : " are") << " needed; replayed "
+            << strings::format_integer(shrunk.reruns) << " times\n\n"
             << plain(script) << "\n"
             << plain(shrunk.broken.reason) << "\n";
   if (!a.out.empty()) {

@@ -10,6 +10,8 @@
 #include "labs/analysis/sql/query.h"
 #include "labs/engine/catalog/runs.h"
 #include "labs/output/exports/texts.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace cli {
 namespace {
@@ -17,14 +19,6 @@ namespace {
 using sql::Cell;
 
 constexpr std::size_t kMostRows = 1000, kMostBytes = 120;  // Per table, and per cell.
-
-// Never splits a UTF-8 character.
-std::string cut(std::string text) {
-  if (text.size() <= kMostBytes) return text;
-  std::size_t end = kMostBytes;
-  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;
-  return text.substr(0, end) + " ..";
-}
 
 class TableRows : public sql::Answer {
  public:
@@ -36,12 +30,12 @@ class TableRows : public sql::Answer {
     more_ = rows_.size() > kMostRows;
     if (more_) return false;
     auto& row = rows_.emplace_back();
-    for (const Cell& cell : cells) row.push_back(cut(plain_line(sql::cell_text(cell))));
+    for (const Cell& cell : cells) row.push_back(strings::truncate(plain_line(sql::cell_text(cell)), kMostBytes, " .."));
     return true;
   }
   void print() const {
     std::cout << table(rows_);
-    if (more_) std::cout << "showing the first " << grouped(kMostRows) << " rows; use --csv or --json for all\n";
+    if (more_) std::cout << "showing the first " << strings::format_integer(kMostRows) << " rows; use --csv or --json for all\n";
     if (rows_.size() == 1) std::cout << "no rows\n";
   }
 

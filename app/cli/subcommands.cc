@@ -11,6 +11,7 @@
 #include "labs/gateways/gateways.h"
 #include "labs/gateways/maelstrom/maelstrom_works.h"
 #include "labs/output/exports/exports.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -29,7 +30,7 @@ CLI::Validator one_of(std::vector<std::string> known) {
   return CLI::Validator(
       [known](const std::string& word) {
         if (std::find(known.begin(), known.end(), word) != known.end()) return std::string();
-        return "takes " + listed(known, "or") + ", not `" + word + "`" + did_you_mean(word, known, "");
+        return "takes " + strings::join_list(known, "or") + ", not `" + word + "`" + did_you_mean(word, known, "");
       },
       "", name);
 }
@@ -126,7 +127,7 @@ void add_export(CLI::App& app, ExportArguments& a) {
   auto* out = subcommand(app, "export", "Export a run for use in other tools.",
                          "faultline export /tmp/a.run --format json --out /tmp/a.jsonl");
   out->add_option("run", a.path, "A run file")->type_name("")->required();
-  out->add_option("--format", a.format, in_lines(listed(known, "or")))->type_name("FORMAT")->check(one_of(known));
+  out->add_option("--format", a.format, in_lines(strings::join_list(known, "or")))->type_name("FORMAT")->check(one_of(known));
   out->add_option("--out", a.out, "Output file, or folder for csv")->type_name("PATH")->required();
   out->add_option("--from", a.from, "Start of the time range to export, such as 1.9s")
       ->type_name("TIME")
@@ -168,7 +169,9 @@ void add_desk(CLI::App& app, DeskArguments& a) {
                   "An anomaly such as G2-item, or a file with one step per line, such as `T1 put x 11`\n"
                   "(default: a table of all anomalies and levels)")
       ->type_name("");
-  out->add_option("--level", a.level, "Use only this level: " + listed(levels, "or"))->type_name("LEVEL")->check(one_of(levels));
+  out->add_option("--level", a.level, "Use only this level: " + strings::join_list(levels, "or"))
+      ->type_name("LEVEL")
+      ->check(one_of(levels));
 }
 
 void add_others(CLI::App& app, CommandLine& w) {

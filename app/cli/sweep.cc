@@ -18,6 +18,7 @@
 #include "app/version.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -38,8 +39,8 @@ class SweepTicker {
     const double left = progress.done > first_ ? passed * static_cast<double>(progress.wanted - progress.done) /
                                                      static_cast<double>(progress.done - first_)
                                                : 0;
-    std::fprintf(stderr, "\r%s of %s runs, %s failed, %.0f s left    ", grouped(progress.done).c_str(),
-                 grouped(progress.wanted).c_str(), grouped(progress.failed).c_str(), left);
+    std::fprintf(stderr, "\r%s of %s runs, %s failed, %.0f s left    ", strings::format_integer(progress.done).c_str(),
+                 strings::format_integer(progress.wanted).c_str(), strings::format_integer(progress.failed).c_str(), left);
   }
 
  private:
@@ -69,8 +70,8 @@ int sweep_checked(const SweepArguments& a) {
   options.jobs = a.jobs > 0 ? a.jobs : std::max(1u, std::thread::hardware_concurrency());
   sweep::Folder folder(a.record, grid, sweep::read_shard(a.shard));
   if (!a.json) {
-    std::cout << plain_line(grid.program + "  sweep " + grid.lab) << "  " << grouped(grid.cells()) << " cells of "
-              << grouped(grid.seeds()) << " seeds";
+    std::cout << plain_line(grid.program + "  sweep " + grid.lab) << "  " << strings::format_integer(grid.cells()) << " cells of "
+              << strings::format_integer(grid.seeds()) << " seeds";
     if (!folder.shard().whole()) std::cout << ", shard " << folder.shard().part << " of " << folder.shard().of;
     std::cout << std::endl;
   }

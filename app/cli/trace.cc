@@ -3,17 +3,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include "labs/text/strings.h"
 #include "mechanisms/core/brief.h"
 #include "mechanisms/core/fingerprint.h"
 
 namespace cli {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t' || text.back() == '\r')) text.remove_suffix(1);
-  return text;
-}
 
 template <class Number>
 bool reads_as(std::string_view text, Number& number) {
@@ -60,7 +55,7 @@ bool TraceReader::next(TraceRequest& request) {
   if (!waiting_ && !read_line()) return false;
   waiting_ = false;
   if (csv_) split();
-  const std::string_view key = csv_ ? column(key_column_, "key") : trimmed(line_);
+  const std::string_view key = csv_ ? column(key_column_, "key") : strings::trim(line_);
   if (key.empty()) refuse("the key is missing");
   request.key = core::fingerprint(0, key);
   request.bytes = 1;
@@ -93,7 +88,7 @@ void TraceReader::split() {
   columns_.clear();
   for (std::string_view rest = line_;;) {
     const auto comma = rest.find(',');
-    columns_.push_back(trimmed(rest.substr(0, comma)));
+    columns_.push_back(strings::trim(rest.substr(0, comma)));
     if (comma == std::string_view::npos) return;
     rest.remove_prefix(comma + 1);
   }

@@ -5,61 +5,66 @@
 namespace library {
 
 Comparison::Comparison(std::vector<Wanted> runs, std::function<void()> on_change, std::string alignment)
-    : wanted_(std::move(runs)),
-      on_change_(std::move(on_change)),
-      alignment_(std::move(alignment)),
-      thread_([this] { work_off(); }) {}
+    : on_change_(std::move(on_change)), alignment_(std::move(alignment)) {
+  start(std::move(runs));
+}
 
-Comparison::~Comparison() {
-  cancelled_ = true;
-  {
-    const std::lock_guard lock(mutex_);
-    over_ = true;
-  }
-  called_.notify_all();
-  thread_.join();
+// Reads the runs, then aligns all that have been read.
+void Comparison::start(std::vector<Wanted> runs) {
+  task_.reset();
+  task_will_align_ = true;
+  const auto compare_runs = [this, runs = std::move(runs)](Task& task) {
+    const double share = 0.8 / static_cast<double>(std::max<std::size_t>(1, runs.size()));
+    for (std::size_t i = 0; i < runs.size(); ++i) read(runs[i], share * static_cast<double>(i), share, task);
+    while (align_runs(task)) {}
+    return std::monostate{};
+  };
+  task_ = std::make_unique<BackgroundTask<std::monostate>>(compare_runs, on_change_);
 }
 
 std::shared_ptr<const Compared> Comparison::known() const {
   const std::lock_guard lock(mutex_);
   return known_;
 }
+
 std::optional<Comparison::Work> Comparison::work() const {
+  if (task_->done()) return std::nullopt;
   const std::lock_guard lock(mutex_);
-  return work_;
+  return Work{status_, task_->progress()};
 }
-void Comparison::cancel() { cancelled_ = true; }
 
 void Comparison::align(const std::string& alignment) {
   {
     const std::lock_guard lock(mutex_);
-    alignment_ = alignment, again_ = true;
+    alignment_ = alignment;
   }
-  cancelled_ = false;
-  called_.notify_all();
+  realign();
 }
 
 void Comparison::set_baseline(std::size_t which) {
   {
     const std::lock_guard lock(mutex_);
-    baseline_ = which, again_ = true;
+    baseline_ = which;
   }
-  cancelled_ = false;
-  called_.notify_all();
+  realign();
 }
 
-void Comparison::wait() {
-  std::unique_lock lock(mutex_);
-  called_.wait(lock, [&] { return !busy_ && !again_; });
-}
-
-void Comparison::report_progress(const std::string& words, double part) {
-  if (cancelled_) throw Cancelled{};
+void Comparison::realign() {
   {
     const std::lock_guard lock(mutex_);
-    work_ = Work{words, part};
+    needs_alignment_ = true;
+    if (task_will_align_ && !task_->cancelled() && !task_->done()) return;
   }
-  if (on_change_) on_change_();
+  start({});  // A cancelled read is not resumed.
+}
+
+void Comparison::set_status(const std::string& status, const Task& task) {
+  task.throw_if_cancelled();
+  {
+    const std::lock_guard lock(mutex_);
+    status_ = status;
+  }
+  task.wake();
 }
 
 void Comparison::publish(const std::function<void(Compared&)>& change) {
@@ -72,56 +77,31 @@ void Comparison::publish(const std::function<void(Compared&)>& change) {
   if (on_change_) on_change_();
 }
 
-void Comparison::work_off() {
-  bool read_all = false;
+void Comparison::read(const Wanted& wanted, double from, double share, Task& task) {
+  task.set_progress(from);
+  set_status("Reading " + wanted.name, task);
+  const auto report = task.progress_callback();
+  const auto run = compare::read_run(
+      wanted.path, wanted.name, &task.cancelled(), [&](double part) { report(from + share * part); }, wanted.recording);
+  task.throw_if_cancelled();
+  publish([&](Compared& all) { all.runs.push_back(run); });
+}
+
+// Returns false if there was nothing to do.
+bool Comparison::align_runs(Task& task) {
   std::unique_lock lock(mutex_);
-  for (;;) {
-    lock.unlock();
-    try {
-      const double share = 0.8 / static_cast<double>(std::max<std::size_t>(1, wanted_.size()));
-      if (!read_all)
-        for (std::size_t i = 0; i < wanted_.size(); ++i) read(wanted_[i], share * static_cast<double>(i), share);
-      read_all = true;
-      align_and_part();
-    } catch (const Cancelled&) {
-      // Keep the partial results.
-    }
-    lock.lock();
-    busy_ = false, work_.reset();
-    called_.notify_all();
-    lock.unlock();
-    if (on_change_) on_change_();
-    lock.lock();
-    called_.wait(lock, [&] { return over_ || again_; });
-    if (over_) return;
-    // A cancelled read is not resumed, so stop requesting the remaining runs.
-    read_all = true;
-    again_ = false, busy_ = true;
-  }
-}
-
-void Comparison::read(const Wanted& wanted, double from, double share) {
-  const std::string words = "Reading " + wanted.name;
-  report_progress(words, from);
-  const auto one = compare::read_run(
-      wanted.path, wanted.name, &cancelled_, [&](double part) { report_progress(words, from + share * part); }, wanted.recording);
-  if (cancelled_) throw Cancelled{};
-  publish([&](Compared& all) { all.runs.push_back(one); });
-}
-
-void Comparison::align_and_part() {
-  std::string alignment;
-  std::size_t baseline = 0;
-  std::shared_ptr<const Compared> now;
-  {
-    const std::lock_guard lock(mutex_);
-    alignment = alignment_, baseline = baseline_, now = known_;
-  }
-  if (baseline >= now->runs.size()) return;
-  Compared all = compare::compared(now->runs, baseline, alignment, [&](double part) {
-    report_progress("Aligning runs and finding where they diverge", 0.8 + 0.2 * part);
-  });
+  task_will_align_ = std::exchange(needs_alignment_, false) && baseline_ < known_->runs.size();
+  if (!task_will_align_) return false;
+  const std::string alignment = alignment_;
+  const std::size_t baseline = baseline_;
+  const auto runs = known_->runs;
+  lock.unlock();
+  task.set_progress(0.8);
+  set_status("Aligning runs and finding where they diverge", task);
+  const auto report = task.progress_callback();
+  Compared all = compare::compared(runs, baseline, alignment, [&](double part) { report(0.8 + 0.2 * part); });
   publish([&](Compared& known) { known = std::move(all); });
+  return true;
 }
 
 }  // namespace library

@@ -1,16 +1,15 @@
 // Reads and compares runs (labs/analysis/compare) on a background thread, with progress and cancellation. Partial results are published
 // atomically.
 #pragma once
-#include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
+#include <variant>
 #include <vector>
 
+#include "app/library/background_task.h"
 #include "labs/analysis/compare/compared.h"
 
 namespace library {
@@ -25,9 +24,6 @@ class Comparison {
   };
   // `on_change` is called on the comparison's own thread. `alignment`: see align().
   Comparison(std::vector<Wanted> runs, std::function<void()> on_change, std::string alignment = std::string(compare::kAtStart));
-  ~Comparison();  // Cancels.
-  Comparison(const Comparison&) = delete;
-  Comparison& operator=(const Comparison&) = delete;
 
   std::shared_ptr<const Compared> known() const;
   struct Work {
@@ -35,30 +31,28 @@ class Comparison {
     double part = 0;
   };
   std::optional<Work> work() const;          // Empty once done or cancelled.
-  void cancel();                             // Keeps the partial results.
+  void cancel() { task_->cancel(); }         // Keeps the partial results.
   void align(const std::string& alignment);  // See labs/analysis/compare/align.h.
   void set_baseline(std::size_t which);
-  void wait();  // Blocks until done; for tests.
+  void wait() { task_->wait(); }  // Blocks until done; for tests.
 
  private:
-  struct Cancelled {};
-  void work_off();
-  void read(const Wanted& wanted, double from, double share);
-  void align_and_part();
-  void report_progress(const std::string& words, double part);  // Throws Cancelled.
+  void start(std::vector<Wanted> runs);
+  void realign();
+  void read(const Wanted& wanted, double from, double share, Task& task);
+  bool align_runs(Task& task);
+  void set_status(const std::string& status, const Task& task);
   void publish(const std::function<void(Compared&)>& change);
 
-  const std::vector<Wanted> wanted_;
   std::function<void()> on_change_;
   mutable std::mutex mutex_;
-  std::condition_variable called_;
   std::shared_ptr<const Compared> known_ = std::make_shared<Compared>();
-  std::optional<Work> work_ = Work{"Opening", 0};
+  std::string status_ = "Opening";
   std::string alignment_;
   std::size_t baseline_ = 0;
-  bool again_ = false, over_ = false, busy_ = true;
-  std::atomic<bool> cancelled_{false};
-  std::thread thread_;
+  bool needs_alignment_ = true;                           // The alignment or the baseline has changed since the task read them.
+  bool task_will_align_ = true;                           // The task will look at needs_alignment_ again, unless it is cancelled.
+  std::unique_ptr<BackgroundTask<std::monostate>> task_;  // Declared last so that it is destroyed first.
 };
 
 }  // namespace library

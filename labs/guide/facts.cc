@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "labs/engine/catalog/metrics.h"
+#include "labs/engine/timeline/percentile.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 
@@ -180,9 +181,7 @@ double Facts::percentile_after(std::string_view metric, double part, std::size_t
   const Series& series = it->second;
   const std::size_t first = samples - std::min(samples, series.forgotten);
   std::vector<double> counted(series.samples.begin() + static_cast<std::ptrdiff_t>(first), series.samples.end());
-  const auto at = counted.begin() + static_cast<std::ptrdiff_t>(part * static_cast<double>(counted.size() - 1));
-  std::nth_element(counted.begin(), at, counted.end());
-  return *at;
+  return timeline::percentile(counted, part);
 }
 
 std::size_t Facts::samples(std::string_view metric) const {
@@ -197,8 +196,9 @@ std::size_t Facts::all_samples(std::string_view metric) const {
 
 std::uint64_t Facts::sent(std::string_view message) const {
   std::uint64_t all = 0;
+  const std::string of_a_part = std::string(core::kInside).append(message);
   for (const auto& [type, count] : sent_)
-    if (message == "any" || name(type) == message) all += count;
+    if (message == "any" || name(type) == message || std::string_view(name(type)).ends_with(of_a_part)) all += count;
   return all;
 }
 

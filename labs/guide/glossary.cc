@@ -2,21 +2,16 @@
 
 #include <algorithm>
 
+#include "labs/guide/markdown.h"
 #include "labs/guide/system_toml.h"
+#include "labs/text/strings.h"
 
 namespace guide {
 namespace {
 
-char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-std::string small(std::string_view words) {
-  std::string all(words);
-  std::transform(all.begin(), all.end(), all.begin(), [](char c) { return small(c); });
-  return all;
-}
-
 // Letters of other alphabets count, too.
 bool in_word(char c) {
-  const char s = small(c);
+  const char s = strings::to_lower(c);
   return (s >= 'a' && s <= 'z') || (s >= '0' && s <= '9') || c == '_' || (static_cast<unsigned char>(c) & 0x80u) != 0;
 }
 
@@ -31,14 +26,14 @@ Term read_heading(std::string_view heading, int line) {
   Term term;
   const std::size_t open = heading.find(" (");
   term.name = heading.substr(0, open);
-  term.forms.push_back(small(term.name));
+  term.forms.push_back(strings::to_lower(term.name));
   if (term.name.empty()) throw BadLab("line " + std::to_string(line) + ": a term must begin with its name, `## ...`");
   if (open == std::string_view::npos) return term;
   if (!heading.ends_with(')')) throw BadLab("line " + std::to_string(line) + ": the list of other forms needs a closing `)`");
   std::string_view rest = heading.substr(open + 2, heading.size() - open - 3);
   while (!rest.empty()) {
     const std::size_t comma = std::min(rest.find(", "), rest.size());
-    term.forms.push_back(small(rest.substr(0, comma)));
+    term.forms.push_back(strings::to_lower(rest.substr(0, comma)));
     rest.remove_prefix(std::min(comma + 2, rest.size()));
   }
   return term;
@@ -57,18 +52,20 @@ void read_lab_name(Term& term) {
 
 std::vector<Term> read_glossary(std::string_view page) {
   std::vector<Term> terms;
-  for (int number = 1; !page.empty(); ++number) {
-    const std::string_view line = page.substr(0, page.find('\n'));
-    page.remove_prefix(std::min(page.size(), line.size() + 1));
-    if (line.starts_with("## ")) terms.push_back(read_heading(line.substr(3), number));
-    else if (!terms.empty() && !line.empty()) terms.back().text += (terms.back().text.empty() ? "" : " ") + std::string(line);
+  for (const Block& block : read_markdown(page)) {
+    if (const auto heading = heading_title(block, "## ")) terms.push_back(read_heading(*heading, block.line));
+    else if (!terms.empty()) terms.back().text += block.source;
   }
-  for (Term& term : terms) read_lab_name(term);
+  for (Term& term : terms) {
+    if (term.text.ends_with('\n')) term.text.pop_back();
+    std::ranges::replace(term.text, '\n', ' ');
+    read_lab_name(term);
+  }
   return terms;
 }
 
 const Term* find_term(const std::vector<Term>& terms, std::string_view word) {
-  const std::string wanted = small(word);
+  const std::string wanted = strings::to_lower(word);
   const auto it = std::find_if(terms.begin(), terms.end(), [&](const Term& term) {
     return std::find(term.forms.begin(), term.forms.end(), wanted) != term.forms.end();
   });
@@ -86,7 +83,7 @@ TermFinder::TermFinder(const std::vector<Term>& terms) {
 
 std::vector<Mention> TermFinder::find(std::string_view text) const {
   std::vector<Mention> all;
-  const std::string words = small(text);
+  const std::string words = strings::to_lower(text);
   for (std::size_t at = 0; at < words.size();) {
     const std::string_view rest = std::string_view(words).substr(at), word = first_word(rest);
     if (word.empty()) {

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "labs/guide/check_names.h"
+#include "labs/guide/markdown.h"
 #include "labs/guide/toml_text.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace guide {
@@ -30,11 +32,6 @@ struct Lines {
 };
 
 [[noreturn]] void fail(int line, const std::string& why) { throw BadLab("line " + std::to_string(line) + ": " + why); }
-
-std::string_view trimmed(std::string_view text) {
-  const auto begin = text.find_first_not_of(" \t"), end = text.find_last_not_of(" \t");
-  return begin == std::string_view::npos ? std::string_view{} : text.substr(begin, end - begin + 1);
-}
 
 // The parser's position within a step.
 enum class Moment : std::uint8_t { situation, predict, act, watch, explain };
@@ -109,12 +106,12 @@ Ask read_ask(std::string_view text, int first_line) {
   Lines lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line)) {
-    const std::string_view words = trimmed(line);
+    const std::string_view words = strings::trim(line);
     if (words.empty()) continue;
     const bool right = line.starts_with("[x] ");
     if (right || line.starts_with("[ ] ")) {
       if (ask.question.empty()) fail(lines.number, "an ask block must begin with its question");
-      ask.choices.push_back({std::string(trimmed(line.substr(4))), "", right});
+      ask.choices.push_back({std::string(strings::trim(line.substr(4))), "", right});
       at.push_back(lines.number);
     } else if (line.starts_with('[')) {
       fail(lines.number, "a choice must begin with `[ ] `, or with `[x] ` if it is correct");
@@ -135,7 +132,8 @@ void read_until(std::string_view text, int first_line, std::vector<Condition>& u
   Lines lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line))
-    if (const auto words = trimmed(line); !words.empty() && words[0] != '#') until.push_back(read_condition(words, lines.number));
+    if (const auto words = strings::trim(line); !words.empty() && words[0] != '#')
+      until.push_back(read_condition(words, lines.number));
 }
 
 void read_do(std::string_view text, int first_line, std::vector<world::ScriptLine>& commands) {
@@ -146,18 +144,19 @@ void read_do(std::string_view text, int first_line, std::vector<world::ScriptLin
   }
 }
 
-struct Block {
+struct CodeBlock {
   std::string info, text;
   int first_line = 0;
 };
 
 // `### Act`: what follows belongs to that moment. Other headings are prose.
-bool begin_moment(std::string_view line, int number, Reading& reading) {
-  if (reading.lab.steps.empty() || !reading.lab.challenges.empty() || !line.starts_with("### ")) return false;
-  const auto* const found = std::find(kMoments.begin() + 1, kMoments.end(), trimmed(line.substr(4)));
+bool begin_moment(const Block& block, Reading& reading) {
+  const auto title = heading_title(block, "### ");
+  if (!title || reading.lab.steps.empty() || !reading.lab.challenges.empty()) return false;
+  const auto* const found = std::find(kMoments.begin() + 1, kMoments.end(), *title);
   if (found == kMoments.end()) return false;
   const auto moment = static_cast<Moment>(found - kMoments.begin());
-  if (moment <= reading.moment) fail(number, "a step has Predict, Act, Watch and Explain in this order, each at most once");
+  if (moment <= reading.moment) fail(block.line, "a step has Predict, Act, Watch and Explain in this order, each at most once");
   reading.moment = moment;
   return true;
 }
@@ -191,7 +190,7 @@ void check_moment(const std::string& info, int fence, Moment moment) {
                     ", not under " + std::string(kMoments[static_cast<std::size_t>(moment)]));
 }
 
-void read_challenge_block(const Block& block, Challenge& challenge) {
+void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
   const std::vector<std::string> known{"challenge", "until", "never", "bugs", "do", "hint"};
   if (block.info == "challenge") return read_rules(block.text, block.first_line, challenge);
   if (block.info == "until") return read_until(block.text, block.first_line, challenge.until);
@@ -204,7 +203,7 @@ void read_challenge_block(const Block& block, Challenge& challenge) {
        "a challenge has no `" + block.info + "` block" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
-void read_block(const Block& block, Reading& reading) {
+void read_block(const CodeBlock& block, Reading& reading) {
   Lab& lab = reading.lab;
   if (!lab.challenges.empty()) return read_challenge_block(block, lab.challenges.back());
   const std::vector<std::string> in_lab{"lab", "system"}, in_step{"do", "until", "ask", "hint"};
@@ -225,7 +224,7 @@ void read_block(const Block& block, Reading& reading) {
     if (block.info == "do") return read_do(block.text, block.first_line, step.commands);
     if (block.info == "until") return read_until(block.text, block.first_line, step.until);
     if (block.info == "ask") return step.asks.push_back(read_ask(block.text, block.first_line));
-    step.hint += (step.hint.empty() ? "" : "\n") + std::string(trimmed(block.text));
+    step.hint += (step.hint.empty() ? "" : "\n") + std::string(strings::trim(block.text));
     return;
   }
   // Any other block is prose: code that the page shows.
@@ -239,20 +238,18 @@ void read_block(const Block& block, Reading& reading) {
   prose_of(reading) += "```" + block.info + "\n" + block.text + "```\n";
 }
 
-// Reads the block whose fence was `opening`, up to the fence that closes it.
-Block take_block(Lines& lines, std::string_view opening) {
-  Block block{std::string(trimmed(opening.substr(3))), "", lines.number + 1};
+void check_closed(const Block& block) {
+  // A block without a closing fence takes that of the next block, whose opening fence is then among its lines.
+  const std::string fence = block.source.substr(0, block.source.find_first_not_of('`'));
+  const auto is_fence = [&](const Span& line) { return line.text.starts_with(fence); };
+  if (!block.closed || (is_top_level_code(block) && std::ranges::any_of(block.spans, is_fence)))
+    fail(block.line, "this block is not closed");
+}
+
+void add_prose(std::string_view text, Reading& reading) {
+  Lines lines{text, 0};
   std::string_view line;
-  while (lines.next(line)) {
-    if (!line.starts_with("```")) {
-      block.text += std::string(line) + "\n";
-      continue;
-    }
-    // Another block's opening fence: this one was not closed.
-    if (!trimmed(line.substr(3)).empty()) break;
-    return block;
-  }
-  fail(block.first_line - 1, "this block is not closed");
+  while (lines.next(line)) prose_of(reading) += std::string(line) + "\n";
 }
 
 // `## TITLE` or `## Challenge: TITLE`
@@ -262,7 +259,7 @@ void begin_part(std::string_view title, int line, Reading& reading) {
   if (title.starts_with(kChallenge)) {
     if (lab.challenges.size() == kMaxSteps) fail(line, "a lab has at most 100 challenges");
     lab.challenges.emplace_back();
-    lab.challenges.back().title = trimmed(title.substr(kChallenge.size()));
+    lab.challenges.back().title = strings::trim(title.substr(kChallenge.size()));
     lab.challenges.back().line = line;
     const auto same = [&](const Challenge& one) { return one.title == lab.challenges.back().title; };
     if (lab.challenges.back().title.empty() || std::count_if(lab.challenges.begin(), lab.challenges.end(), same) > 1)
@@ -298,31 +295,45 @@ void check_without(const Reading& reading) {
   }
 }
 
+// Returns false if the block is prose.
+bool read_structure(const Block& block, Reading& reading) {
+  Lab& lab = reading.lab;
+  if (block.kind == Block::Kind::code) check_closed(block);
+  if (is_top_level_code(block)) {
+    read_block({.info = block.info, .text = plain_text(block), .first_line = block.line + 1}, reading);
+    return true;
+  }
+  if (const auto title = heading_title(block, "## ")) {
+    begin_part(*title, block.line, reading);
+    return true;
+  }
+  if (const auto title = heading_title(block, "# "); title && lab.title.empty() && lab.steps.empty() && lab.challenges.empty()) {
+    lab.title = *title;
+    return true;
+  }
+  return begin_moment(block, reading);
+}
+
 Reading parse_lab(std::string name, std::string_view text, const Kinds* kinds) {
   if (text.size() > kMaxFile) throw BadLab("a lab file can be at most 1 MiB");
   if (text.find('\0') != std::string_view::npos) throw BadLab("this is not a text file");
+  if (is_too_complex(text)) throw BadLab("the file has too many brackets, or its lists are nested too deeply");
   Reading reading{{}, kinds};
   Lab& lab = reading.lab;
   lab.name = std::move(name);
   lab.text = text;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);  // A UTF-8 byte order mark.
-  Lines lines{text, 0};
-  std::string_view line;
-  while (lines.next(line)) {
-    if (line.starts_with("```")) {
-      read_block(take_block(lines, line), reading);
-    } else if (line.starts_with("## ")) {
-      begin_part(trimmed(line.substr(3)), lines.number, reading);
-    } else if (line.starts_with("# ") && lab.title.empty() && lab.steps.empty() && lab.challenges.empty()) {
-      lab.title = trimmed(line.substr(2));
-    } else if (!begin_moment(line, lines.number, reading)) {
-      prose_of(reading) += std::string(line) + "\n";
-    }
+  std::size_t prose_begin = 0;
+  for (const Block& block : read_markdown(text)) {
+    add_prose(text.substr(prose_begin, block.offset - prose_begin), reading);
+    prose_begin = block.offset + (read_structure(block, reading) ? block.source.size() : 0);
   }
+  add_prose(text.substr(prose_begin), reading);
   for (LabStep& step : lab.steps)
     for (std::string* const words : {&step.act, &step.watch, &step.explain}) trim_lines(*words);
   if (lab.title.empty()) fail(1, "a lab must begin with its title, `# ...`");
-  if (!reading.has_system) fail(lines.number, "the file ends without a system block");
+  const int last_line = 1 + static_cast<int>(std::count(text.begin(), text.end() - 1, '\n'));
+  if (!reading.has_system) fail(last_line, "the file ends without a system block");
   for (Challenge& challenge : lab.challenges) trim_lines(challenge.prose);
   return reading;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/guide/toml_text.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace guide {
@@ -15,8 +16,7 @@ void known_keys(const toml::table& table, int first_line, const std::vector<std:
     const std::string name(key.str());
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
     const std::string near = core::nearest(name, known);
-    std::string list;
-    for (const auto& one : known) list += (list.empty() ? "" : ", ") + one;
+    const std::string list = strings::join(known, ", ");
     fail_at(
         value, first_line,
         std::string(where) + " has no `" + name + "`" + (near.empty() ? "; it has " + list : ", did you mean `" + near + "`?"));

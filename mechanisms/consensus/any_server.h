@@ -1,4 +1,4 @@
-// An Agreement that is Raft or Multi-Paxos, as the setting `agreement` says. Its owner need not be a template, and is compiled
+// An Agreement that is Raft or Multi-Paxos, as the setting `agreement` says: the one way for a mechanism to use consensus. Its owner need not be a template, and is compiled
 // once. Raft speaks under the name of this part, and Multi-Paxos under `paxos`, because some of their messages and writes share a
 // name.
 #pragma once
@@ -125,6 +125,14 @@ class AnyServer {
     if (!runs_raft()) return paxos_.find(0)->configuration_as_of(i).members;
     const raft::Configuration& config = as_raft()->log().config_as_of(i);
     return config.joint() ? std::nullopt : std::optional(config.voters);
+  }
+  // The last `count` servers only vote and store the log. Call before start().
+  void set_witnesses(std::size_t count) {
+    if (runs_raft()) raft_.find(0)->set_witnesses(count);
+    else paxos_.find(0)->set_witnesses(count);
+  }
+  bool is_witness() const {
+    return ask([](const auto& server) { return server.is_witness(); });
   }
   bool runs_raft() const { return as_raft() != nullptr; }
   const raft::Server* as_raft() const { return raft_.find(0); }  // Null with Multi-Paxos.

@@ -7,23 +7,12 @@ namespace descriptors {
 inline constexpr core::Descriptor kCoordination{
     .name = "coordination",
     .title = "Coordination service",
-    .summary = "A server of a coordination service on Raft, with a tree of small nodes, sessions and watches.",
-    .products = "ZooKeeper, etcd",
+    .summary = "A server of a coordination service, with a tree of small nodes, sessions and watches.",
+    .products = "ZooKeeper, etcd, Chubby",
     .purpose = core::Purpose::coordination,
     .common = true,
     .nodes = 3,
     .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout", core::kNeedsMajority},
-    .usual_role = "follower",
-};
-
-inline constexpr core::Descriptor kCoordinationPaxos{
-    .name = "coordination-paxos",
-    .title = "Coordination service on Paxos",
-    .summary = "The same coordination service on Multi-Paxos.",
-    .products = "Chubby",
-    .purpose = core::Purpose::coordination,
-    .nodes = 3,
-    .guarantees = {core::kNeedsMajority},
     .usual_role = "follower",
 };
 

@@ -13,13 +13,8 @@ class Invariants {
  public:
   // `all` is in group order, with null for a server that is down. Describes the invariant that the step of `all[stepped]`
   // violated, or returns an empty string.
-  template <class Agreement>
-  std::string after(std::span<const Server<Agreement>* const> all, std::size_t stepped) {
+  std::string after(std::span<const Server* const> all, std::size_t stepped) {
     return all[stepped] == nullptr ? "" : after(stepped, all[stepped]->service().state(), all[stepped]->name());
-  }
-  template <class Node>
-  std::string after(const std::vector<const Node*>& all, std::size_t stepped) {
-    return after(std::span<const Node* const>(all), stepped);
   }
 
  private:

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "labs/engine/timeline/percentile.h"
+
 namespace bench {
 namespace {
 
@@ -14,11 +16,7 @@ std::vector<Figure> window_bench() {
 
 }  // namespace
 
-double median(std::vector<double> of) {
-  const auto middle = of.begin() + static_cast<std::ptrdiff_t>(of.size() / 2);
-  std::nth_element(of.begin(), middle, of.end());
-  return of.empty() ? 0 : *middle;
-}
+double median(std::vector<double> of) { return timeline::percentile(of, 0.5); }
 
 const std::vector<Bench>& all() {
   static const std::vector<Bench> list = {{"world", world_bench},

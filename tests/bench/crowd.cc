@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "labs/engine/timeline/percentile.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "mechanisms/core/check.h"
 
@@ -62,9 +63,7 @@ class OfCrowd {
 
 Crowded figures_of(std::vector<double> times, double seconds) {
   if (times.empty()) return {};
-  std::sort(times.begin(), times.end());
-  const auto at = [&](double part) { return times[static_cast<std::size_t>(part * static_cast<double>(times.size() - 1))]; };
-  return {static_cast<double>(times.size()) / seconds, at(0.5), at(0.99)};
+  return {static_cast<double>(times.size()) / seconds, timeline::percentile(times, 0.5), timeline::percentile(times, 0.99)};
 }
 
 // Reads a fixed-length request and sends a fixed-length response.

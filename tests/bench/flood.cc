@@ -140,7 +140,11 @@ Below::Below(const View& view)
 }
 
 Also Below::also() {
-  return {[this](ImDrawList& list) { shape_space_time(ask_, shapes_), paint_shapes(list, view_.run, shapes_); },
+  return {[this](ImDrawList& list) {
+            shape_space_time(ask_, shapes_);
+            DrawListPainter painter(list);
+            charts::paint_shapes(painter, view_.run, shapes_);
+          },
           [this](ImDrawList& list) {
             for (const Arrow& a : shapes_.arrows) list.AddLine({a.x0, a.y0}, {a.x1, a.y1}, 0x80ffffffu);
           }};

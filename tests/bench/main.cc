@@ -7,6 +7,8 @@
 #include "app/cli/cli.h"
 #include "app/cli/text/table.h"
 #include "app/version.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "tests/bench/bench.h"
 
 namespace {
@@ -15,7 +17,7 @@ int refuse_argument(const std::string& argument) {
   std::vector<std::string> names;
   for (const bench::Bench& benchmark : bench::all()) names.push_back(benchmark.name);
   std::cerr << "bench: unexpected argument `" << argument << "`\n"
-            << "Usage: bench [NAME] [--json], where NAME is " << cli::listed(names, "or") << "\n";
+            << "Usage: bench [NAME] [--json], where NAME is " << strings::join_list(names, "or") << "\n";
   return cli::kUsage;
 }
 
@@ -32,7 +34,7 @@ void run_benchmarks(const std::string& name, bool as_json) {
                                  {"value", figure.value},
                                  {"unit", figure.unit},
                                  {"goal", figure.goal}});
-      rows.push_back({benchmark.name, figure.measure, cli::rounded(figure.value), figure.unit, figure.goal});
+      rows.push_back({benchmark.name, figure.measure, strings::format_number(figure.value), figure.unit, figure.goal});
     }
   }
   if (as_json) std::cout << json.dump(2) << "\n";

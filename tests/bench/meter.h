@@ -1,12 +1,12 @@
 // Every sample of one metric, from all nodes of a world.
 #pragma once
-#include <algorithm>
 #include <numeric>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "labs/engine/record/recording.h"
+#include "labs/engine/timeline/percentile.h"
 
 namespace bench {
 
@@ -25,12 +25,7 @@ class Meter : public record::Listener {
   double mean() const {
     return samples_.empty() ? 0 : std::accumulate(samples_.begin(), samples_.end(), 0.0) / static_cast<double>(samples_.size());
   }
-  double percentile(double part) {
-    if (samples_.empty()) return 0;
-    const auto at = samples_.begin() + static_cast<std::ptrdiff_t>(part * static_cast<double>(samples_.size() - 1));
-    std::nth_element(samples_.begin(), at, samples_.end());
-    return *at;
-  }
+  double percentile(double part) { return timeline::percentile(samples_, part); }
 
  private:
   std::string metric_;

@@ -7,6 +7,7 @@
 #include <future>
 #include <list>
 
+#include "labs/engine/timeline/percentile.h"
 #include "labs/gateways/mqtt/mqtt_words.h"
 #include "labs/gateways/resp/resp_words.h"
 
@@ -73,9 +74,8 @@ Crowded run_producers(std::uint16_t port, const Producers& all) {
   io.run_for(all.time + std::chrono::seconds(15));
   if (running > 0) throw std::runtime_error("a server stopped acknowledging messages");
   const double seconds = std::chrono::duration<double>(now() - began).count();
-  std::sort(latencies.begin(), latencies.end());
-  return {static_cast<double>(latencies.size() * all.batch) / seconds, latencies[latencies.size() / 2],
-          latencies[latencies.size() * 99 / 100]};
+  return {static_cast<double>(latencies.size() * all.batch) / seconds, timeline::percentile(latencies, 0.5),
+          timeline::percentile(latencies, 0.99)};
 }
 
 }  // namespace

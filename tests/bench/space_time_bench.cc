@@ -91,7 +91,8 @@ std::vector<Figure> space_time_bench() {
   window::Stage stage(1600, 400);
   const double whole = best_ms(stage, [&](ImDrawList& list) {
     window::shape_space_time(ask, shapes);
-    window::paint_shapes(list, run, shapes);
+    window::DrawListPainter painter(list);
+    charts::paint_shapes(painter, run, shapes);
   });
   const double bare = best_ms(stage, [&](ImDrawList& list) {
     list.Flags |= ImDrawListFlags_AntiAliasedLinesUseTex;  // ImGui's default way to draw lines.

@@ -2,11 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cctype>
 #include <fstream>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
@@ -33,11 +33,6 @@ std::vector<Subject> subjects() {
   return all;
 }
 
-std::string capitalized(std::string text) {
-  text.at(0) = static_cast<char>(std::toupper(text.at(0)));
-  return text;
-}
-
 std::string table_row(const std::vector<std::string>& cells) {
   std::string row = "|";
   for (const std::string& cell : cells) row += " " + cell + " |";
@@ -49,7 +44,7 @@ std::string labs_page() {
       std::string(kNotice) +
       "# Labs\n\nIn teaching order. Open one with `app/run open NAME`, or follow its link and read it as a page.\n";
   for (const auto& [name, labs] : subjects()) {
-    page += "\n## " + capitalized(name) + "\n\n| Lab | Name | What it shows | Level | Minutes |\n|---|---|---|---|--:|\n";
+    page += "\n## " + strings::capitalize(name) + "\n\n| Lab | Name | What it shows | Level | Minutes |\n|---|---|---|---|--:|\n";
     for (const guide::Lab& lab : labs)
       page += table_row({"[" + lab.title + "](../../labs/course/" + name + "/" + lab.name + ".md)", "`" + lab.name + "`",
                          lab.summary, core::text(lab.level), std::to_string(lab.minutes)});
@@ -66,7 +61,7 @@ std::string kinds_page() {
   for (const world::Kind* kind : catalog::kinds()) {
     const core::Descriptor& about = kind->descriptor;
     if (std::exchange(purpose, about.purpose) != about.purpose)
-      page += "\n## " + capitalized(core::text(about.purpose)) +
+      page += "\n## " + strings::capitalize(core::text(about.purpose)) +
               "\n\n| Kind | On the canvas | What it is | As in | Flaws |\n|---|---|---|---|--:|\n";
     const auto flaws = std::ranges::count(kind->settings, true, &core::SettingInfo::flaw);
     page += table_row(

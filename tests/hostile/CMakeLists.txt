@@ -30,8 +30,11 @@ endif()
 
 find_package(SQLite3 REQUIRED)
 find_package(Threads REQUIRED)
+find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(GTest REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(MD4C REQUIRED IMPORTED_TARGET md4c)
 
 # A library built from these folders (one unit each, as in the release build) and from single files.
 function(units name)
@@ -49,7 +52,7 @@ function(units name)
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_include_directories(${name} PUBLIC ${root})
-  target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads nlohmann_json::nlohmann_json)
+  target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::MD4C)
 endfunction()
 
 file(GLOB_RECURSE gateways CONFIGURE_DEPENDS RELATIVE ${root} ${root}/labs/gateways/*.cc)
@@ -59,9 +62,9 @@ list(REMOVE_DUPLICATES gateways)
 execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
 units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
-      mechanisms/partitioning/point.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
+      mechanisms/partitioning/point.cc mechanisms/partitioning/policy.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
-      labs/engine/catalog/labs.cc labs/engine/catalog/metrics.cc
+      labs/text labs/engine/catalog/labs.cc labs/engine/catalog/metrics.cc
       labs/output/exports/texts.cc labs/output/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)
@@ -70,7 +73,7 @@ target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_m
 
 if(NOT THREADS)
   units(readers labs/analysis/sql labs/analysis/sweep labs/engine/timeline/filter.cc labs/engine/timeline/filter_read.cc labs/engine/timeline/text_tree.cc labs/engine/catalog/body_text.cc
-        labs/output/exports/output.cc app/cli/trace.cc app/library/atomic_file.cc app/library/json_forms.cc app/window/widgets/theme.cc app/window/widgets/theme_file.cc
+        labs/output/exports/output.cc app/cli/trace.cc app/library/atomic_file.cc app/library/json_forms.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
   target_link_libraries(readers PUBLIC sessions)
   add_executable(hostile_test hostile_test.cc guard.cc mutate.cc)

@@ -11,13 +11,17 @@ namespace said {
 
 // One message or write of any of these types.
 template <class Variant>
-Variant any(const core::Effects& effects, const core::Effects::Said& one) {
+Variant any(core::TypeId type, core::BytesView bytes) {
   Variant value;
   const bool known = [&]<class... T>(std::variant<T...>*) {
-    return ((one.type == core::type_id<T> && (value = core::decode<T>(effects.view(one)), true)) || ...);
+    return ((type == core::type_id<T> && (value = core::decode<T>(bytes), true)) || ...);
   }(&value);
-  EXPECT_TRUE(known) << one.name;
+  EXPECT_TRUE(known) << "unexpected type " << type;
   return value;
+}
+template <class Variant>
+Variant any(const core::Effects& effects, const core::Effects::Said& one) {
+  return any<Variant>(one.type, effects.view(one));
 }
 
 template <class Variant>

@@ -287,7 +287,7 @@ TEST_F(Scripts, ASetUpThatFailsShowsWhyAndStops) {
 
 TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
   as_user(0);
-  installed("g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*");
+  installed("g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*|libm*");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(installs(), Words{"ninja-build libasio-dev"});

@@ -1,6 +1,5 @@
 #include "app/cli/text/comparison_text.h"
 
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "app/cli/text/plain.h"
@@ -8,6 +7,7 @@
 #include "app/cli/text/table.h"
 #include "labs/analysis/compare/origin.h"
 #include "labs/analysis/compare/table.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
@@ -56,12 +56,12 @@ std::string commands_text(const Compared& compared, bool all) {
     const bool everywhere = std::all_of(given.in.begin(), given.in.end(), [](bool in) { return in; });
     if (everywhere) ++same;
     if (everywhere && !all) continue;
-    auto& row = rows.emplace_back(std::vector<std::string>{seconds(given.at.time_since_epoch())});
+    auto& row = rows.emplace_back(std::vector<std::string>{strings::format_seconds(given.at.time_since_epoch())});
     for (const bool in : given.in) row.emplace_back(in ? "x" : "");
     row.push_back(plain_line(given.command));
   }
   if (rows.size() == 1)
-    return same == 0 ? "no commands were given\n" : "the same " + grouped(same) + " commands at the same times\n";
+    return same == 0 ? "no commands were given\n" : "the same " + strings::format_integer(same) + " commands at the same times\n";
   return table(rows);
 }
 
@@ -76,20 +76,13 @@ std::string partings_text(const Compared& compared) {
     } else if (parting.row == timeline::kNone) {
       out += both + " never diverge: all events are identical\n";
     } else {
-      out += both + " diverge at " + seconds(parting.at.time_since_epoch()) + ", after " + grouped(parting.row) +
-             " identical events\n";
+      out += both + " diverge at " + strings::format_seconds(parting.at.time_since_epoch()) + ", after " +
+             strings::format_integer(parting.row) + " identical events\n";
       out += "  " + sign_of(compared.baseline) + "  " + plain_line(parting.baseline) + "\n  " + sign_of(i) + "  " +
              plain_line(parting.other) + "\n";
     }
   }
   return out;
-}
-
-std::string percent_text(double was, double is) {
-  if (was == 0) return "-";
-  char text[32];
-  std::snprintf(text, sizeof text, "%+.1f %%", (is - was) / std::abs(was) * 100);
-  return text;
 }
 
 const char* sense_word(const compare::Cell& cell) { return cell.sense > 0 ? "better" : cell.sense < 0 ? "worse" : ""; }
@@ -114,11 +107,13 @@ std::string figures_text(const Compared& compared, compare::Of of, bool all) {
       const bool both = base.value && cell.value && cell.differs;
       const double difference = both ? *cell.value - *base.value : 0;
       row.push_back(both ? (difference > 0 ? "+" : "") + compare::number_text(difference, "") : "");
-      row.push_back(both ? percent_text(*base.value, *cell.value) : "");
+      if (!both) row.emplace_back();
+      else if (*base.value == 0) row.push_back("-");
+      else row.push_back(strings::format_change((*cell.value - *base.value) / std::abs(*base.value)));
       row.emplace_back(sense_word(cell));
     }
   }
-  if (figures.empty()) return count == 0 ? "no metrics\n" : "all " + grouped(count) + " metrics are the same\n";
+  if (figures.empty()) return count == 0 ? "no metrics\n" : "all " + strings::format_integer(count) + " metrics are the same\n";
   return table(rows);
 }
 
@@ -126,7 +121,7 @@ std::string moments_text(const Compared& compared) {
   std::string out = "aligned by `" + plain_line(compared.alignment) + "`:";
   for (std::size_t i = 0; i < compared.aligned.size(); ++i)
     out += (i > 0 ? ", " : " ") + sign_of(i) +
-           (compared.aligned[i] ? " at " + seconds(compared.aligned[i]->time_since_epoch()) : " never");
+           (compared.aligned[i] ? " at " + strings::format_seconds(compared.aligned[i]->time_since_epoch()) : " never");
   return out + "\n";
 }
 

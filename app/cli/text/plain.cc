@@ -1,7 +1,8 @@
 #include "app/cli/text/plain.h"
 
 #include <cstdint>
-#include <cstdio>
+
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
@@ -43,14 +44,12 @@ bool commands_terminal(std::uint32_t code) {
 
 std::string plain(std::string_view text) {
   std::string out;
-  char escape[16];
   while (!text.empty()) {
     const Letter letter = first_letter(text);
     const std::size_t bytes = letter.bytes == 0 ? 1 : letter.bytes;
     if (letter.bytes == 0 || commands_terminal(letter.code)) {
       const unsigned code = letter.bytes == 0 ? static_cast<unsigned char>(text[0]) : letter.code;
-      std::snprintf(escape, sizeof escape, code < 0x100 ? "\\x%02x" : "\\u%04x", code);
-      out += escape;
+      out += code < 0x100 ? "\\x" + strings::format_hex(code, 2) : "\\u" + strings::format_hex(code, 4);
     } else {
       out += text.substr(0, bytes);
     }

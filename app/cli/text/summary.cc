@@ -5,6 +5,7 @@
 #include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/format.h"
 
 namespace cli {
 
@@ -17,12 +18,14 @@ std::string origin(const record::RunHeader& h) {
 std::string summary(const guide::Facts& facts, std::uint64_t events) {
   const auto part = [&](double p) {
     const double ms = facts.percentile_after("client_latency_ms", p, 0);
-    return ms > 0 ? latency(ms) : std::string("-");
+    return ms > 0 ? strings::format_duration(core::Duration(static_cast<std::int64_t>(ms * 1e6))) : std::string("-");
   };
   return table({{"time", "events", "messages", "dropped", "crashes", "ops ok", "failed", "unknown", "p50", "p99"},
-                {seconds(facts.now().time_since_epoch()), grouped(events), grouped(facts.all_sent), grouped(facts.all_dropped),
-                 grouped(facts.crashes), grouped(facts.all_operations[0]), grouped(facts.all_operations[1]),
-                 grouped(facts.all_operations[2]), part(0.5), part(0.99)}});
+                {strings::format_seconds(facts.now().time_since_epoch()), strings::format_integer(events),
+                 strings::format_integer(facts.all_sent), strings::format_integer(facts.all_dropped),
+                 strings::format_integer(facts.crashes), strings::format_integer(facts.all_operations[0]),
+                 strings::format_integer(facts.all_operations[1]), strings::format_integer(facts.all_operations[2]), part(0.5),
+                 part(0.99)}});
 }
 
 std::string again(const std::string& lab, const record::RunHeader& h) {

@@ -1,19 +1,15 @@
 #include "app/cli/text/sweep_table.h"
 
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 #include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
+#include "labs/text/format.h"
 
 namespace cli {
 namespace {
 
-std::string percent(double share) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f", 100 * share);
-  return text;
-}
+std::string percent(double share) { return strings::format_fixed(100 * share, 1); }
 
 }  // namespace
 
@@ -29,12 +25,14 @@ std::string sweep_table(const sweep::Grid& grid, const std::vector<sweep::CellSu
     row.push_back(std::to_string(cell.cell + 1));
     for (const auto& setting : cell.settings) row.push_back(plain_line(setting.substr(setting.find('=') + 1)));
     const sweep::Interval sure = sweep::wilson(cell.passed, cell.runs);
-    row.push_back(grouped(cell.runs));
+    row.push_back(strings::format_integer(cell.runs));
     row.push_back(cell.runs == 0 ? "-" : percent(static_cast<double>(cell.passed) / static_cast<double>(cell.runs)));
     row.push_back(cell.runs == 0 ? "-" : percent(sure.low) + ".." + percent(sure.high));
-    row.push_back(grouped(cell.violated));
+    row.push_back(strings::format_integer(cell.violated));
     for (const auto& figure : cell.figures)
-      row.push_back(figure ? rounded(figure->median) + " (" + rounded(figure->p10) + ".." + rounded(figure->p90) + ")" : "-");
+      row.push_back(figure ? strings::format_number(figure->median) + " (" + strings::format_number(figure->p10) + ".." +
+                                 strings::format_number(figure->p90) + ")"
+                           : "-");
   }
   std::string out = table(rows);
   if (!figures.empty()) out += "\nMetrics: the median of each cell's runs, with the 10th and 90th percentiles in brackets.\n";

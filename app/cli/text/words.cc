@@ -12,12 +12,6 @@ int fail(int code, const std::string& why) {
   return code;
 }
 
-std::string listed(const std::vector<std::string>& words, const std::string& last) {
-  std::string out;
-  for (std::size_t i = 0; i < words.size(); ++i) out += (i == 0 ? "" : i + 1 < words.size() ? ", " : " " + last + " ") + words[i];
-  return out;
-}
-
 bool read_range(const std::string& text, std::uint64_t& first, std::uint64_t& last) {
   const auto dots = text.find("..");
   if (!core::parse(text.substr(0, dots), first)) return false;

@@ -6,6 +6,7 @@
 #include "app/window/platform/input.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -268,7 +269,7 @@ void Compare::draw_parting(ActionQueue& actions) {
       text("Identical from the first event to the last.", theme().good);
     } else {
       const float width = ImGui::GetContentRegionAvail().x - px(110);
-      fitted("They diverge at " + time_text(parting.at) + ", event " + std::to_string(parting.row + 1), width);
+      fitted("They diverge at " + strings::format_time(parting.at) + ", event " + std::to_string(parting.row + 1), width);
       fitted(sign_and_name(known_->baseline, parting.baseline), width, theme().muted, look().fonts.small_mono);
       fitted(sign_and_name(i, parting.other), width, theme().muted, look().fonts.small_mono);
       const ImVec2 end = ImGui::GetCursorScreenPos();

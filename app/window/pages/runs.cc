@@ -7,6 +7,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -335,7 +336,7 @@ void Runs::restore(std::vector<std::string> paths, ActionQueue& actions) {
 void Runs::draw_foot(const std::vector<library::RunEntry>& runs, const State& state, ActionQueue& actions) {
   gap(12);
   if (auto paths = gone(runs); !paths.empty()) {
-    text(counted(paths.size(), "run") + " deleted.", theme().text);
+    text(strings::format_count(paths.size(), "run") + " deleted.", theme().text);
     ImGui::SameLine(0, px(12));
     ImGui::SetCursorPosY(ImGui::GetCursorPosY() - ImGui::GetStyle().FramePadding.y);
     if (button("Undo", {}, "Restores them with their names, notes and tags. Available for 30 days.  Ctrl+Z"))
@@ -352,10 +353,11 @@ void Runs::draw_foot(const std::vector<library::RunEntry>& runs, const State& st
   }
   double bytes = 0;
   for (const std::size_t row : rows_) bytes += static_cast<double>(runs[row].bytes);
-  std::string words = rows_.size() == runs.size() ? counted(runs.size(), "run")
-                                                  : std::to_string(rows_.size()) + " of " + counted(runs.size(), "run");
+  std::string words = rows_.size() == runs.size()
+                          ? strings::format_count(runs.size(), "run")
+                          : std::to_string(rows_.size()) + " of " + strings::format_count(runs.size(), "run");
   if (!checked_.empty()) words += " \u00b7 " + std::to_string(checked_paths(runs).size()) + " ticked";
-  if (!runs.empty()) muted(words + " \u00b7 " + bytes_text(bytes));
+  if (!runs.empty()) muted(words + " \u00b7 " + strings::format_bytes(bytes));
   if (!runs.empty() && state.unnamed_limit > 0) draw_unnamed(runs, state.unnamed_limit, actions);
   if (state.trouble.empty()) return;
   ImGui::SameLine(0, px(16));
@@ -366,7 +368,7 @@ void Runs::draw_foot(const std::vector<library::RunEntry>& runs, const State& st
 void Runs::draw_unnamed(const std::vector<library::RunEntry>& runs, std::uint64_t limit, ActionQueue& actions) {
   const auto bytes = static_cast<double>(library::bytes_of_unnamed(runs)), all = static_cast<double>(limit);
   ImGui::SameLine(0, px(16));
-  if (quiet_button("Unnamed: " + bytes_text(bytes) + " of " + bytes_text(all),
+  if (quiet_button("Unnamed: " + strings::format_bytes(bytes) + " of " + strings::format_bytes(all),
                    "Above this limit, the oldest runs without a name, note, tag or bookmark are deleted. Click to change it."))
     actions.want(Ask{"preferences"});
 }

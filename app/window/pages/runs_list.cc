@@ -1,36 +1,18 @@
 #include "app/window/pages/runs_list.h"
 
 #include <algorithm>
-#include <cctype>
 #include <ctime>
 #include <filesystem>
 #include <numeric>
 
 #include "app/window/widgets/charts.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
 using library::RunEntry;
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
-}
-
-std::vector<std::string> search_words(std::string_view search) {
-  std::vector<std::string> words;
-  std::string word;
-  for (const char c : lower(search) + " ") {
-    if (c != ' ') {
-      word += c;
-    } else if (!word.empty()) {
-      words.push_back(std::exchange(word, ""));
-    }
-  }
-  return words;
-}
 
 std::string state_words(const RunEntry& run) {
   return std::string(run.recording ? " recording" : "") + (run.cut_off ? " cut off" : "") +
@@ -49,7 +31,7 @@ std::string moment_text(std::int64_t when, const char* form) {
 // Formats a long run's length in minutes or hours.
 std::string length_text(core::Duration length) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(length).count();
-  if (seconds < 100) return seconds_text(length);
+  if (seconds < 100) return strings::format_duration(length);
   if (seconds < 6000) return std::to_string(seconds / 60) + " min " + std::to_string(seconds % 60) + " s";
   return std::to_string(seconds / 3600) + " h " + std::to_string(seconds / 60 % 60) + " min";
 }
@@ -73,7 +55,7 @@ SortKey key_of(const RunEntry& run, std::size_t row, RunColumn column) {
     case RunColumn::size:
       return {row, run.bytes, {}};
     default:
-      return {row, 0, lower(cell_text(run, column))};
+      return {row, 0, strings::to_lower(cell_text(run, column))};
   }
 }
 
@@ -81,14 +63,14 @@ SortKey key_of(const RunEntry& run, std::size_t row, RunColumn column) {
 
 std::vector<std::size_t> listed_runs(const std::vector<RunEntry>& runs, std::string_view search, RunColumn sort,
                                      bool descending) {
-  const std::vector<std::string> words = search_words(search);
+  const std::vector<std::string> words = strings::split_nonempty<std::string>(strings::to_lower(search), ' ');
   std::vector<SortKey> found;
   for (std::size_t i = 0; i < runs.size(); ++i) {
     std::string all;
     if (!words.empty()) {
       all = state_words(runs[i]);
       for (std::size_t c = 0; c < names(RunColumn{}).size(); ++c) all += " " + cell_text(runs[i], static_cast<RunColumn>(c));
-      all = lower(all);
+      all = strings::to_lower(all);
     }
     if (std::all_of(words.begin(), words.end(), [&](const auto& word) { return all.find(word) != std::string::npos; }))
       found.push_back(key_of(runs[i], i, sort));
@@ -121,11 +103,11 @@ std::string cell_text(const RunEntry& run, RunColumn column) {
     case RunColumn::length:
       return unknown ? "" : length_text(run.length);
     case RunColumn::events:
-      return unknown ? "" : count_text(static_cast<double>(run.events));
+      return unknown ? "" : strings::format_count(static_cast<double>(run.events));
     case RunColumn::size:
-      return bytes_text(static_cast<double>(run.bytes));
+      return strings::format_bytes(static_cast<double>(run.bytes));
     case RunColumn::tags:
-      return tags_text(run.tags);
+      return strings::join(run.tags, ", ");
     case RunColumn::note:
       return run.note;
   }
@@ -144,11 +126,12 @@ std::string exact_text(const RunEntry& run, RunColumn column) {
              moment_text(run.when, form);
     }
     case RunColumn::length:
-      return with_thousands(static_cast<std::uint64_t>(std::max<std::int64_t>(0, run.length.count()))) + " ns of run time";
+      return strings::format_integer(static_cast<std::uint64_t>(std::max<std::int64_t>(0, run.length.count()))) +
+             " ns of run time";
     case RunColumn::events:
-      return with_thousands(run.events) + " events";
+      return strings::format_integer(run.events) + " events";
     case RunColumn::size:
-      return with_thousands(run.bytes) + " bytes";
+      return strings::format_integer(run.bytes) + " bytes";
     default:
       return cell_text(run, column);
   }
@@ -187,24 +170,10 @@ std::vector<PlacedColumn> placed_columns(float width) {
   return placed;
 }
 
-std::string tags_text(const std::vector<std::string>& tags) {
-  std::string all;
-  for (const auto& tag : tags) all += (all.empty() ? "" : ", ") + tag;
-  return all;
-}
-
 std::vector<std::string> tags_of(std::string_view text) {
   std::vector<std::string> tags;
-  std::string tag;
-  for (const char c : std::string(text) + ",") {
-    if (c == ',') {
-      while (!tag.empty() && tag.back() == ' ') tag.pop_back();
-      if (!tag.empty()) tags.push_back(tag);
-      tag.clear();
-    } else if (c != ' ' || !tag.empty()) {
-      tag += c;
-    }
-  }
+  for (const std::string_view part : strings::split(text, ','))
+    if (const std::string_view tag = strings::trim(part); !tag.empty()) tags.emplace_back(tag);
   return tags;
 }
 

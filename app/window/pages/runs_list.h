@@ -29,7 +29,6 @@ struct PlacedColumn {
 // Fits the columns into `width`, dropping the least important first. Positions use the same unit.
 std::vector<PlacedColumn> placed_columns(float width);
 
-std::string tags_text(const std::vector<std::string>& tags);  // split, odd
 std::vector<std::string> tags_of(std::string_view text);
 
 }  // namespace window

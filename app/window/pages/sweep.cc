@@ -13,6 +13,7 @@
 #include "imgui.h"
 #include "labs/analysis/compare/better.h"
 #include "labs/guide/figures.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -29,9 +30,7 @@ std::string short_name(const std::string& setting) {
 std::string figure_text(double value, bool share, double apart = 0) {
   if (share) return std::to_string(static_cast<int>(std::lround(value))) + " %";
   if (apart <= 0 || apart > std::abs(value) / 50) return value_text(value);
-  char exact[40];
-  std::snprintf(exact, sizeof exact, "%.*f", std::clamp(1 - static_cast<int>(std::floor(std::log10(apart))), 0, 9), value);
-  return exact;
+  return strings::format_fixed(value, std::clamp(1 - static_cast<int>(std::floor(std::log10(apart))), 0, 9));
 }
 
 // The heat map's colour scale. It stays light enough for the numbers to be readable.
@@ -118,7 +117,7 @@ std::string SweepPage::summary(std::size_t figure, std::uint64_t one) const {
   all += (share ? ": " : ", median: ") + figure_text(middle.value, share) + "\n95 % CI: " + figure_text(middle.low, share) +
          " to " + figure_text(middle.high, share);
   if (!share) all += "\n8 of 10 runs: " + figure_text(middle.p10, false) + " to " + figure_text(middle.p90, false);
-  return all + "\n" + std::to_string(middle.runs) + (middle.runs == 1 ? " run" : " runs");
+  return all + "\n" + strings::format_integer(middle.runs, "run");
 }
 
 void SweepPage::draw(ActionQueue& actions) {
@@ -142,10 +141,10 @@ void SweepPage::draw_head(ActionQueue&) {
   ImGui::SameLine(0, px(16));
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(6));
   const bool whole = study_->runs() == grid.runs();
-  text(count_text(static_cast<double>(study_->runs())) +
-           (whole ? " runs" : " of " + count_text(static_cast<double>(grid.runs())) + " runs") + ", seeds " +
+  text(strings::format_count(static_cast<double>(study_->runs())) +
+           (whole ? " runs" : " of " + strings::format_count(static_cast<double>(grid.runs())) + " runs") + ", seeds " +
            std::to_string(grid.first_seed) + " to " + std::to_string(grid.last_seed) + ", " +
-           count_text(static_cast<double>(grid.cells())) + (grid.cells() == 1 ? " cell" : " cells"),
+           strings::format_count(grid.cells(), "cell"),
        whole ? theme().muted : theme().warn);
   gap(12);
 }
@@ -298,7 +297,8 @@ void SweepPage::draw_curves(const Area& area) {
         list.AddLine({from, scale.axis.y(before.value)}, at, colour, px(1.6f));
       }
       list.AddLine({at.x, scale.axis.y(m.low)}, {at.x, scale.axis.y(m.high)}, faded(colour, 0.7f), px(1.2f));
-      paint_marker(list, y, at, px(4), colour);
+      DrawListPainter painter(list);
+      charts::paint_marker(painter, y, {at.x, at.y}, px(4), colour);
       const std::uint64_t one = cell(x, y);
       ImGui::SetCursorScreenPos({at.x - px(9), std::min(at.y, scale.axis.y(m.high)) - px(6)});
       ImGui::PushID(static_cast<int>(one));
@@ -340,7 +340,8 @@ void SweepPage::draw_trade_off(const Area& area) {
       before = at;
       list.AddLine({along.axis.y(x.low), at.y}, {along.axis.y(x.high), at.y}, faded(colour, 0.4f), px(4));
       list.AddLine({at.x, up.axis.y(y.low)}, {at.x, up.axis.y(y.high)}, faded(colour, 0.4f), px(4));
-      paint_marker(list, curve, at, px(4), colour);
+      DrawListPainter painter(list);
+      charts::paint_marker(painter, curve, {at.x, at.y}, px(4), colour);
       const bool crowded = labelled && std::abs(labelled->x - at.x) < px(50) && std::abs(labelled->y - at.y) < small->FontSize;
       if (along_ != kNoAxis && !crowded) {
         draw_text(list, {at.x + px(8), at.y - small->FontSize - px(2)}, study_->grid().axes[along_].values[place], colour, small);
@@ -365,7 +366,8 @@ void SweepPage::draw_legend(float left, float y, std::string_view note) {
     const auto& axis = study_->grid().axes[across_];
     for (std::size_t i = 0; i < axis.values.size(); ++i) {
       const std::string name = short_name(axis.setting) + " " + axis.values[i];
-      paint_marker(list, i, {x + px(6), y + small->FontSize / 2}, px(4), series_colour(i));
+      DrawListPainter painter(list);
+      charts::paint_marker(painter, i, {x + px(6), y + small->FontSize / 2}, px(4), series_colour(i));
       draw_text(list, {x + px(16), y}, name, theme().muted, small);
       x += px(36) + text_size(name, small).x;
       if (x > region_greatest().x - px(160)) x = left, y += small->FontSize + px(6);

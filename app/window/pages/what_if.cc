@@ -8,6 +8,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -180,7 +181,7 @@ void WhatIfDialog::draw_given() {
     const session::Given& one = given_[number - 1];
     ImDrawList& list = *ImGui::GetWindowDrawList();
     probe("given:" + std::to_string(number), at, {at.x + width, at.y + px(16)});
-    draw_text(list, at, time_text(one.at), theme().muted, look().fonts.mono);
+    draw_text(list, at, strings::format_time(one.at), theme().muted, look().fonts.mono);
     draw_text(list, {at.x + time, at.y}, shortened(world::command_text(one.command), width - time, look().fonts.mono),
               theme().text, look().fonts.mono);
   });

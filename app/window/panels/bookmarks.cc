@@ -3,11 +3,12 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
 #include "imgui.h"
+#include "labs/text/format.h"
 
 namespace window {
 
 std::string bookmark_text(const record::Bookmark& one) {
-  return time_text(one.at) + (one.text.empty() ? "" : "  " + one.text) + (one.opens ? "\nThe run opens here." : "");
+  return strings::format_time(one.at) + (one.text.empty() ? "" : "  " + one.text) + (one.opens ? "\nThe run opens here." : "");
 }
 
 void paint_flag(ImDrawList& list, ImVec2 at, bool opens) {
@@ -40,7 +41,8 @@ void Bookmarks::draw(const View& view, ActionQueue& actions) {
   const float side = px(20);
   ImGui::SetCursorPos({side, ImGui::GetCursorPosY() + px(4)});
   ImGui::BeginChild("bookmarks", {ImGui::GetContentRegionAvail().x - side, 0});
-  if (button("Bookmark this moment", {}, "B: bookmarks " + time_text(view.at) + " in the run file")) actions.want(AddBookmark{});
+  if (button("Bookmark this moment", {}, "B: bookmarks " + strings::format_time(view.at) + " in the run file"))
+    actions.want(AddBookmark{});
   if (all_->empty()) {
     gap(4);
     muted("No bookmarks yet. They are saved in the run file with their notes, so that others see them too.");
@@ -61,7 +63,7 @@ void Bookmarks::draw_one(const View& view, std::size_t which, ActionQueue& actio
   ButtonLook how;
   how.width = px(110);
   how.selected = one.at == view.at;
-  if (button(time_text(one.at), how, "Go to this moment" + wall_below(view.run, one.at))) actions.want(Seek{one.at});
+  if (button(strings::format_time(one.at), how, "Go to this moment" + wall_below(view.run, one.at))) actions.want(Seek{one.at});
   probe("bookmark:" + std::to_string(which), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   ImGui::SameLine(0, px(8));
   const float room = ImGui::GetContentRegionAvail().x - opens - remove - px(24);

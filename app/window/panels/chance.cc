@@ -5,9 +5,11 @@
 #include <thread>
 
 #include "app/window/platform/input.h"
+#include "app/window/shell/task_progress.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/analysis/compare/table.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -19,15 +21,9 @@ constexpr float kDrawingTall = 190, kListTall = 220;
 
 unsigned all_cores() { return std::max(1u, std::thread::hardware_concurrency()); }
 
-std::string percent_words(double share) {
-  char words[16];
-  std::snprintf(words, sizeof words, "%.0f %%", 100 * share);
-  return words;
-}
-
 std::string place_words(const compare::Standing& standing) {
   const bool all_equal = standing.others.front() == standing.value && standing.others.back() == standing.value;
-  return all_equal ? "same in all runs" : "above " + percent_words(standing.place());
+  return all_equal ? "same in all runs" : "above " + strings::format_percent(standing.place(), 0);
 }
 
 // A framed full-width chart, with room for labels on the left and below.
@@ -55,50 +51,59 @@ void Chance::open(Source source, std::function<void()> wake) {
 }
 
 void Chance::close() {
-  working_.reset();
+  task_.reset();
   open_ = false, trouble_.clear(), decided_.reset(), among_.reset(), metric_ = 0;
   source_ = {};
 }
 
-void Chance::begin(Working::Work work) {
+void Chance::begin(library::BackgroundTask<Result>::Function function) {
   trouble_.clear();
-  working_ = std::make_unique<Working>(
-      "", std::move(work), [this](const std::string& why) { trouble_ = why.empty() ? "Cancelled." : why; }, wake_);
+  elapsed_ = 0;
+  task_ = std::make_unique<library::BackgroundTask<Result>>(std::move(function), wake_);
+}
+
+void Chance::poll_task() {
+  if (!task_ || !task_->done()) return;
+  Result* const result = task_->result();
+  if (result == nullptr) {
+    trouble_ = task_->error().empty() ? "Cancelled." : task_->error();
+  } else if (auto* const decided = std::get_if<compare::Decided>(result)) {
+    decided_ = std::move(*decided);
+  } else {
+    among_ = std::get<compare::Among>(std::move(*result));
+    metric_ = 0;
+  }
+  task_.reset();
 }
 
 void Chance::ask_decided() {
   decided_.reset();
   const compare::DecidedAsk ask{condition_, 20, kSeedsAsked[seeds_], all_cores()};
-  begin([this, run = source_.run, ask](const compare::Progress& told) -> Working::Outcome {
-    auto answer = std::make_shared<compare::Decided>(compare::decided(replay::recipe_of(*run), ask, told));
-    return [this, answer] { decided_ = std::move(*answer); };
+  begin([run = source_.run, ask](library::Task& task) {
+    return compare::decided(replay::recipe_of(*run), ask, task.progress_callback());
   });
 }
 
 void Chance::ask_among() {
   among_.reset();
-  begin([this, run = source_.run, last = kOthersAsked[others_]](const compare::Progress& told) -> Working::Outcome {
-    auto answer = std::make_shared<compare::Among>(compare::among(replay::recipe_of(*run), 1, last, all_cores(), told));
+  begin([run = source_.run, last = kOthersAsked[others_]](library::Task& task) {
+    compare::Among among = compare::among(replay::recipe_of(*run), 1, last, all_cores(), task.progress_callback());
     // List first the metrics in which the run is most unusual.
-    std::stable_sort(answer->figures.begin(), answer->figures.end(),
+    std::stable_sort(among.figures.begin(), among.figures.end(),
                      [](const auto& a, const auto& b) { return std::abs(a.place() - 0.5) > std::abs(b.place() - 0.5); });
-    return [this, answer] { among_ = std::move(*answer), metric_ = 0; };
+    return among;
   });
 }
 
 void Chance::draw(double seconds) {
   if (!open_) return;
-  if (working_)
-    if (const auto outcome = working_->take()) {
-      working_.reset();
-      (*outcome)();
-    }
+  poll_task();
   // Anchored at the top, so it does not move when results arrive.
   const Dialog dialog("chance", {.width = 720, .at = 0.12f});
   fitted("How much of it was chance? " + source_.name, ImGui::GetContentRegionAvail().x, theme().text, look().fonts.title);
   gap(10);
   std::size_t tab = tab_;
-  if (choice("question", {"When was it decided?", "Among others"}, tab) && !working_) tab_ = tab, trouble_.clear();
+  if (choice("question", {"When was it decided?", "Among others"}, tab) && !task_) tab_ = tab, trouble_.clear();
   gap(10);
   if (tab_ == 0) draw_decided(seconds);
   else draw_among(seconds);
@@ -108,8 +113,9 @@ void Chance::draw(double seconds) {
 }
 
 bool Chance::draw_answering(double seconds) {
-  if (working_) {
-    working_->draw_inside(seconds);
+  if (task_) {
+    elapsed_ += seconds;
+    draw_task_progress(*task_, elapsed_);
     return false;
   }
   if (trouble_.empty()) return true;
@@ -128,7 +134,7 @@ void Chance::draw_decided(double seconds) {
   choice("seeds", kSeedsWords, seeds_);
   ImGui::SameLine(0, px(12));
   ButtonLook how;
-  how.primary = true, how.enabled = !working_ && !condition_.empty();
+  how.primary = true, how.enabled = !task_ && !condition_.empty();
   if (button("Ask", how)) ask_decided();
   gap(10);
   if (!draw_answering(seconds) || !decided_) return;
@@ -146,7 +152,7 @@ void Chance::draw_curve() const {
     const ImVec2 at = drawing.at(0, share);
     list.AddLine(at, {drawing.greatest.x, at.y}, theme().line);
     if (share != compare::kDecided)
-      draw_text(list, {at.x - px(8), at.y - px(7)}, percent_words(share), theme().muted, look().fonts.small, 1);
+      draw_text(list, {at.x - px(8), at.y - px(7)}, strings::format_percent(share, 0), theme().muted, look().fonts.small, 1);
   }
   const auto& fates = decided_->fates;
   for (std::size_t i = 1; i < fates.size(); ++i) {
@@ -157,9 +163,10 @@ void Chance::draw_curve() const {
   }
   if (decided_->since)
     list.AddLine(drawing.at(part(*decided_->since), 0), drawing.at(part(*decided_->since), 1), theme().bad, px(1.5f));
-  draw_text(list, {drawing.least.x, drawing.greatest.y + px(4)}, time_text(core::kStart), theme().muted, look().fonts.small);
-  draw_text(list, {drawing.greatest.x, drawing.greatest.y + px(4)}, time_text(decided_->ended), theme().muted, look().fonts.small,
-            1);
+  draw_text(list, {drawing.least.x, drawing.greatest.y + px(4)}, strings::format_time(core::kStart), theme().muted,
+            look().fonts.small);
+  draw_text(list, {drawing.greatest.x, drawing.greatest.y + px(4)}, strings::format_time(decided_->ended), theme().muted,
+            look().fonts.small, 1);
   const float near = (drawing.greatest.x - drawing.least.x) / static_cast<float>(2 * fates.size());
   for (const auto& fate : fates) {
     const ImVec2 at = drawing.at(part(fate.at), fate.share());
@@ -167,10 +174,10 @@ void Chance::draw_curve() const {
     probe("fate:" + std::to_string(fate.bad) + " of " + std::to_string(fate.seeds), {at.x - px(3), at.y - px(3)},
           {at.x + px(3), at.y + px(3)});
     if (ImGui::IsItemHovered() && std::abs(ImGui::GetIO().MousePos.x - at.x) <= near)
-      ImGui::SetTooltip("%s: %llu of %llu have this outcome, %s (95 %% CI: %s to %s)", time_text(fate.at).c_str(),
+      ImGui::SetTooltip("%s: %llu of %llu have this outcome, %s (95 %% CI: %s to %s)", strings::format_time(fate.at).c_str(),
                         static_cast<unsigned long long>(fate.bad), static_cast<unsigned long long>(fate.seeds),
-                        percent_words(fate.share()).c_str(), percent_words(fate.sure().low).c_str(),
-                        percent_words(fate.sure().high).c_str());
+                        strings::format_percent(fate.share(), 0).c_str(), strings::format_percent(fate.sure().low, 0).c_str(),
+                        strings::format_percent(fate.sure().high, 0).c_str());
   }
 }
 
@@ -180,7 +187,7 @@ void Chance::draw_among(double seconds) {
   choice("others", kOthersWords, others_);
   ImGui::SameLine(0, px(12));
   ButtonLook how;
-  how.primary = true, how.enabled = !working_;
+  how.primary = true, how.enabled = !task_;
   if (button("Ask", how)) ask_among();
   gap(10);
   if (!draw_answering(seconds) || !among_) return;
@@ -189,7 +196,7 @@ void Chance::draw_among(double seconds) {
   gap(10);
   draw_histogram(among_->figures[std::min(metric_, among_->figures.size() - 1)]);
   if (among_->with_refusals > 0)
-    muted("In " + count_text(static_cast<double>(among_->with_refusals)) +
+    muted("In " + strings::format_count(static_cast<double>(among_->with_refusals)) +
           " of them a command was refused because its target did not exist at that time.");
 }
 
@@ -239,7 +246,7 @@ void Chance::draw_histogram(const compare::Standing& standing) const {
   list.AddLine(top, {top.x, drawing.greatest.y}, theme().text, px(2));
   list.AddTriangleFilled({top.x - px(6), top.y - px(6)}, {top.x + px(6), top.y - px(6)}, {top.x, top.y + px(4)}, theme().text);
   probe("marker:" + standing.name, {top.x - px(6), top.y}, {top.x + px(6), drawing.greatest.y});
-  draw_text(list, {drawing.least.x - px(8), drawing.least.y}, count_text(most), theme().muted, look().fonts.small, 1);
+  draw_text(list, {drawing.least.x - px(8), drawing.least.y}, strings::format_count(most), theme().muted, look().fonts.small, 1);
   draw_text(list, {drawing.least.x, drawing.greatest.y + px(4)}, compare::number_text(histogram.low, ""), theme().muted,
             look().fonts.small);
   draw_text(list, {drawing.greatest.x, drawing.greatest.y + px(4)}, compare::number_text(histogram.high, ""), theme().muted,

@@ -5,8 +5,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <variant>
 
-#include "app/window/shell/working.h"
+#include "app/library/background_task.h"
 #include "imgui.h"
 #include "labs/analysis/compare/among.h"
 #include "labs/analysis/compare/decided.h"
@@ -22,11 +23,14 @@ struct Chance {
   void open(Source source, std::function<void()> wake);
   void close();  // Cancels any work in progress.
   bool is_open() const { return open_; }
-  bool busy() const { return working_ != nullptr; }
+  bool busy() const { return task_ != nullptr; }
   void draw(double seconds);
 
  private:
-  void begin(Working::Work work);
+  using Result = std::variant<compare::Decided, compare::Among>;
+
+  void begin(library::BackgroundTask<Result>::Function function);
+  void poll_task();
   void ask_decided();
   void ask_among();
   void draw_decided(double seconds);
@@ -45,7 +49,8 @@ struct Chance {
   std::string condition_ = "violation", trouble_;
   std::optional<compare::Decided> decided_;
   std::optional<compare::Among> among_;
-  std::unique_ptr<Working> working_;  // Declared last so that it is destroyed first.
+  std::unique_ptr<library::BackgroundTask<Result>> task_;
+  double elapsed_ = 0;  // Seconds since the task began.
 };
 
 }  // namespace window

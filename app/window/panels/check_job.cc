@@ -265,21 +265,13 @@ Finding judge(const OperationLog::Copy& log, std::size_t last, check::Promise pr
   return finding;
 }
 
-CheckJob::CheckJob(OperationLog::Copy log, std::size_t last, std::vector<check::Promise> promises)
-    : thread_([this, copied = std::move(log), last, asked = std::move(promises)] {
-        for (const check::Promise promise : asked)
-          if (!stop_) findings_.push_back(judge(copied, last, promise, stop_));
-        done_.store(true, std::memory_order_release);
-      }) {}
-
-CheckJob::~CheckJob() {
-  stop_ = true;
-  thread_.join();
-}
-
-std::optional<std::vector<Finding>> CheckJob::take() {
-  if (!done_.load(std::memory_order_acquire)) return std::nullopt;
-  return std::move(findings_);
+std::unique_ptr<CheckTask> start_checks(OperationLog::Copy log, std::size_t last, std::vector<check::Promise> promises) {
+  return std::make_unique<CheckTask>([log = std::move(log), last, promises = std::move(promises)](library::Task& task) {
+    std::vector<Finding> findings;
+    for (const check::Promise promise : promises)
+      if (!task.cancelled()) findings.push_back(judge(log, last, promise, task.cancelled()));
+    return findings;
+  });
 }
 
 }  // namespace window

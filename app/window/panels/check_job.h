@@ -5,9 +5,9 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
+#include "app/library/background_task.h"
 #include "labs/analysis/check/isolation/anomaly_graph.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/engine/record/recording.h"
@@ -91,21 +91,8 @@ struct Finding {
 };
 Finding judge(const OperationLog::Copy& log, std::size_t last, check::Promise promise, const std::atomic<bool>& stop);
 
-// Checks promises one after another on a thread. The destructor joins the thread, which polls `stop` frequently.
-class CheckJob {
- public:
-  CheckJob(OperationLog::Copy log, std::size_t last, std::vector<check::Promise> promises);
-  ~CheckJob();
-  CheckJob(const CheckJob&) = delete;
-  CheckJob& operator=(const CheckJob&) = delete;
-  std::optional<std::vector<Finding>> take();  // Empty until done.
-  void cancel() { stop_ = true; }
-  bool cancelled() const { return stop_; }
-
- private:
-  std::atomic<bool> stop_{false}, done_{false};
-  std::vector<Finding> findings_;
-  std::thread thread_;  // Declared last so that it starts after the other members exist.
-};
+// Checks the promises one after another.
+using CheckTask = library::BackgroundTask<std::vector<Finding>>;
+std::unique_ptr<CheckTask> start_checks(OperationLog::Copy log, std::size_t last, std::vector<check::Promise> promises);
 
 }  // namespace window

@@ -10,6 +10,7 @@
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/guide/promises.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -124,7 +125,7 @@ void Checks::draw_state(const View& view, ImVec2 c) const {
 
 void Checks::begin(const View& view) {
   line_ = view.line.identity();
-  judging_.reset();
+  task_.reset();
   findings_.clear();
   log_.forget();
   preselected_ = false;
@@ -162,12 +163,12 @@ void Checks::tend(const View& view) {
   const std::size_t until = view.line.row_at(view.at);
   if (line_ != view.line.identity()) begin(view);
   if (!chosen_ && !preselected_) preselect(view, until);
-  if (judging_) {
-    if (auto findings = judging_->take()) {
-      if (!judging_->cancelled()) take(std::move(*findings), view.at);
+  if (task_) {
+    if (task_->done()) {
+      if (task_->result() != nullptr && !task_->cancelled()) take(std::move(*task_->result()), view.at);
       // Drop results for promises that are no longer selected.
       std::erase_if(findings_, [&](const Finding& f) { return !asked_[static_cast<std::size_t>(f.promise)]; });
-      judging_.reset();
+      task_.reset();
       judged_at_ = look().clock;
     }
     return;
@@ -182,7 +183,7 @@ void Checks::tend(const View& view) {
   std::vector<check::Promise> asked;
   for (std::size_t i = 0; i < asked_.size(); ++i)
     if (asked_[i]) asked.push_back(static_cast<check::Promise>(i));
-  if (!asked.empty()) judging_ = std::make_unique<CheckJob>(log_.copy(), kWindows[window_], std::move(asked));
+  if (!asked.empty()) task_ = start_checks(log_.copy(), kWindows[window_], std::move(asked));
 }
 
 void Checks::draw(const View& view, Selection& selection, ActionQueue& actions) {
@@ -244,7 +245,7 @@ void Checks::draw_promise(const View& view, const Promise& p, Selection& selecti
     const ImVec2 centre = beside_sign();
     const bool judged = p.state != Promise::State::not_judged;
     draw_sign(*ImGui::GetWindowDrawList(), centre, broken ? StateSign::cross : judged ? StateSign::check : StateSign::open);
-    text(p.groups + " (" + counted(p.nodes, p.kind + " node") + ")", theme().text, look().fonts.strong);
+    text(p.groups + " (" + strings::format_count(p.nodes, p.kind + " node") + ")", theme().text, look().fonts.strong);
     switch (p.state) {
       case Promise::State::holds:
         paragraph("Their invariants have held after every step. What clients see is checked separately.");
@@ -253,14 +254,14 @@ void Checks::draw_promise(const View& view, const Promise& p, Selection& selecti
         paragraph("Not checked: checking is disabled in this lab.");
         break;
       case Promise::State::broken:
-        paragraph("Broken at " + time_text(p.at) + (p.node.empty() ? "" : " by a step of " + p.node), theme().bad);
+        paragraph("Broken at " + strings::format_time(p.at) + (p.node.empty() ? "" : " by a step of " + p.node), theme().bad);
         paragraph(p.reason, theme().text);
         break;
       case Promise::State::later:
-        paragraph("Holds until " + time_text(view.at) + ". It breaks later, at " + time_text(p.at) + ".");
+        paragraph("Holds until " + strings::format_time(view.at) + ". It breaks later, at " + strings::format_time(p.at) + ".");
         break;
     }
-    if (p.row != timeline::kNone && button("Show", {}, "Goes to the event that broke it, " + time_text(p.at)))
+    if (p.row != timeline::kNone && button("Show", {}, "Goes to the event that broke it, " + strings::format_time(p.at)))
       jump(p.row, p.at, p.at, selection, actions);
     if (broken) draw_asking(view, actions);
     ImGui::Unindent(px(26));
@@ -283,13 +284,13 @@ void Checks::draw_reads(const View& view, Selection& selection, ActionQueue& act
     ImGui::SameLine(0, px(12));
   }
   ButtonLook how;
-  how.enabled = !judging_ && !wanted_ && asked_.any();
-  if (button("Check now", how, "Checks the history up to " + time_text(view.at))) wanted_ = true;
+  how.enabled = !task_ && !wanted_ && asked_.any();
+  if (button("Check now", how, "Checks the history up to " + strings::format_time(view.at))) wanted_ = true;
   gap(4);
   draw_asked(view);
   gap(4);
-  if (wanted_ || (judging_ && (!keep_ || findings_.empty()))) draw_search(view);
-  if (findings_.empty() && !judging_ && !wanted_) muted(asked_.any() ? "Not checked yet." : "Choose at least one promise.");
+  if (wanted_ || (task_ && (!keep_ || findings_.empty()))) draw_search(view);
+  if (findings_.empty() && !task_ && !wanted_) muted(asked_.any() ? "Not checked yet." : "Choose at least one promise.");
   draw_judged(view);
   for (const Finding& finding : findings_)
     if (finding.answer != check::Verdict::Answer::kept) draw_finding(view, finding, selection, actions);
@@ -346,7 +347,7 @@ const Finding* Checks::finding_of(check::Promise promise) const {
 }
 
 void Checks::draw_search(const View& view) {
-  const bool reading = !judging_;
+  const bool reading = !task_;
   const std::size_t until = view.line.row_at(view.at);
   const double part = until == 0 ? 1 : static_cast<double>(log_.rows()) / static_cast<double>(until);
   text(reading ? "Reading the operations" : "Checking", theme().muted);
@@ -356,7 +357,7 @@ void Checks::draw_search(const View& view) {
   if (!quiet_button("Cancel")) return;
   wanted_ = keep_ = false;
   keep_chosen_ = true;
-  if (judging_) judging_->cancel();
+  if (task_) task_->cancel();
 }
 
 // Shows how many operations were checked, and up to when.
@@ -365,12 +366,11 @@ void Checks::draw_judged(const View& view) const {
   const Finding& f = findings_.front();
   double seconds = 0;
   for (const Finding& finding : findings_) seconds += finding.seconds;
-  char took[32];
-  std::snprintf(took, sizeof took, "%.3g ms", seconds * 1000);
-  std::string judged = counted(f.judged, "operation") + " until " + time_text(f.until) + ", in " + took;
-  if (f.left_out > 0) judged += "; " + counted(f.left_out, "earlier one") + " left out";
+  const std::string took = strings::format_general(seconds * 1000, 3) + " ms";
+  std::string judged = strings::format_count(f.judged, "operation") + " until " + strings::format_time(f.until) + ", in " + took;
+  if (f.left_out > 0) judged += "; " + strings::format_count(f.left_out, "earlier one") + " left out";
   if (f.judged == 0 && f.left_out == 0) judged = "Nothing to check: no client has started an operation yet";
-  if (!keep_ && !judging_ && log_.rows() < view.line.row_at(view.at)) judged += ". The run has advanced since";
+  if (!keep_ && !task_ && log_.rows() < view.line.row_at(view.at)) judged += ". The run has advanced since";
   paragraph(judged + ".", theme().faint, look().fonts.small);
 }
 
@@ -408,7 +408,8 @@ void Checks::draw_operation(const View& view, const Finding& f, const Finding::O
   const bool ended = operation.place.end_row != static_cast<std::size_t>(-1);
   ImGui::PushID(static_cast<int>(operation.place.begin_row));
   const std::string when =
-      there ? time_text(operation.place.at) + (ended ? " to " + time_text(operation.place.end) : ", no end") : "before";
+      there ? strings::format_time(operation.place.at) + (ended ? " to " + strings::format_time(operation.place.end) : ", no end")
+            : "before";
   if (there && quiet_button(when, "Show it in the space-time diagram"))
     ended ? jump(operation.place.end_row, operation.place.at, operation.place.end, selection, actions)
           : jump(operation.place.begin_row, operation.place.at, operation.place.at, selection, actions);

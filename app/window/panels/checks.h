@@ -31,7 +31,7 @@ struct Checks {
   void draw_state(const View& view, ImVec2 centre) const;
   Colour state_colour(const View& view) const;
   // True while a check is running, so another frame is needed soon.
-  bool busy() const { return judging_ != nullptr || wanted_; }
+  bool busy() const { return task_ != nullptr || wanted_; }
 
  private:
   void begin(const View& view);
@@ -53,7 +53,7 @@ struct Checks {
 
   OperationLog log_;
   std::uint64_t line_ = 0;  // The timeline that the log was read from; 0: none.
-  std::unique_ptr<CheckJob> judging_;
+  std::unique_ptr<CheckTask> task_;
   std::vector<Finding> findings_;
   std::bitset<names(check::Promise{}).size()> asked_{1};  // Linearizable.
   bool keep_chosen_ = false;                              // The user has changed `keep_`.

@@ -6,6 +6,7 @@
 #include "app/window/platform/input.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -17,13 +18,13 @@ std::string with_ending(const std::string& name, const exports::Format& before, 
 }
 
 std::string stretch_text(const std::pair<core::Time, core::Time>& of) {
-  return time_text(of.first) + " to " + time_text(of.second);
+  return strings::format_time(of.first) + " to " + strings::format_time(of.second);
 }
 
 }  // namespace
 
 void ExportDialog::open(Source source, std::function<void()> wake) {
-  exporting_.reset();
+  task_.reset();
   source_ = std::move(source), wake_ = std::move(wake);
   open_ = true, range_ = 0;
   folder_ = library::documents_folder();
@@ -31,7 +32,7 @@ void ExportDialog::open(Source source, std::function<void()> wake) {
 }
 
 void ExportDialog::close() {
-  exporting_.reset();
+  task_.reset();
   source_ = {};
   open_ = false;
 }
@@ -45,7 +46,8 @@ void ExportDialog::begin(bool force) {
   if (job.format->name == "plot") job.metric = metrics_;
   const auto& chosen = range_ == 1 ? source_.shown : range_ == 2 ? source_.marked : std::nullopt;
   if (chosen) job.range = {chosen->first, chosen->second};
-  exporting_ = std::make_unique<library::Exporting>(std::move(job), wake_);
+  task_ = std::make_unique<library::BackgroundTask<library::ExportResult>>(
+      [job = std::move(job)](library::Task& task) { return library::run_export(job, task); }, wake_);
 }
 
 void ExportDialog::draw(ActionQueue& actions) {
@@ -54,7 +56,7 @@ void ExportDialog::draw(ActionQueue& actions) {
   const Dialog dialog("export", {.width = 520, .at = 0.4f, .of = 0.4f});
   fitted("Export " + source_.name, ImGui::GetContentRegionAvail().x, theme().text, look().fonts.title);
   gap(6);
-  if (exporting_) draw_answer(actions);
+  if (task_) draw_answer(actions);
   else draw_questions();
   // An active text field consumes the first Escape.
   if (open_ && key_pressed(kEscape, false) && !ImGui::GetIO().WantTextInput) close();
@@ -103,20 +105,19 @@ void ExportDialog::draw_questions() {
 }
 
 void ExportDialog::draw_answer(ActionQueue& actions) {
-  const auto done = exporting_->done();
-  const std::string to = exporting_->job().to_path;
+  const library::ExportResult* const done = task_->result();
+  const std::string to = target();
   if (!done) {
     muted("Writing");
     fitted(to, ImGui::GetContentRegionAvail().x, theme().text, look().fonts.mono);
     gap(12);
-    progress(exporting_->part(), ImGui::GetContentRegionAvail().x);
+    progress(task_->progress(), ImGui::GetContentRegionAvail().x);
     gap(16);
-    if (button("Cancel", {}, "No partial file is left behind.")) exporting_->cancel();
+    if (button("Cancel", {}, "No partial file is left behind.")) task_->cancel();
     return;
   }
-  if (done->trouble.empty()) {
-    text(count_text(static_cast<double>(done->events)) + (done->events == 1 ? " event" : " events") + " written to",
-         theme().good);
+  if (done->error.empty()) {
+    text(strings::format_count(done->events, "event") + " written to", theme().good);
     gap(4);
     fitted(to, ImGui::GetContentRegionAvail().x, theme().text, look().fonts.mono);
     if (!done->warning.empty()) gap(8), paragraph(done->warning, theme().warn);
@@ -129,7 +130,7 @@ void ExportDialog::draw_answer(ActionQueue& actions) {
     if (closed) close();
     return;
   }
-  paragraph(done->trouble, done->exists ? theme().warn : theme().bad);
+  paragraph(done->error, done->exists ? theme().warn : theme().bad);
   gap(14);
   ButtonLook over;
   over.danger = true;
@@ -137,7 +138,7 @@ void ExportDialog::draw_answer(ActionQueue& actions) {
     if (button("Replace it", over, "Overwrites the existing file")) return begin(true);
     ImGui::SameLine(0, px(8));
   }
-  if (button(done->exists ? "Choose another name" : "Back")) return exporting_.reset();
+  if (button(done->exists ? "Choose another name" : "Back")) return task_.reset();
   ImGui::SameLine(0, px(8));
   if (button("Close")) close();
 }

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "app/library/exporting.h"
+#include "app/library/export_job.h"
 #include "app/window/shell/view.h"
 #include "imgui.h"
 
@@ -22,7 +22,7 @@ struct ExportDialog {
   void open(Source source, std::function<void()> wake);
   void close();  // Cancels any work in progress.
   bool is_open() const { return open_; }
-  bool busy() const { return exporting_ && !exporting_->done(); }
+  bool busy() const { return task_ && !task_->done(); }
   void draw(ActionQueue& actions);
 
  private:
@@ -36,7 +36,7 @@ struct ExportDialog {
   std::function<void()> wake_;
   std::size_t format_ = 0, range_ = 0;
   std::string folder_, name_, metrics_;
-  std::unique_ptr<library::Exporting> exporting_;
+  std::unique_ptr<library::BackgroundTask<library::ExportResult>> task_;
 };
 
 }  // namespace window

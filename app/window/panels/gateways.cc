@@ -7,6 +7,7 @@
 #include "app/window/widgets/widgets.h"
 #include "imgui.h"
 #include "labs/gateways/gateways.h"
+#include "labs/text/format.h"
 
 namespace window {
 
@@ -27,9 +28,9 @@ void Gateways::draw(const View& view, ActionQueue& actions) {
       for (const auto& address : it->addresses) {
         if (quiet_button(address, "Copy the address")) actions.want(CopyText{address});
       }
-      text((it->node.empty() ? "" : "to " + it->node + " \u00b7 ") + count_text(static_cast<double>(it->clients)) +
-               (it->clients == 1 ? " client" : " clients") + " \u00b7 " + count_text(static_cast<double>(it->asked)) + " ops" +
-               (it->cut_off > 0 ? " \u00b7 " + count_text(static_cast<double>(it->cut_off)) + " dropped" : ""),
+      text((it->node.empty() ? "" : "to " + it->node + " \u00b7 ") + strings::format_count(it->clients, "client") + " \u00b7 " +
+               strings::format_count(static_cast<double>(it->asked)) + " ops" +
+               (it->cut_off > 0 ? " \u00b7 " + strings::format_count(static_cast<double>(it->cut_off)) + " dropped" : ""),
            theme().faint, look().fonts.small);
     }
     ImGui::PopID();

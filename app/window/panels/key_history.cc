@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -52,8 +53,8 @@ void KeyHistoryView::draw(const View& view, const std::string& key, Selection& s
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float y = ImGui::GetCursorScreenPos().y;
   for (int i = 0; i <= 4; ++i)
-    draw_text(list, {left_ + wide_ * static_cast<float>(i) / 4, y}, time_text(from_ + (to_ - from_) * i / 4), theme().faint,
-              look().fonts.small_mono,
+    draw_text(list, {left_ + wide_ * static_cast<float>(i) / 4, y}, strings::format_time(from_ + (to_ - from_) * i / 4),
+              theme().faint, look().fonts.small_mono,
               i == 0   ? 0
               : i == 4 ? 1
                        : 0.5f);
@@ -145,7 +146,7 @@ void KeyHistoryView::draw_value(const View& view, const std::string& node, const
     draw_text(list, {least.x + px(5), y + px(5)}, shortened(label, room, look().fonts.small), t.text, look().fonts.small);
   if (ImGui::IsMouseHoveringRect(least, greatest)) {
     if (!kept.writes.empty()) hovered_ = kept.writes.back();
-    tip_ = node + " had " + label + " from " + time_text(held.from) + " to " + time_text(held.to);
+    tip_ = node + " had " + label + " from " + strings::format_time(held.from) + " to " + strings::format_time(held.to);
     if (ImGui::IsMouseClicked(0)) selection.row = kept.row;
   }
   probe("kept:" + node + ":" + label, least, greatest);
@@ -167,7 +168,7 @@ void KeyHistoryView::draw_proposal(const View& view, const std::string& node, co
   if (const float room = greatest.x - least.x - px(8); room > px(30))
     draw_text(list, {least.x + px(5), y + px(8)}, shortened(label, room, look().fonts.small), ink, look().fonts.small);
   if (ImGui::IsMouseHoveringRect(least, greatest)) {
-    tip_ = label + "\nwritten to the log of " + node + " at " + time_text(kept.since);
+    tip_ = label + "\nwritten to the log of " + node + " at " + strings::format_time(kept.since);
     if (ImGui::IsMouseClicked(0)) selection.row = kept.row;
   }
   probe("proposed:" + node + ":" + label, least, greatest);
@@ -204,7 +205,7 @@ void KeyHistoryView::draw_client(const View& view, core::NodeId client, Selectio
     const auto index = static_cast<std::size_t>(&use - history_->uses().data());
     if (!read) writes_at_[index] = middle;
     const std::string words = (read ? "read " : "v" + std::to_string(use.version) + ": " + core::text(use.function) + " ") +
-                              use.value + (old ? ", stale by " + seconds_text(use.stale) : "");
+                              use.value + (old ? ", stale by " + strings::format_duration(use.stale) : "");
     const float room = old ? px(160) : few && !read ? room_after(middle.x) : 0;
     if (room >= px(24) && middle.x > said && middle.x + px(90) < left_ + wide_) {
       const std::string fits = shortened(words, room, look().fonts.small);
@@ -214,7 +215,7 @@ void KeyHistoryView::draw_client(const View& view, core::NodeId client, Selectio
     const ImVec2 near{middle.x - px(5), y - px(8)}, far{middle.x + px(5), y + px(8)};
     if (ImGui::IsMouseHoveringRect(near, far)) {
       if (!read) hovered_ = index;
-      tooltip(name + ": " + words + "\nrequested at " + time_text(use.at));
+      tooltip(name + ": " + words + "\nrequested at " + strings::format_time(use.at));
       if (ImGui::IsMouseClicked(0)) selection.row = use.row;
     }
     if (old) probe("stale read:" + name + ":" + words, near, far);

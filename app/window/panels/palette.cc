@@ -12,12 +12,12 @@
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
 namespace {
-
-char lower(char c) { return static_cast<char>(std::tolower(static_cast<unsigned char>(c))); }
 
 // Whether the line parses as a command.
 bool reads(const std::string& line) {
@@ -95,7 +95,7 @@ int match(std::string_view typed, std::string_view words) {
       continue;
     }
     std::size_t found = at;
-    while (found < words.size() && lower(words[found]) != lower(wanted)) ++found;
+    while (found < words.size() && strings::to_lower(words[found]) != strings::to_lower(wanted)) ++found;
     if (found == words.size()) return 0;
     const bool begins = found == 0 || !std::isalnum(static_cast<unsigned char>(words[found - 1]));
     score += 10 + (together && found == at ? 15 : 0) + (begins ? 12 : 0) - static_cast<int>(std::min<std::size_t>(found - at, 8));
@@ -112,7 +112,8 @@ std::vector<Found> find(const std::string& typed, const View* view, const std::v
   std::vector<Found> first;
   std::string words = typed;
   if (view != nullptr && typed.starts_with(":")) {
-    if (const auto at = moment_of(typed.substr(1))) first.push_back({"Go to " + time_text(*at), "moment", "", Seek{*at}, ""});
+    if (const auto at = moment_of(typed.substr(1)))
+      first.push_back({"Go to " + strings::format_time(*at), "moment", "", Seek{*at}, ""});
     else first.push_back({":12.4", "a time: seconds, 00:12.400, or 12400ms", "", {}, ":"});
     return first;
   }
@@ -133,7 +134,7 @@ std::vector<Found> find(const std::string& typed, const View* view, const std::v
     for (const auto& run : runs)
       if (run.trouble.empty())
         search.add({run.name,
-                    "run · " + cell_text(run, RunColumn::when) + (run.tags.empty() ? "" : " · " + tags_text(run.tags)) +
+                    "run · " + cell_text(run, RunColumn::when) + (run.tags.empty() ? "" : " · " + strings::join(run.tags, ", ")) +
                         (run.note.empty() ? "" : " · " + run.note),
                     "", OpenRun{run.path}, ""},
                    newness(run.name));

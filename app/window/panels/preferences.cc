@@ -9,6 +9,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/theme_file.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 void PreferencesDialog::draw(library::Preferences& present, ActionQueue& actions) {
@@ -17,8 +18,7 @@ void PreferencesDialog::draw(library::Preferences& present, ActionQueue& actions
   text("Preferences", theme().text, look().fonts.title);
   gap(16);
   if (!sliding_) scale_ = look().scale;
-  char shown[16];
-  std::snprintf(shown, sizeof shown, "%.0f %%", scale_ * 100);
+  const std::string shown = strings::format_percent(scale_, 0);
   bool released = false;
   sliding_ = slider("Scale", scale_, 0.75, 2.5, shown, false, released, "UI scale. Shortcuts: Ctrl + and Ctrl -.") ||
              (sliding_ && !released);

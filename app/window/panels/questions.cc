@@ -11,6 +11,7 @@
 #include "imgui_stdlib.h"
 #include "labs/analysis/sql/cells.h"
 #include "labs/output/exports/texts.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -45,6 +46,19 @@ class Keeping final : public sql::Answer {
   std::size_t time_ = kNone;
 };
 
+AnswerRows run_query(const record::Recording& run, const std::string& question, const std::atomic<bool>& cancelled) {
+  AnswerRows answer;
+  const auto began = std::chrono::steady_clock::now();
+  try {
+    sql::Limits limits;
+    limits.cancelled = &cancelled;
+    Keeping keeping(answer);
+    sql::ask(run, question, limits, keeping);
+  } catch (const std::exception& why) { answer.trouble = why.what(); }
+  answer.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  return answer;
+}
+
 }  // namespace
 
 std::string AnswerRows::csv() const {
@@ -61,39 +75,17 @@ std::string AnswerRows::csv() const {
   return out;
 }
 
-Asking::Asking(std::shared_ptr<const record::Recording> run, std::string question) {
-  thread_ = std::thread([this, run = std::move(run), question = std::move(question)] {
-    ask(*run, question);
-    done_ = true;
-  });
-}
-
-Asking::~Asking() {
-  cancel();
-  thread_.join();
-}
-
-void Asking::ask(const record::Recording& run, const std::string& question) {
-  const auto began = std::chrono::steady_clock::now();
-  try {
-    sql::Limits limits;
-    limits.cancelled = &cancelled_;
-    Keeping keeping(answer_);
-    sql::ask(run, question, limits, keeping);
-  } catch (const std::exception& why) { answer_.trouble = why.what(); }
-  answer_.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-}
-
 void Questions::begin(const View& view) {
-  if (!view.shared || asking_) return;
-  asking_ = std::make_unique<Asking>(view.shared, question_);
+  if (!view.shared || task_) return;
+  task_ = std::make_unique<library::BackgroundTask<AnswerRows>>(
+      [run = view.shared, question = question_](library::Task& task) { return run_query(*run, question, task.cancelled()); });
 }
 
 void Questions::draw(const View& view, ActionQueue& actions) {
-  if (asking_ && asking_->done()) {
-    answer_ = asking_->take();
+  if (task_ && task_->result() != nullptr) {
+    answer_ = std::move(*task_->result());
     asked_ = true;
-    asking_.reset();
+    task_.reset();
   }
   const float width = ImGui::GetContentRegionAvail().x, side = px(20), between = px(24);
   const bool beside = width > px(640);
@@ -120,13 +112,13 @@ void Questions::draw_question(const View& view) {
   probe("question", ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   gap(2);
   ButtonLook how;
-  how.primary = true, how.enabled = !asking_ && view.shared;
+  how.primary = true, how.enabled = !task_ && view.shared;
   const ImGuiIO& io = ImGui::GetIO();
   const bool keys = focused && io.KeyCtrl && key_pressed(kEnter);
   if (button("Ask", how, "Ctrl+Enter") || (keys && how.enabled)) begin(view);
-  if (asking_) {
+  if (task_) {
     ImGui::SameLine(0, px(12));
-    if (button("Cancel")) asking_->cancel();
+    if (button("Cancel")) task_->cancel();
   }
   gap(8);
   section("Examples");
@@ -157,12 +149,11 @@ void Questions::draw_views() {
 }
 
 void Questions::draw_answer(ActionQueue& actions) {
-  if (asking_) return muted("Running the query\u2026");
+  if (task_) return muted("Running the query\u2026");
   if (!asked_) return muted("The result appears here.");
   if (!answer_.trouble.empty()) return paragraph(answer_.trouble, theme().bad);
-  char took[32];
-  std::snprintf(took, sizeof took, "%.3g ms", answer_.seconds * 1000);
-  const std::string count = count_text(static_cast<double>(answer_.rows.size())) + (answer_.rows.size() == 1 ? " row" : " rows");
+  const std::string took = strings::format_general(answer_.seconds * 1000, 3) + " ms";
+  const std::string count = strings::format_count(answer_.rows.size(), "row");
   const float top = ImGui::GetCursorPosY();
   ImGui::SetCursorPosY(top + px(3));
   text((answer_.more ? "The first " : "") + count + ", in " + took, theme().faint, look().fonts.small);
@@ -199,7 +190,7 @@ void Questions::draw_rows(ActionQueue& actions) {
           const bool leads = i == 0 && row < answer_.times.size();
           if (leads) {
             ImGui::PushID(r);
-            if (quiet_button(shortened(cell, px(300)), "Go to " + time_text(answer_.times[row])))
+            if (quiet_button(shortened(cell, px(300)), "Go to " + strings::format_time(answer_.times[row])))
               actions.want(Seek{answer_.times[row]});
             ImGui::PopID();
           } else {

@@ -1,12 +1,11 @@
 // SQL queries on the run (labs/analysis/sql): the query on the left, the result on the right. Queries run on a background thread, so the
 // window stays responsive and they can be cancelled.
 #pragma once
-#include <atomic>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
+#include "app/library/background_task.h"
 #include "app/window/shell/view.h"
 #include "labs/analysis/sql/query.h"
 
@@ -23,30 +22,11 @@ struct AnswerRows {
   std::string csv() const;
 };
 
-// A running query. The destructor cancels it and joins the thread.
-class Asking {
- public:
-  Asking(std::shared_ptr<const record::Recording> run, std::string question);
-  ~Asking();
-  Asking(const Asking&) = delete;
-  Asking& operator=(const Asking&) = delete;
-  void cancel() { cancelled_ = true; }
-  bool done() const { return done_; }
-  AnswerRows take() { return std::move(answer_); }  // Call once it is done.
-
- private:
-  void ask(const record::Recording& run, const std::string& question);
-
-  std::atomic<bool> cancelled_{false}, done_{false};
-  AnswerRows answer_;
-  std::thread thread_;  // Declared last so that it starts after the other members exist.
-};
-
 struct Questions {
   static constexpr std::size_t kMostRows = 10'000;
 
   void draw(const View& view, ActionQueue& actions);
-  bool busy() const { return asking_ != nullptr; }
+  bool busy() const { return task_ != nullptr; }
 
  private:
   void draw_question(const View& view);
@@ -56,7 +36,7 @@ struct Questions {
   void begin(const View& view);
 
   std::string question_ = sql::examples().front().sql;
-  std::unique_ptr<Asking> asking_;
+  std::unique_ptr<library::BackgroundTask<AnswerRows>> task_;
   AnswerRows answer_;
   bool asked_ = false;  // There is a result or an error.
 };

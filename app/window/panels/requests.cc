@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -25,10 +26,10 @@ std::string asked_text(const core::Invocation& asked) {
 
 std::string end_text(const requests::Hop& hop) {
   using End = requests::Hop::End;
-  const std::string after = " after " + seconds_text(hop.ended - hop.asked);
+  const std::string after = " after " + strings::format_duration(hop.ended - hop.asked);
   switch (hop.end) {
     case End::answered:
-      return seconds_text(hop.ended - hop.asked);
+      return strings::format_duration(hop.ended - hop.asked);
     case End::refused:
       return "refused" + after;
     case End::silent:
@@ -38,7 +39,7 @@ std::string end_text(const requests::Hop& hop) {
     case End::overtaken:
       return "another attempt was faster";
     case End::delivered:
-      return seconds_text(hop.ended - hop.asked) + " one way";
+      return strings::format_duration(hop.ended - hop.asked) + " one way";
     case End::processed:
       return "processed" + after;
     case End::failed:
@@ -100,7 +101,7 @@ void RequestsPanel::draw(const View& view, Selection& selection, ActionQueue& ac
 void RequestsPanel::draw_times(const View&, float width) {
   const Theme& t = theme();
   text("Request latency", t.text, look().fonts.strong);
-  text(with_thousands(lengths_.total()) + " in the last 10 s", t.muted, look().fonts.small);
+  text(strings::format_integer(lengths_.total()) + " in the last 10 s", t.muted, look().fonts.small);
   const auto& bins = lengths_.bins();
   // Use as many bars as fit; each covers several of the finer bins.
   const std::size_t each = std::max<std::size_t>(1, (bins.size() + kLatencyBars - 1) / kLatencyBars),
@@ -121,10 +122,11 @@ void RequestsPanel::draw_times(const View&, float width) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddLine({at.x, at.y + tall}, {at.x + width, at.y + tall}, t.line);
   if (count > 0) {
-    draw_text(list, {at.x, at.y + tall + px(3)}, seconds_text(requests::length_of_bin(lengths_.first())), t.muted,
+    draw_text(list, {at.x, at.y + tall + px(3)}, strings::format_duration(requests::length_of_bin(lengths_.first())), t.muted,
               look().fonts.small_mono);
     draw_text(list, {at.x + std::max(px(110), step * static_cast<float>(count)), at.y + tall + px(3)},
-              seconds_text(requests::length_of_bin(lengths_.first() + bins.size())), t.muted, look().fonts.small_mono, 1);
+              strings::format_duration(requests::length_of_bin(lengths_.first() + bins.size())), t.muted, look().fonts.small_mono,
+              1);
   }
   ImGui::Dummy({width, px(18)});
 }
@@ -170,7 +172,7 @@ void RequestsPanel::draw_slowest(const View& view, float width) {
     const bool open = one.end == timeline::kNone || one.at + one.took > view.at;
     const std::string end = open ? "open" : one.outcome == core::Outcome::ok ? "" : std::string(core::name_of(one.outcome));
     draw_text(list, {at.x + px(6), at.y + px(4)}, shortened(words, width * 0.42f, look().fonts.mono), t.text, look().fonts.mono);
-    draw_text(list, {at.x + width * 0.74f, at.y + px(4)}, seconds_text(open ? view.at - one.at : one.took), t.text,
+    draw_text(list, {at.x + width * 0.74f, at.y + px(4)}, strings::format_duration(open ? view.at - one.at : one.took), t.text,
               look().fonts.mono, 1);
     draw_text(list, {at.x + width - px(6), at.y + px(5)}, end, open ? t.muted : t.bad, look().fonts.small, 1);
     probe("request:" + words + ":" + std::to_string(index), at, {at.x + width, at.y + px(kHopRow)});
@@ -267,7 +269,7 @@ void RequestsPanel::draw_waterfall(const View& view, Selection& selection, Actio
   draw_legend({at.x, y});
   for (int i = 0; i <= 4; ++i)
     draw_text(outer, {axis_.x + axis_.y * static_cast<float>(i) / 4, y},
-              i == 0 ? "0" : seconds_text((trace_->until - request.at) * i / 4), t.faint, look().fonts.small_mono,
+              i == 0 ? "0" : strings::format_duration((trace_->until - request.at) * i / 4), t.faint, look().fonts.small_mono,
               i == 0   ? 0
               : i == 4 ? 1
                        : 0.5f);
@@ -301,7 +303,7 @@ void RequestsPanel::draw_held(const View& view, const requests::Hop& hop) const 
   ImGui::Dummy({width, px(kHopRow)});
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const std::string name = hop.message.empty() ? "back-off" : "stored at " + node_name(view.run, hop.from);
-  const std::string words = "waited " + seconds_text(hop.held);
+  const std::string words = "waited " + strings::format_duration(hop.held);
   draw_text(list, {at.x + indent_of(hop), at.y + px(4)}, name, theme().muted);
   draw_bar(at, px(12), hop.asked - hop.held, hop.asked, theme().muted, true);
   draw_text(list, {axis_.x + axis_.y + px(10), at.y + px(5)}, words, theme().muted, look().fonts.small);
@@ -340,8 +342,9 @@ void RequestsPanel::draw_hop(const View& view, const requests::Hop& hop, Selecti
   }
   std::string words = end_text(hop);
   if (hop.awaited) words += " \u00b7 critical path";
-  else if (hedge) words = "hedged after " + seconds_text(hop.asked - trace_->hops[hop.beside].asked) + " \u00b7 " + words;
-  else if (hop.waited * 10 > hop.ended - hop.asked) words += " \u00b7 queue " + seconds_text(hop.waited);
+  else if (hedge)
+    words = "hedged after " + strings::format_duration(hop.asked - trace_->hops[hop.beside].asked) + " \u00b7 " + words;
+  else if (hop.waited * 10 > hop.ended - hop.asked) words += " \u00b7 queue " + strings::format_duration(hop.waited);
   if (!hop.note.empty()) words = hop.note + " \u00b7 " + words;
   const float room = at.x + width - axis_.x - axis_.y - px(12);
   draw_text(list, {axis_.x + axis_.y + px(10), at.y + px(5)}, shortened(words, room, look().fonts.small),

@@ -8,6 +8,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/plot/wheel.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -68,7 +69,7 @@ void Scrubber::draw_branches(const View& view, const TimeAxis& time, const Area&
     const std::string id = "##branch" + std::to_string(i);
     if (hit_area(id.c_str(), {greatest.x - least.x, greatest.y - least.y}) && i != view.branch) actions.want(SwitchBranch{i});
     const bool seen = i == view.branch, hovered = ImGui::IsItemHovered();
-    tooltip(one.name + ", up to " + time_text(one.end) + (seen ? ": currently shown" : ". Click to show it."));
+    tooltip(one.name + ", up to " + strings::format_time(one.end) + (seen ? ": currently shown" : ". Click to show it."));
     const Colour ink = seen ? theme().accent : hovered ? theme().text : theme().muted;
     if (one.parent != i && one.parent >= first && one.parent < first + shown)
       list.AddLine({left + 0.5f, y_of(one.parent)}, {left + 0.5f, y}, ink, px(1.2f));
@@ -106,7 +107,8 @@ void Scrubber::draw_marks(const View& view, const TimeAxis& time, const Area& st
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const auto bands = faults_.bands(view.line, time, view.end);
   const float mouse = ImGui::GetIO().MousePos.x;
-  paint_bands(list, bands, time, view.end, strip, 0.10f);
+  DrawListPainter painter(list);
+  charts::paint_bands(painter, bands, time, view.end, strip, 0.10f);
   bool said = grip_ != Grip::none || !hovered_ || flag_ != timeline::kNone;
   for (const MarkGlyph& glyph : mark_glyphs(view.line.marks(), time, px(4))) {
     using Kind = timeline::Mark::Kind;
@@ -114,7 +116,7 @@ void Scrubber::draw_marks(const View& view, const TimeAxis& time, const Area& st
     // Violations and failures span the full height, commands half of it.
     const bool bad = glyph.kind == Kind::violation || glyph.kind == Kind::crash;
     list.AddRectFilled({x, strip.top}, {x + std::max(1.0f, px(1.5f)), bad ? strip.bottom : (strip.top + strip.bottom) / 2},
-                       mark_colour(glyph.kind));
+                       charts::mark_colour(theme(), glyph.kind));
     paint_mark(list, glyph.kind, {x + px(0.75f), strip.top + px(5)}, px(3));
     probe("tick:" + std::string(glyph.kind == Kind::command   ? "command"
                                 : glyph.kind == Kind::crash   ? "crash"
@@ -128,7 +130,7 @@ void Scrubber::draw_marks(const View& view, const TimeAxis& time, const Area& st
   for (const Band& band : bands)
     if (!said && mouse >= time.x(band.from) && mouse < time.x(std::min(band.to, view.end)))
       tooltip(band_text(band, view.end) + wall_below(view.run, band.from)), said = true;
-  if (!said) tooltip(time_text(time.at(mouse)) + wall_below(view.run, time.at(mouse)));
+  if (!said) tooltip(strings::format_time(time.at(mouse)) + wall_below(view.run, time.at(mouse)));
 }
 
 // Marks gaps in the recording, so that they are not mistaken for quiet periods.

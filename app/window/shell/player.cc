@@ -5,6 +5,7 @@
 #include "app/window/shell/recording_sign.h"
 #include "app/window/shell/step_moments.h"
 #include "app/window/widgets/charts.h"
+#include "labs/text/format.h"
 
 namespace window {
 
@@ -210,7 +211,7 @@ void Player::notice_file(const session::Status& before, const session::Status& s
   if (!status.file.trouble.empty()) return pending_.want(Say{recording_sign(status).tip, true});
   const std::uint64_t lost = status.file.lost;
   pending_.want(Say{lost == 0 ? "Recording resumed. Nothing was lost."
-                              : "Recording resumed. " + count_text(static_cast<double>(lost)) +
+                              : "Recording resumed. " + strings::format_count(static_cast<double>(lost)) +
                                     " events are missing. The bar at the bottom shows where.",
                     lost > 0});
 }
@@ -221,7 +222,7 @@ void Player::show_names() {
   for (std::size_t i = 0; i < branches_.size(); ++i) {
     const Time forked = branches_[i].session->forked_at();
     names_[i].forked_at = forked, names_[i].end = end_of(branches_[i]);
-    names_[i].name = i == 0 && forked == Time{} ? "first run" : "branch at " + time_text(forked);
+    names_[i].name = i == 0 && forked == Time{} ? "first run" : "branch at " + strings::format_time(forked);
     if (i == current_ || !names_[i].laid_over) continue;
     overlays_.push_back({branches_[i].line.get(), names_[i].name, {}, std::max(forked, now().session->forked_at())});
   }
@@ -320,7 +321,7 @@ bool Player::fork(Time at, ActionQueue& answers, std::size_t commands) {
   jumped_to_violation_ = now().status.violated;
   show_names();
   look_at(at);
-  answers.want(Say{"New branch at " + time_text(at) + ". The plots show both."});
+  answers.want(Say{"New branch at " + strings::format_time(at) + ". The plots show both."});
   return true;
 }
 

@@ -4,6 +4,7 @@
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/guide/system_toml.h"
+#include "labs/text/format.h"
 
 namespace window {
 
@@ -19,7 +20,7 @@ void Player::set_node_count(const SetNodeCount& wanted, ActionQueue& answers) {
     if (other.name != wanted.group && other.kind->name == wanted.group)
       assign(other.name, static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(),
                                                                 [&](const auto& node) { return node.group == other.name; })));
-  change_system(std::move(changed), counted(wanted.count, "node") + " in " + wanted.group, answers);
+  change_system(std::move(changed), strings::format_count(wanted.count, "node") + " in " + wanted.group, answers);
 }
 
 void Player::replace_system(const ReplaceSystem& wanted, ActionQueue& answers) {
@@ -54,7 +55,8 @@ void Player::change_system(session::Origin changed, const std::string& words, Ac
   }
   now().before.push_back(std::move(replaced));
   now().catch_up_to = at;
-  answers.want(Say{"Restarted with " + words + " and replayed your commands up to " + time_text(at) + ". Undo goes back."});
+  answers.want(
+      Say{"Restarted with " + words + " and replayed your commands up to " + strings::format_time(at) + ". Undo goes back."});
 }
 
 // False: a command has been given since the last change, or there was no change.

@@ -1,10 +1,11 @@
 #include "app/window/shell/recording_sign.h"
 
 #include <algorithm>
-#include <cctype>
 #include <filesystem>
 
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -18,34 +19,33 @@ std::string lasting_text(std::chrono::seconds left) {
   return days > 365 ? "> 1 year" : std::to_string(days) + " days";
 }
 
-std::string size_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }
-
 std::string growth_text(const record::StoreStatus& file) {
   if (file.bytes_per_second <= 0) return "idle";
-  const std::string rate = bytes_text(file.bytes_per_second) + "/s \u00b7 ";
-  return file.lasts ? rate + lasting_text(*file.lasts) + " left" : rate + "max " + size_text(file.limit);
+  const std::string rate = strings::format_bytes(file.bytes_per_second) + "/s \u00b7 ";
+  return file.lasts ? rate + lasting_text(*file.lasts) + " left"
+                    : rate + "max " + strings::format_bytes(static_cast<double>(file.limit));
 }
 
 std::string file_tip(const record::StoreStatus& file) {
   std::string words = "Recorded in " + std::filesystem::path(file.path).filename().string() + ". ";
   if (file.lasts) words += "At this rate the disk is full in " + lasting_text(*file.lasts) + "; recording pauses before that. ";
-  if (file.limit > 0) words += "Above " + size_text(file.limit) + " the oldest events are dropped: see Preferences. ";
+  if (file.limit > 0)
+    words +=
+        "Above " + strings::format_bytes(static_cast<double>(file.limit)) + " the oldest events are dropped: see Preferences. ";
   return words + "If Faultline is killed, at most the last 0.2 s are lost.";
 }
 
 RecordingSign trouble_sign(const record::StoreStatus& file) {
-  const std::string unsaved = count_text(static_cast<double>(file.unsaved)) + " events",
-                    lost = count_text(static_cast<double>(file.lost));
+  const std::string unsaved = strings::format_count(static_cast<double>(file.unsaved)) + " events",
+                    lost = strings::format_count(static_cast<double>(file.lost));
   RecordingSign sign{.label = "Not saved", .size = "", .detail = unsaved, .tip = "", .trouble = true};
   if (file.removed) {
     sign.tip = "The run file was deleted during recording. Export this run, or it will be lost when the window closes.";
     return sign;
   }
-  std::string why = file.trouble;
-  why[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(why[0])));
   sign.tip = (file.path.empty() ? "This run is too long for memory. "
-                                : "Nothing has been saved since " + time_text(file.stored_until) + ". ") +
-             why + ". ";
+                                : "Nothing has been saved since " + strings::format_time(file.stored_until) + ". ") +
+             strings::capitalize(file.trouble) + ". ";
   if (file.lost > 0) {
     sign.label = "Losing events", sign.detail = lost + " lost";
     sign.tip += "Memory is full, too: " + lost + " events are lost so far. Commands and faults are kept. ";
@@ -64,7 +64,11 @@ RecordingSign recording_sign(const session::Status& status) {
   if (!status.live) return {};
   if (file.path.empty())
     return {.label = "Not recorded", .size = "", .detail = "in memory only", .tip = "Export this run to keep it."};
-  return {.label = "REC", .size = size_text(file.bytes), .detail = growth_text(file), .tip = file_tip(file), .saved = true};
+  return {.label = "REC",
+          .size = strings::format_bytes(static_cast<double>(file.bytes)),
+          .detail = growth_text(file),
+          .tip = file_tip(file),
+          .saved = true};
 }
 
 float recording_sign_width(bool brief) {

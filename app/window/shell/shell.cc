@@ -6,16 +6,19 @@
 #include <filesystem>
 
 #include "app/crash_report.h"
-#include "app/library/exporting.h"
+#include "app/library/export_job.h"
 #include "app/window/pages/desk/desk.h"
 #include "app/window/shell/keys.h"
+#include "app/window/shell/task_progress.h"
 #include "app/window/shell/top_bar.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/theme_file.h"
 #include "app/window/widgets/widgets.h"
 #include "imgui_internal.h"
 #include "labs/engine/record/run_file.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -64,7 +67,7 @@ Shell::Shell(Outside outside)
 Shell::~Shell() {
   if (builder_) catalog::set_builder({});
   remember_look();
-  working_.reset();
+  new_run_task_.reset();
   player_.reset();  // Close its runs before the library is destroyed.
   compare_.close();
   closer_.wait();
@@ -74,7 +77,7 @@ Shell::~Shell() {
 
 bool Shell::busy() const {
   return (player_ && player_->busy()) || !said_.empty() || !actions_.all().empty() || library_.work() || closer_.busy() ||
-         compare_.busy() || export_dialog_.busy() || opening_ || working_ || chance_.busy() || glossary_.busy() ||
+         compare_.busy() || export_dialog_.busy() || open_task_ || new_run_task_ || chance_.busy() || glossary_.busy() ||
          (place == Place::workbench && (workbench_.checks.busy() || desk_->busy()));
 }
 
@@ -118,8 +121,8 @@ void Shell::draw_frame(double seconds) {
   poll_builds();
   take_from_library();
   take_gone();
-  take_opened();
-  take_worked();
+  poll_open_task();
+  poll_new_run_task();
   const ImGuiIO& io = ImGui::GetIO();
   ImGui::SetNextWindowPos({0, 0});
   ImGui::SetNextWindowSize(io.DisplaySize);
@@ -141,8 +144,7 @@ void Shell::draw_frame(double seconds) {
   draw_said();
   draw_work();
   draw_delayed_action();
-  if (opening_) opening_->draw(seconds);
-  if (working_) working_->draw(seconds);
+  draw_tasks(seconds);
   ImGui::End();
   draw_dialogs(seconds);
   if (!dialog) take_keys();
@@ -168,11 +170,12 @@ void Shell::take_from_library() {
 void Shell::limit_unnamed_runs() {
   if (dialog_open() || compare_.is_open()) return;
   std::vector<std::string> open{run_path_, loaded_path_, preferences.last.run};
-  if (opening_) open.push_back(opening_->path());
+  if (open_task_) open.push_back(open_task_->path);
   const std::size_t deleted = library_.limit_unnamed(preferences.unnamed_limit, open);
   if (deleted == 0 || std::exchange(told_of_limit_, true)) return;
-  actions_.want(Say{"Deleted " + counted(deleted, "old unnamed run") + " to keep such runs below " +
-                    bytes_text(static_cast<double>(preferences.unnamed_limit)) + ". You can change the limit in Preferences."});
+  actions_.want(Say{"Deleted " + strings::format_count(deleted, "old unnamed run") + " to keep such runs below " +
+                    strings::format_bytes(static_cast<double>(preferences.unnamed_limit)) +
+                    ". You can change the limit in Preferences."});
 }
 
 // Collects the runs whose recording has finished.
@@ -206,7 +209,7 @@ void Shell::remember_look() {
 // The gallery's offers from the previous session, shown while nothing else is open.
 Offers Shell::offers() const {
   std::error_code none;
-  const bool on = !player_ && !opening_ && !preferences.last.run.empty() && std::filesystem::exists(preferences.last.run, none);
+  const bool on = !player_ && !open_task_ && !preferences.last.run.empty() && std::filesystem::exists(preferences.last.run, none);
   return {on ? &preferences.last : nullptr, report_};
 }
 
@@ -290,6 +293,19 @@ void Shell::draw_canvas() {
   canvas_.draw(labs_, view ? &*view : nullptr, actions_);
 }
 
+void Shell::draw_tasks(double seconds) {
+  if (open_task_) {
+    open_task_->elapsed += seconds;
+    draw_open_progress(open_task_->path, *open_task_->task, open_task_->elapsed);
+  }
+  if (new_run_task_) {
+    new_run_task_->elapsed += seconds;
+    const Dialog dialog("working", {.in_front = false});
+    fitted(new_run_task_->title, ImGui::GetContentRegionAvail().x);
+    draw_task_progress(*new_run_task_->task, new_run_task_->elapsed);
+  }
+}
+
 // Shows a long task's progress and a way to cancel it.
 void Shell::draw_work() {
   std::string words;
@@ -309,8 +325,6 @@ void Shell::draw_work() {
   if (const auto work = library_.work(); words.empty() && work) words = work->words, part = work->part;
   if (words.empty()) work_began_ = look().clock;
   if (words.empty() || look().clock - work_began_ < 0.3) return;
-  char share[16];
-  std::snprintf(share, sizeof share, "  %.0f %%", part * 100);
   const float width = px(340), height = px(40);
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
   ImGui::SetNextWindowPos({std::floor((screen.x - width) / 2), px(kTopBar + 12)});
@@ -322,7 +336,7 @@ void Shell::draw_work() {
       ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings | ImGuiWindowFlags_NoNav);
   ImGui::PopStyleColor();
   ImGui::PopStyleVar();
-  muted(words + share);
+  muted(words + "  " + strings::format_percent(part, 0));
   ImGui::SetCursorPos(px(14, 28));
   progress(part, width - px(28 + 44), theme().accent);
   ImGui::SetCursorPos({width - px(44), px(6)});

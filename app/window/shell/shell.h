@@ -24,10 +24,9 @@
 #include "app/window/panels/preferences.h"
 #include "app/window/shell/actions.h"
 #include "app/window/shell/background_closer.h"
-#include "app/window/shell/opening.h"
+#include "app/window/shell/open_file.h"
 #include "app/window/shell/player.h"
 #include "app/window/shell/workbench.h"
-#include "app/window/shell/working.h"
 
 namespace window {
 
@@ -71,6 +70,20 @@ class Shell {
   void select(const std::string& node);                  // By name: "S1".
 
  private:
+  struct OpenTask {
+    std::string path;
+    std::unique_ptr<library::BackgroundTask<FileContent>> task;
+    double elapsed = 0;  // In seconds.
+  };
+  // Derives a new run from the current one. The task's result is run between frames, and shows the new run.
+  struct NewRunTask {
+    using Task = library::BackgroundTask<std::function<void()>>;
+    std::string title, error_prefix;
+    std::string path;  // Of the new run.
+    std::unique_ptr<Task> task;
+    double elapsed = 0;
+  };
+
   // An action that waits for these families to be built.
   struct DelayedAction {
     WindowAction action;
@@ -117,17 +130,18 @@ class Shell {
   const library::LabProgress& progress_of(const std::string& lab) const;
   void move_time(double factor, double part);
   void draw_said();
+  void draw_tasks(double seconds);
   void draw_work();
   void act(const RunAction& action);
   void act(const LibraryAction& action);
   void act(const WindowAction& action);
   void open_lab(const OpenLab& open);
   void open_run(const OpenRun& open);
-  void take_opened();
+  void poll_open_task();
   void export_run(const std::string& path);
   void shrink_run();
   void make_other(const compare::WhatIf& what);
-  void take_worked();
+  void poll_new_run_task();
   void copy_commands();
   void reopen(bool loopback);
   void begin(session::Origin origin);
@@ -157,10 +171,10 @@ class Shell {
   SweepPage sweep_page_;
   std::string loaded_path_;                      // The path of the run last opened from a file.
   std::string run_path_;                         // The path of the current run.
-  std::unique_ptr<Opening> opening_;             // A file being opened.
+  std::optional<OpenTask> open_task_;            // A file being opened.
   std::optional<Seek> after_opening_;            // Where to seek once it is open.
   std::optional<library::LastLook> continuing_;  // Or the whole view to restore.
-  std::unique_ptr<Working> working_;             // A long task on the current run.
+  std::optional<NewRunTask> new_run_task_;
   std::unique_ptr<Player> player_;
   Selection selection_;
   ActionQueue actions_;

@@ -43,7 +43,7 @@ void Shell::act(const RunAction& action) {
   if (const auto* w = std::get_if<LimitRunFiles>(&action)) preferences.run_limit = w->bytes;
   if (const auto* w = std::get_if<Give>(&action)) app::crash_would_follow(w->command);
   // The target run is still being opened.
-  if (const auto* w = std::get_if<Seek>(&action); w != nullptr && opening_) return void(after_opening_ = *w);
+  if (const auto* w = std::get_if<Seek>(&action); w != nullptr && open_task_) return void(after_opening_ = *w);
   if (!player_) return;
   const auto system = [&] { return std::pair{player_->session().origin().lab.text, player_->session().origin().settings}; };
   const auto before = system();
@@ -290,7 +290,7 @@ void Shell::begin(session::Origin origin) {
 void Shell::go_on() {
   const library::LastLook last = preferences.last;
   open_run({last.run});
-  if (opening_) continuing_ = last;
+  if (open_task_) continuing_ = last;
 }
 
 void Shell::look_again(const library::LastLook& last) {
@@ -309,20 +309,20 @@ void Shell::open_run(const OpenRun& open) {
   try {
     const auto* const entry = library_.find(open.path);
     if (entry != nullptr && entry->cut_off) library_.take_over(open.path);
-    opening_ = std::make_unique<Opening>(open.path, outside_.wake);
+    const auto read = [path = open.path](library::Task& task) { return open_file(path, task.cancelled()); };
+    open_task_ = OpenTask{.path = open.path, .task = std::make_unique<library::BackgroundTask<FileContent>>(read, outside_.wake)};
   } catch (const library::Refused& why) { actions_.want(Say{why.what(), true}); }
 }
 
 // Handles the opened file: a run, a lab, a theme, or an unknown type.
-void Shell::take_opened() {
-  if (!opening_) return;
-  auto opened = opening_->take();
-  if (!opened) return;
-  const std::string path = opening_->path();
-  opening_.reset();
+void Shell::poll_open_task() {
+  if (!open_task_ || open_task_->task->result() == nullptr) return;
+  const FileContent content = std::move(*open_task_->task->result());
+  const std::string path = open_task_->path;
+  open_task_.reset();
   const auto seek = std::exchange(after_opening_, std::nullopt);
   const auto last = std::exchange(continuing_, std::nullopt);
-  std::visit(Cases{[&](const Opening::Run& run) {
+  std::visit(Cases{[&](const RunFile& run) {
                      const auto* const entry = library_.find(path);
                      library_.opened({path, true, entry != nullptr ? entry->name : std::filesystem::path(path).stem().string()});
                      this->open(std::make_unique<session::Session>(run, path));
@@ -333,19 +333,19 @@ void Shell::take_opened() {
                      if (last) look_again(*last);
                      if (seek) actions_.want(*seek);
                    },
-                   [&](const Opening::Lab& lab) {
-                     actions_.want(OpenLab{lab.path, {}, false, {}});
+                   [&](const LabFile&) {
+                     actions_.want(OpenLab{path, {}, false, {}});
                    },
-                   [&](const Opening::Sweep& sweep) {
+                   [&](const SweepFolder& sweep) {
                      compare_.close();
                      sweep_page_.open(sweep.study, sweep.folder);
                      place = Place::runs;
                    },
-                   [&](const Opening::Colours& colours) { actions_.want(SetTheme{colours.path}); },
-                   [&](const Opening::Refused& refused) {
-                     actions_.want(Say{refused.why, true});
+                   [&](const ThemeFile&) { actions_.want(SetTheme{path}); },
+                   [&](const OpenError& error) {
+                     actions_.want(Say{error.message, true});
                    }},
-             *opened);
+             content);
 }
 
 // `path`: a run in the library; empty: the current run.
@@ -369,10 +369,11 @@ void Shell::export_run(const std::string& path) {
 
 // The shrunk run is a new run, and becomes the current one.
 void Shell::shrink_run() {
-  if (!player_ || working_) return;
+  if (!player_ || new_run_task_) return;
   const std::string path = library_.new_run_path(player_->view().lab.name);
   const auto work = [this, run = player_->session().shared_recording(), path,
-                     program = outside_.program](const compare::Progress& told) -> Working::Outcome {
+                     program = outside_.program](library::Task& task) -> std::function<void()> {
+    const compare::Progress told = task.progress_callback();
     replay::Recipe recipe = replay::recipe_of(*run);
     recipe.header.program = program;
     const auto broken = compare::broken_in(recipe, {}, told);
@@ -389,22 +390,20 @@ void Shell::shrink_run() {
       actions_.want(Say{words});
     };
   };
-  working_ = std::make_unique<Working>(
-      "Finding the commands that cause the violation", work,
-      [this, path](const std::string& why) {
-        library_.close_run(path);
-        actions_.want(why.empty() ? Say{"Cancelled."} : Say{"Cannot shrink this run: " + why, true});
-      },
-      outside_.wake);
+  new_run_task_ = NewRunTask{.title = "Finding the commands that cause the violation",
+                             .error_prefix = "Cannot shrink this run: ",
+                             .path = path,
+                             .task = std::make_unique<NewRunTask::Task>(work, outside_.wake)};
 }
 
 // The changed run is a new run. Both are then compared from where they diverge.
 void Shell::make_other(const compare::WhatIf& what) {
-  if (!player_ || working_) return;
+  if (!player_ || new_run_task_) return;
   const std::string path = library_.new_run_path(player_->view().lab.name), title = player_->view().lab.title;
   const auto work = [this, what, path, title,
                      base = library::Comparison::Wanted{run_path_, title, player_->session().shared_recording()},
-                     program = outside_.program](const compare::Progress& told) -> Working::Outcome {
+                     program = outside_.program](library::Task& task) -> std::function<void()> {
+    const compare::Progress told = task.progress_callback();
     compare::Changed other = compare::changed(replay::recipe_of(*base.recording), what);
     other.recipe.header.program = program;
     const auto made = replay::make(other.recipe, path, [&](double part) { told(0.8 * part); });
@@ -420,21 +419,19 @@ void Shell::make_other(const compare::WhatIf& what) {
       if (!made.refused.empty()) actions_.want(Say{"In the other run " + made.refused.front(), true});
     };
   };
-  working_ = std::make_unique<Working>(
-      "Running the changed simulation", work,
-      [this, path](const std::string& why) {
-        library_.close_run(path);
-        actions_.want(why.empty() ? Say{"Cancelled."} : Say{"Cannot run it with this change: " + why, true});
-      },
-      outside_.wake);
+  new_run_task_ = NewRunTask{.title = "Running the changed simulation",
+                             .error_prefix = "Cannot run it with this change: ",
+                             .path = path,
+                             .task = std::make_unique<NewRunTask::Task>(work, outside_.wake)};
 }
 
-void Shell::take_worked() {
-  if (!working_) return;
-  const auto outcome = working_->take();
-  if (!outcome) return;
-  working_.reset();
-  (*outcome)();
+void Shell::poll_new_run_task() {
+  if (!new_run_task_ || !new_run_task_->task->done()) return;
+  const NewRunTask run = *std::exchange(new_run_task_, std::nullopt);
+  if (const auto* const show = run.task->result()) return (*show)();
+  library_.close_run(run.path);
+  const std::string error = run.task->error();
+  actions_.want(error.empty() ? Say{"Cancelled."} : Say{run.error_prefix + error, true});
 }
 
 }  // namespace window

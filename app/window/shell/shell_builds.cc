@@ -7,6 +7,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/catalog/runs.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -122,8 +123,7 @@ void Shell::draw_delayed_action() {
   const bool failed = status.state == BuildState::failed;
   const Dialog dialog("building", {.width = failed ? 660.0f : 420.0f, .in_front = false});
   text(build_status_text(status), failed ? theme().bad : theme().text, look().fonts.strong);
-  std::string families;
-  for (const std::string& family : delayed_->families) families += (families.empty() ? "" : ", ") + family;
+  const std::string families = strings::join(delayed_->families, ", ");
   paragraph("This opens as soon as its mechanisms are built: " + families + ".", theme().muted);
   gap(10);
   if (failed) paragraph(build_error_excerpt(status.error), theme().text, look().fonts.small);

@@ -7,6 +7,7 @@
 
 #include "app/window/shell/recording_sign.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -20,9 +21,7 @@ constexpr double kFastest = 128;               // The slider's end; above 100 me
 
 std::string speed_text(double speed) {
   if (speed == 0) return "max";
-  char out[16];
-  std::snprintf(out, sizeof out, speed < 1 ? "%.2g\u00d7" : "%.3g\u00d7", speed);
-  return out;
+  return strings::format_general(speed, speed < 1 ? 2 : 3) + "\u00d7";
 }
 
 void draw_steps(const View& view, ActionQueue& actions) {
@@ -67,12 +66,9 @@ void draw_speed(const View& view, ActionQueue& actions) {
   list.AddCircleFilled({x, y}, px(6), held || hovered ? theme().accent : theme().text);
   probe("slider:speed", {at.x + label, at.y}, {at.x + label + width, at.y + ImGui::GetFrameHeight()});
   std::string words = "Speed: 0.1 to 100 times real time; at the right end, as fast as possible";
-  if (view.status.speed > 0) {
-    char now_text[80];
-    std::snprintf(now_text, sizeof now_text, ". Now %.3g times, %s events/s", view.status.speed,
-                  count_text(view.status.events_per_second).c_str());
-    words += now_text;
-  }
+  if (view.status.speed > 0)
+    words += ". Now " + strings::format_general(view.status.speed, 3) + " times, " +
+             strings::format_count(view.status.events_per_second) + " events/s";
   tooltip(words);
 }
 
@@ -190,10 +186,11 @@ void draw_transport(const View& view, const Selection&, ActionQueue& actions) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float y = at.y + ImGui::GetStyle().FramePadding.y;
-  draw_text(list, {at.x, y}, time_text(view.at), view.live ? theme().text : theme().warn, look().fonts.mono);
+  draw_text(list, {at.x, y}, strings::format_time(view.at), view.live ? theme().text : theme().warn, look().fonts.mono);
   const float time_width = text_size("00:00.000", look().fonts.mono).x;
   ImGui::Dummy({time_width, ImGui::GetFrameHeight()});
-  tooltip(view.live ? "The current time of the run" : "You are looking at the past. The run is at " + time_text(view.end));
+  tooltip(view.live ? "The current time of the run"
+                    : "You are looking at the past. The run is at " + strings::format_time(view.end));
   if (!view.live) {
     ImGui::SameLine(0, px(4));
     if (icon_button(Icon::live, "Back to now", {}, "Back to now  End")) actions.want(GoLive{});
@@ -210,7 +207,7 @@ void draw_transport(const View& view, const Selection&, ActionQueue& actions) {
     right -= px(18);
   }
   const float fork = compact ? ImGui::GetFrameHeight() : text_size("Fork here").x + px(26);
-  const std::string fork_tip = "Starts a branch at " + time_text(view.at) + ". The plots show both.  Ctrl+Shift+F";
+  const std::string fork_tip = "Starts a branch at " + strings::format_time(view.at) + ". The plots show both.  Ctrl+Shift+F";
   right -= fork;
   ImGui::SetCursorPos({right, px(kTop)});
   const ButtonLook how{.enabled = !view.loopback, .width = fork};

@@ -14,7 +14,6 @@
 #include "labs/output/charts/spec.h"
 #include "labs/output/charts/traffic_bands.h"
 #include "labs/output/charts/wall.h"
-#include "labs/output/charts/words.h"
 
 namespace window {
 
@@ -61,11 +60,8 @@ using charts::ValueScale;
 using charts::ValueTick;
 
 using charts::band_text;
-using charts::bytes_text;
 using charts::close_up;
 using charts::coarse_up;
-using charts::count_text;
-using charts::counted;
 using charts::dash_of;
 using charts::dash_of_message;
 using charts::dashed;
@@ -100,7 +96,6 @@ using charts::role_text;
 using charts::round_up;
 using charts::run_key;
 using charts::sample_cells;
-using charts::seconds_text;
 using charts::shape_at;
 using charts::shape_difference;
 using charts::shape_polyline;
@@ -109,7 +104,6 @@ using charts::shape_space_time;
 using charts::state_rows;
 using charts::style_of_message;
 using charts::text_of;
-using charts::time_text;
 using charts::time_ticks;
 using charts::title_of;
 using charts::value_at;
@@ -118,7 +112,6 @@ using charts::value_text;
 using charts::wall_below;
 using charts::wall_text;
 using charts::whole;
-using charts::with_thousands;
 using charts::zoomed;
 
 }  // namespace window

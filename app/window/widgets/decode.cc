@@ -1,13 +1,15 @@
 #include "app/window/widgets/decode.h"
 
-#include <cstdio>
 #include <cstring>
 
 #include "app/window/widgets/charts.h"
+#include "app/window/widgets/plot/csv.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/timeline/text_tree.h"
 #include "labs/engine/world/disk.h"
 #include "labs/engine/world/links.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/text.h"
@@ -21,22 +23,10 @@ using Kind = record::EventKind;
 // Longer lines are truncated, since bodies may hold whole logs.
 constexpr std::size_t kLongestLine = 110;
 
-std::string cut(std::string line) {
-  if (line.size() <= kLongestLine) return line;
-  std::size_t end = kLongestLine;
-  while (end > 0 && (static_cast<unsigned char>(line[end]) & 0xc0u) == 0x80u) --end;
-  return line.substr(0, end) + "\u2026";
-}
-
-// Spreadsheets treat cells that start with these characters as formulas.
-std::string csv_cell(std::string text) {
+std::string one_line_cell(std::string text) {
   for (char& c : text)
     if (c == '\n' || c == '\r' || c == '\0') c = ' ';
-  if (!text.empty() && std::strchr("=+-@\t", text[0]) != nullptr) text.insert(text.begin(), '\'');
-  if (text.find_first_of(",\"") == std::string::npos) return text;
-  std::string quoted = "\"";
-  for (const char c : text) quoted += c == '"' ? std::string("\"\"") : std::string(1, c);
-  return quoted + '"';
+  return csv_cell(text);
 }
 
 std::string kind_of(const record::Recording& run, core::NodeId id) {
@@ -113,15 +103,6 @@ std::string sentence(const timeline::Timeline& line, const Event& e) {
   return node;
 }
 
-std::string exact_time_text(core::Time at) {
-  const auto ns = at.time_since_epoch().count();
-  char out[48];
-  std::snprintf(out, sizeof out, "%lld.%03lld %03lld %03lld s", static_cast<long long>(ns / 1'000'000'000),
-                static_cast<long long>(ns / 1'000'000 % 1000), static_cast<long long>(ns / 1000 % 1000),
-                static_cast<long long>(ns % 1000));
-  return out;
-}
-
 namespace {
 
 std::string stamp_words(const Event& event) { return "   Lamport " + std::to_string(event.stamp); }
@@ -132,14 +113,15 @@ std::string event_card(const timeline::Timeline& line, std::size_t row, std::siz
   if (row >= line.rows()) return "";
   const auto at = line.recording().at(row);
   const std::string said = said_text(line, at.event, at.body);
-  std::string card = cut(sentence(line, at.event)) + "\n" + exact_time_text(at.event.at) + "   event " + std::to_string(row + 1) +
-                     stamp_words(at.event) + wall_below(line.recording(), at.event.at);
+  std::string card = strings::truncate(sentence(line, at.event), kLongestLine) + "\n" + strings::format_exact_time(at.event.at) +
+                     "   event " + std::to_string(row + 1) + stamp_words(at.event) + wall_below(line.recording(), at.event.at);
   const auto tree = timeline::read_text_tree(said);
-  if (tree.shape != timeline::TextTree::Shape::structure) return said.empty() ? card : card + "\n" + cut(said);
+  if (tree.shape != timeline::TextTree::Shape::structure)
+    return said.empty() ? card : card + "\n" + strings::truncate(said, kLongestLine);
   std::size_t lines = 0;
   for (const auto& part : tree.parts) {
     if (lines++ == at_most) return card + "\n\u2026 and " + std::to_string(tree.parts.size() - at_most) + " more";
-    card += "\n" + cut(part.name + "  " + part.value);
+    card += "\n" + strings::truncate(part.name + "  " + part.value, kLongestLine);
   }
   return card;
 }
@@ -150,13 +132,12 @@ std::string csv_line(const timeline::Timeline& line, std::size_t row) {
   const auto& run = line.recording();
   const auto at = run.at(row);
   const Event& e = at.event;
-  char time[48];
-  std::snprintf(time, sizeof time, "%.9f", static_cast<double>(e.at.time_since_epoch().count()) / 1e9);
-  const auto name = [&](core::NodeId id) { return id == core::kNobody ? "" : csv_cell(node_name(run, id)); };
+  const std::string time = strings::format_fixed(static_cast<double>(e.at.time_since_epoch().count()) / 1e9, 9);
+  const auto name = [&](core::NodeId id) { return id == core::kNobody ? "" : one_line_cell(node_name(run, id)); };
   std::string said = said_text(line, e, at.body);
   if (said.empty() && e.kind == Kind::metric) said = core::text(e.value);
   return std::to_string(row + 1) + "," + time + "," + name(e.node) + "," + std::string(core::name_of(e.kind)) + "," +
-         csv_cell(run.name(e.type)) + "," + name(e.peer) + "," + csv_cell(std::move(said)) + "\n";
+         one_line_cell(run.name(e.type)) + "," + name(e.peer) + "," + one_line_cell(std::move(said)) + "\n";
 }
 
 }  // namespace window

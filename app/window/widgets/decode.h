@@ -16,8 +16,6 @@ std::string node_name(const record::Recording& recording, core::NodeId id);
 std::string sentence(const timeline::Timeline& line, const record::Event& event);
 // An event's tooltip: the sentence, the exact time and Lamport timestamp, and the body with one field per line.
 std::string event_card(const timeline::Timeline& line, std::size_t row, std::size_t at_most = 14);
-// 12.480 000 123 s
-std::string exact_time_text(core::Time at);
 // A CSV row and its header: row, time, node, kind, type, peer, text.
 std::string csv_head();
 std::string csv_line(const timeline::Timeline& line, std::size_t row);

@@ -6,141 +6,31 @@
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/command.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
 using Style = Span::Style;
 
-std::string_view trimmed(std::string_view s) {
-  while (!s.empty() && (s.front() == ' ' || s.front() == '\t' || s.front() == '\r')) s.remove_prefix(1);
-  while (!s.empty() && (s.back() == ' ' || s.back() == '\t' || s.back() == '\r')) s.remove_suffix(1);
-  return s;
-}
-
-void add(std::vector<Span>& spans, Style style, std::string_view words, std::string_view to = {}) {
-  if (words.empty()) return;
-  if (!spans.empty() && spans.back().style == style && style != Style::link) spans.back().words += words;
-  else spans.push_back({style, std::string(words), std::string(to)});
-}
-
-// True if `mark` at `at` opens a span that is closed later; `inside` receives its content. A mark before a space opens nothing:
-// `2 * 3` is arithmetic.
-bool enclosed(std::string_view s, std::size_t at, std::string_view mark, std::string_view& inside) {
-  if (s.substr(at, mark.size()) != mark) return false;
-  const std::size_t begin = at + mark.size();
-  const std::size_t end = s.find(mark, begin);
-  if (end == std::string_view::npos || end == begin || s[begin] == ' ') return false;
-  inside = s.substr(begin, end - begin);
-  return true;
-}
-
-// [words](where)
-bool link_at(std::string_view s, std::size_t at, std::string_view& words, std::string_view& to) {
-  if (s[at] != '[') return false;
-  const std::size_t middle = s.find("](", at);
-  if (middle == std::string_view::npos || middle == at + 1) return false;
-  const std::size_t end = s.find(')', middle);
-  if (end == std::string_view::npos) return false;
-  words = s.substr(at + 1, middle - at - 1);
-  to = s.substr(middle + 2, end - middle - 2);
-  return words.find('[') == std::string_view::npos;
-}
-
-std::vector<Span> read_spans(std::string_view s) {
-  std::vector<Span> spans;
-  for (std::size_t i = 0; i < s.size();) {
-    std::string_view inside, to;
-    if (enclosed(s, i, "`", inside)) {
-      add(spans, Style::code, inside), i += inside.size() + 2;
-    } else if (enclosed(s, i, "**", inside)) {
-      add(spans, Style::strong, inside), i += inside.size() + 4;
-    } else if (s[i] == '*' && enclosed(s, i, "*", inside)) {
-      add(spans, Style::emphasis, inside), i += inside.size() + 2;
-    } else if (link_at(s, i, inside, to)) {
-      add(spans, Style::link, inside, to), i += inside.size() + to.size() + 4;
-    } else {
-      add(spans, Style::plain, s.substr(i, 1)), ++i;
-    }
-  }
-  return spans;
-}
-
-// The length of the bullet or number that starts a list item; 0 if there is none.
-std::size_t item_mark(std::string_view line, std::string& mark) {
-  if (line.size() > 2 && (line[0] == '-' || line[0] == '*' || line[0] == '+') && line[1] == ' ') {
-    mark = "\u2022";
-    return 2;
-  }
-  std::size_t digits = 0;
-  while (digits < line.size() && digits < 3 && line[digits] >= '0' && line[digits] <= '9') ++digits;
-  if (digits == 0 || line.substr(digits, 2) != ". ") return 0;
-  mark = std::string(line.substr(0, digits + 1));
-  return digits + 2;
-}
-
-}  // namespace
-
-std::vector<Block> read_markdown(std::string_view text) {
-  std::vector<Block> blocks;
-  std::string words;  // The last block's text, with its lines joined.
-  bool open = false;
-  const auto close = [&] {
-    if (open) blocks.back().spans = read_spans(words);
-    words.clear(), open = false;
-  };
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end), content = trimmed(line);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    std::string mark;
-    if (content.empty()) {
-      close();
-    } else if (const auto skip = item_mark(content, mark); skip > 0) {
-      close();
-      const std::size_t indented = line.find_first_not_of(' ');
-      blocks.push_back({Block::Kind::item, static_cast<int>(std::min<std::size_t>(indented / 2, 4)), mark, {}});
-      words = trimmed(content.substr(skip)), open = true;
-    } else if (content[0] == '#') {
-      close();
-      blocks.push_back({Block::Kind::heading,
-                        0,
-                        "",
-                        {{Style::strong,
-                          std::string(trimmed(content.substr(std::min(content.find_first_not_of('#'), content.size())))), ""}}});
-    } else {
-      if (!open) blocks.push_back({}), open = true;
-      words += (words.empty() ? "" : " ") + std::string(content);
-    }
-  }
-  close();
-  return blocks;
-}
-
-std::string plain_words(const Block& block) {
-  std::string all;
-  for (const Span& span : block.spans) all += span.words;
-  return all;
-}
-
-namespace {
+constexpr int kMaxListDepth = 4;  // Deeper items are not indented further.
 
 // Splits out glossary terms. A following comma stays with the term so that it cannot start a line.
 void split_at_terms(const Span& span, std::set<std::string>& marked, std::vector<Span>& out) {
   static const guide::TermFinder finder(catalog::glossary());
   std::size_t done = 0;
   const auto upto = [&](std::size_t end) {
-    if (end > done) out.push_back({span.style, span.words.substr(done, end - done), ""});
+    if (end > done) out.push_back({span.style, span.text.substr(done, end - done), ""});
     done = end;
   };
-  for (const auto& mention : finder.find(span.words)) {
+  for (const auto& mention : finder.find(span.text)) {
     if (!marked.insert(mention.term->name).second) continue;
     upto(mention.at);
-    const std::size_t end = std::min(span.words.find(' ', mention.at + mention.length), span.words.size());
-    out.push_back({span.style, span.words.substr(mention.at, end - mention.at), std::string(kTerm) + mention.term->name});
+    const std::size_t end = std::min(span.text.find(' ', mention.at + mention.length), span.text.size());
+    out.push_back({span.style, span.text.substr(mention.at, end - mention.at), std::string(kTerm) + mention.term->name});
     done = end;
   }
-  upto(span.words.size());
+  upto(span.text.size());
 }
 
 }  // namespace
@@ -167,7 +57,7 @@ class Lines {
   // `next`: the text after the span.
   void put(const Span& span, std::string_view next) {
     if (span.style == Style::code) return put_code(span, next.substr(0, next.find_first_not_of(".,;:)")));
-    for (std::string_view rest = span.words; !rest.empty();) {
+    for (std::string_view rest = span.text; !rest.empty();) {
       const std::size_t blank = rest.find_first_not_of(' ');
       if (blank != 0) space_ = true;
       if (blank == std::string_view::npos) return;
@@ -177,6 +67,12 @@ class Lines {
       rest.remove_prefix(end);
     }
   }
+  // A line of a code block.
+  void put_line(const Span& line) {
+    if (x_ > left_) y_ += measures_.line;
+    x_ = left_;
+    put_code({Style::code, line.text.substr(0, line.text.find('\n')), ""}, "");
+  }
   float bottom() const { return y_ + measures_.line; }
 
  private:
@@ -185,12 +81,12 @@ class Lines {
   void put_code(const Span& span, std::string_view punctuation) {
     const float edge = right_;
     right_ -= measures_.width(punctuation, Style::plain);
-    for (std::string_view rest = trimmed(span.words); !rest.empty();) {
+    for (std::string_view rest = strings::trim(span.text); !rest.empty();) {
       std::size_t end = fitting(rest, " .=");
       if (end == 0) end = fitting(rest, "_-/");
       if (end == 0) end = std::min(rest.find(' '), rest.size());
-      word(span, trimmed(rest.substr(0, end)));
-      rest = trimmed(rest.substr(end));
+      word(span, strings::trim(rest.substr(0, end)));
+      rest = strings::trim(rest.substr(end));
       if (!rest.empty()) x_ = left_, y_ += measures_.line;
     }
     right_ = edge;
@@ -200,7 +96,7 @@ class Lines {
     for (std::size_t end = code.size(); end > 0; --end) {
       const bool digit_follows = end < code.size() && code[end - 1] == '.' && code[end] >= '0' && code[end] <= '9';
       if (end < code.size() && (marks.find(code[end - 1]) == marks.npos || digit_follows)) continue;
-      if (measures_.width(trimmed(code.substr(0, end)), Style::code) <= right_ - left_) return end;
+      if (measures_.width(strings::trim(code.substr(0, end)), Style::code) <= right_ - left_) return end;
     }
     return 0;
   }
@@ -234,7 +130,7 @@ class Lines {
     }
   }
   void place(const Span& span, std::string_view words, float wide) {
-    prose_.pieces.push_back({span.style, std::string(words), span.style == Style::code ? span.words : span.to, x_, y_, wide});
+    prose_.pieces.push_back({span.style, std::string(words), span.style == Style::code ? span.text : span.target, x_, y_, wide});
     x_ += wide;
   }
 
@@ -253,14 +149,16 @@ Prose lay_out(const std::vector<Block>& blocks, float width, const Measures& mea
     const Block& block = blocks[i];
     const bool item = block.kind == Block::Kind::item;
     if (i > 0) y += item && blocks[i - 1].kind == Block::Kind::item ? measures.paragraph / 3 : measures.paragraph;
-    float left = item ? measures.indent * static_cast<float>(block.depth + 1) : 0;
+    float left = item ? measures.indent * static_cast<float>(std::min(block.depth, kMaxListDepth) + 1) : 0;
     left = std::min(left, width / 2);
     if (item)
       prose.pieces.push_back(
           {Style::plain, block.mark, "", std::max(0.0f, left - measures.indent), y, measures.width(block.mark, Style::plain)});
     Lines lines(prose, left, width, y, measures);
-    for (std::size_t s = 0; s < block.spans.size(); ++s)
-      lines.put(block.spans[s], s + 1 < block.spans.size() ? std::string_view(block.spans[s + 1].words) : "");
+    for (std::size_t s = 0; s < block.spans.size(); ++s) {
+      if (block.kind == Block::Kind::code) lines.put_line(block.spans[s]);
+      else lines.put(block.spans[s], s + 1 < block.spans.size() ? std::string_view(block.spans[s + 1].text) : "");
+    }
     y = lines.bottom();
   }
   prose.height = y;
@@ -293,7 +191,7 @@ bool command_button(const Piece& piece, ImVec2 at, const ImFont* font, int id, b
   if (done) list.AddRectFilled(least, greatest, faded(colour, 0.14f), px(4));
   list.AddRect(least, greatest, ImGui::IsItemHovered() ? colour : faded(colour, 0.6f), px(4));
   if (ImGui::IsItemHovered()) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
-  if (done && trimmed(piece.to).ends_with(piece.words)) {
+  if (done && strings::trim(piece.to).ends_with(piece.words)) {
     const ImVec2 corner{greatest.x, least.y};
     list.AddCircleFilled(corner, px(5.5f), colour);
     draw_icon(list, Icon::check, corner, px(8), theme().ground);
@@ -385,16 +283,19 @@ std::string draw_blocks(const std::vector<Block>& blocks, float line, Colour col
 std::string take_clicked_term() { return std::exchange(clicked_term, {}); }
 
 std::string markdown(std::string_view text, Colour colour, bool commands, const std::vector<std::string>& given) {
-  auto blocks = read_markdown(text);
+  auto blocks = guide::read_markdown(text);
   mark_terms(blocks, marked_in_this_frame());
   return draw_blocks(blocks, look().fonts.body->FontSize * 1.5f, colour, commands, given);
 }
 
 void strong_with_terms(std::string_view words) {
-  std::vector<Block> blocks(1);
-  blocks[0].spans = read_spans(words);
-  for (Span& span : blocks[0].spans)
-    if (span.style != Style::code) span.style = Style::strong;
+  // As a heading, the text is strong, and a leading `1.` or `-` does not begin a list.
+  std::vector<Block> blocks = guide::read_markdown("# " + std::string(words));
+  for (Block& block : blocks) {
+    block.kind = Block::Kind::paragraph;
+    for (Span& span : block.spans)
+      if (span.style != Style::code) span.style = Style::strong;
+  }
   std::set<std::string> marked;
   mark_terms(blocks, marked);
   ImGui::PushID(words.data(), words.data() + words.size());

@@ -1,5 +1,5 @@
-// The Markdown subset that labs use: paragraphs, lists, **bold**, *emphasis*, `code` and links. Parsing and layout do not depend
-// on ImGui, so tests can check every word's position; painting just walks the result.
+// Lays out and draws Markdown (labs/guide/markdown.h). Links are shown but never opened. The layout does not depend on ImGui, so
+// tests can check every word's position; painting just walks the result.
 #pragma once
 #include <functional>
 #include <set>
@@ -8,31 +8,16 @@
 #include <vector>
 
 #include "app/window/widgets/theme.h"
+#include "labs/guide/markdown.h"
 
 namespace window {
 
-struct Span {
-  enum class Style : std::uint8_t { plain, strong, emphasis, code, link } style{};
-  std::string words;
-  std::string to;  // For links: the target. It is shown but never opened.
-};
+using guide::Block;
+using guide::Span;
 
-struct Block {
-  enum class Kind : std::uint8_t { paragraph, item, heading } kind{};
-  int depth = 0;     // For list items: the nesting depth.
-  std::string mark;  // For list items: a bullet, or `2.`
-  std::vector<Span> spans;
-};
-
-// Marks the first mention of each glossary term; the span's `to` holds the term's name.
+// Marks the first mention of each glossary term; the span's `target` holds the term's name.
 inline constexpr std::string_view kTerm = "term:";
 void mark_terms(std::vector<Block>& blocks, std::set<std::string>& marked);
-
-// Never fails: unrecognized or unclosed markup is treated as text.
-std::vector<Block> read_markdown(std::string_view text);
-
-// A block's text without markup.
-std::string plain_words(const Block& block);
 
 // A piece of a line, positioned relative to the top left corner.
 struct Piece {

@@ -1,12 +1,13 @@
 #include "app/window/widgets/theme_file.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <optional>
 
 #include "app/library/atomic_file.h"
 #include "labs/guide/system_toml.h"
 #include "labs/guide/toml_text.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -72,8 +73,7 @@ void read_series(const toml::node& node, Theme& theme) {
   std::vector<std::string> known{"base", "series"};
   for (const Named& one : kNames) known.emplace_back(one.name);
   const std::string near = core::nearest(name, known);
-  std::string all;
-  for (const auto& one : known) all += (all.empty() ? "" : ", ") + one;
+  const std::string all = strings::join(known, ", ");
   guide::fail_at(node, 1,
                  "unknown colour `" + name + "`" + (near.empty() ? "; available: " + all : ", did you mean `" + near + "`?"));
 }
@@ -121,10 +121,8 @@ std::vector<std::string> hard_to_see(const Theme& theme) {
   const auto need = [&](std::string_view name, Colour colour, std::string_view ground_name, Colour ground, double least) {
     const double has = contrast(colour, ground);
     if (has >= least) return;
-    char words[96];
-    std::snprintf(words, sizeof words, " on `%.*s` has a contrast of %.1f; at least %.1f is needed",
-                  static_cast<int>(ground_name.size()), ground_name.data(), has, least);
-    all.push_back("`" + std::string(name) + "`" + words);
+    all.push_back("`" + std::string(name) + "` on `" + std::string(ground_name) + "` has a contrast of " +
+                  strings::format_fixed(has, 1) + "; at least " + strings::format_fixed(least, 1) + " is needed");
   };
   for (const Named& ground : {kNames[0], kNames[1]}) {
     for (const Named& one : kNames)

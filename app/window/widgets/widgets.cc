@@ -5,6 +5,7 @@
 
 #include "imgui_internal.h"
 #include "imgui_stdlib.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -420,13 +421,7 @@ void progress(double part, float width, Colour colour) {
   if (x > at.x + 1) list.AddRectFilled(box.Min, {x, box.Max.y}, colour != 0 ? colour : theme().accent, px(2));
 }
 
-std::string beginning(std::string_view words) {
-  constexpr std::size_t kMost = 2000;
-  if (words.size() <= kMost) return std::string(words);
-  std::size_t end = kMost;
-  while (end > 0 && (static_cast<unsigned char>(words[end]) & 0xc0u) == 0x80u) --end;
-  return std::string(words.substr(0, end)) + "\u2026";
-}
+std::string beginning(std::string_view words) { return strings::truncate(words, 2000); }
 
 void tooltip(std::string_view all) {
   if (!ImGui::IsItemHovered(ImGuiHoveredFlags_AllowWhenDisabled)) return;

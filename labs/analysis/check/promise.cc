@@ -11,6 +11,7 @@
 #include "labs/analysis/check/sequential.h"
 #include "labs/analysis/check/session_guarantees.h"
 #include "labs/analysis/check/witness.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace check {
@@ -327,8 +328,7 @@ std::vector<Promise> promises_of(std::string_view text) {
       all.push_back(one);
     } else {
       const std::string near = core::nearest(std::string(word), known);
-      std::string list;
-      for (const auto& name : known) list += (list.empty() ? "" : ", ") + name;
+      const std::string list = strings::join(known, ", ");
       throw UnknownPromise("unknown promise `" + std::string(word) + "`; " +
                            (near.empty() ? "expected one of " + list : "did you mean `" + near + "`?"));
     }

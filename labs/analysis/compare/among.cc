@@ -6,6 +6,7 @@
 
 #include "labs/analysis/compare/many.h"
 #include "labs/analysis/sweep/summary.h"
+#include "labs/engine/timeline/percentile.h"
 #include "labs/guide/figures.h"
 
 namespace compare {
@@ -44,9 +45,9 @@ double Standing::place() const {
   return (count(below) + count(above)) / 2 / static_cast<double>(others.size());
 }
 
-double Standing::quantile(double part) const {
-  std::vector<double> sorted = others;
-  return sweep::quantile(sorted, part);
+double Standing::percentile(double part) const {
+  std::vector<double> samples = others;
+  return timeline::percentile(samples, part);
 }
 
 Among among(const replay::Recipe& recipe, std::uint64_t first_seed, std::uint64_t last_seed, unsigned jobs,

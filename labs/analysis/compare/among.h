@@ -16,7 +16,7 @@ struct Standing {
   std::vector<double> others;  // Ascending.
   // The share of other runs below it, with ties counting half: 0 is the lowest, 1 the highest.
   double place() const;
-  double quantile(double part) const;  // Over the other runs.
+  double percentile(double part) const;  // Over the other runs.
 };
 struct Among {
   std::uint64_t seeds = 0;          // Others.

@@ -1,9 +1,8 @@
 #include "labs/analysis/compare/decided.h"
 
-#include <cstdio>
-
 #include "labs/analysis/compare/many.h"
 #include "labs/guide/condition.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace compare {
@@ -48,17 +47,11 @@ bool is_violation(const guide::Condition& condition) {
 }  // namespace
 
 std::string in_words(const Decided& decided) {
-  char line[160];
-  const auto seconds_of = [](core::Time at) { return std::chrono::duration<double>(at.time_since_epoch()).count(); };
-  if (!decided.since)
-    std::snprintf(line, sizeof line, "Not decided before the end: there is no point after which %.0f %% of runs end this way.",
-                  100 * kDecided);
-  else if (*decided.since == core::kStart)
-    std::snprintf(line, sizeof line, "Decided from the start: the settings and commands cause it, not chance.");
-  else
-    std::snprintf(line, sizeof line, "Decided at %.3f s: from then on, at least %.0f %% of runs end this way.",
-                  seconds_of(*decided.since), 100 * kDecided);
-  return line;
+  const std::string share = strings::format_percent(kDecided, 0);
+  if (!decided.since) return "Not decided before the end: there is no point after which " + share + " of runs end this way.";
+  if (*decided.since == core::kStart) return "Decided from the start: the settings and commands cause it, not chance.";
+  return "Decided at " + strings::format_seconds(decided.since->time_since_epoch()) + ": from then on, at least " + share +
+         " of runs end this way.";
 }
 
 Decided decided(const replay::Recipe& recipe, const DecidedAsk& ask, const Progress& told) {

@@ -11,30 +11,27 @@
 #include "labs/analysis/compare/origin.h"
 #include "labs/engine/catalog/metrics.h"
 #include "labs/output/charts/spec.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace compare {
 
 std::string number_text(double value, const std::string& unit) {
-  char exact[40];
   if (unit.empty() && value == std::floor(value) && std::abs(value) < 1e15)
-    return (value < 0 ? "-" : "") + charts::with_thousands(static_cast<std::uint64_t>(std::abs(value)));
-  std::snprintf(exact, sizeof exact, std::abs(value) >= 100 ? "%.0f" : std::abs(value) >= 10 ? "%.1f" : "%.2f", value);
+    return (value < 0 ? "-" : "") + strings::format_integer(static_cast<std::uint64_t>(std::abs(value)));
+  const std::string exact = strings::format_fixed(value, std::abs(value) >= 100 ? 0 : std::abs(value) >= 10 ? 1 : 2);
   return exact + (unit.empty() ? "" : unit[0] == '/' ? unit : " " + unit);
 }
 
 std::string delta_text(double was, double is) {
-  char out[40];
   const char sign = is > was ? '+' : '-';
   // Small counts are shown as differences, the rest relative to the baseline, unless that is 0.
   const bool small = was == std::floor(was) && is == std::floor(is) && std::abs(was) < 20 && std::abs(is) < 1000;
   if (small || was == 0) return sign + number_text(std::abs(is - was), "");
   const double percent = std::abs(is - was) / std::abs(was) * 100;
   if (percent < 0.05) return "~0 %";  // Negligible: see sense_of().
-  if (percent >= 1000) std::snprintf(out, sizeof out, "%.0f\u00d7", is / was);
-  else std::snprintf(out, sizeof out, percent >= 10 ? "%c%.0f %%" : "%c%.1f %%", sign, percent);
-  return out;
+  if (percent >= 1000) return strings::format_fixed(is / was, 0) + "\u00d7";
+  return sign + strings::format_percent(std::abs((is - was) / was), percent >= 10 ? 0 : 1);
 }
 
 namespace {
@@ -194,7 +191,7 @@ std::vector<Row> command_rows(const Compared& compared, std::size_t baseline) {
   for (const auto& given : commands_of(compared.runs)) {
     if (rows.size() == kMost) break;
     std::vector<std::string> texts;
-    for (const bool in : given.in) texts.push_back(in ? charts::time_text(given.at) + "  " + given.command : "");
+    for (const bool in : given.in) texts.push_back(in ? strings::format_time(given.at) + "  " + given.command : "");
     rows.push_back(text_row(std::to_string(rows.size() + 1), texts, baseline));
   }
   return rows;

@@ -4,16 +4,12 @@
 #include <set>
 #include <unordered_map>
 
+#include "labs/text/strings.h"
+
 namespace check {
 namespace {
 
 using record::EventKind;
-
-std::string replaced(std::string text, const std::string& what, const std::string& by) {
-  for (std::size_t at = text.find(what); at != std::string::npos; at = text.find(what, at + by.size()))
-    text.replace(at, what.size(), by);
-  return text;
-}
 
 }  // namespace
 
@@ -93,7 +89,9 @@ void Attack::give(core::Rng& rng, const Draw::Fault& fault, core::Duration at, c
   for (std::size_t i = 1; i <= servers; ++i)
     if (rng.chance(0.5)) half += (half.empty() ? "" : " ") + std::to_string(i);
   if (half.empty()) half = one;
-  const auto filled = [&](const std::string& text) { return replaced(replaced(text, "$$", half), "$", one); };
+  const auto filled = [&](const std::string& text) {
+    return strings::replace_all(strings::replace_all(text, "$$", half), "$", one);
+  };
   due_.emplace(at, filled(fault.command));
   if (!fault.undo.empty()) due_.emplace(at + rng.exponential(undo), filled(fault.undo));
 }

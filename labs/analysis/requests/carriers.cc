@@ -5,6 +5,7 @@
 
 #include "labs/analysis/requests/subject.h"
 #include "labs/engine/catalog/body_text.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 
 namespace requests {
@@ -24,18 +25,9 @@ bool mentions(core::BytesView body, const std::string& value) {
   return !body.empty() && memmem(body.data(), body.size(), value.data(), value.size()) != nullptr;
 }
 
-std::vector<std::string> split_words(const std::string& text) {
-  std::vector<std::string> words;
-  for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end + 1) {
-    end = std::min(text.find(' ', begin), text.size());
-    if (end > begin) words.push_back(text.substr(begin, end - begin));
-  }
-  return words;
-}
-
 // A poll's result lists `position=value`.
 std::vector<std::string> polled_values(const core::Completion& result) {
-  std::vector<std::string> values = split_words(result.value.value_or(""));
+  std::vector<std::string> values = strings::split_nonempty<std::string>(result.value.value_or(""), ' ');
   for (std::string& value : values) value.erase(0, value.find('=') + 1);
   return values;
 }
@@ -74,7 +66,7 @@ void Carriers::begin(const record::Event& e, core::BytesView body) {
   const auto asked = decoded<core::Invocation>(body);
   if (asked.function == core::Function::poll) polls_[e.ref] = {e.at, delivered_[e.node]};
   if (asked.function != core::Function::send) return;
-  const auto values = split_words(asked.value);
+  const auto values = strings::split_nonempty<std::string>(asked.value, ' ');
   const auto value = only_.empty() ? values.begin() : std::find(values.begin(), values.end(), only_);
   if (value != values.end()) sender_of_[*value] = e.ref, carried_[e.ref];
 }
@@ -125,7 +117,7 @@ Origin origin_of_poll(const timeline::Timeline& line, std::size_t begin, std::si
     for (const std::string& value : values) {
       if (value.empty() || !mentions(body, value)) continue;
       const auto asked = decoded<core::Invocation>(body);
-      const auto sent = split_words(asked.value);
+      const auto sent = strings::split_nonempty<std::string>(asked.value, ' ');
       if (asked.function == core::Function::send && std::find(sent.begin(), sent.end(), value) != sent.end())
         origin = {row - 1, value};
     }

@@ -8,7 +8,7 @@
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/timeline/text_tree.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 #include "mechanisms/caching/metrics.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
@@ -73,7 +73,7 @@ std::vector<std::pair<Key, core::Duration>> largest_first(const std::map<Key, co
 }
 
 std::string say(const Trace& trace, const std::map<std::string, core::Duration>& activities, const core::Names& names) {
-  std::string words = charts::seconds_text(trace.request.took);
+  std::string words = strings::format_duration(trace.request.took);
   std::size_t said = 0;
   for (const auto& [what, time] : largest_first(activities)) {
     const auto whole = std::max<core::Duration::rep>(1, trace.request.took.count());
@@ -85,7 +85,7 @@ std::string say(const Trace& trace, const std::map<std::string, core::Duration>&
   for (const Hop& hop : trace.hops)
     if (hop.end == Hop::End::processed && (last == nullptr || hop.ended > last->ended)) last = &hop;
   if (last != nullptr)
-    words += "; " + names.of(last->to) + " processed it after " + charts::seconds_text(last->ended - trace.request.at);
+    words += "; " + names.of(last->to) + " processed it after " + strings::format_duration(last->ended - trace.request.at);
   return words;
 }
 

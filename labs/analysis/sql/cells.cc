@@ -1,16 +1,10 @@
 #include "labs/analysis/sql/cells.h"
 
 #include "labs/output/exports/texts.h"
+#include "labs/text/format.h"
 
 namespace sql {
 namespace {
-
-std::string hex_of(const core::Bytes& bytes) {
-  constexpr char kDigits[] = "0123456789abcdef";
-  std::string out;
-  for (const std::uint8_t byte : bytes) out += {kDigits[byte >> 4], kDigits[byte & 15]};
-  return out;
-}
 
 struct InText {
   std::string operator()(std::monostate) const { return "-"; }
@@ -21,7 +15,7 @@ struct InText {
     return out;
   }
   std::string operator()(const std::string& text) const { return text; }
-  std::string operator()(const core::Bytes& bytes) const { return hex_of(bytes); }
+  std::string operator()(const core::Bytes& bytes) const { return strings::format_hex(bytes); }
 };
 
 struct InCsv {
@@ -30,7 +24,7 @@ struct InCsv {
   void operator()(std::int64_t number) const { exports::put_number(out, number); }
   void operator()(double number) const { exports::put_real(out, number); }
   void operator()(const std::string& text) const { exports::put_csv(out, text); }
-  void operator()(const core::Bytes& bytes) const { out += hex_of(bytes); }
+  void operator()(const core::Bytes& bytes) const { out += strings::format_hex(bytes); }
 };
 
 struct InJson {
@@ -39,7 +33,7 @@ struct InJson {
   void operator()(std::int64_t number) const { exports::put_number(out, number); }
   void operator()(double number) const { exports::put_json_real(out, number); }
   void operator()(const std::string& text) const { exports::put_json(out, text); }
-  void operator()(const core::Bytes& bytes) const { exports::put_json(out, hex_of(bytes)); }
+  void operator()(const core::Bytes& bytes) const { exports::put_json(out, strings::format_hex(bytes)); }
 };
 
 }  // namespace

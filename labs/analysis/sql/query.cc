@@ -8,6 +8,7 @@
 
 #include "labs/analysis/sql/module.h"
 #include "labs/engine/record/run_file.h"
+#include "labs/engine/timeline/percentile.h"
 #include "mechanisms/core/brief.h"
 #include "mechanisms/core/text.h"
 
@@ -83,9 +84,7 @@ void end_samples(sqlite3_context* context) {
   static_cast<Watch*>(sqlite3_user_data(context))->samples -= all->capacity() * sizeof(double);
   if (!(samples->percent >= 0 && samples->percent <= 100))
     return sqlite3_result_error(context, "percentile takes a percentage from 0 to 100", -1);
-  const auto at = all->begin() + static_cast<std::ptrdiff_t>(samples->percent / 100 * static_cast<double>(all->size() - 1));
-  std::nth_element(all->begin(), at, all->end());
-  sqlite3_result_double(context, *at);
+  sqlite3_result_double(context, timeline::percentile(*all, samples->percent / 100));
 }
 
 void set_limits(sqlite3* db) {

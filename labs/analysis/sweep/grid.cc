@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "labs/guide/system_toml.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace sweep {
@@ -12,12 +13,6 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr int kFormat = 1;
-
-std::string words(const std::vector<std::string>& all) {
-  std::string out;
-  for (const auto& one : all) out += (out.empty() ? "" : ", ") + one;
-  return out;
-}
 
 std::string seeds_text(const Grid& grid) { return std::to_string(grid.first_seed) + ".." + std::to_string(grid.last_seed); }
 
@@ -97,7 +92,7 @@ std::vector<world::System> systems_of(const Grid& grid, const guide::Lab& lab) {
     const auto settings = grid.settings_of(cell);
     try {
       guide::apply_settings(all.back(), settings);
-    } catch (const guide::BadLab& bad) { throw BadSweep(words(settings) + ": " + bad.what()); }
+    } catch (const guide::BadLab& bad) { throw BadSweep(strings::join(settings, ", ") + ": " + bad.what()); }
   }
   return all;
 }
@@ -145,8 +140,8 @@ std::string difference(const Grid& one, const Grid& other) {
   if (one.axes != other.axes) {
     const auto set = [](const Grid& grid) {
       std::vector<std::string> all;
-      for (const auto& axis : grid.axes) all.push_back(axis.setting + "=" + words(axis.values));
-      return words(all);
+      for (const auto& axis : grid.axes) all.push_back(axis.setting + "=" + strings::join(axis.values, ", "));
+      return strings::join(all, ", ");
     };
     return not_that("it sets", set(one), set(other));
   }

@@ -9,6 +9,7 @@
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
 #include "labs/output/exports/texts.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -70,12 +71,6 @@ class RunRecorder {
   std::unique_ptr<record::RunStore> store_;
 };
 
-std::string hexadecimal(std::uint64_t number) {
-  char digits[17];
-  std::snprintf(digits, sizeof digits, "%016llx", static_cast<unsigned long long>(number));
-  return digits;
-}
-
 }  // namespace
 
 bool do_run(const Prepared& sweep, std::uint64_t run, const std::string& record, const std::function<bool()>& go_on,
@@ -121,7 +116,7 @@ std::string line_of(const Grid& grid, const Outcome& o) {
   out += std::string("],\"passed\":") + (o.passed() ? "true" : "false") + ",\"violated\":" + (o.violated ? "true" : "false");
   put_json(out += ",\"why\":", o.why_not);
   exports::put_time(out += ",\"length_s\":", core::kStart + o.length, kSecond);
-  put_json(out += ",\"digest\":", hexadecimal(o.digest));
+  put_json(out += ",\"digest\":", strings::format_hex(o.digest, 16));
   out += ",\"figures\":{";
   for (const auto& figure : o.figures) {
     put_json(out += out.back() == '{' ? "" : ",", figure.name);

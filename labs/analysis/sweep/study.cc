@@ -5,6 +5,7 @@
 #include <map>
 
 #include "labs/analysis/sweep/summary.h"
+#include "labs/engine/timeline/percentile.h"
 
 namespace sweep {
 namespace {
@@ -64,8 +65,12 @@ Middle Study::middle(std::size_t figure, std::uint64_t cell) const {
     return middle;
   }
   const Places sure = median_places(all.size());
-  middle.value = quantile(all, 0.5), middle.p10 = quantile(all, 0.1), middle.p90 = quantile(all, 0.9);
-  middle.low = all[sure.low], middle.high = all[sure.high];
+  middle.value = timeline::percentile(all, 0.5);
+  middle.p10 = timeline::percentile(all, 0.1);
+  middle.p90 = timeline::percentile(all, 0.9);
+  std::sort(all.begin(), all.end());
+  middle.low = all[sure.low];
+  middle.high = all[sure.high];
   return middle;
 }
 

@@ -4,6 +4,8 @@
 #include <cmath>
 
 #include "labs/engine/catalog/metrics.h"
+#include "labs/engine/timeline/percentile.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace sweep {
@@ -25,14 +27,6 @@ Interval wilson(std::uint64_t hits, std::uint64_t all) {
   const double middle = (p + z * z / (2 * n)) / (1 + z * z / n);
   const double half = z / (1 + z * z / n) * std::sqrt(p * (1 - p) / n + z * z / (4 * n * n));
   return {hits == 0 ? 0 : middle - half, hits == all ? 1 : middle + half};
-}
-
-double quantile(std::vector<double>& values, double part) {
-  std::sort(values.begin(), values.end());
-  const double at = part * static_cast<double>(values.size() - 1);
-  const auto below = static_cast<std::size_t>(at);
-  const std::size_t above = std::min(below + 1, values.size() - 1);
-  return values[below] + (values[above] - values[below]) * (at - static_cast<double>(below));
 }
 
 void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<double>& values) {
@@ -59,8 +53,8 @@ std::vector<CellSummary> summarize(const Grid& grid, const std::map<std::uint64_
     for (auto& of_figure : values) {
       if (of_figure.empty()) one.figures.emplace_back();
       else
-        one.figures.push_back(
-            Spread{of_figure.size(), quantile(of_figure, 0.5), quantile(of_figure, 0.1), quantile(of_figure, 0.9)});
+        one.figures.push_back(Spread{of_figure.size(), timeline::percentile(of_figure, 0.5), timeline::percentile(of_figure, 0.1),
+                                     timeline::percentile(of_figure, 0.9)});
     }
     all.push_back(std::move(one));
   }
@@ -76,10 +70,7 @@ std::vector<std::string> wanted_figures(const std::string& list, const guide::La
     return all;
   }
   const std::vector<std::string> known = guide::figure_names(lab);
-  for (std::size_t at = 0; at <= list.size();) {
-    const std::size_t comma = std::min(list.find(',', at), list.size());
-    const std::string word = list.substr(at, comma - at);
-    at = comma + 1;
+  for (const std::string& word : strings::split<std::string>(list, ',')) {
     bool found = false;
     for (const auto& name : known)
       if (name == word || guide::metric_of(name) == word) add_once(all, name), found = true;

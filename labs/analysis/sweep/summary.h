@@ -15,8 +15,6 @@ struct Interval {
 };
 Interval wilson(std::uint64_t hits, std::uint64_t all);
 
-// Interpolates linearly between the two nearest values. `values` must not be empty, and is sorted in place.
-double quantile(std::vector<double>& values, double part);
 // A run does not report a counter that it never incremented. Adds a 0 for each such run, or medians would come out too high.
 void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<double>& values);
 

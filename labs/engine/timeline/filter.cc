@@ -7,6 +7,7 @@
 
 #include "labs/engine/timeline/filter_inside.h"
 #include "labs/engine/timeline/text_tree.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace timeline {
@@ -18,12 +19,10 @@ using record::EventKind;
 // Regular expression matching is recursive, so a long body would overflow the stack.
 constexpr std::size_t kMostText = 4096;
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 // `low` is already lowercase.
 bool holds(std::string_view text, std::string_view low) {
-  return std::search(text.begin(), text.end(), low.begin(), low.end(), [](char a, char b) { return lower(a) == b; }) !=
-         text.end();
+  return std::search(text.begin(), text.end(), low.begin(), low.end(),
+                     [](char a, char b) { return strings::to_lower(a) == b; }) != text.end();
 }
 
 template <class T>
@@ -62,7 +61,7 @@ bool glob(std::string_view pattern, std::string_view word) {
   std::size_t p = 0, w = 0, star = std::string_view::npos, back = 0;
   while (w < word.size()) {
     if (p < pattern.size() && pattern[p] == '*') star = p++, back = w;
-    else if (p < pattern.size() && lower(pattern[p]) == lower(word[w])) ++p, ++w;
+    else if (p < pattern.size() && strings::to_lower(pattern[p]) == strings::to_lower(word[w])) ++p, ++w;
     else if (star != std::string_view::npos) p = star + 1, w = ++back;
     else return false;
   }

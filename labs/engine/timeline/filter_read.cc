@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "labs/engine/timeline/filter_inside.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/brief.h"
 #include "mechanisms/core/text.h"
 
@@ -24,13 +25,6 @@ struct Bad {
 
 std::string meant(const std::string& near, const std::string& before = "") {
   return near.empty() ? "" : ", did you mean `" + before + near + "`?";
-}
-
-std::string small(std::string_view text) {
-  std::string out(text);
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return out;
 }
 
 // Text between two delimiters, `"` or `/`, which a backslash escapes.
@@ -84,16 +78,6 @@ std::vector<Token> tokens(std::string_view text) {
   return all;
 }
 
-std::vector<std::string> listed(std::string_view text) {
-  std::vector<std::string> parts;
-  for (std::size_t at = 0; at <= text.size();) {
-    const std::size_t end = std::min(text.find(',', at), text.size());
-    if (end > at) parts.emplace_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return parts;
-}
-
 }  // namespace
 
 class FilterReader {
@@ -119,7 +103,7 @@ class FilterReader {
 
   bool ends() const { return at_ >= tokens_.size(); }
   bool at_word(std::string_view word) const {
-    return !ends() && tokens_[at_].what == Token::word && small(tokens_[at_].text) == word;
+    return !ends() && tokens_[at_].what == Token::word && strings::to_lower(tokens_[at_].text) == word;
   }
 
   Part either(int depth) {
@@ -197,7 +181,7 @@ class FilterReader {
     const std::string& text = token.text;
     const std::size_t mark = text.find_first_of(":=<>!");
     if (mark != std::string::npos && mark > 0 && is_key(text.substr(0, mark))) {
-      if (text[mark] == ':') return keyed(token, small(text.substr(0, mark)), text.substr(mark + 1));
+      if (text[mark] == ':') return keyed(token, strings::to_lower(text.substr(0, mark)), text.substr(mark + 1));
       return compared(token, text.substr(0, mark), std::string_view(text).substr(mark));
     }
     return words(text);
@@ -217,7 +201,7 @@ class FilterReader {
           "there is no `" + core::in_brief(key) + ":`" +
               (near.empty() ? "; to compare a field, use `=`: `" + core::in_brief(key + "=" + value) + "`" : meant(near + ":")));
     }
-    const std::vector<std::string> any_of = listed(value);
+    const std::vector<std::string> any_of = strings::split_nonempty<std::string>(value, ',');
     if (any_of.empty()) refuse(token, "`" + key + ":` must be followed directly by a value");
     const std::size_t at = token.at + key.size() + 1;
     Part part;
@@ -293,9 +277,11 @@ class FilterReader {
   Part words(const std::string& text) {
     Part part;
     part.what = Part::text;
-    part.words = small(text);
+    part.words = strings::to_lower(text);
     part.costly = true;
-    const auto like = [low = part.words](std::string_view name) { return small(name).find(low) != std::string::npos; };
+    const auto like = [low = part.words](std::string_view name) {
+      return strings::to_lower(name).find(low) != std::string::npos;
+    };
     part.name = NameTest(like);
     mark_names(part, like);
     return part;

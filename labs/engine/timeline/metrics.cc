@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "labs/engine/timeline/chunks.h"
+#include "labs/engine/timeline/percentile.h"
 
 namespace timeline {
 namespace {
@@ -14,12 +15,6 @@ constexpr std::size_t kFew = 64;
 
 // This few samples of one series are added individually.
 constexpr std::size_t kLoose = 48;
-
-// The same rank as in the guide's conditions.
-std::size_t rank(double part, std::size_t count) {
-  const double within = part >= 0 ? std::min(part, 1.0) : 0.0;  // Of a NaN: 0.
-  return static_cast<std::size_t>(within * static_cast<double>(count - 1));
-}
 
 }  // namespace
 
@@ -71,9 +66,7 @@ double Metrics::percentile(std::vector<Cursor>& cursors, double part, Quantiles:
       for (std::size_t i = c.begin; i < c.end; ++i)
         if (!std::isnan(c.samples->value(i))) few.push_back(c.samples->value(i));
     if (few.empty()) return std::numeric_limits<double>::quiet_NaN();
-    const auto at = few.begin() + static_cast<std::ptrdiff_t>(rank(part, few.size()));
-    std::nth_element(few.begin(), at, few.end());
-    return *at;
+    return timeline::percentile(few, part);
   }
   stretches.clear();
   bool nans = false;
@@ -94,7 +87,7 @@ double Metrics::percentile(std::vector<Cursor>& cursors, double part, Quantiles:
   if (nans) count -= stretches.count_nans();
   if (count == 0) return std::numeric_limits<double>::quiet_NaN();
   // A key also represents nearby values, so clamp to the actual minimum and maximum.
-  return std::clamp(Quantiles::value_of(stretches.take(rank(part, count))), least, greatest);
+  return std::clamp(Quantiles::value_of(stretches.take(percentile_index(part, count))), least, greatest);
 }
 
 std::size_t Metrics::memory() const {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "labs/engine/world/select.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace world {
@@ -408,8 +409,7 @@ void CommandExecutor::operator()(const Fire& c) {
       if (timer.armed && std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
     }
   if (meant.empty()) {
-    std::string all;
-    for (const auto& name : set) all += (all.empty() ? "" : ", ") + name;
+    const std::string all = strings::join(set, ", ");
     throw BadCommand("`" + text_ + "`: none of them has a pending timer `" + c.timer +
                      "`; pending timers: " + (all.empty() ? "none" : all));
   }

@@ -23,12 +23,6 @@ std::string groups_text(const std::vector<Who>& groups, bool one_way) {
   return all;
 }
 
-std::string share(double value) {
-  std::string all;
-  core::TextWriter(all).put(value);
-  return all;
-}
-
 std::string where_text(const Where& where) {
   std::string all = joined(where.from);
   if (!where.to.empty()) all += (where.both ? " <->" : " ->") + joined(where.to);
@@ -44,7 +38,7 @@ struct Form {
     std::string all = std::string(core::name_of(c.fault)) + where_text(c.where);
     if (c.fault == LinkFault::clog) return all + (c.amount ? "" : " off");
     if (c.duration != core::Duration{} || !c.distribution.empty()) return all + " " + delay_text(c.duration, c.distribution);
-    if (c.probability != 0) return all + " " + share(c.probability);
+    if (c.probability != 0) return all + " " + core::text(c.probability);
     if (c.amount != 0) return all + " " + core::text(c.amount);
     return all + " off";
   }
@@ -58,7 +52,7 @@ struct Form {
     std::string all = std::string(core::name_of(c.fault)) + joined(c.who) + " ";
     if (c.fault == ClockFault::drift) {
       if (c.ppm == 0) return all + "off";
-      return all + (c.ppm > 0 ? "+" : "") + share(static_cast<double>(c.ppm) / 1e6);
+      return all + (c.ppm > 0 ? "+" : "") + core::text(static_cast<double>(c.ppm) / 1e6);
     }
     if (c.by == core::Duration{}) return all + (c.fault == ClockFault::jump ? "0s" : "off");
     return all + (c.by > core::Duration{} ? "+" : "") + core::text(c.by);
@@ -66,11 +60,11 @@ struct Form {
   std::string operator()(const DiskCommand& c) const {
     std::string all = "disk" + joined(c.who) + " " + std::string(core::name_of(c.fault));
     if (c.fault == DiskFault::slow) all += " " + core::text(c.slow);
-    if (c.fault == DiskFault::failing) all += " " + share(c.probability);
+    if (c.fault == DiskFault::failing) all += " " + core::text(c.probability);
     return all;
   }
   std::string operator()(const LieCommand& c) const { return "lie" + joined(c.who) + " " + std::string(core::name_of(c.how)); }
-  std::string operator()(const Load& c) const { return c.rate == 0 ? "load off" : "load " + share(c.rate); }
+  std::string operator()(const Load& c) const { return c.rate == 0 ? "load off" : "load " + core::text(c.rate); }
   std::string operator()(const Set& c) const { return "set" + joined(c.who) + " " + quoted(c.name + "=" + c.value); }
   std::string operator()(const NodeCommand& c) const { return "tell" + joined(c.who) + " " + c.words; }
   std::string operator()(const Mark& c) const { return "mark " + c.text; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/text/strings.h"
 #include "mechanisms/core/brief.h"
 #include "mechanisms/core/real.h"
 #include "mechanisms/core/text.h"
@@ -16,16 +17,6 @@ constexpr std::size_t kMostText = 4096;
 [[noreturn]] void bad(const std::string& why) { throw BadDistribution(why); }
 
 std::string quoted(std::string_view text) { return "`" + core::in_brief(std::string(text)) + "`"; }
-
-std::vector<std::string_view> split(std::string_view text, char at) {
-  std::vector<std::string_view> all;
-  for (;;) {
-    const auto end = text.find(at);
-    all.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return all;
-    text.remove_prefix(end + 1);
-  }
-}
 
 core::Duration read_time(std::string_view text) {
   core::Duration time{};
@@ -42,7 +33,7 @@ double read_share(std::string_view text) {
 
 std::vector<std::pair<double, core::Duration>> read_quantiles(std::string_view text) {
   std::vector<std::pair<double, core::Duration>> all;
-  for (const std::string_view one : split(text, ',')) {
+  for (const std::string_view one : strings::split(text, ',')) {
     const auto colon = one.find(':');
     if (colon == std::string_view::npos) bad("expected a quantile such as 99%:8ms, not " + quoted(one));
     all.emplace_back(read_share(one.substr(0, colon)), read_time(one.substr(colon + 1)));
@@ -85,7 +76,7 @@ DelayDistribution::Part DelayDistribution::read_part(std::string_view text) {
     part.quantiles = read_quantiles(inside);
     return part;
   }
-  const auto numbers = split(inside, ',');
+  const auto numbers = strings::split(inside, ',');
   const bool has_spread = part.shape != Shape::exponential;
   if (numbers.size() != (has_spread ? 2u : 1u))
     bad(part.shape == Shape::exponential ? "exponential takes the mean: exponential(5ms)"
@@ -102,7 +93,7 @@ DelayDistribution::DelayDistribution(std::string_view text) {
   if (text.size() > kMostText) bad("a distribution can have at most 4096 characters");
   if (text.empty()) return;
   double total = 0;
-  for (const std::string_view part : split(text, '+')) {
+  for (const std::string_view part : strings::split(text, '+')) {
     parts_.push_back(read_part(part));
     total += parts_.back().weight;
   }

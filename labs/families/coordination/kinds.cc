@@ -14,8 +14,7 @@
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<election::Elector>(kinds, descriptors::kElector);
   catalog::add<election::LeaseElector>(kinds, descriptors::kLeaseElector);
-  catalog::add<coordination::Server<raft::Server>>(kinds, descriptors::kCoordination);
-  catalog::add<coordination::Server<paxos::Server>>(kinds, descriptors::kCoordinationPaxos);
+  catalog::add<coordination::Server>(kinds, descriptors::kCoordination);
   catalog::add<coordination::Client>(kinds, descriptors::kCoordinationClient);
   catalog::add<coordination::LockClient>(kinds, descriptors::kLockClient);
   catalog::add<coordination::LockedStore>(kinds, descriptors::kLockedStore);

@@ -4,6 +4,7 @@
 #include <asio/ip/udp.hpp>
 
 #include "labs/engine/world/loopback/trouble.h"
+#include "labs/text/strings.h"
 
 namespace gateways {
 namespace dns {
@@ -20,11 +21,6 @@ std::string words(std::initializer_list<std::size_t> values) {
   for (const std::size_t value : values) bytes += {static_cast<char>(value >> 8), static_cast<char>(value)};
   return bytes;
 }
-std::string folded(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return name;
-}
-
 struct Question {
   std::string name;  // `servers.faultline.`
   std::size_t type = 0;
@@ -39,7 +35,7 @@ std::optional<Question> read_question(std::string_view query) {
     name.append(query.substr(at + 1, byte_at(query, at))) += '.';
   }
   if (word_at(query, 4) != 1 || at + 5 > query.size()) return std::nullopt;
-  return Question{folded(name), word_at(query, at + 1), query.substr(kHeader, at + 5 - kHeader)};
+  return Question{strings::to_lower(name), word_at(query, at + 1), query.substr(kHeader, at + 5 - kHeader)};
 }
 
 std::string records_of(const discovery::Listing& listing, std::size_t type, const core::Names& names) {
@@ -141,7 +137,7 @@ std::string answer_dns(std::string_view query, const DnsZone& zone, std::size_t 
   if (!question) return head(dns::kFormatError);
   if (!question->name.ends_with(".faultline.")) return head(dns::kNotOurs);
   for (const discovery::Listing& listing : zone.listings) {
-    if (question->name != dns::folded(listing.service) + ".faultline.") continue;
+    if (question->name != strings::to_lower(listing.service) + ".faultline.") continue;
     if (question->type != dns::kA && question->type != dns::kTxt) return head(dns::kAuthoritative);
     const std::string answer =
         head(dns::kAuthoritative, listing.healthy.size()) + dns::records_of(listing, question->type, zone.names);

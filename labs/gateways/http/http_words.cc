@@ -6,17 +6,12 @@
 #include <cstdio>
 #include <ctime>
 
+#include "labs/text/strings.h"
+
 namespace gateways {
 namespace {
 
 constexpr std::size_t kChunkLine = 256;  // A number, plus extensions that are ignored.
-
-char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-std::string in_small_letters(std::string_view text) {
-  std::string all(text);
-  std::transform(all.begin(), all.end(), all.begin(), small);
-  return all;
-}
 
 // RFC 9110, 5.6.2: the characters of methods and header names.
 bool is_token(std::string_view text) {
@@ -27,19 +22,13 @@ bool is_token(std::string_view text) {
 }
 bool is_control(char c) { return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f; }
 
-std::string_view without_blanks(std::string_view text) {
-  const auto from = text.find_first_not_of(" \t");
-  if (from == text.npos) return {};
-  return text.substr(from, text.find_last_not_of(" \t") + 1 - from);
-}
-
 // Whether a header's list has this word: `Connection: keep-alive, close`.
 bool lists(const HttpRequest& request, std::string_view name, std::string_view word) {
   for (const auto& [key, value] : request.headers) {
     if (key != name) continue;
     for (std::string_view rest = value; !rest.empty();) {
       const auto comma = rest.find(',');
-      if (in_small_letters(without_blanks(rest.substr(0, comma))) == word) return true;
+      if (strings::to_lower(strings::trim(rest.substr(0, comma), " \t")) == word) return true;
       rest = comma == rest.npos ? "" : rest.substr(comma + 1);
     }
   }
@@ -48,7 +37,9 @@ bool lists(const HttpRequest& request, std::string_view name, std::string_view w
 
 // Digits only: std::from_chars would also take a sign.
 bool whole_number(std::string_view text, std::size_t& number, int base) {
-  const auto digit = [base](char c) { return (c >= '0' && c <= '9') || (base == 16 && ((small(c) >= 'a' && small(c) <= 'f'))); };
+  const auto digit = [base](char c) {
+    return (c >= '0' && c <= '9') || (base == 16 && ((strings::to_lower(c) >= 'a' && strings::to_lower(c) <= 'f')));
+  };
   if (text.empty() || !std::all_of(text.begin(), text.end(), digit)) return false;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), number, base);
   return read.ec == std::errc{} && read.ptr == text.data() + text.size();
@@ -173,9 +164,9 @@ void HttpReader::read_header(std::string_view line) {
   if (line[0] == ' ' || line[0] == '\t') throw BadHttp(400, "folded header lines are obsolete and not supported");
   const auto colon = line.find(':');
   if (colon == line.npos || !is_token(line.substr(0, colon))) throw BadHttp(400, "a header is not written as `Name: value`");
-  const std::string_view value = without_blanks(line.substr(colon + 1));
+  const std::string_view value = strings::trim(line.substr(colon + 1), " \t");
   if (std::any_of(value.begin(), value.end(), is_control)) throw BadHttp(400, "a header has control characters");
-  request_.headers.emplace_back(in_small_letters(line.substr(0, colon)), value);
+  request_.headers.emplace_back(strings::to_lower(line.substr(0, colon)), value);
 }
 
 // What the headers say about the body, the host and the connection.
@@ -188,7 +179,7 @@ void HttpReader::read_meaning() {
   if (hosts == 1) request_.host = *request_.header("host");
   // Behind a proxy the target includes the host, which then takes precedence (RFC 9112, 3.2.2).
   constexpr std::string_view kScheme = "http://";
-  if (in_small_letters(request_.target.substr(0, kScheme.size())) == kScheme) {
+  if (strings::to_lower(request_.target.substr(0, kScheme.size())) == kScheme) {
     const auto slash = request_.target.find_first_of("/?", kScheme.size());
     request_.host = request_.target.substr(kScheme.size(), slash == request_.target.npos ? slash : slash - kScheme.size());
     request_.target = slash == request_.target.npos ? "/" : request_.target.substr(slash);
@@ -199,7 +190,7 @@ void HttpReader::read_meaning() {
   if (coding != nullptr) {
     if (length != nullptr) throw BadHttp(400, "a request cannot have both Content-Length and Transfer-Encoding");
     if (request_.minor == 0) throw BadHttp(400, "HTTP/1.0 does not support chunked encoding");
-    if (count("transfer-encoding") > 1 || in_small_letters(*coding) != "chunked")
+    if (count("transfer-encoding") > 1 || strings::to_lower(*coding) != "chunked")
       throw BadHttp(501, "the only supported Transfer-Encoding is chunked");
     chunked_ = true;
   } else if (length != nullptr) {
@@ -207,7 +198,7 @@ void HttpReader::read_meaning() {
     read_length(*length);
   }
   if (const std::string* expects = request_.header("expect")) {
-    if (in_small_letters(*expects) != "100-continue") throw BadHttp(417, "the only supported Expect value is 100-continue");
+    if (strings::to_lower(*expects) != "100-continue") throw BadHttp(417, "the only supported Expect value is 100-continue");
     waits_ = request_.minor >= 1 && (chunked_ || left_ > 0);
   }
 }
@@ -235,7 +226,7 @@ bool HttpReader::read_chunks(std::string_view bytes) {
       return false;
     }
     const std::string_view line = bytes.substr(at_, end);
-    if (!whole_number(without_blanks(line.substr(0, line.find(';'))), left_, 16))
+    if (!whole_number(strings::trim(line.substr(0, line.find(';')), " \t"), left_, 16))
       throw BadHttp(400, "a chunk does not begin with its length");
     if (left_ > limits_.body - request_.body.size())
       throw BadHttp(413, "the body is longer than " + std::to_string(limits_.body) + " bytes");
@@ -313,9 +304,9 @@ std::optional<HttpHost> read_host(std::string_view text) {
   std::string_view rest;
   if (text.starts_with('[')) {
     if (end == text.npos) return std::nullopt;
-    host.name = in_small_letters(text.substr(0, end + 1)), rest = text.substr(end + 1);
+    host.name = strings::to_lower(text.substr(0, end + 1)), rest = text.substr(end + 1);
   } else {
-    host.name = in_small_letters(text.substr(0, end)), rest = end == text.npos ? "" : text.substr(end);
+    host.name = strings::to_lower(text.substr(0, end)), rest = end == text.npos ? "" : text.substr(end);
   }
   if (host.name.empty()) return std::nullopt;
   if (rest.empty()) return host;

@@ -2,15 +2,10 @@
 
 #include <algorithm>
 
+#include "labs/text/format.h"
+
 namespace gateways {
 namespace {
-
-std::string hex_of(core::BytesView bytes) {
-  std::string out;
-  out.reserve(2 * bytes.size());
-  for (const std::uint8_t byte : bytes) out += "0123456789abcdef"[byte >> 4], out += "0123456789abcdef"[byte & 15];
-  return out;
-}
 
 core::Bytes bytes_of_hex(const std::string& text) {
   const auto digit = [](char c) {
@@ -52,7 +47,7 @@ void MaelstromHost::send(core::NodeId to, std::string_view part, std::string_vie
                          MaelstromOut& out) const {
   if (to == core::kNobody || to > cluster_.nodes.size())
     return out.log.push_back(std::string(type) + " not sent: there is no node " + std::to_string(to));
-  Json body{{"type", kMaelstromPeer}, {"says", type}, {"bytes", hex_of(message)}};
+  Json body{{"type", kMaelstromPeer}, {"says", type}, {"bytes", strings::format_hex(message)}};
   if (!part.empty()) body["part"] = part;
   out.send(cluster_.nodes[to - 1], std::move(body));
 }

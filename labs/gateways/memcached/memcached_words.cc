@@ -4,6 +4,7 @@
 #include <charconv>
 #include <limits>
 
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways {
@@ -18,20 +19,11 @@ bool memcached_number(std::string_view text, Number& number) {
   return read.ec == std::errc{} && read.ptr == text.data() + text.size();
 }
 
-std::vector<std::string_view> memcached_line_words(std::string_view line) {
-  std::vector<std::string_view> words;
-  for (std::size_t at = 0; (at = line.find_first_not_of(' ', at)) != line.npos;) {
-    const std::size_t end = std::min(line.find(' ', at), line.size());
-    words.push_back(line.substr(at, end - at));
-    at = end;
-  }
-  return words;
-}
-
 // Parses one line, word by word.
 class MemcachedLine {
  public:
-  MemcachedLine(std::string_view line, const MemcachedLimits& limits) : limits_(limits), words_(memcached_line_words(line)) {
+  MemcachedLine(std::string_view line, const MemcachedLimits& limits)
+      : limits_(limits), words_(strings::split_nonempty(line, ' ')) {
     if (words_.empty() || !core::parse(words_[0], request_.verb)) throw BadMemcached("ERROR");
     // Reads have no noreply: there it would be a key.
     const bool writes = request_.verb >= MemcachedVerb::set && request_.verb <= MemcachedVerb::flush_all;
@@ -196,7 +188,7 @@ MemcachedItem read_stored(std::string_view stored) {
   MemcachedItem item;
   const auto end = stored.find('\n');
   if (stored.starts_with(kStoredMark) && end != stored.npos) {
-    const auto words = memcached_line_words(stored.substr(0, end));
+    const auto words = strings::split_nonempty(stored.substr(0, end), ' ');
     if (words.size() == 4 && memcached_number(words[1], item.flags) && memcached_number(words[2], item.until) &&
         memcached_number(words[3], item.written)) {
       item.value = stored.substr(end + 1);

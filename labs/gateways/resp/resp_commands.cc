@@ -5,16 +5,10 @@
 #include "labs/gateways/resp/resp_server.h"
 #include "labs/gateways/resp/resp_session.h"
 #include "labs/gateways/resp/resp_strings.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways {
-
-std::string resp_lower(std::string_view word) {
-  std::string lower(word);
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return lower;
-}
 
 const std::vector<RespCommand>& resp_commands() {
   namespace r = resp;
@@ -120,7 +114,7 @@ std::vector<const RespCommand*> subcommands(const RespCommand& of) {
 std::vector<std::pair<std::string, const RespCommand*>> asked_for(const RespCall& c) {
   std::vector<std::pair<std::string, const RespCommand*>> some;
   for (std::size_t i = 2; i < c.words.size(); ++i)
-    some.emplace_back(resp_lower(c.words[i]), find_resp_command(resp_lower(c.words[i])));
+    some.emplace_back(strings::to_lower(c.words[i]), find_resp_command(strings::to_lower(c.words[i])));
   if (c.words.size() > 2) return some;
   for (const auto& one : resp_commands())
     if (!is_subcommand(one)) some.emplace_back(one.name, &one);
@@ -149,7 +143,7 @@ std::string docs_of(const RespCommand& one) {
 
 void command(const RespCall& c) {
   if (c.words.size() == 1) return command_info(c);
-  const auto* sub = find_resp_command("command|" + resp_lower(c.words[1]));
+  const auto* sub = find_resp_command("command|" + strings::to_lower(c.words[1]));
   if (sub == nullptr) return c.answer(resp_error("ERR unknown subcommand '" + c.words[1].substr(0, 128) + "' of 'command'"));
   sub->run(c);
 }

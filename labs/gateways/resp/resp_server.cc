@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/gateways/resp/resp3.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways::resp {
@@ -143,7 +144,7 @@ void hello(const RespCall& c) {
     if (!core::parse(c.words[1], version)) return c.answer(resp_error("ERR Protocol version is not an integer or out of range"));
     if (version != 2 && version != 3) return c.answer(resp_error("NOPROTO unsupported protocol version"));
     for (std::size_t i = 2; i < c.words.size(); ++i) {
-      const std::string option = resp_lower(c.words[i]);
+      const std::string option = strings::to_lower(c.words[i]);
       if (option == "auth") return auth(c);
       if (option != "setname" || i + 1 >= c.words.size() || !is_name(c.words[i + 1]))
         return c.answer(resp_error("ERR Syntax error in HELLO option '" + c.words[i].substr(0, 128) + "'"));
@@ -179,8 +180,8 @@ void info(const RespCall& c) {
   for (const auto& section : kSections) {
     const bool asked =
         c.words.size() == 1 || std::any_of(c.words.begin() + 1, c.words.end(), [&](const std::string& word) {
-          const std::string wanted = resp_lower(word);
-          return wanted == resp_lower(section.name) || wanted == "all" || wanted == "default" || wanted == "everything";
+          const std::string wanted = strings::to_lower(word);
+          return wanted == strings::to_lower(section.name) || wanted == "all" || wanted == "default" || wanted == "everything";
         });
     if (!asked) continue;
     all += (all.empty() ? "# " : "\r\n# ") + std::string(section.name) + "\r\n";
@@ -198,7 +199,7 @@ void config_get(const RespCall& c) {
   for (const auto& [name, value] : settings_facts(c)) {
     const bool asked = std::any_of(c.words.begin() + 2, c.words.end(), [&name = name](const std::string& pattern) {
       // Longer than any name; a long run of stars could take too long to match.
-      return pattern.size() <= 32 && matches(resp_lower(pattern), name);
+      return pattern.size() <= 32 && matches(strings::to_lower(pattern), name);
     });
     if (asked) told.push_back(resp_bulk(name)), told.push_back(resp_bulk(value));
   }

@@ -4,6 +4,7 @@
 
 #include "labs/gateways/message_text.h"
 #include "labs/gateways/resp/resp3.h"
+#include "labs/text/strings.h"
 #include "mechanisms/partitioning/slots.h"
 
 namespace gateways {
@@ -11,7 +12,7 @@ namespace {
 
 // `GET / HTTP/1.1`, `POST ..`, `Host: ..`: a browser that a web page has sent here.
 bool is_http(const std::vector<std::string>& words, bool is_inline) {
-  const std::string first = resp_lower(words[0]);
+  const std::string first = strings::to_lower(words[0]);
   return first == "post" || first == "host:" || (is_inline && words.size() > 1 && words.back().starts_with("HTTP/"));
 }
 
@@ -82,11 +83,11 @@ void RespSession::reject(std::string error) {
 
 void RespSession::answer(std::vector<std::string> words, std::size_t bytes) {
   ++gateway.commands;
-  const auto* command = find_resp_command(resp_lower(words[0]));
+  const auto* command = find_resp_command(strings::to_lower(words[0]));
   if (command == nullptr) return reject(unknown_command(words));
   if (!fits(*command, words.size())) return reject(resp_arity_error(command->name));
   if (command->run == nullptr) {
-    const auto* sub = find_resp_command(std::string(command->name) + "|" + resp_lower(words[1]));
+    const auto* sub = find_resp_command(std::string(command->name) + "|" + strings::to_lower(words[1]));
     if (sub == nullptr)
       return reject(resp_error("ERR unknown subcommand '" + words[1].substr(0, 128) + "' of '" + command->name + "'"));
     if (!fits(*sub, words.size())) return reject(resp_arity_error(sub->name));

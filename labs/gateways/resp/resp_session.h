@@ -66,7 +66,6 @@ struct RespCommand {
 };
 const std::vector<RespCommand>& resp_commands();
 const RespCommand* find_resp_command(std::string_view name);  // Null if not found.
-std::string resp_lower(std::string_view word);
 std::string resp_arity_error(std::string_view command);
 
 class RespSession final : public Conversation {

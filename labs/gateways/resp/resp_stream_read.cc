@@ -1,6 +1,7 @@
 // XREAD and XREADGROUP.
 #include "labs/gateways/gather.h"
 #include "labs/gateways/resp/resp_session.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace gateways {
@@ -43,8 +44,8 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
 
   std::string parse(const std::vector<std::string>& words, bool grouped) {
     std::size_t i = 1;
-    for (; i + 2 < words.size() && resp_lower(words[i]) != "streams"; ++i) {
-      const std::string option = resp_lower(words[i]);
+    for (; i + 2 < words.size() && strings::to_lower(words[i]) != "streams"; ++i) {
+      const std::string option = strings::to_lower(words[i]);
       std::uint32_t number = 0;
       if (option == "group") group_ = words[++i], consumer_ = std::hash<std::string>()(words[++i]);
       else if (option == "noack") no_ack_ = true;

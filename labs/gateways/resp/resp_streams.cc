@@ -4,6 +4,7 @@
 
 #include "labs/gateways/message_text.h"
 #include "labs/gateways/resp/resp_session.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/fingerprint.h"
 
 namespace gateways {
@@ -77,7 +78,7 @@ void resp::xadd(const RespCall& c) {
 void resp::xgroup_create(const RespCall& c) {
   const auto from = offset_after_id(c.words[4]);
   if (!from && c.words[4] != "$") return c.answer(kBadStreamId);
-  if (c.words.size() > 6 || (c.words.size() == 6 && resp_lower(c.words[5]) != "mkstream"))
+  if (c.words.size() > 6 || (c.words.size() == 6 && strings::to_lower(c.words[5]) != "mkstream"))
     return c.answer(resp_error("ERR syntax error"));
   RespStreams* const streams = &*c.gateway().streams;
   const std::string stream = c.words[2], name = c.words[3];

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <limits>
 
+#include "labs/text/strings.h"
+
 namespace gateways::resp {
 namespace {
 
@@ -75,7 +77,7 @@ struct SetOptions {
 
 // Whether the option at `i` is an expiry, and if so its time. Advances `i` to its number.
 bool read_moment(const std::vector<std::string>& words, std::size_t& i, SetOptions& into) {
-  const std::string option = resp_lower(words[i]);
+  const std::string option = strings::to_lower(words[i]);
   if ((option != "ex" && option != "px" && option != "exat" && option != "pxat") || i + 1 >= words.size()) return false;
   const bool from_now = !option.ends_with("at");
   const auto number = integer(words[++i]);
@@ -88,7 +90,7 @@ SetOptions set_options(const std::vector<std::string>& words) {
   SetOptions options;
   bool timed = false;
   for (std::size_t i = 3; i < words.size() && options.error.empty(); ++i) {
-    const std::string option = resp_lower(words[i]);
+    const std::string option = strings::to_lower(words[i]);
     if (option == "nx" && !options.if_present) options.if_absent = true;
     else if (option == "xx" && !options.if_absent) options.if_present = true;
     else if (option == "get") options.get = true;
@@ -132,7 +134,7 @@ void set_if_absent(const RespCall& c) {
 }
 
 void set_with_expiry(const RespCall& c) {
-  const std::string command = resp_lower(c.words[0]);
+  const std::string command = strings::to_lower(c.words[0]);
   std::string error;
   const auto until = moment(c.words[2], command == "setex", true, command, error);
   if (const auto number = integer(c.words[2]); number && *number <= 0)
@@ -223,7 +225,7 @@ void exist_many(const RespCall& c) {
 }
 
 void count(const RespCall& c) {
-  const std::string command = resp_lower(c.words[0]);
+  const std::string command = strings::to_lower(c.words[0]);
   auto by = c.words.size() > 2 ? integer(c.words[2]) : std::optional<long long>(1);
   if (!by) return c.answer(resp_error(kNoInteger));
   if (command.starts_with("decr")) {
@@ -243,13 +245,13 @@ void count(const RespCall& c) {
 }
 
 void expire(const RespCall& c) {
-  const std::string command = resp_lower(c.words[0]);
+  const std::string command = strings::to_lower(c.words[0]);
   std::string error;
   const auto until = moment(c.words[2], !command.starts_with("p"), !command.ends_with("at"), command, error);
   if (!until) return c.answer(resp_error(error));
   bool if_none = false, if_some = false, if_later = false, if_sooner = false;
   for (std::size_t i = 3; i < c.words.size(); ++i) {
-    const std::string option = resp_lower(c.words[i]);
+    const std::string option = strings::to_lower(c.words[i]);
     bool* flag = option == "nx"   ? &if_none
                  : option == "xx" ? &if_some
                  : option == "gt" ? &if_later
@@ -276,7 +278,7 @@ void expire(const RespCall& c) {
 }
 
 void time_left(const RespCall& c) {
-  const bool seconds = resp_lower(c.words[0]) == "ttl";
+  const bool seconds = strings::to_lower(c.words[0]) == "ttl";
   c.store().read(
       c.turn(), c.words[1],
       [seconds](const Value& now) {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <cstdio>
 
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 
 namespace charts {
 namespace {
@@ -83,19 +83,14 @@ Duration coarse_up(Duration length) {
 namespace {
 
 std::string tick_text(Time at, Duration step) {
-  const auto count = at.time_since_epoch().count();
-  char out[48];
   if (step.count() >= 60'000'000'000) {
-    const auto minutes = count / 60'000'000'000;
-    std::snprintf(out, sizeof out, "%lld:%02lld", static_cast<long long>(minutes),
-                  static_cast<long long>(count / 1'000'000'000 % 60));
-    return out;
+    const auto seconds = at.time_since_epoch().count() / 1'000'000'000;
+    return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") + std::to_string(seconds % 60);
   }
   // Enough digits to distinguish two ticks.
   int digits = 0;
   for (Duration::rep unit = 1'000'000'000; unit > 1 && step.count() < unit; unit /= 10) ++digits;
-  std::snprintf(out, sizeof out, "%.*f s", digits, static_cast<double>(count) / 1e9);
-  return out;
+  return strings::format_seconds(at.time_since_epoch(), digits);
 }
 
 // The smallest of 1, 2, 5, 10, ... that is at least `rough`.
@@ -129,14 +124,12 @@ float ValueAxis::y(double value) const {
 std::string value_text(double value) {
   if (std::isnan(value)) return "\u2013";
   if (std::isinf(value)) return value > 0 ? "\u2265 any" : "\u2264 any";
-  char out[32];
   const double size = std::abs(value);
   if (size < 1e-12) return "0";
-  if (size >= 1e15 || size < 1e-4) std::snprintf(out, sizeof out, "%.2g", value);
-  else if (size >= 1e4) return count_text(value);
-  else if (size >= 1000 || value == std::floor(value)) std::snprintf(out, sizeof out, "%.0f", value);
-  else std::snprintf(out, sizeof out, "%.3g", value);
-  return out;
+  if (size >= 1e15 || size < 1e-4) return strings::format_general(value, 2);
+  if (size >= 1e4) return strings::format_count(value);
+  if (size >= 1000 || value == std::floor(value)) return strings::format_fixed(value, 0);
+  return strings::format_general(value, 3);
 }
 
 namespace {

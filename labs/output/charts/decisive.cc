@@ -6,7 +6,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/trouble.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/step.h"
 
 namespace charts {
@@ -95,7 +95,7 @@ void DecisiveMoments::read_role(Member& member, const timeline::Spell& spell, co
     if (one.leads && &one != &member) other = one.info->name;
   }
   const std::string in_epoch =
-      " in " + std::string(member.epoch_word) + " " + with_thousands(static_cast<std::uint64_t>(spell.epoch));
+      " in " + std::string(member.epoch_word) + " " + strings::format_integer(static_cast<std::uint64_t>(spell.epoch));
   // Routine handovers without an election, as with a lock, are no reason to slow down.
   const bool routine = spell.epoch > greatest && !all_.empty() && spell.since - all_.back().at < kQuiet;
   const core::NodeId id = member.info->id;

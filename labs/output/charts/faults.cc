@@ -6,7 +6,7 @@
 #include "labs/engine/world/command.h"
 #include "labs/output/charts/cases.h"
 #include "labs/output/charts/wall.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 
 namespace charts {
 namespace {
@@ -213,7 +213,7 @@ std::string glyph_text(const timeline::Timeline& line, const MarkGlyph& glyph, s
         words = "A promise was broken: " + body;
         break;
     }
-    all += (all.empty() ? "" : "\n") + time_text(mark.at) + "  " + words;
+    all += (all.empty() ? "" : "\n") + strings::format_time(mark.at) + "  " + words;
   }
   if (glyph.count > 0 && glyph.first < marks.size()) all += wall_below(line.recording(), marks[glyph.first].at);
   return all;
@@ -221,8 +221,8 @@ std::string glyph_text(const timeline::Timeline& line, const MarkGlyph& glyph, s
 
 std::string band_text(const Band& band, Time now) {
   const bool lasts = band.to == Time::max();
-  return band.text + "\n" + time_text(band.from) + " \u2013 " + (lasts ? "now" : time_text(band.to)) + " (" +
-         seconds_text((lasts ? std::max(now, band.from) : band.to) - band.from) + ")";
+  return band.text + "\n" + strings::format_time(band.from) + " \u2013 " + (lasts ? "now" : strings::format_time(band.to)) +
+         " (" + strings::format_duration((lasts ? std::max(now, band.from) : band.to) - band.from) + ")";
 }
 
 std::vector<Band> merged(std::vector<Band> bands) {

@@ -17,7 +17,7 @@ constexpr std::size_t kOrders = sizeof kOrder / sizeof *kOrder;
 MessageStyle style_at(std::size_t place) { return {kOrder[place % kOrders], static_cast<Glyph>(place / 2 % 5)}; }
 
 // The most frequent message in most mechanisms gets the plainest style.
-Dash dash_of(Glyph glyph, bool answer) {
+Dash dash_of_glyph(Glyph glyph, bool answer) {
   switch (glyph) {
     case Glyph::disc:
       return answer ? Dash{2, 3} : Dash{11, 3};
@@ -76,7 +76,7 @@ MessageStyle style_of_message(std::string_view name) {
 
 Dash dash_of_message(std::string_view name) {
   const bool answer = name.ends_with("Reply") || name.ends_with("Response") || name.ends_with("Ack");
-  return dash_of(style_of_message(name).glyph, answer);
+  return dash_of_glyph(style_of_message(name).glyph, answer);
 }
 
 }  // namespace charts

@@ -5,7 +5,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/plot_data.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 
 namespace charts {
 namespace {
@@ -200,7 +200,8 @@ std::string role_text(const RoleRow& row, const RoleBar& bar) {
   if (bar.epoch > 0 && bar.kind != Kind::down && bar.kind != Kind::changing)
     words += ", " + row.epoch_word + " " + value_text(bar.epoch);
   if (bar.kind == Kind::outdated) words += "\nAnother node has a later " + row.epoch_word + ": this one is out of date.";
-  return words + "\n" + time_text(bar.from) + " \u2013 " + time_text(bar.to) + " (" + seconds_text(bar.to - bar.from) + ")";
+  return words + "\n" + strings::format_time(bar.from) + " \u2013 " + strings::format_time(bar.to) + " (" +
+         strings::format_duration(bar.to - bar.from) + ")";
 }
 
 }  // namespace charts

@@ -7,7 +7,7 @@
 #include <span>
 
 #include "labs/engine/timeline/chunks.h"
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/text.h"
 
@@ -339,7 +339,7 @@ Lanes make_lanes(const std::vector<record::NodeInfo>& nodes, const CollapsedLane
 
 std::string outcome_text(const timeline::Timeline& line, const SpaceTimeShapes& shapes, std::uint32_t row) {
   const auto& run = line.recording();
-  const auto after = [&](std::uint32_t end) { return seconds_text(run.at(end).event.at - run.at(row).event.at); };
+  const auto after = [&](std::uint32_t end) { return strings::format_duration(run.at(end).event.at - run.at(row).event.at); };
   for (const Arrow& a : shapes.arrows) {
     if (a.send != row) continue;
     if (a.ends == Arrow::End::under_way) return "is still in flight";

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 
 namespace charts {
 namespace {
@@ -32,26 +33,6 @@ std::string unescaped(std::string_view word) {
     if (c != '\0') i += 2;
   }
   return out;
-}
-
-std::vector<std::string_view> words_of(std::string_view text) {
-  std::vector<std::string_view> words;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    if (end > 0) words.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
-}
-
-std::vector<std::string> states_of(std::string_view words) {
-  std::vector<std::string> states;
-  while (!words.empty()) {
-    const std::size_t end = std::min(words.find('|'), words.size());
-    states.emplace_back(words.substr(0, end));
-    words.remove_prefix(std::min(end + 1, words.size()));
-  }
-  return states;
 }
 
 bool read_option(std::string_view word, PlotSpec& spec) {
@@ -86,7 +67,7 @@ std::string text_of(const PlotSpec& spec) {
 }
 
 std::optional<PlotSpec> read_spec(std::string_view text) {
-  const auto words = words_of(text);
+  const auto words = strings::split_nonempty(text, ' ');
   if (words.size() < 2 || (words[0] != "metric" && words[0] != "roles")) return std::nullopt;
   PlotSpec spec;
   spec.what = words[0] == "roles" ? PlotSpec::What::roles : PlotSpec::What::metric;
@@ -110,7 +91,7 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
     for (const core::Metric* metric : kind->metrics) {
       MetricInfo& info = entry(metric->name);
       info.kind = metric->kind, info.unit = metric->unit, info.help = metric->help;
-      if (info.nodes.empty()) info.states = states_of(metric->states);
+      if (info.nodes.empty() && !metric->states.empty()) info.states = strings::split<std::string>(metric->states, '|');
       info.nodes.push_back(node.id);
     }
   }

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cmath>
 
-#include "labs/output/charts/words.h"
+#include "labs/text/format.h"
 
 namespace charts {
 namespace {
@@ -37,9 +37,10 @@ std::string trouble_text(const core::Metric& metric, double amount) {
   const std::string_view words = metric.trouble;
   const std::size_t at = words.find('%');
   if (at == std::string_view::npos) return std::string(words);
-  const std::string number = metric.unit == "ms" && !counts(metric)
-                                 ? seconds_text(Duration(static_cast<std::int64_t>(amount * 1e6)))
-                                 : count_text(std::round(amount)) + (metric.unit == "percent" && !counts(metric) ? " %" : "");
+  const std::string number =
+      metric.unit == "ms" && !counts(metric)
+          ? strings::format_duration(Duration(static_cast<std::int64_t>(amount * 1e6)))
+          : strings::format_count(std::round(amount)) + (metric.unit == "percent" && !counts(metric) ? " %" : "");
   return std::string(words.substr(0, at)) + number + std::string(words.substr(at + 1));
 }
 

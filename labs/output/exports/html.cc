@@ -8,10 +8,12 @@
 #include "labs/analysis/check/messages/messages.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/timeline/percentile.h"
 #include "labs/guide/promises.h"
-#include "labs/output/charts/words.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/text.h"
@@ -38,16 +40,17 @@ constexpr std::string_view kPageStyle =
     "svg{min-width:0}}";
 
 void put_page_style(std::string& out) {
-  const auto put = [&](const Palette& p) {
-    (((((out += ":root{--ground:") += p.ground) += ";--text:") += p.text) += ";--rule:") += p.line;
-    (out += "}") += style_of(p);
+  const auto put = [&](const charts::Theme& theme) {
+    out +=
+        ":root{--ground:" + css_colour(theme.sunken) + ";--text:" + css_colour(theme.text) + ";--rule:" + css_colour(theme.line);
+    (out += "}") += style_of(theme);
   };
   out += "<style>:root{color-scheme:light dark}";
-  put(kLightPalette);
+  put(charts::light_theme());
   out += kPageStyle;
   // Paper is white.
   out += "@media screen and (prefers-color-scheme:dark){";
-  put(kDarkPalette);
+  put(charts::dark_theme());
   out += "}</style>\n";
 }
 
@@ -214,8 +217,7 @@ class Page {
     std::map<std::string, std::vector<std::string>> groups;
     for (const auto& one : h.nodes) groups[one.kind].push_back(one.name);
     for (const auto& [kind, all] : groups) {
-      std::string words;
-      for (const auto& name : all) words += (words.empty() ? "" : ", ") + name;
+      const std::string words = strings::join(all, ", ");
       row("Nodes of kind " + kind, shortened(words, 300));
     }
     if (const auto began = run_.began()) {
@@ -280,19 +282,14 @@ class Page {
       out_ += "<tr>";
       cell(function);
       cell(std::to_string(counts[0]), true), cell(std::to_string(counts[1]), true);
-      char share[16];
-      std::snprintf(share, sizeof share, "%.1f %%",
-                    counts[0] > 0 ? 100.0 * static_cast<double>(counts[1]) / static_cast<double>(counts[0]) : 0);
-      cell(share, true);
+      const double share = counts[0] > 0 ? static_cast<double>(counts[1]) / static_cast<double>(counts[0]) : 0;
+      cell(strings::format_percent(share, 1), true);
       cell(std::to_string(counts[2]), true), cell(std::to_string(counts[0] - counts[1] - counts[2]), true);
       const auto found = told_.latencies.find(function);
-      std::vector<double> sorted = found == told_.latencies.end() ? std::vector<double>{} : found->second;
-      std::sort(sorted.begin(), sorted.end());
+      std::vector<double> samples = found == told_.latencies.end() ? std::vector<double>{} : found->second;
       for (const double part : {0.5, 0.9, 0.99, 1.0}) {
-        // The nearest rank.
-        const auto rank = static_cast<std::size_t>(std::ceil(part * static_cast<double>(sorted.size())));
-        cell(sorted.empty() ? "\u2013" : charts::seconds_text(core::Duration(static_cast<std::int64_t>(sorted[rank - 1] * 1e6))),
-             true);
+        const core::Duration latency(static_cast<std::int64_t>(timeline::percentile(samples, part) * 1e6));
+        cell(samples.empty() ? "\u2013" : strings::format_duration(latency), true);
       }
       out_ += "</tr>\n";
     }

@@ -1,11 +1,7 @@
 // Metrics over time as a static picture: one plot per metric, stacked, with commands marked across all of them.
 #include <algorithm>
 #include <cmath>
-#include <set>
 
-#include "labs/output/charts/plot_data.h"
-#include "labs/output/charts/roles.h"
-#include "labs/output/charts/shapes.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
 #include "mechanisms/core/text.h"
@@ -14,7 +10,7 @@ namespace exports {
 namespace {
 
 using MetricKind = core::Metric::Kind;
-constexpr float kPlotLeft = 70, kPlotRight = 16, kPlotHeight = 170, kStripHeight = 24, kBelowPlot = 24;
+constexpr float kPlotLeft = 70, kPlotRight = 16, kPlotHeight = 175, kStripHeight = 24, kBelowPlot = 24;
 constexpr float kRateOver = 12;         // Pixels covered by each rate or percentile value.
 constexpr std::size_t kBandsApart = 3;  // More percentile bands than this would hide each other.
 
@@ -24,24 +20,25 @@ class PlotsDrawing {
       : line_(line),
         run_(line.recording()),
         time_{shown, kPlotLeft, kPictureWidth - kPlotRight},
-        marks_(line, time_),
+        svg_(run_.header().lab + ": metrics over time"),
+        labels_(svg_, line, time_),
+        marks_(charts::mark_glyphs(line.marks(), time_, 3)),
         metrics_(charts::metrics_of(line)),
-        sources_{{&line, "this run", {}, {}}},
-        svg_(kPictureWidth, run_.header().lab + ": metrics over time") {}
+        sources_{{&line, "this run", {}, {}}} {
+    charts::Faults faults;
+    faults.read(line);
+    bands_ = faults.bands(line, time_, line.end());
+  }
 
   Picture draw(const std::vector<charts::PlotSpec>& plots, bool alone) {
-    svg_.text(8, 18, shortened(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed), "text", "start", 13);
-    y_ = 26 + marks_.height();
-    marks_.draw_words(svg_, y_);
-    for (const auto& spec : plots) y_ += 22, one(spec);
-    Picture picture;
-    if (marks_.wordless() > 0) {
-      picture.note = std::to_string(marks_.wordless()) + (marks_.wordless() == 1 ? " command has" : " commands have") +
-                     " no room for a label.";
-      svg_.text(8, y_ += 8, picture.note, "muted"), y_ += 6;
-    }
-    picture.svg = svg_.finished(y_ + 4, alone);
-    return picture;
+    svg_.text({8, 6}, shortened(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed), svg_.theme.text,
+              charts::Font::strong);
+    y_ = 26 + labels_.height();
+    labels_.paint(svg_, y_);
+    for (const auto& spec : plots) one(spec);
+    const std::string note = labels_.note();
+    if (!note.empty()) svg_.text({8, y_}, note, svg_.theme.muted);
+    return {svg_.finished(y_ + (note.empty() ? 4 : 18), alone), note};
   }
 
  private:
@@ -55,42 +52,31 @@ class PlotsDrawing {
   }
 
   void heading(const std::string& title, const std::string& explained) {
-    svg_.text(8, y_, title, "text", "start", 12);
-    svg_.text(18 + Svg::wide(title, 12), y_, shortened(explained, 130), "muted");
-    y_ += 8;
+    svg_.text({8, y_ + 10}, title, svg_.theme.text, charts::Font::strong);
+    svg_.text({18 + svg_.measure(title, charts::Font::strong).x, y_ + 12}, shortened(explained, 130), svg_.theme.muted);
+    y_ += 30;
+  }
+
+  // Reserves the area of the next plot, and paints its time axis.
+  charts::Area next_area(float height) {
+    const charts::Area area{time_.left, y_, time_.right, y_ + height};
+    charts::paint_time_grid(svg_, time_, area.top, area.bottom);
+    y_ = area.bottom + kBelowPlot;
+    return area;
   }
 
   // Nodes as rows of bars.
   void strip(const charts::PlotSpec& spec, const std::vector<charts::RoleRow>& rows, std::string_view help) {
     heading(charts::title_of(spec, metrics_), std::string(help));
-    const float top = y_, bottom = top + kStripHeight * static_cast<float>(std::max<std::size_t>(1, rows.size()));
-    put_time_axis(svg_, time_, top, bottom);
-    marks_.draw_lines(svg_, top, bottom);
+    const charts::Area area = next_area(kStripHeight * static_cast<float>(std::max<std::size_t>(1, rows.size())));
+    charts::paint_bands(svg_, bands_, time_, line_.end(), area, 0.07f);
+    float y = area.top;
     for (const auto& row : rows) {
-      svg_.text(time_.left - 8, y_ + 16, shortened(row.name, 9), "muted", "end");
-      for (const auto& bar : row.bars) put_bar(row, bar, y_ + 4);
-      y_ += kStripHeight;
+      svg_.text({area.left - 8, y + 5}, shortened(row.name, 9), svg_.theme.muted, charts::Font::small, 1);
+      charts::paint_role_strip(svg_, row, time_, {area.left, y + 4, area.right, y + kStripHeight - 4}, true);
+      y += kStripHeight;
     }
-    y_ = bottom + kBelowPlot;
-  }
-  void put_bar(const charts::RoleRow& row, const charts::RoleBar& bar, float top) {
-    using Bar = charts::RoleBar::Kind;
-    const float x0 = std::clamp(time_.x(bar.from), time_.left, time_.right),
-                x1 = std::clamp(time_.x(bar.to), time_.left, time_.right);
-    if (x1 <= x0) return;
-    const char* look = bar.kind == Bar::leading                          ? "accent"
-                       : bar.kind == Bar::outdated                       ? "warn"
-                       : bar.kind == Bar::worst || bar.kind == Bar::down ? "bad"
-                       : bar.kind == Bar::other                          ? "warn"
-                                                                         : "strong";
-    svg_.begin(std::string("bar ") + look, charts::role_text(row, bar));
-    svg_.rect(x0, top, x1, top + kStripHeight - 8,
-              bar.kind == Bar::usual  ? "fill-opacity=\"0.15\""
-              : bar.kind == Bar::down ? "fill-opacity=\"0.1\""
-                                      : "fill-opacity=\"0.3\"");
-    const std::string words = bar.kind == Bar::down ? "down" : bar.kind == Bar::paused ? "paused" : bar.role;
-    if (Svg::wide(words, 10) < x1 - x0 - 6) svg_.text(x0 + 4, top + 12, words, "text", "start", 10);
-    svg_.end();
+    charts::paint_mark_lines(svg_, line_, marks_, area);
   }
 
   static const char* kind_words(const charts::PlotData& plot, const charts::PlotSpec& spec) {
@@ -135,127 +121,53 @@ class PlotsDrawing {
     if (spec.nodes == charts::PlotSpec::Nodes::sum) explained += ", sum of all nodes";
     if (spec.nodes == charts::PlotSpec::Nodes::max) explained += ", maximum across all nodes";
     heading(plot.title, explained + (plot.help.empty() ? "" : ". " + plot.help));
-    legend(plot, timing);
-    const float top = y_, bottom = top + kPlotHeight;
-    auto scale = charts::value_scale(plot.least, plot.greatest, spec.log, plot.from_zero, 5);
-    scale.axis.top = top, scale.axis.bottom = bottom;
-    put_time_axis(svg_, time_, top, bottom);
-    for (const auto& tick : scale.ticks) {
-      const float y = scale.axis.y(tick.value);
-      svg_.begin("line");
-      svg_.line(time_.left, y, time_.right, y);
-      svg_.end();
-      svg_.text(time_.left - 8, y + 4, tick.text, "muted", "end");
-    }
-    if (!plot.unit.empty()) svg_.text(time_.right, top - 4, plot.unit, "muted", "end", 10);
-    marks_.draw_lines(svg_, top, bottom);
-    for (std::size_t i = 0; timing && i + 1 < plot.lines.size(); i += 2) between(plot.lines[i], plot.lines[i + 1], scale.axis);
-    for (const auto& one_line : plot.lines) curve(one_line, scale.axis, plot.looks, timing);
+    legend(plot);
+    const charts::Area area = next_area(kPlotHeight);
+    svg_.text({area.right, area.top - 14}, plot.unit, svg_.theme.muted, charts::Font::small, 1);
+    charts::paint_plot(svg_, {.data = plot,
+                              .sources = sources_,
+                              .hidden = {},
+                              .bands = bands_,
+                              .marks = marks_,
+                              .time = time_,
+                              .end = line_.end(),
+                              .area = area,
+                              .log = spec.log,
+                              .shade_percentiles = timing});
     if (plot.lines.empty())
-      svg_.text((time_.left + time_.right) / 2, (top + bottom) / 2, "nothing was measured in this range", "muted", "middle");
-    y_ = bottom + kBelowPlot;
+      svg_.text({(area.left + area.right) / 2, (area.top + area.bottom) / 2}, "nothing was measured in this range",
+                svg_.theme.muted, charts::Font::small, 0.5f);
   }
-
-  static std::string look_of(std::size_t look, bool timing) { return "c" + std::to_string((timing ? look / 2 : look) % 8); }
 
   // Above the plot, where it hides nothing.
-  void legend(const charts::PlotData& plot, bool timing) {
+  void legend(const charts::PlotData& plot) {
     float x = time_.left;
-    y_ += 12;
-    for (const auto& one_line : plot.lines) {
-      const std::string words = shortened(one_line.name, 24);
-      const float width = 26 + Svg::wide(words) + 16;
-      if (x + width > time_.right && x > time_.left) x = time_.left, y_ += 16;
-      svg_.begin(look_of(one_line.look, timing));
-      svg_.line(x, y_ - 4, x + 20, y_ - 4, dash_for(one_line, plot.looks, timing));
-      svg_.end();
-      svg_.text(x + 25, y_, words, "muted");
+    for (const auto& series : plot.lines) {
+      const std::string name = shortened(series.name, 24);
+      const float width = 26 + svg_.measure(name).x + 16;
+      if (x + width > time_.right && x > time_.left) {
+        x = time_.left;
+        y_ += 16;
+      }
+      const charts::Colour colour = charts::line_colour(svg_.theme, series);
+      svg_.line({x, y_ + 8}, {x + 20, y_ + 8}, colour, 2);
+      if (plot.looks > 1) charts::paint_marker(svg_, series.look, {x + 10, y_ + 8}, 3, colour);
+      svg_.text({x + 25, y_ + 1}, name, svg_.theme.muted);
       x += width;
     }
-    y_ += 10;
-  }
-  // Overlapping lines take turns: each gets one dash of every period.
-  static charts::Dash turns(const charts::PlotLine& one, std::size_t looks) {
-    if (!one.stepped || one.look == 0 || one.look >= looks) return {};
-    const float piece = looks > 4 ? 5 : 8;
-    return {piece * static_cast<float>(looks - one.look), piece * static_cast<float>(one.look)};
-  }
-  static std::string dash_for(const charts::PlotLine& one, std::size_t looks, bool timing) {
-    if (timing) return one.part > 0.9 ? "stroke-width=\"1.4\" stroke-dasharray=\"5 3\"" : "stroke-width=\"2\"";
-    if (one.stepped) {
-      const charts::Dash dash = turns(one, looks);
-      return dash.off > 0 ? "stroke-width=\"2\" " + dasharray(dash) : "stroke-width=\"2\"";
-    }
-    constexpr charts::Dash kDashes[] = {{1, 0}, {8, 2}, {3, 2}, {12, 4}};
-    const charts::Dash dash = kDashes[one.look % 4];
-    return dash.off > 0 ? "stroke-width=\"2\" " + dasharray(dash) : "stroke-width=\"2\"";
-  }
-
-  void curve(const charts::PlotLine& one, const charts::ValueAxis& axis, std::size_t looks, bool timing) {
-    std::string d;
-    if (one.stepped) {
-      // Minimum to maximum per pixel column, so the output does not grow with the samples.
-      charts::Ribbon ribbon;
-      charts::shape_ribbon(one, time_, axis, 2, ribbon);
-      if (const charts::Dash dash = turns(one, looks); dash.off > 0) ribbon = charts::dashed(ribbon, dash.on, dash.off);
-      for (std::size_t s = 0; s < ribbon.begins.size(); ++s) {
-        const std::size_t end = s + 1 < ribbon.begins.size() ? ribbon.begins[s + 1] : ribbon.ribs.size();
-        for (std::size_t i = ribbon.begins[s]; i < end; ++i)
-          corner(d, i == ribbon.begins[s], ribbon.ribs[i].x, ribbon.ribs[i].top);
-        for (std::size_t i = end; i > ribbon.begins[s]; --i) corner(d, false, ribbon.ribs[i - 1].x, ribbon.ribs[i - 1].bottom);
-        d += 'Z';
-      }
-    } else {
-      charts::Polyline curve_line;
-      charts::shape_polyline(one, time_, axis, curve_line);
-      std::set<std::size_t> begins(curve_line.begins.begin(), curve_line.begins.end());
-      for (std::size_t i = 0; i < curve_line.corners.size(); ++i) {
-        const bool fresh = begins.count(i) > 0;
-        corner(d, fresh, curve_line.corners[i].x, curve_line.corners[i].y);
-        // An isolated piece is a point, which must still be visible.
-        if (fresh && (i + 1 == curve_line.corners.size() || begins.count(i + 1) > 0))
-          corner(d, false, curve_line.corners[i].x + 1.5f, curve_line.corners[i].y);
-      }
-    }
-    if (d.empty()) return;
-    svg_.begin("curve " + look_of(one.look, timing), one.name);
-    svg_.path(d, one.stepped ? std::string("fill=\"currentColor\"")
-                             : std::string("fill=\"none\" stroke=\"currentColor\" stroke-linejoin=\"round\" ") +
-                                   dash_for(one, looks, timing));
-    svg_.end();
-  }
-
-  void between(const charts::PlotLine& low, const charts::PlotLine& high, const charts::ValueAxis& axis) {
-    charts::Polyline below, above;
-    charts::shape_polyline(low, time_, axis, below);
-    charts::shape_polyline(high, time_, axis, above);
-    std::string d;
-    for (std::size_t s = 0; s < below.begins.size() && below.corners.size() == above.corners.size(); ++s) {
-      const std::size_t end = s + 1 < below.begins.size() ? below.begins[s + 1] : below.corners.size();
-      for (std::size_t i = below.begins[s]; i < end; ++i) corner(d, i == below.begins[s], below.corners[i].x, below.corners[i].y);
-      for (std::size_t i = end; i > below.begins[s]; --i) corner(d, false, above.corners[i - 1].x, above.corners[i - 1].y);
-      d += 'Z';
-    }
-    if (d.empty()) return;
-    svg_.begin("band " + look_of(low.look, true), low.name + " to " + high.name);
-    svg_.path(d, "fill=\"currentColor\" fill-opacity=\"0.15\"");
-    svg_.end();
-  }
-
-  void corner(std::string& d, bool fresh, float x, float y) const {
-    d += fresh ? 'M' : 'L';
-    Svg::put(d, std::clamp(x, time_.left, time_.right));
-    Svg::put(d += ' ', y);
+    y_ += 22;
   }
 
   const timeline::Timeline& line_;
   const record::Recording& run_;
   charts::TimeAxis time_;
-  MarkRows marks_;
+  Svg svg_;
+  MarkRows labels_;
+  std::vector<charts::MarkGlyph> marks_;
+  std::vector<charts::Band> bands_;
   std::vector<charts::MetricInfo> metrics_;
   std::vector<charts::PlotSource> sources_;
   charts::Columns columns_;
-  Svg svg_;
   float y_ = 0;
 };
 

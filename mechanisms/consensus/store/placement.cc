@@ -1,28 +1,28 @@
 #include "mechanisms/consensus/store/placement.h"
 
-#include <algorithm>
+#include <limits>
+
+#include "mechanisms/partitioning/policy.h"
 
 namespace consensus {
 namespace {
 
 using Does = RangeOrder::Does;
-using Copies = std::map<core::NodeId, std::size_t>;
+using partitioning::NodeWeights;
 using Known = Directory::Known;
 
 // The statistics of a range that has just changed still describe its old shape.
 constexpr int kRest = 10;  // Intervals.
 
-bool has(const Known& range, core::NodeId node) {
-  const auto& nodes = range.report.nodes;
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+partitioning::Usage usage_of(const Known& range) {
+  return {.size = static_cast<double>(range.report.keys), .load = static_cast<double>(range.report.load)};
 }
 
-// The node with the fewest copies among those without this range; kNobody if all have it.
-core::NodeId emptiest(const Copies& copies, const Known& range) {
-  core::NodeId best = core::kNobody;
-  for (const auto& [node, count] : copies)
-    if (!has(range, node) && (best == core::kNobody || count < copies.at(best))) best = node;
-  return best;
+// A merged range must be well below the size at which it would be split again.
+partitioning::Thresholds thresholds_of(const RangeSettings& settings) {
+  const double keys = settings.split_keys;
+  return {.split = {.size = keys, .load = static_cast<double>(settings.split_load)},
+          .merge = {.size = keys == 0 ? std::numeric_limits<double>::max() : keys / 2, .load = settings.merge_load - 1.0}};
 }
 
 bool should_merge(const Directory& directory, const RangeSettings& settings, core::Time now, const Known& right) {
@@ -34,41 +34,44 @@ bool should_merge(const Directory& directory, const RangeSettings& settings, cor
   const auto left = directory.ranges().find(neighbour->id);
   if (place % 2 != 0 || left == directory.ranges().end()) return false;
   const core::Time since = now - kRest * settings.rebalance;
-  const std::uint64_t load = left->second.report.load + right.report.load, keys = left->second.report.keys + right.report.keys;
-  return left->second.changed < since && right.changed < since && load < settings.merge_load &&
-         (settings.split_keys == 0 || keys * 2 <= settings.split_keys);
+  return left->second.changed < since && right.changed < since &&
+         thresholds_of(settings).should_merge(usage_of(left->second), usage_of(right));
 }
 
-// All nodes pick the same range: the first that the fullest node could give to the emptiest. A range that it does not lead is
-// preferred, because that one keeps serving during the move.
-void balance(const Directory& directory, const Copies& copies, core::NodeId node, std::vector<RangeOrder>& orders) {
-  if (copies.empty()) return;
-  const auto fewer = [](const auto& a, const auto& b) { return a.second < b.second; };
-  const auto [least, most] = std::minmax_element(copies.begin(), copies.end(), fewer);
-  if (most->second < least->second + 2) return;
-  for (const bool led : {false, true})
+// All nodes pick the same move, and the range's leader orders it. A follower's copy is preferred, because its range keeps serving
+// during the move.
+void balance(const Directory& directory, const NodeWeights& copies, core::NodeId node, std::vector<RangeOrder>& orders) {
+  std::vector<partitioning::MovableCopy> candidates;
+  for (const bool leads : {false, true})
     for (const auto& [id, range] : directory.ranges()) {
-      if (directory.absorbed(id) || !has(range, most->first) || has(range, least->first)) continue;
-      if ((range.leader == most->first) != led) continue;
-      if (range.leader == node) orders.push_back({Does::move, id, "", most->first, least->first});
-      return;
+      if (directory.absorbed(id)) continue;
+      for (const core::NodeId holder : range.report.nodes)
+        if ((holder == range.leader) == leads)
+          candidates.push_back({.piece = id, .node = holder, .weight = 1, .copies = range.report.nodes});
     }
+  const auto best = partitioning::best_move(copies, candidates, 0, [](core::NodeId, core::NodeId) { return true; });
+  if (!best) return;
+  const auto range = static_cast<RangeId>(best->piece);
+  if (directory.ranges().at(range).leader == node)
+    orders.push_back({.does = Does::move, .range = range, .from = best->from, .to = best->to});
 }
 
 }  // namespace
 
 std::vector<RangeOrder> plan(const Directory& directory, const RangeSettings& settings, core::Time now, core::NodeId node) {
   std::vector<RangeOrder> orders;
-  Copies copies = directory.copies(now - 3 * settings.rebalance);
+  const partitioning::Thresholds thresholds = thresholds_of(settings);
+  NodeWeights copies;
+  for (const auto& [holder, count] : directory.copies(now - 3 * settings.rebalance)) copies[holder] = static_cast<double>(count);
   for (const auto& [id, range] : directory.ranges()) {
     if (range.leader != node || directory.absorbed(id)) continue;
-    if (settings.split_load != 0 && range.report.load > settings.split_load) orders.push_back({Does::split_load, id});
-    else if (settings.split_keys != 0 && range.report.keys > settings.split_keys) orders.push_back({Does::split, id});
+    if (thresholds.too_busy(usage_of(range))) orders.push_back({Does::split_load, id});
+    else if (thresholds.too_large(usage_of(range))) orders.push_back({Does::split, id});
     else if (should_merge(directory, settings, now, range)) orders.push_back({Does::merge, id});
     if (settings.replace_after == core::Duration{}) continue;
     for (const core::NodeId silent : range.report.nodes) {
       if (directory.heard(silent, now - settings.replace_after)) continue;
-      const core::NodeId to = emptiest(copies, range);
+      const core::NodeId to = partitioning::lightest_node(copies, range.report.nodes);
       if (to == core::kNobody) break;
       ++copies[to];
       orders.push_back({Does::move, id, "", silent, to});

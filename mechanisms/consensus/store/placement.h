@@ -1,5 +1,5 @@
-// Decides what to split, merge and move. There is no central planner: each node plans for the ranges that it leads, using its own
-// directory.
+// Applies the placement policy (partitioning/policy.h) to ranges. There is no central planner: each node plans for the ranges that it
+// leads, using its own directory.
 //
 // Guarantees
 //   1. A copy is never moved to a node that already has one.

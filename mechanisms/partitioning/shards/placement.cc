@@ -3,6 +3,13 @@
 #include <algorithm>
 
 namespace sharding {
+namespace {
+
+partitioning::Usage usage_of(const ShardReport& report) {
+  return {.size = static_cast<double>(report.bytes), .load = report.load};
+}
+
+}  // namespace
 
 std::string PlacementSettings::conflict() const {
   // A merged shard must not be split again immediately, by either threshold.
@@ -115,8 +122,8 @@ void Placement::split(core::Time now, std::vector<Instruction>& out) {
     if (!ready(now, shard)) continue;
     const ShardReport& report = *report_of(shard);
     std::string at;
-    if (settings_.split_bytes != 0 && report.bytes > settings_.split_bytes) at = report.size_cut;
-    if (at.empty() && settings_.split_load != 0 && report.load > settings_.split_load) at = report.load_cut;
+    if (settings_.thresholds().too_large(usage_of(report))) at = report.size_cut;
+    if (at.empty() && settings_.thresholds().too_busy(usage_of(report))) at = report.load_cut;
     if (at.empty()) continue;
     pending_[shard.id] = {shard.epoch, now, {}, {}};
     instruct(out, shard.owner, SplitShard{shard.id, shard.epoch, at, fresh_++});
@@ -128,8 +135,7 @@ void Placement::merge(core::Time now, std::vector<Instruction>& out) {
   for (std::size_t i = 0; i + 1 < table_.shards.size(); ++i) {
     const Shard &left = table_.shards[i], &right = table_.shards[i + 1];
     if (!ready(now, left) || !ready(now, right)) continue;
-    const ShardReport &a = *report_of(left), &b = *report_of(right);
-    if (a.bytes + b.bytes > settings_.merge_bytes || a.load + b.load > settings_.merge_load) continue;
+    if (!settings_.thresholds().should_merge(usage_of(*report_of(left)), usage_of(*report_of(right)))) continue;
     if (left.owner != right.owner) {
       // First move both to the same node; a replica there would have to be moved away beforehand.
       const bool copy = std::find(right.replicas.begin(), right.replicas.end(), left.owner) != right.replicas.end();
@@ -153,12 +159,9 @@ void Placement::copy(core::Time now, const std::vector<core::NodeId>& nodes, std
     if (!ready(now, shard)) continue;
     const ShardReport& report = *report_of(shard);
     if (report.reads <= settings_.copy_reads || !report.load_cut.empty() || shard.replicas.size() >= settings_.copies) continue;
-    core::NodeId best = core::kNobody;
-    for (const auto& [node, load] : loads) {
-      const bool has_it =
-          node == shard.owner || std::find(shard.replicas.begin(), shard.replicas.end(), node) != shard.replicas.end();
-      if (!has_it && (best == core::kNobody || load < loads.at(best))) best = node;
-    }
+    std::vector<core::NodeId> holders = shard.replicas;
+    holders.push_back(shard.owner);
+    const core::NodeId best = partitioning::lightest_node(loads, holders);
     if (best == core::kNobody) continue;
     std::vector<core::NodeId> replicas = shard.replicas;
     replicas.push_back(best);
@@ -170,33 +173,17 @@ void Placement::copy(core::Time now, const std::vector<core::NodeId>& nodes, std
 
 // Orders the most helpful move. Returns false if no move helps or none is allowed.
 bool Placement::balance(core::Time now, const std::vector<core::NodeId>& nodes, std::vector<Instruction>& out) {
-  const Sums all = sums(nodes);
-  if (all.size() < 2) return false;
-  double total = 0;
-  for (const auto& [node, sum] : all) total += sum;
-  const double mean = total / static_cast<double>(all.size());
-  const Shard* best = nullptr;
-  core::NodeId best_to{};
-  double best_gap = 0;
-  for (const auto& [from, full] : all) {
-    if (full <= mean * (1 + settings_.tolerance)) continue;
-    for (const auto& [to, empty] : all) {
-      if (empty >= mean * (1 - settings_.tolerance) || !may_move(now, from, to)) continue;
-      if (settings_.balance == Balance::load && (!rested(now, node_changed_, from) || !rested(now, node_changed_, to))) continue;
-      for (const Shard& shard : table_.shards) {
-        if (shard.owner != from || !ready(now, shard)) continue;
-        const bool copy = std::find(shard.replicas.begin(), shard.replicas.end(), to) != shard.replicas.end();
-        const double w = weight(shard);
-        // How much the move narrows the gap. If it does not, the next decision would move the shard back.
-        const double before = full - empty, after = before > 2 * w ? before - 2 * w : 2 * w - before;
-        if (copy || w <= 0 || empty + w >= full || before - after <= best_gap) continue;
-        best = &shard, best_to = to, best_gap = before - after;
-      }
-    }
-  }
-  if (best == nullptr) return false;
-  order_move(now, *best, best_to, out);
-  return true;
+  std::vector<partitioning::MovableCopy> candidates;
+  for (const Shard& shard : table_.shards)
+    if (ready(now, shard))
+      candidates.push_back({.piece = shard.id, .node = shard.owner, .weight = weight(shard), .copies = shard.replicas});
+  const auto is_allowed = [&](core::NodeId from, core::NodeId to) {
+    const bool measured = rested(now, node_changed_, from) && rested(now, node_changed_, to);
+    return may_move(now, from, to) && (measured || settings_.balance != Balance::load);
+  };
+  const auto best = partitioning::best_move(sums(nodes), candidates, settings_.tolerance, is_allowed);
+  if (best) order_move(now, *find(static_cast<ShardId>(best->piece)), best->to, out);
+  return best.has_value();
 }
 
 double Placement::imbalance(const std::vector<core::NodeId>& nodes) const {

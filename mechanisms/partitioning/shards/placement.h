@@ -1,13 +1,9 @@
-// The placement policy: a plain object that takes shard statistics and decides which shards to split, merge and move. It holds
-// the primary copy of the routing table. The thresholds and their names follow CockroachDB (range splits by size and by load,
-// allocator, rebalance threshold) and TiKV's placement driver (region merge, schedule limits).
+// Turns shard statistics into orders to split, merge and move, by the placement policy (../policy.h) and within schedule limits like
+// those of TiKV's placement driver. It holds the primary copy of the routing table.
 //
 // Guarantees
 //   1. A shard has at most one order at a time, and gets none during the cool-down after a change.
 //   2. Moves stay within the total and per-node concurrency limits and the per-minute limit.
-//   3. A balancing move leaves the source fuller than the target was before, so the same statistics never justify undoing it.
-//      Both nodes must be further from the mean than the tolerance (hysteresis).
-//   4. No shard is moved to a node that has a replica of it, except manually.
 //
 // When balancing by load, both nodes of a move also cool down: a newly received shard has not been measured yet, so its node
 // looks emptier than it is. Without this (flaw no_cooldown), everything moves there and back again: a rebalancing storm.
@@ -23,6 +19,7 @@
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/partitioning/policy.h"
 #include "mechanisms/partitioning/shards/messages.h"
 
 namespace sharding {
@@ -72,6 +69,9 @@ struct PlacementSettings {
       core::Setting{"cool_down", "0", "24h", "", "How long a shard is left alone after a change."},
       core::Setting{"patience", "1ms", "24h", "", "An order is dropped if it has had no effect after this long."}};
   std::string conflict() const;
+  partitioning::Thresholds thresholds() const {
+    return {.split = {static_cast<double>(split_bytes), split_load}, .merge = {static_cast<double>(merge_bytes), merge_load}};
+  }
 };
 
 inline constexpr core::Metric kMovesOrdered{"placement_moves_ordered_total", core::Metric::Kind::counter, "shards",
@@ -128,7 +128,7 @@ class Placement {
     core::Time at{};
     core::NodeId from{}, to{};  // For a move; otherwise kNobody.
   };
-  using Sums = std::map<core::NodeId, double>;
+  using Sums = partitioning::NodeWeights;
 
   const ShardReport* report_of(const Shard& shard) const;
   const Shard* find(ShardId shard) const;

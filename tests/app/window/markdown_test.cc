@@ -7,6 +7,7 @@
 namespace window {
 namespace {
 
+using guide::read_markdown;
 using Style = Span::Style;
 
 // Every letter is 10 pixels wide.
@@ -15,45 +16,6 @@ Measures letters() {
   measures.width = [](std::string_view words, Style) { return 10.0f * static_cast<float>(words.size()); };
   measures.line = 20, measures.paragraph = 12, measures.indent = 20;
   return measures;
-}
-
-std::string spans_text(const Block& block) {
-  std::string all;
-  for (const auto& span : block.spans) all += "<" + std::to_string(static_cast<int>(span.style)) + ":" + span.words + ">";
-  return all;
-}
-
-TEST(Markdown, RecognizesBoldEmphasisCodeAndLinks) {
-  const auto blocks = read_markdown("An **old leader** *may* say `heal` ([paper](https://raft.github.io)).");
-  ASSERT_EQ(blocks.size(), 1u);
-  EXPECT_EQ(spans_text(blocks[0]), "<0:An ><1:old leader><0: ><2:may><0: say ><3:heal><0: (><4:paper><0:).>");
-  EXPECT_EQ(blocks[0].spans.at(7).to, "https://raft.github.io");
-}
-
-TEST(Markdown, AnUnclosedMarkIsPlainText) {
-  EXPECT_EQ(spans_text(read_markdown("2 * 3 * 4").at(0)), "<0:2 * 3 * 4>");
-  EXPECT_EQ(spans_text(read_markdown("a ` b **c [d](e").at(0)), "<0:a ` b **c [d](e>");
-  EXPECT_EQ(spans_text(read_markdown("**** `` []()").at(0)), "<0:**** `` []()>");
-}
-
-TEST(Markdown, MarksWithinCodeAreCode) {
-  EXPECT_EQ(spans_text(read_markdown("`a ** b` and **c**").at(0)), "<3:a ** b><0: and ><1:c>");
-}
-
-TEST(Markdown, JoinsTheLinesOfAParagraphAndSplitsParagraphsAtEmptyLines) {
-  const auto blocks = read_markdown("one\ntwo\n\nthree\n");
-  ASSERT_EQ(blocks.size(), 2u);
-  EXPECT_EQ(plain_words(blocks[0]), "one two");
-  EXPECT_EQ(plain_words(blocks[1]), "three");
-}
-
-TEST(Markdown, ReadsListsWithBulletsAndNumbers) {
-  const auto blocks = read_markdown("Then:\n- first\n  goes on\n  - inner\n2. second");
-  ASSERT_EQ(blocks.size(), 4u);
-  EXPECT_EQ(blocks[1].kind, Block::Kind::item);
-  EXPECT_EQ(plain_words(blocks[1]), "first goes on");
-  EXPECT_EQ(blocks[2].depth, 1);
-  EXPECT_EQ(blocks[3].mark, "2.");
 }
 
 TEST(Markdown, BreaksLinesBetweenWordsAndNoPieceReachesBeyondTheEdge) {

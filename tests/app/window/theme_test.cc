@@ -112,16 +112,15 @@ TEST(Theme, IsFoundByItsName) {
 
 // An exported picture has the colours that the user saw.
 TEST(Theme, ExportedPicturesHaveTheColoursOfTheWindow) {
-  const auto expect_same = [](const exports::Palette& p, const Theme& t) {
-    const auto same = [&](std::string_view hex, Colour colour) {
-      EXPECT_EQ(rgb(static_cast<std::uint32_t>(std::stoul(std::string(hex.substr(1)), nullptr, 16))), colour) << t.name << hex;
-    };
-    same(p.ground, t.sunken), same(p.text, t.text), same(p.muted, t.muted), same(p.line, t.line), same(p.strong, t.strong_line);
-    same(p.accent, t.accent), same(p.good, t.good), same(p.warn, t.warn), same(p.bad, t.bad);
-    for (std::size_t i = 0; i < t.series.size(); ++i) same(p.series[i], t.series[i]);
-  };
-  expect_same(exports::kLightPalette, light_theme());
-  expect_same(exports::kDarkPalette, dark_theme());
+  EXPECT_EQ(exports::css_colour(rgb(0x09649e)), "#09649e");
+  for (const Theme* t : kThemes) {
+    const std::pair<std::string, Colour> classes[] = {{"ground", t->sunken}, {"text", t->text},          {"muted", t->muted},
+                                                      {"line", t->line},     {"strong", t->strong_line}, {"accent", t->accent},
+                                                      {"good", t->good},     {"warn", t->warn},          {"bad", t->bad},
+                                                      {"c0", t->series[0]},  {"c7", t->series[7]}};
+    for (const auto& [name, colour] : classes)
+      EXPECT_NE(exports::style_of(*t).find("." + name + "{color:" + exports::css_colour(colour)), std::string::npos) << name;
+  }
 }
 
 }  // namespace

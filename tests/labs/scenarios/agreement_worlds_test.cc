@@ -75,10 +75,11 @@ TEST(InBothWorlds, GossipReachesANodeThatWasDown) {
 }
 
 TEST(InBothWorlds, ALockOutlivesItsServersLeaderAndItsHolder) {
-  for (const std::string kind : {"coordination", "coordination-paxos"})
-    expect_in_both_worlds({"servers " + kind + " 3", "workers lock-client 3 >servers hold=1h session_timeout=600ms"},
-                          {{"", "count(holder) == 1; count(leader) == 1"},
-                           {"crash leader; crash holder", "gained(lock_acquired_total) >= 1; count(holder) == 1"}});
+  for (const std::string agreement : {"raft", "paxos"})
+    expect_in_both_worlds(
+        {"servers coordination 3 agreement=" + agreement, "workers lock-client 3 >servers hold=1h session_timeout=600ms"},
+        {{"", "count(holder) == 1; count(leader) == 1"},
+         {"crash leader; crash holder", "gained(lock_acquired_total) >= 1; count(holder) == 1"}});
 }
 
 }  // namespace

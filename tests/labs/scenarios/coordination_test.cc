@@ -7,11 +7,11 @@ const std::string kTreeWriter = "clients coordination-client 1 >servers think=10
 
 // A follower learns that a release is committed only from the leader's next message, which must not be a heartbeat (20/s).
 TEST(LockHandover, DoesNotWaitForAHeartbeat) {
-  for (const std::string kind : {"coordination", "coordination-paxos"}) {
+  for (const std::string agreement : {"raft", "paxos"}) {
     // They start before there is a leader, so they try several servers and leave stale connections behind.
-    Scenario service({"servers " + kind + " 3", "workers lock-client 8 >servers hold=0s think=0s"});
+    Scenario service({"servers coordination 3 agreement=" + agreement, "workers lock-client 8 >servers hold=0s think=0s"});
     service.run("wait 1s");
-    EXPECT_GT(service.run("wait 1s").value("gained(lock_acquired_total)"), 100) << kind;  // Up to ten hops of 1 ms each.
+    EXPECT_GT(service.run("wait 1s").value("gained(lock_acquired_total)"), 100) << agreement;  // Up to ten hops of 1 ms each.
   }
 }
 
@@ -31,23 +31,23 @@ TEST(Witness, NeverPassesOffItsEmptySnapshotAsTheData) {
 }
 
 TEST(WitnessOnPaxos, KeepsNoDataAndPassesTheOnlySurvivingLogToAFullServer) {
-  Scenario service({"servers coordination-paxos 3 witnesses=1", kTreeWriter});
+  Scenario service({"servers coordination 3 agreement=paxos witnesses=1", kTreeWriter});
   EXPECT_TRUE(service.run("isolate S2; wait 3s")
                   .shows("ops ok > 50; S3 is witness; coordination_sessions of S3 == 0; coordination_sessions of S1 > 0"));
   EXPECT_TRUE(service.run("crash S1; heal; wait 3s").shows("S2 is leader; ops ok > 50; linearizable; no violation"));
 }
 
 TEST(WitnessOnPaxos, NeverPassesOffItsEmptySnapshotAsTheData) {
-  Scenario service({"servers coordination-paxos 3 witnesses=1 snapshot_after=10", kTreeWriter});
+  Scenario service({"servers coordination 3 agreement=paxos witnesses=1 snapshot_after=10", kTreeWriter});
   service.run("isolate S2; wait 3s; crash S1; wait 10ms");
   EXPECT_TRUE(service.run("heal; wait 3s").shows("ops ok == 0; sent(SnapshotPiece) == 0"));
   EXPECT_TRUE(service.run("restart S1; wait 4s").shows("ops ok > 50; sent(SnapshotPiece) > 0; linearizable; no violation"));
 }
 
 TEST(ForcedRecovery, FromAnUpToDateServerLosesNothingAndTheClusterCanGrowAgain) {
-  for (const std::string kind : {"coordination", "coordination-paxos"}) {
-    SCOPED_TRACE(kind);
-    Scenario service({"servers " + kind + " 3", kTreeWriter});
+  for (const std::string agreement : {"raft", "paxos"}) {
+    SCOPED_TRACE(agreement);
+    Scenario service({"servers coordination 3 agreement=" + agreement, kTreeWriter});
     service.run("wait 2s; crash S1 S3; wait 100ms");
     EXPECT_TRUE(service.run("wait 1s").shows("ops ok == 0"));
     EXPECT_TRUE(service.run("tell S2 force-new-cluster; wait 10ms; crash S2; restart S2; wait 2s").shows("ops ok > 50"));
@@ -59,7 +59,8 @@ TEST(ForcedRecovery, FromAnUpToDateServerLosesNothingAndTheClusterCanGrowAgain) 
 TEST(ForcedRecovery, FromAServerThatWasBehindLosesCommittedEntries) {
   const std::string script = "wait 1s; isolate S2; wait 2s; crash S1 S3; tell S2 force-new-cluster; wait 10ms";
   EXPECT_TRUE(Scenario({"servers coordination 3", kTreeWriter}).run(script).shows("violation /Leader Completeness/"));
-  EXPECT_TRUE(Scenario({"servers coordination-paxos 3", kTreeWriter}).run(script).shows("violation /One command a slot/"));
+  EXPECT_TRUE(
+      Scenario({"servers coordination 3 agreement=paxos", kTreeWriter}).run(script).shows("violation /One command a slot/"));
 }
 
 // ZooKeeper (Hunt and others, 2010), section 4.4: a local read is fast but may be stale; sync fixes that.

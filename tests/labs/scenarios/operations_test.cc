@@ -22,7 +22,7 @@ const DrivenStore kDrivenStores[] = {
     {"single leader", {"servers replica 3", "clients replica-client 1 >servers active=off"}},
     {"leaderless", {"servers dynamo 3", "clients dynamo-client 1 >servers active=off"}, kNeedsOneCopy},
     {"coordination", {"servers coordination 3", "clients coordination-client 1 >servers active=off"}},
-    {"coordination on Paxos", {"servers coordination-paxos 3", "clients coordination-client 1 >servers active=off"}},
+    {"coordination on Paxos", {"servers coordination 3 agreement=paxos", "clients coordination-client 1 >servers active=off"}},
     {"service", {"servers service 1", "clients service-client 1 >servers active=off"}},
     {"users of a service", {"servers service 1", "clients users 1 >servers active=off own.on=on"}},
     {"proxy", {"servers service 1", "front proxy 1 >servers", "clients service-client 1 >front active=off"}},

@@ -10,49 +10,35 @@ namespace coordination {
 namespace {
 
 using namespace std::chrono_literals;
-using RaftServer = Server<raft::Server>;
 
 // Three servers. The test plays the clients: nodes 9, 10, and so on.
-class Cluster {
+class Cluster : public small_world::Group<Server, Invariants> {
  public:
-  explicit Cluster(const RaftServer::Settings& of = {}) : settings(of) {
-    for (core::NodeId id = 1; id <= 3; ++id) {
-      built_ = id;
-      const core::Roster roster{id, {1, 2, 3}, {}, {}};
-      world.add(id, [this, roster](RaftServer::Durable disk) { return RaftServer(roster, settings, std::move(disk)); });
-    }
-    world.outside = [this](const auto& packet) {
+  explicit Cluster(const Settings& settings = {}) : Group(3, settings) {
+    outside = [this](const auto& packet) {
       if (packet.template is<SessionReply>()) heard[packet.to].push_back(core::decode<SessionReply>(packet.bytes));
     };
-    world.judge = [this](core::NodeId stepped) {
-      std::vector<const RaftServer*> all;
-      for (core::NodeId id = 1; id <= 3; ++id) all.push_back(id <= built_ && world.up(id) ? &world.node(id) : nullptr);
-      return invariants_.after(all, stepped - 1);
-    };
-    world.run_for(1s);
+    run_for(1s);
   }
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
   core::NodeId leader() {
     for (core::NodeId id = 1; id <= 3; ++id)
-      if (world.up(id) && world.node(id).agreement().leads()) return id;
+      if (up(id) && node(id).agreement().leads()) return id;
     return core::kNobody;
   }
   core::NodeId follower() { return leader() == 1 ? 2 : 1; }
-  void cut_off(core::NodeId one) {
-    for (core::NodeId id = 1; id <= 3; ++id) world.cut.insert({one, id}), world.cut.insert({id, one});
-  }
   template <class M>
   void say(core::NodeId server, core::NodeId client, const M& message) {
-    world.post(world.packet(client, server, message), 1ms);
+    post(packet(client, server, message), 1ms);
   }
   // The last reply that it receives within this time.
   template <class M>
   std::optional<SessionReply> ask(core::NodeId server, core::NodeId client, const M& message, core::Duration within = 300ms) {
     heard[client].clear();
     say(server, client, message);
-    world.run_for(within);
+    run_for(within);
     return heard[client].empty() ? std::nullopt : std::optional(heard[client].back());
   }
   Status open(core::NodeId server, core::NodeId client, core::Duration timeout = 30s, std::uint64_t connection = 1) {
@@ -65,15 +51,9 @@ class Cluster {
                                    bool sync = false, bool watch = false) {
     return ask(server, client, Read{{client, 1, call, 0, 0}, path, sync, false, watch, 0});
   }
-  const State& state(core::NodeId server) { return world.node(server).service().state(); }
+  const State& state(core::NodeId server) { return node(server).service().state(); }
 
-  RaftServer::Settings settings;
-  small_world::World<RaftServer> world;
   std::map<core::NodeId, std::vector<SessionReply>> heard;
-
- private:
-  core::NodeId built_ = 0;
-  Invariants invariants_;
 };
 
 Change ephemeral(const std::string& path, bool sequential = false) {
@@ -94,7 +74,7 @@ TEST(CoordinationService, AClientSeesItsOwnChangesAtAnyServer) {
     EXPECT_EQ(made->line.call, 1u);
     EXPECT_EQ(c.read(server, client, 2, path)->found->data, "x");
   }
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.broken(), "");
 }
 
 // ZooKeeper (Hunt and others, 2010), section 2.1: sessions and ephemeral nodes.
@@ -109,12 +89,12 @@ TEST(CoordinationService, ASessionEndsWhenItsClientIsSilentAndItsEphemeralNodesG
     EXPECT_EQ(alive->lease->length, 1s);
   }
   EXPECT_NE(c.state(1).tree().find("/me"), nullptr);
-  c.world.run_for(1s);
+  c.run_for(1s);
   EXPECT_EQ(c.state(1).tree().find("/me"), nullptr);
   EXPECT_EQ(c.heard[9].back().status, Status::expired) << "it is told, if it is still there";
   EXPECT_EQ(c.ask(c.follower(), 9, Hello{{9, 2, 0, 0, 0}, 5, {}, {}})->status, Status::expired);
   EXPECT_EQ(c.open(c.follower(), 9, 1s, 3), Status::expired) << "a session of this number does not begin again";
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.broken(), "");
 }
 
 // Chubby (Burrows, 2006), section 2.9: sessions survive a fail-over.
@@ -123,12 +103,12 @@ TEST(CoordinationService, ANewLeaderGivesEverySessionItsWholeTimeoutAgain) {
   Cluster c;
   const core::NodeId first = c.leader(), other = c.follower();
   c.open(other, 9, 2s);
-  c.world.run_for(1500ms);
-  c.world.crash(first);
-  c.world.run_for(1200ms);
+  c.run_for(1500ms);
+  c.crash(first);
+  c.run_for(1200ms);
   ASSERT_NE(c.leader(), core::kNobody);
   EXPECT_NE(c.state(c.leader()).find(9), nullptr);
-  c.world.run_for(2s);
+  c.run_for(2s);
   EXPECT_EQ(c.state(c.leader()).find(9), nullptr);
 }
 
@@ -138,14 +118,14 @@ TEST(CoordinationService, ALeaderThatIsCutOffConfirmsNoSession) {
   const core::NodeId first = c.leader();
   c.open(first, 9, 1s);
   ASSERT_TRUE(c.ask(first, 9, KeepAlive{{9, 1, 0, 0, 0}, 1, {}}));
-  c.cut_off(first);
+  c.isolate(first);
   EXPECT_FALSE(c.ask(first, 9, KeepAlive{{9, 1, 0, 0, 0}, 1, {}}, 100ms));
-  EXPECT_TRUE(c.world.node(first).agreement().leads()) << "it still takes itself for the leader";
+  EXPECT_TRUE(c.node(first).agreement().leads()) << "it still takes itself for the leader";
 }
 
 TEST(CoordinationService, ARetriedCallIsAnsweredAgainAndNotReapplied) {
   for (const bool flaw : {false, true}) {
-    RaftServer::Settings settings;
+    Server::Settings settings;
     settings.service.flaws.repeat_calls = flaw;
     Cluster c(settings);
     c.open(1, 9);
@@ -159,7 +139,7 @@ TEST(CoordinationService, ARetriedCallIsAnsweredAgainAndNotReapplied) {
 // ZooKeeper (Hunt and others, 2010), section 2.3: a client sees the notification before the new state.
 TEST(CoordinationService, AWatchNotificationArrivesNoLaterThanTheNewState) {
   for (const bool flaw : {false, true}) {
-    RaftServer::Settings settings;
+    Server::Settings settings;
     settings.service.flaws.late_events = flaw;
     Cluster c(settings);
     c.open(1, 9), c.open(2, 10);
@@ -182,20 +162,20 @@ TEST(CoordinationService, AWatchNotificationArrivesNoLaterThanTheNewState) {
 // ZooKeeper (Hunt and others, 2010), section 4.4: fast reads and sync.
 TEST(CoordinationService, AReadMayBeStaleButNotWithSync) {
   for (const bool flaw : {false, true}) {
-    RaftServer::Settings settings;
+    Server::Settings settings;
     settings.service.flaws.sync_alone = flaw;
     Cluster c(settings);
     const core::NodeId behind = c.follower(), leader = c.leader();
     c.open(behind, 9, 30s), c.open(leader, 10, 30s);
     c.change(leader, 10, 1, {{Verb::create, "/a", "1"}});
-    c.cut_off(behind);
+    c.isolate(behind);
     const auto made = c.change(leader, 10, 2, {{Verb::set, "/a", "2"}});
     EXPECT_EQ(c.read(behind, 9, 1, "/a")->found->data, "1");
     const auto synced = c.read(behind, 9, 2, "/a", true);
     EXPECT_EQ(synced.has_value(), flaw) << "it has to ask the leader";
     EXPECT_EQ(c.ask(behind, 10, Hello{{10, 2, 0, 0, made->index}, 5, {}, {}})->status, Status::behind)
         << "who has seen more is sent elsewhere";
-    c.world.cut.clear();
+    c.heal();
     EXPECT_EQ(c.read(behind, 9, 3, "/a", true)->found->data, flaw ? "1" : "2");
   }
 }
@@ -217,19 +197,19 @@ TEST(CoordinationService, WatchesMoveToAnotherServer) {
 }
 
 TEST(CoordinationService, ASnapshotTriggersWatches) {
-  RaftServer::Settings settings;
-  settings.agreement.snapshot_after = 5;
+  Server::Settings settings;
+  settings.agreement.raft.snapshot_after = 5;
   Cluster c(settings);
   const core::NodeId behind = c.follower(), leader = c.leader();
   c.open(behind, 9, 1min), c.open(leader, 10, 1min);
   c.change(leader, 10, 1, {{Verb::create, "/a", "1"}, {Verb::create, "/b", "1"}});
   c.read(behind, 9, 1, "/a", false, true);
-  c.cut_off(behind);
+  c.isolate(behind);
   for (std::uint64_t call = 2; call < 30; ++call) c.change(leader, 10, call, {{Verb::set, "/a", std::to_string(call)}});
-  c.world.cut.clear();
+  c.heal();
   c.heard[9].clear();
-  c.world.run_for(2s);
-  EXPECT_GT(c.world.sampled(behind, consensus::metrics::kSnapshotsInstalled), 0);
+  c.run_for(2s);
+  EXPECT_GT(c.sampled(behind, consensus::metrics::kSnapshotsInstalled), 0);
   ASSERT_EQ(c.heard[9].size(), 1u);
   EXPECT_EQ(c.heard[9][0].events.at(0).happened, (Happened{Happening::changed, "/a"}));
   EXPECT_EQ(c.state(behind).digest(), c.state(leader).digest());
@@ -237,7 +217,7 @@ TEST(CoordinationService, ASnapshotTriggersWatches) {
 
 // As in etcd: freeing space is not enough; an operator has to clear the alarm.
 TEST(CoordinationService, WhenTheQuotaIsUsedUpOnlyRemovingIsAllowed) {
-  RaftServer::Settings settings;
+  Server::Settings settings;
   settings.service.quota = 2000, settings.service.history = 0;
   Cluster c(settings);
   c.open(1, 9, 1min);
@@ -248,24 +228,24 @@ TEST(CoordinationService, WhenTheQuotaIsUsedUpOnlyRemovingIsAllowed) {
   EXPECT_TRUE(c.state(1).alarm());
   EXPECT_EQ(c.change(1, 9, ++call, {{Verb::remove, "/b"}})->status, Status::ok);
   EXPECT_EQ(c.change(1, 9, ++call, {{Verb::set, "/a", ""}})->status, Status::no_space);
-  EXPECT_NE(c.world.tell(c.follower(), "compact"), "");
-  EXPECT_EQ(c.world.tell(c.leader(), "compact"), "");
+  EXPECT_NE(c.tell(c.follower(), "compact"), "");
+  EXPECT_EQ(c.tell(c.leader(), "compact"), "");
   EXPECT_EQ(c.change(1, 9, ++call, {{Verb::set, "/a", ""}})->status, Status::no_space)
       << "there is room, but the alarm is still on";
-  EXPECT_EQ(c.world.tell(c.leader(), "disarm"), "");
+  EXPECT_EQ(c.tell(c.leader(), "disarm"), "");
   EXPECT_EQ(c.change(1, 9, ++call, {{Verb::set, "/a", "y"}})->status, Status::ok);
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.broken(), "");
 }
 
 TEST(CoordinationService, NodesThatOutliveTheirSessionAreNoticed) {
-  RaftServer::Settings settings;
+  Server::Settings settings;
   settings.service.flaws.keep_ephemerals = true;
   Cluster c(settings);
   c.open(1, 9);
   c.change(1, 9, 1, {ephemeral("/me")});
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.broken(), "");
   c.ask(1, 9, Bye{{9, 1, 0, 0, 0}});
-  EXPECT_TRUE(c.world.broken.starts_with("Ephemeral nodes go with their session")) << c.world.broken;
+  EXPECT_TRUE(c.broken().starts_with("Ephemeral nodes go with their session")) << c.broken();
 }
 
 }  // namespace

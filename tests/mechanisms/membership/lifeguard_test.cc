@@ -13,11 +13,11 @@ TEST(Lifeguard, ANodeWhoseProbesFailBecomesSlowerToAccuse) {
   Members m(6, settings);
   m.run_for(2s);
   EXPECT_EQ(m[1].health(), 0u);
-  m.world.delay = [](core::NodeId, core::NodeId to) { return to == 1 ? 300ms : 1ms; };
+  m.delay = [](core::NodeId, core::NodeId to) { return to == 1 ? 300ms : 1ms; };
   m.run_for(5s);
   EXPECT_GT(m[1].health(), 1u);
   for (const core::NodeId other : {2, 3, 4, 5, 6}) EXPECT_LE(m[other].health(), 1u);
-  m.world.delay = [](core::NodeId, core::NodeId) { return 1ms; };
+  m.delay = [](core::NodeId, core::NodeId) { return 1ms; };
   m.run_for(20s);
   EXPECT_EQ(m[1].health(), 0u);
 }
@@ -28,7 +28,7 @@ TEST(Lifeguard, ADeadNodeIsNotMistakenForALocalFault) {
   settings.swim.self_awareness = true;
   Members m(6, settings);
   m.run_for(2s);
-  m.world.crash(6);
+  m.crash(6);
   m.run_for(1s);
   for (const core::NodeId id : {1, 2, 3, 4, 5}) EXPECT_LE(m[id].health(), 1u) << id;
 }
@@ -36,10 +36,10 @@ TEST(Lifeguard, ADeadNodeIsNotMistakenForALocalFault) {
 core::Duration time_to_die(std::size_t size, const Settings& settings) {
   Members m(size, settings);
   m.run_for(2s);
-  m.world.crash(1);
-  const core::Time crashed = m.world.now();
+  m.crash(1);
+  const core::Time crashed = m.now();
   while (m.mourners(1) == 0) m.run_for(20ms);
-  return m.world.now() - crashed;
+  return m.now() - crashed;
 }
 
 // Section IV.B: a suspicion that others share ends about as soon as one without the correction.

@@ -16,9 +16,9 @@ struct Flaw {
 
 void a_heartbeat_is_under_way_for_long(Members& m) {
   m.run_for(1s);
-  m.world.delay = [](core::NodeId from, core::NodeId) { return from == 2 ? 900ms : 1ms; };
+  m.delay = [](core::NodeId from, core::NodeId) { return from == 2 ? 900ms : 1ms; };
   m.run_for(250ms);
-  m.world.delay = [](core::NodeId, core::NodeId) { return 1ms; };
+  m.delay = [](core::NodeId, core::NodeId) { return 1ms; };
   m.run_for(2s);
 }
 // It is unreachable for a while, and then the network heals.
@@ -26,14 +26,14 @@ void one_is_cut_off_and_comes_back(Members& m) {
   m.run_for(1s);
   for (const core::NodeId other : {1, 2, 3}) m.cut(4, other);
   m.run_for(5s);
-  m.world.cut.clear();
+  m.heal();
   m.run_for(5s);
 }
 void one_is_cut_off_and_restarts(Members& m) {
   one_is_cut_off_and_comes_back(m);
-  m.world.crash(4);
+  m.crash(4);
   m.run_for(100ms);
-  m.world.restart(4);
+  m.restart(4);
   m.run_for(100ms);
 }
 

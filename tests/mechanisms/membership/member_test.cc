@@ -14,7 +14,7 @@ TEST_P(EveryDetector, AllDeclareAStoppedNodeDeadAndNoOther) {
   Members m(5, with(GetParam()));
   m.run_for(10s);
   for (const core::NodeId id : m.ids) EXPECT_EQ(m.mourners(id), 0u);
-  m.world.crash(3);
+  m.crash(3);
   m.run_for(10s);
   for (const core::NodeId id : m.ids) EXPECT_EQ(m.mourners(id), id == 3 ? 4u : 0u);
   EXPECT_EQ(m[1].role_info().role, "alarmed");
@@ -26,17 +26,17 @@ TEST_P(EveryDetector, AllDeclareAStoppedNodeDeadAndNoOther) {
 TEST_P(EveryDetector, ARestartIsNoFalseAlarmAndAHealedPartitionIsOne) {
   Members m(5, with(GetParam()));
   m.run_for(2s);
-  m.world.crash(3);
+  m.crash(3);
   m.run_for(10s);
-  m.world.restart(3);
+  m.restart(3);
   m.run_for(10s);
   EXPECT_EQ(m.mourners(3), 0u);
   EXPECT_EQ(m.total(kFalseAlarms), 0);
-  EXPECT_TRUE(m.world.noted(1, "N3 is back"));
+  EXPECT_TRUE(m.noted(1, "N3 is back"));
   for (const core::NodeId other : {1, 2, 3, 4}) m.cut(5, other);
   m.run_for(10s);
   EXPECT_EQ(m.mourners(5), 4u);
-  m.world.cut.clear();
+  m.heal();
   m.run_for(10s);
   for (const core::NodeId id : m.ids) EXPECT_EQ(m[id].role_info().role, "member") << id;
   // Four nodes were wrong about one, and one about four. With SWIM, that one also spreads its verdicts.
@@ -53,7 +53,7 @@ TEST_P(EveryDetector, AnotherDetectorTakesOverWhileItRuns) {
     m.run_for(5s);
     for (const core::NodeId id : m.ids) EXPECT_EQ(m.mourners(id), 0u) << core::name_of(next);
   }
-  m.world.crash(2);
+  m.crash(2);
   m.run_for(10s);
   EXPECT_EQ(m.mourners(2), 3u);
   EXPECT_EQ(m.broken(), "");
@@ -68,7 +68,7 @@ TEST_P(EveryDetector, AbsurdMessagesAreIgnored) {
                                  {core::NodeId(1), Belief::dead, most, core::NodeId(0)},
                                  {core::NodeId(0), Belief::suspected, 0, core::NodeId(0)}};
   const auto tell = [&](core::NodeId from, const auto& message) {
-    m.world.post(m.world.packet(from, 1, message), 0ms);
+    m.post(m.packet(from, 1, message), 0ms);
     m.run_for(1ms);
   };
   for (const core::NodeId from : {2u, 1u, 99u}) {

@@ -47,11 +47,11 @@ TEST(SwimPaper, NewsReachesEveryNodeInLogarithmicTime) {
     for (std::uint64_t seed = 1; seed <= 4; ++seed) {
       Members m(size, swim(), seed);
       m.run_for(1s);
-      m.world.crash(1);
+      m.crash(1);
       while (m.mourners(1) == 0) m.run_for(20ms);
-      const core::Time first = m.world.now();
+      const core::Time first = m.now();
       while (m.mourners(1) < size - 1) m.run_for(20ms);
-      sum += core::in_ms(m.world.now() - first) / core::in_ms(Settings{}.interval);
+      sum += core::in_ms(m.now() - first) / core::in_ms(Settings{}.interval);
     }
     return sum / 4;
   };
@@ -77,7 +77,7 @@ TEST(SwimPaper, SuspicionSavesNodesThatAreOnlySlowForAMoment) {
   const auto false_alarms = [](double suspicion) {
     Members m(10, swim(suspicion));
     core::Rng rng(5);
-    m.world.delay = [&](core::NodeId, core::NodeId to) { return to == 1 && rng.chance(0.5) ? 250ms : 1ms; };
+    m.delay = [&](core::NodeId, core::NodeId to) { return to == 1 && rng.chance(0.5) ? 250ms : 1ms; };
     m.run_for(60s);
     EXPECT_EQ(m.broken(), "");
     EXPECT_GT(m.total(kSuspicions), 10);

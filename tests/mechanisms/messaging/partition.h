@@ -9,17 +9,10 @@ using namespace messaging;
 using namespace std::chrono_literals;
 using core::NodeId;
 
-class World : public small_world::World<Replica> {
+class World : public small_world::Group<Replica, ReplicaInvariants> {
  public:
-  explicit World(std::uint32_t replicas, LogSettings chosen = {}) : settings(chosen) {
-    judge = [this](NodeId id) {
-      std::vector<const Replica*> all;
-      for (const NodeId one : state.replicas) all.push_back(exists(one) && up(one) ? &node(one) : nullptr);
-      return invariants_.after(all, id - 1);
-    };
-    for (std::uint32_t i = 1; i <= replicas; ++i) state.replicas.emplace_back(i);
-    for (const NodeId id : state.replicas)
-      add(id, [this, id](LogDurable disk) { return Replica({id, state.replicas, {}}, settings, std::move(disk)); });
+  explicit World(std::uint32_t replicas, const LogSettings& settings = {}) : Group(replicas, settings) {
+    state.replicas = ids;
     elect(1, state.replicas);
   }
 
@@ -67,14 +60,10 @@ class World : public small_world::World<Replica> {
     return all;
   }
 
-  LogSettings settings;
   PartitionState state{0, 0, {}, false, {}, {}};
   std::set<NodeId> deaf;  // They do not hear the controller.
   std::vector<std::variant<ProduceReply, PollReply>> answers;
   std::uint64_t number = 0;
-
- private:
-  ReplicaInvariants invariants_;
 };
 
 inline std::vector<NodeId> nodes(std::initializer_list<std::uint32_t> all) { return {all.begin(), all.end()}; }

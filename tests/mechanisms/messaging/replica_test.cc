@@ -19,7 +19,7 @@ TEST(Replicas, AnswerWhenAllInSyncHaveIt) {
   ASSERT_EQ(replies.size(), 1u);
   EXPECT_EQ(replies[0].status, Status::ok);
   for (const std::uint32_t id : {1, 2, 3}) EXPECT_EQ(world.values(id), Values{"a"});
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Replicas, ContinueWithoutALaggingReplicaAndReadmitIt) {
@@ -36,7 +36,7 @@ TEST(Replicas, ContinueWithoutALaggingReplicaAndReadmitIt) {
   world.run(500ms);
   EXPECT_EQ(world.state.in_sync, nodes({1, 2, 3}));
   EXPECT_EQ(world.values(3), Values{"a"});
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Replicas, RejectAcksAllWritesWhileTooFewAreInSync) {
@@ -60,20 +60,21 @@ TEST(Replicas, DiscardRecordsThatTheNewLeaderLacks) {
   World world(3);
   world.produce(1, {{"", "a"}});
   world.run(100ms);
-  for (const std::uint32_t other : {2, 3}) world.cut.insert({NodeId(1), NodeId(other)});
+  for (const std::uint32_t other : {2, 3}) world.cut_one_way(NodeId(1), NodeId(other));
   world.deaf = {NodeId(1)};
   world.produce(1, {{"", "lost"}}, Acks::leader);
   world.elect(2, nodes({2, 3}));
   world.produce(2, {{"", "b"}});
   world.run(100ms);
   EXPECT_EQ(world.values(1), (Values{"a", "lost"}));
-  world.cut.clear(), world.deaf.clear();
+  world.heal();
+  world.deaf.clear();
   world.tell_all();
   world.run(500ms);
   for (const std::uint32_t id : {1, 2, 3}) EXPECT_EQ(world.values(id), (Values{"a", "b"}));
   EXPECT_TRUE(world.noted(1, "throws away 1 records from offset 1"));
   EXPECT_EQ(world.sampled(1, kLost), 0) << "nobody was promised that it is on all";
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Replicas, LoseCommittedRecordsOnlyInAnUncleanElection) {
@@ -93,7 +94,7 @@ TEST(Replicas, LoseCommittedRecordsOnlyInAnUncleanElection) {
   world.run(500ms);
   EXPECT_EQ(world.values(1), Values{"c"});
   EXPECT_EQ(world.sampled(1, kLost), 2);
-  EXPECT_EQ(world.broken, "") << "it was allowed";
+  EXPECT_EQ(world.broken(), "") << "it was allowed";
 }
 
 // Without permission for unclean elections, the same loss is a violation.
@@ -106,7 +107,7 @@ TEST(Replicas, ALeaderWithoutCommittedRecordsIsCaught) {
   world.crash(1);
   world.restart(2);
   world.elect(2, nodes({2}));
-  EXPECT_EQ(world.broken,
+  EXPECT_EQ(world.broken(),
             "Committed: node 2 leads epoch 2 with a log that ends at offset 0, and everything before 1 was committed");
 }
 
@@ -130,7 +131,7 @@ TEST(Replicas, RecognizeARetryEvenAfterAFailover) {
   std::vector<std::pair<Status, Offset>> said;
   for (const auto& reply : world.taken<ProduceReply>()) said.emplace_back(reply.status, reply.offset);
   EXPECT_NE(std::find(said.begin(), said.end(), std::pair(Status::out_of_order, Offset{0})), said.end()) << "3 was missing then";
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Replicas, AnswerAnIdlePollOnTimeWhileNewOnesKeepArriving) {
@@ -142,14 +143,14 @@ TEST(Replicas, AnswerAnIdlePollOnTimeWhileNewOnesKeepArriving) {
 TEST(Replicas, GiveConsumersOnlyWhatIsCommitted) {
   World world(2);
   world.run(50ms);
-  world.cut.insert({NodeId(2), NodeId(1)});
+  world.cut_one_way(NodeId(2), NodeId(1));
   world.produce(1, {{"", "a"}}, Acks::leader);
   world.poll(1, 0);
   world.run(300ms);
   auto polled = world.taken<PollReply>();
   ASSERT_EQ(polled.size(), 1u) << "it waited, and then was told that there is nothing";
   EXPECT_TRUE(polled[0].records.empty());
-  world.cut.clear();
+  world.heal();
   world.run(300ms);
   world.poll(1, 0);
   world.run(10ms);
@@ -203,7 +204,7 @@ TEST(Cleaning, DropsOldRecordsAndAReturningReplicaStartsAfterThem) {
   world.run(300ms);
   EXPECT_EQ(world.values(2), Values{"new"});
   EXPECT_EQ(world.node(2).log().end(), 2u) << "offsets never change";
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Cleaning, CompactionKeepsTheNewestOfEachKey) {
@@ -220,14 +221,14 @@ TEST(Cleaning, CompactionKeepsTheNewestOfEachKey) {
   }
   // A replica that starts now gets the same records, with the same offsets.
   world.crash(2);
-  world[NodeId(2)].disk = {};
+  world.member(NodeId(2)).disk = {};
   world.elect(1, nodes({1}));
   world.restart(2);
   world.tell_all();
   world.run(500ms);
   EXPECT_EQ(world.values(2), world.values(1));
   EXPECT_EQ(world.node(2).log().end(), 31u);
-  EXPECT_EQ(world.broken, "");
+  EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Cleaning, ADamagedSegmentIsRepairedFromAnotherReplica) {
@@ -244,7 +245,7 @@ TEST(Cleaning, ADamagedSegmentIsRepairedFromAnotherReplica) {
     world.run(1s);
     EXPECT_EQ(world.values(id), before) << "replica " << id;
     EXPECT_EQ(world.sampled(id, kMended), 1);
-    EXPECT_EQ(world.broken, "");
+    EXPECT_EQ(world.broken(), "");
   }
 }
 
@@ -261,7 +262,7 @@ TEST(LogFlaws, TruncatingToTheWatermarkLosesCommittedRecords) {
     world.crash(2), world.restart(2);
     world.tell_all();
     EXPECT_EQ(world.values(2), flaw ? Values{} : Values{"a"});
-    EXPECT_EQ(world.broken.find("Acknowledged: ") == 0, flaw) << world.broken;
+    EXPECT_EQ(world.broken().find("Acknowledged: ") == 0, flaw) << world.broken();
   }
 }
 
@@ -274,22 +275,23 @@ TEST(LogFlaws, JoiningEarlyCallsAReplicaInSyncThatIsNot) {
     World world(4, settings);
     world.produce(1, {{"", "a"}});
     world.run(100ms);
-    world.cut = {{NodeId(1), NodeId(3)}, {NodeId(3), NodeId(1)}};
+    world.cut(1, 3);
     world.run(1s);
     ASSERT_EQ(world.state.in_sync, nodes({1, 2, 4}));
     // The others get the record, and 1 learns that. They never learn that it is committed.
     world.produce(1, {{"", "b"}});
     world.run_for(1500us);
-    for (const std::uint32_t other : {2, 4}) world.cut.insert({NodeId(1), NodeId(other)});
+    for (const std::uint32_t other : {2, 4}) world.cut_one_way(NodeId(1), NodeId(other));
     world.run_for(1ms);
     ASSERT_EQ(world.node(1).watermark(), 2u);
     ASSERT_EQ(world.node(2).watermark(), 1u);
     world.crash(1);
-    world.cut = {{NodeId(4), NodeId(2)}};
+    world.heal();
+    world.cut_one_way(4, 2);
     world.elect(2, nodes({2, 4}));
     world.delay = [](NodeId from, NodeId) { return from == 2 ? 30ms : 1ms; };  // 3 reports its offset before it gets more.
     world.run(20ms);
-    EXPECT_EQ(world.broken.find("Acknowledged: ") == 0, flaw) << world.broken;
+    EXPECT_EQ(world.broken().find("Acknowledged: ") == 0, flaw) << world.broken();
   }
 }
 
@@ -298,7 +300,7 @@ TEST(LogFlaws, ForgettingSequencesAppendsARetryTwice) {
   settings.flaws.forget_sequences = true;
   World world(2, settings);
   for (int i = 0; i < 2; ++i) world.produce(1, {{"", "a"}}, Acks::all, 1), world.run(100ms);
-  EXPECT_EQ(world.broken, "No duplicates: node 1 has message 1 of a producer twice; again at offset 1");
+  EXPECT_EQ(world.broken(), "No duplicates: node 1 has message 1 of a producer twice; again at offset 1");
 }
 
 TEST(LogFlaws, AcknowledgingEarlyAndServingUncommittedAreCaught) {
@@ -310,7 +312,7 @@ TEST(LogFlaws, AcknowledgingEarlyAndServingUncommittedAreCaught) {
     world.run(50ms);
     world.produce(1, {{"", "a"}});
     if (!early) world.poll(1, 0);
-    EXPECT_EQ(world.broken.substr(0, world.broken.find(':')), early ? "Acknowledged" : "Committed reads");
+    EXPECT_EQ(world.broken().substr(0, world.broken().find(':')), early ? "Acknowledged" : "Committed reads");
   }
 }
 
@@ -320,7 +322,7 @@ TEST(Replicas, DropRecordsThatDoNotFollowTheirOwn) {
   World world(2);
   world.produce(1, {{"", "a"}});
   world.run(100ms);
-  world.cut = {{NodeId(1), NodeId(2)}, {NodeId(2), NodeId(1)}};
+  world.cut(1, 2);
   for (std::uint64_t wrong : {0, 1, 2}) {
     FetchReply reply{0, 1, {}, 0, 5, {}, {}};
     Record record;

@@ -268,10 +268,10 @@ TEST(Users, EveryOperationEndsOnceInTheHistory) {
   world.put<Users>(kUsers, settings, {{kService}});
   world.put<Service>(kService, one_worker(3ms, 20));
   world.run_for(5s);
-  EXPECT_GT(world[kUsers].begun, 2000u);
+  EXPECT_GT(world.member(kUsers).begun, 2000u);
   EXPECT_GT(world.sampled(kUsers, serving::kLeft), 100);
   EXPECT_GT(world.sampled(kUsers, serving::kServed), 100);
-  EXPECT_LE(world[kUsers].begun - world[kUsers].ended, 20u);
+  EXPECT_LE(world.member(kUsers).begun - world.member(kUsers).ended, 20u);
 }
 
 TEST(Users, ReadModifyWriteIsAReadAndThenAWriteOfTheSameKey) {
@@ -323,7 +323,7 @@ TEST(Users, SendManualRequests) {
   EXPECT_EQ(world.tell(kUsers, "scan a z"), "");
   EXPECT_NE(world.tell(kUsers, "cas a 1"), "");
   world.run_for(50ms);
-  EXPECT_EQ(world[kUsers].begun, 1u);  // A scan is not a single-key operation.
+  EXPECT_EQ(world.member(kUsers).begun, 1u);  // A scan is not a single-key operation.
   EXPECT_EQ(world.sampled(kUsers, serving::kServed), 2);
 }
 

@@ -4,7 +4,6 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "mechanisms/caching/server/cache_server.h"
@@ -14,6 +13,7 @@
 #include "mechanisms/serving/proxy.h"
 #include "mechanisms/serving/service.h"
 #include "mechanisms/serving/users.h"
+#include "tests/mechanisms/any_node.h"
 #include "tests/mechanisms/small_world.h"
 
 namespace path_world {
@@ -39,66 +39,8 @@ struct Scripted {
   bool well = true;  // It answers health checks.
 };
 
-// Wraps any of them in the node interface that small_world needs.
-class Node {
- public:
-  struct Durable {
-    struct Write {
-      std::string part;
-      core::TypeId type{};
-      core::Bytes bytes;
-    };
-    std::vector<Write> writes;
-    friend void write_down(const core::Effects& effects, Durable& disk) {
-      for (const auto& one : effects.writes)
-        disk.writes.push_back(
-            {std::string(effects.part_name(one.part)), one.type, {effects.view(one).begin(), effects.view(one).end()}});
-    }
-    friend Durable reread(const Durable& disk) { return disk; }
-  };
-  using Any = std::variant<serving::Users, serving::Service, serving::Proxy, serving::CacheServer, sharding::Server,
-                           sharding::PlacementDriver, serving::QuorumStore, Scripted>;
-
-  explicit Node(Any any) : any_(std::move(any)) {}
-
-  template <class Of>
-  static Of made(const core::Roster& roster, const typename Of::Settings& settings, const Durable& disk) {
-    typename Of::Durable found;
-    for (const auto& write : disk.writes) EXPECT_TRUE(core::restore(found, write.part, write.type, write.bytes));
-    return Of(roster, settings, std::move(found));
-  }
-  template <class Of>
-  Of& as() {
-    return std::get<Of>(any_);
-  }
-
-  void start(core::Step& step) {
-    std::visit(
-        [&](auto& node) {
-          if constexpr (requires { node.start(step); }) node.start(step);
-        },
-        any_);
-  }
-  std::string on_admin_command(core::Step& step, std::string_view words) {
-    std::string why = "takes no words";
-    std::visit(
-        [&](auto& node) {
-          if constexpr (requires { node.on_admin_command(step, words); }) why = node.on_admin_command(step, words);
-        },
-        any_);
-    return why;
-  }
-  friend bool deliver(Node& node, core::Step& step, std::string_view part, core::NodeId from, core::TypeId type,
-                      core::BytesView bytes) {
-    return std::visit([&](auto& one) { return core::deliver(one, step, part, from, type, bytes); }, node.any_);
-  }
-  friend void ring(Node& node, core::Step& step, std::string_view part, core::TypeId alarm, std::uint64_t key) {
-    std::visit([&](auto& one) { core::ring(one, step, part, alarm, key); }, node.any_);
-  }
-
- private:
-  Any any_;
-};
+using Node = small_world::AnyNode<serving::Users, serving::Service, serving::Proxy, serving::CacheServer, sharding::Server,
+                                  sharding::PlacementDriver, serving::QuorumStore, Scripted>;
 
 class World : public small_world::World<Node> {
  public:

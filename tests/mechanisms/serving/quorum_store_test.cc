@@ -26,7 +26,7 @@ struct Stores {
     for (const auto id : roster.peers)
       if (world.node(id).as<serving::QuorumStore>().role_info().role == "leader") leader = id;
     for (const auto id : roster.peers)
-      if (id != leader) world.cut.insert({id, leader});
+      if (id != leader) world.cut_one_way(id, leader);
   }
   void ask(core::NodeId from, std::uint64_t id, std::uint64_t operation) {
     auto r = request(id, Function::append, "k", "x");
@@ -50,7 +50,7 @@ TEST(QuorumStore, TwoCallersOfOneOperationAreBothAnswered) {
   stores.ask(kFirstCaller, 1, 7);
   stores.ask(kSecondCaller, 1, 7);
   EXPECT_TRUE(stores.heard(kFirstCaller).empty());
-  stores.world.cut.clear();
+  stores.world.heal();
   stores.world.run_for(1s);
   EXPECT_EQ(stores.heard(kFirstCaller), std::vector{Status::ok});
   EXPECT_EQ(stores.heard(kSecondCaller), std::vector{Status::ok});
@@ -64,7 +64,7 @@ TEST(QuorumStore, ACallerThatRetriesGetsTheResponseToItsRetry) {
   stores.ask(kFirstCaller, 1, 7);
   stores.ask(kFirstCaller, 2, 7);
   EXPECT_EQ(stores.heard(kFirstCaller), std::vector{Status::timed_out});
-  stores.world.cut.clear();
+  stores.world.heal();
   stores.world.run_for(1s);
   ASSERT_EQ(stores.heard(kFirstCaller), (std::vector{Status::timed_out, Status::ok}));
   EXPECT_EQ(stores.world.scripted(kFirstCaller).heard.back().id, 2u);

@@ -12,41 +12,34 @@ using namespace std::chrono_literals;
 using namespace transactions;
 
 // a1, a3, .. are in the first of two databases, and a2, a4, .. in the second.
-class Databases {
+class Databases : public small_world::Group<Database, DatabaseInvariants> {
  public:
   static constexpr core::NodeId kClient = 100;
 
-  explicit Databases(std::size_t count, Settings settings = {}) {
-    settings.patience = 200ms, settings.ask_again = 20ms;
-    for (std::size_t i = 1; i <= count; ++i) peers_.emplace_back(i);
-    world.outside = [this](const auto& packet) {
+  explicit Databases(std::size_t count, const Settings& settings = {}) : Group(count, with_short_timeouts(settings)) {
+    outside = [this](const auto& packet) {
       if (!packet.template is<TransactionReply>()) return;
       const auto reply = core::decode<TransactionReply>(packet.bytes);
       if (reply.ending == Ending::restarted) lives_[packet.from] = reply.life;
       replies_[reply.session] = reply;
     };
-    world.judge = [this](core::NodeId id) {
-      std::vector<const Database*> all;
-      for (const core::NodeId peer : peers_) all.push_back(world.exists(peer) && world.up(peer) ? &world.node(peer) : nullptr);
-      return invariants_.after(all, id - 1);
-    };
-    for (const core::NodeId id : peers_)
-      world.add(id, [this, id, settings](Durable disk) { return Database({id, peers_, {}}, settings, std::move(disk)); });
-    if (settings.decisions == Decisions::replicated) world.run_for(1s);  // Wait for a leader.
-    for (const core::NodeId id : peers_) ask(id, 1000 + id, 1, "get a1");
-    world.run_for(10ms);
+    if (settings.decisions == Decisions::replicated) run_for(1s);  // Wait for a leader.
+    for (const core::NodeId id : ids) ask(id, 1000 + id, 1, "get a1");
+    run_for(10ms);
   }
-  ~Databases() { EXPECT_EQ(world.broken, ""); }
+  ~Databases() override { EXPECT_TRUE(violation_expected || broken().empty()) << broken(); }
+
+  bool violation_expected = false;
 
   void ask(core::NodeId to, std::uint64_t session, std::uint64_t serial, const std::string& words) {
-    world.post(world.packet(kClient, to, TransactionRequest{session, serial, lives_[to], read_accesses(words)}), 1ms);
+    post(packet(kClient, to, TransactionRequest{session, serial, lives_[to], read_accesses(words)}), 1ms);
   }
   // Retries until it gets a response.
   TransactionReply run(core::NodeId to, const std::string& words) { return run_again(to, ++sessions_, words); }
   TransactionReply run_again(core::NodeId to, std::uint64_t session, const std::string& words) {
     for (int i = 0; i < 100; ++i) {
       ask(to, session, 1, words);
-      world.run_for(20ms);
+      run_for(20ms);
       if (answered(session)) return replies_.at(session);
     }
     return {};
@@ -57,17 +50,19 @@ class Databases {
   }
   const TransactionReply& reply(std::uint64_t session) const { return replies_.at(session); }
   std::string value(const std::string& key) {
-    const Version* const version = world.node(place_of(key, peers_)).data().store().newest(key);
+    const Version* const version = node(place_of(key, ids)).data().store().newest(key);
     return version == nullptr ? "nothing" : version->value;
   }
 
-  small_world::World<Database> world;
-
  private:
-  std::vector<core::NodeId> peers_;
+  static Settings with_short_timeouts(Settings settings) {
+    settings.patience = 200ms;
+    settings.ask_again = 20ms;
+    return settings;
+  }
+
   std::map<std::uint64_t, TransactionReply> replies_;
   std::map<core::NodeId, std::uint64_t> lives_;
-  DatabaseInvariants invariants_;
   std::uint64_t sessions_ = 0;
 };
 
@@ -91,8 +86,8 @@ TEST(Database, ARetriedTransactionIsNotAppliedAgain) {
   Databases one(1);
   for (int i = 0; i < 5; ++i) {
     one.ask(1, 77, 1, "add a1 5 append l x");
-    if (i == 3) one.world.crash(1), one.world.restart(1);
-    one.world.run_for(20ms);
+    if (i == 3) one.crash(1), one.restart(1);
+    one.run_for(20ms);
   }
   EXPECT_EQ(one.value("a1"), "105");
   EXPECT_EQ(one.reply(77).ending, Ending::committed) << "also after a crash";
@@ -101,8 +96,8 @@ TEST(Database, ARetriedTransactionIsNotAppliedAgain) {
 TEST(Database, ARequestFromBeforeARestartCanNoLongerBegin) {
   Databases one(1);
   one.ask(1, 77, 1, "add a1 5");
-  one.world.crash(1), one.world.restart(1);
-  one.world.run_for(50ms);
+  one.crash(1), one.restart(1);
+  one.run_for(50ms);
   EXPECT_EQ(one.reply(77).ending, Ending::restarted);
   EXPECT_EQ(one.value("a1"), "100");
 }
@@ -119,12 +114,12 @@ TEST(Database, ATransferOverTwoSurvivesACrashOfEitherAtEveryMoment) {
       for (core::Duration when = 0ms; when < 20ms; when += 500us) {
         Databases all(settings.decisions == Decisions::replicated ? 3 : 2, settings);
         all.ask(1, 77, 1, "add a1 -30 add a2 30");
-        all.world.run_for(when);
-        all.world.crash(crashed);
-        all.world.run_for(50ms);
+        all.run_for(when);
+        all.crash(crashed);
+        all.run_for(50ms);
         const bool told = all.answered(77) && all.reply(77).ending == Ending::committed;
-        all.world.restart(crashed);
-        all.world.run_for(2s);
+        all.restart(crashed);
+        all.run_for(2s);
         const bool done = all.value("a1") == "70";
         EXPECT_EQ(all.value("a2"), done ? "130" : "100") << crashed << " at " << core::text(when);
         EXPECT_TRUE(done || !told) << "it was told that the transfer is committed";
@@ -139,16 +134,16 @@ TEST(Database, ATransferOverTwoSurvivesACrashOfEitherAtEveryMoment) {
 TEST(Database, TwoPhaseCommitBlocksWhileItsCoordinatorIsDead) {
   Databases two(2, locking());
   two.ask(1, 77, 1, "add a1 -30 add a2 30");
-  while (two.world.sampled(2, metrics::kInDoubt) == 0) two.world.run_for(100us);
-  two.world.crash(1);
+  while (two.sampled(2, metrics::kInDoubt) == 0) two.run_for(100us);
+  two.crash(1);
   two.ask(2, 78, 1, "add a2 1");
-  two.world.run_for(10s);
-  EXPECT_EQ(two.world.sampled(2, metrics::kInDoubt), 1);
+  two.run_for(10s);
+  EXPECT_EQ(two.sampled(2, metrics::kInDoubt), 1);
   EXPECT_EQ(two.reply(78).ending, Ending::aborted) << "it waits for the lock until its patience ends, ten times";
   EXPECT_EQ(two.run(2, "add a4 1").ending, Ending::committed) << "other keys are free";
-  two.world.restart(1);
-  two.world.run_for(1s);
-  EXPECT_EQ(two.world.sampled(2, metrics::kInDoubt), 0);
+  two.restart(1);
+  two.run_for(1s);
+  EXPECT_EQ(two.sampled(2, metrics::kInDoubt), 0);
   EXPECT_EQ(two.run(2, "add a2 1").ending, Ending::committed);
 }
 
@@ -158,14 +153,14 @@ TEST(Database, WithReplicatedDecisionsTheOthersContinue) {
   settings.decisions = Decisions::replicated;
   Databases three(3, settings);
   three.ask(1, 77, 1, "add a1 -30 add a2 30");
-  while (three.world.sampled(2, metrics::kInDoubt) == 0) three.world.run_for(100us);
-  three.world.crash(1);
-  three.world.run_for(2s);
-  EXPECT_EQ(three.world.sampled(2, metrics::kInDoubt), 0);
+  while (three.sampled(2, metrics::kInDoubt) == 0) three.run_for(100us);
+  three.crash(1);
+  three.run_for(2s);
+  EXPECT_EQ(three.sampled(2, metrics::kInDoubt), 0);
   EXPECT_EQ(three.run(2, "add a2 1 add a3 1").ending, Ending::committed);
   EXPECT_EQ(three.value("a2"), "101") << "nobody had proposed to commit, so it was aborted";
-  three.world.restart(1);
-  three.world.run_for(1s);
+  three.restart(1);
+  three.run_for(1s);
   EXPECT_EQ(three.value("a1"), "100");
 }
 
@@ -176,13 +171,13 @@ double records_of_an_abort(bool presumed) {
   Databases two(2, settings);
   two.ask(1, 77, 1, "add a1 -30 add a2 word");
   two.ask(1, 78, 1, "put a2 word");
-  two.world.run_for(100ms);
-  const double before = two.world.sampled(1, metrics::kLogWrites);
+  two.run_for(100ms);
+  const double before = two.sampled(1, metrics::kLogWrites);
   two.ask(1, 79, 1, "add a1 -30 add a2 30");  // a2 is not a number, so its database votes no.
-  two.world.run_for(1s);
+  two.run_for(1s);
   EXPECT_EQ(two.reply(79).ending, Ending::aborted);
   EXPECT_EQ(two.value("a1"), "100");
-  return two.world.sampled(1, metrics::kLogWrites) - before;
+  return two.sampled(1, metrics::kLogWrites) - before;
 }
 
 TEST(Database, PresumedAbortKeepsNoRecordOfAborts) { EXPECT_LT(records_of_an_abort(true) + 2, records_of_an_abort(false)); }
@@ -194,9 +189,8 @@ TEST(Database, ADeadlockOverTwoDatabasesIsAvoidedByAgeOrFoundByAProbe) {
     Databases two(2, settings);
     two.ask(1, 77, 1, "add a1 1 add a2 1");
     two.ask(2, 78, 1, "add a2 1 add a1 1");
-    two.world.run_for(150ms);  // Less than their timeout.
-    EXPECT_EQ(two.world.sampled(1, metrics::kDeadlocks) + two.world.sampled(2, metrics::kDeadlocks),
-              way == Deadlocks::detect ? 1 : 0);
+    two.run_for(150ms);  // Less than their timeout.
+    EXPECT_EQ(two.sampled(1, metrics::kDeadlocks) + two.sampled(2, metrics::kDeadlocks), way == Deadlocks::detect ? 1 : 0);
     EXPECT_TRUE(two.answered(77) && two.answered(78)) << core::text(way);
     EXPECT_EQ(two.value("a1") + " " + two.value("a2"), "102 102");
   }
@@ -210,18 +204,18 @@ TEST(Database, MoneyIsLostUnderReadCommittedButNotUnderSnapshots) {
   const auto two_at_once = [&](std::uint64_t session) {
     one.ask(1, session, 1, "get a1 get a2 change a1 -10 change a2 10");
     one.ask(1, session + 1, 1, "get a1 get a3 change a1 -10 change a3 10");
-    one.world.run_for(300ms);
+    one.run_for(300ms);
     EXPECT_TRUE(one.answered(session) && one.answered(session + 1));
   };
   two_at_once(70);
   EXPECT_EQ(one.value("a1"), "90") << "one of the two updates is lost";
-  EXPECT_EQ(one.world.node(1).accounts_sum(), 1010);
+  EXPECT_EQ(one.node(1).accounts_sum(), 1010);
   settings.isolation = Isolation::snapshot;
-  one.world.step(1, [&](Database& node, auto& step) { node.on_settings(step, settings); });
+  one.step(1, [&](Database& node, auto& step) { node.on_settings(step, settings); });
   two_at_once(90);
   EXPECT_EQ(one.value("a1"), "70");
-  one.world.crash(1), one.world.restart(1);
-  EXPECT_EQ(one.world.node(1).accounts_sum(), 1010);
+  one.crash(1), one.restart(1);
+  EXPECT_EQ(one.node(1).accounts_sum(), 1010);
 }
 
 // As in PostgreSQL: the second writer waits for the first, and aborts when the first commits.
@@ -231,9 +225,9 @@ TEST(Database, TheFirstWriterWinsWhenConflictsAreDetectedOnWrite) {
   Databases one(1, settings);
   one.ask(1, 70, 1, "get a1 put a1 1 at 50ms");
   one.ask(1, 71, 1, "at 1ms get a2 put a1 2");  // Would be the first to commit.
-  one.world.run_for(20ms);
-  EXPECT_EQ(one.world.sampled(1, metrics::kWaiting), 1);
-  one.world.run_for(100ms);
+  one.run_for(20ms);
+  EXPECT_EQ(one.sampled(1, metrics::kWaiting), 1);
+  one.run_for(100ms);
   EXPECT_EQ(one.reply(70).ending, Ending::committed);
   EXPECT_EQ(one.reply(71).why, "another transaction has changed a1 since this one began");
   EXPECT_EQ(one.run(1, "put a1 3 rollback").why, "the application has rolled back");
@@ -244,7 +238,7 @@ TEST(Database, AScanUnderLocksKeepsNewKeysOut) {
   Databases one(1, locking());
   one.ask(1, 70, 1, "scan a1 at 50ms scan a1");
   one.ask(1, 71, 1, "at 10ms put a11 7");
-  one.world.run_for(200ms);
+  one.run_for(200ms);
   ASSERT_EQ(one.reply(70).seen.size(), 3u);
   EXPECT_EQ(one.reply(70).seen[0].rows.size(), 2u) << "a1 and a10";
   EXPECT_EQ(one.reply(70).seen[2].rows.size(), 2u);
@@ -258,10 +252,10 @@ TEST(Database, TransactionsRunningWhileTheRulesChangeAreRerun) {
   Databases one(1, settings);
   one.ask(1, 70, 1, "get a1 get a2 change a1 -10 change a2 10");
   one.ask(1, 71, 1, "get a1 get a3 change a1 -10 change a3 10");
-  one.world.run_for(6ms);  // Both have read a1, and hold no locks.
+  one.run_for(6ms);  // Both have read a1, and hold no locks.
   settings.control = Control::locking;
-  one.world.step(1, [&](Database& node, auto& step) { node.on_settings(step, settings); });
-  one.world.run_for(1s);
+  one.step(1, [&](Database& node, auto& step) { node.on_settings(step, settings); });
+  one.run_for(1s);
   EXPECT_EQ(one.value("a1"), "80");
 }
 
@@ -274,9 +268,9 @@ Settings three_phases() {
 // The coordinator, node 1, crashes this long after a transfer has begun, and the others get time to decide without it.
 void crash_coordinator_of_transfer(Databases& three, core::Duration when) {
   three.ask(1, 77, 1, "add a1 -30 add a2 20 add a3 10");
-  three.world.run_for(when);
-  three.world.crash(1);
-  three.world.run_for(1s);
+  three.run_for(when);
+  three.crash(1);
+  three.run_for(1s);
 }
 
 // Skeen 1981: the surviving nodes can decide, whenever the coordinator dies.
@@ -285,12 +279,12 @@ TEST(Database, ThreePhaseCommitDoesNotWaitForADeadCoordinator) {
   for (core::Duration when = 0ms; when < 24ms; when += 500us) {
     Databases three(3, three_phases());
     crash_coordinator_of_transfer(three, when);
-    EXPECT_EQ(three.world.sampled(2, metrics::kInDoubt) + three.world.sampled(3, metrics::kInDoubt), 0) << core::text(when);
+    EXPECT_EQ(three.sampled(2, metrics::kInDoubt) + three.sampled(3, metrics::kInDoubt), 0) << core::text(when);
     EXPECT_EQ(three.run(2, "add a2 1 add a3 1").ending, Ending::committed) << "no lock is left";
     const bool done = three.value("a2") == "121";
     EXPECT_EQ(three.value("a3"), done ? "111" : "101") << core::text(when);
-    three.world.restart(1);
-    three.world.run_for(2s);
+    three.restart(1);
+    three.run_for(2s);
     EXPECT_EQ(three.value("a1"), done ? "70" : "100") << core::text(when);
     // The client retries, and the transaction is not applied twice.
     if (done) three.run_again(1, 77, "add a1 -30 add a2 20 add a3 10");
@@ -309,9 +303,9 @@ TEST(Database, WithThreePhasesAForgottenCommitIsNotReportedAsAnAbort) {
     // The earliest crash after which the others commit, so the coordinator has not recorded a decision.
     for (std::size_t i = 0; i < Durable::kRemembered; ++i)
       ASSERT_EQ(three.run(2, "add a2 1 add a3 -1").ending, Ending::committed);
-    three.world.restart(1);
-    three.world.run_for(2s);
-    EXPECT_EQ(three.world.sampled(1, metrics::kInDoubt), 1);
+    three.restart(1);
+    three.run_for(2s);
+    EXPECT_EQ(three.sampled(1, metrics::kInDoubt), 1);
     return;
   }
   FAIL() << "the others never committed without their coordinator";
@@ -325,14 +319,14 @@ TEST(Database, WithThreePhasesOneThatHasRestartedDoesNotDecideAlone) {
       settings.presumed_abort = first != 1;  // Otherwise the coordinator finds a record that it had begun to collect votes.
       Databases three(3, settings);
       three.ask(1, 77, 1, "add a1 -30 add a2 20 add a3 10");
-      three.world.run_for(when);
-      three.world.crash(first);
-      three.world.run_for(when % 1ms == 0ms ? 500ms : 0ms);  // Or all are down before any has decided.
+      three.run_for(when);
+      three.crash(first);
+      three.run_for(when % 1ms == 0ms ? 500ms : 0ms);  // Or all are down before any has decided.
       const core::NodeId second = 2, third = first == 1 ? 3 : 1;
-      three.world.crash(second), three.world.crash(third), three.world.restart(first);
-      three.world.run_for(500ms);
-      three.world.restart(second), three.world.restart(third);
-      three.world.run_for(500ms);
+      three.crash(second), three.crash(third), three.restart(first);
+      three.run_for(500ms);
+      three.restart(second), three.restart(third);
+      three.run_for(500ms);
       const std::string all = three.value("a1") + " " + three.value("a2") + " " + three.value("a3");
       EXPECT_TRUE(all == "70 120 110" || all == "100 100 100") << all << " after " << core::text(when);
       EXPECT_EQ(three.run(1, "add a1 1 add a2 1 add a3 1").ending, Ending::committed) << "no lock is left";
@@ -342,13 +336,12 @@ TEST(Database, WithThreePhasesOneThatHasRestartedDoesNotDecideAlone) {
 TEST(Database, ThreePhaseCommitSplitsInAPartition) {
   Databases three(3, three_phases());
   three.ask(1, 77, 1, "add a1 -30 add a2 20 add a3 10");
-  while (three.world.sampled(3, metrics::kInDoubt) == 0) three.world.run_for(100us);
-  for (const core::NodeId other : {1, 2})
-    three.world.cut.insert({other, core::NodeId(3)}), three.world.cut.insert({core::NodeId(3), other});
-  three.world.run_for(2s);
+  while (three.sampled(3, metrics::kInDoubt) == 0) three.run_for(100us);
+  for (const core::NodeId other : {1, 2}) three.cut(other, core::NodeId(3));
+  three.run_for(2s);
   EXPECT_EQ(three.value("a1") + " " + three.value("a2") + " " + three.value("a3"), "70 120 100");
-  EXPECT_NE(three.world.broken.find("Atomicity"), std::string::npos) << three.world.broken;
-  three.world.broken.clear();  // That is what this test is about.
+  EXPECT_NE(three.broken().find("Atomicity"), std::string::npos) << three.broken();
+  three.violation_expected = true;
 }
 
 TEST(Database, ShowsHowTheIndexOfItsKeysSplits) {
@@ -356,9 +349,9 @@ TEST(Database, ShowsHowTheIndexOfItsKeysSplits) {
   settings.accounts = 0;
   Databases one(1, settings);
   EXPECT_EQ(one.run(1, "put a 1 put b 1 put c 1 put d 1").ending, Ending::committed);
-  EXPECT_EQ(one.world.node(1).insides().index.levels.size(), 1u);
+  EXPECT_EQ(one.node(1).insides().index.levels.size(), 1u);
   EXPECT_EQ(one.run(1, "put bb 1").ending, Ending::committed);
-  EXPECT_EQ(core::text(one.world.node(1).insides().index.levels), R"([[["bb"]] [["a" "b"] ["bb" "c" "d"]]])");
+  EXPECT_EQ(core::text(one.node(1).insides().index.levels), R"([[["bb"]] [["a" "b"] ["bb" "c" "d"]]])");
 }
 
 TEST(Database, ATransactionOverSeveralDatabasesRequiresLocks) {
@@ -371,12 +364,12 @@ TEST(Database, ATransactionOverSeveralDatabasesRequiresLocks) {
 
 TEST(Database, InvalidMessagesChangeNothing) {
   Databases two(2, locking());
-  const auto post = [&](const auto& message) { two.world.post(two.world.packet(9, 1, message), 0ms); };
+  const auto post = [&](const auto& message) { two.post(two.packet(9, 1, message), 0ms); };
   const Access strange{Does::require, "", "x"};
   post(TransactionRequest{}), post(TransactionRequest{5, 1, 1, {strange, strange}});
   post(Operate{5, 5, 5, 3, strange}), post(Operate{5, 5, 5, 0, strange}), post(Operated{5, 0, {strange, false, "", 0}, ""});
   post(Prepare{5, 7, {}}), post(Vote{5, true}), post(Decision{5, true}), post(Acknowledge{5}), post(Inquire{5});
-  two.world.run_for(1s);
+  two.run_for(1s);
   EXPECT_EQ(two.run(1, "add a1 1 add a2 1").ending, Ending::committed);
   EXPECT_EQ(two.value("a1"), "101");
 }

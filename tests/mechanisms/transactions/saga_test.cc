@@ -16,51 +16,46 @@ using transactions::Ending;
 using transactions::TransactionReply;
 
 // a1 is in the first of three services, a2 in the second, a3 in the third.
-class Services {
+class Services : public small_world::Group<Service, saga::ServiceInvariants> {
  public:
-  explicit Services(Settings settings = {}) {
-    settings.patience = 200ms, settings.ask_again = 20ms;
-    world.outside = [this](const auto& packet) {
+  explicit Services(const Settings& settings = {}) : Group(3, with_short_timeouts(settings)) {
+    outside = [this](const auto& packet) {
       if (packet.template is<TransactionReply>()) {
         const auto reply = core::decode<TransactionReply>(packet.bytes);
         replies_[reply.session] = reply;
       }
     };
-    world.judge = [this](core::NodeId id) {
-      std::vector<const Service*> all;
-      for (const core::NodeId peer : peers_) all.push_back(world.exists(peer) && world.up(peer) ? &world.node(peer) : nullptr);
-      return invariants_.after(all, id - 1);
-    };
-    for (const core::NodeId id : peers_)
-      world.add(id, [this, id, settings](saga::Durable disk) { return Service({id, peers_, {}}, settings, std::move(disk)); });
-    world.run_for(1ms);
+    run_for(1ms);
   }
 
   void ask(std::uint64_t session, const std::string& words) {
     const auto accesses = transactions::read_accesses(words);
-    core::NodeId to = peers_[0];
+    core::NodeId to = ids[0];
     for (const auto& one : accesses)
       if (!one.of_application()) {
-        to = transactions::place_of(one.key, peers_);
+        to = transactions::place_of(one.key, ids);
         break;
       }
-    world.post(world.packet(100, to, transactions::TransactionRequest{session, 1, 0, accesses}), 1ms);
+    post(packet(100, to, transactions::TransactionRequest{session, 1, 0, accesses}), 1ms);
   }
   bool answered(std::uint64_t session) const { return replies_.count(session) > 0; }
   Ending ending(std::uint64_t session) const { return replies_.at(session).ending; }
   std::string why(std::uint64_t session) const { return replies_.at(session).why; }
   std::string balances() {
     std::string all;
-    for (const core::NodeId id : peers_)
-      for (const auto& one : world.node(id).insides().accounts) all += (all.empty() ? "" : " ") + std::to_string(one.balance);
+    for (const core::NodeId id : ids)
+      for (const auto& one : node(id).insides().accounts) all += (all.empty() ? "" : " ") + std::to_string(one.balance);
     return all;
   }
-  small_world::World<Service> world;
 
  private:
-  std::vector<core::NodeId> peers_{core::NodeId(1), core::NodeId(2), core::NodeId(3)};
+  static Settings with_short_timeouts(Settings settings) {
+    settings.patience = 200ms;
+    settings.ask_again = 20ms;
+    return settings;
+  }
+
   std::map<std::uint64_t, TransactionReply> replies_;
-  saga::ServiceInvariants invariants_;
 };
 
 Settings with(Way way) {
@@ -75,19 +70,19 @@ TEST(Saga, CompletesAllStepsOrCompensatesInReverseOrder) {
   for (const Way way : kBoth) {
     Services all(with(way));
     all.ask(1, "add a1 -30 add a2 10 add a3 20");
-    all.world.run_for(200ms);
+    all.run_for(200ms);
     EXPECT_EQ(all.ending(1), Ending::committed);
     EXPECT_EQ(all.balances(), "70 110 120");
     all.ask(2, "add a1 5 add a2 5 add a3 -500");
-    all.world.run_for(200ms);
+    all.run_for(200ms);
     EXPECT_EQ(all.ending(2), Ending::aborted);
     EXPECT_EQ(all.why(2), "a3 has only 120");
     EXPECT_EQ(all.balances(), "70 110 120");
     all.ask(3, "add a1 5 get a2 require 1000 add a2 5");
-    all.world.run_for(200ms);
+    all.run_for(200ms);
     EXPECT_EQ(all.why(3), "the application asked for at least 1000");
     EXPECT_EQ(all.balances(), "70 110 120");
-    EXPECT_EQ(all.world.broken, "");
+    EXPECT_EQ(all.broken(), "");
   }
 }
 
@@ -97,13 +92,13 @@ TEST(Saga, IsSeenHalfDoneWithoutSemanticLocksAndItsMoneyIsSpent) {
     settings.semantic_locks = locks, settings.pause = 20ms;
     Services all(settings);
     all.ask(1, "add a1 50 add a2 1 add a3 -500");  // Will give back the 50.
-    all.world.run_for(15ms);
+    all.run_for(15ms);
     all.ask(2, "add a1 -120 add a2 120");  // Has only 100 of its own.
-    all.world.run_for(2s);
+    all.run_for(2s);
     EXPECT_EQ(all.ending(1), Ending::aborted);
     EXPECT_EQ(all.ending(2), locks ? Ending::aborted : Ending::committed);
     EXPECT_EQ(all.balances(), locks ? "100 100 100" : "-20 220 100");
-    EXPECT_EQ(all.world.broken, "");
+    EXPECT_EQ(all.broken(), "");
   }
 }
 
@@ -116,19 +111,19 @@ TEST(Saga, SurvivesACrashOfAnyServiceAtEveryMoment) {
           Services all(with(way));
           const std::string words = std::string("add a1 -30 add a2 10 add a3 ") + (fails ? "-500" : "20");
           all.ask(1, words);
-          all.world.run_for(when);
-          all.world.crash(crashed);
-          all.world.run_for(50ms);
-          all.world.restart(crashed);
-          all.world.run_for(1s);
+          all.run_for(when);
+          all.crash(crashed);
+          all.run_for(50ms);
+          all.restart(crashed);
+          all.run_for(1s);
           all.ask(1, words);  // The first request may have been lost.
-          all.world.run_for(1s);
+          all.run_for(1s);
           const std::string name = std::to_string(crashed) + " at " + core::text(when);
           ASSERT_TRUE(all.answered(1)) << name;
           EXPECT_EQ(all.balances(), all.ending(1) == Ending::committed ? "70 110 120" : "100 100 100") << name;
-          EXPECT_EQ(all.world.broken, "") << name;
+          EXPECT_EQ(all.broken(), "") << name;
           for (const core::NodeId id : {1, 2, 3})
-            EXPECT_EQ(all.world.sampled(id, saga::metrics::kOpen), 0) << "a lock is left: " << name;
+            EXPECT_EQ(all.sampled(id, saga::metrics::kOpen), 0) << "a lock is left: " << name;
         }
 }
 
@@ -139,17 +134,17 @@ TEST(Saga, AStepThatArrivesAfterItsCompensationIsSkipped) {
     Services all(settings);
     const auto step = transactions::read_accesses("add a2 5")[0];
     const saga::Id id = clients::operation_of(9, 1);
-    all.world.post(all.world.packet(1, 2, saga::Compensate{id, 1}), 1ms);
-    all.world.post(all.world.packet(1, 2, saga::DoStep{id, 1, step}), 2ms);
-    all.world.run_for(10ms);
+    all.post(all.packet(1, 2, saga::Compensate{id, 1}), 1ms);
+    all.post(all.packet(1, 2, saga::DoStep{id, 1, step}), 2ms);
+    all.run_for(10ms);
     EXPECT_EQ(all.balances(), flawed ? "100 105 100" : "100 100 100");
-    EXPECT_EQ(all.world.broken.empty(), !flawed);
+    EXPECT_EQ(all.broken().empty(), !flawed);
   }
 }
 
 TEST(Saga, InvalidMessagesChangeNothing) {
   Services all(with(Way::orchestrated));
-  const auto post = [&](const auto& message) { all.world.post(all.world.packet(9, 1, message), 0ms); };
+  const auto post = [&](const auto& message) { all.post(all.packet(9, 1, message), 0ms); };
   const auto strange = transactions::read_accesses("append x y")[0];
   post(transactions::TransactionRequest{}), post(transactions::TransactionRequest{5, 1, 1, {strange}});
   post(saga::DoStep{5, 7, strange}), post(saga::StepReply{5, 0, saga::Answer::done, {}, ""}), post(saga::Compensated{5, 3});
@@ -157,11 +152,11 @@ TEST(Saga, InvalidMessagesChangeNothing) {
   saga::Progress progress;
   progress.tried = 7;
   post(saga::HandOver{progress});
-  all.world.run_for(100ms);
+  all.run_for(100ms);
   all.ask(1, "add a1 1 add a2 -1");
-  all.world.run_for(200ms);
+  all.run_for(200ms);
   EXPECT_EQ(all.ending(1), Ending::committed);
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.broken(), "");
 }
 
 }  // namespace

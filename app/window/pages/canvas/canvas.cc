@@ -14,6 +14,7 @@
 #include "app/window/shell/top_bar.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -212,7 +213,8 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const View* run, Ac
   if (!narrow || !chosen) {
     begin_column("mechanisms", at, {left, size.y});
     std::string note = missing_kinds_note;
-    if (kept.waiting_count() > 0) note += " They are needed to open " + counted(kept.waiting_count(), "more draft") + ".";
+    if (kept.waiting_count() > 0)
+      note += " They are needed to open " + strings::format_count(kept.waiting_count(), "more draft") + ".";
     const auto taken = shelf_.draw(kept.all(), draft.id, note);
     ImGui::EndChild();
     if (taken) {

@@ -6,13 +6,16 @@
 #include "app/window/pages/canvas/plate.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
 
 constexpr float kRow = 21, kHead = 34, kMarginBelow = 16;
 
-std::string per_second(double rate) { return count_text(rate < 100 ? std::round(rate * 10) / 10 : std::round(rate)) + "/s"; }
+std::string per_second(double rate) {
+  return strings::format_count(rate < 100 ? std::round(rate * 10) / 10 : std::round(rate)) + "/s";
+}
 
 Colour ink_of(double part) { return part >= 1 ? theme().bad : part >= 0.7 ? theme().warn : theme().accent; }
 

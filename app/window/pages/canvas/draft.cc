@@ -8,7 +8,9 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/guide/markdown.h"
 #include "labs/guide/toml_text.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -17,8 +19,7 @@ namespace {
 std::string one_line(std::string words) {
   for (char& c : words)
     if (static_cast<unsigned char>(c) < ' ') c = ' ';
-  const auto begin = words.find_first_not_of(' ');
-  return begin == std::string::npos ? "" : words.substr(begin, words.find_last_not_of(' ') - begin + 1);
+  return std::string(strings::trim(words));
 }
 
 std::string fresh_name(const world::System& system, const std::string& wanted) {
@@ -66,21 +67,28 @@ std::string lab_block(const Draft& draft, const std::vector<std::string>& old, b
 
 // The source with the draft's title, lab block and system block. Without `steps`, it ends before the first step or challenge.
 std::string rewritten(const Draft& draft, bool steps) {
-  std::istringstream in(draft.source.empty() ? std::string(kBlankLab) : draft.source);
-  std::string body, block;
+  std::string_view source = draft.source.empty() ? kBlankLab : draft.source;
+  if (source.starts_with("\xef\xbb\xbf")) source.remove_prefix(3);
+  std::string body;
   std::vector<std::string> lab_lines;
-  bool inside = false, titled = false;
-  for (std::string line; std::getline(in, line);) {
-    if (line.starts_with("\xef\xbb\xbf")) line.erase(0, 3);
-    const bool fence = line.starts_with("```"), plain = !inside && !fence;
-    if (plain && !steps && line.starts_with("## ")) break;
-    if (plain && line.starts_with("# ") && !std::exchange(titled, true)) continue;
-    if (fence && !inside) block = one_line(line.substr(3));
-    if (fence) inside = !inside;
-    if (plain || (block != "lab" && block != "system")) body += line + "\n";
-    else if (block == "lab" && !fence) lab_lines.push_back(line);
-    else if (block == "system" && !inside) body += "```system\n" + system_block(draft) + "```\n";
+  std::size_t copy_from = 0;
+  bool has_title = false;
+  for (const guide::Block& block : guide::read_markdown(source)) {
+    if (!steps && guide::heading_title(block, "## ")) {
+      source = source.substr(0, block.offset);
+      break;
+    }
+    const bool title = guide::heading_title(block, "# ") && !std::exchange(has_title, true);
+    const std::string info = guide::is_top_level_code(block) ? block.info : "";
+    if (!title && info != "lab" && info != "system") continue;
+    body += source.substr(copy_from, block.offset - copy_from);
+    copy_from = block.offset + block.source.size();
+    if (info == "system") body += "```system\n" + system_block(draft) + "```\n";
+    if (info == "lab")
+      for (const guide::Span& line : block.spans) lab_lines.push_back(line.text.substr(0, line.text.size() - 1));
   }
+  body += source.substr(copy_from);
+  if (!body.ends_with('\n')) body += '\n';
   body.erase(0, body.find_first_not_of("\r\n"));
   return "# " + one_line(draft.title) + "\n\n```lab\n" + lab_block(draft, lab_lines, steps) + "```\n\n" + body;
 }

@@ -5,6 +5,7 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -12,10 +13,6 @@ namespace {
 std::string shown_of(const world::Group& group, const core::SettingInfo& info) {
   const std::string* const set = find_value(group.settings, info.name);
   return shown_value(info, set != nullptr ? *set : info.initial);
-}
-
-std::string count_words(std::uint32_t count, const std::string& noun) {
-  return count_text(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
 // Exact, as in the settings.
@@ -26,8 +23,8 @@ std::string duration_words(core::Duration length) {
 }
 
 std::string source_words(const core::LoadModel::Source& source, const catalog::GroupLoad& load) {
-  if (load.offered > 0) return count_text(std::round(load.offered)) + " requests/s";
-  return source.active ? count_words(source.sessions, "session") : "initially off";
+  if (load.offered > 0) return strings::format_count(std::round(load.offered)) + " requests/s";
+  return source.active ? strings::format_count(source.sessions, "session") : "initially off";
 }
 
 // Prefers a changed setting; otherwise the first declared number.
@@ -51,7 +48,8 @@ std::string fact_words(const world::Group& group, const catalog::GroupLoad& load
   if (load.hit_rate && model.cache)
     return std::string(model.cache->policy) + " \u00b7 about " +
            std::to_string(static_cast<int>(std::round(*load.hit_rate * 100))) + " % hits";
-  if (model.service) return count_words(model.service->workers, "worker") + " \u00b7 " + duration_words(model.service->time);
+  if (model.service)
+    return strings::format_count(model.service->workers, "worker") + " \u00b7 " + duration_words(model.service->time);
   return setting_fact(group);
 }
 

@@ -6,6 +6,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -113,7 +114,7 @@ void Properties::draw_settings(world::Group& group) {
     part_heading(info, part);
     draw_setting(group, info);
   }
-  if (more > 0 && quiet_button(counted(more, "more setting"))) all_ = true;
+  if (more > 0 && quiet_button(strings::format_count(more, "more setting"))) all_ = true;
   if (all_ && quiet_button("Fewer settings")) all_ = false;
   if (flaws == 0 || !fold("known bugs to switch on", flaws_, "", theme().warn)) return;
   for (const auto& info : group.kind->settings)

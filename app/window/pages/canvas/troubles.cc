@@ -1,10 +1,10 @@
 #include "app/window/pages/canvas/troubles.h"
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -22,8 +22,7 @@ constexpr std::size_t kMostHelps = 2;
 std::string said_plainly(std::string why) {
   why = why.substr(0, why.find("; these do"));
   std::erase(why, '`');
-  if (!why.empty()) why[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(why[0])));
-  return why + ".";
+  return strings::capitalize(why) + ".";
 }
 
 Trouble misfit_of(const world::System& system, std::size_t from, std::size_t to, const std::string& why) {

@@ -1,15 +1,10 @@
 // The database's state after the last executed step.
 #include "app/window/pages/desk/desk.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
-
-std::string lock_words(const std::vector<std::string>& all) {
-  std::string words;
-  for (const auto& one : all) words += (words.empty() ? "" : ", ") + one;
-  return words;
-}
 
 // A name on the left and its value on the right.
 void lock_row(const std::string& name, const std::string& words, Colour colour) {
@@ -42,8 +37,8 @@ void TransactionDesk::draw_database() {
   gap(4);
   if (now.locks.empty()) muted("none");
   for (const auto& lock : now.locks) {
-    lock_row(lock.key.empty() ? "all keys" : lock.key, lock_words(lock.held), theme().text);
-    if (!lock.waiting.empty()) lock_row("", "waiting: " + lock_words(lock.waiting), theme().warn);
+    lock_row(lock.key.empty() ? "all keys" : lock.key, strings::join(lock.held, ", "), theme().text);
+    if (!lock.waiting.empty()) lock_row("", "waiting: " + strings::join(lock.waiting, ", "), theme().warn);
   }
   gap(10);
   if (!now.locks.empty()) {

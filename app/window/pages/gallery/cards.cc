@@ -2,22 +2,16 @@
 #include <algorithm>
 
 #include "app/window/pages/gallery/gallery.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
 namespace {
 
-std::string lower(std::string_view words) {
-  std::string all(words);
-  std::transform(all.begin(), all.end(), all.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return all;
-}
-
 bool holds(const guide::Lab& lab, const std::vector<std::string>& words) {
-  const std::string all = lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
+  const std::string all = strings::to_lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
   return std::all_of(words.begin(), words.end(),
-                     [&](const std::string& word) { return all.find(lower(word)) != std::string::npos; });
+                     [&](const std::string& word) { return all.find(strings::to_lower(word)) != std::string::npos; });
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -98,7 +99,7 @@ void draw_offers(const std::vector<library::RunEntry>& runs, const Offers& offer
     if (was_looked_at) return;
   }
   if (offers.last == nullptr) return;
-  const std::string where = offers.last->title + " at " + time_text(offers.last->at);
+  const std::string where = offers.last->title + " at " + strings::format_time(offers.last->at);
   if (offer("Continue your last run: " + where, "Continue",
             "Opens the run at that moment. To continue the simulation, start a branch there.\n" + offers.last->run, {}))
     actions.want(Continue{});
@@ -274,10 +275,10 @@ void Gallery::draw_card(const LabCard& card, std::size_t index, ImVec2 at, ImVec
       again_greatest{action_left - px(8), end.y - px(8)};
   const bool on_again = halfway && hovered && ImGui::IsMouseHoveringRect(again_least, again_greatest);
   if (pressed && !on_cross) focused_ = index, actions.want(on_again ? OpenLab{card.name, {}, false, {}} : opened(card));
-  std::string count = counted(card.steps, "step");
+  std::string count = strings::format_count(card.steps, "step");
   if (card.done > 0 && !card.finished) count = std::to_string(card.done) + " of " + count;
   if (card.done == 0 && !card.own) count += " \u00b7 " + card.note;
-  if (card.hints > 0) count += " \u00b7 " + counted(card.hints, "hint");
+  if (card.hints > 0) count += " \u00b7 " + strings::format_count(card.hints, "hint");
   if (const auto build = builds.find(card.name); build == builds.end()) {
     draw_text(list, {left, y}, count, t.faint, look().fonts.small);
   } else {
@@ -334,7 +335,7 @@ void Gallery::draw_runs(const std::vector<library::RunEntry>& runs, ActionQueue&
     if (hovered) list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, theme().raised, px(6));
     wrapped_into(list, {at.x + px(8), at.y + px(5)}, size.x - px(16), 1, run.name, theme().text);
     std::string below = when_text(run.when);
-    below += (below.empty() ? "" : " \u00b7 ") + bytes_text(static_cast<double>(run.bytes));
+    below += (below.empty() ? "" : " \u00b7 ") + strings::format_bytes(static_cast<double>(run.bytes));
     if (run.world == "loopback") below += " \u00b7 loopback";
     const Colour ink = !run.trouble.empty() ? theme().bad : run.cut_off ? theme().warn : theme().faint;
     if (!run.trouble.empty()) below = "cannot be read";

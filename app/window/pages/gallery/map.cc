@@ -8,6 +8,8 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/guide/course.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -91,7 +93,7 @@ void draw_lab(ImDrawList& list, const MapLab& lab, const MapCell& cell, bool fai
   const std::string title = shortened(lab.title, room, look().fonts.body);
   draw_text(list, {left, cell.least.y + px(4)}, title, faint ? t.faint : t.text, look().fonts.body);
   std::string note = lab.note;
-  if (lab.wrong > 0) note = counted(lab.wrong, "answer") + " to review";
+  if (lab.wrong > 0) note = strings::format_count(lab.wrong, "answer") + " to review";
   draw_text(list, {left, cell.least.y + px(23)}, shortened(note, room, look().fonts.small),
             lab.wrong > 0 && !faint ? t.warn : t.faint, look().fonts.small);
 }
@@ -105,11 +107,8 @@ std::string tip_of(const LabMap& map, const MapLab& lab) {
 }
 
 bool holds_words(const MapLab& lab, const std::string& search) {
-  const auto same = [](char a, char b) {
-    return std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
-  };
-  const std::string all = lab.title + " " + lab.summary + " " + lab.name;
-  return std::search(all.begin(), all.end(), search.begin(), search.end(), same) != all.end();
+  const std::string all = strings::to_lower(lab.title + " " + lab.summary + " " + lab.name);
+  return all.find(strings::to_lower(search)) != std::string::npos;
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/message_style.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -40,9 +41,7 @@ TableColumns columns(float left) {
 
 std::string seconds_column(core::Time at) {
   const auto us = at.time_since_epoch().count() / 1000;
-  char out[32];
-  std::snprintf(out, sizeof out, "%lld.%06lld", static_cast<long long>(us / 1'000'000), static_cast<long long>(us % 1'000'000));
-  return out;
+  return strings::format_fixed(static_cast<double>(us) / 1e6, 6);
 }
 
 // Truncates text to the cell; the row's tooltip shows all of it.
@@ -135,7 +134,7 @@ void Events::draw_head(const View& view, Selection& selection, ActionQueue& acti
   ImGui::SameLine(0, px(10));
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 at = ImGui::GetCursorScreenPos();
-  std::string words = with_thousands(search_->size());
+  std::string words = strings::format_integer(search_->size());
   words += filter_.on() ? search_->size() == 1 ? " result" : " results" : " events";
   const float y = at.y + (ImGui::GetFrameHeight() - look().fonts.small->FontSize) / 2;
   const float room = greatest.x - px(20) - at.x;
@@ -344,7 +343,7 @@ void Events::draw_menu(const View& view, Selection& selection, ActionQueue& acti
     if (const auto* const info = view.run.node(node); info != nullptr && menu_item("Only " + info->name))
       selection.filter += (selection.filter.empty() ? "" : " ") + ("node:" + info->name);
     ImGui::Separator();
-    if (menu_item("Copy all " + count_text(static_cast<double>(search_->size())) + " results as CSV"))
+    if (menu_item("Copy all " + strings::format_count(static_cast<double>(search_->size())) + " results as CSV"))
       copy_results(view, actions);
     ImGui::EndPopup();
   }
@@ -358,7 +357,8 @@ void Events::copy_results(const View& view, ActionQueue& actions) const {
   for (std::size_t i = 0; i < count; ++i) all += csv_line(view.line, search_->row(i));
   actions.want(CopyText{std::move(all)});
   if (count < search_->size())
-    actions.want(Say{"The first " + count_text(static_cast<double>(count)) + " were copied. Export the run for all of them."});
+    actions.want(
+        Say{"The first " + strings::format_count(static_cast<double>(count)) + " were copied. Export the run for all of them."});
 }
 
 }  // namespace window

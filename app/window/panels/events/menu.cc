@@ -6,6 +6,7 @@
 
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/fields.h"
 
 namespace window {
@@ -66,8 +67,8 @@ void event_menu(const View& view, std::size_t row, Selection& selection, ActionQ
   const std::string said = said_text(view.line, at.event, at.body);
   const auto also = [&](const std::string& filter) { selection.filter += (selection.filter.empty() ? "" : " ") + filter; };
   if (menu_item("Copy text"))
-    actions.want(
-        CopyText{exact_time_text(at.event.at) + "  " + sentence(view.line, at.event) + (said.empty() ? "" : "  " + said)});
+    actions.want(CopyText{strings::format_exact_time(at.event.at) + "  " + sentence(view.line, at.event) +
+                          (said.empty() ? "" : "  " + said)});
   if (menu_item("Copy as CSV row")) actions.want(CopyText{csv_head() + csv_line(view.line, row)});
   ImGui::Separator();
   const std::string kind(core::name_of(at.event.kind)), type = view.run.name(at.event.type);

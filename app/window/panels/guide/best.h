@@ -1,11 +1,9 @@
-// Compares the user's run of a lab with the lab's own solution, using three numbers. Both are computed on a background thread.
+// Compares the user's run of a lab with the lab's own solution, using three numbers.
 #pragma once
-#include <atomic>
-#include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
+#include "app/library/background_task.h"
 #include "labs/engine/session/session.h"
 
 namespace window {
@@ -14,23 +12,9 @@ struct RunNumber {
   std::string name, own, best;  // `Time`, `84.2 s`, `41.0 s`
 };
 
-class BestRun {
- public:
-  // `done_at`: when the last step was completed. `commands`: the user's commands.
-  BestRun(guide::Lab lab, std::uint64_t seed, std::shared_ptr<const record::Recording> own, core::Time done_at,
-          std::size_t commands);
-  ~BestRun();
-  BestRun(const BestRun&) = delete;
-  BestRun& operator=(const BestRun&) = delete;
-  // Empty if not ready or not available.
-  const std::vector<RunNumber>& numbers() const;
-
- private:
-  void work(const guide::Lab& lab, std::uint64_t seed, const record::Recording& own, core::Time done_at, std::size_t commands);
-
-  std::vector<RunNumber> numbers_;  // Owned by the thread until it is done.
-  std::atomic<bool> done_{false}, cancelled_{false};
-  std::thread thread_;
-};
+// Runs the solution, which takes a while. `done_at`: when the user completed the last step. `commands`: the user's commands.
+// Empty if the solution does not pass. Throws if the run is damaged or the lab cannot be run.
+std::vector<RunNumber> compare_with_solution(const guide::Lab& lab, std::uint64_t seed, const record::Recording& own,
+                                             core::Time done_at, std::size_t commands, const library::Task& task);
 
 }  // namespace window

@@ -8,6 +8,8 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -19,12 +21,6 @@ const guide::Challenge* challenge_of(const View& view) {
   const auto one = std::find_if(view.lab.challenges.begin(), view.lab.challenges.end(),
                                 [&](const guide::Challenge& c) { return c.title == view.status.attempt->title; });
   return one == view.lab.challenges.end() ? nullptr : &*one;
-}
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string all;
-  for (const auto& one : words) all += (all.empty() ? "" : ", ") + one;
-  return all;
 }
 
 std::string score_words(const guide::Lab& lab, const guide::Score& score) {
@@ -89,7 +85,7 @@ void Guide::draw_rules(const View& view, const guide::Challenge& challenge, cons
   const guide::AttemptStatus& attempt = *view.status.attempt;
   const core::Time now = attempt.state == TryState::open ? view.end : attempt.ended;
   const double part = static_cast<double>(now.time_since_epoch().count()) / static_cast<double>(challenge.time.count());
-  draw_budget("Time", seconds_text(now.time_since_epoch()) + " of " + seconds_text(challenge.time), part);
+  draw_budget("Time", strings::format_duration(now.time_since_epoch()) + " of " + strings::format_duration(challenge.time), part);
   const auto given = static_cast<double>(attempt.commands);
   if (challenge.commands > 0)
     draw_budget("Commands", std::to_string(attempt.commands) + " of " + std::to_string(challenge.commands),
@@ -97,8 +93,8 @@ void Guide::draw_rules(const View& view, const guide::Challenge& challenge, cons
   const auto line = [](const std::string& name, const std::string& words) {
     if (!words.empty()) paragraph(name + words, theme().muted, look().fonts.body);
   };
-  line("Allowed: ", joined(challenge.allowed));
-  line("Not allowed: ", joined(challenge.forbidden));
+  line("Allowed: ", strings::join(challenge.allowed, ", "));
+  line("Not allowed: ", strings::join(challenge.forbidden, ", "));
   const std::string best = best_words(challenge, progress);
   line("Score: ", score_words(view.lab, challenge.score) + (best.empty() ? "" : " \u00b7 " + best));
   const auto known = progress.challenges.find(challenge.title);

@@ -6,6 +6,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -95,8 +96,9 @@ void LiveExample::draw_caption(const View& view) {
   fitted(latest, right - at.x - px(170), theme().text, look().fonts.mono);
   const ImVec2 below{at.x, at.y + ImGui::GetTextLineHeightWithSpacing()};
   if (busy()) {
-    draw_text(*ImGui::GetWindowDrawList(), {right, at.y}, (view.slowed.empty() ? "" : "slowed \u00b7 ") + time_text(view.at),
-              theme().muted, look().fonts.small_mono, 1);
+    draw_text(*ImGui::GetWindowDrawList(), {right, at.y},
+              (view.slowed.empty() ? "" : "slowed \u00b7 ") + strings::format_time(view.at), theme().muted,
+              look().fonts.small_mono, 1);
   } else {
     ImGui::SetCursorScreenPos({right - text_size("Play again", look().fonts.small).x - px(2), at.y - px(2)});
     if (quiet_button("Play again")) start();

@@ -9,6 +9,7 @@
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -71,9 +72,8 @@ void GlossaryDialog::draw_list() {
   bool any = false;
   for (const auto& term : catalog::glossary()) {
     const bool fits = std::any_of(term.forms.begin(), term.forms.end(), [&](const std::string& form) {
-      return std::search(form.begin(), form.end(), search_.begin(), search_.end(), [](char a, char b) {
-               return a == static_cast<char>(std::tolower(static_cast<unsigned char>(b)));
-             }) != form.end();
+      return std::search(form.begin(), form.end(), search_.begin(), search_.end(),
+                         [](char a, char b) { return a == strings::to_lower(b); }) != form.end();
     });
     if (!fits) continue;
     any = true;

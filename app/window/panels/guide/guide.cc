@@ -9,6 +9,8 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -286,7 +288,8 @@ void Guide::draw_steps(const GuidePage& page, const View& view) {
 // A page of its own, because a small window has no room for the introduction, the first step and its question together.
 void Guide::draw_intro(const View& view) {
   const guide::Lab& lab = view.lab;
-  text(counted(lab.steps.size(), "step") + (lab.minutes > 0 ? " \u00b7 about " + counted(lab.minutes, "minute") : ""),
+  text(strings::format_count(lab.steps.size(), "step") +
+           (lab.minutes > 0 ? " \u00b7 about " + strings::format_count(lab.minutes, "minute") : ""),
        theme().muted, look().fonts.small);
   gap(4);
   markdown(lab.prose, theme().text);
@@ -334,7 +337,8 @@ void Guide::draw_step_moments(const GuidePage& page, const View& view, Selection
     if (moment.step != page.step) continue;
     if (id == 0) gap(10), section("In your run");
     const bool command = moment.kind == session::StepMoment::Kind::command;
-    const std::string words = command ? moment.command : capitalized(moment_words(view.lab, moment)), time = time_text(moment.at);
+    const std::string words = command ? moment.command : strings::capitalize(moment_words(view.lab, moment)),
+                      time = strings::format_time(moment.at);
     ImFont *const font = command ? look().fonts.small_mono : look().fonts.small, *const mono = look().fonts.small_mono;
     const ImVec2 at = ImGui::GetCursorScreenPos();
     const float width = ImGui::GetContentRegionAvail().x, wrap = std::max(px(40), width - text_size(time, mono).x - px(10));
@@ -358,8 +362,11 @@ void Guide::draw_step_moments(const GuidePage& page, const View& view, Selection
 void Guide::draw_numbers(const View& view) {
   const auto& done_at = view.status.guide.done_at;
   if (!best_ && view.shared && !view.loopback && !done_at.empty() && done_at.back())
-    best_ = std::make_unique<BestRun>(view.lab, view.seed, view.shared, *done_at.back(), view.status.own_commands);
-  if (!best_ || best_->numbers().empty()) return;
+    best_ = std::make_unique<library::BackgroundTask<std::vector<RunNumber>>>(
+        [lab = view.lab, seed = view.seed, run = view.shared, end = *done_at.back(), commands = view.status.own_commands](
+            library::Task& task) { return compare_with_solution(lab, seed, *run, end, commands, task); });
+  const std::vector<RunNumber>* const numbers = best_ ? best_->result() : nullptr;
+  if (numbers == nullptr || numbers->empty()) return;
   gap(10);
   section("Your run in numbers");
   const float width = ImGui::GetContentRegionAvail().x, other = width * 0.78f;
@@ -372,7 +379,7 @@ void Guide::draw_numbers(const View& view) {
     probe("number:" + name + ":" + own + ":" + best, at, {at.x + width, at.y + font->FontSize});
   };
   row("", "you", "the lab", theme().muted, look().fonts.small);
-  for (const RunNumber& one : best_->numbers()) row(one.name, one.own, one.best, theme().text, look().fonts.mono);
+  for (const RunNumber& one : *numbers) row(one.name, one.own, one.best, theme().text, look().fonts.mono);
 }
 
 void Guide::draw_ending(const GuidePage& page, const View& view, const library::LabProgress& progress, ActionQueue& actions) {

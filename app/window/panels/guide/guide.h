@@ -56,9 +56,9 @@ struct Guide {
   void draw_numbers(const View& view);
 
   GuideMemory memory_;
-  std::unique_ptr<BestRun> best_;      // Set once all steps are done.
-  std::optional<std::size_t> picked_;  // The choice that is not locked in yet.
-  std::size_t sure_ = 1;               // The user's confidence in it.
+  std::unique_ptr<library::BackgroundTask<std::vector<RunNumber>>> best_;  // Set once all steps are done.
+  std::optional<std::size_t> picked_;                                      // The choice that is not locked in yet.
+  std::size_t sure_ = 1;                                                   // The user's confidence in it.
   bool commands_shown_ = false;
   float text_below_ = 0;                  // How far the step's text reached below its room in the previous frame.
   bool read_on_ = false;                  // Scroll towards its end in this frame.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "labs/output/charts/cases.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -78,9 +79,7 @@ std::string where_to_look(const guide::LabStep& step) {
     if (place.find("*Settings*") != std::string::npos && std::exchange(setting_named, true)) continue;
     if (places.size() < kMostPlaces && std::find(places.begin(), places.end(), place) == places.end()) places.push_back(place);
   }
-  std::string hint;
-  for (const auto& place : places) hint += (hint.empty() ? "" : " ") + place;
-  return hint;
+  return strings::join(places, " ");
 }
 
 }  // namespace window

@@ -8,6 +8,8 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/markdown.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -46,7 +48,8 @@ bool went_ahead(const GuideStatus& status, const GuideMemory& memory) {
 
 GuidePage::Goal goal_row(const guide::Lab& lab, const guide::Condition& condition, const guide::Progress::Line* line) {
   GuidePage::Goal goal;
-  goal.words = capitalized(condition_words(lab, condition)), goal.topic = capitalized(topic_words(lab, condition));
+  goal.words = strings::capitalize(condition_words(lab, condition)),
+  goal.topic = strings::capitalize(topic_words(lab, condition));
   goal.exact = condition.text;
   if (line == nullptr) return goal;
   goal.now = now_words(lab, condition, line->now);
@@ -58,7 +61,7 @@ GuidePage::Goal goal_row(const guide::Lab& lab, const guide::Condition& conditio
   goal.part = static_cast<double>(held.count()) / static_cast<double>(line->needed.count());
   if (goal.state == GuidePage::Goal::State::done) goal.held = "held for " + duration_words(line->needed);
   else if (goal.state == GuidePage::Goal::State::holding)
-    goal.held = "holding for " + seconds_text(held) + " of " + duration_words(line->needed);
+    goal.held = "holding for " + strings::format_duration(held) + " of " + duration_words(line->needed);
   else goal.held = "must hold for " + duration_words(line->needed);
   return goal;
 }
@@ -139,7 +142,7 @@ void fold_step(GuidePage& page, const guide::Lab& lab, const GuideStatus& status
   page.unopened = live && page.step > status.step && !page.past && page.veiled;
   page.passed_over = page.under_way && page.veiled && went_ahead(status, memory);
   page.veiled = page.veiled && page.under_way && !page.passed_over;
-  page.intro = page.veiled && page.step == 0 && !memory.intro_read && !read_markdown(lab.prose).empty();
+  page.intro = page.veiled && page.step == 0 && !memory.intro_read && !guide::read_markdown(lab.prose).empty();
   // Goals count only once the user has acted; before that they are neither met nor missed.
   const bool counts = page.under_way && (status.acted || step.commands.empty());
   page.goals = goal_rows(lab, step.until, counts ? status.lines : std::vector<guide::Progress::Line>{});
@@ -189,9 +192,9 @@ Veil veil_of(const guide::Lab& lab, const GuideStatus& status, const library::La
     if (!name.empty() && shown.find("`" + name + "`") == std::string::npos) veil.metrics.insert(name);
   };
   for (const auto& condition : step.until) hide(condition.left.what), hide(condition.right.what);
-  for (const Block& block : read_markdown(step.watch))
+  for (const Block& block : guide::read_markdown(step.watch))
     for (const Span& span : block.spans)
-      if (span.style == Span::Style::code) hide(span.words);
+      if (span.style == Span::Style::code) hide(span.text);
   return veil;
 }
 
@@ -228,8 +231,8 @@ GuidePage guide_page(const guide::Lab& lab, const GuideStatus& status, bool live
     fold_step(page, lab, status, live, progress, memory);
   }
   if (steps == 0) return page;
-  page.history = counted(done, "step") + " done";
-  if (hints > 0) page.history += " \u00b7 " + counted(hints, "hint") + " used";
+  page.history = strings::format_count(done, "step") + " done";
+  if (hints > 0) page.history += " \u00b7 " + strings::format_count(hints, "hint") + " used";
   if (score.asked > 0)
     page.history += " \u00b7 prediction score " + std::to_string(score.right) + " of " + std::to_string(score.asked);
   return page;

@@ -7,6 +7,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -258,9 +259,9 @@ void Guide::draw_remarks(const GuidePage& page, const View& view) {
     paragraph(std::string("This step is taking longer than usual. Take your time") + help, theme().warn, look().fonts.small);
   }
   if (!view.live && page.under_way && page.moment != GuideMoment::explain)
-    paragraph(
-        "These goals apply to the end of the run, " + time_text(view.end) + ". You are looking at " + time_text(view.at) + ".",
-        theme().faint, look().fonts.small);
+    paragraph("These goals apply to the end of the run, " + strings::format_time(view.end) + ". You are looking at " +
+                  strings::format_time(view.at) + ".",
+              theme().faint, look().fonts.small);
 }
 
 }  // namespace window

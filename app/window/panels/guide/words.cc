@@ -5,6 +5,8 @@
 
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/metrics.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -59,8 +61,7 @@ std::string clause_of(const core::Metric& metric) {
   std::string words(metric.help);
   for (const char* const end : {". ", ", ", ": ", "; ", " ("}) words.resize(std::min(words.size(), words.find(end)));
   if (words.ends_with('.')) words.pop_back();
-  if (words.size() > 1 && !std::isupper(static_cast<unsigned char>(words[1])))
-    words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
+  if (words.size() > 1 && !std::isupper(static_cast<unsigned char>(words[1]))) words[0] = strings::to_lower(words[0]);
   return words.starts_with("from ") ? "time " + words : words;
 }
 
@@ -96,10 +97,11 @@ std::string value_words(const guide::Lab& lab, const Condition::Operand& o, doub
   const std::string unit(metric != nullptr ? metric->unit : "");
   if (o.term == Term::elapsed || catalog::is_in_milliseconds(o.what))
     return duration_words(core::Duration(static_cast<std::int64_t>(std::clamp(value, -1e12, 1e12) * 1e6)));
-  if (unit == "percent") return count_text(value) + " %";
-  if (unit == "bytes") return bytes_text(value);
+  if (unit == "percent") return strings::format_count(value) + " %";
+  if (unit == "bytes") return strings::format_bytes(value);
   const bool whole_number = value >= 0 && value < 1e15 && value == static_cast<double>(static_cast<std::uint64_t>(value));
-  const std::string number = whole_number ? with_thousands(static_cast<std::uint64_t>(value)) : count_text(value);
+  const std::string number =
+      whole_number ? strings::format_integer(static_cast<std::uint64_t>(value)) : strings::format_count(value);
   if (metric == nullptr) return number;
   if (const std::string state = state_words(*metric, value); !state.empty()) return state;
   const std::string clause = clause_of(*metric);
@@ -206,7 +208,7 @@ std::string operand_words(const guide::Lab& lab, const Condition::Operand& o) {
     case Term::number:
       break;
   }
-  return count_text(o.value);
+  return strings::format_count(o.value);
 }
 
 std::string first_words(const guide::Lab& lab, const Condition::Operand& o) {
@@ -282,16 +284,11 @@ std::string now_words(const guide::Lab& lab, const Condition& c, const std::stri
 
 std::string duration_words(core::Duration length) {
   if (length == core::Duration{}) return "0 ms";
-  std::string words = seconds_text(length);
+  std::string words = strings::format_duration(length);
   if (words.find('.') == words.npos) return words;
   const std::size_t blank = words.find(' '), last = words.find_last_not_of('0', blank - 1);
   const std::size_t end = words[last] == '.' ? last : last + 1;
   return words.erase(end, blank - end);
-}
-
-std::string capitalized(std::string words) {
-  if (!words.empty() && is_lower(words[0])) words[0] = static_cast<char>(words[0] - 'a' + 'A');
-  return words;
 }
 
 }  // namespace window

@@ -21,6 +21,5 @@ std::string first_words(const guide::Lab& lab, const guide::Condition::Operand& 
 std::string metric_words(const std::string& metric);
 // Without trailing zeros: `3 s`, `1.5 s`, `250 ms`.
 std::string duration_words(core::Duration length);
-std::string capitalized(std::string words);
 
 }  // namespace window

@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -43,7 +44,8 @@ void draw_log(const Inside& node, std::uint64_t top, std::uint64_t parted, float
   const float gap = px(4), left = at.x + label;
   const float wide = std::min(px(64), (ImGui::GetContentRegionAvail().x - label + gap) / static_cast<float>(kColumns) - gap);
   if (log.last + kColumns <= top)
-    return draw_text(list, {left, at.y + px(5)}, with_thousands(top - log.last) + " entries behind", t.warn, look().fonts.small);
+    return draw_text(list, {left, at.y + px(5)}, strings::format_integer(top - log.last) + " entries behind", t.warn,
+                     look().fonts.small);
   const std::uint64_t first = top < kColumns ? 1 : top - kColumns + 1;
   for (std::uint64_t i = first; i <= log.last; ++i) {
     const std::size_t place = place_of(log, i);
@@ -83,7 +85,8 @@ void say_difference(const Inside& a, const Inside& b, std::uint64_t parted) {
   const Inside &shorter = one.last < other.last ? a : b, &longer = one.last < other.last ? b : a;
   const std::uint64_t lacks = longer.picture.log->last - shorter.picture.log->last;
   const std::uint64_t open = shorter.picture.log->last - std::min(shorter.picture.log->last, shorter.picture.log->commit);
-  std::string words = shorter.name + " is missing the last " + (lacks == 1 ? "entry" : with_thousands(lacks) + " entries");
+  std::string words =
+      shorter.name + " is missing the last " + (lacks == 1 ? "entry" : strings::format_integer(lacks) + " entries");
   if (open > 0 && longer.leads) words += "; " + std::to_string(open) + " of its own were never committed";
   picture_line(words, lacks >= kColumns ? theme().warn : theme().muted);
 }
@@ -164,8 +167,9 @@ Colour colour_of_owner(core::NodeId owner) {
 }
 
 std::string percent_of(std::uint64_t part) {
-  const auto percent = static_cast<double>(part) * 100 / core::Share::kWhole;
-  return count_text(percent < 10 ? std::round(percent * 10) / 10 : std::round(percent)) + " %";
+  const double share = static_cast<double>(part) / core::Share::kWhole;
+  const double steps = share < 0.1 ? 1000 : 100;
+  return strings::format_percent(std::round(share * steps) / steps);
 }
 
 void draw_circle(const core::Ring& ring, ImVec2 centre, float radius) {
@@ -221,7 +225,7 @@ std::string draw_keys(const View& view, const std::vector<Inside>& nodes) {
     }
     const core::Keys& keys = *nodes[i].picture.keys;
     if (keys.newest.size() < keys.count)
-      picture_line((nodes.size() > 1 ? nodes[i].name + ": " : "") + counted(keys.count, "key") +
+      picture_line((nodes.size() > 1 ? nodes[i].name + ": " : "") + strings::format_count(keys.count, "key") +
                        (keys.hottest.empty() ? "" : ", most requests are for " + keys.hottest) +
                        (keys.newest.empty() ? "" : "; most recent:"),
                    theme().muted);

@@ -8,6 +8,8 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -28,8 +30,7 @@ void draw_tag(ImVec2 at, const std::string& words, Colour ink, bool filled) {
 std::vector<std::string> labels_that_fit(const std::vector<core::Tree::Node>& level, float room) {
   std::vector<std::string> labels;
   for (const core::Tree::Node& node : level) {
-    std::string words;
-    for (const std::string& key : node) words += (words.empty() ? "" : "  ") + key;
+    std::string words = strings::join(node, "  ");
     if (labels.empty()) words = shortened(words, room - px(20), look().fonts.small);
     room -= tag_width(words) + px(6);
     if (room < 0) break;
@@ -67,7 +68,8 @@ void draw_wait_arrow(ImVec2 from, ImVec2 to, ImVec2 half, Colour ink) {
 void draw_tree(const core::Tree& tree) {
   if (tree.keys == 0) return;
   const Theme& t = theme();
-  picture_line("B+ tree: " + counted(tree.keys, "key") + ", " + counted(tree.levels.size(), "level"), t.muted);
+  picture_line("B+ tree: " + strings::format_count(tree.keys, "key") + ", " + strings::format_count(tree.levels.size(), "level"),
+               t.muted);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float width = ImGui::GetContentRegionAvail().x - px(16);
   std::vector<ImVec2> parents;  // For each node of the next level, where its edge starts.

@@ -6,6 +6,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
@@ -53,9 +54,9 @@ void draw_results(const View& view, const core::Results& recent, const std::stri
 
 void draw_gate(const View& view, const core::Gate& gate, const std::string& whose) {
   if (gate.a_second)
-    return picture_line(
-        whose + "admits at most " + count_text(gate.room) + " requests/s" + (gate.kept_out > 0 ? ", rejecting the rest" : ""),
-        gate.kept_out > 0 ? theme().bad : theme().muted);
+    return picture_line(whose + "admits at most " + strings::format_count(gate.room) + " requests/s" +
+                            (gate.kept_out > 0 ? ", rejecting the rest" : ""),
+                        gate.kept_out > 0 ? theme().bad : theme().muted);
   const std::string label = gate.to == core::kNobody ? "limit" : "bulkhead to " + node_name(view.run, gate.to);
   draw_bar(whose + label, gate.inside, gate.room, of(gate.inside, gate.room));
 }
@@ -77,9 +78,9 @@ void draw_clock(const Inside& node, const std::string& whose) {
   list.AddLine({middle, y - px(6)}, {middle, y + px(6)}, t.muted, px(1));
   list.AddRectFilled({hand - band, y - px(7)}, {hand + band, y + px(7)}, faded(ink, 0.3f), px(3));
   list.AddLine({hand, y - px(10)}, {hand, y + px(10)}, ink, px(2));
-  std::string words = whose + seconds_text(core::Duration(std::abs(true_off.count()))) + (off < 0 ? " behind" : " ahead") +
-                      ", corrected by " + seconds_text(clock.correction);
-  if (clock.error != core::Duration{}) words += ", estimated error at most " + seconds_text(clock.error);
+  std::string words = whose + strings::format_duration(core::Duration(std::abs(true_off.count()))) +
+                      (off < 0 ? " behind" : " ahead") + ", corrected by " + strings::format_duration(clock.correction);
+  if (clock.error != core::Duration{}) words += ", estimated error at most " + strings::format_duration(clock.error);
   draw_text(list, {at.x, at.y + px(28)}, shortened(words, width, look().fonts.small), wrong ? t.warn : t.muted,
             look().fonts.small);
   probe("picture:clock:" + words, at, {at.x + width, at.y + px(44)});

@@ -5,6 +5,7 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -69,7 +70,7 @@ void draw_tiles(const NodeParts& node, const NodeParts* other, std::string& chos
   const std::string word = common_word(parts);
   const auto led = static_cast<std::size_t>(std::count_if(parts.begin(), parts.end(), [](const auto& one) { return one.leads; }));
   gap(6);
-  picture_line(node.node + " holds " + counted(parts.size(), word.empty() ? "part" : word) +
+  picture_line(node.node + " holds " + strings::format_count(parts.size(), word.empty() ? "part" : word) +
                    (led == 0 ? "" : " and leads " + std::to_string(led) + " (blue)"),
                theme().muted);
   std::vector<PartTile> tiles;

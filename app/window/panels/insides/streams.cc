@@ -4,6 +4,7 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -50,16 +51,18 @@ void draw_strip(const core::Strip& strip) {
   const float width = ImGui::GetContentRegionAvail().x - px(4);
   const ImVec2 at = picture_room(36);
   draw_text(list, at, shortened(strip.name, width / 2), t.text);
-  draw_text(list, {at.x + width, at.y + px(2)}, with_thousands(strip.start) + " to " + with_thousands(strip.end), t.muted, small,
-            1);
+  draw_text(list, {at.x + width, at.y + px(2)},
+            strings::format_integer(strip.start) + " to " + strings::format_integer(strip.end), t.muted, small, 1);
   paint_strip(list, strip, {at.x + px(2), at.y + px(21)}, {width - px(2), px(12)});
   probe("picture:strip:" + strip.name, at, {at.x + width, at.y + px(36)});
   for (std::size_t i = 0; i < strip.cursors.size(); ++i) {
     const core::Cursor& cursor = strip.cursors[i];
     const ImVec2 row = picture_room(15);
-    const std::string lag = cursor.at < strip.readable ? with_thousands(strip.readable - cursor.at) + " behind" : "caught up";
+    const std::string lag =
+        cursor.at < strip.readable ? strings::format_integer(strip.readable - cursor.at) + " behind" : "caught up";
     list.AddRectFilled({row.x + px(2), row.y + px(1)}, {row.x + px(5), row.y + px(13)}, colour_of_cursor(i));
-    draw_text(list, {row.x + px(11), row.y}, cursor.reader + " at " + with_thousands(cursor.at) + ", " + lag, t.muted, small);
+    draw_text(list, {row.x + px(11), row.y}, cursor.reader + " at " + strings::format_integer(cursor.at) + ", " + lag, t.muted,
+              small);
     probe("picture:cursor:" + cursor.reader, row, {row.x + width, row.y + px(15)});
   }
 }
@@ -93,7 +96,7 @@ void draw_windows(const core::TimeWindows& windows) {
   paint_windows(list, windows, {at.x, at.y + px(20)}, {width, px(56)});
   float taken = at.x;  // Sliding windows overlap; their labels must not.
   for (const auto& one : windows.newest) {
-    const std::string count = count_text(static_cast<double>(one.events));
+    const std::string count = strings::format_count(static_cast<double>(one.events));
     const float middle = (x(one.from) + x(one.until)) / 2, half = text_size(count, small).x / 2 + px(3);
     if (middle - half < taken) continue;
     draw_text(list, {middle, at.y + px(2)}, count, t.text, small, 0.5f);
@@ -101,7 +104,8 @@ void draw_windows(const core::TimeWindows& windows) {
     taken = middle + half;
   }
   const float mark = x(windows.watermark);
-  draw_text(list, {mark, at.y + px(82)}, "watermark " + seconds_text(windows.watermark), t.warn, small, (mark - at.x) / width);
+  draw_text(list, {mark, at.y + px(82)}, "watermark " + strings::format_duration(windows.watermark), t.warn, small,
+            (mark - at.x) / width);
   probe("picture:windows", at, {at.x + width, at.y + px(98)});
 }
 

@@ -10,6 +10,7 @@
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/body_text.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/text.h"
 
@@ -79,7 +80,7 @@ void Inspector::draw_node(const View& view, Selection& selection, ActionQueue& a
   else chip(role.empty() ? "up" : role, leads(info.kind, role) ? theme().accent : theme().muted);
   std::string words = info.kind + ", in group " + info.group;
   if (now.spell.epoch > 0) words += " \u00b7 " + epoch_word(info.kind) + " " + core::text(now.spell.epoch);
-  words += " \u00b7 for " + seconds_text(std::max(core::Duration{}, view.at - now.spell.since));
+  words += " \u00b7 for " + strings::format_duration(std::max(core::Duration{}, view.at - now.spell.since));
   fitted(words, ImGui::GetContentRegionAvail().x, theme().muted);
   probe("inspected:" + info.name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   if (now.spell.up) gap(8), draw_picture(view, info, now);
@@ -108,12 +109,14 @@ void Inspector::draw_around(const View& view, const timeline::NodeMoment& now) {
                      !around.disk.empty() || !around.lie.empty();
   if (wrong) gap(10);
   if (around.skew != core::Duration{})
-    pair("clock", (around.skew > core::Duration{} ? "+" : "\u2212") + seconds_text(core::Duration(std::abs(around.skew.count()))),
+    pair("clock",
+         (around.skew > core::Duration{} ? "+" : "\u2212") +
+             strings::format_duration(core::Duration(std::abs(around.skew.count()))),
          theme().warn);
   if (around.drift_ppm != 0)
     pair("drift", (around.drift_ppm > 0 ? "+" : "") + core::text(static_cast<double>(around.drift_ppm) / 10'000) + " %",
          theme().warn);
-  if (around.slow != core::Duration{}) pair("slow", seconds_text(around.slow) + " per step", theme().warn);
+  if (around.slow != core::Duration{}) pair("slow", strings::format_duration(around.slow) + " per step", theme().warn);
   if (!around.disk.empty()) pair("disk", around.disk, theme().warn);
   if (!around.lie.empty()) pair("lies", around.lie, theme().warn);
   if (now.rings.empty() || !now.spell.up) return;
@@ -131,10 +134,10 @@ void Inspector::draw_around(const View& view, const timeline::NodeMoment& now) {
     const float y = ImGui::GetCursorPosY();
     ImGui::SetCursorPosY(y + px(6));
     progress(static_cast<double>(rest.count()) / static_cast<double>(all.count()), std::max(px(20), width - px(118) - px(80)));
-    tooltip("Fires at " + exact_time_text(ring.due) + ", set for " + seconds_text(all));
+    tooltip("Fires at " + strings::format_exact_time(ring.due) + ", set for " + strings::format_duration(all));
     ImGui::SameLine(0, px(8));
     ImGui::SetCursorPosY(y);
-    text(seconds_text(rest), theme().text, look().fonts.mono);
+    text(strings::format_duration(rest), theme().text, look().fonts.mono);
     probe("timer:" + name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   }
   if (now.rings.size() > kMost)
@@ -167,14 +170,15 @@ void Inspector::draw_shown(const View& view, const timeline::NodeMoment& now, Se
   const bool back = before_ != timeline::kNone, forth = after_ != timeline::kNone;
   ButtonLook look_back, look_forth;
   look_back.enabled = back, look_forth.enabled = forth;
-  if (icon_button(Icon::step_back, "Previous change", look_back,
-                  back ? "Previous change, at " + time_text(view.run.at(before_).event.at) : "No earlier change recorded"))
+  if (icon_button(
+          Icon::step_back, "Previous change", look_back,
+          back ? "Previous change, at " + strings::format_time(view.run.at(before_).event.at) : "No earlier change recorded"))
     actions.want(Seek{view.run.at(before_).event.at});
   ImGui::SameLine(0, px(2));
   if (icon_button(Icon::step_forward, "Next change", look_forth,
-                  forth ? "Next change, at " + time_text(view.run.at(after_).event.at) : "No later change recorded"))
+                  forth ? "Next change, at " + strings::format_time(view.run.at(after_).event.at) : "No later change recorded"))
     actions.want(Seek{view.run.at(after_).event.at});
-  const std::string words = "since " + exact_time_text(since);
+  const std::string words = "since " + strings::format_exact_time(since);
   text(words, theme().faint, look().fonts.small);
   gap(6);
   draw_fields(field_rows(tree_, before_ == timeline::kNone ? nullptr : &tree_before_, unfolded_), selection, actions);
@@ -195,7 +199,7 @@ void Inspector::draw_part_fields(const View& view, Selection& selection, ActionQ
     }
   }
   gap(14);
-  section(std::to_string(rows.size()) + (rows.size() == 1 ? " part" : " parts"));
+  section(strings::format_integer(rows.size(), "part"));
   gap(6);
   auto fields = field_rows(parts_tree_, nullptr, unfolded_, 1000);
   std::size_t part = 0;
@@ -292,7 +296,7 @@ void Inspector::draw_event(const View& view, Selection& selection, ActionQueue& 
   }
   fitted(sentence(view.line, at.event), ImGui::GetContentRegionAvail().x, theme().text, look().fonts.strong);
   probe("picked event:" + std::to_string(row), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
-  const std::string when = exact_time_text(at.event.at) + " \u00b7 event " + std::to_string(row + 1);
+  const std::string when = strings::format_exact_time(at.event.at) + " \u00b7 event " + std::to_string(row + 1);
   fitted(when, ImGui::GetContentRegionAvail().x, theme().faint, look().fonts.small);
   gap(8);
   if (button("Go to this moment")) actions.want(Seek{at.event.at});
@@ -334,8 +338,8 @@ void Inspector::draw_way(const View& view, core::NodeId from, core::NodeId to, S
   for (const auto& link : view.moment.links) {
     if (link.from != from || link.to != to) continue;
     healthy = false;
-    pair(link.faults.cut ? "cut" : "disturbed", "for " + seconds_text(std::max(core::Duration{}, view.at - link.since)),
-         theme().bad);
+    pair(link.faults.cut ? "cut" : "disturbed",
+         "for " + strings::format_duration(std::max(core::Duration{}, view.at - link.since)), theme().bad);
     const auto tree = timeline::read_text_tree(core::text(link.faults));
     for (const auto& part : tree.parts)
       if (part.value != "0" && part.value != "0s" && part.value != "false" && part.name != "cut")
@@ -346,8 +350,9 @@ void Inspector::draw_way(const View& view, core::NodeId from, core::NodeId to, S
   std::string traffic = "nothing in the last second";
   for (const auto& flow : view.line.flows(since, view.at))
     if (flow.from == from && flow.to == to)
-      traffic = count_text(static_cast<double>(flow.sent)) + " sent, " + count_text(static_cast<double>(flow.lost)) +
-                " lost in the last second, mostly " + view.run.name(flow.most);
+      traffic = strings::format_count(static_cast<double>(flow.sent)) + " sent, " +
+                strings::format_count(static_cast<double>(flow.lost)) + " lost in the last second, mostly " +
+                view.run.name(flow.most);
   pair("traffic", traffic);
   constexpr std::size_t kLooked = 5000, kListed = 8;
   std::size_t under_way = 0;

@@ -7,15 +7,11 @@
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/plot/csv.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
-
-std::string lower(std::string words) {
-  std::transform(words.begin(), words.end(), words.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return words;
-}
 
 // A clickable list row. Names may contain anything, so they are not used as ImGui labels.
 bool row(const std::string& name, const std::string& words, const std::string& more, float width, bool on = false,
@@ -81,7 +77,8 @@ void Plots::draw_add(Frame& frame) {
   std::vector<std::string> groups;
   bool any = false;
   const auto matches = [&](const std::string& a, const std::string& b) {
-    return lower(a).find(lower(search_)) != std::string::npos || lower(b).find(lower(search_)) != std::string::npos;
+    return strings::to_lower(a).find(strings::to_lower(search_)) != std::string::npos ||
+           strings::to_lower(b).find(strings::to_lower(search_)) != std::string::npos;
   };
   const auto add = [&](PlotSpec spec) {
     plots.push_back({std::move(spec), {}, 0, {}, {}, {}});
@@ -137,9 +134,9 @@ void Plots::draw_menu(Frame& frame) {
       done = done || pressed;
       return pressed;
     };
-    if (metric && item("Copy values at " + time_text(menu_at_))) {
-      std::string all =
-          one.folded.title + (one.folded.unit.empty() ? "" : " (" + one.folded.unit + ")") + " at " + time_text(menu_at_) + "\n";
+    if (metric && item("Copy values at " + strings::format_time(menu_at_))) {
+      std::string all = one.folded.title + (one.folded.unit.empty() ? "" : " (" + one.folded.unit + ")") + " at " +
+                        strings::format_time(menu_at_) + "\n";
       for (const PlotLine& line : one.folded.lines) {
         const PlotSource& source = frame.sources[std::min(line.source, frame.sources.size() - 1)];
         all += (line.source > 0 ? source.name + " " : "") + line.name + "\t" +

@@ -5,6 +5,7 @@
 #include "app/window/panels/plots/plots.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -79,27 +80,22 @@ void Plots::draw_metric(Frame& frame, std::size_t i, const Area& area) {
   if (one.spec.log) unit += unit.empty() ? "log" : " \u00b7 log";
   if (info != nullptr && info->kind == core::Metric::Kind::timing && !one.spec.samples) unit += " \u00b7 p50 p99";
   std::string tip = one.spec.name + (folded.help.empty() ? "" : "\n" + folded.help);
-  if (folded.piece > core::Duration{}) tip += "\nEach value covers " + seconds_text(folded.piece) + ".";
+  if (folded.piece > core::Duration{}) tip += "\nEach value covers " + strings::format_duration(folded.piece) + ".";
   draw_title(frame, i, folded.title, unit, tip);
   handle_input(frame, "area", area, i);
   probe("area:" + folded.title, {area.left, area.top}, {area.right, area.bottom});
-  ValueScale scale = value_scale(folded.least, folded.greatest, one.spec.log, folded.from_zero,
-                                 static_cast<std::size_t>(std::max(2.0f, (area.bottom - area.top) / px(30))));
-  scale.axis.top = area.top + px(4), scale.axis.bottom = area.bottom - px(1);
-  const bool any = !std::isnan(folded.least);
-  for (const ValueTick& tick : scale.ticks) {
-    const float y = std::floor(scale.axis.y(tick.value));
-    list.AddRectFilled({area.left, y}, {area.right, y + 1}, theme().line);
-    if (any)
-      draw_text(list, {area.left - px(7), y - look().fonts.small_mono->FontSize / 2}, tick.text, theme().faint,
-                look().fonts.small_mono, 1);
-  }
-  list.PushClipRect({area.left, area.top}, {area.right, area.bottom + px(1)}, true);
-  paint_bands(list, frame.bands, frame.time, frame.view.end, area, 0.07f);
-  draw_lines(frame, one, scale.axis);
-  for (const MarkGlyph& mark : frame.marks) paint_dots(list, mark.x, area.top, area.bottom, faded(mark_colour(mark.kind), 0.75f));
-  list.PopClipRect();
-  if (!any) {
+  DrawListPainter painter(list);
+  charts::paint_plot(painter, {.data = folded,
+                               .sources = frame.sources,
+                               .hidden = one.hidden,
+                               .bands = frame.bands,
+                               .marks = frame.marks,
+                               .time = frame.time,
+                               .end = frame.view.end,
+                               .area = area,
+                               .log = one.spec.log,
+                               .hues = hues});
+  if (std::isnan(folded.least)) {
     const std::string words = info == nullptr      ? "This run has no metric " + one.spec.name + "."
                               : one.hidden.empty() ? "no samples in this time span"
                                                    : "all lines are hidden";
@@ -107,46 +103,6 @@ void Plots::draw_metric(Frame& frame, std::size_t i, const Area& area) {
               look().fonts.small, 0.5f);
   }
   draw_legend(frame, one);
-}
-
-void Plots::draw_lines(Frame& frame, const One& one, const ValueAxis& values) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  const PlotData& folded = one.folded;
-  Ribbon ribbon;
-  Polyline polyline;
-  const auto same_of_first = [&](const PlotLine& other) -> const PlotLine* {
-    for (const auto& line : folded.lines)
-      if (line.source == 0 && line.name == other.name) return &line;
-    return nullptr;
-  };
-  // Fill the area between two runs so that their divergence stands out.
-  for (const PlotLine& line : folded.lines) {
-    if (line.source == 0 || is_hidden(line, frame.sources, one.hidden)) continue;
-    const PlotLine* const first = same_of_first(line);
-    if (first == nullptr || is_hidden(*first, frame.sources, one.hidden)) continue;
-    shape_difference(*first, line, frame.time, values, ribbon);
-    paint_ribbon(list, ribbon, faded(colour_of(line), 0.16f));
-  }
-  for (const PlotLine& line : folded.lines) {
-    if (is_hidden(line, frame.sources, one.hidden)) continue;
-    const bool over = line.source > 0;
-    const Colour colour = over ? faded(colour_of(line), 0.85f) : colour_of(line);
-    const float dash = px(dash_of(line.source).on), between = px(dash_of(line.source).off);
-    if (line.stepped || line.band) {
-      shape_ribbon(line, frame.time, values, over ? std::max(1.0f, px(1)) : px(1.6f), ribbon);
-      paint_ribbon(list, over ? dashed(ribbon, dash, between) : ribbon, line.band ? faded(colour, 0.8f) : colour);
-    } else {
-      shape_polyline(line, frame.time, values, polyline);
-      paint_polyline(list, over ? dashed(polyline, dash, between) : polyline, colour, over ? px(1.1f) : px(1.6f));
-    }
-    if (folded.looks > 1 && (!over || !hues.empty()) && !line.band)
-      for (const Corner& place : marker_places(line, frame.time, values, px(110), folded.looks))
-        paint_marker(list, line.look, {place.x, place.y}, px(2.8f), colour);
-  }
-}
-
-Colour Plots::colour_of(const PlotLine& line) const {
-  return series_colour(hues.empty() ? line.look : hues[std::min(line.source, hues.size() - 1)]);
 }
 
 // Returns true when pressed. Advances `at` to the right or to the next line.
@@ -175,7 +131,8 @@ bool Plots::legend_entry(Frame& frame, One& one, const Entry& entry, ImVec2& at)
   const float on = entry.source == 0 ? swatch : px(dash.on), step = on + px(dash.off);
   for (float x = 0; x < swatch; x += step)
     list.AddRectFilled({at.x + x, middle - thick / 2}, {at.x + std::min(swatch, x + on), middle + thick / 2}, mark);
-  if (entry.marker != kNoMarker) paint_marker(list, entry.marker, {at.x + swatch / 2, middle}, px(3), mark);
+  DrawListPainter painter(list);
+  if (entry.marker != kNoMarker) charts::paint_marker(painter, entry.marker, {at.x + swatch / 2, middle}, px(3), mark);
   const float text_x = at.x + swatch + space, y = middle - fonts.small->FontSize / 2;
   const std::string name = shortened(entry.name, std::max(px(20), width - swatch - space - value_room), fonts.small);
   draw_text(list, {text_x, y}, name, off ? theme().faint : hovered ? theme().text : theme().muted, fonts.small);
@@ -185,8 +142,8 @@ bool Plots::legend_entry(Frame& frame, One& one, const Entry& entry, ImVec2& at)
               off ? theme().faint : theme().text, fonts.small_mono);
   probe("legend:" + one.folded.title + ":" + entry.name, at, {at.x + width - px(4), at.y + px(kEntry)});
   const auto& range = frame.selection.range;
-  const std::string when =
-      range ? "from " + time_text(range->first) + " to " + time_text(range->second) : "at " + time_text(frame.at);
+  const std::string when = range ? "from " + strings::format_time(range->first) + " to " + strings::format_time(range->second)
+                                 : "at " + strings::format_time(frame.at);
   if (hovered)
     tooltip(entry.name + "  " + entry.value + (one.folded.unit.empty() ? "" : " " + one.folded.unit) + "\n" + when +
             (range ? "" : wall_below(frame.view.run, frame.at)) + "\nClick to hide it, Ctrl-click to show only this.");
@@ -203,8 +160,9 @@ std::vector<Plots::Entry> Plots::legend_of(const Frame& frame, const One& one) {
   for (const PlotLine& line : folded.lines) {
     if (line.source > 0) continue;
     const bool whole_node = line.part < 0 && line.node != core::kNobody;
-    Entry entry{
-        line.name, line.name, "", hues.empty() ? colour_of(line) : theme().muted, 0, folded.looks > 1 ? line.look : kNoMarker};
+    Entry entry{line.name, line.name,
+                "",        hues.empty() ? charts::line_colour(theme(), line, hues) : theme().muted,
+                0,         folded.looks > 1 ? line.look : kNoMarker};
     if (range && info != nullptr && (whole_node || line.part > 0))
       entry.value = range_text(one.spec, *info, frame.sources[0], line.node, line.part, range->first, range->second, columns_);
     else entry.value = value_at(folded, line, frame.sources[0], columns_.name(frame.view.line, one.spec.name), frame.at);
@@ -220,7 +178,7 @@ std::vector<Plots::Entry> Plots::legend_of(const Frame& frame, const One& one) {
     Entry entry{run_key(frame.sources[s].name),
                 frame.sources[s].name,
                 "",
-                count == 1 || !hues.empty() ? colour_of(*only) : series_colour(7),
+                count == 1 || !hues.empty() ? charts::line_colour(theme(), *only, hues) : series_colour(7),
                 s,
                 kNoMarker};
     if (count == 1 && s > 0)
@@ -257,6 +215,7 @@ void Plots::draw_legend(Frame& frame, One& one) {
 void Plots::draw_strips(Frame& frame, std::size_t i, float top, const MetricInfo* info) {
   One& one = plots[i];
   ImDrawList& list = *ImGui::GetWindowDrawList();
+  DrawListPainter painter(list);
   const auto fold = [&](const timeline::Timeline& of, const TimeAxis& time, core::Time end) {
     return info != nullptr ? state_rows(of, *info, time, end) : role_rows(of, one.spec.name, time, end);
   };
@@ -286,16 +245,13 @@ void Plots::draw_strips(Frame& frame, std::size_t i, float top, const MetricInfo
   for (const RoleRow& line : rows) {
     draw_text(list, {one.whole.left + px(18), y + (row - look().fonts.small->FontSize) / 2}, line.name, theme().muted,
               look().fonts.small);
-    list.PushClipRect({one.area.left, y}, {one.area.right, y + row}, true);
+    const Area strip{one.area.left, y, one.area.right, y + row};
+    painter.push_clip(strip);
     const float split = others.empty() ? row : std::floor(row * 0.6f);
-    for (const RoleBar& bar : line.bars) {
-      const Area at{std::max(one.area.left, std::floor(frame.time.x(bar.from))), y,
-                    std::min(one.area.right, std::max(std::floor(frame.time.x(bar.from)) + 1, std::floor(frame.time.x(bar.to)))),
-                    y + split};
-      if (at.right <= at.left) continue;
-      paint_role(list, bar, at, others.empty());
-      if (hovered && at.holds(mouse)) tooltip(role_text(line, bar));
-    }
+    const Area upper{strip.left, y, strip.right, y + split};
+    charts::paint_role_strip(painter, line, frame.time, upper, others.empty());
+    for (const RoleBar& bar : line.bars)
+      if (hovered && charts::role_area(bar, frame.time, upper).holds(mouse)) tooltip(role_text(line, bar));
     for (std::size_t s = 0; s < others.size(); ++s)
       for (const RoleRow& other : others[s]) {
         if (other.name != line.name) continue;
@@ -306,12 +262,12 @@ void Plots::draw_strips(Frame& frame, std::size_t i, float top, const MetricInfo
           const Area at{std::max(one.area.left, std::floor(frame.time.x(from))), y + split + 1 + part * static_cast<float>(s),
                         std::min(one.area.right, std::floor(frame.time.x(to))), y + split + 1 + part * static_cast<float>(s + 1)};
           if (at.right <= at.left) continue;
-          paint_role(list, bar, at, false);
+          charts::paint_role(painter, bar, at, false);
           if (hovered && at.holds(mouse)) tooltip(source.name + "\n" + role_text(other, bar));
         }
       }
-    for (const MarkGlyph& mark : frame.marks) paint_dots(list, mark.x, y, y + row, faded(mark_colour(mark.kind), 0.75f));
-    list.PopClipRect();
+    charts::paint_mark_lines(painter, frame.view.line, frame.marks, strip);
+    painter.pop_clip();
     y += row + gap_below;
   }
   one.whole.bottom = y + px(kBelow) + px(6);

@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -118,9 +119,10 @@ void Plots::draw_head(Frame& frame) {
   const auto width = [&](std::string_view words) { return text_size(words).x + ImGui::GetStyle().FramePadding.x * 2 + px(6); };
   const float add = width("+ plot"), fit = width("Fit"), follow = width("Follow"), between = px(4);
   const float buttons = greatest.x - px(kRightEdge) - add - fit - follow - 2 * between;
-  const auto length = seconds_text(frame.time.shown.length());
-  const std::string words =
-      selection.range ? seconds_text(selection.range->second - selection.range->first) + " marked" : length + " shown";
+  const auto length = strings::format_duration(frame.time.shown.length());
+  const std::string words = selection.range
+                                ? strings::format_duration(selection.range->second - selection.range->first) + " marked"
+                                : length + " shown";
   if (least.x + px(18) + text_size(words).x < buttons - px(6))
     draw_text(list, {least.x + px(18), y + (frame_height - ImGui::GetFontSize()) / 2}, words,
               selection.range ? theme().accent : theme().muted);
@@ -148,9 +150,10 @@ void Plots::draw_lane(Frame& frame) {
   handle_input(frame, "time axis", lane, kNoPlot);
   ImFont* const font = look().fonts.small_mono;
   list.PushClipRect({lane.left - px(8), lane.top - px(4)}, {lane.right + px(14), lane.bottom}, true);
-  paint_bands(list, frame.bands, frame.time, frame.view.end, {lane.left, middle - px(1.5f), lane.right, middle + px(1.5f)},
-              0.55f);
-  const float pill = text_size(time_text(frame.view.at), font).x / 2 + px(8);
+  DrawListPainter painter(list);
+  charts::paint_bands(painter, frame.bands, frame.time, frame.view.end,
+                      {lane.left, middle - px(1.5f), lane.right, middle + px(1.5f)}, 0.55f);
+  const float pill = text_size(strings::format_time(frame.view.at), font).x / 2 + px(8);
   const float now = std::max(frame.time.x(frame.view.at), lane.left - px(40) + pill);
   for (const TimeTick& tick :
        time_ticks(frame.time.shown, static_cast<std::size_t>(std::max(1.0f, (lane.right - lane.left) / px(64))))) {
@@ -181,7 +184,7 @@ void Plots::draw_lane(Frame& frame) {
       tooltip(band_text(band, frame.view.end) + wall_below(frame.view.run, band.from)), said = true;
   }
   if (hovered && !said && frame.time.at(mouse.x) <= frame.view.end)
-    tooltip(exact_time_text(frame.time.at(mouse.x)) + wall_below(frame.view.run, frame.time.at(mouse.x)));
+    tooltip(strings::format_exact_time(frame.time.at(mouse.x)) + wall_below(frame.view.run, frame.time.at(mouse.x)));
   if (frame.selection.range) {
     const auto [from, to] = *frame.selection.range;
     const float left = std::max(lane.left, frame.time.x(from)), right = std::min(lane.right, frame.time.x(to));
@@ -246,13 +249,13 @@ void Plots::draw_over(Frame& frame) {
   const float now = frame.time.x(frame.view.at);
   if (now >= area.left - 1 && now <= area.right + 1) {
     through(now, now + std::max(1.0f, std::round(px(1))), faded(theme().text, 0.75f));
-    const Area box = pill(now, time_text(frame.view.at), theme().text, theme().ground);
+    const Area box = pill(now, strings::format_time(frame.view.at), theme().text, theme().ground);
     probe("moment", {box.left, box.top}, {box.right, box.bottom});
   }
   const float at = frame.time.x(hovered_);
   if (hovers_ && drag_ != Drag::pan && at >= area.left && at < area.right) {
     through(at, at + 1, faded(theme().muted, 0.6f));
-    pill(at, time_text(hovered_), theme().pressed, theme().text);
+    pill(at, strings::format_time(hovered_), theme().pressed, theme().text);
   }
 }
 

@@ -60,7 +60,6 @@ struct Plots {
   void draw_title(Frame& frame, std::size_t i, const std::string& title, const std::string& unit, const std::string& tip);
   void draw_veiled(Frame& frame, std::size_t i);
   void draw_metric(Frame& frame, std::size_t i, const Area& area);
-  void draw_lines(Frame& frame, const One& one, const ValueAxis& values);
   void draw_legend(Frame& frame, One& one);
   void draw_strips(Frame& frame, std::size_t i, float top, const MetricInfo* info);
   struct Entry {                   // A legend entry.
@@ -71,7 +70,6 @@ struct Plots {
   };
   bool legend_entry(Frame& frame, One& one, const Entry& entry, ImVec2& at);
   std::vector<Entry> legend_of(const Frame& frame, const One& one);
-  Colour colour_of(const PlotLine& line) const;
   void handle_input(Frame& frame, const char* id, const Area& area, std::size_t plot);  // input.cc
   void use_wheel(Frame& frame);
   void draw_add(Frame& frame);  // Defined in menus.cc

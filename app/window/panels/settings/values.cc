@@ -8,6 +8,8 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/select.h"
 #include "labs/guide/system_toml.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -45,12 +47,9 @@ double rounded(double value, int digits) {
 
 std::string bytes_words(double bytes) {
   for (const auto& [size, unit] : {std::pair{1048576.0, " MiB"}, std::pair{1024.0, " KiB"}})
-    if (bytes >= size && std::floor(bytes / size * 10) == bytes / size * 10) {
-      char out[32];
-      std::snprintf(out, sizeof out, "%.4g%s", bytes / size, unit);
-      return out;
-    }
-  return count_text(bytes) + " bytes";
+    if (bytes >= size && std::floor(bytes / size * 10) == bytes / size * 10)
+      return strings::format_general(bytes / size, 4) + unit;
+  return strings::format_count(bytes) + " bytes";
 }
 
 }  // namespace
@@ -143,14 +142,11 @@ std::string shown_value(const SettingInfo& info, std::string_view text) {
     }
     case Type::count:
       if (info.unit == "bytes") return bytes_words(number);
-      return count_text(number) + (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
+      return strings::format_count(number) + (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
     case Type::real: {
-      if (info.unit.empty() && number_of(info, info.high) > 0 && number_of(info, info.high) <= 1) {
-        char out[32];
-        std::snprintf(out, sizeof out, "%.4g %%", number * 100);
-        return out;
-      }
-      return count_text(number) + (info.unit.empty() ? "" : " " + info.unit);
+      if (info.unit.empty() && number_of(info, info.high) > 0 && number_of(info, info.high) <= 1)
+        return strings::format_percent(number);
+      return strings::format_count(number) + (info.unit.empty() ? "" : " " + info.unit);
     }
     case Type::toggle:
     case Type::choice:
@@ -175,7 +171,7 @@ std::string setting_words(std::string_view name) {
 }
 
 bool contains(std::string_view all, std::string_view part) {
-  const auto low = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c == '_' ? ' ' : c; };
+  const auto low = [](char c) { return c == '_' ? ' ' : strings::to_lower(c); };
   return std::search(all.begin(), all.end(), part.begin(), part.end(), [&](char a, char b) { return low(a) == low(b); }) !=
          all.end();
 }

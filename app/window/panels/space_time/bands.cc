@@ -84,9 +84,9 @@ class BandPainter {
       if (tall_ < font->FontSize - px(2) || x1 - x0 < px(30) || text_size(reading.label, font).x + px(6) > x1 - x0) continue;
       if (usual && std::exchange(named, true)) continue;
       const ImVec2 at{x0 + px(4), bottom_ - font->FontSize - px(1)};
-      const ImVec4 box{at.x - px(2), at.y, at.x + text_size(reading.label, font).x + px(2), bottom_};
+      const charts::Area box{at.x - px(2), at.y, at.x + text_size(reading.label, font).x + px(2), bottom_};
       if (!space.claim(box)) continue;
-      list_.AddRectFilled({box.x, box.y}, {box.z, box.w}, faded(theme().ground, 0.88f), px(2));
+      list_.AddRectFilled({box.left, box.top}, {box.right, box.bottom}, faded(theme().ground, 0.88f), px(2));
       draw_text(list_, at, reading.label, usual ? theme().muted : theme().text, font);
     }
   }

@@ -4,6 +4,7 @@
 #include "app/window/panels/space_time/space_time.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 
@@ -20,8 +21,8 @@ void SpaceTime::draw_menu(const View& view, Selection& selection, ActionQueue& a
         if (menu_item("Hide " + view.run.name(type))) hidden_.insert(type);
       }
     } else {
-      if (menu_item("Go to " + time_text(menu_at_))) actions.want(Seek{std::min(menu_at_, view.end)});
-      if (menu_item("Fork at " + time_text(menu_at_))) actions.want(Fork{std::min(menu_at_, view.end)});
+      if (menu_item("Go to " + strings::format_time(menu_at_))) actions.want(Seek{std::min(menu_at_, view.end)});
+      if (menu_item("Fork at " + strings::format_time(menu_at_))) actions.want(Fork{std::min(menu_at_, view.end)});
       if (menu_item("See the whole run")) {
         const Stretch all = whole(view.end);
         selection.from = all.from, selection.to = all.to, selection.follow = false;

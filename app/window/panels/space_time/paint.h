@@ -1,13 +1,15 @@
-// Paints the shapes of a space-time diagram.
+// Paints a space-time diagram (charts/paint_space_time.h), and adds what only the window has.
 #pragma once
 #include <vector>
 
 #include "app/window/shell/view.h"
 #include "app/window/widgets/charts.h"
+#include "app/window/widgets/painter.h"
 #include "app/window/widgets/theme.h"
 #include "imgui.h"
 #include "labs/output/charts/decisive.h"
 #include "labs/output/charts/insides_bands.h"
+#include "labs/output/charts/paint_space_time.h"
 
 namespace window {
 
@@ -27,27 +29,8 @@ struct SpaceTimePicture {
   const charts::DecisiveMoment* marked = nullptr;                     // What a close-up is about.
 };
 
-// The space that labels have taken, so that none covers another.
-class LabelSpace {
- public:
-  // Takes the box (left, top, right, bottom) if it is free.
-  bool claim(const ImVec4& box);
-
- private:
-  std::vector<ImVec4> taken_;
-};
+using charts::LabelSpace;
 
 void paint_space_time(ImDrawList& list, const SpaceTimePicture& picture);
-// Paints only the numerous shapes: arrows, operations and signs. The benchmark measures this.
-void paint_shapes(ImDrawList& list, const record::Recording& run, const SpaceTimeShapes& shapes);
-// The arrow style for a message type, also used in the legend.
-struct ArrowStyle {
-  Colour colour{};
-  ImVec2 dash;  // On and off lengths; 0: solid.
-};
-ArrowStyle arrow_style(const std::string& type);
-void paint_dashed(ImDrawList& list, ImVec2 a, ImVec2 b, Colour colour, float thickness, ImVec2 dash);
-// The cross that marks a lost message.
-void paint_cross(ImDrawList& list, ImVec2 centre, float half, Colour colour, float thickness);
 
 }  // namespace window

@@ -9,6 +9,7 @@
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/plot/wheel.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -104,13 +105,14 @@ void SpaceTime::draw_head(const View& view, Selection& selection, const Places& 
   // Offer a way back if the user zoomed in and the current time has left the view.
   if (close_text_.empty() && (view.at < selection.from || view.at > selection.to)) {
     ImGui::SetCursorScreenPos({left, at.least.y + px(3)});
-    if (button("Recenter", {}, "The current time, " + time_text(view.at) + ", is out of view. Scrolls to it and follows it."))
+    if (button("Recenter", {},
+               "The current time, " + strings::format_time(view.at) + ", is out of view. Scrolls to it and follows it."))
       selection.follow = true;
     left = ImGui::GetItemRectMax().x + px(14);
   }
   if (shapes_.detail <= 0) {
-    const std::string words =
-        count_text(static_cast<double>(shapes_.events)) + " events. The boxes count messages; red: failed. Ctrl+wheel zooms in.";
+    const std::string words = strings::format_count(static_cast<double>(shapes_.events)) +
+                              " events. The boxes count messages; red: failed. Ctrl+wheel zooms in.";
     if (text_size(words, look().fonts.small).x < right - left)
       draw_text(*ImGui::GetWindowDrawList(), {left, y}, words, theme().muted, look().fonts.small);
     return;
@@ -138,9 +140,9 @@ void SpaceTime::draw_legend(const View& view, float left, float right, float y) 
     }
     const bool hovered = ImGui::IsItemHovered();
     tooltip(hidden ? "Show these again" : "Click to hide these");
-    const ArrowStyle style = arrow_style(name);
+    const charts::ArrowStyle style = charts::arrow_style(theme(), name);
     const float middle = y + font->FontSize / 2;
-    paint_dashed(list, {x, middle}, {x + px(22), middle}, hidden ? theme().faint : style.colour, px(2), style.dash);
+    DrawListPainter(list).line({x, middle}, {x + px(22), middle}, hidden ? theme().faint : style.colour, px(2), style.dash);
     draw_text(list, {x + px(28), y}, name, hidden ? theme().faint : hovered ? theme().text : theme().muted, font);
     if (hidden) list.AddLine({x + px(26), middle}, {x + width, middle}, theme().faint, px(1));
     probe("kind:" + name, {x, y}, {x + width, y + font->FontSize});

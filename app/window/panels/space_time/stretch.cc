@@ -6,6 +6,7 @@
 
 #include "app/window/panels/space_time/space_time.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -129,7 +130,7 @@ float SpaceTime::draw_stretch(const View& view, Selection& selection, float x, f
     std::string words = "close-up: " + close_text_;
     // The stage shows a later moment.
     if (view.at > time_.shown.to)
-      words += " \u00b7 " + seconds_text(view.at - (close_moment_ ? close_moment_->at : time_.shown.to)) + " ago";
+      words += " \u00b7 " + strings::format_duration(view.at - (close_moment_ ? close_moment_->at : time_.shown.to)) + " ago";
     if (chip(words, "Show the same time span as the plots", x, y, right)) zoom_ = Zoom::shared;
   } else if (holds_too_much(view, time_.shown, time_.right - time_.left)) {
     ImGui::SetCursorScreenPos({x, y});

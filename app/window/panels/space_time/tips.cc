@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -46,7 +47,7 @@ std::string SpaceTime::words_at(const View& view, ImVec2 mouse, const Places& at
   for (const MarkGlyph& glyph : mark_glyphs(view.line.marks(), time_, px(5)))
     if (std::abs(mouse.x - glyph.x) < px(4)) return glyph_text(view.line, glyph);
   const bool on_moment = std::abs(mouse.x - time_.x(view.at)) < (mouse.y < at.top ? px(40) : px(4));
-  if (on_moment) return "Current time\n" + exact_time_text(view.at) + wall_below(view.run, view.at);
+  if (on_moment) return "Current time\n" + strings::format_exact_time(view.at) + wall_below(view.run, view.at);
   const core::Time then = time_.at(mouse.x);
   if (mouse.y > at.bottom || then < core::kStart || then > view.end) return "";
   for (const Lane& lane : lanes_.all)

@@ -8,13 +8,12 @@
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
 
 using Figure = DrawnBadge::Figure;
-
-std::string whole_percent(double part) { return count_text(std::round(part * 100)) + " %"; }
 
 DrawnBadge ring_badge(core::NodeId node, const std::vector<core::Share>& shares) {
   DrawnBadge badge{Figure::ring, "", false, {}};
@@ -25,7 +24,7 @@ DrawnBadge ring_badge(core::NodeId node, const std::vector<core::Share>& shares)
     if (share.owner == node) badge.spans.emplace_back(from, until), own += until - from;
     owners.insert(share.owner), from = until;
   }
-  badge.words = own > 0 ? "owns " + whole_percent(own) : counted(owners.size(), "owner");
+  badge.words = own > 0 ? "owns " + strings::format_percent(own, 0) : strings::format_count(owners.size(), "owner");
   return badge;
 }
 
@@ -37,13 +36,14 @@ void add_results_badge(const std::vector<core::Results>& all, std::vector<DrawnB
   };
   const auto worst = std::max_element(all.begin(), all.end(), [&](const auto& a, const auto& b) { return share(a) < share(b); });
   if (worst == all.end() || worst->failed == 0 || worst->to == core::kNobody) return;
-  badges.push_back({Figure::results, whole_percent(share(*worst)) + " failed", share(*worst) >= 0.1f, {{0, share(*worst)}}});
+  badges.push_back(
+      {Figure::results, strings::format_percent(share(*worst), 0) + " failed", share(*worst) >= 0.1f, {{0, share(*worst)}}});
 }
 
 DrawnBadge locks_badge(const std::vector<core::Lock>& locks) {
   std::size_t waiting = 0;
   for (const core::Lock& lock : locks) waiting += lock.waiting.size();
-  DrawnBadge badge{Figure::locks, counted(locks.size(), "lock"), waiting > 0, {}};
+  DrawnBadge badge{Figure::locks, strings::format_count(locks.size(), "lock"), waiting > 0, {}};
   if (const core::Lock& only = locks.front(); locks.size() == 1 && !only.key.empty())
     badge.words = only.key + ": " + (!only.held.empty() ? only.held.front() : waiting > 0 ? "waiting" : "none");
   else if (waiting > 0) badge.words += ", " + std::to_string(waiting) + " waiting";
@@ -53,7 +53,9 @@ DrawnBadge locks_badge(const std::vector<core::Lock>& locks) {
 // The true value is in the middle of the figure.
 DrawnBadge estimate_badge(const core::ErrorBar& bar) {
   const auto part = [&](double value) { return static_cast<float>(std::clamp(value / std::max(2 * bar.truth, 1e-9), 0.0, 1.0)); };
-  const auto rounded = [](double value) { return count_text(value < 10 ? std::round(value * 10) / 10 : std::round(value)); };
+  const auto rounded = [](double value) {
+    return strings::format_count(value < 10 ? std::round(value * 10) / 10 : std::round(value));
+  };
   return {Figure::estimate,
           rounded(bar.value) + " \u00b1 " + rounded(bar.error) + " " + bar.unit,
           std::abs(bar.value - bar.truth) > bar.error,
@@ -115,7 +117,8 @@ std::vector<DrawnBadge> badges_of(core::NodeId node, const core::Picture& pictur
   if (!picture.locks.empty()) badges.push_back(locks_badge(picture.locks));
   add_results_badge(picture.results, badges);
   if (picture.estimate) badges.push_back(estimate_badge(*picture.estimate));
-  if (picture.tree && picture.tree->keys > 0) badges.push_back({Figure::tree, counted(picture.tree->keys, "key"), false, {}});
+  if (picture.tree && picture.tree->keys > 0)
+    badges.push_back({Figure::tree, strings::format_count(picture.tree->keys, "key"), false, {}});
   if (shares.empty()) return badges;
   // A node with workers that owns nothing only routes by the ring; its lines show that.
   if (DrawnBadge ring = ring_badge(node, shares); !ring.spans.empty() || !picture.workers) badges.push_back(std::move(ring));

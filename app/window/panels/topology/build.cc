@@ -5,6 +5,7 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -15,21 +16,19 @@ constexpr std::size_t kMostLines = 500;  // Maximum idle links drawn.
 
 }  // namespace
 
-std::string percent_text(double part) { return count_text(part * 100) + " %"; }
-
 std::string fault_words(const world::LinkFaults& f) {
   std::string all;
   const auto say = [&](const std::string& words) { all += (all.empty() ? "" : " \u00b7 ") + words; };
   // Build text only for active faults: most links are only cut, and there may be thousands.
   if (f.clogged) say("clogged");
-  if (f.delay != Duration{}) say("+" + seconds_text(f.delay));
+  if (f.delay != Duration{}) say("+" + strings::format_duration(f.delay));
   if (!f.distribution.empty()) say("+" + f.distribution);
-  if (f.jitter != Duration{}) say("jitter " + seconds_text(f.jitter));
-  if (f.loss > 0) say("loss " + percent_text(f.loss));
-  if (f.duplicate > 0) say("twice " + percent_text(f.duplicate));
-  if (f.reorder > 0) say("reorder " + percent_text(f.reorder));
-  if (f.corrupt > 0) say("corrupt " + percent_text(f.corrupt));
-  if (f.bandwidth > 0) say(bytes_text(static_cast<double>(f.bandwidth)) + "/s");
+  if (f.jitter != Duration{}) say("jitter " + strings::format_duration(f.jitter));
+  if (f.loss > 0) say("loss " + strings::format_percent(f.loss));
+  if (f.duplicate > 0) say("twice " + strings::format_percent(f.duplicate));
+  if (f.reorder > 0) say("reorder " + strings::format_percent(f.reorder));
+  if (f.corrupt > 0) say("corrupt " + strings::format_percent(f.corrupt));
+  if (f.bandwidth > 0) say(strings::format_bytes(static_cast<double>(f.bandwidth)) + "/s");
   return all;
 }
 

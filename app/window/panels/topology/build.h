@@ -29,7 +29,6 @@ bool wants_flow(const View& view, const Places& places, const Lens& lens);
 // How long an event stays visible, in run time; about 0.7 s of real time.
 core::Duration lingering(const View& view);
 
-std::string percent_text(double part);
 // A link's faults other than a cut: "+20 ms · loss 5 %".
 std::string fault_words(const world::LinkFaults& faults);
 

@@ -7,6 +7,7 @@
 #include "app/window/widgets/decode.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/trouble.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -80,10 +81,10 @@ std::string client_words(const View& view, const KnownNames& names, const Ids& n
     view.line.percentile(names.find(time->name), node, 0.5, from, view.at, half);
     if (!std::isnan(half[0])) latency += half[0], ++timed;
   }
-  std::string words = count != nullptr ? count_text(std::round(rate)) + "/s" : "";
+  std::string words = count != nullptr ? strings::format_count(std::round(rate)) + "/s" : "";
   if (timed > 0 && time->unit == "ms")
     words += (words.empty() ? "" : " \u00b7 ") +
-             seconds_text(Duration(static_cast<std::int64_t>(latency / static_cast<double>(timed) * 1e6)));
+             strings::format_duration(Duration(static_cast<std::int64_t>(latency / static_cast<double>(timed) * 1e6)));
   return words;
 }
 
@@ -100,8 +101,8 @@ std::vector<DrawnBar> bars_of(const View& view, const KnownNames& names, core::N
     label.erase(0, label.find('_') + 1);
     std::replace(label.begin(), label.end(), '_', ' ');
     const bool good = metric->better == core::Better::higher;
-    bars.push_back(
-        {label, static_cast<float>(value / 100), count_text(std::round(value)) + " %", good ? value < 50 : value > 50});
+    bars.push_back({label, static_cast<float>(value / 100), strings::format_count(std::round(value)) + " %",
+                    good ? value < 50 : value > 50});
   }
   return bars;
 }

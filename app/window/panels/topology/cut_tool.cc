@@ -6,6 +6,7 @@
 #include "app/window/platform/input.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -102,7 +103,8 @@ std::vector<std::vector<Point>> CutTool::update(const View& view, const Places& 
     DrawnCut& drawn = drawn_.emplace_back();
     const bool carried = drag_.what == Drag::What::cut && drag_.moved && drag_.cut.key(*nodes_) == cut.key(*nodes_);
     for (const Point p : curve_of(places, cut, carried ? carried_by() : Point{})) drawn.curve.push_back(lens.camera.screen(p));
-    drawn.words = (cut.a_to_b && cut.b_to_a ? "cut since " : "one-way cut since ") + seconds_text(cut.since - core::kStart);
+    drawn.words =
+        (cut.a_to_b && cut.b_to_a ? "cut since " : "one-way cut since ") + strings::format_duration(cut.since - core::kStart);
     drawn.quiet = !cut.sides && pairs > kMostLabelledPairs;
     curves.push_back(drawn.curve);
   }
@@ -222,7 +224,7 @@ std::string CutTool::tip() const {
   if (hover_.cut >= cuts_.size()) return "";
   const Cut& cut = cuts_[hover_.cut];
   if (hover_.heal) return heal_command(*nodes_, cut);
-  return again_command(*nodes_, cut, cut.a_to_b, cut.b_to_a) + "\nsince " + time_text(cut.since) +
+  return again_command(*nodes_, cut, cut.a_to_b, cut.b_to_a) + "\nsince " + strings::format_time(cut.since) +
          "\nclick: options \u00b7 drag: move it to other links";
 }
 

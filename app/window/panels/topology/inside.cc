@@ -5,6 +5,7 @@
 #include "app/window/platform/input.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 
@@ -66,7 +67,8 @@ void Topology::draw_inside_head(const View& view) {
   ImGui::SetCursorPosY(y + px(7));
   const auto& first = view.moment.nodes[inside_[0] - 1].spell;
   const std::string role = first.up ? view.run.name(first.role) : "down";
-  text((inside_.size() == 1 && !role.empty() ? role + ", " : "") + "at " + time_text(view.at), theme().muted, look().fonts.small);
+  text((inside_.size() == 1 && !role.empty() ? role + ", " : "") + "at " + strings::format_time(view.at), theme().muted,
+       look().fonts.small);
   ImGui::SetCursorPos({left + width - px(24), y});
   if (icon_button(Icon::close, "Close the picture")) inside_.clear();
   ImGui::SetCursorPosY(y + px(34));

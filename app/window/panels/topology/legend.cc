@@ -9,6 +9,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -22,12 +23,6 @@ using Sample = LegendRow::Sign;
 using NodeLook = DrawnNode::Look;
 
 constexpr float kSampleRoom = 44, kLegendWidth = 330;
-
-std::string joined(const std::set<std::string>& words) {
-  std::string all;
-  for (const auto& word : words) all += (all.empty() ? "" : ", ") + word;
-  return all;
-}
 
 // The roles seen in this run, for groups drawn as circles.
 LegendGroup nodes_of(const View& view) {
@@ -47,12 +42,14 @@ LegendGroup nodes_of(const View& view) {
       }
   }
   if (!leading.empty()) {
-    group.rows.push_back({Sample::node, joined(leading), NodeLook::lead, {}});
-    group.rows.push_back(
-        {Sample::node, joined(leading) + " of a past " + epoch + ": another one has taken over", NodeLook::stale, {}});
+    group.rows.push_back({Sample::node, strings::join(leading, ", "), NodeLook::lead, {}});
+    group.rows.push_back({Sample::node,
+                          strings::join(leading, ", ") + " of a past " + epoch + ": another one has taken over",
+                          NodeLook::stale,
+                          {}});
   }
-  if (!other.empty()) group.rows.push_back({Sample::node, joined(other), NodeLook::busy, {}});
-  if (!usual.empty()) group.rows.push_back({Sample::node, joined(usual), NodeLook::ordinary, {}});
+  if (!other.empty()) group.rows.push_back({Sample::node, strings::join(other, ", "), NodeLook::busy, {}});
+  if (!usual.empty()) group.rows.push_back({Sample::node, strings::join(usual, ", "), NodeLook::ordinary, {}});
   if (cards) group.rows.push_back({Sample::card, "requests fail here; the card shows why", {}, {}});
   group.rows.push_back({Sample::node, "down", NodeLook::down, {}});
   group.rows.push_back({Sample::paused, "paused", {}, {}});

@@ -51,12 +51,6 @@ bool give_row(const std::string& label, const std::string& command, ActionQueue&
   return true;
 }
 
-std::string number(double v) {
-  std::string text;
-  core::TextWriter(text).put(v);
-  return text;
-}
-
 double ms_of(Duration d) { return static_cast<double>(d.count()) / 1e6; }
 Duration of_ms(double ms) { return Duration(static_cast<std::int64_t>(std::llround(ms * 1e3)) * 1000); }
 
@@ -123,11 +117,11 @@ void TopologyMenu::amount(const Amount& what, double present, ActionQueue& actio
         return sign + core::text(of_ms(v));
       case Unit::percent:
       case Unit::signed_percent:
-        return sign + number(v) + "%";
+        return sign + core::text(v) + "%";
       case Unit::bytes:
         return std::to_string(static_cast<std::uint64_t>(v)) + "KiB";
       case Unit::rate:
-        return number(v);
+        return core::text(v);
     }
     return {};
   };

@@ -11,6 +11,7 @@
 #include "app/window/panels/topology/words.h"
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -20,7 +21,9 @@ using core::Duration;
 constexpr std::size_t kSquares = 8;
 constexpr std::size_t kMostSaid = 30;  // With more nodes, log lines would overlap.
 
-std::string signed_text(Duration d) { return (d.count() < 0 ? "\u2212" : "+") + seconds_text(d.count() < 0 ? -d : d); }
+std::string signed_text(Duration d) {
+  return (d.count() < 0 ? "\u2212" : "+") + strings::format_duration(d.count() < 0 ? -d : d);
+}
 
 std::string text_of(core::BytesView body) { return {body.begin(), body.end()}; }
 
@@ -42,8 +45,8 @@ std::vector<std::string> chips_of(const timeline::Surroundings& around) {
   if (around.skew != Duration{}) chips.push_back("clock " + signed_text(around.skew));
   if (around.drift_ppm != 0)
     chips.push_back("drift " + std::string(around.drift_ppm > 0 ? "+" : "\u2212") +
-                    percent_text(std::abs(static_cast<double>(around.drift_ppm)) / 1e6));
-  if (around.slow != Duration{}) chips.push_back("slow " + seconds_text(around.slow));
+                    strings::format_percent(std::abs(static_cast<double>(around.drift_ppm)) / 1e6));
+  if (around.slow != Duration{}) chips.push_back("slow " + strings::format_duration(around.slow));
   if (!around.disk.empty()) chips.push_back("disk " + around.disk);
   if (!around.lie.empty()) chips.push_back("lies: " + around.lie);
   return chips;
@@ -74,7 +77,7 @@ void show_keys(const core::Keys& keys, const GroupFacts& facts, DrawnNode& node)
   }
   std::sort(node.keys.begin(), node.keys.end(),
             [](const DrawnKey& a, const DrawnKey& b) { return std::tie(b.state, a.name) < std::tie(a.state, b.name); });
-  if (!few) node.words = counted(keys.count, "key") + (keys.hottest.empty() ? "" : " \u00b7 hot: " + keys.hottest);
+  if (!few) node.words = strings::format_count(keys.count, "key") + (keys.hottest.empty() ? "" : " \u00b7 hot: " + keys.hottest);
 }
 
 std::vector<DrawnRing> rings_of(const View& view, const KnownNames& names, const timeline::NodeMoment& moment) {
@@ -190,7 +193,7 @@ struct NodeBuilder {
                                                     : Way::busy;
     node.title = !spell.up ? "down" : stale ? role + " of a past " + epoch : usual || (site.box && !site.card) ? "" : role;
     if (spell.paused) node.title += node.title.empty() ? "paused" : " \u00b7 paused";
-    if (spell.epoch > 0 && spell.up) node.second = epoch + " " + count_text(spell.epoch);
+    if (spell.epoch > 0 && spell.up) node.second = epoch + " " + strings::format_count(spell.epoch);
     node.chips = chips_of(moment.around);
     if (spell.up) node.rings = rings_of(view, names, moment);
     if (spell.up && picture.log) node.squares = squares_of(*picture.log, group, stale);
@@ -211,7 +214,7 @@ struct NodeBuilder {
                                 : NodeWords{};
     if (!drawn && !site.box) node.words = words.said;
     if (!node.squares.empty() && group.last >= picture.log->last + kSquares)
-      node.words = count_text(static_cast<double>(group.last - picture.log->last)) + " behind";
+      node.words = strings::format_count(static_cast<double>(group.last - picture.log->last)) + " behind";
     if (view.run.header().nodes.size() <= kMostSaid) say_last(view, moment, node);
     if (spell.up) {
       NodeTrouble trouble = trouble_of(view, names, info, picture, doubted[site.node - 1]);
@@ -237,14 +240,16 @@ struct NodeBuilder {
   void say_tip(const record::NodeInfo& info, const std::string& role, const NodeWords& words, DrawnNode& node) const {
     node.tip.push_back(info.name + " \u00b7 " + info.kind + (role.empty() ? "" : " \u00b7 " + role) +
                        (node.title.empty() || node.title == role ? "" : " \u00b7 " + node.title));
-    node.tip.push_back("at " + time_text(view.at) + ", since " + time_text(view.moment.nodes[info.id - 1].spell.since));
+    node.tip.push_back("at " + strings::format_time(view.at) + ", since " +
+                       strings::format_time(view.moment.nodes[info.id - 1].spell.since));
     // Tables would cover the neighbours; the inspector shows them.
     for (const auto& line : words.lines)
       if (line.find_first_of("{\"") == std::string::npos && !line.ends_with("[]")) node.tip.push_back(line);
     if (!node.trouble.empty()) node.tip.push_back(node.trouble);
     for (const auto& chip : node.chips) node.tip.push_back(chip);
     for (const auto& ring : node.rings)
-      node.tip.push_back(ring.timer + " fires in " + seconds_text(ring.remaining) + " of " + seconds_text(ring.whole));
+      node.tip.push_back(ring.timer + " fires in " + strings::format_duration(ring.remaining) + " of " +
+                         strings::format_duration(ring.whole));
     if (!node.said.empty()) node.tip.push_back("log: " + node.said);
   }
 

@@ -9,6 +9,8 @@
 #include "app/window/widgets/decode.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/body_text.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -95,9 +97,8 @@ void Topology::paint_hint() const {
                                    [&](const Box& title) { return title.width() > 0 && overlap(title, place); });
   if (drawing_.nodes.size() < kCrowd && !covered) draw_text(list, im(at), shortened(words, room, font), theme().faint, font, 1);
   if (drawing_.in_flight == 0) return;
-  const std::string count = count_text(static_cast<double>(drawing_.in_flight)) +
-                            (drawing_.in_flight == 1 ? " message" : " messages") + " in flight" +
-                            (lens_.flow > 0.5f ? " \u00b7 shown as flow" : "");
+  const std::string count =
+      strings::format_count(drawing_.in_flight, "message") + " in flight" + (lens_.flow > 0.5f ? " \u00b7 shown as flow" : "");
   if (text_size(words, font).x + text_size(count, font).x + px(24) > room) return;
   draw_text(list, {lens_.window.least.x + px(20), at.y}, count, theme().faint, font);
 }
@@ -111,28 +112,22 @@ std::string name_of(const View& view, core::NodeId id) {
   return info != nullptr ? info->name : "?";
 }
 
-// A message may carry a thousand entries, too many for a tooltip. The inspector shows all of it.
-std::string beginning_of(std::string words) {
-  constexpr std::size_t kMost = 700;
-  if (words.size() <= kMost) return words;
-  std::size_t end = kMost;
-  while (end > 0 && (static_cast<unsigned char>(words[end]) & 0xC0) == 0x80) --end;  // Do not split a character.
-  return words.substr(0, end) + "\u2026\nclick: full text in the inspector";
-}
-
 std::string message_words(const View& view, std::size_t send_row) {
   const auto row = view.run.at(send_row);
   std::string words = view.run.name(row.event.type) + "  " + name_of(view, row.event.node) + " \u2192 " +
-                      name_of(view, row.event.peer) + "\nsent at " + time_text(row.event.at) + ", " +
-                      seconds_text(view.at - row.event.at) + " ago";
+                      name_of(view, row.event.peer) + "\nsent at " + strings::format_time(row.event.at) + ", " +
+                      strings::format_duration(view.at - row.event.at) + " ago";
   const std::size_t end = view.line.end_of(send_row);
   if (end < view.run.size()) {
     const auto ended = view.run.at(end).event;
     words += ended.kind == record::EventKind::drop ? ", dropped: " + view.run.name(ended.type)
-                                                   : ", arrives after " + seconds_text(ended.at - row.event.at);
+                                                   : ", arrives after " + strings::format_duration(ended.at - row.event.at);
   }
   words += wall_below(view.run, row.event.at);
-  if (!row.body.empty()) words += "\n" + beginning_of(catalog::body_text(view.run, row.event, row.body));
+  constexpr std::size_t kMaxBodyBytes = 700;
+  if (!row.body.empty())
+    words += "\n" + strings::truncate(catalog::body_text(view.run, row.event, row.body), kMaxBodyBytes,
+                                      "\u2026\nclick: full text in the inspector");
   return words;
 }
 
@@ -153,9 +148,10 @@ std::string Topology::words_under(const View& view) const {
     case What::lost: {
       const auto& lost = drawing_.crosses[i];
       const auto event = view.run.at(lost.row).event;
-      return std::to_string(lost.count) + (lost.count == 1 ? " message" : " messages") + " lost: " + view.run.name(lost.why) +
-             "\n" + name_of(view, lost.from) + " \u2192 " + name_of(view, lost.to) + ", in the last " +
-             seconds_text(lingering(view)) + "\nlatest: " + view.run.name(lost.type) + " at " + time_text(event.at);
+      return strings::format_integer(lost.count, "message") + " lost: " + view.run.name(lost.why) + "\n" +
+             name_of(view, lost.from) + " \u2192 " + name_of(view, lost.to) + ", in the last " +
+             strings::format_duration(lingering(view)) + "\nlatest: " + view.run.name(lost.type) + " at " +
+             strings::format_time(event.at);
     }
     case What::link: {
       const auto& link = drawing_.links[i];
@@ -164,18 +160,18 @@ std::string Topology::words_under(const View& view) const {
         words += ": cut from " + name_of(view, link.cut_there ? link.from : link.to) + " to " +
                  name_of(view, link.cut_there ? link.to : link.from);
       if (link.faulty) words += "\n" + link.words;
-      return words + "\nat " + time_text(view.at);
+      return words + "\nat " + strings::format_time(view.at);
     }
     case What::flow: {
       const auto& flow = drawing_.flows[i];
-      words = name_of(view, flow.from) + " \u2192 " + name_of(view, flow.to) + ": " + count_text(flow.rate) +
+      words = name_of(view, flow.from) + " \u2192 " + name_of(view, flow.to) + ": " + strings::format_count(flow.rate) +
               " messages/s, mostly " + view.run.name(flow.most);
-      if (flow.again > 0) words += "\nretries: " + count_text(std::round(flow.again)) + "/s";
-      if (flow.failed > 0) words += "\nfailed: " + count_text(std::round(flow.failed)) + "/s";
+      if (flow.again > 0) words += "\nretries: " + strings::format_count(std::round(flow.again)) + "/s";
+      if (flow.failed > 0) words += "\nfailed: " + strings::format_count(std::round(flow.failed)) + "/s";
       if (flow.lost > 0)
-        words += std::string(flow.both ? "\nfailed: " : "\nlost: ") + count_text(flow.lost) + "/s, " +
-                 count_text(std::round(1000 * flow.lost / std::max(flow.rate, 1e-9)) / 10) + " %";
-      return words + "\nin the half second before " + time_text(view.at);
+        words += std::string(flow.both ? "\nfailed: " : "\nlost: ") + strings::format_count(flow.lost) + "/s, " +
+                 strings::format_count(std::round(1000 * flow.lost / std::max(flow.rate, 1e-9)) / 10) + " %";
+      return words + "\nin the half second before " + strings::format_time(view.at);
     }
     case What::legend:
       return i < drawing_.legend.size()

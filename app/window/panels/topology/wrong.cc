@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/trouble.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -104,7 +105,8 @@ void say_links(const View& view, std::vector<Wrong>& all) {
         std::max_element(one.ends.begin(), one.ends.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
     const bool one_node = one.links > 2 && most->second == one.links;
     const auto* const info = view.run.node(most->first);
-    say_wrong(all, {one_node && info != nullptr ? info->name : counted(one.links, "link"), words, one.since, false});
+    say_wrong(all,
+              {one_node && info != nullptr ? info->name : strings::format_count(one.links, "link"), words, one.since, false});
   }
 }
 

@@ -5,16 +5,6 @@
 #include "mechanisms/core/text.h"
 
 namespace window {
-namespace {
-
-// The shortest decimal that round-trips, independent of the locale.
-std::string number(double value) {
-  std::string out;
-  core::TextWriter(out).put(value);
-  return out;
-}
-
-}  // namespace
 
 std::string csv_cell(const std::string& words) {
   std::string out = words;
@@ -43,8 +33,8 @@ std::string csv_of(const PlotData& plot, const std::vector<PlotSource>& sources,
       before = cell.last;
       const core::Time at = line.grid.begin_of(line.grid.first + static_cast<std::int64_t>(i)) + line.shift;
       out += head + std::to_string(at.time_since_epoch().count()) + ",";
-      out += single ? std::to_string(line.grid.step.count()) + "," + number(cell.last)
-                    : number(cell.least) + "," + number(cell.greatest) + "," + number(cell.last);
+      out += single ? std::to_string(line.grid.step.count()) + "," + core::text(cell.last)
+                    : core::text(cell.least) + "," + core::text(cell.greatest) + "," + core::text(cell.last);
       out += "\n";
     }
   }

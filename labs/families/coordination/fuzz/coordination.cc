@@ -42,12 +42,12 @@ check::Draw draw_coordination(core::Rng& rng, const std::vector<std::string>& fl
   check::Draw draw;
   const core::Duration timeout = pick(rng, {40ms, 80ms, 150ms});
   const auto about = [&](double factor) { return core::text(times(timeout, factor)); };
-  world::Group servers{
-      "servers", require_kind(pick(rng, {"coordination", "coordination-paxos"})), pick<std::size_t>(rng, {3, 3, 5}), {}, {}};
+  const char* const agreement = pick(rng, {"raft", "paxos"});
+  world::Group servers{"servers", require_kind("coordination"), pick<std::size_t>(rng, {3, 3, 5}), {}, {}};
   servers.settings = {{"election_timeout", about(1) + ".." + about(2.5)},  {"heartbeat", about(0.3)},
                       {"snapshot_after", pick(rng, {"5", "50", "10000"})}, {"snapshot_chunk", pick(rng, {"200", "32768"})},
                       {"ask_leader_again", about(pick(rng, {0.3, 1.0}))},  {"min_timeout", "1ms"},
-                      {"history", pick(rng, {"0", "10", "1000"})}};
+                      {"history", pick(rng, {"0", "10", "1000"})},         {"agreement", agreement}};
 
   world::Group clients{"clients", require_kind("coordination-client"), pick<std::size_t>(rng, {1, 2, 3}), {"servers"}, {}};
   clients.settings = {{"sessions", pick(rng, {"1", "2", "3"})},

@@ -1,6 +1,7 @@
 // The list of runs, with simulated input on the real panel.
 #include "app/window/pages/runs.h"
 
+#include "labs/text/strings.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
 #include "tests/labs/engine/record/made_run.h"
@@ -109,7 +110,7 @@ TEST(RunsList, ColumnsThatDoNotFitAreHiddenExceptTheName) {
 
 TEST(RunsList, TagsAreReadAsTheyAreWritten) {
   EXPECT_EQ(tags_of(" odd , for class,, "), (std::vector<std::string>{"odd", "for class"}));
-  EXPECT_EQ(tags_text(tags_of("a, b c")), "a, b c");
+  EXPECT_EQ(strings::join(tags_of("a, b c"), ", "), "a, b c");
 }
 
 TEST(RunsPanel, AnEmptyListSaysWhatToDo) {

@@ -210,7 +210,7 @@ TEST(Checks, AnAbandonedSearchStops) {
   OperationLog log;
   log.read(scene.run, scene.run.size(), scene.run.size());
   const auto began = std::chrono::steady_clock::now();
-  { const CheckJob judging(log.copy(), 0, {check::Promise::linearizable}); }
+  start_checks(log.copy(), 0, {check::Promise::linearizable}).reset();
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20));
 }
 

@@ -7,6 +7,7 @@
 #include "app/window/panels/guide/hint.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/tester.h"
 
@@ -453,14 +454,13 @@ TEST(Guide, TheEndShowsTheUsersRunBesideTheReferenceRun) {
       "```do\nwait 1s\ncrash S1\n```\n\n```until\ncount(down) == 1\n```\n";
   record::RunHeader header;
   header.nodes = {{1, "S1", "raft", "servers"}};
-  const BestRun best(guide::read_lab("one", text, catalog::all_kinds()), 1, std::make_shared<record::Recording>(header),
-                     core::kStart + std::chrono::seconds(90), 7);
-  for (int i = 0; i < 3000 && best.numbers().empty(); ++i) std::this_thread::sleep_for(milliseconds(10));
-  ASSERT_EQ(best.numbers().size(), 3u);
-  EXPECT_EQ(best.numbers()[0].own, seconds_text(std::chrono::seconds(90)));
-  EXPECT_EQ(best.numbers()[0].best, seconds_text(std::chrono::seconds(1)));
-  EXPECT_EQ(best.numbers()[1].own, "7");
-  EXPECT_EQ(best.numbers()[1].best, "1");
+  const auto numbers = compare_with_solution(guide::read_lab("one", text, catalog::all_kinds()), 1, record::Recording(header),
+                                             core::kStart + std::chrono::seconds(90), 7, library::Task());
+  ASSERT_EQ(numbers.size(), 3u);
+  EXPECT_EQ(numbers[0].own, strings::format_duration(std::chrono::seconds(90)));
+  EXPECT_EQ(numbers[0].best, strings::format_duration(std::chrono::seconds(1)));
+  EXPECT_EQ(numbers[1].own, "7");
+  EXPECT_EQ(numbers[1].best, "1");
 }
 
 TEST(Guide, EarlierStepsAreReadAgainAndRestartedFrom) {

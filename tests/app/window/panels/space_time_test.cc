@@ -1,6 +1,7 @@
 #include "app/window/panels/space_time/space_time.h"
 
 #include "app/window/widgets/decode.h"
+#include "labs/text/format.h"
 #include "scene.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/tester.h"
@@ -522,7 +523,7 @@ TEST_F(SpaceTimeInput, ShowTooltipsForRolesFaultsOperationsAndTheMoment) {
   show(1900, static_cast<int>(playing.view().at.time_since_epoch().count() / 1'000'000) + 300);
   EXPECT_EQ(over("moment"), "Current time");
   EXPECT_TRUE(std::any_of(stage.probes().begin(), stage.probes().end(), [&](const Probe& p) {
-    return p.name == "text:" + exact_time_text(playing.view().at);
+    return p.name == "text:" + strings::format_exact_time(playing.view().at);
   })) << tester.all();
   std::string band, role;
   for (const auto& probe : std::vector<Probe>(stage.probes())) {

@@ -157,15 +157,6 @@ TEST(SweepSummary, WilsonsIntervalMatchesPublishedValues) {
   expect(20, 20, 1 - 0.1611, 1);
 }
 
-TEST(SweepSummary, AQuantileLiesBetweenItsNeighbours) {
-  std::vector<double> values{4, 1, 3, 2};
-  EXPECT_DOUBLE_EQ(quantile(values, 0.5), 2.5);
-  EXPECT_DOUBLE_EQ(quantile(values, 0.1), 1.3);
-  EXPECT_DOUBLE_EQ(quantile(values, 1), 4);
-  std::vector<double> one{7};
-  EXPECT_DOUBLE_EQ(quantile(one, 0.9), 7);
-}
-
 TEST(SweepSummary, TheFiguresComeFromTheConditionsOrAreNamed) {
   const guide::Lab lab = one_election().lab;
   EXPECT_EQ(wanted_figures("", lab), (std::vector<std::string>{"consensus_elections_started_total"}));

@@ -287,7 +287,8 @@ std::vector<guide::Lab> scenarios() {
       lab_without_guide("{kind = 'elector', count = 3, settings = {detector = 'swim'}}"),
       lab_without_guide("{kind = 'service', count = 2}, {kind = 'registry', to = ['service'], settings = {detector = 'swim'}}"),
       lab_without_guide("{kind = 'replica', count = 3}, {kind = 'monitor', to = ['replica'], settings = {detector = 'swim'}}"),
-      lab_without_guide("{kind = 'coordination-paxos', count = 3}, {kind = 'coordination-client', to = ['coordination-paxos']}"),
+      lab_without_guide("{kind = 'coordination', count = 3, settings = {agreement = 'paxos'}}, "
+                        "{kind = 'coordination-client', to = ['coordination']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated'}}, {kind = 'transaction-client', to "
                         "= ['database']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated', agreement = 'paxos'}}, "

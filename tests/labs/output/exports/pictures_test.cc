@@ -50,7 +50,8 @@ Range between_seconds(double from, double to) {
 void expect_needs_nothing(const std::string& text) {
   const std::string known = "http://www.w3.org/2000/svg";
   EXPECT_EQ(times(text, "http"), times(text, known));
-  for (const char* part : {"<script", "<link", "<img", "<iframe", "<foreignObject", "@import", "url(", "href=", "src=", " on"})
+  EXPECT_EQ(times(text, "url("), times(text, "url(#clip"));
+  for (const char* part : {"<script", "<link", "<img", "<iframe", "<foreignObject", "@import", "href=", "src=", " on"})
     EXPECT_EQ(times(std::regex_replace(text, std::regex(">[^<]*<"), "><"), part), 0u) << part;
 }
 
@@ -96,13 +97,13 @@ TEST(ExportSvg, EveryMessageIsAnArrowAndEveryLossAnArrowThatEndsInACross) {
     open.erase(sent);
   });
   for (const auto& [id, e] : open) messages += e.at >= range.from && e.at <= range.to;
-  EXPECT_EQ(times(svg, "<g class=\"message "), messages);
-  EXPECT_EQ(times(svg, "<g class=\"message lost bad\""), lost);
+  EXPECT_EQ(times(svg, "<g class=\"message"), messages);
+  EXPECT_EQ(times(svg, "<g class=\"message lost\""), lost);
   EXPECT_GT(lost, 5u);
-  EXPECT_EQ(times(svg, "<g class=\"warn command\""), kinds[PictureKind::command]);
+  EXPECT_EQ(times(svg, "<g class=\"command\""), kinds[PictureKind::command]);
   EXPECT_EQ(times(svg, ">partition leader | rest</text>"), 1u);
   EXPECT_EQ(times(svg, "<g class=\"cut\""), 1u);
-  EXPECT_GT(times(svg, "<g class=\"role accent\""), 0u);
+  EXPECT_GT(times(svg, "<g class=\"role leading\""), 0u);
   for (const auto& node : run->header().nodes) EXPECT_EQ(times(svg, ">" + node.name + "</text>"), 1u) << node.name;
   expect_needs_nothing(svg);
 }
@@ -112,15 +113,15 @@ TEST(ExportSvg, CrashesAndRestartsAreMarkedEvenWithoutRoomForMessages) {
   std::string warning;
   const std::string svg = drawn(*run, "svg", between_seconds(1, 40), "", &warning);
   EXPECT_NE(warning.find("too many for single arrows"), std::string::npos) << warning;
-  EXPECT_EQ(times(svg, "<g class=\"message "), 0u);
-  EXPECT_GT(times(svg, "<g class=\"density "), 0u);
+  EXPECT_EQ(times(svg, "<g class=\"message"), 0u);
+  EXPECT_GT(times(svg, "<g class=\"density\""), 0u);
   std::size_t crashes = 0, restarts = 0;
   run->visit(run->first_at_or_after(between_seconds(1, 1).from), run->size(), [&](const record::Event& e, core::BytesView) {
     crashes += e.kind == PictureKind::crash, restarts += e.kind == PictureKind::restart;
   });
   ASSERT_GT(crashes, 0u);
-  EXPECT_EQ(times(svg, "<g class=\"sign crash "), crashes);
-  EXPECT_EQ(times(svg, "<g class=\"sign restart "), restarts);
+  EXPECT_EQ(times(svg, "<g class=\"sign crash\""), crashes);
+  EXPECT_EQ(times(svg, "<g class=\"sign restart\""), restarts);
   EXPECT_LT(svg.size(), 400'000u);  // However long the run.
 }
 
@@ -151,10 +152,10 @@ TEST(ExportPlot, AMillionSamplesDrawLikeAThousandAndThePeakIsVisible) {
   const std::string few = drawn(*measured_run(2'000), "plot", {}, "depth"),
                     many = drawn(*measured_run(1'000'000), "plot", {}, "depth");
   EXPECT_LT(many.size(), 3 * few.size());
-  EXPECT_EQ(times(many, "<g class=\"curve "), 1u);
+  EXPECT_EQ(times(many, "<g class=\"curve\""), 1u);
   // 777 is one sample in a million, but the axis includes it and it is the curve's highest point.
   EXPECT_EQ(times(many, ">800</text>"), 1u);
-  const auto curve = many.substr(many.find("<g class=\"curve "));
+  const auto curve = many.substr(many.find("<g class=\"curve\""));
   const std::regex corner("[ML]([0-9.]+) ([0-9.]+)");
   double top = 1e9;
   std::size_t corners = 0;
@@ -173,8 +174,8 @@ TEST(ExportPlot, EachMetricSaysWhatItIsAndEachNodeHasALine) {
   EXPECT_EQ(times(svg, "consensus_term, gauge"), 1u);
   EXPECT_EQ(times(svg, "client_latency_ms, timing, p50 to p99, ms"), 1u);
   EXPECT_EQ(times(svg, "client_operations_total, counter, as a rate, operations/s"), 1u);
-  EXPECT_EQ(times(svg, "<g class=\"band "), 1u);
-  EXPECT_EQ(times(svg, "<g class=\"curve "), 5u + 2u + 1u);
+  EXPECT_EQ(times(svg, "<g class=\"band\""), 1u);
+  EXPECT_EQ(times(svg, "<g class=\"curve\""), 5u + 2u + 1u);
   expect_needs_nothing(svg);
 }
 

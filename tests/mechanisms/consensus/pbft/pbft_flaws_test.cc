@@ -11,8 +11,8 @@ using pbft_tests::Replicas;
 // The violation when a lying primary assigns one sequence number to two requests.
 std::string with_one_liar(const pbft::Settings& settings) {
   Replicas all(4, settings);
-  all.world.crash(1);
-  all.liars.insert(1);
+  all.crash(1);
+  all.unchecked.insert(1);
   const pbft::Signer liar(1);
   for (core::NodeId to = 2; to <= 4; ++to) {
     const std::vector<pbft::Request> story{to == 2 ? Replicas::request(1, "a", 1) : Replicas::request(1, "b", 2)};
@@ -20,8 +20,8 @@ std::string with_one_liar(const pbft::Settings& settings) {
     all.send(1, to, pbft::PrePrepare{0, 1, story, liar.sign(proposal)});
     all.send(1, to, pbft::Commit{proposal});
   }
-  all.world.run_for(1s);
-  return all.world.broken;
+  all.run_for(1s);
+  return all.broken();
 }
 
 TEST(PbftFlaws, SmallQuorumsNeedNotHaveAnHonestReplicaInCommon) {
@@ -38,17 +38,17 @@ constexpr core::Duration kPrePrepared = 1500us, kPrepared = 2500us;
 std::string with_a_change_of_views(const pbft::Settings& settings, core::Duration after) {
   Replicas all(4, settings);
   all.ask(1, 1, "a");
-  all.world.run_for(after);
+  all.run_for(after);
   all.only_reach(3);
-  all.world.run_for(10ms);
-  all.world.crash(3);
-  all.world.cut.clear();
+  all.run_for(10ms);
+  all.crash(3);
+  all.heal();
   for (const core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)}) all.ask(id, 1, "b", 2);
-  all.world.tell(2, "change-view"), all.world.tell(4, "change-view");
-  all.world.run_for(1s);
-  all.world.restart(3);
-  all.world.run_for(500ms);
-  return all.world.broken;
+  all.tell(2, "change-view"), all.tell(4, "change-view");
+  all.run_for(1s);
+  all.restart(3);
+  all.run_for(500ms);
+  return all.broken();
 }
 
 TEST(PbftFlaws, WithoutTheCommitPhaseAReplicaExecutesWhatTheNextViewNeverHearsOf) {

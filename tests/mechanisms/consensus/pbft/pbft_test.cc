@@ -16,7 +16,7 @@ TEST(Pbft, ARequestTakes24MessagesBetweenFourReplicasAnd84BetweenSeven) {
   for (const auto& [count, messages] : {std::pair<std::size_t, std::size_t>{4, 24}, {7, 84}}) {
     Replicas all(count);
     all.ask(1, 1, "a");
-    all.world.run_for(20ms);
+    all.run_for(20ms);
     EXPECT_EQ(all.between, messages);
     EXPECT_EQ(all.replies[1].size(), count) << "every replica answers";
     for (std::size_t i = 1; i <= count; ++i) EXPECT_EQ(all.value(core::NodeId(i)), "a");
@@ -25,35 +25,35 @@ TEST(Pbft, ARequestTakes24MessagesBetweenFourReplicasAnd84BetweenSeven) {
 
 TEST(Pbft, ItWorksWhileOneOfFourIsSilentAndStopsWithoutTwo) {
   Replicas all(4);
-  all.world.crash(4);
+  all.crash(4);
   all.ask(1, 1, "a");
-  all.world.run_for(20ms);
+  all.run_for(20ms);
   EXPECT_EQ(all.replies[1].size(), 3u);
-  all.world.crash(3);
+  all.crash(3);
   all.ask(1, 2, "b");
-  all.world.run_for(100ms);
+  all.run_for(100ms);
   EXPECT_EQ(all.replies[2].size(), 0u);
-  all.world.restart(3);
-  all.world.run_for(200ms);
+  all.restart(3);
+  all.run_for(200ms);
   EXPECT_GE(all.replies[2].size(), 2u) << "nothing was forgotten";
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.broken(), "");
 }
 
 // Section 4.4.
 TEST(Pbft, WhenThePrimaryIsSilentTheNextReplicaTakesOver) {
   Replicas all(4);
-  all.world.crash(1);
+  all.crash(1);
   all.ask_all(4, 1, "a");
-  all.world.run_for(500ms);
+  all.run_for(500ms);
   EXPECT_EQ(all.replies[1].size(), 3u);
-  for (core::NodeId id = 2; id <= 4; ++id) EXPECT_EQ(all.world.node(id).view(), 1u);
-  EXPECT_EQ(all.world.node(2).role_info().role, "primary");
-  all.world.restart(1);
+  for (core::NodeId id = 2; id <= 4; ++id) EXPECT_EQ(all.node(id).view(), 1u);
+  EXPECT_EQ(all.node(2).role_info().role, "primary");
+  all.restart(1);
   all.ask(2, 2, "b");
-  all.world.run_for(300ms);
-  EXPECT_EQ(all.world.node(1).view(), 1u) << "it hears how the view began";
+  all.run_for(300ms);
+  EXPECT_EQ(all.node(1).view(), 1u) << "it hears how the view began";
   EXPECT_EQ(all.value(1), "b");
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.broken(), "");
 }
 
 // Section 4.4: a request that any replica may have executed is prepared at a quorum, so the next view starts with it.
@@ -61,22 +61,22 @@ TEST(Pbft, AnExecutedRequestKeepsItsNumberInTheNextView) {
   Replicas all(4);
   // Each message takes a millisecond: request, pre-prepare, prepare, commit.
   all.ask(1, 1, "a");
-  all.world.run_for(2500us);
+  all.run_for(2500us);
   all.only_reach(3);
-  all.world.run_for(10ms);
-  EXPECT_EQ(all.world.node(3).executed(), 1u);
-  EXPECT_EQ(all.world.node(2).executed(), 0u);
-  all.world.crash(3);
-  all.world.cut.clear();
+  all.run_for(10ms);
+  EXPECT_EQ(all.node(3).executed(), 1u);
+  EXPECT_EQ(all.node(2).executed(), 0u);
+  all.crash(3);
+  all.heal();
   for (core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)}) all.ask(id, 1, "b", 2);
-  all.world.tell(2, "change-view"), all.world.tell(4, "change-view");
-  all.world.run_for(1s);
-  EXPECT_GE(all.world.node(2).view(), 1u);
-  EXPECT_EQ(all.world.node(2).executed(), 2u);
-  all.world.restart(3);
-  all.world.run_for(500ms);
+  all.tell(2, "change-view"), all.tell(4, "change-view");
+  all.run_for(1s);
+  EXPECT_GE(all.node(2).view(), 1u);
+  EXPECT_EQ(all.node(2).executed(), 2u);
+  all.restart(3);
+  all.run_for(500ms);
   EXPECT_EQ(all.value(3), "b");
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.broken(), "");
 }
 
 // Section 4.3.
@@ -84,30 +84,30 @@ TEST(Pbft, CheckpointsShortenTheLogAndCatchUpAnAbsentReplica) {
   pbft::Settings settings;
   settings.checkpoint_every = 10;
   Replicas all(4, settings);
-  all.world.crash(4);
+  all.crash(4);
   for (std::uint64_t i = 1; i <= 45; ++i) {
     all.ask(1, i, std::to_string(i));
-    all.world.run_for(10ms);
+    all.run_for(10ms);
   }
-  EXPECT_EQ(all.world.node(1).stable(), 40u);
-  all.world.restart(4);
+  EXPECT_EQ(all.node(1).stable(), 40u);
+  all.restart(4);
   all.ask(1, 46, "end");
-  all.world.run_for(500ms);
+  all.run_for(500ms);
   EXPECT_EQ(all.value(4), "end");
-  EXPECT_EQ(all.world.node(4).stable(), 40u);
-  EXPECT_GT(all.world.sampled(4, pbft::kSnapshotsInstalled), 0);
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.node(4).stable(), 40u);
+  EXPECT_GT(all.sampled(4, pbft::kSnapshotsInstalled), 0);
+  EXPECT_EQ(all.broken(), "");
 }
 
 TEST(Pbft, AllCanCrashAndForgetNothing) {
   Replicas all(4);
   all.ask(1, 1, "a");
-  all.world.run_for(20ms);
-  for (core::NodeId id = 1; id <= 4; ++id) all.world.crash(id);
-  for (core::NodeId id = 1; id <= 4; ++id) all.world.restart(id);
-  all.world.run_for(300ms);
+  all.run_for(20ms);
+  for (core::NodeId id = 1; id <= 4; ++id) all.crash(id);
+  for (core::NodeId id = 1; id <= 4; ++id) all.restart(id);
+  all.run_for(300ms);
   for (core::NodeId id = 1; id <= 4; ++id) EXPECT_EQ(all.value(id), "a");
-  EXPECT_EQ(all.world.broken, "");
+  EXPECT_EQ(all.broken(), "");
 }
 
 // --- Lies.
@@ -119,7 +119,7 @@ TEST(Pbft, ClientRequestsCannotBeForged) {
   core::Step step;
   core::Rng rng(1);
   step.rng = &rng;
-  pbft::Replica backup = all.world.node(2);
+  pbft::Replica backup = all.node(2);
   EXPECT_THROW(backup.on_message(step, 1, forged), core::Malformed);
   forged.signature = pbft::Signer(1).sign(forged.command);
   EXPECT_THROW(backup.on_message(step, 1, forged), core::Malformed) << "signed by the primary, which is not the client";
@@ -129,7 +129,7 @@ TEST(Pbft, ClientRequestsCannotBeForged) {
 
 // The primary gives the same number to one request at some backups, and to another at the rest.
 void tell_two_stories(Replicas& all, core::NodeId liar, const std::set<core::NodeId>& first) {
-  all.liars.insert(liar);
+  all.unchecked.insert(liar);
   const std::vector<pbft::Request> stories[] = {{Replicas::request(1, "a", 1)}, {Replicas::request(1, "b", 2)}};
   for (core::NodeId to = 1; to <= 4; ++to) {
     if (to == liar) continue;
@@ -144,22 +144,22 @@ void tell_two_stories(Replicas& all, core::NodeId liar, const std::set<core::Nod
 
 TEST(Pbft, AnEquivocatingPrimaryIsReplaced) {
   Replicas all(4);
-  all.world.crash(1);
+  all.crash(1);
   tell_two_stories(all, 1, {2});
   all.ask_all(4, 1, "a");
-  all.world.run_for(1s);
-  EXPECT_EQ(all.world.broken, "");
-  for (core::NodeId id = 2; id <= 4; ++id) EXPECT_EQ(all.world.node(id).executed(), all.world.node(2).executed());
-  EXPECT_GE(all.world.node(2).executed(), 1u);
+  all.run_for(1s);
+  EXPECT_EQ(all.broken(), "");
+  for (core::NodeId id = 2; id <= 4; ++id) EXPECT_EQ(all.node(id).executed(), all.node(2).executed());
+  EXPECT_GE(all.node(2).executed(), 1u);
 }
 
 TEST(Pbft, TwoLiarsOfFourBreakIt) {
   Replicas all(4);
-  all.world.crash(1), all.world.crash(2);
+  all.crash(1), all.crash(2);
   tell_two_stories(all, 1, {3});
   tell_two_stories(all, 2, {3});
-  all.world.run_for(20ms);
-  EXPECT_NE(all.world.broken.find("Agreement"), std::string::npos);
+  all.run_for(20ms);
+  EXPECT_NE(all.broken().find("Agreement"), std::string::npos);
 }
 
 }  // namespace

@@ -1,20 +1,8 @@
-// A Raft cluster for tests, without a world. The test delivers messages and fires timers by hand, or lets a virtual clock do
-// both. Messages and writes are serialized, a crash keeps only what was written, invariants are checked after every step, and
-// copying the cluster forks it. Main verbs: elect, put, deliver, cut, crash.
+// A Raft cluster for tests. Main verbs: elect, put, deliver, cut, crash. A cut link also drops the messages in flight.
 #pragma once
-#include <array>
-#include <functional>
-#include <limits>
-#include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <utility>
-#include <vector>
-
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
-#include "tests/mechanisms/said.h"
+#include "tests/mechanisms/small_world.h"
 
 namespace raft {
 
@@ -39,44 +27,38 @@ using Write = std::variant<SaveVote, SaveEntries, SaveSnapshot>;
 
 inline constexpr core::NodeId kClient = 100;  // Ids from here on are clients; messages to them are kept.
 
-class Cluster {
+// Those of Raft, then those of the store.
+struct ClusterInvariants {
+  std::string after(std::span<const StoreServer* const> all, std::size_t stepped);
+
+  Invariants raft;
+  StoreInvariants store;
+};
+
+class Cluster : public small_world::Group<StoreServer, ClusterInvariants> {
  public:
-  static constexpr std::size_t kAll = std::numeric_limits<std::size_t>::max();
-  struct Packet {
-    core::NodeId from{}, to{};
-    core::Bytes bytes;
-    friend bool operator==(const Packet&, const Packet&) = default;
-  };
-  // What run_for() does to messages.
+  // What the network does to messages.
   struct Weather {
     core::Span delay{1ms, 1ms};
     double loss = 0;
     double duplicate = 0;
   };
 
-  explicit Cluster(std::size_t servers, const Settings& settings = {}, std::uint64_t seed = 1, StoreSettings store = {});
-  Cluster(const Cluster&);
-  Cluster& operator=(const Cluster&);
-  ~Cluster();
+  explicit Cluster(std::size_t servers, const raft::Settings& settings = {}, std::uint64_t seed = 1, StoreSettings store = {});
 
   // --- Inspection.
 
-  const Server& operator[](core::NodeId id) const { return members_.at(id).server.value().server(); }
-  const Store& store(core::NodeId id) const { return members_.at(id).server.value().store(); }
-  const Durable& disk(core::NodeId id) const { return members_.at(id).disk.server.all.at(0); }
-  bool up(core::NodeId id) const { return members_.at(id).server.has_value(); }
-  core::Time now() const { return now_; }
-  core::Time clock(core::NodeId id) const { return clock(members_.at(id)); }
-  const std::string& broken() const { return broken_; }  // The first violation, or empty.
-  const StoreFacts& store_facts() const { return store_invariants_.facts(); }
+  const Server& operator[](core::NodeId id) const { return node(id).server(); }
+  const Store& store(core::NodeId id) const { return node(id).store(); }
+  const raft::Durable& disk(core::NodeId id) const { return member(id).disk.server.all.at(0); }
+  const StoreFacts& store_facts() const { return invariants_.store.facts(); }
   core::NodeId leader() const;  // The leader of the latest term, if any.
-  bool has_timer(core::NodeId id, Alarm kind) const { return members_.at(id).timers.count(kind) != 0; }
-  core::Duration timer_left(core::NodeId id, Alarm kind) const { return members_.at(id).timers.at(kind) - now_; }
-  double sampled(core::NodeId id, const core::Metric& metric) const;
-  bool noted(core::NodeId id, std::string_view part) const;
-  std::string value(core::NodeId id, const std::string& key) const;
+  bool has_timer(core::NodeId id, Alarm kind) const { return member(id).timers.contains(timer(kind)); }
+  core::Duration timer_left(core::NodeId id, Alarm kind) const { return member(id).timers.at(timer(kind)) - now(); }
+  std::string value(core::NodeId id, const std::string& key) const { return store(id).read(key).value.value_or("none"); }
   // The writes of this server's last step.
-  const std::vector<Write>& wrote(core::NodeId id) const { return members_.at(id).wrote; }
+  std::vector<Write> wrote(core::NodeId id) const { return said::writes<Write>(member(id).last_step); }
+  bool same_as(const Cluster& other) const { return World::same_as(other) && replies_ == other.replies_; }
 
   // Messages in flight.
   std::vector<Message> sent(core::NodeId from, core::NodeId to) const;
@@ -87,105 +69,39 @@ class Cluster {
       if (const auto* m = std::get_if<M>(&message)) all.push_back(*m);
     return all;
   }
-  std::size_t on_their_way() const { return net_.size(); }
-  std::vector<Packet> packets() const;  // In order of arrival.
 
-  // Observers. They see each message that arrives (or would, if its link were not cut and its receiver not down), and each
-  // completed step of a server.
-  std::function<void(const Packet&, bool lost)> on_packet;
-  std::function<void(core::NodeId, const Server::Step&)> on_step;
-
+  const std::vector<ClientReply>& replies() const { return replies_; }
   // The last answer to a client's operation.
   std::optional<ClientReply> answer(std::uint64_t session, std::uint64_t serial) const;
   bool done(std::uint64_t serial) const;
 
   // --- Actions.
 
-  // Advances time without running anything.
-  void pass(core::Duration duration) { now_ += duration; }
-
-  void fire(core::NodeId id, Alarm kind);
-  std::string tell(core::NodeId id, std::string_view words);
-  void set(core::NodeId id, const Settings& settings, StoreSettings store = {});
-  void settings_after_restart(const Settings& settings) { settings_ = settings; }
-
+  void fire(core::NodeId id, Alarm kind) { World::fire(id, timer(kind)); }
+  void set(core::NodeId id, const raft::Settings& settings, StoreSettings store = {});
+  void settings_after_restart(const raft::Settings& settings);
   void send(core::NodeId from, core::NodeId to, const Message& message);
-  // Removes messages from the network, oldest first.
-  std::vector<Packet> drop(core::NodeId from, core::NodeId to, std::size_t at_most = kAll);
-  void drop_all() { net_.clear(); }
-  // Delivers the oldest message; or all messages, including those that they cause.
-  bool deliver_one();
-  void deliver();
-  // Delivers the messages now in flight between two servers.
-  void deliver(core::NodeId from, core::NodeId to, std::size_t at_most = kAll);
   // Runs this many rounds of heartbeats and replies.
   void beat(core::NodeId id, int times = 1);
-
   // Starts an election after a silence long enough to end leader stickiness.
   bool elect(core::NodeId id);
+  void replace_disk(core::NodeId id, raft::Durable disk);
 
   void ask(core::NodeId to, Command command, core::NodeId client = kClient);
   // Session 1's next operation. Returns its serial number.
   std::uint64_t begin(core::NodeId to, Function function, std::string key, std::string value = "", std::string expected = "");
   std::uint64_t put(core::NodeId to, std::string key, std::string value);
 
-  // A cut link drops messages, including those already in flight.
-  void cut(core::NodeId a, core::NodeId b) { cut_.insert({a, b}), cut_.insert({b, a}); }
-  void cut_one_way(core::NodeId from, core::NodeId to) { cut_.insert({from, to}); }
-  void isolate(core::NodeId id);
-  void heal() { cut_.clear(); }
-
-  void crash(core::NodeId id);
-  void restart(core::NodeId id);
-  void replace_disk(core::NodeId id, Durable disk);
-  void set_clock(core::NodeId id, double rate) { members_.at(id).rate = rate; }
-
-  // By the clock: messages arrive and timers fire when they are due.
   Weather weather;
-  void run_for(core::Duration duration);
-
-  bool same_as(const Cluster& other) const;
-  const std::vector<ClientReply>& replies() const { return replies_; }
-  // How many messages of this type have reached a server.
-  template <class M>
-  std::uint64_t delivered() const {
-    return delivered_[Message(M{}).index()];
-  }
 
  private:
-  struct Member {
-    std::optional<StoreServer> server;
-    StoreServer::Durable disk;
-    core::Rng rng;
-    double rate = 1;  // Clock rate.
-    std::map<Alarm, core::Time> timers;
-    std::map<std::string_view, double> samples;  // Counters are added up.
-    std::vector<std::string> notes;
-    std::vector<Write> wrote;
-  };
+  static TimerKey timer(Alarm kind) { return {"", core::alarm_id(kind), 0}; }
+  void transmit(const Packet& packet) override;
+  void receive_outside(const Packet& packet) override;
 
-  core::Time clock(const Member& m) const;
-
-  void step(core::NodeId id, const std::function<void(StoreServer&, core::Step&)>& handler);
-  void broken(core::NodeId stepped);
-  void post(const Packet& packet);
-  void arrive(const Packet& packet);
-
-  Settings settings_;
-  StoreSettings store_settings_;
   core::Rng weather_rng_;
-  std::vector<core::NodeId> peers_;
-  std::map<core::NodeId, Member> members_;
-  core::Time now_{};
-  std::map<std::pair<core::Time, std::uint64_t>, Packet> net_;  // By arrival time.
-  std::uint64_t posted_ = 0;
-  std::set<std::pair<core::NodeId, core::NodeId>> cut_;
   std::vector<ClientReply> replies_;
   std::uint64_t serial_ = 0;
-  std::array<std::uint64_t, std::variant_size_v<Message>> delivered_{};
-  Invariants invariants_;
-  StoreInvariants store_invariants_;
-  std::string broken_;
 };
 
 // A disk whose log has entries of these terms, as in the paper's figures. Entries with the same index and term are equal.

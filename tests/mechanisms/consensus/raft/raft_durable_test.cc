@@ -105,7 +105,7 @@ TEST(RaftDurable, WhatAServerHasPromisedIsOnItsDiskAfterEveryStep) {
     Cluster c(3, settings, seed);
     c.weather = {{1ms, 30ms}, 0.1, 0.1};
     std::uint64_t steps = 0, snapshots = 0;
-    c.on_step = [&](core::NodeId id, const Server::Step&) {
+    c.on_step = [&](core::NodeId id) {
       ++steps;
       const Durable& disk = c.disk(id);
       const Server& server = c[id];

@@ -134,7 +134,7 @@ Ending a_short_log_stands_for_election(const Settings& settings) {
 // 1, whose clock is slow, is cut off; 2 is elected and accepts a write; a client still reads from 1.
 Ending a_read_at_a_slow_leader(const Settings& settings) {
   Cluster c(3, settings);
-  c.set_clock(1, 0.95);
+  c.set_clock_rate(1, 0.95);
   EXPECT_TRUE(c.elect(1));
   c.put(1, "x", "old");
   c.beat(1);

@@ -123,8 +123,8 @@ TEST(Paper_7, AFollowerBehindTheStartOfTheLogIsSentTheSnapshot) {
 TEST(Paper_7, ChunksAreSentInOrderAndEachOnceTheOneBeforeHasArrived) {
   Cluster c = lagging();
   std::vector<InstallSnapshot> chunks;
-  c.on_packet = [&](const Cluster::Packet& packet, bool) {
-    const auto message = core::decode<Message>(packet.bytes);
+  c.on_packet = [&](const Cluster::Packet& packet) {
+    const auto message = packet.decode<Message>();
     if (const auto* m = std::get_if<InstallSnapshot>(&message)) chunks.push_back(*m);
   };
   c.beat(1, 3);

@@ -16,7 +16,7 @@ TEST(RaftRegression, AReplyToAMessageOfAnEarlierTermConfirmsNoReadRound) {
   c.fire(1, Alarm::heartbeat);
   const auto late = c.drop(1, 3);
   ASSERT_EQ(late.size(), 1u);
-  const auto old = std::get<AppendEntries>(core::decode<Message>(late[0].bytes));
+  const auto old = std::get<AppendEntries>(late[0].decode<Message>());
   ASSERT_GT(old.round, 30u);
   c.deliver();
   ASSERT_TRUE(c.elect(2));

@@ -264,8 +264,8 @@ TEST(Thesis_9_6, APreVoteIsGrantedToManyButOnlyToLogsThatAreUpToDate) {
   c.send(2, 1, RequestVote{3, 1, 2, true, false});
   c.send(3, 1, RequestVote{2, 9, 9, true, false});  // Not for a later term.
   std::vector<bool> granted;
-  c.on_packet = [&](const Cluster::Packet& packet, bool) {
-    const auto message = core::decode<Message>(packet.bytes);
+  c.on_packet = [&](const Cluster::Packet& packet) {
+    const auto message = packet.decode<Message>();
     if (const auto* m = std::get_if<VoteReply>(&message)) granted.push_back(m->granted);
   };
   c.deliver();
@@ -395,7 +395,7 @@ TEST(Thesis_6_4_1, WithALeaseReadsAreAnsweredAtOnce) {
   c.beat(1);
   c.isolate(1);
   const auto serial = c.begin(1, Function::get, "x");
-  EXPECT_EQ(c.on_their_way(), 1u) << "the answer, and no question to anybody";
+  EXPECT_EQ(c.in_flight().size(), 1u) << "the answer, and no question to anybody";
   c.deliver();
   EXPECT_EQ(c.answer(1, serial)->result.value, "1");
 }
@@ -422,7 +422,7 @@ TEST(Thesis_6_4_1, ALeaseBeginsWhenTheRoundWasSentAndEndsBeforeAnyoneElectsAnoth
 TEST(Thesis_6_4_1, ALeaseIsSafeAsLongAsClocksKeepToTheBoundAndNoLonger) {
   for (const double rate : {0.95, 0.85}) {
     Cluster c(3, reading(ReadMode::lease));
-    c.set_clock(1, rate);
+    c.set_clock_rate(1, rate);
     ASSERT_TRUE(c.elect(1));
     c.put(1, "x", "old");
     c.beat(1);

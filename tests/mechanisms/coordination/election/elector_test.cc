@@ -15,10 +15,10 @@ Settings with(Algorithm algorithm) {
 }
 // A settled group that starts no more elections by itself.
 double messages_of_one_election(Group<Elector>& g, core::NodeId beginner) {
-  g.world.run_for(2s + 10ms);  // Between two heartbeats, which would reveal the result early.
+  g.run_for(2s + 10ms);  // Between two heartbeats, which would reveal the result early.
   const double before = g.total(kMessages);
-  g.world.tell(beginner, "elect");
-  g.world.run_for(2s);
+  g.tell(beginner, "elect");
+  g.run_for(2s);
   return g.total(kMessages) - before;
 }
 
@@ -30,30 +30,30 @@ INSTANTIATE_TEST_SUITE_P(Each, EveryAlgorithm, testing::Values(Algorithm::bully,
 // only the highest number comes back to its sender.
 TEST_P(EveryAlgorithm, TheHighestLeadsAndWhenItDiesTheNext) {
   Group<Elector> g(6, with(GetParam()));
-  g.world.run_for(1s);
+  g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{6u});
   EXPECT_EQ(g.with_role("follower"), 5u);
-  g.world.crash(6), g.world.crash(5);
-  g.world.run_for(2s);
+  g.crash(6), g.crash(5);
+  g.run_for(2s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{4u});
-  g.world.restart(5);
-  g.world.run_for(1s);
+  g.restart(5);
+  g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{5u}) << "the bully";
-  EXPECT_EQ(g.world.broken, "");
+  EXPECT_EQ(g.broken(), "");
 }
 
 // Garcia-Molina, Assertion 1 (at most one coordinator) holds only if communication never fails.
 TEST_P(EveryAlgorithm, AGroupThatWasSplitHasTwoLeadersAndThenOne) {
   Group<Elector> g(5, with(GetParam()));
-  g.world.run_for(1s);
+  g.run_for(1s);
   g.cut_off(5);
-  g.world.run_for(2s);
+  g.run_for(2s);
   EXPECT_EQ(g.leaders(), (std::vector<core::NodeId>{4u, 5u}));
-  g.world.cut.clear();
-  g.world.run_for(1s);
+  g.heal();
+  g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{5u});
   EXPECT_EQ(g.with_role("follower"), 4u);
-  EXPECT_EQ(g.world.broken, "");
+  EXPECT_EQ(g.broken(), "");
 }
 
 // A flapping node causes an election each time, unless the others keep their current leader.
@@ -62,16 +62,16 @@ TEST_P(EveryAlgorithm, AStickyLeaderIsKept) {
     Settings settings = with(GetParam());
     settings.sticky = sticky;
     Group<Elector> g(5, settings);
-    g.world.run_for(1s);
-    g.world.crash(5);
-    g.world.run_for(1s);
+    g.run_for(1s);
+    g.crash(5);
+    g.run_for(1s);
     const double won = g.total(kWon);
     for (int i = 0; i < 10; ++i) {
-      g.world.restart(5);
-      g.world.run_for(1s);
+      g.restart(5);
+      g.run_for(1s);
       EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{sticky ? 4u : 5u});
-      g.world.crash(5);
-      g.world.run_for(1s);
+      g.crash(5);
+      g.run_for(1s);
     }
     EXPECT_EQ(g.total(kWon) - won, sticky ? 0 : 20);
   }
@@ -96,10 +96,10 @@ TEST(BullyElection, AHeadStartForTheHighestCuresTheStorm) {
     Settings settings = with(Algorithm::bully);
     settings.head_start = head_start;
     Group<Elector> g(16, settings);
-    g.world.run_for(1s);
+    g.run_for(1s);
     const double before = g.total(kMessages);
-    g.world.crash(16);
-    g.world.run_for(2s);
+    g.crash(16);
+    g.run_for(2s);
     EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{15u});
     return g.total(kMessages) - before;
   };
@@ -112,7 +112,7 @@ double messages_of_ring(std::size_t n, std::uint32_t order) {
   Settings settings = with(Algorithm::ring);
   settings.ring_order = order;
   Group<Elector> g(n, settings);
-  g.world.run_for(500ms);
+  g.run_for(500ms);
   EXPECT_EQ(g.leaders().size(), 1u);
   return g.total(kMessages);
 }
@@ -138,23 +138,23 @@ TEST(RingElection, ARandomOrderTakesNLogNMessagesOnAverage) {
 // Messages take 1 ms here. In a ring, the highest number needs one round to come back, and the result nearly another.
 TEST(RingElection, ThereIsALeaderAfterOneRoundAndAllKnowItAfterTwo) {
   Group<Elector> g(10, with(Algorithm::ring));
-  g.world.run_for(10ms - 500us);
+  g.run_for(10ms - 500us);
   EXPECT_TRUE(g.leaders().empty());
-  g.world.run_for(1ms);
+  g.run_for(1ms);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{10u});
-  g.world.run_for(9ms);
+  g.run_for(9ms);
   EXPECT_EQ(g.with_role("follower"), 9u);
 }
 // At any group size, the highest live node waits for an answer from the dead one above it, and then announces itself.
 TEST(BullyElection, ThereIsALeaderOneTimeoutAfterTheHighestWasAsked) {
   for (const std::size_t n : {4u, 16u}) {
     Group<Elector> g(n, with(Algorithm::bully));
-    g.world.run_for(1s + 10ms);
-    g.world.crash(static_cast<core::NodeId>(n));
-    g.world.tell(1, "elect");
-    g.world.run_for(1ms + Settings{}.answer_timeout - 500us);
+    g.run_for(1s + 10ms);
+    g.crash(static_cast<core::NodeId>(n));
+    g.tell(1, "elect");
+    g.run_for(1ms + Settings{}.answer_timeout - 500us);
     EXPECT_TRUE(g.leaders().empty());
-    g.world.run_for(2ms);
+    g.run_for(2ms);
     EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{static_cast<core::NodeId>(n - 1)});
     EXPECT_EQ(g.with_role("follower"), n - 2);
   }
@@ -165,10 +165,10 @@ TEST(ElectorFlaws, FollowingAnyNodeIsCaught) {
     Settings settings;
     settings.flaws.follow_anybody = on;
     Group<Elector> g(4, settings);
-    g.world.run_for(1s);
-    g.world.post(g.world.packet(2, 3, Victory{core::NodeId(2)}), 0ms);  // It was cut off, so its view is stale.
-    g.world.run_for(1s);
-    EXPECT_EQ(g.world.broken, on ? "node 3 follows node 2, which is below it" : "");
+    g.run_for(1s);
+    g.post(g.packet(2, 3, Victory{core::NodeId(2)}), 0ms);  // It was cut off, so its view is stale.
+    g.run_for(1s);
+    EXPECT_EQ(g.broken(), on ? "node 3 follows node 2, which is below it" : "");
   }
 }
 
@@ -178,26 +178,26 @@ TEST(ElectorFlaws, WaitingForEverLeavesTheGroupWithoutALeader) {
     Settings settings;
     settings.flaws.wait_for_ever = on;
     Group<Elector> g(3, settings);
-    g.world.run_for(1s);
-    g.world.crash(3);
-    g.world.tell(1, "elect");
-    g.world.run_for(10ms);
-    g.world.crash(2);
-    g.world.run_for(5s);
+    g.run_for(1s);
+    g.crash(3);
+    g.tell(1, "elect");
+    g.run_for(10ms);
+    g.crash(2);
+    g.run_for(5s);
     EXPECT_EQ(g.leaders().empty(), on);
   }
 }
 
 TEST_P(EveryAlgorithm, NonsenseIsIgnored) {
   Group<Elector> g(3, with(GetParam()));
-  g.world.run_for(1s);
-  const auto tell = [&](core::NodeId from, const auto& message) { g.world.post(g.world.packet(from, 1, message), 0ms); };
+  g.run_for(1s);
+  const auto tell = [&](core::NodeId from, const auto& message) { g.post(g.packet(from, 1, message), 0ms); };
   for (const core::NodeId from : {0u, 1u, 99u}) {
     tell(from, Heartbeat{}), tell(from, Challenge{}), tell(from, Answer{}), tell(from, Victory{core::NodeId(99)});
     tell(from, Candidate{1, core::NodeId(99), 1}), tell(from, Elected{1, core::NodeId(99), 2}), tell(from, Received{1});
   }
   tell(2, Victory{core::NodeId(99)}), tell(2, Candidate{1, core::NodeId(0), 3}), tell(2, Elected{1, core::NodeId(99), 4});
-  g.world.run_for(1s);
+  g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{3u});
 }
 

@@ -12,36 +12,36 @@ using Leases = Group<LeaseElector>;
 // Section 6, extending leases: a holder that asks again in time keeps its lease for as long as it likes.
 TEST(LeaseElector, OneLeadsAsLongAsItLivesAndThenAnother) {
   Leases g(5, {});
-  g.world.run_for(5s);
+  g.run_for(5s);
   ASSERT_EQ(g.leaders().size(), 1u);
   EXPECT_EQ(g.with_role("follower"), 4u);
   const core::NodeId first = g.leaders()[0];
   const double won = g.total(kWon);
-  g.world.run_for(20s);
+  g.run_for(20s);
   EXPECT_EQ(g.total(kWon), won) << "it renews its lease";
-  g.world.crash(first);
-  g.world.run_for(5s);
+  g.crash(first);
+  g.run_for(5s);
   ASSERT_EQ(g.leaders().size(), 1u);
   EXPECT_NE(g.leaders()[0], first);
-  EXPECT_EQ(g.world.broken, "");
+  EXPECT_EQ(g.broken(), "");
 }
 
 TEST(LeaseElector, AMinorityHasNoLeader) {
   Leases g(5, {});
-  g.world.run_for(5s);
+  g.run_for(5s);
   const core::NodeId first = g.leaders().at(0);
   g.cut_off(first);
-  g.world.run_for(5s);
+  g.run_for(5s);
   ASSERT_EQ(g.leaders().size(), 1u);
   EXPECT_NE(g.leaders()[0], first);
-  EXPECT_EQ(g.world.broken, "");
+  EXPECT_EQ(g.broken(), "");
 }
 
 // Section 5, liveness. Without randomness, all nodes retry in lockstep forever. Each remedy ends that by itself.
 TEST(LeaseElector, RandomnessEndsTheStorm) {
   const auto started = [](const LeaseSettings& settings) {
     Leases g(5, settings);
-    g.world.run_for(30s);
+    g.run_for(30s);
     EXPECT_EQ(g.leaders().empty(), settings.retry.jitter == resilience::Jitter::none);
     return g.total(kStarted);
   };
@@ -60,9 +60,9 @@ TEST(LeaseElector, WithoutRenewalThereIsAnElectionAfterEachLease) {
     LeaseSettings settings;
     settings.renew = renew;
     Leases g(5, settings);
-    g.world.run_for(60s);
+    g.run_for(60s);
     EXPECT_EQ(g.total(kWon) > 20, !renew) << g.total(kWon);
-    EXPECT_EQ(g.world.broken, "");
+    EXPECT_EQ(g.broken(), "");
   }
 }
 
@@ -73,19 +73,19 @@ std::string search(const LeaseSettings& settings, std::uint64_t seeds, double& w
     const std::size_t count = 2 + rng.below(4);
     Leases g(count, settings, seed);
     for (const core::NodeId id : g.ids)
-      g.world.set_clock(id, rng.between(0s, 100s), static_cast<std::int64_t>(rng.below(90'001)) - 45'000);
+      g.set_clock(id, rng.between(0s, 100s), static_cast<std::int64_t>(rng.below(90'001)) - 45'000);
     const core::Duration slowest = rng.chance(0.5) ? 20ms : 400ms;
-    g.world.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, slowest); };
+    g.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, slowest); };
     for (int i = 0; i < 60; ++i) {
-      g.world.run_for(rng.between(10ms, 800ms));
+      g.run_for(rng.between(10ms, 800ms));
       const core::NodeId one = static_cast<core::NodeId>(1 + rng.below(count));
       if (rng.chance(0.2)) g.cut_off(one);
-      else if (rng.chance(0.4)) g.world.cut.clear();
-      else if (!g.world.up(one)) g.world.restart(one);
-      else if (rng.chance(0.3)) g.world.crash(one);
+      else if (rng.chance(0.4)) g.heal();
+      else if (!g.up(one)) g.restart(one);
+      else if (rng.chance(0.3)) g.crash(one);
     }
     won += g.total(kWon);
-    if (!g.world.broken.empty()) return g.world.broken;
+    if (!g.broken().empty()) return g.broken();
   }
   return "";
 }
@@ -104,13 +104,13 @@ TEST(LeaseElectorFlaws, CountingFromTheGrantLetsTwoLead) {
     settings.flaws.count_from_grant = on;
     settings.answer_timeout = 250ms, settings.max_drift = 0.01, settings.retry.base = 10ms;
     Leases g(5, settings);
-    g.world.run_for(5s);
+    g.run_for(5s);
     const core::NodeId first = g.leaders().at(0);
-    g.world.delay = [&](core::NodeId, core::NodeId to) { return to == first ? 200ms : 1ms; };
-    g.world.run_for(5s);
+    g.delay = [&](core::NodeId, core::NodeId to) { return to == first ? 200ms : 1ms; };
+    g.run_for(5s);
     g.cut_off(first);
-    g.world.run_for(5s);
-    EXPECT_EQ(g.world.broken.ends_with("lead at the same time"), on);
+    g.run_for(5s);
+    EXPECT_EQ(g.broken().ends_with("lead at the same time"), on);
   }
 }
 
@@ -120,13 +120,13 @@ TEST(LeaseElectorFlaws, ForgettingWhatWasGrantedLetsTwoLead) {
     LeaseSettings settings;
     settings.flaws.forget_grant = on;
     Leases g(3, settings);
-    g.world.run_for(5s);
+    g.run_for(5s);
     const core::NodeId first = g.leaders().at(0);
     g.cut_off(first);
     for (const core::NodeId id : g.ids)
-      if (id != first) g.world.crash(id), g.world.restart(id);
-    g.world.run_for(5s);
-    EXPECT_EQ(g.world.broken.ends_with("lead at the same time"), on);
+      if (id != first) g.crash(id), g.restart(id);
+    g.run_for(5s);
+    EXPECT_EQ(g.broken().ends_with("lead at the same time"), on);
   }
 }
 

@@ -9,38 +9,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class Gossip {
- public:
-  explicit Gossip(std::size_t count, const Settings& settings, std::uint64_t seed = 1) : settings_(settings) {
-    for (core::NodeId id = 1; id <= count; ++id) ids.push_back(id);
-    world.judge = [this](core::NodeId stepped) {
-      std::vector<const Gossiper*> all;
-      for (const core::NodeId id : ids) all.push_back(built_ >= id && world.up(id) ? &world.node(id) : nullptr);
-      return invariants_.after(all, stepped - 1);
-    };
-    for (const core::NodeId id : ids) {
-      built_ = id;
-      const core::Roster roster{id, ids, {}, {}};
-      world.add(
-          id, [this, roster](Gossiper::Durable disk) { return Gossiper(roster, settings_, std::move(disk)); }, seed);
-    }
-  }
-  Gossip(const Gossip&) = delete;
-  Gossip& operator=(const Gossip&) = delete;
-  void set(const Settings& settings) {
-    settings_ = settings;
-    for (const core::NodeId id : ids)
-      if (world.up(id)) world.step(id, [&](Gossiper& node, core::Step& step) { node.on_settings(step, settings); });
-  }
-  std::size_t known(core::NodeId id) { return world.node(id).known().size(); }
-
-  std::vector<core::NodeId> ids;
-  small_world::World<Gossiper> world;
-
- private:
-  Settings settings_;
-  core::NodeId built_ = 0;
-  Invariants invariants_;
+struct Gossip : small_world::Group<Gossiper, Invariants> {
+  using Group::Group;
+  std::size_t known(core::NodeId id) { return node(id).known().size(); }
 };
 
 // Guarantee 3, for each mode that offers it: seeds x cuts x crashes, and then all nodes agree.
@@ -53,24 +24,24 @@ TEST(Gossiper, AllNodesEventuallyKnowEverything) {
     settings.backup = 5, settings.news_every = 2s;
     const std::size_t count = 2 + rng.below(5);
     Gossip g(count, settings, seed);
-    g.world.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, 150ms); };
+    g.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, 150ms); };
     const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
     for (int i = 0; i < 40; ++i) {
-      g.world.run_for(rng.between(10ms, 500ms));
+      g.run_for(rng.between(10ms, 500ms));
       const core::NodeId one = any();
-      if (rng.chance(0.4)) g.world.cut.insert({one, any()});
-      else if (rng.chance(0.3)) g.world.cut.clear();
-      else if (!g.world.up(one)) g.world.restart(one);
-      else if (rng.chance(0.3)) g.world.crash(one);
+      if (rng.chance(0.4)) g.cut_one_way(one, any());
+      else if (rng.chance(0.3)) g.heal();
+      else if (!g.up(one)) g.restart(one);
+      else if (rng.chance(0.3)) g.crash(one);
     }
-    g.world.cut.clear();
+    g.heal();
     for (const core::NodeId id : g.ids)
-      if (!g.world.up(id)) g.world.restart(id);
+      if (!g.up(id)) g.restart(id);
     settings.news_every = 0s;
     g.set(settings);
-    g.world.run_for(30s);
-    ASSERT_EQ(g.world.broken, "") << "seed " << seed;
-    for (const core::NodeId id : g.ids) ASSERT_EQ(g.world.node(id).known(), g.world.node(1).known()) << "seed " << seed;
+    g.run_for(30s);
+    ASSERT_EQ(g.broken(), "") << "seed " << seed;
+    for (const core::NodeId id : g.ids) ASSERT_EQ(g.node(id).known(), g.node(1).known()) << "seed " << seed;
     rumours += g.known(1);
   }
   EXPECT_GT(rumours, 500u);
@@ -81,11 +52,11 @@ TEST(Gossiper, TheBackupReachesNodesThatARumourMissed) {
     Settings settings;
     settings.interest = 1, settings.backup = backup;
     Gossip g(40, settings);
-    g.world.tell(1, "say hello");
-    g.world.run_for(20s);
+    g.tell(1, "say hello");
+    g.run_for(20s);
     const auto missed = std::count_if(g.ids.begin(), g.ids.end(), [&](core::NodeId id) { return g.known(id) == 0; });
     EXPECT_EQ(missed == 0, backup != 0) << missed;
-    EXPECT_EQ(g.world.node(1).role_info().role, "quiet");
+    EXPECT_EQ(g.node(1).role_info().role, "quiet");
   }
 }
 
@@ -93,14 +64,14 @@ TEST(Gossiper, AFloodEndsWhenTheModeChanges) {
   Settings settings;
   settings.spread = Spread::flood;
   Gossip g(5, settings);
-  g.world.tell(1, "say hello");
-  g.world.run_for(1ms + 500us);  // No receipt has come yet.
+  g.tell(1, "say hello");
+  g.run_for(1ms + 500us);  // No receipt has come yet.
   settings.spread = Spread::rumours;
   g.set(settings);
-  g.world.run_for(1s);
-  const double copies = g.world.sampled(1, kCopies);
-  g.world.run_for(10s);
-  EXPECT_EQ(g.world.sampled(1, kCopies), copies);
+  g.run_for(1s);
+  const double copies = g.sampled(1, kCopies);
+  g.run_for(10s);
+  EXPECT_EQ(g.sampled(1, kCopies), copies);
 }
 
 struct Flaw {
@@ -116,13 +87,13 @@ TEST_P(GossipFlaws, IsCaughtAndIsTheOnlyCause) {
     settings.flaws.*GetParam().bug = on;
     Gossip g(4, settings);
     for (const char* words : {"say before", "say after"}) {
-      g.world.tell(2, words);
-      g.world.run_for(5s);
-      g.world.crash(2);
-      g.world.restart(2);
+      g.tell(2, words);
+      g.run_for(5s);
+      g.crash(2);
+      g.restart(2);
     }
-    EXPECT_TRUE(g.world.broken.starts_with(on ? GetParam().broken : "")) << g.world.broken;
-    EXPECT_EQ(g.world.broken.empty(), !on);
+    EXPECT_TRUE(g.broken().starts_with(on ? GetParam().broken : "")) << g.broken();
+    EXPECT_EQ(g.broken().empty(), !on);
   }
 }
 INSTANTIATE_TEST_SUITE_P(Each, GossipFlaws,
@@ -140,7 +111,7 @@ TEST(Gossiper, RumoursWithoutAnOriginAndAbsurdOnesAreIgnored) {
     const std::vector<Rumour> lies{{{core::NodeId(99), 1}, {}, "who"},
                                    {{core::NodeId(2), 0}, {}, "none"},
                                    {{core::NodeId(2), 1}, {}, std::string(100'000, 'x')}};
-    const auto tell = [&](const auto& message) { g.world.post(g.world.packet(2, 1, message), 0ms); };
+    const auto tell = [&](const auto& message) { g.post(g.packet(2, 1, message), 0ms); };
     tell(News{lies});
     tell(OldNews{{{core::NodeId(99), 1}}});
     tell(Digest{{{{core::NodeId(99), ~std::uint64_t{0}}, {core::NodeId(2), ~std::uint64_t{0}}}}, true, true});
@@ -151,7 +122,7 @@ TEST(Gossiper, RumoursWithoutAnOriginAndAbsurdOnesAreIgnored) {
       values.emplace_back(bytes.begin(), bytes.end());
     }
     tell(Parcel{1, values});
-    g.world.run_for(1s);
+    g.run_for(1s);
     EXPECT_EQ(g.known(1), 0u);
   }
 }

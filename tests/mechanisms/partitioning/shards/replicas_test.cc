@@ -50,7 +50,7 @@ TEST(ReplicasForReads, ShareTheReadsOfAKeyAndLeaveTheWritesToTheOwner) {
   EXPECT_GE(s.read_at(kSecond), 9);
   EXPECT_GE(s.read_at(kThird), 9);
   EXPECT_EQ(s.c.world.sampled(kSecond, sharding::kReplicasOwned), 1);
-  EXPECT_EQ(s.c.world.broken, "");
+  EXPECT_EQ(s.c.world.broken(), "");
 }
 
 TEST(ReplicasForReads, AreNotUsedByAServiceThatReadsFromTheOwner) {
@@ -64,7 +64,7 @@ TEST(ReplicasForReads, ServeStaleValuesWhileCutOffFromTheOwnerAndThenRedirect) {
   Copied s;
   s.c.told("copy 1 2");
   s.c.ask(kRouter, Function::put, "k1", "old");
-  s.c.world.cut = {{kFirst, kSecond}};
+  s.c.world.cut_one_way(kFirst, kSecond);
   s.c.ask(kRouter, Function::put, "k1", "new");
   std::set<std::string> seen;
   for (int i = 0; i < 2; ++i) {
@@ -76,7 +76,7 @@ TEST(ReplicasForReads, ServeStaleValuesWhileCutOffFromTheOwnerAndThenRedirect) {
   s.c.world.run_for(100ms);
   for (int i = 0; i < 6; ++i) EXPECT_EQ(s.c.ask(kRouter, Function::get, "k1").value, "new") << "too old to be read";
   EXPECT_GE(s.c.world.sampled(kSecond, sharding::kReplicaRefused), 2);
-  EXPECT_EQ(s.c.world.broken, "");
+  EXPECT_EQ(s.c.world.broken(), "");
 }
 
 TEST(ReplicasForReads, UsersCountGetsOlderThanWhatTheyHadSeen) {
@@ -91,7 +91,7 @@ TEST(ReplicasForReads, UsersCountGetsOlderThanWhatTheyHadSeen) {
   s.c.world.run_for(500ms);
   EXPECT_EQ(s.c.world.sampled(core::NodeId(6), serving::kStale), 0)
       << "all messages take a millisecond: nobody hears of a write before the copy does";
-  s.c.world.cut = {{kFirst, kSecond}};
+  s.c.world.cut_one_way(kFirst, kSecond);
   s.c.world.run_for(500ms);
   EXPECT_GT(s.c.world.sampled(core::NodeId(6), serving::kStale), 20);
 }
@@ -130,7 +130,7 @@ TEST(ReplicasForReads, AreCreatedAtStartIfConfiguredAndAgainAfterCrashesMovesAnd
   EXPECT_EQ(s.c.told("split 1 at k1"), "");
   EXPECT_EQ(copies(), 4);
   for (int i = 0; i < 9; ++i) EXPECT_EQ(s.c.ask(kRouter, Function::get, "k" + std::to_string(i)).value, "v");
-  EXPECT_EQ(s.c.world.broken, "");
+  EXPECT_EQ(s.c.world.broken(), "");
 }
 
 TEST(ReplicasForReads, CanBeOrderedByHandAndInvalidOrdersAreRejected) {
@@ -170,13 +170,13 @@ std::string broken_with(const ServerSettings& settings, bool slow_parts = false)
   s.c.world.run_for(300ms);
   s.c.told("copy 1 2,3");
   for (int round = 0; round < 5; ++round) {
-    s.c.world.cut = {{kFirst, kSecond}};
+    s.c.world.cut_one_way(kFirst, kSecond);
     s.c.world.run_for(slow_parts ? 40ms : 300ms);
-    s.c.world.cut.clear();
+    s.c.world.heal();
     s.c.world.run_for(300ms);
     if (slow_parts) s.c.world.crash(kSecond), s.c.world.restart(kSecond), s.c.world.run_for(100ms);
   }
-  return s.c.world.broken;
+  return s.c.world.broken();
 }
 
 TEST(ReplicaInvariants, AreKeptAndBrokenByEachFlawOfACopy) {

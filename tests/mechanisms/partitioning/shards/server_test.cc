@@ -46,7 +46,7 @@ TEST(ShardServer, AMovedShardIsServedByTheNewOwnerAndRedirectedByTheOld) {
   ASSERT_EQ(reply.status, Status::moved);
   EXPECT_EQ(c.ask(reply.newer[0].owner, Function::get, "k1", "", reply.newer[0].epoch).value, "a");
   EXPECT_EQ(c.world.sampled(kFirst, sharding::kMoves), 1);
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.world.broken(), "");
 }
 
 TEST(ShardServer, VersionsIncreaseAcrossOwners) {
@@ -163,7 +163,7 @@ TEST(Placement, SplitsAndMergesOnCommandOrSaysWhyNot) {
   EXPECT_EQ(c.told("split 9"), "there is no shard 9");
   EXPECT_EQ(c.told("move 2 nobody"), "there is no shard server `nobody`");
   EXPECT_NE(c.told("turn 2"), "");
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.world.broken(), "");
 }
 
 TEST(Placement, KeepsItsStateAcrossACrashAndReusesNoId) {
@@ -179,9 +179,9 @@ TEST(Placement, KeepsItsStateAcrossACrashAndReusesNoId) {
 
 TEST(Placement, LearnsFromReportsWhatItMissed) {
   Cluster c;
-  c.world.cut = {{kFirst, kPlacement}};
+  c.world.cut_one_way(kFirst, kPlacement);
   c.told("move 1 2");
-  c.world.cut.clear();
+  c.world.heal();
   c.world.run_for(200ms);
   EXPECT_EQ(c.table().find("k1")->owner, kSecond);
 }
@@ -204,7 +204,7 @@ TEST(Placement, SplitsAnOverloadedShardAutomaticallyAndSpreadsIt) {
   for (const auto& shard : c.table().shards) owners.insert(shard.owner);
   EXPECT_GE(owners.size(), 2u);
   EXPECT_EQ(c.world.sampled(kPlacement, sharding::kServersUp), 3);
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.world.broken(), "");
 }
 
 TEST(ShardServer, ServesAllKeysWhileAShardIsMovedUnderLoad) {
@@ -225,7 +225,7 @@ TEST(ShardServer, ServesAllKeysWhileAShardIsMovedUnderLoad) {
   double moves = 0;
   for (const auto id : {kFirst, kSecond, kThird}) moves += c.world.sampled(id, sharding::kMoves);
   EXPECT_GE(moves, 6);
-  EXPECT_EQ(c.world.broken, "");
+  EXPECT_EQ(c.world.broken(), "");
   EXPECT_GT(c.world.sampled(kUsers, serving::kServed), 1000);
   EXPECT_EQ(c.world.sampled(kUsers, serving::kLeft), 0);
 }
@@ -243,7 +243,7 @@ std::string broken_by(const ServerSettings& settings) {
     c.world.tell(kPlacement, "move 1 " + std::to_string(round % 2 == 0 ? 3 : 1));
     c.world.run_for(1s);
   }
-  return c.world.broken;
+  return c.world.broken();
 }
 
 TEST(ShardInvariants, AreKeptAndBrokenByEachFlawOfAMove) {

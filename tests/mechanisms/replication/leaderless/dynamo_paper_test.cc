@@ -53,7 +53,7 @@ TEST(Section5, AWriteIsForwardedOnlyOnceHoweverSlowTheCoordinatorIs) {
   Cluster cluster(6);
   const auto owners = cluster.owners("k");
   const auto other = cluster.others("k")[0];
-  cluster.delay = [&](core::NodeId, core::NodeId to, const Message&) {
+  cluster.message_delay = [&](core::NodeId, core::NodeId to, const Message&) {
     return to == owners[0] ? core::Duration(300ms) : core::Duration(1ms);
   };
   const auto id = cluster.ask(other, {0, Function::put, "k", "v", {}, 0, 0, 0});
@@ -118,7 +118,7 @@ TEST(Section4_4, BothSidesOfAPartitionAcceptWritesThatBecomeSiblings) {
   cluster.run_for(2s);
   cluster.tell(1, "repair");
   cluster.run_for(1s);
-  for (const core::NodeId id : cluster.peers()) EXPECT_EQ(cluster.values(id, "k"), (Texts{"left", "right"})) << id;
+  for (const core::NodeId id : cluster.ids) EXPECT_EQ(cluster.values(id, "k"), (Texts{"left", "right"})) << id;
 }
 
 TEST(Section4_4, ADeletionIsAWriteThatOlderCopiesDoNotUndo) {
@@ -133,7 +133,7 @@ TEST(Section4_4, ADeletionIsAWriteThatOlderCopiesDoNotUndo) {
   cluster.run_for(2s);
   cluster.tell(3, "repair");
   cluster.run_for(1s);
-  for (const core::NodeId id : cluster.peers()) EXPECT_EQ(cluster.values(id, "k"), Texts{""});
+  for (const core::NodeId id : cluster.ids) EXPECT_EQ(cluster.values(id, "k"), Texts{""});
 }
 
 // --- 4.5: quorums.
@@ -156,7 +156,7 @@ TEST(Section4_5, AWriteWaitsForWAndAReadForR) {
 TEST(Section4_5, LatencyIsThatOfTheSlowestOfTheWThatAreWaitedFor) {
   for (std::uint32_t w = 1; w <= 3; ++w) {
     Cluster cluster(3, strict(3, 1, w));
-    cluster.delay = [](core::NodeId from, core::NodeId to, const Message&) {
+    cluster.message_delay = [](core::NodeId from, core::NodeId to, const Message&) {
       const core::NodeId slower = from >= kClient || to >= kClient ? core::kNobody : std::max(from, to);
       return core::Duration(slower * 10ms);
     };
@@ -165,7 +165,7 @@ TEST(Section4_5, LatencyIsThatOfTheSlowestOfTheWThatAreWaitedFor) {
     cluster.run_for(trip + 1ms);
     EXPECT_TRUE(cluster.answer(id)) << w;
     Cluster again(3, strict(3, 1, w));
-    again.delay = cluster.delay;
+    again.message_delay = cluster.message_delay;
     if (w == 1) continue;
     const auto other = again.ask(1, {0, Function::put, "k", "v", {}, 0, 0, 0});
     again.run_for(trip - 1ms);
@@ -178,8 +178,7 @@ TEST(Section4_5, ARequestCanSetItsOwnNRW) {
   const auto id = cluster.ask(1, {0, Function::put, "k", "v", {}, 5, 0, 5});
   EXPECT_EQ(cluster.wait_for(id).status, Status::ok);
   cluster.run_for(10s);
-  for (const core::NodeId node : cluster.peers())
-    EXPECT_EQ(cluster.values(node, "k"), Texts{"v"}) << "also those beyond the usual N";
+  for (const core::NodeId node : cluster.ids) EXPECT_EQ(cluster.values(node, "k"), Texts{"v"}) << "also those beyond the usual N";
   const auto refused = cluster.wait_for(cluster.ask(1, {0, Function::put, "k", "v", {}, 2, 0, 3}));
   EXPECT_EQ(refused.status, Status::refused);
   EXPECT_EQ(refused.why, "W = 3 can never be reached: N = 2, and there are 5 nodes");
@@ -245,7 +244,7 @@ TEST(Section4_6, WhenAllReplicasAreSilentAStandInWritesAlone) {
   for (const core::NodeId id : cluster.owners("k")) cluster.crash(id);
   EXPECT_EQ(cluster.put(other, "k", "v").status, Status::ok);
   EXPECT_EQ(Cluster::texts(cluster.get(other, "k")), Texts{"v"});
-  for (const core::NodeId id : cluster.peers())
+  for (const core::NodeId id : cluster.ids)
     if (!cluster.up(id)) cluster.restart(id);
   cluster.run_for(20s);
   EXPECT_EQ(cluster.values(cluster.owners("k")[0], "k"), Texts{"v"});
@@ -317,7 +316,7 @@ TEST(Section4_8_2, ADeadNodeIsRetriedLessAndLessOften) {
   cluster.put(1, "k", "v");
   std::vector<core::Time> pings;
   cluster.heal();
-  cluster.delay = [&](core::NodeId from, core::NodeId, const Message& m) {
+  cluster.message_delay = [&](core::NodeId from, core::NodeId, const Message& m) {
     if (from == 1 && std::holds_alternative<Ping>(m)) pings.push_back(cluster.now());
     return std::holds_alternative<Pong>(m) ? core::Duration(1h) : core::Duration(1ms);
   };
@@ -343,7 +342,7 @@ TEST(Section5, AReadRepairsStaleReplicas) {
     cluster.get(1, "k");
     cluster.run_for(300ms);
     EXPECT_EQ(cluster.values(3, "k"), chance > 0 ? Texts{"v"} : Texts{});
-    EXPECT_EQ(cluster.sampled(kReadRepairs), chance);
+    EXPECT_EQ(cluster.total(kReadRepairs), chance);
   }
 }
 
@@ -363,7 +362,7 @@ TEST(Section4_7, AntiEntropyRepairsReplicasThatReadsAndHintsMissed) {
     const std::string key = "k" + std::to_string(i);
     for (const core::NodeId id : cluster.owners(key)) EXPECT_EQ(cluster.values(id, key), Texts{"v" + key}) << id << key;
   }
-  EXPECT_GT(cluster.sampled(kSyncKeys), 0);
+  EXPECT_GT(cluster.total(kSyncKeys), 0);
   EXPECT_EQ(cluster.broken(), "");
 }
 
@@ -375,7 +374,7 @@ TEST(Section4_7, EqualReplicasExchangeOneDigestPerArcAndADifferenceMovesOnlyItsK
   cluster.run_for(1s);
   cluster.tell(1, "repair");
   cluster.run_for(1s);
-  const double equal = cluster.sampled(kSyncBytes);
+  const double equal = cluster.total(kSyncBytes);
   EXPECT_LT(equal, 2 * 12 * 45);  // Two others, twelve arcs.
   cluster.isolate(3);
   cluster.ask(1, {0, Function::put, "k7", "new", {}, 0, 0, 1});
@@ -384,8 +383,8 @@ TEST(Section4_7, EqualReplicasExchangeOneDigestPerArcAndADifferenceMovesOnlyItsK
   cluster.tell(1, "repair");
   cluster.run_for(1s);
   EXPECT_EQ(cluster.values(3, "k7").count("new"), 1u);
-  EXPECT_LT(cluster.sampled(kSyncBytes) - 2 * equal, 6000);
-  EXPECT_EQ(cluster.sampled(kSyncKeys), 1);
+  EXPECT_LT(cluster.total(kSyncBytes) - 2 * equal, 6000);
+  EXPECT_EQ(cluster.total(kSyncKeys), 1);
 }
 
 }  // namespace

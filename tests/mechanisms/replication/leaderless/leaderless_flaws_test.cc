@@ -117,7 +117,7 @@ TEST(LastWriteWins, AnAcknowledgedWriteByASlowClockIsNeverSeen) {
   settings.conflicts = Conflicts::newest;
   Cluster cluster(3, settings);
   cluster.run_for(10s);
-  cluster.skew(2, -2s);
+  cluster.set_clock(2, -2s);
   const auto first = cluster.put(1, "k", "first");
   const auto read = cluster.get(2, "k");
   EXPECT_EQ(cluster.put(2, "k", "second", read.versions.context()).status, Status::ok);

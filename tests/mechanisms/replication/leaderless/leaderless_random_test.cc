@@ -19,7 +19,7 @@ class Chaos {
   explicit Chaos(std::uint64_t seed, const Settings& settings, std::size_t nodes = 5, bool moving = false, bool deleting = false)
       : rng_(seed), cluster_(nodes, settings, seed), moving_(moving), deleting_(deleting) {
     if (moving) cluster_.duplicate = 0.05;
-    cluster_.delay = [this](core::NodeId, core::NodeId, const Message&) { return rng_.between(100us, 30ms); };
+    cluster_.message_delay = [this](core::NodeId, core::NodeId, const Message&) { return rng_.between(100us, 30ms); };
   }
   void run() {
     for (int i = 0; i < 250; ++i) {
@@ -28,7 +28,7 @@ class Chaos {
       cluster_.run_for(rng_.between(1ms, 60ms));
       collect();
     }
-    for (const core::NodeId id : cluster_.peers())
+    for (const core::NodeId id : cluster_.ids)
       if (!cluster_.up(id)) cluster_.restart(id);
     cluster_.heal();
     cluster_.loss = 0;
@@ -48,7 +48,7 @@ class Chaos {
   }
   // Every requested join and leave has completed, and all nodes know about it.
   void expect_settled() {
-    for (const core::NodeId id : cluster_.peers()) {
+    for (const core::NodeId id : cluster_.ids) {
       const Standing standing = cluster_[id].standing();
       EXPECT_TRUE(standing == Standing::in || standing == Standing::out) << id << " is " << core::name_of(standing);
       EXPECT_EQ(cluster_[id].ring(), cluster_[1].ring()) << id;
@@ -82,7 +82,7 @@ class Chaos {
   std::size_t acknowledged() const { return acknowledged_.size(); }
 
  private:
-  core::NodeId any() { return 1 + static_cast<core::NodeId>(rng_.below(cluster_.peers().size())); }
+  core::NodeId any() { return 1 + static_cast<core::NodeId>(rng_.below(cluster_.ids.size())); }
   void disturb() {
     const core::NodeId id = any();
     const std::uint64_t what = rng_.below(40);
@@ -169,11 +169,11 @@ TEST(LeaderlessChaos, WithLastWriteWinsAcknowledgedWritesAreLostButReplicasConve
     Settings settings = mode(seed);
     settings.conflicts = Conflicts::newest;
     Chaos chaos(seed, settings);
-    for (const core::NodeId id : chaos.cluster().peers()) chaos.cluster().skew(id, 100ms * id);
+    for (const core::NodeId id : chaos.cluster().ids) chaos.cluster().set_clock(id, 100ms * id);
     chaos.run();
     ASSERT_EQ(chaos.cluster().broken(), "") << seed;
     chaos.expect_converged();
-    for (const core::NodeId id : chaos.cluster().peers())
+    for (const core::NodeId id : chaos.cluster().ids)
       for (const auto& [place, versions] : chaos.cluster()[id].keys()) EXPECT_EQ(versions.values().size(), 1u);
     lost += chaos.lost();
   }
@@ -193,7 +193,7 @@ TEST(LeaderlessChaos, NodesJoinAndLeaveMeanwhileAndNothingAcknowledgedIsLost) {
     chaos.expect_converged();
     EXPECT_EQ(chaos.lost(), 0u) << seed;
     moves += chaos.moves();
-    handed_over += chaos.cluster().sampled(kHandedOver);
+    handed_over += chaos.cluster().total(kHandedOver);
   }
   EXPECT_GT(moves, 60u);
   EXPECT_GT(handed_over, 200);
@@ -210,7 +210,7 @@ TEST(LeaderlessChaos, TombstonesAreCollectedAndNothingDeletedComesBack) {
     chaos.expect_converged();
     EXPECT_EQ(chaos.lost(), 0u) << seed;
     EXPECT_EQ(chaos.risen(), 0u) << seed;
-    collected += chaos.cluster().sampled(kCollected);
+    collected += chaos.cluster().total(kCollected);
   }
   EXPECT_GT(collected, 20);
 }
@@ -227,8 +227,8 @@ TEST(LeaderlessChaos, BothAtOnceBreakNoPromise) {
     chaos.expect_settled();
     chaos.expect_converged();
     EXPECT_EQ(chaos.lost(), 0u) << seed;
-    collected += chaos.cluster().sampled(kCollected);
-    given_up += chaos.cluster().sampled(kGivenUp);
+    collected += chaos.cluster().total(kCollected);
+    given_up += chaos.cluster().total(kGivenUp);
   }
   EXPECT_GT(collected, 40);
   EXPECT_GT(given_up, 40);

@@ -30,7 +30,7 @@ void fill(Cluster& cluster, int keys) {
 void expect_all_at_home(const Cluster& cluster, int keys) {
   for (int i = 0; i < keys; ++i) {
     const auto owners = cluster.owners(key_of(i));
-    for (const core::NodeId id : cluster.peers()) {
+    for (const core::NodeId id : cluster.ids) {
       const Texts expected = among(owners, id) ? Texts{"v" + std::to_string(i)} : Texts{};
       ASSERT_EQ(cluster.values(id, key_of(i)), expected) << key_of(i) << " at " << id;
     }
@@ -55,7 +55,7 @@ TEST(Section4_8, GossipInformsNodesThatMissedAChange) {
   EXPECT_FALSE(cluster[2].ring().has(6));
   cluster.heal();
   cluster.run_for(20s);
-  for (const core::NodeId id : cluster.peers()) {
+  for (const core::NodeId id : cluster.ids) {
     EXPECT_TRUE(cluster[id].ring().has(6)) << id;
     EXPECT_EQ(cluster[id].ring(), cluster[1].ring()) << id;
   }
@@ -68,9 +68,9 @@ TEST(Section4_8, TheHistoryIsOnDiskAndANodesLatestChangeWins) {
     cluster.tell(6, words);
     cluster.run_for(10s);
   }
-  for (const core::NodeId id : cluster.peers()) cluster.crash(id);
-  for (const core::NodeId id : cluster.peers()) cluster.restart(id);
-  for (const core::NodeId id : cluster.peers()) EXPECT_TRUE(cluster[id].ring().has(6)) << id;
+  for (const core::NodeId id : cluster.ids) cluster.crash(id);
+  for (const core::NodeId id : cluster.ids) cluster.restart(id);
+  for (const core::NodeId id : cluster.ids) EXPECT_TRUE(cluster[id].ring().has(6)) << id;
 }
 
 TEST(Section4_8, InvalidChangesAreRejectedWithAReason) {
@@ -92,8 +92,8 @@ TEST(Section4_9, AJoiningNodeGetsAboutItsShareOfTheKeysAndNoOtherNodeGetsAny) {
     expect_all_at_home(cluster, kKeys);
     const double share = static_cast<double>(cluster[8].keys().size()) / kKeys;
     EXPECT_NEAR(share, n / 8.0, 0.25 * n / 8) << n;
-    EXPECT_EQ(cluster.sampled(kHandedOver), static_cast<double>(cluster[8].keys().size())) << "each moves once";
-    EXPECT_EQ(cluster.sampled(kGivenUp), static_cast<double>(cluster[8].keys().size())) << "and one gives it up for each";
+    EXPECT_EQ(cluster.total(kHandedOver), static_cast<double>(cluster[8].keys().size())) << "each moves once";
+    EXPECT_EQ(cluster.total(kGivenUp), static_cast<double>(cluster[8].keys().size())) << "and one gives it up for each";
     EXPECT_EQ(cluster.broken(), "");
   }
 }
@@ -108,7 +108,7 @@ TEST(Section4_9, ANodeThatLeavesHandsOverWhatItKeptAndKeepsNothing) {
   cluster.run_for(20s);
   EXPECT_EQ(cluster[8].standing(), Standing::out);
   EXPECT_EQ(cluster[8].keys().size(), 0u);
-  EXPECT_EQ(cluster.sampled(kHandedOver), had);
+  EXPECT_EQ(cluster.total(kHandedOver), had);
   expect_all_at_home(cluster, kKeys);
   EXPECT_EQ(cluster.broken(), "");
 }
@@ -178,7 +178,7 @@ TEST(Section4_9, AReturningNodeReusesNoNumber) {
   cluster.run_for(10s);
   EXPECT_EQ(cluster[owners[0]].find("k"), nullptr);
   // It alone stands in for all the others, for a client that has read nothing.
-  for (const core::NodeId id : cluster.peers())
+  for (const core::NodeId id : cluster.ids)
     if (id != owners[0]) cluster.cut(id, owners[0]);
   EXPECT_EQ(cluster.put(owners[0], "k", "second").status, Status::ok);
   cluster.heal();

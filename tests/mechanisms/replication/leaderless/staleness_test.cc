@@ -55,7 +55,7 @@ double measured(std::uint32_t n, std::uint32_t r, std::uint32_t w, core::Duratio
   settings.handoff_every = 1h;
   Cluster cluster(n, settings);
   core::Rng rng(7);
-  cluster.delay = [&](core::NodeId from, core::NodeId to, const Message& m) {
+  cluster.message_delay = [&](core::NodeId from, core::NodeId to, const Message& m) {
     if (from >= kClient || to >= kClient) return core::Duration{};
     return rng.exponential(std::holds_alternative<Store>(m) ? legs.write : legs.other);
   };

@@ -26,7 +26,7 @@ clocks::VectorClock write_and_delete(Cluster& cluster, core::NodeId node) {
 
 std::size_t remembering(const Cluster& cluster) {
   std::size_t all = 0;
-  for (const core::NodeId id : cluster.peers()) all += cluster.up(id) && cluster[id].find("k") != nullptr ? 1 : 0;
+  for (const core::NodeId id : cluster.ids) all += cluster.up(id) && cluster[id].find("k") != nullptr ? 1 : 0;
   return all;
 }
 
@@ -38,8 +38,8 @@ TEST(Tombstones, AreCollectedAfterTheGraceAndNotBefore) {
   EXPECT_EQ(remembering(cluster), 3u);
   cluster.run_for(4s);
   EXPECT_EQ(remembering(cluster), 0u);
-  EXPECT_EQ(cluster.sampled(kCollected), 3);
-  EXPECT_EQ(cluster.sampled(kTombstones), 0);
+  EXPECT_EQ(cluster.total(kCollected), 3);
+  EXPECT_EQ(cluster.total(kTombstones), 0);
   EXPECT_EQ(cluster.broken(), "");
 }
 
@@ -86,7 +86,7 @@ TEST(Tombstones, AWriteAfterCollectionIsNotMistakenForADeletedOne) {
   const auto owners = cluster.owners("k");
   write_and_delete(cluster, owners[0]);
   // The first node collects it a moment before the others.
-  cluster.skew(owners[0], 800ms);
+  cluster.set_clock(owners[0], 800ms);
   for (int i = 0; i < 4000 && cluster[owners[0]].find("k"); ++i) cluster.run_for(1ms);
   ASSERT_EQ(cluster[owners[0]].find("k"), nullptr);
   ASSERT_NE(cluster[owners[1]].find("k"), nullptr);

@@ -189,7 +189,7 @@ TEST(Failover, APrimaryWithoutALeaseRenewalStopsServingBeforeAnotherIsPromoted) 
   watching.lease = 800ms;
   for (const double rate : {1.0, 0.95}) {
     Group group(3, settings, watching);
-    group.set_clock(1, rate);
+    group.set_clock_rate(1, rate);
     group.run_for(500ms);
     ASSERT_TRUE(group.done(group.put(1, "k", "a")));
     group.isolate(1);
@@ -264,8 +264,9 @@ TEST(Failover, ALostPromotionIsResentAndAMissedOneIsLearned) {
   bool dropped = false;
   // The monitor's own links go down right after the fences were granted.
   group.on_packet = [&](const Group::Packet& packet) {
-    if (packet.to == kMonitor && std::holds_alternative<FenceReply>(core::decode<Message>(packet.bytes)) && !dropped) {
-      group.cut_one_way(kMonitor, 2), group.cut_one_way(kMonitor, 3);
+    if (packet.to == kMonitor && std::holds_alternative<FenceReply>(packet.decode<Message>()) && !dropped) {
+      group.cut_one_way(kMonitor, 2);
+      group.cut_one_way(kMonitor, 3);
       dropped = true;
     }
   };
@@ -283,10 +284,10 @@ TEST(Failover, AMonitorThatCrashedMidwayStartsOver) {
   group.run_for(200ms);
   group.crash(1);
   while (group[2].epoch() == 1) group.run_for(1ms);
-  group.crash_monitor();
+  group.crash(kMonitor);
   group.run_for(1s);
   EXPECT_EQ(group.primary(), core::kNobody) << "everybody has left the old epoch, and nobody begins the new one";
-  group.restart_monitor();
+  group.restart(kMonitor);
   group.run_for(1s);
   EXPECT_NE(group.primary(), core::kNobody);
   EXPECT_EQ(group.broken(), "");

@@ -49,7 +49,7 @@ TEST(SingleLeaderFound, AReplicaThatCannotRollBackIsRebuiltThoughThePrimaryHasJu
     group.crash(2);
     group.restart(2);  // It first asks for its second-to-last entry, and node 1 has a different one there.
     group.heal();
-    group.delay = delay;
+    group.set_delay(delay);
     group.run_for(3s);
     EXPECT_EQ(group.sampled(2, kSnapshotsSent), 1);
     EXPECT_EQ(group.sampled(1, kSnapshotsInstalled), 1);
@@ -67,7 +67,7 @@ TEST(SingleLeaderFound, AFenceIsGrantedEvenByANodeThatAlreadyKnowsItsEpoch) {
   group.run_for(200ms);
   bool granted = false;
   group.on_packet = [&](const Group::Packet& packet) {
-    const auto message = core::decode<Message>(packet.bytes);
+    const auto message = packet.decode<Message>();
     if (const auto* reply = std::get_if<FenceReply>(&message)) granted = reply->granted && reply->epoch == 8;
   };
   group.send(3, 1, AppendReply{8, false, 0, {}, false, 0, {}});

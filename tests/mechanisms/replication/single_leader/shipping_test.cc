@@ -18,7 +18,8 @@ TEST(SingleLeader, ANodeWhoseDiskWasEmptiedDoesNotBeginTheFirstEpochASecondTime)
   Group group(3);
   group.put(1, "k", "a");
   group.crash(1);
-  group.restart(1, true);
+  group.member(1).disk = {};
+  group.restart(1);
   group.run_for(1s);
   EXPECT_EQ(group.primary(), core::kNobody);
   EXPECT_EQ(group.broken(), "");
@@ -122,7 +123,7 @@ template <class Heavy>
 int deliveries(Group& group, core::Duration time, const Heavy& heavy) {
   int count = 0;
   group.on_packet = [&](const Group::Packet& packet) {
-    if (packet.to == 2) count += heavy(core::decode<Message>(packet.bytes));
+    if (packet.to == 2) count += heavy(packet.decode<Message>());
   };
   group.run_for(time);
   group.on_packet = nullptr;
@@ -133,11 +134,11 @@ int deliveries(Group& group, core::Duration time, const Heavy& heavy) {
 TEST(SingleLeader, EntriesThatAreAnsweredLateAreNotSentAgain) {
   Group group(2);
   group.run_for(200ms);
-  group.delay = 400ms;
+  group.set_delay(400ms);
   group.run_for(50ms);  // A heartbeat, whose answer will come after the next ones have gone out.
-  group.delay = 1ms;
+  group.set_delay(1ms);
   group.begin(1, Function::put, "k", "a");
-  group.delay = 400ms;
+  group.set_delay(400ms);
   const auto has_entries = [](const Message& m) {
     return std::holds_alternative<Append>(m) && !std::get<Append>(m).entries.empty();
   };
@@ -153,7 +154,7 @@ TEST(SingleLeader, AChunkThatIsAnsweredLateIsNotSentAgain) {
   group.crash(2);
   for (int i = 0; i < 40; ++i) group.put(1, "k" + std::to_string(i), std::to_string(i));
   group.restart(2);
-  group.delay = 300ms;
+  group.set_delay(300ms);
   const auto is_chunk = [](const Message& m) { return std::holds_alternative<Snapshot>(m); };
   const int chunks = deliveries(group, 8s, is_chunk);
   ASSERT_EQ(group.sampled(2, kSnapshotsInstalled), 1);
@@ -166,7 +167,7 @@ TEST(SingleLeader, SeveralLostMessagesAreEachResentOnce) {
   group.cut_one_way(1, 2);
   for (int i = 0; i < 3; ++i) group.put(1, "k" + std::to_string(i), "v");
   group.heal();
-  group.delay = 120ms;  // Several heartbeats are in flight, and each reply reports missing entries.
+  group.set_delay(120ms);  // Several heartbeats are in flight, and each reply reports missing entries.
   const auto has_entries = [](const Message& m) {
     return std::holds_alternative<Append>(m) && !std::get<Append>(m).entries.empty();
   };
@@ -182,7 +183,7 @@ TEST(SingleLeader, APrimaryWhoseClockWasSetBackSendsAgainWhatWasLost) {
   group.heal();
   group.run_for(60ms);
   ASSERT_EQ(group.value(2, "k"), "a");
-  group.set_clock(1, 0.1);
+  group.set_clock_rate(1, 0.1);
   group.cut_one_way(1, 2);
   group.put(1, "k", "b");
   group.heal();

@@ -157,11 +157,11 @@ TEST_F(Switchover, AMonitorThatCrashesInTheMiddleLeavesAGroupThatItCanStillHeal)
   group.tell(kMonitor, "switchover 2");
   group.run_for(10ms);
   ASSERT_FALSE(group[1].leads());
-  group.crash_monitor();
+  group.crash(kMonitor);
   group.heal();
   group.run_for(500ms);
   ASSERT_EQ(group.primary(), core::kNobody);
-  group.restart_monitor();
+  group.restart(kMonitor);
   group.run_for(1s);
   EXPECT_NE(group.primary(), core::kNobody);
   EXPECT_EQ(group.invariants().facts().lost, 0u);
@@ -186,7 +186,7 @@ TEST_F(Switchover, ANodeThatDoesNotLeadRefusesToHandOver) {
   Group group = group_of(3);
   std::vector<FenceReply> replies;
   group.on_packet = [&](const Group::Packet& packet) {
-    const auto message = core::decode<Message>(packet.bytes);
+    const auto message = packet.decode<Message>();
     if (const auto* reply = std::get_if<FenceReply>(&message)) replies.push_back(*reply);
   };
   group.send(kMonitor, 3, Fence{8, 2, 1s});

@@ -32,7 +32,7 @@ void a_board_that_has_been_silent_answers(Boards& b) {
   b.tell(3, "answer c");
 }
 void the_clock_of_the_answerer_is_behind(Boards& b) {
-  b.world.set_clock(2, -10s);
+  b.set_clock(2, -10s);
   b.tell(1, "ask q");
   b.run_for(100ms);
   b.tell(2, "answer a");
@@ -41,8 +41,8 @@ void the_clock_of_the_answerer_is_behind(Boards& b) {
 void a_restart_and_another_post(Boards& b) {
   b.tell(1, "ask before");
   b.run_for(100ms);
-  b.world.crash(1);
-  b.world.restart(1);
+  b.crash(1);
+  b.restart(1);
   b.tell(1, "ask after");
   b.run_for(100ms);
 }
@@ -89,11 +89,11 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     settings.question_every = rng.between(200ms, 1s), settings.answer_after = rng.between(10ms, 300ms);
     const std::size_t count = 2 + rng.below(4);
     Boards b(count, settings, seed);
-    b.world.delay = [&](core::NodeId, core::NodeId) { return rng.chance(0.3) ? rng.between(0ms, 1s) : rng.between(0ms, 20ms); };
+    b.delay = [&](core::NodeId, core::NodeId) { return rng.chance(0.3) ? rng.between(0ms, 1s) : rng.between(0ms, 20ms); };
     const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
     for (int i = 0; i < 60; ++i) {
       b.run_for(rng.between(10ms, 500ms));
-      for (const core::NodeId id : b.ids) waited += b.world.up(id) ? b[id].waiting() : 0;
+      for (const core::NodeId id : b.ids) waited += b.up(id) ? b[id].waiting() : 0;
       const core::NodeId one = any();
       switch (rng.below(5)) {
         case 0:
@@ -103,11 +103,11 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
           b.heal();
           break;
         case 2:
-          b.world.set_clock(one, rng.between(-5s, 5s));
+          b.set_clock(one, rng.between(-5s, 5s));
           break;
         case 3:
-          if (!b.world.up(one)) b.world.restart(one);
-          else b.world.crash(one), ++crashes;
+          if (!b.up(one)) b.restart(one);
+          else b.crash(one), ++crashes;
           break;
         default:
           break;
@@ -115,7 +115,7 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     }
     b.heal();
     for (const core::NodeId id : b.ids)
-      if (!b.world.up(id)) b.world.restart(id);
+      if (!b.up(id)) b.restart(id);
     settings.active = false;
     b.set(settings);
     b.run_for(60s);

@@ -22,11 +22,9 @@ struct Talk {
   std::map<PostId, std::set<PostId>> had_seen;  // What the author had seen, which by definition happened before.
 
   Talk(SortBy by, std::uint64_t seed) : b(5, lively(by), seed), rng(core::derive_seed(seed, "talk")) {
-    for (const core::NodeId id : b.ids) b.world.set_clock(id, rng.between(-1500ms, 1500ms));
-    b.world.delay = [this](core::NodeId, core::NodeId) {
-      return rng.chance(0.2) ? rng.between(0ms, 2s) : rng.between(0ms, 50ms);
-    };
-    b.world.on_step = [this](core::NodeId id) { look(id); };
+    for (const core::NodeId id : b.ids) b.set_clock(id, rng.between(-1500ms, 1500ms));
+    b.delay = [this](core::NodeId, core::NodeId) { return rng.chance(0.2) ? rng.between(0ms, 2s) : rng.between(0ms, 50ms); };
+    b.on_step = [this](core::NodeId id) { look(id); };
   }
   void look(core::NodeId id) {
     std::set<PostId> seen;
@@ -37,7 +35,7 @@ struct Talk {
   }
   std::size_t misplaced() {
     std::size_t all = 0;
-    for (const core::NodeId id : b.ids) all += static_cast<std::size_t>(b.world.sampled(id, kBefore));
+    for (const core::NodeId id : b.ids) all += static_cast<std::size_t>(b.sampled(id, kBefore));
     return all;
   }
 };
@@ -58,14 +56,13 @@ TEST(BoardPaper, LamportAnAnswerNeverSortsBeforeItsQuestionWhateverTheClocks) {
 TEST(BoardPaper, PhysicalStampsFailAsSoonAsTheClockIsFurtherBehindThanTheAnswerTook) {
   for (const auto& [behind, before] : std::vector<std::pair<core::Duration, double>>{{99ms, 0}, {101ms, 1}}) {
     Boards b(2);
-    b.world.set_clock(2, -behind);
+    b.set_clock(2, -behind);
     b.tell(1, "ask q");
     b.run_for(100ms);
     b.tell(2, "answer a");
     b.run_for(100ms);
-    EXPECT_EQ(b.world.sampled(1, kBefore), before);
-    EXPECT_EQ(b.world.noted(1, "answer \"a\" of B2 appears before its question: its author's clock showed 1ms less"),
-              before == 1);
+    EXPECT_EQ(b.sampled(1, kBefore), before);
+    EXPECT_EQ(b.noted(1, "answer \"a\" of B2 appears before its question: its author's clock showed 1ms less"), before == 1);
   }
 }
 
@@ -114,7 +111,7 @@ TEST(BoardPaper, LamportStampsDoNotTellWhichPostsAreConcurrent) {
   EXPECT_EQ(clocks::compare(alone.vector, second.vector), clocks::Order::concurrent);
   b.heal();
   b.run_for(10s);
-  EXPECT_GE(b.world.sampled(1, kConcurrent), 1);
+  EXPECT_GE(b.sampled(1, kConcurrent), 1);
 }
 
 // Birman, Schiper, Stephenson 1991, section 5.1.
@@ -131,7 +128,7 @@ TEST(BoardPaper, Cbcast5_1AnAnswerThatOvertakesItsQuestionWaitsForIt) {
   b.run_for(3s);
   EXPECT_EQ(b.texts(3), (Texts{"q", "a"}));
   EXPECT_EQ(b[3].role_info().role, "board");
-  EXPECT_EQ(b.world.sampled(3, kBefore), 0);
+  EXPECT_EQ(b.sampled(3, kBefore), 0);
 }
 
 TEST(BoardPaper, Cbcast5_1WithoutWaitingTheAnswerAppearsWithoutItsQuestion) {
@@ -144,12 +141,12 @@ TEST(BoardPaper, Cbcast5_1WithoutWaitingTheAnswerAppearsWithoutItsQuestion) {
   b.tell(2, "answer a");
   b.run_for(500ms);
   EXPECT_EQ(b.texts(3), Texts{"a"});
-  EXPECT_EQ(b.world.sampled(3, kBefore), 1);
-  EXPECT_EQ(b.world.sampled(3, kMisplaced), 1);
-  EXPECT_TRUE(b.world.noted(3, "without its question"));
+  EXPECT_EQ(b.sampled(3, kBefore), 1);
+  EXPECT_EQ(b.sampled(3, kMisplaced), 1);
+  EXPECT_TRUE(b.noted(3, "without its question"));
   b.run_for(3s);
   EXPECT_EQ(b.texts(3), (Texts{"q", "a"}));
-  EXPECT_EQ(b.world.sampled(3, kMisplaced), 0) << "it has come now";
+  EXPECT_EQ(b.sampled(3, kMisplaced), 0) << "it has come now";
   EXPECT_EQ(b.broken(), "") << "nobody promised that it would wait";
 }
 
@@ -182,8 +179,7 @@ TEST(BoardPaper, Kulkarni2014HybridStampsStayWithinTheSkewOfTheClocks) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Talk talk(SortBy::hybrid, seed);
     core::Time low = core::Time::max(), high = core::Time::min();
-    for (const core::NodeId id : talk.b.ids)
-      low = std::min(low, talk.b.world.clock(id)), high = std::max(high, talk.b.world.clock(id));
+    for (const core::NodeId id : talk.b.ids) low = std::min(low, talk.b.clock(id)), high = std::max(high, talk.b.clock(id));
     talk.b.run_for(20s);
     ASSERT_EQ(talk.b.broken(), "");
     for (const auto& [id, post] : talk.b[1].posts()) {

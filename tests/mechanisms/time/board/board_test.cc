@@ -35,7 +35,7 @@ TEST(Board, APostThatComesTwiceIsShownOnce) {
   const Post post = b[1].posts().begin()->second;
   b.run_for(1ms);
   b.run_for(10ms);
-  for (int i = 0; i < 2; ++i) b.world.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
+  for (int i = 0; i < 2; ++i) b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
   EXPECT_EQ(b.texts(2), Texts{"once"});
 }
 
@@ -43,9 +43,9 @@ TEST(Board, APostWithoutAnAuthorIsIgnored) {
   Boards b(2);
   Post post;
   post.id = {7, 1};
-  b.world.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
+  b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
   post.id = {1, 0};
-  b.world.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
+  b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
   EXPECT_EQ(b[2].posts().size() + b[2].waiting(), 0u);
 }
 
@@ -54,9 +54,9 @@ TEST(Board, ARestartFindsItsPostsAndKeepsCounting) {
   b.tell(1, "ask before");
   b.run_for(100ms);
   const std::uint64_t lamport = b[1].posts().begin()->second.lamport;
-  b.world.crash(1);
+  b.crash(1);
   b.run_for(1s);
-  b.world.restart(1);
+  b.restart(1);
   EXPECT_EQ(b.texts(1), Texts{"before"});
   b.tell(1, "ask after");
   b.run_for(100ms);
@@ -68,29 +68,29 @@ TEST(Board, ARestartFindsItsPostsAndKeepsCounting) {
 
 TEST(Board, SortingByAnotherStampReordersThePosts) {
   Boards b(2);
-  b.world.set_clock(2, -10s);
+  b.set_clock(2, -10s);
   b.tell(1, "ask q");
   b.run_for(100ms);
   b.tell(2, "answer a");
   b.run_for(100ms);
   EXPECT_EQ(b.texts(1), (Texts{"a", "q"}));
   EXPECT_EQ(b[1].misplaced(), 1u);
-  EXPECT_EQ(b.world.sampled(1, kMisplaced), 1);
+  EXPECT_EQ(b.sampled(1, kMisplaced), 1);
   for (const SortBy by : {SortBy::lamport, SortBy::hybrid, SortBy::vector}) {
     b.set(quiet(by));
     EXPECT_EQ(b.texts(1), (Texts{"q", "a"}));
-    EXPECT_EQ(b.world.sampled(1, kMisplaced), 0);
+    EXPECT_EQ(b.sampled(1, kMisplaced), 0);
   }
   b.set(quiet());
-  EXPECT_EQ(b.world.sampled(1, kMisplaced), 1);
+  EXPECT_EQ(b.sampled(1, kMisplaced), 1);
 }
 
 TEST(Board, RejectsUnknownCommands) {
   Boards b(2);
-  EXPECT_EQ(b.world.tell(1, "shout"), "expected one of: ask WORDS, answer WORDS");
-  EXPECT_EQ(b.world.tell(1, "ask"), "expected one of: ask WORDS, answer WORDS");
-  EXPECT_EQ(b.world.tell(1, "answer yes"), "no question has been shown here");
-  EXPECT_EQ(b.world.tell(1, "ask " + std::string(1000, 'x')), "");
+  EXPECT_EQ(b.try_tell(1, "shout"), "expected one of: ask WORDS, answer WORDS");
+  EXPECT_EQ(b.try_tell(1, "ask"), "expected one of: ask WORDS, answer WORDS");
+  EXPECT_EQ(b.try_tell(1, "answer yes"), "no question has been shown here");
+  EXPECT_EQ(b.try_tell(1, "ask " + std::string(1000, 'x')), "");
   EXPECT_EQ(b[1].posts().begin()->second.text.size(), 200u);
 }
 
@@ -119,10 +119,10 @@ TEST(Board, AQuestionIsAnOperationThatItsFirstAnswerEnds) {
   b.tell(2, "answer a");
   b.tell(3, "answer b");
   b.run_for(90ms);
-  EXPECT_NEAR(b.world.sampled(1, kAnswered), 11, 1e-6) << "10 ms and the way back";
-  EXPECT_EQ(b.world.sampled(2, kAnswered), 0) << "it asked nothing";
-  EXPECT_EQ(b.world[1].begun, 1u);
-  EXPECT_EQ(b.world[1].ended, 1u) << "the second answer ends nothing";
+  EXPECT_NEAR(b.sampled(1, kAnswered), 11, 1e-6) << "10 ms and the way back";
+  EXPECT_EQ(b.sampled(2, kAnswered), 0) << "it asked nothing";
+  EXPECT_EQ(b.member(1).begun, 1u);
+  EXPECT_EQ(b.member(1).ended, 1u) << "the second answer ends nothing";
 }
 
 TEST(Board, ShowsItsLastLinesByTheStampTheyAreSortedBy) {

@@ -14,44 +14,20 @@ inline Settings quiet(SortBy by = SortBy::physical) {
   return settings;
 }
 
-class Boards {
+class Boards : public small_world::Group<Board, Invariants> {
  public:
-  explicit Boards(std::size_t count, const Settings& settings = quiet(), std::uint64_t seed = 1) : settings_(settings) {
-    std::vector<std::string> names;
-    for (core::NodeId id = 1; id <= count; ++id) ids.push_back(id), names.push_back("B" + std::to_string(id));
-    world.judge = [this](core::NodeId stepped) {
-      std::vector<const Board*> all;
-      for (const core::NodeId id : ids) all.push_back(built_ >= id && world.up(id) ? &world.node(id) : nullptr);
-      return invariants_.after(all, stepped - 1);
-    };
-    for (const core::NodeId id : ids) {
-      const core::Roster roster{id, ids, {}, core::Names(names)};
-      built_ = id;
-      world.add(
-          id, [this, roster](Board::Durable disk) { return Board(roster, settings_, std::move(disk)); }, seed);
-    }
-  }
+  explicit Boards(std::size_t count, const Settings& settings = quiet(), std::uint64_t seed = 1)
+      : Group(count, settings, seed, {.name_prefix = "B"}) {}
   Boards(const Boards&) = delete;
   Boards& operator=(const Boards&) = delete;
 
-  Board& operator[](core::NodeId id) { return world.node(id); }
-  const std::string& broken() const { return world.broken; }
-  void set(const Settings& settings) {
-    settings_ = settings;
-    for (const core::NodeId id : ids)
-      if (world.up(id)) world.step(id, [&](Board& node, Board::Step& step) { node.on_settings(step, settings); });
-  }
-  void tell(core::NodeId id, std::string_view words) {
-    const std::string refused = world.tell(id, words);
-    CHECK(refused.empty());
-  }
-  void run_for(core::Duration duration) { world.run_for(duration); }
-  void cut(core::NodeId a, core::NodeId b) { world.cut.insert({a, b}), world.cut.insert({b, a}); }
-  void heal() { world.cut.clear(); }
+  // Returns the reason for a refusal, or nothing.
+  std::string try_tell(core::NodeId id, std::string_view words) { return World::tell(id, words); }
+  void tell(core::NodeId id, std::string_view words) { CHECK(try_tell(id, words).empty()); }
   // Increases the delay from one board to the other.
   void slow(core::NodeId from, core::NodeId to, core::Duration by) {
     slow_[{from, to}] = by;
-    world.delay = [this](core::NodeId a, core::NodeId b) { return slow_.count({a, b}) ? slow_[{a, b}] : 1ms; };
+    delay = [this](core::NodeId a, core::NodeId b) { return slow_.count({a, b}) ? slow_[{a, b}] : 1ms; };
   }
   // A board's texts, in display order.
   std::vector<std::string> texts(core::NodeId id) {
@@ -60,14 +36,8 @@ class Boards {
     return all;
   }
 
-  std::vector<core::NodeId> ids;
-  small_world::World<Board> world;
-
  private:
-  Settings settings_;
-  core::NodeId built_ = 0;
   std::map<std::pair<core::NodeId, core::NodeId>, core::Duration> slow_;
-  Invariants invariants_;
 };
 
 }  // namespace board

@@ -31,7 +31,7 @@ class Network {
     }
     roster.names = core::Names(names);
     // The client starts when time first advances, so earlier changes to clocks and links apply from the beginning.
-    start_ = [this, roster, seed](const World::Clock& clock) {
+    start_ = [this, roster, seed](const small_world::Clock& clock) {
       world.add(
           kClient, [this, roster](Client::Durable disk) { return Client(roster, settings_, disk); }, seed, clock);
     };
@@ -53,7 +53,7 @@ class Network {
   void skew(core::NodeId id, core::Duration by, std::int64_t ppm = 0) {
     if (!start_) ++times_set_[id];
     if (id == kClient && !start_) return world.set_clock(id, by, ppm);
-    World::Clock& clock = id == kClient ? first_clock_ : clocks_[id];
+    small_world::Clock& clock = id == kClient ? first_clock_ : clocks_[id];
     clock = {world.now(), world.now() + by, ppm};
   }
   void stop(core::NodeId server) { servers_.erase(server); }
@@ -83,7 +83,9 @@ class Network {
     std::uint64_t times_set(core::NodeId id) const override { return n_.times_set_[id]; }
 
    private:
-    const World::Clock& clock_of(core::NodeId id) const { return id == kClient ? n_.world[kClient].clock : n_.clocks_[id]; }
+    const small_world::Clock& clock_of(core::NodeId id) const {
+      return id == kClient ? n_.world.member(kClient).clock : n_.clocks_[id];
+    }
     Network& n_;
   };
 
@@ -98,11 +100,11 @@ class Network {
   }
 
   ClientSettings settings_;
-  std::function<void(const World::Clock&)> start_;  // Null once it has started.
-  World::Clock first_clock_;
+  std::function<void(const small_world::Clock&)> start_;  // Null once it has started.
+  small_world::Clock first_clock_;
   std::map<core::NodeId, Server> servers_;
-  std::map<core::NodeId, World::Clock> clocks_;      // The servers' clocks, including removed servers.
-  std::map<core::NodeId, std::uint64_t> times_set_;  // How often each clock was set since the start.
+  std::map<core::NodeId, small_world::Clock> clocks_;  // The servers' clocks, including removed servers.
+  std::map<core::NodeId, std::uint64_t> times_set_;    // How often each clock was set since the start.
   std::map<core::NodeId, std::pair<core::Duration, core::Duration>> links_;
   Invariants invariants_;
 };

@@ -47,15 +47,15 @@ TEST_P(NtpFlaws, IsCaught) {
   Network n(GetParam().servers, settings);
   GetParam().story(n);
   EXPECT_NEAR(error_ms(n), GetParam().error_ms, 1);
-  EXPECT_EQ(n.world.broken.substr(0, GetParam().broken.size()), GetParam().broken);
-  EXPECT_EQ(n.world.broken.empty(), GetParam().broken.empty()) << n.world.broken;
+  EXPECT_EQ(n.world.broken().substr(0, GetParam().broken.size()), GetParam().broken);
+  EXPECT_EQ(n.world.broken().empty(), GetParam().broken.empty()) << n.world.broken();
 }
 
 TEST_P(NtpFlaws, IsTheOnlyCause) {
   Network n(GetParam().servers, quick());
   GetParam().story(n);
   EXPECT_NEAR(error_ms(n), GetParam().right_ms, 0.01);
-  EXPECT_EQ(n.world.broken, "");
+  EXPECT_EQ(n.world.broken(), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, NtpFlaws, testing::ValuesIn(flaws()), [](const auto& one) { return one.param.name; });
@@ -71,9 +71,9 @@ TEST(NtpFlawsTest, IgnoringTheDelayBreaksTheErrorBound) {
     n->run_for(10s);
   }
   EXPECT_GT(std::chrono::abs(wrong.error()), wrong.bound());
-  EXPECT_EQ(wrong.world.broken.substr(0, 11), "Error bound") << wrong.world.broken;
+  EXPECT_EQ(wrong.world.broken().substr(0, 11), "Error bound") << wrong.world.broken();
   EXPECT_LE(std::chrono::abs(right.error()), right.bound());
-  EXPECT_EQ(right.world.broken, "");
+  EXPECT_EQ(right.world.broken(), "");
 }
 
 TEST(NtpFlawsTest, EveryFlawHasAScenario) {
@@ -101,16 +101,16 @@ TEST_P(NtpPremises, SuspendTheCheckWhileTheyAreViolated) {
     if (n.client().error_bound(n.world.clock(kClient))) beyond = std::max(beyond, std::chrono::abs(n.error()) - n.bound());
   }
   EXPECT_GT(beyond, 0ns) << "the bound was not kept, so there was something to excuse";
-  EXPECT_EQ(n.world.broken, "");
+  EXPECT_EQ(n.world.broken(), "");
   GetParam().mend(n);
   n.run_for(20s);
-  EXPECT_EQ(n.world.broken, "");
+  EXPECT_EQ(n.world.broken(), "");
   ClientSettings wrong = quick();
   wrong.flaws.ignore_delay = true;
   n.set(wrong);
   for (core::NodeId id = 1; id <= 3; ++id) n.link(id, 10ms, 40ms);
   n.run_for(20s);
-  EXPECT_EQ(n.world.broken.substr(0, 11), "Error bound") << "it is watched again: " << n.world.broken;
+  EXPECT_EQ(n.world.broken().substr(0, 11), "Error bound") << "it is watched again: " << n.world.broken();
 }
 
 const Excuse kExcuses[] = {

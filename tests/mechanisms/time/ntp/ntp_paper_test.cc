@@ -133,7 +133,7 @@ TEST(NtpPaper, Section11_3TheDriftIsLearnedAndCompensatedBetweenSamples) {
       n.run_for(50ms);
       most = std::max(most, std::chrono::abs(n.error()));
     }
-    EXPECT_EQ(n.world.broken, "");
+    EXPECT_EQ(n.world.broken(), "");
     EXPECT_NEAR(n.metric(kDrift), compensate ? 200 : 0, 2);
     return most;
   };
@@ -230,7 +230,7 @@ TEST(NtpPaper, Section8TheTrueErrorLiesWithinTheBoundAtEveryMoment) {
       ASSERT_LE(std::chrono::abs(n.error()), n.bound()) << "seed " << seed << " at " << core::text(n.world.now());
       narrowest = std::min(narrowest, 1 - core::in_ms(std::chrono::abs(n.error())) / core::in_ms(n.bound()));
     }
-    ASSERT_EQ(n.world.broken, "") << "seed " << seed;
+    ASSERT_EQ(n.world.broken(), "") << "seed " << seed;
   }
   EXPECT_LT(narrowest, 0.25) << "a bound that is never nearly reached would show nothing";
 }

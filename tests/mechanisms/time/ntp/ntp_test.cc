@@ -152,7 +152,7 @@ TEST(NtpClient, NewSettingsTakeEffectWhileItRuns) {
   EXPECT_LE(std::chrono::abs(n.error() - before), 4ns) << "the clock itself does not move by a setting";
   n.run_for(3s);
   EXPECT_LT(std::chrono::abs(n.error()), 1ms) << "but is slewed faster now";
-  EXPECT_EQ(n.world.broken, "");
+  EXPECT_EQ(n.world.broken(), "");
 }
 
 TEST(NtpClient, ShowsItsServersAsNtpqDoes) {

@@ -4,6 +4,7 @@
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -90,7 +91,7 @@ void paint_clock(ImDrawList& list, const DrawnNode& node, Point at) {
 void paint_gate(ImDrawList& list, const DrawnGate& one) {
   const Theme& t = theme();
   ImFont* const font = look().fonts.small;
-  const std::string words = one.gate.a_second ? "\u2264 " + count_text(one.gate.room) + "/s"
+  const std::string words = one.gate.a_second ? "\u2264 " + strings::format_count(one.gate.room) + "/s"
                                               : std::to_string(one.gate.inside) + " of " + std::to_string(one.gate.room);
   const Point half{text_size(words, font).x / 2 + px(7), px(9)};
   const ImVec2 least = im(one.at - half), greatest = im(one.at + half);

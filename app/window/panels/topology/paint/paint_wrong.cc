@@ -4,6 +4,7 @@
 #include "app/window/panels/topology/wrong.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -15,7 +16,7 @@ std::string words_of_wrong(const Wrong& one) {
   // `S1 38 waiting` would read as one number.
   return one.who + (one.what.find_first_of("0123456789") == 0 ? ": " : " ") + one.what;
 }
-std::string time_of_wrong(const Wrong& one) { return "since " + seconds_text(one.since.time_since_epoch()); }
+std::string time_of_wrong(const Wrong& one) { return "since " + strings::format_duration(one.since.time_since_epoch()); }
 
 float width_of_wrong(const Wrong& one) {
   return px(kDot + kTimeGap) + text_size(words_of_wrong(one), look().fonts.strong).x +

@@ -1,6 +1,4 @@
-#include "app/window/shell/opening.h"
-
-#include <condition_variable>
+#include "app/window/shell/open_file.h"
 
 #include "tests/app/library/made_library.h"
 
@@ -9,52 +7,37 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Opening::Opened opened(const std::string& path, bool cancelled = false) {
-  std::mutex mutex;
-  std::condition_variable changed;
-  Opening opening(path, [&] {
-    const std::lock_guard lock(mutex);
-    changed.notify_all();
-  });
-  if (cancelled) opening.cancel();
-  std::unique_lock lock(mutex);
-  for (;;) {
-    if (auto answer = opening.take()) return *answer;
-    changed.wait_for(lock, 50ms);
-  }
-}
+FileContent opened(const std::string& path, bool cancelled = false) { return open_file(path, cancelled); }
 
 std::string refusal(const std::string& path) {
   const auto answer = opened(path);
-  const auto* const refused = std::get_if<Opening::Refused>(&answer);
-  return refused != nullptr ? refused->why : "(it was opened)";
+  const auto* const refused = std::get_if<OpenError>(&answer);
+  return refused != nullptr ? refused->message : "(it was opened)";
 }
 
-TEST(Opening, ARunIsOpenedWhateverItsNameIs) {
+TEST(OpenFile, ARunIsOpenedWhateverItsNameIs) {
   const record::Folder folder;
   library::write_run(folder / "a.sqlite", 2s, 1, 77);
   const auto answer = opened(folder / "a.sqlite");
-  ASSERT_TRUE(std::holds_alternative<Opening::Run>(answer));
-  EXPECT_EQ(std::get<Opening::Run>(answer)->header().seed, 77u);
+  ASSERT_TRUE(std::holds_alternative<RunFile>(answer));
+  EXPECT_EQ(std::get<RunFile>(answer)->header().seed, 77u);
 }
 
-TEST(Opening, ALabIsNamedForTheWindowToOpen) {
+TEST(OpenFile, ALabIsLeftForTheWindowToOpen) {
   const record::Folder folder;
   std::ofstream(folder / "mine.md") << "# Mine\n";
   const auto answer = opened(folder / "mine.md");
-  ASSERT_TRUE(std::holds_alternative<Opening::Lab>(answer));
-  EXPECT_EQ(std::get<Opening::Lab>(answer).path, folder / "mine.md");
+  ASSERT_TRUE(std::holds_alternative<LabFile>(answer));
 }
 
-TEST(Opening, AThemeIsNamedForTheWindowToUse) {
+TEST(OpenFile, AThemeIsLeftForTheWindowToUse) {
   const record::Folder folder;
   std::ofstream(folder / "mine.toml") << "base = \"dark\"\n";
   const auto answer = opened(folder / "mine.toml");
-  ASSERT_TRUE(std::holds_alternative<Opening::Colours>(answer));
-  EXPECT_EQ(std::get<Opening::Colours>(answer).path, folder / "mine.toml");
+  ASSERT_TRUE(std::holds_alternative<ThemeFile>(answer));
 }
 
-TEST(Opening, AnythingElseIsRejectedByName) {
+TEST(OpenFile, AnythingElseIsRejectedByName) {
   const record::Folder folder;
   std::ofstream(folder / "song.mp3") << "la";
   std::ofstream(folder / "empty.run");
@@ -66,12 +49,12 @@ TEST(Opening, AnythingElseIsRejectedByName) {
   EXPECT_NE(refusal(folder.path()).find("is a folder"), std::string::npos);
 }
 
-TEST(Opening, CancellingEndsTheCheckOfALargeRun) {
+TEST(OpenFile, CancellingEndsTheCheckOfALargeRun) {
   const record::Folder folder;
   library::write_run(folder / "large.run", 2s, 0, 1, "lab", 200'000);
   const auto answer = opened(folder / "large.run", true);
-  ASSERT_TRUE(std::holds_alternative<Opening::Refused>(answer));
-  EXPECT_EQ(std::get<Opening::Refused>(answer).why, "large.run was not opened: cancelled.");
+  ASSERT_TRUE(std::holds_alternative<OpenError>(answer));
+  EXPECT_EQ(std::get<OpenError>(answer).message, "large.run was not opened: cancelled.");
 }
 
 }  // namespace

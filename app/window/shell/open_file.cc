@@ -1,4 +1,4 @@
-#include "app/window/shell/opening.h"
+#include "app/window/shell/open_file.h"
 
 #include <cmath>
 #include <filesystem>
@@ -6,13 +6,14 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/runs.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr double kPatience = 0.5;  // Seconds before progress is shown.
+constexpr double kProgressDelay = 0.5;  // Seconds before progress is shown.
 
 std::string file_name(const std::string& path) { return fs::path(path).filename().string(); }
 
@@ -39,71 +40,50 @@ FileKind kind_of_file(const std::string& path) {
   return ending == ".md" ? FileKind::lab : ending == ".toml" ? FileKind::theme : FileKind::other;
 }
 
-Opening::Opening(std::string path, std::function<void()> on_change)
-    : path_(std::move(path)), on_change_(std::move(on_change)), thread_([this] {
-        Opened opened = open();
-        {
-          const std::lock_guard lock(mutex_);
-          opened_ = std::move(opened);
-        }
-        if (on_change_) on_change_();
-      }) {}
-
-Opening::~Opening() {
-  cancelled_ = true;
-  thread_.join();
-}
-
-Opening::Opened Opening::open() const {
+FileContent open_file(const std::string& path, const std::atomic<bool>& cancelled) {
   try {
-    switch (kind_of_file(path_)) {
+    switch (kind_of_file(path)) {
       case FileKind::run:
-        return catalog::open_run(path_, &cancelled_);
+        return catalog::open_run(path, &cancelled);
       case FileKind::lab:
-        return Lab{path_};
+        return LabFile{};
       case FileKind::theme:
-        return Colours{path_};
+        return ThemeFile{};
       case FileKind::sweep: {
-        const std::string folder = sweep_folder(path_);
-        return Sweep{std::make_shared<const sweep::Study>(sweep::read_folder(folder)), folder};
+        const std::string folder = sweep_folder(path);
+        return SweepFolder{std::make_shared<const sweep::Study>(sweep::read_folder(folder)), folder};
       }
       case FileKind::other:
-        return Refused{file_name(path_) + " is not a run (.run), lab (.md), theme (.toml) or sweep."};
+        return OpenError{file_name(path) + " is not a run (.run), lab (.md), theme (.toml) or sweep."};
       case FileKind::none:
         break;
     }
     std::error_code error;
-    return Refused{fs::is_directory(path_, error) ? file_name(path_) + " is a folder: drop the files inside it instead."
-                                                  : "No such file: " + path_ + "."};
+    return OpenError{fs::is_directory(path, error) ? file_name(path) + " is a folder: drop the files inside it instead."
+                                                   : "No such file: " + path + "."};
   } catch (const std::exception& why) {
-    return Refused{cancelled_ ? file_name(path_) + " was not opened: cancelled." : why.what()};
+    return OpenError{cancelled ? file_name(path) + " was not opened: cancelled." : why.what()};
   }
 }
 
-std::optional<Opening::Opened> Opening::take() {
-  const std::lock_guard lock(mutex_);
-  return std::exchange(opened_, std::nullopt);
-}
-
-void Opening::draw(double seconds) {
-  waited_ += seconds;
-  if (waited_ < kPatience) return;
+void draw_open_progress(const std::string& path, library::Task& task, double elapsed) {
+  if (elapsed < kProgressDelay) return;
   const Dialog dialog("opening", {.in_front = false});
-  fitted("Checking " + file_name(path_), ImGui::GetContentRegionAvail().x);
+  fitted("Checking " + file_name(path), ImGui::GetContentRegionAvail().x);
   std::error_code error;
-  const auto bytes = fs::file_size(path_, error);
-  muted((error ? std::string("a file") : bytes_text(static_cast<double>(bytes))) + " \u00b7 for " +
-        std::to_string(static_cast<int>(waited_)) + " s");
+  const auto bytes = fs::file_size(path, error);
+  muted((error ? std::string("a file") : strings::format_bytes(static_cast<double>(bytes))) + " \u00b7 for " +
+        std::to_string(static_cast<int>(elapsed)) + " s");
   gap(10);
   // SQLite does not report its check's progress, so the bar is indeterminate.
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float wide = ImGui::GetContentRegionAvail().x, part = wide / 4;
   progress(0, wide);
-  const auto phase = static_cast<float>(0.5 - 0.5 * std::cos(waited_ * 2));
+  const auto phase = static_cast<float>(0.5 - 0.5 * std::cos(elapsed * 2));
   ImGui::GetWindowDrawList()->AddRectFilled({at.x + (wide - part) * phase, at.y},
                                             {at.x + (wide - part) * phase + part, at.y + px(4)}, theme().accent, px(2));
   gap(14);
-  if (button("Cancel")) cancel();
+  if (button("Cancel")) task.cancel();
 }
 
 }  // namespace window

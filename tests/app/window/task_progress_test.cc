@@ -1,56 +1,13 @@
 // Long-running background work on a run: progress, cancellation and results.
-#include "app/window/shell/working.h"
-
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
 #include "tests/app/window/whole.h"
 #include "tests/labs/analysis/compare/recipes.h"
-#include "tests/support/wait.h"
 
 namespace window {
 namespace {
 
 using namespace std::chrono_literals;
-
-TEST(Working, TheResultIsAppliedByTheCallerThatTakesIt) {
-  int done = 0;
-  std::atomic<bool> woken{false};
-  Working working(
-      "Counting",
-      [&](const compare::Progress& told) -> Working::Outcome {
-        told(0.5);
-        return [&] { ++done; };
-      },
-      [](const std::string& why) { FAIL() << why; }, [&] { woken = true; });
-  ASSERT_TRUE(eventually([&] { return woken.load(); }));
-  const auto outcome = working.take();
-  ASSERT_TRUE(outcome);
-  EXPECT_EQ(done, 0) << "not on the other thread";
-  (*outcome)();
-  EXPECT_EQ(done, 1);
-  EXPECT_FALSE(working.take()) << "once";
-}
-
-TEST(Working, FailuresAreReportedAndCancellationsAreNot) {
-  std::optional<std::string> why;
-  const auto failed = [&](const std::string& words) { why = words; };
-  std::optional<Working::Outcome> outcome;
-  Working wrong("Failing", [](const compare::Progress&) -> Working::Outcome { throw std::runtime_error("no such thing"); },
-                failed, {});
-  ASSERT_TRUE(eventually([&] { return outcome || (outcome = wrong.take()); }));
-  (*outcome)();
-  EXPECT_EQ(why, "no such thing");
-  Working endless("Endless",
-                  [](const compare::Progress& told) -> Working::Outcome {
-                    for (;;) told(0);
-                  },
-                  failed, {});
-  endless.cancel();
-  outcome.reset();
-  ASSERT_TRUE(eventually([&] { return outcome || (outcome = endless.take()); }));
-  (*outcome)();
-  EXPECT_EQ(why, "");
-}
 
 // A run of twenty commands in which a promise breaks, open at its end with the checks in front.
 void open_broken(Whole& whole, core::Duration length = 4s) {

@@ -1,6 +1,5 @@
-#include "app/library/exporting.h"
+#include "app/library/export_job.h"
 
-#include <condition_variable>
 #include <filesystem>
 
 #include "tests/app/library/made_library.h"
@@ -11,17 +10,9 @@ namespace {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
-// Waits until the export reports that it is done.
-Exporting::Done finished(ExportJob job) {
-  std::mutex mutex;
-  std::condition_variable changed;
-  Exporting exporting(std::move(job), [&] {
-    const std::lock_guard lock(mutex);
-    changed.notify_all();
-  });
-  std::unique_lock lock(mutex);
-  while (!exporting.done()) changed.wait_for(lock, 50ms);
-  return *exporting.done();
+ExportResult finished(const ExportJob& job) {
+  Task task;
+  return run_export(job, task);
 }
 
 ExportJob job_of(const record::Folder& folder, const std::string& to, bool force = false) {
@@ -31,16 +22,16 @@ ExportJob job_of(const record::Folder& folder, const std::string& to, bool force
   return job;
 }
 
-TEST(Exporting, WritesARunAndReportsTheCount) {
+TEST(ExportJob, WritesARunAndReportsTheCount) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
   const auto done = finished(job_of(folder, folder / "a"));
-  EXPECT_EQ(done.trouble, "");
+  EXPECT_EQ(done.error, "");
   EXPECT_EQ(done.events, 5u);
   EXPECT_TRUE(content(folder / "a/events.csv").starts_with("t_ns,id,kind"));
 }
 
-TEST(Exporting, OverwritesOnlyWhenForced) {
+TEST(ExportJob, OverwritesOnlyWhenForced) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
   std::ofstream(folder / "a.json") << "mine";
@@ -48,47 +39,34 @@ TEST(Exporting, OverwritesOnlyWhenForced) {
   EXPECT_TRUE(refused.exists);
   EXPECT_EQ(content(folder / "a.json"), "mine");
   const auto forced = finished(job_of(folder, folder / "a.json", true));
-  EXPECT_EQ(forced.trouble, "");
+  EXPECT_EQ(forced.error, "");
   EXPECT_NE(content(folder / "a.json"), "mine");
 }
 
-TEST(Exporting, ReportsErrors) {
+TEST(ExportJob, ReportsErrors) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
-  EXPECT_EQ(finished(job_of(folder, folder / "none/a.json")).trouble, "No such folder: " + (folder / "none") + ".");
+  EXPECT_EQ(finished(job_of(folder, folder / "none/a.json")).error, "No such folder: " + (folder / "none") + ".");
   ExportJob damaged = job_of(folder, folder / "b.json");
   std::ofstream(folder / "bad.run") << "nothing";
   damaged.from_path = folder / "bad.run";
-  EXPECT_NE(finished(damaged).trouble.find("bad.run cannot be opened"), std::string::npos);
+  EXPECT_NE(finished(damaged).error.find("bad.run cannot be opened"), std::string::npos);
   EXPECT_FALSE(fs::exists(folder / "b.json"));
 }
 
-TEST(Exporting, ACancelledExportLeavesNoFile) {
+TEST(ExportJob, ACancelledExportLeavesNoFile) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 0, 1, "lab", 50'000);
-  std::mutex made;
-  made.lock();
-  Exporting* running = nullptr;
-  std::condition_variable changed;
-  std::atomic<bool> was_under_way{false};
-  Exporting exporting(job_of(folder, folder / "a.json"), [&] {
-    {
-      const std::lock_guard wait(made);
-      if (running->part() > 0 && running->part() < 1) was_under_way = true, running->cancel();
-    }
-    changed.notify_all();
+  Task task([&task] {
+    if (task.progress() > 0 && task.progress() < 1) task.cancel();
   });
-  running = &exporting;
-  made.unlock();
-  std::unique_lock lock(made);
-  while (!exporting.done()) changed.wait_for(lock, 50ms);
-  EXPECT_TRUE(was_under_way);
-  EXPECT_TRUE(exporting.done()->cancelled);
-  EXPECT_EQ(exporting.done()->trouble, "Export cancelled. Nothing was written.");
+  const ExportResult result = run_export(job_of(folder, folder / "a.json"), task);
+  EXPECT_TRUE(task.cancelled());
+  EXPECT_EQ(result.error, "Export cancelled. Nothing was written.");
   EXPECT_EQ(std::distance(fs::directory_iterator(folder.path()), fs::directory_iterator()), 1) << "only the run is there";
 }
 
-TEST(Exporting, OnlyTheRangeAskedForIsWritten) {
+TEST(ExportJob, OnlyTheRangeAskedForIsWritten) {
   const record::Folder folder;
   write_run(folder / "a.run", 4s, 3);  // Commands at 1, 2, 3 s.
   ExportJob job = job_of(folder, folder / "a.jsonl");
@@ -97,7 +75,7 @@ TEST(Exporting, OnlyTheRangeAskedForIsWritten) {
   EXPECT_EQ(content(folder / "a.jsonl").find("mark 0"), std::string::npos);
 }
 
-TEST(Exporting, FileNamesAreSanitized) {
+TEST(ExportJob, FileNamesAreSanitized) {
   EXPECT_EQ(export_name("Split votes, at night", *exports::find_format("csv")), "Split-votes-at-night");
   EXPECT_EQ(export_name("../../etc/passwd", *exports::find_format("json")), "etc-passwd.jsonl");
   EXPECT_EQ(export_name("", *exports::find_format("csv")), "run");

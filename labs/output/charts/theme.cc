@@ -1,9 +1,9 @@
-#include "app/window/widgets/theme.h"
+#include "labs/output/charts/theme.h"
 
 #include <algorithm>
 #include <cmath>
 
-namespace window {
+namespace charts {
 namespace {
 
 constexpr Theme kDark{
@@ -97,4 +97,4 @@ double contrast(Colour a, Colour b) {
   return (std::max(x, y) + 0.05) / (std::min(x, y) + 0.05);
 }
 
-}  // namespace window
+}  // namespace charts

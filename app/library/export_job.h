@@ -1,0 +1,38 @@
+// Exports a run from the window. Opens the run if necessary, and writes to a temporary file next to the target.
+#pragma once
+#include <memory>
+#include <string>
+
+#include "app/library/background_task.h"
+#include "labs/output/exports/exports.h"
+
+namespace library {
+
+struct ExportJob {
+  std::shared_ptr<const record::Recording> run;  // Null: open `from_path`.
+  std::string from_path;
+  const exports::Format* format = &exports::formats().front();
+  exports::Range range;
+  std::string metric;  // For plots: comma-separated metrics; empty: the main ones.
+  std::string to_path;
+  bool force = false;  // Overwrite an existing file.
+};
+
+struct ExportResult {
+  std::size_t events = 0;
+  std::string warning{};  // The file was written, but other tools may reject it.
+  std::string error{};    // Why nothing was written; empty on success.
+  bool exists = false;    // The target exists and `force` was not set.
+};
+
+// Reports a failure or a cancellation in the result.
+ExportResult run_export(const ExportJob& job, Task& task);
+
+// The user's documents folder.
+std::string documents_folder();
+// A portable, shell-safe file name for a run: `Split votes` -> `Split-votes.jsonl`.
+std::string export_name(const std::string& run, const exports::Format& format);
+// Expands `~/x` to the user's home folder.
+std::string expanded(const std::string& path);
+
+}  // namespace library
