@@ -26,6 +26,9 @@ add_compile_options(-ffp-contract=off -fstack-protector-strong)
 if(FAULTLINE_STRICT)
   add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Werror)
 endif()
+if(FAULTLINE_STRICT AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(-Wcomma)  # g++ has no such warning.
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-restrict)  # g++ 12 reports false overlaps in std::string's operator+ (PR 105651).
   if(CMAKE_UNITY_BUILD)

@@ -1,4 +1,5 @@
-// Parses the command line with CLI11. Only this file and subcommands.cc include it, because it is slow to compile.
+// Parses the command line with CLI11. Only this file and subcommands.cc include it, because it is
+// slow to compile.
 #include "app/cli/cli.h"
 
 #include <fcntl.h>
@@ -13,7 +14,7 @@
 #include <sstream>
 
 #include "app/cli/subcommands.h"
-#include "app/cli/text/plain.h"
+#include "app/cli/text/terminal_escape.h"
 #include "app/cli/usage.h"
 #include "app/library/library_builder.h"
 #include "app/version.h"
@@ -25,10 +26,10 @@
 namespace cli {
 namespace {
 
-using core::nearest;
+using core::closest_match;
 
 // The error message for an unexpected argument, with suggestions.
-std::string misplaced(const CLI::App& app, const std::string& word) {
+std::string unexpected_argument_error(const CLI::App& app, const std::string& word) {
   const auto given = app.get_subcommands();
   std::vector<std::string> known;
   const auto add_options = [&](const CLI::App& of) {
@@ -38,31 +39,39 @@ std::string misplaced(const CLI::App& app, const std::string& word) {
   const bool is_option = word.starts_with("-");
   if (given.empty() && !is_option) {
     if (word == "help") return "unknown subcommand `help`, did you mean `--help`?";
-    for (const auto* sub : app.get_subcommands([](const CLI::App*) { return true; })) known.push_back(sub->get_name());
-    return "unknown subcommand `" + word + "`" + did_you_mean(word, known, "; available: " + strings::join_list(known));
+    for (const auto* sub : app.get_subcommands([](const CLI::App*) { return true; }))
+      known.push_back(sub->get_name());
+    return "unknown subcommand `" + word + "`" +
+           did_you_mean(word, known, "; available: " + strings::join_list(known));
   }
   add_options(given.empty() ? app : *given.front());
-  const std::string command = given.empty() ? "faultline" : "faultline " + given.front()->get_name();
-  if (!is_option) return "`" + command + "` does not take `" + word + "`; `" + command + " --help` shows an example";
+  const std::string command =
+      given.empty() ? "faultline" : "faultline " + given.front()->get_name();
+  if (!is_option)
+    return "`" + command + "` does not take `" + word + "`; `" + command +
+           " --help` shows an example";
   const auto flag = word.substr(0, word.find('='));
-  if (std::find(known.begin(), known.end(), flag) != known.end()) return "`" + flag + "` must come after `" + command + "`";
+  if (std::find(known.begin(), known.end(), flag) != known.end())
+    return "`" + flag + "` must come after `" + command + "`";
   return "`" + command + "` has no option `" + flag + "`" +
          did_you_mean(flag, known, "; available: " + strings::join_list(known));
 }
 
-std::string in_words(const CLI::App& app, const CLI::ParseError& error) {
+std::string format_parse_error(const CLI::App& app, const CLI::ParseError& error) {
   if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)
-    for (const auto& word : app.remaining(true)) return misplaced(app, word);
+    for (const auto& word : app.remaining(true)) return unexpected_argument_error(app, word);
   std::string why = error.what();
   // CLI11's message is `--seed: takes a positive integer`.
   if (dynamic_cast<const CLI::ValidationError*>(&error) != nullptr)
-    if (const auto colon = why.find(": "); colon != std::string::npos) return why.replace(colon, 1, "");
+    if (const auto colon = why.find(": "); colon != std::string::npos)
+      return why.replace(colon, 1, "");
   if (dynamic_cast<const CLI::ArgumentMismatch*>(&error) != nullptr) {
     const bool twice = why.find("At Most") != std::string::npos;
     return why.substr(0, why.find(':')) + (twice ? " can only be given once" : " needs a value");
   }
   const auto given = app.get_subcommands();
-  const std::string help = "`faultline " + (given.empty() ? "" : given.front()->get_name() + " ") + "--help` shows an example";
+  const std::string help = "`faultline " + (given.empty() ? "" : given.front()->get_name() + " ") +
+                           "--help` shows an example";
   return why + "; " + help;
 }
 
@@ -94,7 +103,8 @@ CommandUsage usage_of(CLI::App& command) {
 
 Usage full_usage(CLI::App& app) {
   Usage usage{usage_of(app)};
-  for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; })) usage.push_back(usage_of(*command));
+  for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
+    usage.push_back(usage_of(*command));
   return usage;
 }
 
@@ -103,69 +113,73 @@ int dispatch(const CLI::App& app, const CommandLine& w) {
   // The window builds in the background instead.
   if (const std::string command = library::build_command(); !command.empty() && name != "open")
     catalog::set_builder(library::blocking_builder(command));
-  if (name == "run") return run(w.run);
-  if (name == "labs") return labs(w.labs);
-  if (name == "explain") return explain(w.explain);
-  if (name == "show") return show(w.show);
+  if (name == "run") return run_lab_command(w.run);
+  if (name == "labs") return list_labs(w.labs);
+  if (name == "explain") return explain_term(w.explain);
+  if (name == "show") return show_run(w.show);
   if (name == "export") return export_run(w.export_run);
   if (name == "replay") return replay_run(w.replay);
-  if (name == "sql") return sql(w.sql);
-  if (name == "check") return check(w.check);
-  if (name == "desk") return desk(w.desk);
-  if (name == "fuzz") return fuzz(w.fuzz);
-  if (name == "cache-sim") return cache_sim(w.cache_sim);
-  if (name == "sweep") return sweep(w.sweep);
-  if (name == "merge") return merge(w.merge);
-  if (name == "maelstrom-node") return maelstrom_node(w.maelstrom_node);
+  if (name == "sql") return run_sql(w.sql);
+  if (name == "check") return check_history_file(w.check);
+  if (name == "desk") return run_desk(w.desk);
+  if (name == "fuzz") return run_fuzzer(w.fuzz);
+  if (name == "cache-sim") return run_cache_sim(w.cache_sim);
+  if (name == "sweep") return run_sweep_command(w.sweep);
+  if (name == "merge") return merge_sweeps(w.merge);
+  if (name == "maelstrom-node") return run_maelstrom_node(w.maelstrom_node);
   if (name == "compare") return compare_paths(w.compare);
   if (name == "shrink") return shrink_run(w.shrink);
-  if (name == "whatif") return whatif(w.whatif);
-  if (name == "decided") return decided(w.decided);
-  if (name == "among") return among(w.among);
-  if (name == "new-family") return new_family(w.new_family);
-  if (name == "open") return window::run(w.window);
-  return shot(w.shot);
+  if (name == "whatif") return run_what_if(w.whatif);
+  if (name == "bisect") return bisect_run(w.decided);
+  if (name == "rank") return rank_run(w.among);
+  if (name == "new-family") return create_family(w.new_family);
+  if (name == "open") return window::run_window(w.window);
+  return take_screenshot(w.shot);
 }
 
-// If a standard descriptor is closed at startup, the next opened file would take its place and receive our output.
+// If a standard descriptor is closed at startup, the next opened file would take its place and
+// receive our output.
 void open_standard_files() {
   for (int file = 0; file <= 2; ++file)
     if (::fcntl(file, F_GETFD) < 0) ::open("/dev/null", file == 0 ? O_RDONLY : O_WRONLY);
 }
 
 // A closed pipe (`| head`) is not an error, but a full disk is.
-int finish(int code) {
+int flush_output(int code) {
   const bool written = static_cast<bool>(std::cout.flush()) && std::fflush(stdout) == 0;
   if (written) return code;
   struct pollfd out {
     STDOUT_FILENO, POLLOUT, 0
   };
   const bool nobody_reads = ::poll(&out, 1, 0) > 0 && (out.revents & POLLERR) != 0;
-  return nobody_reads ? code : fail(kCannotWrite, "cannot write to standard output");
+  return nobody_reads ? code : report_error(kCannotWrite, "cannot write to standard output");
 }
 
-int parse_and_do(int argc, const char* const* argv) {
+int parse_and_dispatch(int argc, const char* const* argv) {
   CLI::App app{"Faultline: a lab for the mechanisms of distributed systems.", "faultline"};
   app.set_version_flag("--version", app::program_version());
   app.require_subcommand(0, 1);
   app.get_formatter()->column_width(26);
-  app.footer("Run `faultline SUBCOMMAND --help` for details.\n\nExample:\n  faultline run raft-elections");
+  app.footer(
+      "Run `faultline SUBCOMMAND --help` for details.\n\nExample:\n  faultline run raft-elections");
   CommandLine words;
   add_subcommands(app, words);
   // Internal commands for shell completion, installation, and the `run` script of a new family.
   const std::string_view first = argc > 1 ? argv[1] : "";
-  if (first == "__complete") return complete(full_usage(app), {argv + 2, argv + argc});
-  if (first == "__manual") return manual(full_usage(app));
+  if (first == "__complete") return print_completions(full_usage(app), {argv + 2, argv + argc});
+  if (first == "__manual") return print_man_page(full_usage(app));
   if (first == "__engine-folder") {
-    std::cout << catalog::engine_folder() << "\n";
+    std::cout << catalog::engine_library_folder() << "\n";
     return kValid;
   }
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& asked) {  // --help, --version
     return app.exit(asked);
-  } catch (const CLI::ParseError& error) { return fail(kUsage, in_words(app, error)); }
-  if (app.get_subcommands().empty()) return window::run(words.window);
+  } catch (const CLI::ParseError& error) {
+    return report_error(kUsage, format_parse_error(app, error));
+  }
+  if (app.get_subcommands().empty()) return window::run_window(words.window);
   return dispatch(app, words);
 }
 
@@ -176,9 +190,11 @@ int main(int argc, const char* const* argv) {
   // Ignore a reader that exits early, so that the recording is still finished.
   std::signal(SIGPIPE, SIG_IGN);
   try {
-    return finish(parse_and_do(argc, argv));
-  } catch (const catalog::NotReady& error) { return fail(kBroken, error.what()); } catch (const std::exception& error) {
-    return fail(kBroken, std::string("internal error: ") + error.what());
+    return flush_output(parse_and_dispatch(argc, argv));
+  } catch (const catalog::LibraryNotReady& error) {
+    return report_error(kBroken, error.what());
+  } catch (const std::exception& error) {
+    return report_error(kBroken, std::string("internal error: ") + error.what());
   }
 }
 

@@ -1,4 +1,5 @@
-// The command line: `faultline SUBCOMMAND`. cli.cc parses the arguments; each subcommand is a function in its own file.
+// The command line: `faultline SUBCOMMAND`. cli.cc parses the arguments; each subcommand is a
+// function in its own file.
 #pragma once
 #include <cstdint>
 #include <memory>
@@ -11,8 +12,10 @@ class Recording;
 
 namespace cli {
 
-// Exit codes. Verdicts follow Jepsen (valid, invalid, unknown); usage and data errors follow sysexits.h.
-inline constexpr int kValid = 0, kInvalid = 1, kUnknown = 2, kUsage = 64, kBadData = 65, kBroken = 70, kCannotWrite = 73;
+// Exit codes. Verdicts follow Jepsen (valid, invalid, unknown); usage and data errors follow
+// sysexits.h.
+inline constexpr int kValid = 0, kInvalid = 1, kUnknown = 2, kUsage = 64, kBadData = 65,
+                     kBroken = 70, kCannotWrite = 73;
 // 128 + SIGINT, the shell convention for Ctrl-C.
 inline constexpr int kInterrupted = 130;
 
@@ -21,29 +24,30 @@ int main(int argc, const char* const* argv);
 struct RunArguments {
   std::string lab, world = "simulated", script, record, length, level = "bodies", memory = "512MiB";
   std::vector<std::string> settings;
-  std::vector<std::string> gateways;  // With gateways, the steps are skipped and the run lasts until interrupted.
-  std::string record_limit;           // Empty: none.
+  // With gateways, the steps are skipped and the run lasts until interrupted.
+  std::vector<std::string> gateways;
+  std::string record_limit;  // Empty: none.
   std::uint64_t seed = 0;
   bool has_seed = false;
   double speed = 0;  // 0: as fast as possible.
   bool watch_only = false;
   std::size_t challenge = 0;  // Plays the lab's nth challenge instead of its steps; 0: none.
 };
-int run(const RunArguments& arguments);
+int run_lab_command(const RunArguments& arguments);
 
 struct LabsArguments {
   bool map = false;  // Show as a course, with prerequisites.
 };
-int labs(const LabsArguments& arguments);
+int list_labs(const LabsArguments& arguments);
 struct ExplainArguments {
   std::vector<std::string> words;  // A glossary term; empty: list all terms.
 };
-int explain(const ExplainArguments& arguments);
+int explain_term(const ExplainArguments& arguments);
 struct ShowArguments {
   std::string path;
   bool lab = false;  // Only the lab's text.
 };
-int show(const ShowArguments& arguments);
+int show_run(const ShowArguments& arguments);
 
 struct ExportArguments {
   std::string path, format = "csv", out, from, to, metric;
@@ -52,7 +56,8 @@ struct ExportArguments {
 int export_run(const ExportArguments& arguments);
 // `--format png`: rendered by the window code.
 inline constexpr const char* kPicture = "png";
-int export_picture(const ExportArguments& arguments, std::shared_ptr<const record::Recording> recording);
+int export_picture(const ExportArguments& arguments,
+                   std::shared_ptr<const record::Recording> recording);
 
 struct ReplayArguments {
   std::string path;
@@ -64,30 +69,31 @@ struct SqlArguments {
   std::uint64_t seconds = 30;
   bool csv = false, json = false;
 };
-int sql(const SqlArguments& arguments);
+int run_sql(const SqlArguments& arguments);
 // Describes the views and their columns, with sample queries.
-std::string sql_guide();
+std::string sql_help_text();
 
 struct CheckArguments {
-  std::string path, model, promises;  // No model: the one that fits the operations. No promises: the model's defaults.
+  // No model: the one that fits the operations. No promises: the model's defaults.
+  std::string path, model, promises;
   std::uint64_t seconds = 60;
   bool json = false, dot = false;
 };
-int check(const CheckArguments& arguments);
+int check_history_file(const CheckArguments& arguments);
 
 struct DeskArguments {
   std::string what, level;  // An anomaly or a script path, and a level; empty: all.
 };
-int desk(const DeskArguments& arguments);
+int run_desk(const DeskArguments& arguments);
 
 struct FuzzArguments {
   std::string mechanism, seeds = "1..100", save = "found", lie = "off";
   std::vector<std::string> flaws;
   bool list_flaws = false;
 };
-int fuzz(const FuzzArguments& arguments);
+int run_fuzzer(const FuzzArguments& arguments);
 
-struct ShotArguments {
+struct ScreenshotArguments {
   std::string lab, script, at, from, to, panel, size = "1600x1000", theme = "dark", select, out;
   std::vector<std::string> settings;
   std::vector<std::string> compare;   // Run files, instead of a lab.
@@ -95,13 +101,13 @@ struct ShotArguments {
   bool has_seed = false;
   double scale = 1;
 };
-int shot(const ShotArguments& arguments);
+int take_screenshot(const ScreenshotArguments& arguments);
 
 struct CacheSimArguments {
   std::string path, policies = "all", sizes;
   bool json = false;
 };
-int cache_sim(const CacheSimArguments& arguments);
+int run_cache_sim(const CacheSimArguments& arguments);
 
 struct SweepArguments {
   std::string lab, seeds = "1..100", length, record, keep = "failed", shard = "1/1", metrics;
@@ -109,20 +115,20 @@ struct SweepArguments {
   unsigned jobs = 0;  // 0: one per core.
   bool json = false;
 };
-int sweep(const SweepArguments& arguments);
+int run_sweep_command(const SweepArguments& arguments);
 
 struct MergeArguments {
   std::vector<std::string> folders;
   std::string out, metrics;
   bool json = false;
 };
-int merge(const MergeArguments& arguments);
+int merge_sweeps(const MergeArguments& arguments);
 
 struct MaelstromNodeArguments {
   std::string mechanism = "raft";
   std::vector<std::string> settings;
 };
-int maelstrom_node(const MaelstromNodeArguments& arguments);
+int run_maelstrom_node(const MaelstromNodeArguments& arguments);
 
 struct CompareArguments {
   std::vector<std::string> paths;  // Run files or sweep cells.
@@ -141,30 +147,30 @@ struct WhatIfArguments {
   std::uint64_t without = 0;  // 1-based; 0: omit nothing.
   bool all = false, json = false;
 };
-int whatif(const WhatIfArguments& arguments);
+int run_what_if(const WhatIfArguments& arguments);
 
-struct DecidedArguments {
+struct BisectArguments {
   std::string path, condition = "violation";
   std::uint64_t seeds = 100, points = 20;
   unsigned jobs = 0;  // 0: one per core.
   bool json = false;
 };
-int decided(const DecidedArguments& arguments);
+int bisect_run(const BisectArguments& arguments);
 
-struct AmongArguments {
+struct RankArguments {
   std::string path, seeds = "1..1000", metric;
   unsigned jobs = 0;
 };
-int among(const AmongArguments& arguments);
+int rank_run(const RankArguments& arguments);
 
 struct NewFamilyArguments {
   std::string name;
 };
-int new_family(const NewFamilyArguments& arguments);
+int create_family(const NewFamilyArguments& arguments);
 
 // Prints `faultline: WHY` on one line and returns the code.
-int fail(int code, const std::string& why);
+int report_error(int code, const std::string& why);
 // Parses `1..200` or `7`; returns false otherwise.
-bool read_range(const std::string& text, std::uint64_t& first, std::uint64_t& last);
+bool parse_seed_range(const std::string& text, std::uint64_t& first, std::uint64_t& last);
 
 }  // namespace cli

@@ -1,4 +1,5 @@
-// `faultline new-family NAME`: copies assets/new_family, a small working family of mechanisms, to ./NAME under that name.
+// `faultline new-family NAME`: copies assets/new_family, a small working family of mechanisms,
+// to ./NAME under that name.
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -17,7 +18,8 @@ constexpr std::size_t kMaxFamilyNameLength = 40;
 
 bool is_family_name(const std::string& name) {
   if (name.empty() || name.size() > kMaxFamilyNameLength) return false;
-  if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos) return false;
+  if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
+    return false;
   return name.front() >= 'a' && name.back() != '-' && name.find("--") == std::string::npos;
 }
 
@@ -31,10 +33,12 @@ std::string owner_of_name(const std::string& name) {
   return "";
 }
 
-// In a clone this is app/run, which keeps the program up to date and builds other families on demand.
+// In a clone this is app/run, which keeps the program up to date and builds other families on
+// demand.
 std::string faultline_launcher() {
   const char* const build_script = std::getenv("FAULTLINE_BUILD");
-  if (build_script != nullptr && *build_script != '\0') return std::filesystem::path(build_script).replace_filename("run");
+  if (build_script != nullptr && *build_script != '\0')
+    return std::filesystem::path(build_script).replace_filename("run");
   return std::filesystem::read_symlink("/proc/self/exe");
 }
 
@@ -43,7 +47,8 @@ std::string fill_family_template(std::string text, const std::string& name) {
   const std::string title = strings::capitalize(strings::replace_all(name, "-", " "));
   text = strings::replace_all(text, "Token ring", title);
   // The script has the path in single quotes.
-  return strings::replace_all(text, "@FAULTLINE@", strings::replace_all(faultline_launcher(), "'", "'\\''"));
+  return strings::replace_all(text, "@FAULTLINE@",
+                              strings::replace_all(faultline_launcher(), "'", "'\\''"));
 }
 
 bool copy_family_template(const std::filesystem::path& from, const std::string& name) {
@@ -56,34 +61,41 @@ bool copy_family_template(const std::filesystem::path& from, const std::string& 
     if (!in || !out) return false;
   }
   std::error_code error;
-  std::filesystem::permissions(name + "/run", std::filesystem::perms::owner_exec, std::filesystem::perm_options::add, error);
+  std::filesystem::permissions(name + "/run", std::filesystem::perms::owner_exec,
+                               std::filesystem::perm_options::add, error);
   return !error;
 }
 
 }  // namespace
 
-int new_family(const NewFamilyArguments& arguments) {
+int create_family(const NewFamilyArguments& arguments) {
   const std::string& name = arguments.name;
   if (!is_family_name(name))
-    return fail(kUsage, "a family's name is lowercase words joined by hyphens, such as my-ring, with at most " +
-                            std::to_string(kMaxFamilyNameLength) + " characters; not `" + name + "`");
+    return report_error(
+        kUsage,
+        "a family's name is lowercase words joined by hyphens, such as my-ring, with at most " +
+            std::to_string(kMaxFamilyNameLength) + " characters; not `" + name + "`");
   if (const std::string owner = owner_of_name(name); !owner.empty())
-    return fail(kUsage, "`" + name + "` is already the name of " + owner + "; choose another name");
+    return report_error(kUsage,
+                        "`" + name + "` is already the name of " + owner + "; choose another name");
 
   std::error_code error;
-  const std::string source = catalog::engine_folder() + "/new_family";
-  if (!std::filesystem::is_directory(source, error)) return fail(kBroken, source + " is missing; install Faultline again");
+  const std::string source = catalog::engine_library_folder() + "/new_family";
+  if (!std::filesystem::is_directory(source, error))
+    return report_error(kBroken, source + " is missing; install Faultline again");
   if (std::filesystem::exists(name, error))
-    return fail(kCannotWrite, "./" + name + " already exists; remove it, or choose another name");
+    return report_error(kCannotWrite,
+                        "./" + name + " already exists; remove it, or choose another name");
   if (!std::filesystem::create_directory(name, error))
-    return fail(kCannotWrite, "cannot create ./" + name + ": " + error.message());
+    return report_error(kCannotWrite, "cannot create ./" + name + ": " + error.message());
   if (!copy_family_template(source, name)) {
     std::filesystem::remove_all(name, error);
-    return fail(kCannotWrite, "cannot write the files in ./" + name);
+    return report_error(kCannotWrite, "cannot write the files in ./" + name);
   }
 
   std::cout << fill_family_template(
-      "Created token-ring/ with a small mechanism (token_ring.h), a lab, a test and a fuzz target.\n\n"
+      "Created token-ring/ with a small mechanism (token_ring.h), a lab, a test and a fuzz "
+      "target.\n\n"
       "Build it and open its lab:\n  token-ring/run\n"
       "Run the lab over real sockets:\n  token-ring/run run token-ring.md --world loopback\n"
       "Search for bugs:\n  token-ring/run fuzz token-ring\n"

@@ -1,28 +1,31 @@
-// `faultline replay RUN`: re-runs a recorded run from its file and reports whether every event is identical.
+// `faultline replay RUN`: re-runs a recorded run from its file and reports whether every event is
+// identical.
 #include "labs/engine/replay/replay.h"
 
 #include <iostream>
 
 #include "app/cli/cli.h"
-#include "app/cli/text/plain.h"
 #include "app/cli/text/progress.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
+#include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
-#include "labs/engine/catalog/runs.h"
+#include "labs/engine/catalog/open_run_with_kinds.h"
 #include "labs/text/format.h"
 
 namespace cli {
 namespace {
 
-void print_parting(const record::RunHeader& header, const replay::Result& result) {
+void print_divergence(const record::RunHeader& header, const replay::Result& result) {
   const auto& parting = *result.parting;
-  std::cout << "the runs diverge at row " << parting.row << ", after " << strings::format_integer(result.same, "event")
-            << " that matched" << (parting.differs.empty() ? "" : "; what differs: " + parting.differs) << "\n"
-            << "  recorded  " << plain_line(parting.recorded) << "\n"
-            << "  replayed  " << plain_line(parting.again) << "\n";
+  std::cout << "the runs diverge at row " << parting.row << ", after "
+            << strings::format_integer(result.same, "event") << " that matched"
+            << (parting.differs.empty() ? "" : "; what differs: " + parting.differs) << "\n"
+            << "  recorded  " << escape_line(parting.recorded) << "\n"
+            << "  replayed  " << escape_line(parting.again) << "\n";
   if (header.program != app::program_version())
-    std::cout << "it was recorded by " << plain_line(header.program) << ", and this is " << app::program_version()
+    std::cout << "it was recorded by " << escape_line(header.program) << ", and this is "
+              << app::program_version()
               << ": different versions may produce different runs from the same commands\n";
 }
 
@@ -32,16 +35,18 @@ int replay_run(const ReplayArguments& a) {
   try {
     const auto recording = catalog::open_run(a.path);
     const auto& header = recording->header();
-    std::cout << origin(header) << std::flush;
-    const replay::Result result = replay::replay(*recording, progress_line());
-    if (result.parting) print_parting(header, result);
+    std::cout << format_run_header(header) << std::flush;
+    const replay::Result result = replay::replay(*recording, make_progress_printer());
+    if (result.parting) print_divergence(header, result);
     else std::cout << strings::format_integer(result.same, "event") << ", identical\n";
-    if (const std::string missing = replay::not_compared(header); !missing.empty())
+    if (const std::string missing = replay::describe_unrecorded(header); !missing.empty())
       std::cout << "not compared: " << missing << "\n";
     return result.parting ? kInvalid : kValid;
-  } catch (const replay::NotAgain& why) {
-    return fail(kUnknown, a.path + " cannot be replayed: " + why.what());
-  } catch (const record::BadRun& bad) { return fail(kBadData, bad.what()); }
+  } catch (const replay::NotReproducible& why) {
+    return report_error(kUnknown, a.path + " cannot be replayed: " + why.what());
+  } catch (const record::BadRun& bad) {
+    return report_error(kBadData, bad.what());
+  }
 }
 
 }  // namespace cli

@@ -12,10 +12,10 @@
 #include <thread>
 
 #include "app/cli/cli.h"
-#include "app/cli/interruptible.h"
-#include "app/cli/text/plain.h"
+#include "app/cli/interrupt_guard.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
+#include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
@@ -23,86 +23,100 @@
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/gateways.h"
-#include "labs/guide/attempt.h"
+#include "labs/guide/challenge_attempt.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
 namespace {
 
-using Wall = std::chrono::steady_clock;
+using WallClock = std::chrono::steady_clock;
 
 // "34.2 MB recorded, 0.6 MB/s, room for 312 min"
-std::string file_text(const record::StoreStatus& file) {
+std::string format_store_status(const record::StoreStatus& file) {
   std::string words = strings::format_bytes(static_cast<double>(file.bytes)) + " recorded";
-  if (file.bytes_per_second > 0) words += ", " + strings::format_bytes(file.bytes_per_second) + "/s";
-  if (file.lasts) words += ", room for " + strings::format_integer(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
+  if (file.bytes_per_second > 0)
+    words += ", " + strings::format_bytes(file.bytes_per_second) + "/s";
+  if (file.lasts)
+    words += ", room for " +
+             strings::format_integer(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
   return words;
 }
 
-// Paces the world if a speed was given, and shows progress. Run file problems are reported immediately on standard error.
-class Pace {
+// Paces the world if a speed was given, and shows progress. Run file problems are reported
+// immediately on standard error.
+class RunPacer {
  public:
-  Pace(double speed, bool talk, record::RunStore* store) : speed_(speed), talk_(talk), store_(store) {}
-  bool operator()(const guide::Facts& facts) {
+  RunPacer(double speed, bool talk, record::RunStore* store)
+      : speed_(speed), talk_(talk), store_(store) {}
+  bool operator()(const guide::RunStats& facts) {
     const auto passed = std::chrono::duration<double>(facts.now().time_since_epoch()).count();
-    if (speed_ > 0) std::this_thread::sleep_until(began_ + std::chrono::duration<double>(passed / speed_));
-    if (Wall::now() - said_ > std::chrono::milliseconds(100)) {
-      said_ = Wall::now();
-      if (store_) tell_of_file();
+    if (speed_ > 0)
+      std::this_thread::sleep_until(began_ + std::chrono::duration<double>(passed / speed_));
+    if (WallClock::now() - last_printed_ > std::chrono::milliseconds(100)) {
+      last_printed_ = WallClock::now();
+      if (store_) report_file_errors();
       if (talk_)
-        std::fprintf(stderr, "\r%8.2f s  %s events  %-50s", passed, strings::format_integer(facts.events).c_str(),
-                     store_ ? file_text(store_->status()).c_str() : "");
+        std::fprintf(stderr, "\r%8.2f s  %s events  %-50s", passed,
+                     strings::format_integer(facts.events).c_str(),
+                     store_ ? format_store_status(store_->status()).c_str() : "");
     }
     return !interrupted;
   }
-  ~Pace() { wipe(); }
+  ~RunPacer() { clear_line(); }
 
  private:
-  void wipe() const {
+  void clear_line() const {
     if (talk_) std::fprintf(stderr, "\r%90s\r", "");
   }
-  void tell(const std::string& words) const {
-    wipe();
-    std::fprintf(stderr, "faultline: %s\n", plain_line(words).c_str());
+  void print_status(const std::string& words) const {
+    clear_line();
+    std::fprintf(stderr, "faultline: %s\n", escape_line(words).c_str());
   }
-  void tell_of_file() {
-    if (const std::string notice = store_->take_notice(); !notice.empty()) tell(notice);
+  void report_file_errors() {
+    if (const std::string notice = store_->take_repair_notice(); !notice.empty())
+      print_status(notice);
     const bool trouble = !store_->status().trouble.empty();
-    if (trouble == trouble_) return;
-    trouble_ = trouble;
-    tell(trouble ? store_->trouble() : store_->path() + " is writable again");
+    if (trouble == file_error_) return;
+    file_error_ = trouble;
+    print_status(trouble ? store_->error_message() : store_->path() + " is writable again");
   }
 
   double speed_;
   bool talk_;
   record::RunStore* store_;  // Null: nothing is recorded.
-  bool trouble_ = false;     // A store problem has been reported.
-  Wall::time_point began_ = Wall::now(), said_{};
+  bool file_error_ = false;  // A store problem has been reported.
+  WallClock::time_point began_ = WallClock::now(), last_printed_{};
 };
 
 // Closes the run file and reports the result.
-int finish(record::RunStore& store, const record::Recording& recording) {
+int close_run_file(record::RunStore& store, const record::Recording& recording) {
   store.finish();
-  if (const std::string notice = store.take_notice(); !notice.empty()) std::cerr << "faultline: " << plain_line(notice) << "\n";
-  if (const auto trouble = store.trouble(); !trouble.empty()) return fail(kCannotWrite, trouble);
-  for (const auto& gap : recording.gaps()) std::cout << record::gap_text(gap) << "\n";  // Dropped to stay within the limit.
-  std::cout << "recorded in " << plain_line(store.path()) << "\n";
+  if (const std::string notice = store.take_repair_notice(); !notice.empty())
+    std::cerr << "faultline: " << escape_line(notice) << "\n";
+  if (const auto trouble = store.error_message(); !trouble.empty())
+    return report_error(kCannotWrite, trouble);
+  // Dropped to stay within the limit.
+  for (const auto& gap : recording.gaps()) std::cout << record::gap_text(gap) << "\n";
+  std::cout << "recorded in " << escape_line(store.path()) << "\n";
   return kValid;
 }
 
-std::string read_text(const std::string& path) {
+std::string read_script_text(const std::string& path) {
   std::error_code ignored;
   std::ifstream in(path, std::ios::binary);
-  if (!in || std::filesystem::is_directory(path, ignored)) throw world::BadCommand("cannot read the script " + path);
+  if (!in || std::filesystem::is_directory(path, ignored))
+    throw world::BadCommand("cannot read the script " + path);
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
 std::vector<world::ScriptLine> read_script(const std::string& path) {
-  const std::string text = read_text(path);
+  const std::string text = read_script_text(path);
   try {
     return world::parse_script(text);
-  } catch (const world::BadCommand& bad) { throw world::BadCommand(path + ", " + bad.what()); }
+  } catch (const world::BadCommand& bad) {
+    throw world::BadCommand(path + ", " + bad.what());
+  }
 }
 
 void print_conditions(const guide::StepResult& step) {
@@ -110,9 +124,10 @@ void print_conditions(const guide::StepResult& step) {
   for (const auto& line : step.lines) {
     const bool held = line.held > core::Duration{};
     const std::string now = "now " + line.now + (held ? ", held for " + core::text(line.held) : "");
-    rows.push_back({line.done ? "            [x]" : "            [ ]", line.text, line.done ? "" : now});
+    rows.push_back(
+        {line.done ? "            [x]" : "            [ ]", line.text, line.done ? "" : now});
   }
-  std::cout << plain(list(rows));
+  std::cout << escape_text(format_headerless_table(rows));
 }
 
 void print_steps(const guide::LabResult& result) {
@@ -122,68 +137,85 @@ void print_steps(const guide::LabResult& result) {
     rows.push_back({step.done ? "  done"
                     : begun   ? "  not done"
                               : "  not begun",
-                    begun ? strings::format_seconds(step.ended.time_since_epoch()) : "", plain_line(step.title)});
+                    begun ? strings::format_seconds(step.ended.time_since_epoch()) : "",
+                    escape_line(step.title)});
   }
-  std::istringstream lines(list(rows));
+  std::istringstream lines(format_headerless_table(rows));
   std::string line;
   for (std::size_t i = 0; std::getline(lines, line); ++i) {
     std::cout << line << "\n";
     if (!result.steps[i].done) print_conditions(result.steps[i]);
   }
-  for (const auto& refused : result.refused) std::cout << "  refused: " << plain_line(refused) << "\n";
+  for (const auto& refused : result.refused)
+    std::cout << "  refused: " << escape_line(refused) << "\n";
 }
 
 // Prints the run's result and, if it did not pass, how to reproduce it.
-void print_verdict(const RunArguments& a, const guide::LabResult& result, const record::RunHeader& header) {
+void print_verdict(const RunArguments& a, const guide::LabResult& result,
+                   const record::RunHeader& header) {
   if (result.passed()) {
     std::cout << "\npassed\n";
     return;
   }
-  std::string line = again(a.lab, header);
-  if (!a.script.empty()) line += " --script " + shell_word(a.script);
+  std::string line = rerun_command(a.lab, header);
+  if (!a.script.empty()) line += " --script " + shell_quote(a.script);
   if (!a.length.empty()) line += " --for " + a.length;
   if (a.watch_only) line += " --watch-only";
-  std::cout << "\nnot passed: " << plain_line(result.why_not()) << "\n" << plain_line(line) << "\n";
+  std::cout << "\nnot passed: " << escape_line(result.failure_reason()) << "\n"
+            << escape_line(line) << "\n";
 }
 
-record::RunHeader header_of(const RunArguments& a, const guide::Lab& lab, const world::World& world, std::uint64_t seed) {
+record::RunHeader make_run_header(const RunArguments& a, const guide::Lab& lab,
+                                  const world::World& world, std::uint64_t seed) {
   record::RunHeader header;
   header.program = app::program_version();
-  header.lab = lab.name, header.lab_text = lab.text;
-  header.world = a.world, header.seed = seed, header.settings = a.settings;
+  header.lab = lab.name;
+  header.lab_text = lab.text;
+  header.world = a.world;
+  header.seed = seed;
+  header.settings = a.settings;
   core::parse(a.level, header.level);
   header.nodes = world.nodes();
   return header;
 }
 
 // A world with gateways runs until it is stopped; the lab's steps are skipped.
-void stand_open(const RunArguments& a, guide::Lab& lab, guide::RunOptions& options) {
-  if (a.world != "loopback") throw world::BadCommand("gateways need real sockets: add --world loopback");
+void serve_until_stopped(const RunArguments& a, guide::Lab& lab, guide::RunOptions& options) {
+  if (a.world != "loopback")
+    throw world::BadCommand("gateways need real sockets: add --world loopback");
   lab.steps.clear();
   if (a.length.empty()) options.until = std::chrono::hours(24 * 365);
 }
 
 void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
   for (const auto& request : a.gateways) {
-    const auto seen = gateways.open(gateways::parse_request(request));
+    const auto seen = gateways.open(gateways::parse_open_request(request));
     std::string where;
     for (const auto& address : seen.addresses) where += " " + address;
-    std::cout << "gateway " << seen.protocol << " open at" << where << (seen.node.empty() ? "" : ", to " + plain_line(seen.node))
-              << std::endl;
+    std::cout << "gateway " << seen.protocol << " open at" << where
+              << (seen.node.empty() ? "" : ", to " + escape_line(seen.node)) << std::endl;
   }
 }
 
-void print_gateways(const gateways::Gateways& gateways) {
-  for (const auto& seen : gateways.seen())
-    std::cout << "gateway " << seen.protocol << ": " << strings::format_integer(seen.asked) << " operations"
-              << (seen.cut_off == 0 ? "" : ", " + strings::format_integer(seen.cut_off) + " connections dropped")
-              << (seen.refused == 0 ? "" : ", " + strings::format_integer(seen.refused) + " cross-site requests refused") << "\n";
+void print_gateway_stats(const gateways::Gateways& gateways) {
+  for (const auto& seen : gateways.status())
+    std::cout << "gateway " << seen.protocol << ": " << strings::format_integer(seen.asked)
+              << " operations"
+              << (seen.cut_off == 0
+                      ? ""
+                      : ", " + strings::format_integer(seen.cut_off) + " connections dropped")
+              << (seen.refused == 0 ? ""
+                                    : ", " + strings::format_integer(seen.refused) +
+                                          " cross-site requests refused")
+              << "\n";
 }
 
-std::unique_ptr<world::World> make_world(const RunArguments& a, const world::System& system, std::uint64_t seed) {
+std::unique_ptr<world::World> make_world(const RunArguments& a, const world::System& system,
+                                         std::uint64_t seed) {
   if (a.world != "loopback") return std::make_unique<world::SimulatedWorld>(system, seed);
   // A recorded run keeps its disks next to its file.
-  return std::make_unique<world::LoopbackWorld>(system, seed, a.record.empty() ? "" : a.record + ".disks");
+  return std::make_unique<world::LoopbackWorld>(system, seed,
+                                                a.record.empty() ? "" : a.record + ".disks");
 }
 
 const guide::Challenge* find_challenge(const guide::Lab& lab, std::size_t number) {
@@ -195,29 +227,32 @@ const guide::Challenge* find_challenge(const guide::Lab& lab, std::size_t number
   return &lab.challenges[number - 1];
 }
 
-void print_lines(const std::vector<guide::Progress::Line>& lines, bool wanted) {
+void print_goal_checklist(const std::vector<guide::StepProgress::GoalStatus>& lines, bool wanted) {
   for (const auto& line : lines)
-    std::cout << (line.done == wanted ? "  [x] " : "  [ ] ") << (wanted ? "" : "never ") << plain_line(line.text) << "  now "
-              << plain_line(line.now) << "\n";
+    std::cout << (line.done == wanted ? "  [x] " : "  [ ] ") << (wanted ? "" : "never ")
+              << escape_line(line.text) << "  now " << escape_line(line.now) << "\n";
 }
 
 int print_attempt(const guide::Challenge& challenge, const guide::AttemptResult& result) {
   const guide::AttemptStatus& status = result.status;
-  std::cout << "challenge: " << plain_line(challenge.title) << "\n";
-  print_lines(status.goals, true), print_lines(status.limits, false);
-  if (status.answer) std::cout << "  answer: " << plain_line(challenge.bugs[*status.answer].text) << "\n";
-  for (const auto& refused : result.refused) std::cout << "  refused: " << plain_line(refused) << "\n";
+  std::cout << "challenge: " << escape_line(challenge.title) << "\n";
+  print_goal_checklist(status.goals, true);
+  print_goal_checklist(status.limits, false);
+  if (status.answer)
+    std::cout << "  answer: " << escape_line(challenge.bugs[*status.answer].text) << "\n";
+  for (const auto& refused : result.refused)
+    std::cout << "  refused: " << escape_line(refused) << "\n";
   if (result.won()) {
     std::cout << "\nwon after " << strings::format_seconds(status.ended.time_since_epoch());
     if (status.score) std::cout << ", score: " << guide::score_text(challenge.score, *status.score);
     std::cout << "\n";
     return kValid;
   }
-  std::cout << "\nnot won" << (status.why.empty() ? "" : ": " + plain_line(status.why)) << "\n";
+  std::cout << "\nnot won" << (status.why.empty() ? "" : ": " + escape_line(status.why)) << "\n";
   return result.stopped ? kInterrupted : kInvalid;
 }
 
-int run_checked(const RunArguments& given) {
+int execute_lab(const RunArguments& given) {
   RunArguments a = given;
   guide::Lab lab = catalog::load_lab(a.lab);
   const std::uint64_t seed = a.has_seed ? a.seed : lab.seed;
@@ -236,19 +271,20 @@ int run_checked(const RunArguments& given) {
     if (options.script.empty()) options.do_commands = false;
   }
   if (a.world == "loopback" && a.speed > 0)
-    return fail(kUsage, "--speed applies only to simulated runs: loopback runs in real time");
-  if (!a.gateways.empty()) stand_open(a, lab, options);
+    return report_error(kUsage,
+                        "--speed applies only to simulated runs: loopback runs in real time");
+  if (!a.gateways.empty()) serve_until_stopped(a, lab, options);
   const auto hosting = make_world(a, lab.system, seed);
   world::World& world = *hosting;
 
-  const Interruptible interruptible;
-  guide::Facts facts(world.nodes());
-  if (!a.gateways.empty()) facts.keep_little();
+  const InterruptGuard interruptible;
+  guide::RunStats facts(world.nodes());
+  if (!a.gateways.empty()) facts.limit_retention();
   world.listen(&facts);
   std::uint64_t memory = 0;
   core::parse(a.memory, memory);
-  record::Recording recording(header_of(a, lab, world, seed), memory);
-  recording.began(std::chrono::system_clock::now());
+  record::Recording recording(make_run_header(a, lab, world, seed), memory);
+  recording.wall_start(std::chrono::system_clock::now());
   std::unique_ptr<record::RunStore> store;
   if (!a.record.empty()) {
     record::RunStore::Options how;
@@ -256,44 +292,52 @@ int run_checked(const RunArguments& given) {
     store = std::make_unique<record::RunStore>(recording, a.record, how);
     world.listen(&recording);
   }
-  std::cout << origin(recording.header()) << std::endl;
+  std::cout << format_run_header(recording.header()) << std::endl;
   std::optional<gateways::Gateways> gateways;
-  if (!a.gateways.empty()) open_gateways(a, gateways.emplace(dynamic_cast<world::LoopbackWorld&>(world), lab.system.gateway));
+  if (!a.gateways.empty())
+    open_gateways(a,
+                  gateways.emplace(dynamic_cast<world::LoopbackWorld&>(world), lab.system.gateway));
   guide::LabResult result;
   guide::AttemptResult attempt;
   {
-    Pace pace(a.speed, ::isatty(STDERR_FILENO) != 0, store.get());
-    options.watch = [&](const guide::Facts& now) { return pace(now); };
-    if (challenge != nullptr) attempt = guide::run_challenge(*challenge, seed, world, facts, options);
+    RunPacer pace(a.speed, ::isatty(STDERR_FILENO) != 0, store.get());
+    options.watch = [&](const guide::RunStats& now) { return pace(now); };
+    if (challenge != nullptr)
+      attempt = guide::run_challenge(*challenge, seed, world, facts, options);
     else result = guide::run_lab(lab, world, facts, options);
   }
   if (challenge != nullptr) {
-    const int verdict = print_attempt(*challenge, attempt), kept = store ? finish(*store, recording) : kValid;
+    const int verdict = print_attempt(*challenge, attempt),
+              kept = store ? close_run_file(*store, recording) : kValid;
     return kept != kValid ? kept : verdict;
   }
   if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
   print_steps(result);
   if (!result.violation.empty())
-    std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ") << plain(result.violation)
-              << "\n";
-  std::cout << "\n" << summary(facts, world.events());
-  if (gateways) print_gateways(*gateways);
+    std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
+              << escape_text(result.violation) << "\n";
+  std::cout << "\n" << format_summary(facts, world.events());
+  if (gateways) print_gateway_stats(*gateways);
   print_verdict(a, result, recording.header());
   if (store)
-    if (const int code = finish(*store, recording); code != kValid) return code;
+    if (const int code = close_run_file(*store, recording); code != kValid) return code;
   if (result.stopped) return kInterrupted;
   return result.passed() ? kValid : kInvalid;
 }
 
 }  // namespace
 
-int run(const RunArguments& arguments) {
+int run_lab_command(const RunArguments& arguments) {
   try {
-    return run_checked(arguments);
-  } catch (const guide::BadLab& bad) { return fail(kUsage, bad.what()); } catch (const world::BadCommand& bad) {
-    return fail(kUsage, bad.what());
-  } catch (const world::Trouble& error) { return fail(kCannotWrite, error.what()); } catch (const record::StoreError& error) {
-    return fail(kCannotWrite, error.what());
+    return execute_lab(arguments);
+  } catch (const guide::BadLab& bad) {
+    return report_error(kUsage, bad.what());
+  } catch (const world::BadCommand& bad) {
+    return report_error(kUsage, bad.what());
+  } catch (const world::OsError& error) {
+    return report_error(kCannotWrite, error.what());
+  } catch (const record::StoreError& error) {
+    return report_error(kCannotWrite, error.what());
   }
 }
 

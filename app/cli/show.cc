@@ -2,15 +2,15 @@
 #include <iostream>
 #include <map>
 
-#include "app/cli/again.h"
 #include "app/cli/cli.h"
-#include "app/cli/text/plain.h"
+#include "app/cli/rerun_helpers.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
+#include "app/cli/text/terminal_escape.h"
 #include "app/window/widgets/charts.h"
-#include "app/window/widgets/decode.h"
-#include "labs/engine/catalog/runs.h"
-#include "labs/guide/facts.h"
+#include "app/window/widgets/event_text.h"
+#include "labs/engine/catalog/open_run_with_kinds.h"
+#include "labs/guide/run_stats.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
@@ -20,7 +20,7 @@ namespace cli {
 namespace {
 
 // One line per group: its nodes and their kind.
-std::string groups_text(const std::vector<record::NodeInfo>& nodes) {
+std::string node_groups_text(const std::vector<record::NodeInfo>& nodes) {
   constexpr std::size_t kNamesSaid = 12;
   std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < nodes.size();) {
@@ -29,23 +29,26 @@ std::string groups_text(const std::vector<record::NodeInfo>& nodes) {
     for (; end < nodes.size() && nodes[end].group == nodes[i].group; ++end)
       if (end - i < kNamesSaid) members += (members.empty() ? "" : " ") + nodes[end].name;
     if (end - i > kNamesSaid) members += " .. " + nodes[end - 1].name;
-    rows.push_back(
-        {plain_line(nodes[i].group), plain_line(nodes[i].kind), strings::format_integer(end - i), plain_line(members)});
+    rows.push_back({escape_line(nodes[i].group), escape_line(nodes[i].kind),
+                    strings::format_integer(end - i), escape_line(members)});
     i = end;
   }
-  return list(rows);
+  return format_headerless_table(rows);
 }
 
 // A catalog lab is identified by name; any other lab's text is in the file.
-void print_again(const record::RunHeader& h, const std::string& path) {
-  const bool known = in_catalog(h);
-  if (!known) std::cout << "\nthe lab: faultline show " << plain_line(shell_word(path)) << " --lab > lab.md\n";
-  std::cout << (known ? "\n" : "") << plain_line(again(known ? h.lab : "lab.md", h)) << "\n";
+void print_rerun_command(const record::RunHeader& h, const std::string& path) {
+  const bool known = is_catalog_lab(h);
+  if (!known)
+    std::cout << "\nthe lab: faultline show " << escape_line(shell_quote(path))
+              << " --lab > lab.md\n";
+  std::cout << (known ? "\n" : "") << escape_line(rerun_command(known ? h.lab : "lab.md", h))
+            << "\n";
 }
 
-void print_run(const record::Recording& recording, const std::string& path) {
+void print_run_summary(const record::Recording& recording, const std::string& path) {
   const auto& h = recording.header();
-  guide::Facts facts(h.nodes);
+  guide::RunStats facts(h.nodes);
   std::map<std::string, std::uint64_t> kinds;
   std::vector<std::vector<std::string>> commands;
   if (!recording.gaps().empty()) facts.allow_gaps();
@@ -55,37 +58,45 @@ void print_run(const record::Recording& recording, const std::string& path) {
     ++kinds[std::string(core::name_of(e.kind))];
     if (e.kind == record::EventKind::command)
       commands.push_back({strings::format_seconds(e.at.time_since_epoch()),
-                          plain_line({reinterpret_cast<const char*>(body.data()), body.size()})});
+                          escape_line({reinterpret_cast<const char*>(body.data()), body.size()})});
   });
-  std::cout << origin(h) << "digest " << strings::format_hex(recording.digest(), 16)
-            << (h.level == record::Level::bodies ? "" : "  level " + std::string(core::name_of(h.level))) << "\n"
-            << (recording.began() ? "began " + window::wall_text(*recording.began()) + "\n\n" : "\n");
-  if (record::read_brief(path).unfinished)
-    std::cout << "not finished: this run is still being recorded, or its recording was cut short. The file ends at "
+  std::cout << format_run_header(h) << "digest " << strings::format_hex(recording.digest(), 16)
+            << (h.level == record::DetailLevel::bodies
+                    ? ""
+                    : "  level " + std::string(core::name_of(h.level)))
+            << "\n"
+            << (recording.wall_start()
+                    ? "began " + window::format_wall_time(*recording.wall_start()) + "\n\n"
+                    : "\n");
+  if (record::read_run_summary(path).unfinished)
+    std::cout << "not finished: this run is still being recorded, or its recording was cut short. "
+                 "The file ends at "
               << strings::format_seconds(recording.end().time_since_epoch()) << ".\n\n";
-  for (const record::Gap& gap : recording.gaps()) std::cout << "gap: " << record::gap_text(gap) << "\n";
+  for (const record::Gap& gap : recording.gaps())
+    std::cout << "gap: " << record::gap_text(gap) << "\n";
   if (!recording.gaps().empty()) std::cout << "\n";
-  if (!facts.violation().empty()) std::cout << "violation: " << plain(facts.violation()) << "\n\n";
-  std::cout << groups_text(h.nodes) << "\n" << summary(facts, recording.size()) << "\n";
+  if (!facts.violation().empty())
+    std::cout << "violation: " << escape_text(facts.violation()) << "\n\n";
+  std::cout << node_groups_text(h.nodes) << "\n" << format_summary(facts, recording.size()) << "\n";
   std::vector<std::vector<std::string>> rows{{"event", "count"}};
   for (const auto& [kind, count] : kinds) rows.push_back({kind, strings::format_integer(count)});
-  std::cout << table(rows);
-  if (!commands.empty()) std::cout << "\ncommands\n" << list(commands);
+  std::cout << format_table(rows);
+  if (!commands.empty()) std::cout << "\ncommands\n" << format_headerless_table(commands);
   std::vector<std::vector<std::string>> bookmarks;
-  for (const auto& one : *recording.bookmarks())
-    bookmarks.push_back(
-        {strings::format_seconds(one.at.time_since_epoch()), one.opens ? "opens here" : "", plain_line(one.text)});
-  if (!bookmarks.empty()) std::cout << "\nbookmarks\n" << list(bookmarks);
-  print_again(h, path);
+  for (const auto& bookmark : *recording.bookmarks())
+    bookmarks.push_back({strings::format_seconds(bookmark.at.time_since_epoch()),
+                         bookmark.opens ? "opens here" : "", escape_line(bookmark.text)});
+  if (!bookmarks.empty()) std::cout << "\nbookmarks\n" << format_headerless_table(bookmarks);
+  print_rerun_command(h, path);
 }
 
 }  // namespace
 
-int show(const ShowArguments& a) {
-  return with_run_file(a.path, [&] {
+int show_run(const ShowArguments& a) {
+  return catch_run_file_errors(a.path, [&] {
     const auto recording = catalog::open_run(a.path);
-    if (a.lab) std::cout << plain(recording->header().lab_text);
-    else print_run(*recording, a.path);
+    if (a.lab) std::cout << escape_text(recording->header().lab_text);
+    else print_run_summary(*recording, a.path);
     return kValid;
   });
 }

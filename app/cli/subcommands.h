@@ -25,22 +25,23 @@ struct CommandLine {
   DeskArguments desk;
   FuzzArguments fuzz;
   CacheSimArguments cache_sim;
-  ShotArguments shot;
+  ScreenshotArguments shot;
   SweepArguments sweep;
   MergeArguments merge;
   MaelstromNodeArguments maelstrom_node;
   CompareArguments compare;
   ShrinkArguments shrink;
   WhatIfArguments whatif;
-  DecidedArguments decided;
-  AmongArguments among;
+  BisectArguments decided;
+  RankArguments among;
   NewFamilyArguments new_family;
-  window::Start window;
+  window::StartOptions window;
 };
 
 void add_subcommands(CLI::App& app, CommandLine& words);
 
 // Suggests the closest of the known words; if none is close, returns `otherwise`.
-std::string did_you_mean(const std::string& word, const std::vector<std::string>& known, const std::string& otherwise);
+std::string did_you_mean(const std::string& word, const std::vector<std::string>& known,
+                         const std::string& otherwise);
 
 }  // namespace cli

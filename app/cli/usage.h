@@ -1,5 +1,5 @@
-// The command line as data, read from the same declarations as `--help`. Tab completion and the man page are made from it,
-// so they never list an option that does not exist.
+// The command line as data, read from the same declarations as `--help`. Tab completion and the man
+// page are made from it, so they never list an option that does not exist.
 #pragma once
 #include <string>
 #include <vector>
@@ -24,12 +24,12 @@ struct CommandUsage {
 // First the program itself, then its subcommands.
 using Usage = std::vector<CommandUsage>;
 
-// `faultline __complete WORD..` prints the completions of the last word, one per line, followed by a tab and its help. A line
-// that begins with `*` asks the shell to add files: `*` any, `*run|md` those with these extensions, `*/` folders. The shell's
-// side is in assets/desktop/.
-int complete(const Usage& usage, const std::vector<std::string>& words);
+// `faultline __complete WORD..` prints the completions of the last word, one per line, followed by
+// a tab and its help. A line that begins with `*` asks the shell to add files: `*` any, `*run|md`
+// those with these extensions, `*/` folders. The shell's side is in assets/desktop/.
+int print_completions(const Usage& usage, const std::vector<std::string>& words);
 
 // `faultline __manual` prints the man page. `cmake --install` calls it.
-int manual(const Usage& usage);
+int print_man_page(const Usage& usage);
 
 }  // namespace cli

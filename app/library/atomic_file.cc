@@ -18,12 +18,13 @@ namespace fs = std::filesystem;
 // Names, notes and progress for thousands of runs take a few megabytes; a larger file is not ours.
 constexpr std::size_t kLargest = std::size_t{32} << 20;
 
-[[noreturn]] void fail(const std::string& what, const std::string& path) {
-  throw Refused("cannot " + what + " " + path + ": " + std::strerror(errno));
+[[noreturn]] void throw_file_error(const std::string& what, const std::string& path) {
+  throw StorageError("cannot " + what + " " + path + ": " + std::strerror(errno));
 }
 
-void sync_folder(const std::string& path) {
-  const int folder = ::open(fs::path(path).parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+void sync_parent_folder(const std::string& path) {
+  const int folder =
+      ::open(fs::path(path).parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (folder < 0) return;
   ::fsync(folder);  // Some file systems do not support this, and do not need it.
   ::close(folder);
@@ -34,19 +35,20 @@ void sync_folder(const std::string& path) {
 void make_folder(const std::string& path) {
   struct stat info {};
   if (::stat(path.c_str(), &info) == 0) {
-    if (!S_ISDIR(info.st_mode)) throw Refused(path + " is not a folder");
+    if (!S_ISDIR(info.st_mode)) throw StorageError(path + " is not a folder");
     return;
   }
   const fs::path above = fs::path(path).parent_path();
   if (!above.empty() && above != fs::path(path)) make_folder(above.string());
-  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) fail("create the folder", path);
+  if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
+    throw_file_error("create the folder", path);
 }
 
 std::optional<std::string> read_file(const std::string& path, std::size_t at_most) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
   if (file < 0) {
     if (errno == ENOENT) return {};
-    fail("read", path);
+    throw_file_error("read", path);
   }
   std::string content;
   char part[65536];
@@ -56,16 +58,16 @@ std::optional<std::string> read_file(const std::string& path, std::size_t at_mos
   const int why = errno;
   ::close(file);
   errno = why;
-  if (got < 0) fail("read", path);
-  if (content.size() > at_most) throw Refused(path + " is too large");
+  if (got < 0) throw_file_error("read", path);
+  if (content.size() > at_most) throw StorageError(path + " is too large");
   return content;
 }
 
-void write_file(const std::string& path, const std::string& content) {
+void write_file_atomically(const std::string& path, const std::string& content) {
   // Use a unique temporary name so that concurrent writers never share a file.
   std::string beside = path + ".XXXXXX";
   const int file = ::mkostemp(beside.data(), O_CLOEXEC);
-  if (file < 0) fail("write", path);
+  if (file < 0) throw_file_error("write", path);
   std::size_t written = 0;
   bool good = true;
   while (good && written < content.size()) {
@@ -76,14 +78,15 @@ void write_file(const std::string& path, const std::string& content) {
   }
   good = good && ::fsync(file) == 0;
   good = ::close(file) == 0 && good;
-  if (good && ::rename(beside.c_str(), path.c_str()) == 0) return sync_folder(path);
+  if (good && ::rename(beside.c_str(), path.c_str()) == 0) return sync_parent_folder(path);
   const int why = errno;
   ::unlink(beside.c_str());
   errno = why;
-  fail("write", path);
+  throw_file_error("write", path);
 }
 
-void copy_file(const std::string& from, const std::string& to, const std::function<bool(double part)>& tell) {
+void copy_file(const std::string& from, const std::string& to,
+               const std::function<bool(double part)>& tell) {
   struct Open {
     int file;
     ~Open() {
@@ -92,31 +95,35 @@ void copy_file(const std::string& from, const std::string& to, const std::functi
   };
   const Open in{::open(from.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   struct stat info {};
-  if (in.file < 0 || ::fstat(in.file, &info) != 0) fail("read", from);
-  if (!S_ISREG(info.st_mode)) throw Refused(from + " is not a regular file");
+  if (in.file < 0 || ::fstat(in.file, &info) != 0) throw_file_error("read", from);
+  if (!S_ISREG(info.st_mode)) throw StorageError(from + " is not a regular file");
   const Open out{::open(to.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC | O_NOFOLLOW, 0600)};
-  if (out.file < 0) fail("write", to);
+  if (out.file < 0) throw_file_error("write", to);
   std::vector<char> part(std::size_t{1} << 20);
   for (off_t done = 0;;) {
     const ssize_t got = ::read(in.file, part.data(), part.size());
-    if (got < 0) fail("read", from);
+    if (got < 0) throw_file_error("read", from);
     if (got == 0) break;
     for (ssize_t written = 0; written < got;) {
-      const ssize_t now = ::write(out.file, part.data() + written, static_cast<std::size_t>(got - written));
-      if (now < 0) fail("write", to);
+      const ssize_t now =
+          ::write(out.file, part.data() + written, static_cast<std::size_t>(got - written));
+      if (now < 0) throw_file_error("write", to);
       written += now;
     }
     done += got;
     if (!tell(info.st_size > 0 ? static_cast<double>(done) / static_cast<double>(info.st_size) : 1))
-      throw Refused("copying " + fs::path(from).filename().string() + " was cancelled");
+      throw StorageError("copying " + fs::path(from).filename().string() + " was cancelled");
   }
-  if (::fsync(out.file) != 0) fail("write", to);
+  if (::fsync(out.file) != 0) throw_file_error("write", to);
 }
 
-FileLock::FileLock(const std::string& path, How how) {
-  file_ = ::open(path.c_str(), (how == How::wait ? O_CREAT : 0) | O_RDWR | O_CLOEXEC | O_NOFOLLOW, 0600);
+FileLock::FileLock(const std::string& path, Mode how) {
+  file_ = ::open(path.c_str(), (how == Mode::wait ? O_CREAT : 0) | O_RDWR | O_CLOEXEC | O_NOFOLLOW,
+                 0600);
   if (file_ < 0) return;
-  const int operation = how == How::wait ? LOCK_EX : how == How::shared_now ? LOCK_SH | LOCK_NB : LOCK_EX | LOCK_NB;
+  const int operation = how == Mode::wait         ? LOCK_EX
+                        : how == Mode::shared_now ? LOCK_SH | LOCK_NB
+                                                  : LOCK_EX | LOCK_NB;
   int result = 0;
   do result = ::flock(file_, operation);
   while (result != 0 && errno == EINTR);
@@ -142,7 +149,9 @@ void SharedJson::load() {
       return;
     }
     why = path_ + " was damaged";
-  } catch (const Refused& refused) { why = refused.what(); }
+  } catch (const StorageError& refused) {
+    why = refused.what();
+  }
   // Use the next free name, to keep files that were moved aside earlier.
   for (int i = 1; i < 1000; ++i) {
     const std::string aside = path_ + ".damaged-" + std::to_string(i);
@@ -160,17 +169,20 @@ const nlohmann::json& SharedJson::read() {
   return last_;
 }
 
-const nlohmann::json& SharedJson::change(const std::function<void(nlohmann::json&)>& change) {
+const nlohmann::json& SharedJson::update(const std::function<void(nlohmann::json&)>& change) {
   if (path_.empty() || !trouble.empty()) {
     change(last_);
     return last_;
   }
-  const FileLock lock(path_ + ".lock", FileLock::How::wait);
+  const FileLock lock(path_ + ".lock", FileLock::Mode::wait);
   load();
   change(last_);
   try {
-    write_file(path_, last_.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
-  } catch (const Refused& refused) { trouble = refused.what(); }
+    write_file_atomically(
+        path_, last_.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+  } catch (const StorageError& refused) {
+    trouble = refused.what();
+  }
   return last_;
 }
 

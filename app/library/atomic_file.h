@@ -1,5 +1,6 @@
-// Small files that must never be read half-written. They are replaced by atomic rename, modified under a lock shared by all of
-// the user's windows, and moved aside rather than deleted when unreadable.
+// Small files that must never be read half-written. They are replaced by atomic rename, modified
+// under a lock shared by all of the user's windows, and moved aside rather than deleted when
+// unreadable.
 #pragma once
 #include <functional>
 #include <nlohmann/json.hpp>
@@ -10,7 +11,7 @@
 namespace library {
 
 // A storage error, with a message for the user.
-struct Refused : std::runtime_error {
+struct StorageError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
@@ -19,17 +20,18 @@ void make_folder(const std::string& path);
 // Empty if the file does not exist. Throws Refused if it is unreadable or larger than `at_most`.
 std::optional<std::string> read_file(const std::string& path, std::size_t at_most);
 // Atomic, even if the process is killed or the power fails. Throws Refused.
-void write_file(const std::string& path, const std::string& content);
+void write_file_atomically(const std::string& path, const std::string& content);
 
-// Makes a copy that only this user can read. `tell` receives progress and returns false to cancel. Throws Refused, also on
-// cancel.
-void copy_file(const std::string& from, const std::string& to, const std::function<bool(double part)>& tell);
+// Makes a copy that only this user can read. `tell` receives progress and returns false to cancel.
+// Throws Refused, also on cancel.
+void copy_file(const std::string& from, const std::string& to,
+               const std::function<bool(double part)>& tell);
 
 // Holds a file lock, which is released however the process ends.
 class FileLock {
  public:
-  enum class How { wait, shared_now, alone_now };
-  FileLock(const std::string& path, How how);
+  enum class Mode { wait, shared_now, alone_now };
+  FileLock(const std::string& path, Mode how);
   ~FileLock();
   FileLock(const FileLock&) = delete;
   FileLock& operator=(const FileLock&) = delete;
@@ -40,8 +42,8 @@ class FileLock {
   bool held_ = false;
 };
 
-// One JSON object in a file that several windows share. If the file cannot be written, the object is kept in memory, and
-// `trouble` says why.
+// One JSON object in a file that several windows share. If the file cannot be written, the object
+// is kept in memory, and `trouble` says why.
 class SharedJson {
  public:
   // An empty path means memory only.
@@ -49,8 +51,9 @@ class SharedJson {
 
   // The file's current content. An unreadable file is moved aside and reported in `said`.
   const nlohmann::json& read();
-  // Re-reads the file under the lock before applying the change, since another window may have written it.
-  const nlohmann::json& change(const std::function<void(nlohmann::json&)>& change);
+  // Re-reads the file under the lock before applying the change, since another window may have
+  // written it.
+  const nlohmann::json& update(const std::function<void(nlohmann::json&)>& change);
   const nlohmann::json& last() const { return last_; }
   std::string trouble;  // Why it is kept in memory only.
   std::string said;     // Notice that a file was moved aside, and where to.
@@ -61,9 +64,10 @@ class SharedJson {
   nlohmann::json last_ = nlohmann::json::object();
 };
 
-// The named member, if present and of the right type. Files may be edited by hand or by newer versions.
+// The named member, if present and of the right type. Files may be edited by hand or by newer
+// versions.
 template <class T>
-T member(const nlohmann::json& object, const char* name, T otherwise) {
+T json_member_or(const nlohmann::json& object, const char* name, T otherwise) {
   if (!object.is_object()) return otherwise;
   const auto it = object.find(name);
   if (it == object.end()) return otherwise;
@@ -71,7 +75,16 @@ T member(const nlohmann::json& object, const char* name, T otherwise) {
     if (!it->is_number_integer()) return otherwise;  // 1e308 fits no integer type.
   try {
     return it->template get<T>();
-  } catch (const nlohmann::json::exception&) { return otherwise; }
+  } catch (const nlohmann::json::exception&) {
+    return otherwise;
+  }
+}
+
+// The named child object, created if missing.
+inline nlohmann::json& ensure_object(nlohmann::json& all, const char* name) {
+  nlohmann::json& object = all[name];
+  if (!object.is_object()) object = nlohmann::json::object();
+  return object;
 }
 
 }  // namespace library

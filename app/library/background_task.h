@@ -1,4 +1,5 @@
-// Runs one function on its own thread, with progress and cancellation, and keeps its result or its error.
+// Runs one function on its own thread, with progress and cancellation, and keeps its result or its
+// error.
 #pragma once
 #include <atomic>
 #include <exception>
@@ -19,7 +20,7 @@ class Task {
   void cancel() { cancelled_ = true; }
   const std::atomic<bool>& cancelled() const { return cancelled_; }
   void throw_if_cancelled() const {
-    if (cancelled_) throw Cancellation{};
+    if (cancelled_) throw CancelledException{};
   }
 
   // From 0 to 1.
@@ -27,7 +28,7 @@ class Task {
   // Wakes the owner once per percent, so it may be called often.
   void set_progress(double fraction) {
     const double previous = progress_.exchange(fraction);
-    if (static_cast<int>(previous * 100) != static_cast<int>(fraction * 100)) wake();
+    if (static_cast<int>(previous * 100) != static_cast<int>(fraction * 100)) notify_owner();
   }
   // For analyses that are cancelled by an exception from their progress callback.
   std::function<void(double)> progress_callback() {
@@ -37,12 +38,13 @@ class Task {
     };
   }
 
-  void wake() const {
+  void notify_owner() const {
     if (wake_) wake_();
   }
 
  protected:
-  struct Cancellation {};  // Not a std::exception, so that it passes the function's own error handlers.
+  // Not a std::exception, so that it passes the function's own error handlers.
+  struct CancelledException {};
 
  private:
   const std::function<void()> wake_;
@@ -69,18 +71,21 @@ class BackgroundTask : public Task {
   }
   // Null until the function has returned, and if it threw.
   T* result() { return done_ && result_ ? &*result_ : nullptr; }
-  // The message of the exception that ended the function. Empty if there was none, or if throw_if_cancelled() threw it.
+  // The message of the exception that ended the function. Empty if there was none, or if
+  // throw_if_cancelled() threw it.
   std::string error() const { return done_ ? error_ : ""; }
 
  private:
   void run(const Function& function) {
     try {
       result_ = function(*this);
-    } catch (const Cancellation&) {
+    } catch (const CancelledException&) {
       // There is neither a result nor an error.
-    } catch (const std::exception& exception) { error_ = exception.what(); }
+    } catch (const std::exception& exception) {
+      error_ = exception.what();
+    }
     done_ = true;
-    wake();
+    notify_owner();
   }
 
   std::optional<T> result_;  // This and error_ belong to the thread until done_ is set.

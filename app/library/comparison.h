@@ -1,5 +1,5 @@
-// Reads and compares runs (labs/analysis/compare) on a background thread, with progress and cancellation. Partial results are published
-// atomically.
+// Reads and compares runs (labs/analysis/compare) on a background thread, with progress and
+// cancellation. Partial results are published atomically.
 #pragma once
 #include <functional>
 #include <memory>
@@ -10,49 +10,54 @@
 #include <vector>
 
 #include "app/library/background_task.h"
-#include "labs/analysis/compare/compared.h"
+#include "labs/analysis/compare/run_comparison.h"
 
 namespace library {
 
-using compare::Compared;
+using compare::RunComparison;
 
 class Comparison {
  public:
-  struct Wanted {
+  struct RunSource {
     std::string path, name;
-    std::shared_ptr<const record::Recording> recording{};  // If already open; null: read from the path.
+    // If already open; null: read from the path.
+    std::shared_ptr<const record::Recording> recording{};
   };
-  // `on_change` is called on the comparison's own thread. `alignment`: see align().
-  Comparison(std::vector<Wanted> runs, std::function<void()> on_change, std::string alignment = std::string(compare::kAtStart));
+  // `on_change` is called on the comparison's own thread. `alignment`: see set_alignment().
+  Comparison(std::vector<RunSource> runs, std::function<void()> on_change,
+             std::string alignment = std::string(compare::kAtStart));
 
-  std::shared_ptr<const Compared> known() const;
-  struct Work {
+  std::shared_ptr<const RunComparison> latest_result() const;
+  struct JobStatus {
     std::string words;
     double part = 0;
   };
-  std::optional<Work> work() const;          // Empty once done or cancelled.
-  void cancel() { task_->cancel(); }         // Keeps the partial results.
-  void align(const std::string& alignment);  // See labs/analysis/compare/align.h.
+  std::optional<JobStatus> job_status() const;       // Empty once done or cancelled.
+  void cancel() { task_->cancel(); }                 // Keeps the partial results.
+  void set_alignment(const std::string& alignment);  // See labs/analysis/compare/align.h.
   void set_baseline(std::size_t which);
   void wait() { task_->wait(); }  // Blocks until done; for tests.
 
  private:
-  void start(std::vector<Wanted> runs);
+  void start(std::vector<RunSource> runs);
   void realign();
-  void read(const Wanted& wanted, double from, double share, Task& task);
+  void load_run(const RunSource& wanted, double from, double share, Task& task);
   bool align_runs(Task& task);
   void set_status(const std::string& status, const Task& task);
-  void publish(const std::function<void(Compared&)>& change);
+  void publish(const std::function<void(RunComparison&)>& change);
 
   std::function<void()> on_change_;
   mutable std::mutex mutex_;
-  std::shared_ptr<const Compared> known_ = std::make_shared<Compared>();
+  std::shared_ptr<const RunComparison> latest_result_ = std::make_shared<RunComparison>();
   std::string status_ = "Opening";
   std::string alignment_;
   std::size_t baseline_ = 0;
-  bool needs_alignment_ = true;                           // The alignment or the baseline has changed since the task read them.
-  bool task_will_align_ = true;                           // The task will look at needs_alignment_ again, unless it is cancelled.
-  std::unique_ptr<BackgroundTask<std::monostate>> task_;  // Declared last so that it is destroyed first.
+  // The alignment or the baseline has changed since the task read them.
+  bool needs_alignment_ = true;
+  // The task will look at needs_alignment_ again, unless it is cancelled.
+  bool task_will_align_ = true;
+  // Declared last so that it is destroyed first.
+  std::unique_ptr<BackgroundTask<std::monostate>> task_;
 };
 
 }  // namespace library

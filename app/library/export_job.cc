@@ -4,20 +4,21 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "labs/engine/catalog/runs.h"
+#include "labs/engine/catalog/open_run_with_kinds.h"
 #include "mechanisms/core/codec.h"
 
 namespace library {
 
 namespace fs = std::filesystem;
 
-ExportResult run_export(const ExportJob& job, Task& task) {
+ExportResult run_export(const ExportJobSpec& job, Task& task) {
   std::error_code ignored;
   const fs::path folder = fs::path(job.to_path).parent_path();
-  if (!fs::is_directory(folder, ignored)) return {.error = "No such folder: " + folder.string() + "."};
+  if (!fs::is_directory(folder, ignored))
+    return {.error = "No such folder: " + folder.string() + "."};
   if (!job.force && fs::exists(fs::symlink_status(job.to_path, ignored)))
     return {.error = job.to_path + " already exists.", .exists = true};
-  exports::Request request{job.format, job.to_path, job.force, job.range};
+  exports::ExportRequest request{job.format, job.to_path, job.force, job.range};
   request.metric = job.metric;
   request.progress = [&](double part) {
     task.set_progress(part);
@@ -25,11 +26,13 @@ ExportResult run_export(const ExportJob& job, Task& task) {
   };
   try {
     const auto run = job.run ? job.run : catalog::open_run(job.from_path, &task.cancelled());
-    const auto written = exports::write(*run, request);
+    const auto written = exports::export_recording(*run, request);
     return {.events = written.events, .warning = written.warning};
-  } catch (const exports::Cancelled&) {
+  } catch (const exports::ExportCanceled&) {
     return {.error = "Export cancelled. Nothing was written."};
-  } catch (const std::exception& why) { return {.error = why.what()}; }
+  } catch (const std::exception& why) {
+    return {.error = why.what()};
+  }
 }
 
 std::string documents_folder() {
@@ -40,10 +43,11 @@ std::string documents_folder() {
   return fs::is_directory(documents, error) ? documents : home;
 }
 
-std::string export_name(const std::string& run, const exports::Format& format) {
+std::string export_file_name(const std::string& run, const exports::Format& format) {
   std::string name;
   for (const char c : run) {
-    const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || (c == '.' && !name.empty());
+    const bool plain =
+        std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || (c == '.' && !name.empty());
     if (plain) name += c;
     else if (!name.empty() && name.back() != '-') name += '-';
   }
@@ -52,7 +56,7 @@ std::string export_name(const std::string& run, const exports::Format& format) {
   return name.substr(0, 120) + std::string(format.ending);
 }
 
-std::string expanded(const std::string& path) {
+std::string expand_home(const std::string& path) {
   const char* const home = std::getenv("HOME");
   if (home == nullptr || (path != "~" && !path.starts_with("~/"))) return path;
   return home + path.substr(1);

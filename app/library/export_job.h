@@ -1,4 +1,5 @@
-// Exports a run from the window. Opens the run if necessary, and writes to a temporary file next to the target.
+// Exports a run from the window. Opens the run if necessary, and writes to a temporary file next to
+// the target.
 #pragma once
 #include <memory>
 #include <string>
@@ -8,7 +9,7 @@
 
 namespace library {
 
-struct ExportJob {
+struct ExportJobSpec {
   std::shared_ptr<const record::Recording> run;  // Null: open `from_path`.
   std::string from_path;
   const exports::Format* format = &exports::formats().front();
@@ -26,13 +27,13 @@ struct ExportResult {
 };
 
 // Reports a failure or a cancellation in the result.
-ExportResult run_export(const ExportJob& job, Task& task);
+ExportResult run_export(const ExportJobSpec& job, Task& task);
 
 // The user's documents folder.
 std::string documents_folder();
 // A portable, shell-safe file name for a run: `Split votes` -> `Split-votes.jsonl`.
-std::string export_name(const std::string& run, const exports::Format& format);
+std::string export_file_name(const std::string& run, const exports::Format& format);
 // Expands `~/x` to the user's home folder.
-std::string expanded(const std::string& path);
+std::string expand_home(const std::string& path);
 
 }  // namespace library

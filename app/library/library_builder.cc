@@ -25,13 +25,14 @@ namespace {
 constexpr std::size_t kMaxBuildOutput = 16 << 10;
 
 // `the gateways`, `the `consensus` mechanisms`
-std::string build_subject(const std::string& name) {
+std::string library_display_name(const std::string& name) {
   return name == "gateways" ? "the gateways" : "the `" + name + "` mechanisms";
 }
 
 // The command knows nothing of the libraries in FAULTLINE_FAMILIES.
 bool is_in_source_tree(const catalog::Library& candidate) {
-  return std::filesystem::path(candidate.path).parent_path() == std::filesystem::path(catalog::engine_folder()) / "families";
+  return std::filesystem::path(candidate.path).parent_path() ==
+         std::filesystem::path(catalog::engine_library_folder()) / "families";
 }
 
 // Starts a process that reads nothing and writes everything to `output`. Throws std::system_error.
@@ -41,7 +42,8 @@ pid_t spawn_build(std::vector<std::string> arguments, int output, bool own_group
   ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   ::posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
   ::posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
-  ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);  // It must not hold our ports and locks.
+  // It must not hold our ports and locks.
+  ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
   sigset_t defaults;
@@ -49,7 +51,8 @@ pid_t spawn_build(std::vector<std::string> arguments, int output, bool own_group
   ::sigaddset(&defaults, SIGPIPE);
   ::sigaddset(&defaults, SIGTERM);
   ::posix_spawnattr_setsigdefault(&attributes, &defaults);
-  ::posix_spawnattr_setflags(&attributes, own_group ? POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP : POSIX_SPAWN_SETSIGDEF);
+  ::posix_spawnattr_setflags(&attributes, own_group ? POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP
+                                                    : POSIX_SPAWN_SETSIGDEF);
   std::vector<char*> argv;
   for (std::string& argument : arguments) argv.push_back(argument.data());
   argv.push_back(nullptr);
@@ -57,7 +60,8 @@ pid_t spawn_build(std::vector<std::string> arguments, int output, bool own_group
   const int error = ::posix_spawnp(&process, argv[0], &files, &attributes, argv.data(), environ);
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
-  if (error != 0) throw std::system_error(error, std::generic_category(), "cannot run " + arguments[0]);
+  if (error != 0)
+    throw std::system_error(error, std::generic_category(), "cannot run " + arguments[0]);
   return process;
 }
 
@@ -69,7 +73,8 @@ int wait_for_exit_code(pid_t process) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-// SIGTERM comes first, because ninja's compilers are in groups of their own, which only ninja can stop.
+// SIGTERM comes first, because ninja's compilers are in groups of their own, which only ninja can
+// stop.
 void stop_process_group(pid_t leader) {
   ::kill(-leader, SIGTERM);
   for (int attempt = 0; attempt < 200; ++attempt) {
@@ -84,7 +89,8 @@ void stop_process_group(pid_t leader) {
 std::optional<int> parse_build_percent(std::string_view line) {
   int percent = 0;
   const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), percent);
-  if (error != std::errc{} || !line.substr(end - line.data()).starts_with(" %")) return std::nullopt;
+  if (error != std::errc{} || !line.substr(end - line.data()).starts_with(" %"))
+    return std::nullopt;
   return std::clamp(percent, 0, 100);
 }
 
@@ -92,13 +98,19 @@ std::optional<int> parse_build_percent(std::string_view line) {
 std::string build_in_foreground(const std::string& command, const std::string& name) {
   const auto known = std::ranges::find(catalog::libraries(), name, &catalog::Library::name);
   if (known == catalog::libraries().end()) return "there is no library `" + name + "`";
-  if (!is_in_source_tree(*known)) return build_subject(name) + " are not ready; build " + known->path + " first";
-  std::fprintf(stderr, "Building %s, which are needed for the first time.\n", build_subject(name).c_str());
+  if (!is_in_source_tree(*known))
+    return library_display_name(name) + " are not ready; build " + known->path + " first";
+  std::fprintf(stderr, "Building %s, which are needed for the first time.\n",
+               library_display_name(name).c_str());
   try {
     const int code = wait_for_exit_code(spawn_build({command, name}, STDERR_FILENO, false));
-    if (code == 128 + SIGINT) return "the build of " + build_subject(name) + " was interrupted; run this again to resume";
-    return code == 0 ? "" : build_subject(name) + " could not be built; the reason is above";
-  } catch (const std::system_error& error) { return build_subject(name) + " could not be built: " + error.what(); }
+    if (code == 128 + SIGINT)
+      return "the build of " + library_display_name(name) +
+             " was interrupted; run this again to resume";
+    return code == 0 ? "" : library_display_name(name) + " could not be built; the reason is above";
+  } catch (const std::system_error& error) {
+    return library_display_name(name) + " could not be built: " + error.what();
+  }
 }
 
 }  // namespace
@@ -108,8 +120,9 @@ std::string build_command() {
   return command == nullptr ? "" : command;
 }
 
-catalog::Builder blocking_builder(std::string command) {
-  return [command = std::move(command), errors = std::map<std::string, std::string>()](const std::string& name) mutable {
+catalog::BuildCallback blocking_builder(std::string command) {
+  return [command = std::move(command),
+          errors = std::map<std::string, std::string>()](const std::string& name) mutable {
     if (!errors.contains(name)) errors[name] = build_in_foreground(command, name);
     return errors[name];
   };
@@ -119,12 +132,15 @@ std::vector<std::string> unbuilt_libraries() {
   std::vector<std::string> names;
   const auto add = [&](const catalog::Library* candidate) {
     std::error_code ignored;
-    if (candidate == nullptr || !is_in_source_tree(*candidate) || std::filesystem::exists(candidate->path, ignored)) return;
+    if (candidate == nullptr || !is_in_source_tree(*candidate) ||
+        std::filesystem::exists(candidate->path, ignored))
+      return;
     if (std::ranges::count(names, candidate->name) == 0) names.push_back(candidate->name);
   };
   if (!catalog::all_families_ready()) {
     for (const catalog::LabFile& file : catalog::lab_files())
-      for (const std::string& kind : guide::read_outline(std::string(file.name), file.text).kinds) add(catalog::family_of(kind));
+      for (const std::string& kind : guide::read_outline(std::string(file.name), file.text).kinds)
+        add(catalog::family_of(kind));
   }
   for (const catalog::Library& candidate : catalog::libraries())
     if (!candidate.kinds.empty()) add(&candidate);
@@ -134,9 +150,11 @@ std::vector<std::string> unbuilt_libraries() {
 
 BackgroundBuilder::BackgroundBuilder(std::string command, const std::vector<std::string>& libraries,
                                      std::function<void()> on_change)
-    : command_(std::move(command)), on_change_(std::move(on_change)), queue_(libraries.begin(), libraries.end()) {
+    : command_(std::move(command)),
+      on_change_(std::move(on_change)),
+      queue_(libraries.begin(), libraries.end()) {
   for (const std::string& name : libraries) statuses_[name] = {};
-  thread_ = std::thread([this] { work(); });
+  thread_ = std::thread([this] { run_builds(); });
 }
 
 BackgroundBuilder::~BackgroundBuilder() {
@@ -156,11 +174,13 @@ std::string BackgroundBuilder::request(const std::string& name) {
   const BuildStatus current = status(name);
   switch (current.state) {
     case BuildStatus::State::waiting:
-      return build_subject(name) + " are waiting to be built";
+      return library_display_name(name) + " are waiting to be built";
     case BuildStatus::State::building:
-      return build_subject(name) + " are still being built (" + std::to_string(current.percent) + " %)";
+      return library_display_name(name) + " are still being built (" +
+             std::to_string(current.percent) + " %)";
     case BuildStatus::State::failed:
-      return build_subject(name) + " could not be built: " + current.error.substr(current.error.rfind('\n') + 1);
+      return library_display_name(name) +
+             " could not be built: " + current.error.substr(current.error.rfind('\n') + 1);
     case BuildStatus::State::built:
       break;
   }
@@ -182,7 +202,7 @@ BuildStatus BackgroundBuilder::status(const std::string& name) const {
   return known == statuses_.end() ? BuildStatus{.state = BuildStatus::State::built} : known->second;
 }
 
-void BackgroundBuilder::publish(const std::string& name, const BuildStatus& status) {
+void BackgroundBuilder::publish_status(const std::string& name, const BuildStatus& status) {
   {
     const std::lock_guard lock(mutex_);
     statuses_[name] = status;
@@ -191,7 +211,7 @@ void BackgroundBuilder::publish(const std::string& name, const BuildStatus& stat
   if (on_change_) on_change_();
 }
 
-void BackgroundBuilder::work() {
+void BackgroundBuilder::run_builds() {
   for (;;) {
     std::unique_lock lock(mutex_);
     queued_.wait(lock, [&] { return stopping_ || !queue_.empty(); });
@@ -199,8 +219,8 @@ void BackgroundBuilder::work() {
     const std::string name = queue_.front();
     queue_.pop_front();
     lock.unlock();
-    publish(name, {.state = BuildStatus::State::building});
-    publish(name, build(name));
+    publish_status(name, {.state = BuildStatus::State::building});
+    publish_status(name, build(name));
   }
 }
 
@@ -209,12 +229,15 @@ BuildStatus BackgroundBuilder::build(const std::string& name) {
     return BuildStatus{.state = BuildStatus::State::failed, .error = std::move(error)};
   };
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return failure("cannot create a pipe: " + std::generic_category().message(errno));
+  if (::pipe2(ends, O_CLOEXEC) != 0)
+    return failure("cannot create a pipe: " + std::generic_category().message(errno));
   pid_t process = 0;
   std::string output;
   try {
     process = spawn_build({"nice", "-n", "19", command_, name}, ends[1], true);
-  } catch (const std::system_error& error) { output = error.what(); }
+  } catch (const std::system_error& error) {
+    output = error.what();
+  }
   ::close(ends[1]);
   std::string line;
   while (!stopping_) {
@@ -227,7 +250,7 @@ BuildStatus BackgroundBuilder::build(const std::string& name) {
       if (line.size() < kMaxBuildOutput) line += c;
       if (c != '\n') continue;
       if (const auto percent = parse_build_percent(line))
-        publish(name, {.state = BuildStatus::State::building, .percent = *percent});
+        publish_status(name, {.state = BuildStatus::State::building, .percent = *percent});
       else output += line;
       line.clear();
     }

@@ -1,5 +1,6 @@
-// Builds the libraries that a source tree has not built yet (labs/engine/catalog/libraries.h), by running `COMMAND NAME`. app/run
-// passes the command in FAULTLINE_BUILD; without it, nothing is ever built.
+// Builds the libraries that a source tree has not built yet (labs/engine/catalog/libraries.h), by
+// running `COMMAND NAME`. app/run passes the command in FAULTLINE_BUILD; without it, nothing is
+// ever built.
 #pragma once
 #include <atomic>
 #include <condition_variable>
@@ -17,10 +18,12 @@ namespace library {
 
 std::string build_command();  // Empty if there is none.
 
-// For the command line: builds a library before it returns, with progress on stderr. A failed build is not tried again.
-catalog::Builder blocking_builder(std::string command);
+// For the command line: builds a library before it returns, with progress on stderr. A failed build
+// is not tried again.
+catalog::BuildCallback blocking_builder(std::string command);
 
-// The source tree's libraries that are not built: families in the order of the course, then the gateways.
+// The source tree's libraries that are not built: families in the order of the course, then the
+// gateways.
 std::vector<std::string> unbuilt_libraries();
 
 struct BuildStatus {
@@ -34,7 +37,8 @@ struct BuildStatus {
 class BackgroundBuilder {
  public:
   // `on_change` is called on another thread whenever a status changes.
-  BackgroundBuilder(std::string command, const std::vector<std::string>& libraries, std::function<void()> on_change = {});
+  BackgroundBuilder(std::string command, const std::vector<std::string>& libraries,
+                    std::function<void()> on_change = {});
   ~BackgroundBuilder();  // Stops the current build. The next one resumes it.
   BackgroundBuilder(const BackgroundBuilder&) = delete;
   BackgroundBuilder& operator=(const BackgroundBuilder&) = delete;
@@ -48,9 +52,9 @@ class BackgroundBuilder {
   std::size_t built_count() const { return built_count_; }
 
  private:
-  void work();
+  void run_builds();
   BuildStatus build(const std::string& name);
-  void publish(const std::string& name, const BuildStatus& status);
+  void publish_status(const std::string& name, const BuildStatus& status);
 
   const std::string command_;
   const std::function<void()> on_change_;

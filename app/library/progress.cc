@@ -4,8 +4,8 @@
 
 namespace library {
 
-std::vector<Question> wrong_answers(const guide::Lab& lab, const LabProgress& progress) {
-  std::vector<Question> wrong;
+std::vector<QuestionId> wrong_answers(const guide::Lab& lab, const LabProgress& progress) {
+  std::vector<QuestionId> wrong;
   for (const auto& [question, choice] : progress.answers) {
     const auto& [step, ask] = question;
     // The progress may be from an older version of the lab.
@@ -18,23 +18,27 @@ std::vector<Question> wrong_answers(const guide::Lab& lab, const LabProgress& pr
   return wrong;
 }
 
-std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs, const std::map<std::string, LabProgress>& progress) {
+std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
+                                   const std::map<std::string, LabProgress>& progress) {
   std::vector<std::pair<std::int64_t, DueReview>> due;
   for (std::size_t i = 0; i < labs.size(); ++i) {
     const auto known = progress.find(labs[i].name);
     if (known == progress.end()) continue;
-    for (const Question& question : wrong_answers(labs[i], known->second)) {
+    for (const QuestionId& question : wrong_answers(labs[i], known->second)) {
       const auto review = known->second.reviews.find(question);
-      const std::int64_t asked = review == known->second.reviews.end() ? known->second.when : review->second.when;
+      const std::int64_t asked =
+          review == known->second.reviews.end() ? known->second.when : review->second.when;
       const auto since = std::count_if(progress.begin(), progress.end(), [&](const auto& other) {
-        return other.first != labs[i].name && other.second.steps_done > 0 && other.second.when > asked;
+        return other.first != labs[i].name && other.second.steps_done > 0 &&
+               other.second.when > asked;
       });
       if (static_cast<std::size_t>(since) >= kLabsBetween) due.push_back({asked, {i, question}});
     }
   }
-  std::stable_sort(due.begin(), due.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  std::stable_sort(due.begin(), due.end(),
+                   [](const auto& a, const auto& b) { return a.first < b.first; });
   std::vector<DueReview> all;
-  for (const auto& one : due) all.push_back(one.second);
+  for (const auto& entry : due) all.push_back(entry.second);
   return all;
 }
 

@@ -8,17 +8,19 @@
 namespace library {
 
 // Identifies a lab's question by its step and its index in that step.
-using Question = std::pair<std::size_t, std::size_t>;
+using QuestionId = std::pair<std::size_t, std::size_t>;
 
 // Questions that were answered wrongly and not corrected since.
-std::vector<Question> wrong_answers(const guide::Lab& lab, const LabProgress& progress);
+std::vector<QuestionId> wrong_answers(const guide::Lab& lab, const LabProgress& progress);
 
 struct DueReview {
   std::size_t lab = 0;  // Index into the list.
-  Question question;
+  QuestionId question;
 };
-// A wrong answer is asked again after the user has worked on two other labs, until it is answered correctly. Oldest first.
+// A wrong answer is asked again after the user has worked on two other labs, until it is answered
+// correctly. Oldest first.
 inline constexpr std::size_t kLabsBetween = 2;
-std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs, const std::map<std::string, LabProgress>& progress);
+std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
+                                   const std::map<std::string, LabProgress>& progress);
 
 }  // namespace library

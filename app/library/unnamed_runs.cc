@@ -6,24 +6,27 @@
 
 namespace library {
 
-bool is_unnamed(const RunEntry& run) {
+bool is_unlabeled_run(const RunEntry& run) {
   const bool whole = !run.recording && !run.cut_off && run.trouble.empty();
   return whole && !run.kept && run.name == run.plain_name && run.note.empty() && run.tags.empty();
 }
 
 std::uint64_t bytes_of_unnamed(const std::vector<RunEntry>& runs) {
   std::uint64_t bytes = 0;
-  for (const RunEntry& run : runs) bytes += is_unnamed(run) ? run.bytes : 0;
+  for (const RunEntry& run : runs) bytes += is_unlabeled_run(run) ? run.bytes : 0;
   return bytes;
 }
 
-std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit, const std::vector<std::string>& open) {
+std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit,
+                           const std::vector<std::string>& open) {
   std::uint64_t bytes = bytes_of_unnamed(runs);
   const std::size_t before = runs.size();
-  const auto newest = static_cast<std::size_t>(std::find_if(runs.begin(), runs.end(), is_unnamed) - runs.begin());
+  const auto newest = static_cast<std::size_t>(
+      std::find_if(runs.begin(), runs.end(), is_unlabeled_run) - runs.begin());
   for (std::size_t i = before; bytes > limit && i-- > newest + 1;) {
     const RunEntry& run = runs[i];
-    if (!is_unnamed(run) || std::find(open.begin(), open.end(), run.path) != open.end()) continue;
+    if (!is_unlabeled_run(run) || std::find(open.begin(), open.end(), run.path) != open.end())
+      continue;
     if (has_bookmarks(run.path)) continue;  // Another window added one since the scan.
     delete_run(run.path);
     bytes -= run.bytes;

@@ -1,4 +1,5 @@
-// Runs that the user never named or annotated. Half an hour of recording takes a gigabyte, so they have a size budget.
+// Runs that the user never named or annotated. Half an hour of recording takes a gigabyte, so they
+// have a size budget.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -9,6 +10,7 @@
 namespace library {
 
 // See Library::limit_unnamed. `runs`: all runs, newest first; deleted ones are removed from it.
-std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit, const std::vector<std::string>& open);
+std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit,
+                           const std::vector<std::string>& open);
 
 }  // namespace library

@@ -4,12 +4,12 @@
 
 namespace window {
 
-struct Start {
+struct StartOptions {
   std::string open;   // A lab's name, a lab file or a run file; empty: the gallery.
   std::string theme;  // A name or a file; empty: use the preference.
   std::string state;  // See state_file.h; only set in tests.
 };
 // Returns the exit code.
-int run(const Start& start);
+int run_window(const StartOptions& start);
 
 }  // namespace window

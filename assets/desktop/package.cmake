@@ -22,7 +22,7 @@ install(CODE "
   execute_process(COMMAND $<TARGET_FILE:faultline> __manual COMMAND gzip -9n OUTPUT_FILE \${folder}/faultline.1.gz COMMAND_ERROR_IS_FATAL ANY)
   file(CHMOD \${folder}/faultline.1.gz PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)")
 
-# Fonts and header-only libraries are compiled in, and their licences must come with every copy.
+# Fonts and header-only libraries are compiled in, and their licenses must come with every copy.
 set(notices "")
 foreach(package fonts-inter fonts-jetbrains-mono libimgui-dev libstb-dev nlohmann-json3-dev libcli11-dev libtomlplusplus-dev libasio-dev
                 libxxhash-dev)

@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kTokenRing{
     .name = "token-ring",
     .title = "Token ring",
     .summary = "A node in a ring that passes a lock around as a token.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"At most one node holds the lock"},
     .usual_role = "waiter",

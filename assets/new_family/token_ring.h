@@ -1,4 +1,5 @@
-// A lock that is passed around a ring as a token. At most one node holds it. While a node is down, the others wait for it.
+// A lock that is passed around a ring as a token. At most one node holds it. While a node is
+// down, the others wait for it.
 #pragma once
 #include <algorithm>
 #include <array>
@@ -21,23 +22,25 @@ constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"pass"}
 struct Flaws {
   bool new_token_on_restart = false;
   FIELDS(Flaws, new_token_on_restart)
-  static constexpr auto kDeclared =
-      std::array{core::Setting{"new_token_on_restart", "", "", "", "The first node creates a token at every start."}};
+  static constexpr auto kDeclared = std::array{core::Setting{
+      "new_token_on_restart", "", "", "", "The first node creates a token at every start."}};
 };
 
 struct Settings {
   core::Duration hold = std::chrono::milliseconds(500);
   Flaws flaws;
   FIELDS(Settings, hold, flaws)
-  static constexpr auto kDeclared = std::array{core::Setting{"hold", "1ms", "10s", "", "How long a node holds the lock."}};
+  static constexpr auto kDeclared =
+      std::array{core::Setting{"hold", "1ms", "10s", "", "How long a node holds the lock."}};
 };
 
-inline constexpr core::Metric kAcquired{"ring_acquired_total", core::Metric::Kind::counter, "", "Times the lock was acquired."};
+inline constexpr core::Metric kAcquired{"ring_acquired_total", core::Metric::Kind::counter, "",
+                                        "Times the lock was acquired."};
 
 class Node {
  public:
   using Messages = core::Types<Token>;
-  using Alarms = core::Types<TimerKind>;
+  using Timers = core::Types<TimerKind>;
   using Settings = token_ring::Settings;
   using Insides = Token;
   static constexpr std::array kMetrics{&kAcquired};
@@ -46,7 +49,7 @@ class Node {
     Token last;  // The newest token that this node has held.
     using Writes = core::Types<Token>;
     void apply(const Token& token) { last = token; }
-    void image(core::Step& step) const { step.persist(last); }
+    void write_snapshot(core::Step& step) const { step.persist(last); }
   };
 
   struct Invariants {
@@ -62,7 +65,7 @@ class Node {
   void start(core::Step& step) {
     const bool first = roster_.self == roster_.peers.front();
     const bool create = last_.number == 0 || settings_.flaws.new_token_on_restart;
-    if (first && create) acquire(step, Token{last_.number + 1});
+    if (first && create) acquire(step, Token{.number = last_.number + 1});
     step.set_timer(TimerKind::pass, settings_.hold);
   }
 
@@ -74,7 +77,7 @@ class Node {
   void on_timer(core::Step& step, core::Timer<TimerKind>) {
     holding_ = false;
     ++turns_waited_;
-    if (last_.number > 0) step.send(successor(), Token{last_.number + 1});
+    if (last_.number > 0) step.send(successor(), Token{.number = last_.number + 1});
     step.set_timer(TimerKind::pass, settings_.hold);
   }
 

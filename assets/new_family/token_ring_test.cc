@@ -1,4 +1,5 @@
-// The ring in a simulated world, under the same commands as in the window. `./run test` runs these tests.
+// The ring in a simulated world, under the same commands as in the window. `./run test` runs these
+// tests.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -35,13 +36,13 @@ TEST(TokenRing, KeepsOneHolderDespiteDuplicatesAndARestart) {
   world::SimulatedWorld world(ring_of_three(), /*seed=*/1);
   world.apply("duplicate all 50%");
   restart_first_node_while_second_holds(world);
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
 }
 
 TEST(TokenRing, InvariantCatchesASecondToken) {
   world::SimulatedWorld world(ring_of_three({{"flaw.new_token_on_restart", "on"}}), /*seed=*/1);
   restart_first_node_while_second_holds(world);
-  EXPECT_TRUE(world.violated());
+  EXPECT_TRUE(world.has_violation());
 }
 
 }  // namespace

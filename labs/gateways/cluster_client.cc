@@ -10,7 +10,8 @@
 
 namespace gateways {
 
-ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node, std::shared_ptr<ValueSizes> sizes)
+ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node,
+                             std::shared_ptr<ValueSizeCache> sizes)
     : world_(world),
       node_(node),
       sizes_(std::move(sizes)),
@@ -20,35 +21,38 @@ ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node, std
       const std::string_view word = core::name_of(static_cast<core::Function>(i));
       // Nodes list what they support as admin commands: `cas K FROM TO`.
       const auto& tells = world.kind(node).admin_commands;
-      can_.push_back(std::any_of(tells.begin(), tells.end(),
-                                 [&](const core::AdminCommand& one) { return one.form.substr(0, one.form.find(' ')) == word; }));
+      can_.push_back(
+          std::any_of(tells.begin(), tells.end(), [&](const core::AdminCommand& admin_command) {
+            return admin_command.form.substr(0, admin_command.form.find(' ')) == word;
+          }));
     }
   world_.listen(this);
 }
 
 ClusterClient::~ClusterClient() {
-  world_.stop_listening(this);
+  world_.remove_listener(this);
   *here_ = false;
 }
 
-bool ClusterClient::can(core::Function function) const {
-  return understands(function) || (understands(core::Function::txn) && as_transaction({function, "", "", ""}));
+bool ClusterClient::supports(core::Function function) const {
+  return supports_natively(function) ||
+         (supports_natively(core::Function::txn) && as_transaction({function, "", "", ""}));
 }
 
-bool ClusterClient::understands(core::Function function) const {
+bool ClusterClient::supports_natively(core::Function function) const {
   const auto which = static_cast<std::size_t>(function);
   return which < can_.size() && can_[which];
 }
 
-ClusterClient::Turn ClusterClient::turn(Source& of, std::size_t operations) {
-  const Turn first = std::max(of.next, turn_);
+ClusterClient::Ticket ClusterClient::reserve_tickets(FairQueueSource& of, std::size_t operations) {
+  const Ticket first = std::max(of.next, turn_);
   of.next = first + operations;
   return first;
 }
 
-void ClusterClient::ask(Turn turn, clients::KvOperation what, Then then) {
-  if (open_.size() >= kMostOpen || !waiting_.empty()) {
-    waiting_.emplace(turn, Waiting{std::move(what), std::move(then)});
+void ClusterClient::submit(Ticket turn, clients::KvOperation what, ResultCallback then) {
+  if (open_.size() >= kMaxOpen || !waiting_.empty()) {
+    waiting_.emplace(turn, QueuedOperation{std::move(what), std::move(then)});
     return;
   }
   turn_ = std::max(turn_, turn);
@@ -56,52 +60,58 @@ void ClusterClient::ask(Turn turn, clients::KvOperation what, Then then) {
 }
 
 void ClusterClient::after(core::Duration time, std::function<void()> then) {
-  const auto timer = std::make_shared<asio::steady_timer>(world_.loop(), time);
+  const auto timer = std::make_shared<asio::steady_timer>(world_.event_loop(), time);
   timer->async_wait([here = here_, timer, then = std::move(then)](const std::error_code&) {
     if (*here) then();
   });
 }
 
-void ClusterClient::note_sizes(Waiting& one) {
-  const clients::KvOperation& what = one.what;
+void ClusterClient::track_value_sizes(QueuedOperation& operation) {
+  const clients::KvOperation& what = operation.what;
   if (what.function != core::Function::get) {
-    const std::size_t before = what.function == core::Function::append ? sizes_->of(what.key) : 0;
-    return sizes_->note_at_least(what.key, before + what.value.size());
+    const std::size_t before =
+        what.function == core::Function::append ? sizes_->lookup(what.key) : 0;
+    return sizes_->record_min_size(what.key, before + what.value.size());
   }
-  one.then = [this, key = what.key, then = std::move(one.then)](const Answer& got) {
+  operation.then = [this, key = what.key,
+                    then = std::move(operation.then)](const OperationResult& got) {
     std::size_t bytes = got.value ? got.value->size() : 0;
     for (const std::string& sibling : got.siblings) bytes += sibling.size();
-    if (got.outcome == core::Outcome::ok) sizes_->note(key, bytes);
+    if (got.outcome == core::Outcome::ok) sizes_->record_size(key, bytes);
     then(got);
   };
 }
 
-void ClusterClient::begin(Waiting one) {
-  ++asked_;
-  note_sizes(one);
-  const bool possible = can(one.what.function);
-  const auto function = one.what.function;
-  if (possible && !understands(function)) {
-    one.what = *as_transaction(one.what);
-    one.then = [function, then = std::move(one.then)](Answer answer) {
-      answer.value = function == core::Function::get && answer.value ? value_read(*answer.value) : std::nullopt;
+void ClusterClient::begin(QueuedOperation item) {
+  ++request_count_;
+  track_value_sizes(item);
+  const bool possible = supports(item.what.function);
+  const auto function = item.what.function;
+  if (possible && !supports_natively(function)) {
+    item.what = *as_transaction(item.what);
+    item.then = [function, then = std::move(item.then)](OperationResult answer) {
+      answer.value = function == core::Function::get && answer.value
+                         ? extract_read_value(*answer.value)
+                         : std::nullopt;
       then(answer);
     };
   }
   beginning_ = true;
-  const std::uint64_t operation = possible ? world_.ask(node_, std::move(one.what)) : 0;
+  const std::uint64_t operation =
+      possible ? world_.submit_operation(node_, std::move(item.what)) : 0;
   beginning_ = false;
   if (operation == 0) {
     early_.clear();
-    ended_.emplace_back(std::move(one.then),
-                        Answer{core::Outcome::failed,
-                               {},
-                               {},
-                               possible ? name_ + " is unavailable or overloaded"
-                                        : "the backing store does not support this: " + std::string(core::name_of(function))});
-    return notify_later();
+    ended_.emplace_back(std::move(item.then),
+                        OperationResult{core::Outcome::failed,
+                                        {},
+                                        {},
+                                        possible ? name_ + " is unavailable or overloaded"
+                                                 : "the backing store does not support this: " +
+                                                       std::string(core::name_of(function))});
+    return schedule_callbacks();
   }
-  open_.emplace(operation, std::move(one.then));
+  open_.emplace(operation, std::move(item.then));
   for (auto& [id, answer] : std::exchange(early_, {}))
     if (id == operation) end(id, std::move(answer));
 }
@@ -110,37 +120,39 @@ void ClusterClient::on_event(const record::Event& event, core::BytesView body) {
   if (event.node != node_) return;
   if (event.kind == record::EventKind::complete) {
     auto done = core::decode<core::Completion>(body);
-    Answer answer{done.outcome, std::move(done.value), std::move(done.siblings), ""};
-    if (done.outcome == core::Outcome::failed) answer.why = std::exchange(answer.value, {}).value_or("");
+    OperationResult answer{done.outcome, std::move(done.value), std::move(done.siblings), ""};
+    if (done.outcome == core::Outcome::failed)
+      answer.why = std::exchange(answer.value, {}).value_or("");
     if (beginning_) early_.emplace_back(event.ref, std::move(answer));
     else end(event.ref, std::move(answer));
   } else if (event.kind == record::EventKind::crash) {
     // It has forgotten its operations, so their outcome is unknown.
     std::vector<std::uint64_t> lost;
     for (const auto& [id, then] : open_) lost.push_back(id);
-    for (const std::uint64_t id : lost) end(id, {core::Outcome::unknown, {}, {}, name_ + " crashed"});
+    for (const std::uint64_t id : lost)
+      end(id, {core::Outcome::unknown, {}, {}, name_ + " crashed"});
   }
 }
 
-void ClusterClient::end(std::uint64_t operation, Answer answer) {
+void ClusterClient::end(std::uint64_t operation, OperationResult answer) {
   const auto it = open_.find(operation);
   if (it == open_.end()) return;  // One of the node's own operations.
   ended_.emplace_back(std::move(it->second), std::move(answer));
   open_.erase(it);
-  notify_later();
+  schedule_callbacks();
 }
 
-void ClusterClient::notify_later() {
+void ClusterClient::schedule_callbacks() {
   if (std::exchange(telling_, true)) return;
-  asio::post(world_.loop(), [this, here = here_] {
-    if (*here) notify();
+  asio::post(world_.event_loop(), [this, here = here_] {
+    if (*here) run_callbacks();
   });
 }
 
-void ClusterClient::notify() {
+void ClusterClient::run_callbacks() {
   telling_ = false;
   for (auto& [then, answer] : std::exchange(ended_, {})) then(answer);
-  while (!waiting_.empty() && open_.size() < kMostOpen) {
+  while (!waiting_.empty() && open_.size() < kMaxOpen) {
     auto next = waiting_.extract(waiting_.begin());
     turn_ = std::max(turn_, next.key());
     begin(std::move(next.mapped()));

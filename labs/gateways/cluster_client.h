@@ -1,5 +1,6 @@
-// Sends a gateway's requests to the cluster as operations of one of its client nodes. Like all operations, they are recorded and
-// checked. Answers are delivered on the world's event loop, after the step that produced them.
+// Sends a gateway's requests to the cluster as operations of one of its client nodes. Like all
+// operations, they are recorded and checked. Answers are delivered on the world's event loop, after
+// the step that produced them.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -11,82 +12,92 @@
 #include <vector>
 
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/gateways/value_sizes.h"
+#include "labs/gateways/value_size_cache.h"
 #include "mechanisms/core/operation.h"
 
 namespace gateways {
 
-struct Answer {
+struct OperationResult {
   core::Outcome outcome{};
   std::optional<std::string> value;  // The result of a get; nullopt: no such key.
   std::vector<std::string> siblings;
   std::string why;  // The reason, if it could not start or the store refused it.
 };
-using Then = std::function<void(const Answer&)>;
+using ResultCallback = std::function<void(const OperationResult&)>;
 
 class ClusterClient final : public record::Listener {
  public:
-  // Further operations wait here: with the labs' links, more would only lengthen the cluster's queues.
-  static constexpr std::size_t kMostOpen = 256;
+  // Further operations wait here: with the labs' links, more would only lengthen the cluster's
+  // queues.
+  static constexpr std::size_t kMaxOpen = 256;
 
-  // The waiting operation with the lowest turn goes next. Each source counts its own turns, and a source that was idle resumes at
-  // the current turn, so a light source does not wait behind a heavy one (start-time fair queueing: Goyal, Vin and Cheng, SIGCOMM
-  // 1996).
-  using Turn = std::uint64_t;
-  struct Source {
-    Turn next = 0;
+  // The waiting operation with the lowest turn goes next. Each source counts its own turns, and a
+  // source that was idle resumes at the current turn, so a light source does not wait behind a
+  // heavy one (start-time fair queueing: Goyal, Vin and Cheng, SIGCOMM 1996).
+  using Ticket = std::uint64_t;
+  struct FairQueueSource {
+    Ticket next = 0;
   };
 
-  // `node`: a client of a kind that accepts operations, or kNobody, in which case every operation fails.
+  // `node`: a client of a kind that accepts operations, or kNobody, in which case every operation
+  // fails.
   ClusterClient(world::LoopbackWorld& world, core::NodeId node,
-                std::shared_ptr<ValueSizes> sizes = std::make_shared<ValueSizes>());
+                std::shared_ptr<ValueSizeCache> sizes = std::make_shared<ValueSizeCache>());
   ~ClusterClient() override;
 
   // Reserves consecutive turns, and returns the first.
-  Turn turn(Source& of, std::size_t operations = 1);
-  Turn now() const { return turn_; }
-  // `then` is called once, from the loop: never before this call returns, and never after this object is destroyed.
-  void ask(Turn turn, clients::KvOperation what, Then then);
+  Ticket reserve_tickets(FairQueueSource& of, std::size_t operations = 1);
+  Ticket now() const { return turn_; }
+  // `then` is called once, from the loop: never before this call returns, and never after this
+  // object is destroyed.
+  void submit(Ticket turn, clients::KvOperation what, ResultCallback then);
   // For a source with one operation at a time.
-  void ask(clients::KvOperation what, Then then) { ask(now(), std::move(what), std::move(then)); }
+  void submit(clients::KvOperation what, ResultCallback then) {
+    submit(now(), std::move(what), std::move(then));
+  }
   void after(core::Duration time, std::function<void()> then);
-  bool can(core::Function function) const;  // Whether the store supports this, if necessary as a transaction.
+  // Whether the store supports this, if necessary as a transaction.
+  bool supports(core::Function function) const;
   // How large a value a read of this key will probably return.
-  std::size_t size_of(std::string_view key) const { return sizes_->of(key); }
+  std::size_t estimated_value_size(std::string_view key) const { return sizes_->lookup(key); }
   core::NodeId node() const { return node_; }
   std::size_t open() const { return open_.size() + waiting_.size(); }
-  std::uint64_t asked() const { return asked_; }
-  void count_relayed() { ++asked_; }  // A request that a Relay sent through the same node.
+  std::uint64_t request_count() const { return request_count_; }
+  // A request that a Relay sent through the same node.
+  void note_relayed_request() { ++request_count_; }
 
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView body) override;
 
  private:
-  struct Waiting {
+  struct QueuedOperation {
     clients::KvOperation what;
-    Then then;
+    ResultCallback then;
   };
-  bool understands(core::Function function) const;
-  void note_sizes(Waiting& one);
-  void begin(Waiting one);
-  void end(std::uint64_t operation, Answer answer);
-  void notify_later();
-  void notify();
+  bool supports_natively(core::Function function) const;
+  void track_value_sizes(QueuedOperation& operation);
+  void begin(QueuedOperation operation);
+  void end(std::uint64_t operation, OperationResult answer);
+  void schedule_callbacks();
+  void run_callbacks();
 
   world::LoopbackWorld& world_;
   core::NodeId node_;
-  std::shared_ptr<ValueSizes> sizes_;
-  std::string name_;                              // The node's.
-  std::vector<bool> can_;                         // By function; empty if there is no node.
-  std::unordered_map<std::uint64_t, Then> open_;  // By operation.
-  std::multimap<Turn, Waiting> waiting_;
-  Turn turn_ = 0;                                        // The turn of the most recently started operation.
-  std::vector<std::pair<std::uint64_t, Answer>> early_;  // Operations that ended before begin() learned their number.
+  std::shared_ptr<ValueSizeCache> sizes_;
+  std::string name_;       // The node's.
+  std::vector<bool> can_;  // By function; empty if there is no node.
+  std::unordered_map<std::uint64_t, ResultCallback> open_;  // By operation.
+  std::multimap<Ticket, QueuedOperation> waiting_;
+  Ticket turn_ = 0;  // The turn of the most recently started operation.
+  // Operations that ended before begin() learned their number.
+  std::vector<std::pair<std::uint64_t, OperationResult>> early_;
   bool beginning_ = false;
-  std::vector<std::pair<Then, Answer>> ended_;  // Delivered from the loop, not from within a step.
-  bool telling_ = false;                        // Delivery is already scheduled.
-  std::uint64_t asked_ = 0;
-  std::shared_ptr<bool> here_ = std::make_shared<bool>(true);  // Lets pending handlers detect that this is destroyed.
+  // Delivered from the loop, not from within a step.
+  std::vector<std::pair<ResultCallback, OperationResult>> ended_;
+  bool telling_ = false;  // Delivery is already scheduled.
+  std::uint64_t request_count_ = 0;
+  // Lets pending handlers detect that this is destroyed.
+  std::shared_ptr<bool> here_ = std::make_shared<bool>(true);
 };
 
 }  // namespace gateways

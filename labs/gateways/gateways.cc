@@ -10,14 +10,17 @@ namespace {
 
 std::string names_of_protocols() {
   std::string all;
-  for (const auto& one : protocols()) all += (all.empty() ? "" : ", ") + one.name;
+  for (const auto& item : protocols()) all += (all.empty() ? "" : ", ") + item.name;
   return all;
 }
 
-auto load_gateways() {
+auto load_gateway_library() {
   try {
-    return catalog::entry_point<decltype(faultline_open_gateway)>("gateways", "faultline_open_gateway");
-  } catch (const catalog::NotReady& error) { throw world::BadCommand(error.what()); }
+    return catalog::entry_point<decltype(faultline_open_gateway)>("gateways",
+                                                                  "faultline_open_gateway");
+  } catch (const catalog::LibraryNotReady& error) {
+    throw world::BadCommand(error.what());
+  }
 }
 
 }  // namespace
@@ -29,68 +32,82 @@ const std::vector<Protocol>& protocols() {
       {"memcached", "The memcached text protocol, for any memcached client"},
       {"kafka", "The Kafka protocol, for kcat, in front of a replicated log"},
       {"mqtt", "MQTT 3.1.1, for mosquitto_pub and mosquitto_sub, in front of a topic broker"},
-      {"zookeeper", "The ZooKeeper protocol, for zkCli.sh, kazoo and Curator, in front of a coordination service"},
+      {"zookeeper",
+       "The ZooKeeper protocol, for zkCli.sh, kazoo and Curator, in front of a coordination "
+       "service"},
       {"metrics", "A page of all metrics, for Prometheus to scrape", false},
       {"dns", "DNS, for dig: the instances that a registry lists", false},
   };
   return all;
 }
 
-Request parse_request(std::string_view words) {
-  Request request;
+OpenRequest parse_open_request(std::string_view words) {
+  OpenRequest request;
   if (const auto at = words.find('@'); at != words.npos) {
     request.node = words.substr(at + 1);
     words = words.substr(0, at);
-    if (request.node.empty()) throw world::BadCommand("expected a client node after @, as in resp@C1");
+    if (request.node.empty())
+      throw world::BadCommand("expected a client node after @, as in resp@C1");
   }
   const auto colon = words.find(':');
   request.protocol = words.substr(0, colon);
   const auto& all = protocols();
-  if (std::none_of(all.begin(), all.end(), [&](const Protocol& one) { return one.name == request.protocol; }))
-    throw world::BadCommand("there is no gateway `" + request.protocol + "`; available: " + names_of_protocols());
+  if (std::none_of(all.begin(), all.end(),
+                   [&](const Protocol& item) { return item.name == request.protocol; }))
+    throw world::BadCommand("there is no gateway `" + request.protocol +
+                            "`; available: " + names_of_protocols());
   if (colon == words.npos) return request;
   std::string_view where = words.substr(colon + 1);
   if (const auto last = where.rfind(':'); last != where.npos) {
     const std::string_view address = where.substr(0, last);
     if (address != "127.0.0.1" && address != "localhost")
-      throw world::BadCommand("a gateway can only listen on 127.0.0.1, not on " + std::string(address));
+      throw world::BadCommand("a gateway can only listen on 127.0.0.1, not on " +
+                              std::string(address));
     where = where.substr(last + 1);
   }
   std::uint32_t port = 0;
   if (!core::parse(where, port) || port > 65535)
-    throw world::BadCommand("`" + std::string(where) + "` is not a port: expected 1 to 65535, or 0 for any free port");
+    throw world::BadCommand("`" + std::string(where) +
+                            "` is not a port: expected 1 to 65535, or 0 for any free port");
   request.port = static_cast<std::uint16_t>(port);
   return request;
 }
 
-core::NodeId Gateways::client(const std::string& wanted) const {
+core::NodeId Gateways::resolve_client_node(const std::string& wanted) const {
   std::string clients;
   for (const auto& node : world_.nodes()) {
     if (!world_.kind(node.id).takes_operations) continue;
     if (wanted.empty() || node.name == wanted) return node.id;
     clients += (clients.empty() ? "" : ", ") + node.name;
   }
-  if (wanted.empty()) throw world::BadCommand("this lab has no client nodes through which a gateway could reach the cluster");
-  throw world::BadCommand("a gateway must attach to a client node, and `" + wanted + "` is not one" +
-                          (clients.empty() ? "" : "; available: " + clients));
+  if (wanted.empty())
+    throw world::BadCommand(
+        "this lab has no client nodes through which a gateway could reach the cluster");
+  throw world::BadCommand("a gateway must attach to a client node, and `" + wanted +
+                          "` is not one" + (clients.empty() ? "" : "; available: " + clients));
 }
 
-Seen Gateways::open(const Request& request) {
+GatewayStatus Gateways::open(const OpenRequest& request) {
   const auto& all = protocols();
-  const auto protocol = std::find_if(all.begin(), all.end(), [&](const Protocol& one) { return one.name == request.protocol; });
+  const auto protocol = std::find_if(
+      all.begin(), all.end(), [&](const Protocol& item) { return item.name == request.protocol; });
   if (protocol == all.end())
-    throw world::BadCommand("there is no gateway `" + request.protocol + "`; available: " + names_of_protocols());
-  const auto open_gateway = load_gateways();
-  for (core::NodeId node = protocol->asks ? client(request.node) : core::kNobody;;) {
+    throw world::BadCommand("there is no gateway `" + request.protocol +
+                            "`; available: " + names_of_protocols());
+  const auto open_gateway = load_gateway_library();
+  for (core::NodeId node = protocol->asks ? resolve_client_node(request.node) : core::kNobody;;) {
     try {
-      std::unique_ptr<Gateway> gateway(open_gateway(request.protocol, {world_, node, *this, sizes_}, request.port, limits_));
+      std::unique_ptr<Gateway> gateway(
+          open_gateway(request.protocol, {world_, node, *this, sizes_}, request.port, limits_));
       open_.push_back({request.protocol, std::move(gateway)});
-      return seen(open_.back());
+      return status(open_.back());
     } catch (const world::BadCommand&) {
       // Not every client node suits this protocol. If none was named, try the next one.
       const auto& nodes = world_.nodes();
-      const auto next = std::find_if(nodes.begin() + node, nodes.end(),
-                                     [&](const record::NodeInfo& one) { return world_.kind(one.id).takes_operations; });
+      const auto next =
+          std::find_if(nodes.begin() + node, nodes.end(), [&](const record::NodeInfo& node_info) {
+            return world_.kind(node_info.id).takes_operations;
+          });
       if (node == core::kNobody || !request.node.empty() || next == nodes.end()) throw;
       node = next->id;
     }
@@ -98,25 +115,28 @@ Seen Gateways::open(const Request& request) {
 }
 
 bool Gateways::close(std::string_view protocol) {
-  return std::erase_if(open_, [&](const Open& one) { return one.protocol == protocol; }) > 0;
+  return std::erase_if(open_, [&](const OpenGateway& open_gateway) {
+           return open_gateway.protocol == protocol;
+         }) > 0;
 }
 
-Seen Gateways::seen(const Open& one) const {
-  const core::NodeId node = one.gateway->asker.node();
-  Seen seen{one.protocol,
-            node == core::kNobody ? "" : world_.nodes()[node - 1].name,
-            {},
-            one.gateway->clients(),
-            one.gateway->asker.asked(),
-            one.gateway->cut_off(),
-            one.gateway->refused()};
-  for (const std::uint16_t port : one.gateway->ports()) seen.addresses.push_back("127.0.0.1:" + std::to_string(port));
+GatewayStatus Gateways::status(const OpenGateway& open_gateway) const {
+  const core::NodeId node = open_gateway.gateway->asker.node();
+  GatewayStatus seen{open_gateway.protocol,
+                     node == core::kNobody ? "" : world_.nodes()[node - 1].name,
+                     {},
+                     open_gateway.gateway->clients(),
+                     open_gateway.gateway->asker.request_count(),
+                     open_gateway.gateway->dropped_count(),
+                     open_gateway.gateway->refused_count()};
+  for (const std::uint16_t port : open_gateway.gateway->ports())
+    seen.addresses.push_back("127.0.0.1:" + std::to_string(port));
   return seen;
 }
 
-std::vector<Seen> Gateways::seen() const {
-  std::vector<Seen> all;
-  for (const auto& one : open_) all.push_back(seen(one));
+std::vector<GatewayStatus> Gateways::status() const {
+  std::vector<GatewayStatus> all;
+  for (const auto& item : open_) all.push_back(status(item));
   return all;
 }
 

@@ -1,4 +1,5 @@
-// The replicated log as the kafka and resp gateways use it. Callbacks get null or false when the cluster did not answer in time.
+// The replicated log as the kafka and resp gateways use it. Callbacks get null or false when the
+// cluster did not answer in time.
 #pragma once
 #include <list>
 #include <set>
@@ -11,11 +12,12 @@ class LogClient {
  public:
   using Offset = messaging::Offset;
   using Partition = messaging::Partition;
-  using Polled = std::function<void(const messaging::PollReply*)>;
+  using PollCallback = std::function<void(const messaging::PollReply*)>;
   using Positions = std::map<Partition, messaging::Position>;
   using Offsets = std::vector<std::pair<Partition, Offset>>;
-  static constexpr std::size_t kMostGroups = 256;
-  static constexpr std::size_t kPageBytes = 64 * 1024;  // What a broker usually returns for one read.
+  static constexpr std::size_t kMaxGroups = 256;
+  // What a broker usually returns for one read.
+  static constexpr std::size_t kPageBytes = 64 * 1024;
 
   // Throws world::BadCommand if the gateway's node is not connected to a log.
   explicit LogClient(Gateway& gateway);
@@ -23,41 +25,44 @@ class LogClient {
   void append(Partition partition, std::vector<messaging::Message> messages, messaging::Acks acks,
               std::function<void(const messaging::ProduceReply*)> then);
   // The start and the high watermark, after all appends so far.
-  void bounds(Partition partition, Polled then);
-  // Calls `then` once one of these partitions has a record at or after its offset, the deadline passes, or the client leaves. All
-  // readers that wait for a partition share one request to its leader.
-  void wait(Offsets from, core::Time deadline, std::shared_ptr<Line> line, std::function<void()> then);
+  void get_offset_range(Partition partition, PollCallback then);
+  // Calls `then` once one of these partitions has a record at or after its offset, the deadline
+  // passes, or the client leaves. All readers that wait for a partition share one request to its
+  // leader.
+  void wait_for_records(Offsets from, core::Time deadline, std::shared_ptr<ReplyChannel> line,
+                        std::function<void()> then);
   // One page. Does not wait for new records.
-  void read(Partition partition, Offset from, Polled then);
-  void committed(const std::string& group, std::function<void(const Positions*)> then);
+  void read(Partition partition, Offset from, PollCallback then);
+  void committed_offsets(const std::string& group, std::function<void(const Positions*)> then);
   // Only with `rewind` can it move the group backwards.
-  void commit(const std::string& group, Partition partition, Offset offset, bool rewind, std::function<void(bool)> then);
+  void commit(const std::string& group, Partition partition, Offset offset, bool rewind,
+              std::function<void(bool)> then);
 
-  Relay relay;
+  BrokerClient relay;
 
  private:
-  struct Reader {
+  struct WaitingReader {
     Offsets from;
     core::Time deadline{};
-    std::shared_ptr<Line> line;
+    std::shared_ptr<ReplyChannel> line;
     std::function<void()> then;
   };
-  struct Known {
-    Offset watermark = 0;        // The latest that a broker has reported.
-    bool watched = false;        // A poll for new records is open.
-    bool asked = false;          // A request for the bounds is open,
-    std::vector<Polled> asking;  // and these wait for the next.
+  struct PartitionState {
+    Offset watermark = 0;              // The latest that a broker has reported.
+    bool watched = false;              // A poll for new records is open.
+    bool asked = false;                // A request for the bounds is open,
+    std::vector<PollCallback> asking;  // and these wait for the next.
   };
 
-  void discover();
-  void ask_bounds(Partition partition);
-  void watch(Partition partition);
+  void discover_partitions();
+  void request_offset_range(Partition partition);
+  void long_poll(Partition partition);
   void wake_readers();
   void check_deadlines();
 
   WriteBatcher<messaging::Produce, messaging::ProduceReply> writes_{relay};
-  std::map<Partition, Known> known_;
-  std::list<Reader> readers_;
+  std::map<Partition, PartitionState> partitions_;
+  std::list<WaitingReader> readers_;
   bool checking_ = false;         // check_deadlines() is scheduled.
   std::set<std::string> groups_;  // Brokers never forget a group, so their number is limited here.
 };

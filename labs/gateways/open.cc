@@ -9,7 +9,8 @@
 
 namespace gateways {
 
-Gateway* faultline_open_gateway(std::string_view protocol, const House& house, std::uint16_t port, const Limits& limits) {
+Gateway* faultline_open_gateway(std::string_view protocol, const GatewayContext& house,
+                                std::uint16_t port, const Limits& limits) {
   if (protocol == "resp") return open_resp(house, port, limits).release();
   if (protocol == "http") return open_http(house, port, limits).release();
   if (protocol == "memcached") return open_memcached(house, port, limits).release();

@@ -6,47 +6,54 @@
 
 namespace gateways {
 
-struct TopicAccess {
+struct TopicPublisher {
   // Throws world::BadCommand if the gateway's node is not connected to a topic broker.
-  explicit TopicAccess(Gateway& gateway);
+  explicit TopicPublisher(Gateway& gateway);
   // Keeps the order of each client's messages.
-  void publish(std::uint64_t client, pubsub::Publish one, std::function<void(const pubsub::PublishReply*)> then);
+  void publish(std::uint64_t client, pubsub::Publish item,
+               std::function<void(const pubsub::PublishReply*)> then);
 
-  Relay relay;
+  BrokerClient relay;
   WriteBatcher<pubsub::Publish, pubsub::PublishReply> writes{relay};
 };
 
-// Copies a subscription's messages to a connection. It fetches more only when the client has taken the last ones, so a slow
-// client's backlog grows on the broker, where `when_full` deals with it. If the broker has lost the subscription, the client is
-// disconnected.
+// Copies a subscription's messages to a connection. It fetches more only when the client has taken
+// the last ones, so a slow client's backlog grows on the broker, where `when_full` deals with it.
+// If the broker has lost the subscription, the client is disconnected.
 class TopicFeed : public std::enable_shared_from_this<TopicFeed> {
  public:
   // `id` is what the client confirms the message with.
   using Format = std::string (*)(const pubsub::Publication& message, std::uint16_t id);
 
   // Without a name, the subscription is not durable.
-  TopicFeed(Relay& relay, std::shared_ptr<Line> line, const std::string& durable_name, Format format);
+  TopicFeed(BrokerClient& relay, std::shared_ptr<ReplyChannel> line,
+            const std::string& durable_name, Format format);
   ~TopicFeed();
 
   // `then` gets null if that failed.
-  void change(pubsub::Filters add, std::vector<std::string> remove, std::function<void(const pubsub::SubscriptionReply*)> then);
+  void update_filters(pubsub::Filters add, std::vector<std::string> remove,
+                      std::function<void(const pubsub::SubscriptionReply*)> then);
   void confirm(std::uint16_t id);
 
  private:
   void fetch();
   void fetch_large(std::size_t bytes);
-  void fetch_later();
+  void schedule_fetch();
   void forward(const pubsub::Publications* reply, const Reply& to);
-  pubsub::Offset acknowledged() const { return unconfirmed_.empty() ? sent_ : unconfirmed_.begin()->first - 1; }
+  pubsub::Offset acknowledged() const {
+    return unconfirmed_.empty() ? sent_ : unconfirmed_.begin()->first - 1;
+  }
 
-  Relay& relay_;
-  std::shared_ptr<Line> line_;
+  BrokerClient& relay_;
+  std::shared_ptr<ReplyChannel> line_;
   bool durable_;
   std::string name_;
   Format format_;
-  bool requested_ = false, started_ = false;  // The subscription was requested; the broker has confirmed it.
+  // The subscription was requested; the broker has confirmed it.
+  bool requested_ = false, started_ = false;
   pubsub::Offset sent_ = 0;
-  std::size_t next_bytes_ = 0;  // The size of the message that did not fit into the last reply; 0: there was none.
+  // The size of the message that did not fit into the last reply; 0: there was none.
+  std::size_t next_bytes_ = 0;
   std::map<pubsub::Offset, std::uint16_t> unconfirmed_;
   std::uint16_t last_id_ = 0;
 };

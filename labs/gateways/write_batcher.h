@@ -1,13 +1,16 @@
-// An idempotent producer for all clients of a gateway. Each lane has one numbered batch in flight, so retries neither reorder nor
-// duplicate messages; writes that arrive meanwhile are merged into the next batch.
+// An idempotent producer for all clients of a gateway. Each lane has one numbered batch in flight,
+// so retries neither reorder nor duplicate messages; writes that arrive meanwhile are merged into
+// the next batch.
 #pragma once
 #include <deque>
 
-#include "labs/gateways/relay.h"
+#include "labs/gateways/broker_client.h"
 
 namespace gateways {
 
-inline bool can_merge(const messaging::Produce& a, const messaging::Produce& b) { return a.acks == b.acks; }
+inline bool can_merge(const messaging::Produce& a, const messaging::Produce& b) {
+  return a.acks == b.acks;
+}
 inline bool can_merge(const pubsub::Publish& a, const pubsub::Publish& b) {
   return a.topic == b.topic && a.retain == b.retain && a.confirmed == b.confirmed;
 }
@@ -15,17 +18,18 @@ inline bool can_merge(const pubsub::Publish& a, const pubsub::Publish& b) {
 template <class Write, class Result>
 class WriteBatcher {
  public:
-  static constexpr std::size_t kMostWaiting = 32u << 20;  // Bytes, including those of clients that have left.
+  // Bytes, including those of clients that have left.
+  static constexpr std::size_t kMaxWaiting = 32u << 20;
   // Gets the reply with the offset of this write's first message. Null: not acknowledged.
-  using Done = std::function<void(const Result*)>;
+  using DoneCallback = std::function<void(const Result*)>;
 
-  explicit WriteBatcher(Relay& relay) : relay_(relay) {}
+  explicit WriteBatcher(BrokerClient& relay) : relay_(relay) {}
 
   bool busy(std::uint32_t lane) { return !lanes_[lane].batches.empty(); }
-  void add(std::uint32_t to, Write write, std::size_t bytes, Done done) {
+  void add(std::uint32_t to, Write write, std::size_t bytes, DoneCallback done) {
     constexpr std::size_t kOverhead = 128, kBatchBytes = 256 * 1024;
     bytes += kOverhead * (write.messages.size() + 1);
-    if (bytes_ + bytes > kMostWaiting) return relay_.post([done] { done(nullptr); });
+    if (bytes_ + bytes > kMaxWaiting) return relay_.post([done] { done(nullptr); });
     bytes_ += bytes;
     Lane& lane = lanes_[to];
     if (lane.batches.empty()) relay_.post([this, &lane] { send(lane); });
@@ -36,13 +40,14 @@ class WriteBatcher {
     Batch& batch = lane.batches.back();
     batch.writers.emplace_back(batch.write.messages.size(), std::move(done));
     batch.bytes += bytes;
-    for (auto& one : messages) batch.write.messages.push_back(std::move(one));
+    for (auto& message : messages) batch.write.messages.push_back(std::move(message));
   }
 
  private:
   struct Batch {
     Write write;
-    std::vector<std::pair<std::size_t, Done>> writers{};  // Each with the index of its first message.
+    // Each with the index of its first message.
+    std::vector<std::pair<std::size_t, DoneCallback>> writers{};
     std::size_t bytes = 0;
     bool sent = false;
   };
@@ -53,19 +58,28 @@ class WriteBatcher {
 
   void send(Lane& lane) {
     Batch& batch = lane.batches.front();
-    if (lane.producer == 0) lane.producer = relay_.unique(), lane.sequence = 1;
+    if (lane.producer == 0) {
+      lane.producer = relay_.next_unique_id();
+      lane.sequence = 1;
+    }
     batch.sent = true;
-    batch.write.producer = lane.producer, batch.write.sequence = lane.sequence;
+    batch.write.producer = lane.producer;
+    batch.write.sequence = lane.sequence;
     lane.sequence += batch.write.messages.size();
-    relay_.call<Result>(std::move(batch.write), [this, &lane](const Result* reply) { finish(lane, reply); });
+    relay_.call<Result>(std::move(batch.write),
+                        [this, &lane](const Result* reply) { finish(lane, reply); });
   }
 
   void finish(Lane& lane, const Result* reply) {
     const bool ok = reply && reply->status == messaging::Status::ok;
     if (!ok) lane.producer = 0;
     std::deque<Batch> ended;
-    if (!reply) ended.swap(lane.batches);  // Otherwise each would wait out its own timeout, one after the other.
-    else ended.push_back(std::move(lane.batches.front())), lane.batches.pop_front();
+    // Otherwise each would wait out its own timeout, one after the other.
+    if (!reply) ended.swap(lane.batches);
+    else {
+      ended.push_back(std::move(lane.batches.front()));
+      lane.batches.pop_front();
+    }
     if (!lane.batches.empty()) send(lane);
     for (const Batch& batch : ended) {
       bytes_ -= batch.bytes;
@@ -78,7 +92,7 @@ class WriteBatcher {
     }
   }
 
-  Relay& relay_;
+  BrokerClient& relay_;
   std::map<std::uint32_t, Lane> lanes_;
   std::size_t bytes_ = 0;
 };

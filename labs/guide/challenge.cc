@@ -5,57 +5,64 @@
 #include <utility>
 
 #include "labs/guide/system_toml.h"
-#include "labs/guide/toml_text.h"
+#include "labs/guide/toml_parsing.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/text.h"
 
 namespace guide {
 namespace {
 
-[[noreturn]] void refuse(int line, const std::string& why) { throw BadLab("line " + std::to_string(line) + ": " + why); }
+[[noreturn]] void throw_bad_lab(int line, const std::string& why) {
+  throw BadLab("line " + std::to_string(line) + ": " + why);
+}
 
-std::vector<std::string> texts_of(const toml::node& value, int line, const std::string& name) {
+std::vector<std::string> read_strings(const toml::node& value, int line, const std::string& name) {
   std::vector<std::string> all;
-  if (!value.is_array()) refuse(line, name + " must be a list of strings, such as [\"crash\"]");
-  for (const auto& one : *value.as_array()) {
-    if (!one.is_string()) refuse(line, name + " must be a list of strings, such as [\"crash\"]");
-    all.push_back(*one.value<std::string>());
+  if (!value.is_array())
+    throw_bad_lab(line, name + " must be a list of strings, such as [\"crash\"]");
+  for (const auto& item : *value.as_array()) {
+    if (!item.is_string())
+      throw_bad_lab(line, name + " must be a list of strings, such as [\"crash\"]");
+    all.push_back(*item.value<std::string>());
   }
   return all;
 }
 
-std::vector<std::string> beginnings_of(const toml::node& value, int line, const std::string& name) {
-  auto all = texts_of(value, line, name);
+std::vector<std::string> read_command_prefixes(const toml::node& value, int line,
+                                               const std::string& name) {
+  auto all = read_strings(value, line, name);
   std::vector<std::string> verbs;
-  for (const auto& form : world::command_forms()) verbs.emplace_back(form.verb);
-  for (const auto& one : all) {
-    const std::string verb = one.substr(0, one.find(' '));
+  for (const auto& form : world::command_syntaxes()) verbs.emplace_back(form.verb);
+  for (const auto& item : all) {
+    const std::string verb = item.substr(0, item.find(' '));
     if (std::find(verbs.begin(), verbs.end(), verb) != verbs.end()) continue;
-    const std::string near = core::nearest(verb, verbs);
-    refuse(line, "unknown command `" + verb + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
+    const std::string near = core::closest_match(verb, verbs);
+    throw_bad_lab(line, "unknown command `" + verb + "`" +
+                            (near.empty() ? "" : ", did you mean `" + near + "`?"));
   }
   return all;
 }
 
-Score score_of(const std::string& text, int line) {
-  Score score;
+ScoringRule parse_scoring_rule(const std::string& text, int line) {
+  ScoringRule score;
   score.text = text;
   if (text == "fewest commands") return score;
-  score.kind = Score::Kind::time;
+  score.kind = ScoringRule::Kind::time;
   if (text == "shortest time") return score;
-  score.kind = Score::Kind::value;
+  score.kind = ScoringRule::Kind::value;
   score.most = text.starts_with("most ");
   if (!score.most && !text.starts_with("least "))
-    refuse(line,
-           "score must be \"fewest commands\", \"shortest time\", \"least TERM\" or \"most TERM\", such as \"most ops ok\"");
-  score.value = read_condition(text.substr(text.find(' ') + 1) + " >= 0", line).left;
+    throw_bad_lab(line,
+                  "score must be \"fewest commands\", \"shortest time\", \"least TERM\" or \"most "
+                  "TERM\", such as \"most ops ok\"");
+  score.value = parse_condition_line(text.substr(text.find(' ') + 1) + " >= 0", line).left;
   return score;
 }
 
 }  // namespace
 
 // Reshuffled for each round, so that repeated attempts meet all of them.
-std::size_t bug_of(const Challenge& challenge, std::uint64_t seed) {
+std::size_t bug_for_seed(const Challenge& challenge, std::uint64_t seed) {
   const std::size_t count = challenge.bugs.size();
   if (count == 0) return 0;
   std::vector<std::size_t> order(count);
@@ -67,43 +74,48 @@ std::size_t bug_of(const Challenge& challenge, std::uint64_t seed) {
 
 std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t seed) {
   std::vector<std::string> all = challenge.settings;
-  if (!challenge.bugs.empty()) all.push_back(challenge.bugs[bug_of(challenge, seed)].setting);
+  if (!challenge.bugs.empty()) all.push_back(challenge.bugs[bug_for_seed(challenge, seed)].setting);
   return all;
 }
 
 //   time = "60s"             in run time; then the attempt is over
 //   commands = 3             the maximum number
-//   allowed = ["crash"]      commands must begin with one of these; or `forbidden = ["set"]`, with none of these
+//   allowed = ["crash"]      commands must begin with one of these; or `forbidden = ["set"]`, with
+//                            none of these
 //   settings = ["K.S=V"]     overrides of the lab's system
 //   score = "most ops ok"    or "fewest commands", "shortest time", "least TERM"
-void read_rules(std::string_view toml, int first_line, Challenge& challenge) {
-  const std::vector<std::string> known{"time", "commands", "allowed", "forbidden", "settings", "score"};
+void parse_challenge_rules(std::string_view toml, int first_line, Challenge& challenge) {
+  const std::vector<std::string> known{"time",      "commands", "allowed",
+                                       "forbidden", "settings", "score"};
   for (const auto& [key, value] : parse_toml(toml, first_line, "challenge")) {
     const int line = first_line + std::max(static_cast<int>(value.source().begin.line), 1) - 1;
     const std::string name(key.str());
     if (name == "time" && value.is_string()) {
-      if (!core::parse(*value.value<std::string>(), challenge.time) || challenge.time <= core::Duration{})
-        refuse(line, "time takes a duration such as \"60s\"");
+      if (!core::parse(*value.value<std::string>(), challenge.time) ||
+          challenge.time <= core::Duration{})
+        throw_bad_lab(line, "time takes a duration such as \"60s\"");
     } else if (name == "commands" && value.is_integer() && *value.value<std::int64_t>() >= 1) {
       challenge.commands = static_cast<std::size_t>(*value.value<std::int64_t>());
     } else if (name == "allowed") {
-      challenge.allowed = beginnings_of(value, line, name);
+      challenge.allowed = read_command_prefixes(value, line, name);
     } else if (name == "forbidden") {
-      challenge.forbidden = beginnings_of(value, line, name);
+      challenge.forbidden = read_command_prefixes(value, line, name);
     } else if (name == "settings") {
-      challenge.settings = texts_of(value, line, name);
+      challenge.settings = read_strings(value, line, name);
     } else if (name == "score" && value.is_string()) {
-      challenge.score = score_of(*value.value<std::string>(), line);
+      challenge.score = parse_scoring_rule(*value.value<std::string>(), line);
     } else {
-      const std::string near = core::nearest(name, known);
-      refuse(line, "the challenge block has no `" + name + "` of this type" +
-                       (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));
+      const std::string near = core::closest_match(name, known);
+      throw_bad_lab(line,
+                    "the challenge block has no `" + name + "` of this type" +
+                        (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));
     }
   }
 }
 
-// The question, and then each bug: `[SETTING] answer`, with indented lines that explain it. One of them may be `see CONDITION`.
-void read_bugs(std::string_view text, int first_line, Challenge& challenge) {
+// The question, and then each bug: `[SETTING] answer`, with indented lines that explain it. One of
+// them may be `see CONDITION`.
+void parse_bugs_block(std::string_view text, int first_line, Challenge& challenge) {
   int number = first_line - 1;
   while (!text.empty()) {
     std::string_view line = text.substr(0, text.find('\n'));
@@ -115,28 +127,35 @@ void read_bugs(std::string_view text, int first_line, Challenge& challenge) {
     if (answer) {
       const std::size_t end = line.find("] ");
       if (end == std::string_view::npos || end < 2 || challenge.question.empty())
-        refuse(number,
-               "a bugs block needs a question followed by bugs, such as `[raft.flaw.forget_vote=on] Votes are forgotten`");
-      challenge.bugs.push_back({std::string(line.substr(1, end - 1)), std::string(line.substr(end + 2)), "", {}});
+        throw_bad_lab(number,
+                      "a bugs block needs a question followed by bugs, such as "
+                      "`[raft.flaw.forget_vote=on] Votes are forgotten`");
+      challenge.bugs.push_back(
+          {std::string(line.substr(1, end - 1)), std::string(line.substr(end + 2)), "", {}});
     } else if (challenge.bugs.empty()) {
       challenge.question += (challenge.question.empty() ? "" : " ") + std::string(line);
-    } else if (Bug& bug = challenge.bugs.back(); line.starts_with("see ") && !bug.seen && bug.explanation.empty()) {
-      bug.seen = read_condition(line.substr(4), number);
+    } else if (Bug& bug = challenge.bugs.back();
+               line.starts_with("see ") && !bug.seen && bug.explanation.empty()) {
+      bug.seen = parse_condition_line(line.substr(4), number);
     } else {
       bug.explanation += (bug.explanation.empty() ? "" : " ") + std::string(line);
     }
   }
-  if (challenge.bugs.size() < 2) refuse(first_line - 1, "there must be at least two bugs to choose from");
+  if (challenge.bugs.size() < 2)
+    throw_bad_lab(first_line - 1, "there must be at least two bugs to choose from");
   for (const auto& bug : challenge.bugs)
-    if (bug.explanation.empty()) refuse(first_line - 1, "the bug `" + bug.text + "` has no explanation");
+    if (bug.explanation.empty())
+      throw_bad_lab(first_line - 1, "the bug `" + bug.text + "` has no explanation");
 }
 
-void check_whole(const Challenge& challenge) {
+void validate_challenge(const Challenge& challenge) {
   const std::string name = "the challenge `" + challenge.title + "` ";
-  if (challenge.until.empty() == challenge.bugs.empty()) refuse(challenge.line, name + "needs either an until or a bugs block");
-  if (challenge.solution.empty()) refuse(challenge.line, name + "needs a do block: the solution that the tests play");
+  if (challenge.until.empty() == challenge.bugs.empty())
+    throw_bad_lab(challenge.line, name + "needs either an until or a bugs block");
+  if (challenge.solution.empty())
+    throw_bad_lab(challenge.line, name + "needs a do block: the solution that the tests play");
   if (challenge.commands > 0 && challenge.solution.size() > challenge.commands)
-    refuse(challenge.line, name + "has a solution with more commands than it allows");
+    throw_bad_lab(challenge.line, name + "has a solution with more commands than it allows");
 }
 
 }  // namespace guide

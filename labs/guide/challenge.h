@@ -1,10 +1,11 @@
 // A challenge at the end of a lab: a goal and a budget, but no instructions.
 //
 //   ## Challenge: TITLE    the goal, in a sentence or two
-//   ```challenge           its rules, in TOML (`read_rules` has the full list)
+//   ```challenge           its rules, in TOML (`parse_challenge_rules` has the full list)
 //   ```until               the goal: conditions (condition.h) that must hold at the same time
 //   ```never               conditions that fail the attempt as soon as they hold
-//   ```bugs                instead of `until`: one of several bugs is switched on, and the user must identify it
+//   ```bugs                instead of `until`: one of several bugs is switched on, and the user
+//                          must identify it
 //   ```do                  a solution, used only by the tests
 //   ```hint                shown after a failed attempt
 #pragma once
@@ -18,7 +19,7 @@
 
 namespace guide {
 
-struct Score {
+struct ScoringRule {
   enum class Kind : std::uint8_t { commands, time, value } kind{};
   bool most = false;  // Whether higher is better.
   Condition::Operand value;
@@ -28,18 +29,20 @@ struct Score {
 
 // One of the bugs that the seed chooses from.
 struct Bug {
-  std::string setting;            // The setting that switches it on: `raft.flaw.forget_vote=on`.
-  std::string text, explanation;  // The answer that names it, and how to distinguish it from the others.
-  std::optional<Condition> seen;  // What reveals it when the solution is played; nullopt: the absence of all the others.
+  std::string setting;  // The setting that switches it on: `raft.flaw.forget_vote=on`.
+  // The answer that names it, and how to distinguish it from the others.
+  std::string text, explanation;
+  // What reveals it when the solution is played; nullopt: the absence of all the others.
+  std::optional<Condition> seen;
 };
 
 struct Challenge {
   std::string title, prose;
   core::Duration time = std::chrono::seconds(60);  // Of the run.
   std::size_t commands = 0;                        // The maximum number; 0: unlimited.
-  std::vector<std::string> allowed, forbidden;     // See rules.h. If none is allowed, all are.
-  std::vector<std::string> settings;               // Overrides of the lab's system.
-  Score score;
+  std::vector<std::string> allowed, forbidden;  // See command_rules.h. If none is allowed, all are.
+  std::vector<std::string> settings;            // Overrides of the lab's system.
+  ScoringRule score;
   std::vector<Condition> until, never;
   std::string question;  // Of the bugs.
   std::vector<Bug> bugs;
@@ -49,13 +52,13 @@ struct Challenge {
 };
 
 // The index of the bug that is switched on; 0 if the challenge has none.
-std::size_t bug_of(const Challenge& challenge, std::uint64_t seed);
+std::size_t bug_for_seed(const Challenge& challenge, std::uint64_t seed);
 // All of its setting overrides, including the bug's.
 std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t seed);
 
 // Parsers for a lab file; all throw BadLab, with the line number.
-void read_rules(std::string_view toml, int first_line, Challenge& challenge);
-void read_bugs(std::string_view text, int first_line, Challenge& challenge);
-void check_whole(const Challenge& challenge);
+void parse_challenge_rules(std::string_view toml, int first_line, Challenge& challenge);
+void parse_bugs_block(std::string_view text, int first_line, Challenge& challenge);
+void validate_challenge(const Challenge& challenge);
 
 }  // namespace guide

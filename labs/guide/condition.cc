@@ -31,7 +31,8 @@ constexpr std::pair<std::string_view, Measure> kCalls[] = {
 constexpr std::string_view kOps[] = {"==", "!=", "<", "<=", ">", ">="};
 
 // Parses one operand from the front; returns the number of words used, or 0 if there is none.
-std::size_t read_operand(std::span<const std::string> words, std::string_view line, int number, Condition::Operand& o) {
+std::size_t parse_operand(std::span<const std::string> words, std::string_view line, int number,
+                          Condition::Operand& o) {
   if (words.empty()) return 0;
   std::string name, inside;
   if (call(words[0], name, inside)) {
@@ -43,15 +44,18 @@ std::size_t read_operand(std::span<const std::string> words, std::string_view li
       o.what = inside;
       return 1;
     }
-    const std::string near = core::nearest(name, all);
-    fail(line, number, "there is no `" + name + "(..)`" + (near.empty() ? "" : ", did you mean `" + near + "(..)`?"));
+    const std::string near = core::closest_match(name, all);
+    fail(line, number,
+         "there is no `" + name + "(..)`" +
+             (near.empty() ? "" : ", did you mean `" + near + "(..)`?"));
   }
   if (words[0] == "elapsed") {
     o.term = Measure::elapsed;
     return 1;
   }
   if (words[0] == "ops" && words.size() > 1) {
-    if (!core::parse(words[1], o.outcome)) fail(line, number, "expected ops ok, ops failed or ops unknown");
+    if (!core::parse(words[1], o.outcome))
+      fail(line, number, "expected ops ok, ops failed or ops unknown");
     o.term = Measure::ops;
     o.what = words[1];
     return 2;
@@ -69,18 +73,22 @@ std::size_t read_operand(std::span<const std::string> words, std::string_view li
   return 1;
 }
 
-void read_comparison(std::span<const std::string> words, std::string_view line, int number, Condition& c) {
-  const std::size_t left = read_operand(words, line, number, c.left);
+void parse_comparison(std::span<const std::string> words, std::string_view line, int number,
+                      Condition& c) {
+  const std::size_t left = parse_operand(words, line, number, c.left);
   if (left == 0 || c.left.term == Measure::number)
-    fail(line, number, "expected a term such as count(leader), METRIC of S1, gained(METRIC), ops ok or elapsed");
+    fail(line, number,
+         "expected a term such as count(leader), METRIC of S1, gained(METRIC), ops ok or elapsed");
   words = words.subspan(left);
   if (words.size() < 2) fail(line, number, "expected TERM OP VALUE [for DURATION]");
   const auto op = std::find(std::begin(kOps), std::end(kOps), words[0]);
-  if (op == std::end(kOps)) fail(line, number, "expected ==, !=, <, <=, > or >=, not `" + words[0] + "`");
+  if (op == std::end(kOps))
+    fail(line, number, "expected ==, !=, <, <=, > or >=, not `" + words[0] + "`");
   c.op = static_cast<Condition::Op>(op - std::begin(kOps));
   words = words.subspan(1);
-  const std::size_t right = read_operand(words, line, number, c.right);
-  if (right == 0) fail(line, number, "expected a number, a duration or a term, not `" + words[0] + "`");
+  const std::size_t right = parse_operand(words, line, number, c.right);
+  if (right == 0)
+    fail(line, number, "expected a number, a duration or a term, not `" + words[0] + "`");
   if (right != words.size()) fail(line, number, "`" + words[right] + "` is unexpected here");
 }
 
@@ -104,12 +112,13 @@ bool compare(double a, Condition::Op op, double b) {
 }
 
 std::string number_text(double value) {
-  return value == std::floor(value) && std::abs(value) < 1e15 ? core::text(static_cast<std::int64_t>(value))
-                                                              : core::text(std::round(value * 100) / 100);
+  return value == std::floor(value) && std::abs(value) < 1e15
+             ? core::text(static_cast<std::int64_t>(value))
+             : core::text(std::round(value * 100) / 100);
 }
 
 // The current value of one operand; false if no node matches or nothing was measured.
-bool value_of(const Condition::Operand& o, const Facts& facts, double& value) {
+bool value_of(const Condition::Operand& o, const RunStats& facts, double& value) {
   value = 0;
   switch (o.term) {
     case Measure::number:
@@ -119,34 +128,35 @@ bool value_of(const Condition::Operand& o, const Facts& facts, double& value) {
       value = static_cast<double>(facts.count_role(o.what));
       return true;
     case Measure::gained:
-      value = facts.gained(o.what);
+      value = facts.counter_increase(o.what);
       return true;
     case Measure::p50:
       value = facts.percentile(o.what, 0.5);
-      return facts.samples(o.what) > 0;
+      return facts.sample_count(o.what) > 0;
     case Measure::p99:
       value = facts.percentile(o.what, 0.99);
-      return facts.samples(o.what) > 0;
+      return facts.sample_count(o.what) > 0;
     case Measure::sent:
-      value = static_cast<double>(facts.sent(o.what));
+      value = static_cast<double>(facts.sent_count(o.what));
       return true;
     case Measure::dropped:
-      value = static_cast<double>(facts.dropped(o.what));
+      value = static_cast<double>(facts.dropped_count(o.what));
       return true;
     case Measure::elapsed:
-      value = static_cast<double>(facts.elapsed().count()) / 1e6;
+      value = static_cast<double>(facts.elapsed_in_step().count()) / 1e6;
       return true;
     case Measure::ops: {
-      value = static_cast<double>(facts.operations(o.outcome));
+      value = static_cast<double>(facts.operation_count(o.outcome));
       return true;
     }
     case Measure::max_epoch:
-      for (const auto& info : facts.nodes()) value = std::max(value, facts.standing(info.id).epoch);
+      for (const auto& info : facts.nodes())
+        value = std::max(value, facts.node_role(info.id).epoch);
       return true;
     case Measure::epoch_of: {
       const auto* node = facts.find(o.node);
-      if (node == nullptr || !facts.standing(node->id).up) return false;
-      value = facts.standing(node->id).epoch;
+      if (node == nullptr || !facts.node_role(node->id).up) return false;
+      value = facts.node_role(node->id).epoch;
       return true;
     }
     case Measure::of_node:
@@ -155,7 +165,7 @@ bool value_of(const Condition::Operand& o, const Facts& facts, double& value) {
     case Measure::min:
       break;
   }
-  const auto* values = facts.metric(o.what);
+  const auto* values = facts.latest_values(o.what);
   if (values == nullptr || values->empty()) return false;
   if (o.term == Measure::of_node) {
     const auto* node = facts.find(o.node);
@@ -165,30 +175,34 @@ bool value_of(const Condition::Operand& o, const Facts& facts, double& value) {
   }
   value = o.term == Measure::sum ? 0 : values->begin()->second;
   for (const auto& [node, one] : *values)
-    value = o.term == Measure::sum ? value + one : o.term == Measure::max ? std::max(value, one) : std::min(value, one);
+    value = o.term == Measure::sum   ? value + one
+            : o.term == Measure::max ? std::max(value, one)
+                                     : std::min(value, one);
   return true;
 }
 
 }  // namespace
 
-Condition read_condition(std::string_view line, int number) {
+Condition parse_condition_line(std::string_view line, int number) {
   Condition c;
   c.text = line;
   c.line = number;
   std::vector<std::string> words = core::split_words(line);
   if (words.empty()) fail(line, number, "expected a condition");
-  if (const std::string first = words[0];
-      first == "heard" || first == "read" || (first == "violation" && line.find('/') != line.npos)) {
+  if (const std::string first = words[0]; first == "heard" || first == "read" ||
+                                          (first == "violation" && line.find('/') != line.npos)) {
     // Everything between the slashes is literal text.
     const auto open = line.find('/'), close = line.rfind('/');
-    if (open == std::string_view::npos || close <= open + 1) fail(line, number, "expected " + first + " /TEXT/");
+    if (open == std::string_view::npos || close <= open + 1)
+      fail(line, number, "expected " + first + " /TEXT/");
     c.kind = first == "read" ? Condition::Kind::read : Condition::Kind::heard;
     c.what = line.substr(open + 1, close - open - 1);
     words = core::split_words(line.substr(close + 1));
     words.insert(words.begin(), first);
   }
   if (words.size() > 2 && words[words.size() - 2] == "for") {
-    if (!core::parse(words.back(), c.hold) || c.hold <= core::Duration{}) fail(line, number, "`for` needs a duration such as 3s");
+    if (!core::parse(words.back(), c.hold) || c.hold <= core::Duration{})
+      fail(line, number, "`for` needs a duration such as 3s");
     words.resize(words.size() - 2);
   }
   const auto is = [&](std::initializer_list<std::string_view> wanted) {
@@ -197,7 +211,8 @@ Condition read_condition(std::string_view line, int number) {
   c.negated = words[0] == "no" || words[0] == "not";
   if (is({"violation"}) || is({"no", "violation"})) {
     c.kind = Condition::Kind::violation;
-  } else if (words.size() == (words[0] == "not" ? 2u : 1u) && core::parse(words.back(), c.promise)) {
+  } else if (words.size() == (words[0] == "not" ? 2u : 1u) &&
+             core::parse(words.back(), c.promise)) {
     c.kind = Condition::Kind::promise;
   } else if (words[0] == "heard" || words[0] == "read") {
     if (words.size() > 1) fail(line, number, "`" + words[1] + "` is unexpected here");
@@ -205,41 +220,47 @@ Condition read_condition(std::string_view line, int number) {
     c.kind = Condition::Kind::is_role;
     c.node = words[0];
     c.negated = words[2] == "not";
-    if (words.size() != (c.negated ? 4u : 3u)) fail(line, number, "expected NODE is ROLE, or NODE is not ROLE");
+    if (words.size() != (c.negated ? 4u : 3u))
+      fail(line, number, "expected NODE is ROLE, or NODE is not ROLE");
     c.what = words.back();
   } else {
     c.kind = Condition::Kind::compare;
-    read_comparison(words, line, number, c);
+    parse_comparison(words, line, number, c);
   }
   return c;
 }
 
-std::optional<double> measure(const Condition::Operand& operand, const Facts& facts) {
+std::optional<double> evaluate_operand(const Condition::Operand& operand, const RunStats& facts) {
   double value = 0;
   return value_of(operand, facts, value) ? std::optional(value) : std::nullopt;
 }
 
-State evaluate(const Condition& c, const Facts& facts) {
+State evaluate(const Condition& c, const RunStats& facts) {
   switch (c.kind) {
     case Condition::Kind::violation:
-      return {facts.violation().empty() ? c.negated : !c.negated && facts.violation().find(c.what) != std::string::npos,
+      return {facts.violation().empty()
+                  ? c.negated
+                  : !c.negated && facts.violation().find(c.what) != std::string::npos,
               facts.violation().empty() ? "none" : facts.violation()};
     case Condition::Kind::heard:
-      return {facts.heard(c.what), facts.heard(c.what) ? "yes" : "not yet"};
+      return {facts.log_contains(c.what), facts.log_contains(c.what) ? "yes" : "not yet"};
     case Condition::Kind::read:
-      return {facts.last_read() == c.what, facts.last_read().empty() ? "not yet" : '"' + facts.last_read() + '"'};
+      return {facts.last_value_read() == c.what,
+              facts.last_value_read().empty() ? "not yet" : '"' + facts.last_value_read() + '"'};
     case Condition::Kind::promise: {
       check::Limits limits;
       limits.smallest = false;  // This is evaluated repeatedly during the run.
-      const auto verdict = check::judge(facts.history(), c.promise, check::Model::kv, limits);
+      const auto verdict =
+          check::check_promise(facts.history(), c.promise, check::Model::kv, limits);
       using Answer = check::Verdict::Answer;
       const bool holds = verdict.answer == (c.negated ? Answer::broken : Answer::kept);
-      return {holds, check::answer_text(c.promise, verdict.answer) + (verdict.reason.empty() ? "" : ": " + verdict.reason)};
+      return {holds, check::format_answer(c.promise, verdict.answer) +
+                         (verdict.reason.empty() ? "" : ": " + verdict.reason)};
     }
     case Condition::Kind::is_role: {
       const auto* node = facts.find(c.node);
       if (node == nullptr) return {c.negated, "nobody"};
-      const auto& standing = facts.standing(node->id);
+      const auto& standing = facts.node_role(node->id);
       const std::string role = standing.up ? standing.role : "down";
       // `leader is not S3` asks who the leader is; `S3 is leader` what S3 is.
       const bool same = role == c.what || node->name == c.what;
@@ -248,7 +269,8 @@ State evaluate(const Condition& c, const Facts& facts) {
     case Condition::Kind::compare: {
       double left = 0, right = 0;
       if (!value_of(c.left, facts, left)) return {false, "nothing yet"};
-      if (!value_of(c.right, facts, right)) return {false, number_text(left) + ", with nothing to compare it with yet"};
+      if (!value_of(c.right, facts, right))
+        return {false, number_text(left) + ", with nothing to compare it with yet"};
       std::string now = number_text(left) + (c.left.term == Measure::elapsed ? " ms" : "");
       if (c.right.term != Measure::number) now += " and " + number_text(right);
       return {compare(left, c.op, right), now};

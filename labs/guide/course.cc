@@ -7,13 +7,14 @@ namespace guide {
 namespace {
 
 const Lab* find_lab(const std::vector<Lab>& labs, const std::string& name) {
-  const auto it = std::find_if(labs.begin(), labs.end(), [&](const Lab& lab) { return lab.name == name; });
+  const auto it =
+      std::find_if(labs.begin(), labs.end(), [&](const Lab& lab) { return lab.name == name; });
   return it == labs.end() ? nullptr : &*it;
 }
 
 }  // namespace
 
-std::vector<std::size_t> depths_of(const std::vector<Lab>& labs) {
+std::vector<std::size_t> prerequisite_depths(const std::vector<Lab>& labs) {
   std::map<std::string, std::size_t> depths;
   for (const Lab& lab : labs) depths[lab.name] = 0;
   // Each round settles at least one more lab, unless there is a cycle.
@@ -22,8 +23,11 @@ std::vector<std::size_t> depths_of(const std::vector<Lab>& labs) {
     for (const Lab& lab : labs)
       for (const auto& name : lab.builds_on) {
         const auto known = depths.find(name);
-        if (known == depths.end() || known->second < depths[lab.name] || known->second + 1 >= labs.size()) continue;
-        depths[lab.name] = known->second + 1, changed = true;
+        if (known == depths.end() || known->second < depths[lab.name] ||
+            known->second + 1 >= labs.size())
+          continue;
+        depths[lab.name] = known->second + 1;
+        changed = true;
       }
     if (!changed) break;
   }
@@ -32,20 +36,20 @@ std::vector<std::size_t> depths_of(const std::vector<Lab>& labs) {
   return all;
 }
 
-std::set<std::string> before(const std::vector<Lab>& labs, const std::string& name) {
+std::set<std::string> all_prerequisites(const std::vector<Lab>& labs, const std::string& name) {
   std::set<std::string> all;
   std::vector<std::string> open{name};
   while (!open.empty()) {
     const Lab* const lab = find_lab(labs, open.back());
     open.pop_back();
     if (lab == nullptr) continue;
-    for (const auto& one : lab->builds_on)
-      if (all.insert(one).second) open.push_back(one);
+    for (const auto& item : lab->builds_on)
+      if (all.insert(item).second) open.push_back(item);
   }
   return all;
 }
 
-std::vector<std::string> course_mistakes(const std::vector<Lab>& labs) {
+std::vector<std::string> validate_course(const std::vector<Lab>& labs) {
   std::vector<std::string> mistakes;
   std::map<std::size_t, std::string> numbers;
   for (const Lab& lab : labs) {
@@ -53,10 +57,13 @@ std::vector<std::string> course_mistakes(const std::vector<Lab>& labs) {
       mistakes.push_back(lab.name + " and " + it->second + " have the same number");
     for (const auto& name : lab.builds_on) {
       const Lab* const other = find_lab(labs, name);
-      if (other == nullptr) mistakes.push_back(lab.name + " builds on " + name + ", which does not exist");
-      else if (other->number >= lab.number) mistakes.push_back(lab.name + " comes before " + name + ", which it builds on");
+      if (other == nullptr)
+        mistakes.push_back(lab.name + " builds on " + name + ", which does not exist");
+      else if (other->number >= lab.number)
+        mistakes.push_back(lab.name + " comes before " + name + ", which it builds on");
     }
-    if (before(labs, lab.name).count(lab.name) > 0) mistakes.push_back(lab.name + " builds on itself");
+    if (all_prerequisites(labs, lab.name).count(lab.name) > 0)
+      mistakes.push_back(lab.name + " builds on itself");
     if (lab.minutes == 0) mistakes.push_back(lab.name + " does not say how many minutes it takes");
   }
   return mistakes;

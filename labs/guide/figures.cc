@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "labs/engine/catalog/metrics.h"
+#include "labs/engine/catalog/metric_traits.h"
 
 namespace guide {
 namespace {
@@ -12,19 +12,21 @@ namespace {
 using Measure = Condition::Term;
 using catalog::is_counter, catalog::is_timing;
 
-std::string of_all(const char* which, const std::string& gauge) { return which + ("(" + gauge + ")"); }
+std::string aggregate_name(const char* which, const std::string& gauge) {
+  return which + ("(" + gauge + ")");
+}
 
-void add_judged(const Condition::Operand& operand, std::vector<std::string>& all) {
+void add_operand_figure(const Condition::Operand& operand, std::vector<std::string>& all) {
   std::string name;
   switch (operand.term) {
     case Measure::sum:
     case Measure::max:
     case Measure::of_node:
     case Measure::gained:
-      name = is_counter(operand.what) ? operand.what : of_all("max", operand.what);
+      name = is_counter(operand.what) ? operand.what : aggregate_name("max", operand.what);
       break;
     case Measure::min:
-      name = is_counter(operand.what) ? operand.what : of_all("min", operand.what);
+      name = is_counter(operand.what) ? operand.what : aggregate_name("min", operand.what);
       break;
     case Measure::p50:
       name = operand.what + " p50";
@@ -52,86 +54,92 @@ void add_judged(const Condition::Operand& operand, std::vector<std::string>& all
   if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(name);
 }
 
-double seconds_of(const Facts& now, const Facts& since) { return std::chrono::duration<double>(now.now() - since.now()).count(); }
+double elapsed_seconds(const RunStats& now, const RunStats& since) {
+  return std::chrono::duration<double>(now.now() - since.now()).count();
+}
 
-template <std::uint64_t Facts::*kCount>
-double counted(const Facts& now, const Facts& since) {
+template <std::uint64_t RunStats::*kCount>
+double counter_delta(const RunStats& now, const RunStats& since) {
   return static_cast<double>(now.*kCount - since.*kCount);
 }
 
 template <core::Outcome kOutcome>
-double operations(const Facts& now, const Facts& since) {
+double operation_delta(const RunStats& now, const RunStats& since) {
   constexpr auto which = static_cast<std::size_t>(kOutcome);
   return static_cast<double>(now.all_operations[which] - since.all_operations[which]);
 }
 
 // NaN for a run of zero length.
-double ok_a_second(const Facts& now, const Facts& since) {
-  const double seconds = seconds_of(now, since);
-  return seconds > 0 ? operations<core::Outcome::ok>(now, since) / seconds : std::nan("");
+double goodput(const RunStats& now, const RunStats& since) {
+  const double seconds = elapsed_seconds(now, since);
+  return seconds > 0 ? operation_delta<core::Outcome::ok>(now, since) / seconds : std::nan("");
 }
 
-double broken(const Facts& now, const Facts& since) {
+double violation_figure(const RunStats& now, const RunStats& since) {
   return (now.violation().empty() ? 0 : 1) - (since.violation().empty() ? 0 : 1);
 }
 
 // A figure that every run has, regardless of its mechanisms.
-struct RunFigure {
+struct BuiltInFigure {
   std::string_view name, unit;
-  double (*value)(const Facts& now, const Facts& since);
-  core::Better better = core::Better::neither;
+  double (*value)(const RunStats& now, const RunStats& since);
+  core::BetterDirection better = core::BetterDirection::neither;
 };
-constexpr RunFigure kRunFigures[] = {{"length", "s", seconds_of},
-                                     {"events", "", counted<&Facts::events>},
-                                     {"messages sent", "", counted<&Facts::all_sent>},
-                                     {"messages delivered", "", counted<&Facts::all_delivered>},
-                                     {"messages dropped", "", counted<&Facts::all_dropped>, core::Better::lower},
-                                     {"crashes", "", counted<&Facts::crashes>, core::Better::lower},
-                                     {"commands", "", counted<&Facts::commands>},
-                                     {"operations ok", "", operations<core::Outcome::ok>, core::Better::higher},
-                                     {"operations failed", "", operations<core::Outcome::failed>, core::Better::lower},
-                                     {"operations unknown", "", operations<core::Outcome::unknown>, core::Better::lower},
-                                     {"promises broken", "", broken, core::Better::lower},
-                                     {"operations ok a second", "/s", ok_a_second, core::Better::higher}};
+constexpr BuiltInFigure kRunFigures[] = {
+    {"length", "s", elapsed_seconds},
+    {"events", "", counter_delta<&RunStats::events>},
+    {"messages sent", "", counter_delta<&RunStats::all_sent>},
+    {"messages delivered", "", counter_delta<&RunStats::all_delivered>},
+    {"messages dropped", "", counter_delta<&RunStats::all_dropped>, core::BetterDirection::lower},
+    {"crashes", "", counter_delta<&RunStats::crashes>, core::BetterDirection::lower},
+    {"commands", "", counter_delta<&RunStats::commands>},
+    {"operations ok", "", operation_delta<core::Outcome::ok>, core::BetterDirection::higher},
+    {"operations failed", "", operation_delta<core::Outcome::failed>, core::BetterDirection::lower},
+    {"operations unknown", "", operation_delta<core::Outcome::unknown>,
+     core::BetterDirection::lower},
+    {"guarantees broken", "", violation_figure, core::BetterDirection::lower},
+    {"operations ok a second", "/s", goodput, core::BetterDirection::higher}};
 
 }  // namespace
 
-std::vector<Figure> figures_of(const Facts& facts) { return figures_of(facts, Facts({})); }
+std::vector<Figure> figures_of(const RunStats& facts) { return figures_of(facts, RunStats({})); }
 
-std::vector<Figure> figures_of(const Facts& facts, const Facts& since) {
+std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since) {
   std::vector<Figure> all;
-  for (const RunFigure& one : kRunFigures) {
-    const double value = one.value(facts, since);
-    if (!std::isnan(value)) all.push_back({std::string(one.name), std::string(one.unit), value});
+  for (const BuiltInFigure& figure : kRunFigures) {
+    const double value = figure.value(facts, since);
+    if (!std::isnan(value))
+      all.push_back({std::string(figure.name), std::string(figure.unit), value});
   }
   const std::vector<std::string> metrics = facts.metric_names();
   for (const auto& name : metrics) {
-    const std::size_t before = since.all_samples(name);
-    if (!is_timing(name) || (before > 0 && before == facts.all_samples(name))) continue;
-    all.push_back({name + " p50", "ms", facts.percentile_after(name, 0.5, before)});
-    all.push_back({name + " p99", "ms", facts.percentile_after(name, 0.99, before)});
+    const std::size_t before = since.total_sample_count(name);
+    if (!is_timing(name) || (before > 0 && before == facts.total_sample_count(name))) continue;
+    all.push_back({name + " p50", "ms", facts.percentile_skipping_first(name, 0.5, before)});
+    all.push_back({name + " p99", "ms", facts.percentile_skipping_first(name, 0.99, before)});
   }
   for (const auto& name : metrics)
-    if (is_counter(name)) all.push_back({name, "", facts.total(name) - since.total(name)});
+    if (is_counter(name))
+      all.push_back({name, "", facts.counter_total(name) - since.counter_total(name)});
   return all;
 }
 
-std::vector<Figure> gauges_of(const Facts& facts) {
+std::vector<Figure> final_gauge_figures(const RunStats& facts) {
   std::vector<Figure> all;
   for (const auto& name : facts.metric_names()) {
     if (is_timing(name) || is_counter(name)) continue;
     double least = 0, most = 0;
     bool known = false;
     // NaN values cannot be ordered.
-    for (const auto& [node, value] : *facts.metric(name)) {
+    for (const auto& [node, value] : *facts.latest_values(name)) {
       if (std::isnan(value)) continue;
       least = known ? std::min(least, value) : value;
       most = known ? std::max(most, value) : value;
       known = true;
     }
     if (!known) continue;
-    all.push_back({of_all("max", name), "", most});
-    all.push_back({of_all("min", name), "", least});
+    all.push_back({aggregate_name("max", name), "", most});
+    all.push_back({aggregate_name("min", name), "", least});
   }
   return all;
 }
@@ -140,19 +148,20 @@ std::string metric_of(const std::string& figure) {
   for (const std::string_view which : {" p50", " p99", " mean"})
     if (figure.ends_with(which)) return figure.substr(0, figure.size() - which.size());
   for (const std::string_view which : {"max(", "min(", "mean("})
-    if (figure.starts_with(which) && figure.ends_with(')')) return figure.substr(which.size(), figure.size() - which.size() - 1);
+    if (figure.starts_with(which) && figure.ends_with(')'))
+      return figure.substr(which.size(), figure.size() - which.size() - 1);
   return figure;
 }
 
-core::Better better_of(std::string_view figure) {
-  for (const RunFigure& one : kRunFigures)
-    if (one.name == figure) return one.better;
-  return core::Better::neither;
+core::BetterDirection preferred_direction(std::string_view figure) {
+  for (const BuiltInFigure& run_figure : kRunFigures)
+    if (run_figure.name == figure) return run_figure.better;
+  return core::BetterDirection::neither;
 }
 
 std::vector<std::string> figure_names(const Lab& lab) {
   std::vector<std::string> all;
-  for (const RunFigure& one : kRunFigures) all.emplace_back(one.name);
+  for (const BuiltInFigure& figure : kRunFigures) all.emplace_back(figure.name);
   std::set<std::string> metrics;
   for (const auto& group : lab.system.groups)
     for (const auto* metric : group.kind->metrics) metrics.emplace(metric->name);
@@ -160,20 +169,20 @@ std::vector<std::string> figure_names(const Lab& lab) {
     if (is_counter(name)) {
       all.push_back(name);
     } else {
-      all.push_back(is_timing(name) ? name + " p50" : of_all("max", name));
-      all.push_back(is_timing(name) ? name + " p99" : of_all("min", name));
+      all.push_back(is_timing(name) ? name + " p50" : aggregate_name("max", name));
+      all.push_back(is_timing(name) ? name + " p99" : aggregate_name("min", name));
     }
   }
   return all;
 }
 
-std::vector<std::string> checked_figures(const Lab& lab) {
+std::vector<std::string> figures_in_conditions(const Lab& lab) {
   std::vector<std::string> all;
   for (const auto& step : lab.steps)
     for (const auto& condition : step.until) {
       if (condition.kind != Condition::Kind::compare) continue;
-      add_judged(condition.left, all);
-      add_judged(condition.right, all);
+      add_operand_figure(condition.left, all);
+      add_operand_figure(condition.right, all);
     }
   return all;
 }

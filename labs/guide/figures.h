@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "labs/guide/facts.h"
 #include "labs/guide/lab.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/core/metric.h"
 
 namespace guide {
@@ -14,22 +14,24 @@ struct Figure {
   double value = 0;
 };
 
-// For the whole run: its length, its counts, percentiles of each timing (`NAME p50`, `NAME p99`), and each counter.
-std::vector<Figure> figures_of(const Facts& facts);
-// The same for the period after `since`, an earlier copy of these facts. A timing with no new samples has no percentiles.
-std::vector<Figure> figures_of(const Facts& facts, const Facts& since);
+// For the whole run: its length, its counts, percentiles of each timing (`NAME p50`, `NAME p99`),
+// and each counter.
+std::vector<Figure> figures_of(const RunStats& facts);
+// The same for the period after `since`, an earlier copy of these facts. A timing with no new
+// samples has no percentiles.
+std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since);
 // Each gauge's last values across all nodes, named as in conditions: `max(NAME)` and `min(NAME)`.
-std::vector<Figure> gauges_of(const Facts& facts);
+std::vector<Figure> final_gauge_figures(const RunStats& facts);
 
-// The metric behind a figure: `x_ms` for `x_ms p99` and `x_ms mean`, `x` for `max(x)` and `mean(x)`. Other names are returned
-// unchanged.
+// The metric behind a figure: `x_ms` for `x_ms p99` and `x_ms mean`, `x` for `max(x)` and
+// `mean(x)`. Other names are returned unchanged.
 std::string metric_of(const std::string& figure);
 // Which direction is better, for figures that are not metrics.
-core::Better better_of(std::string_view figure);
+core::BetterDirection preferred_direction(std::string_view figure);
 
-// All figures that a run of the lab may have, from figures_of and gauges_of.
+// All figures that a run of the lab may have, from figures_of and final_gauge_figures.
 std::vector<std::string> figure_names(const Lab& lab);
 // The figures that the lab's conditions mention, in order, each once.
-std::vector<std::string> checked_figures(const Lab& lab);
+std::vector<std::string> figures_in_conditions(const Lab& lab);
 
 }  // namespace guide

@@ -10,26 +10,29 @@ namespace guide {
 namespace {
 
 // Letters of other alphabets count, too.
-bool in_word(char c) {
+bool is_word_char(char c) {
   const char s = strings::to_lower(c);
-  return (s >= 'a' && s <= 'z') || (s >= '0' && s <= '9') || c == '_' || (static_cast<unsigned char>(c) & 0x80u) != 0;
+  return (s >= 'a' && s <= 'z') || (s >= '0' && s <= '9') || c == '_' ||
+         (static_cast<unsigned char>(c) & 0x80u) != 0;
 }
 
 std::string_view first_word(std::string_view words) {
   std::size_t end = 0;
-  while (end < words.size() && in_word(words[end])) ++end;
+  while (end < words.size() && is_word_char(words[end])) ++end;
   return words.substr(0, end);
 }
 
 // `Quorum (quorums, majority quorum)`
-Term read_heading(std::string_view heading, int line) {
+Term parse_term_heading(std::string_view heading, int line) {
   Term term;
   const std::size_t open = heading.find(" (");
   term.name = heading.substr(0, open);
   term.forms.push_back(strings::to_lower(term.name));
-  if (term.name.empty()) throw BadLab("line " + std::to_string(line) + ": a term must begin with its name, `## ...`");
+  if (term.name.empty())
+    throw BadLab("line " + std::to_string(line) + ": a term must begin with its name, `## ...`");
   if (open == std::string_view::npos) return term;
-  if (!heading.ends_with(')')) throw BadLab("line " + std::to_string(line) + ": the list of other forms needs a closing `)`");
+  if (!heading.ends_with(')'))
+    throw BadLab("line " + std::to_string(line) + ": the list of other forms needs a closing `)`");
   std::string_view rest = heading.substr(open + 2, heading.size() - open - 3);
   while (!rest.empty()) {
     const std::size_t comma = std::min(rest.find(", "), rest.size());
@@ -40,7 +43,7 @@ Term read_heading(std::string_view heading, int line) {
 }
 
 // Takes ` See `lab`.` off its end.
-void read_lab_name(Term& term) {
+void extract_lab_reference(Term& term) {
   constexpr std::string_view kSee = " See `";
   const std::size_t at = term.text.rfind(kSee);
   if (at == std::string::npos || !term.text.ends_with("`.")) return;
@@ -50,16 +53,17 @@ void read_lab_name(Term& term) {
 
 }  // namespace
 
-std::vector<Term> read_glossary(std::string_view page) {
+std::vector<Term> parse_glossary(std::string_view page) {
   std::vector<Term> terms;
   for (const Block& block : read_markdown(page)) {
-    if (const auto heading = heading_title(block, "## ")) terms.push_back(read_heading(*heading, block.line));
+    if (const auto heading = heading_title(block, "## "))
+      terms.push_back(parse_term_heading(*heading, block.line));
     else if (!terms.empty()) terms.back().text += block.source;
   }
   for (Term& term : terms) {
     if (term.text.ends_with('\n')) term.text.pop_back();
     std::ranges::replace(term.text, '\n', ' ');
-    read_lab_name(term);
+    extract_lab_reference(term);
   }
   return terms;
 }
@@ -90,12 +94,14 @@ std::vector<Mention> TermFinder::find(std::string_view text) const {
       ++at;
       continue;
     }
-    const auto first = std::lower_bound(forms_.begin(), forms_.end(), word,
-                                        [](const Form& form, std::string_view w) { return first_word(form.words) < w; });
+    const auto first = std::lower_bound(
+        forms_.begin(), forms_.end(), word,
+        [](const Form& form, std::string_view w) { return first_word(form.words) < w; });
     std::size_t length = 0;
     for (auto form = first; form != forms_.end() && first_word(form->words) == word; ++form) {
       const std::size_t size = form->words.size();
-      if (!rest.starts_with(form->words) || (size < rest.size() && in_word(rest[size]))) continue;
+      if (!rest.starts_with(form->words) || (size < rest.size() && is_word_char(rest[size])))
+        continue;
       all.push_back({at, size, form->term});
       length = size;
       break;

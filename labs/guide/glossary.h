@@ -1,4 +1,5 @@
-// The glossary: every term that the labs use, in a sentence or two. Written as a page (labs/course/glossary.md):
+// The glossary: every term that the labs use, in a sentence or two. Written as a page
+// (labs/course/glossary.md):
 //
 //   ## Quorum (quorums)      the term, and its other forms
 //   What it means. See `quorum-table`.     the lab that demonstrates it, if any
@@ -17,7 +18,7 @@ struct Term {
 };
 
 // In the page's order. Throws BadLab, with the line.
-std::vector<Term> read_glossary(std::string_view page);
+std::vector<Term> parse_glossary(std::string_view page);
 // Matches any form, ignoring case; null if not found.
 const Term* find_term(const std::vector<Term>& terms, std::string_view word);
 

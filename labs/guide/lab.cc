@@ -4,9 +4,9 @@
 #include <array>
 #include <utility>
 
-#include "labs/guide/check_names.h"
+#include "labs/guide/condition_names.h"
 #include "labs/guide/markdown.h"
-#include "labs/guide/toml_text.h"
+#include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
@@ -17,7 +17,7 @@ constexpr std::size_t kMaxFile = 1 << 20;
 constexpr std::size_t kMaxSteps = 100;
 
 // Reads the file line by line, without line ends.
-struct Lines {
+struct LineReader {
   std::string_view rest;
   int number = 0;
   bool next(std::string_view& line) {
@@ -31,28 +31,31 @@ struct Lines {
   }
 };
 
-[[noreturn]] void fail(int line, const std::string& why) { throw BadLab("line " + std::to_string(line) + ": " + why); }
+[[noreturn]] void fail(int line, const std::string& why) {
+  throw BadLab("line " + std::to_string(line) + ": " + why);
+}
 
 // The parser's position within a step.
-enum class Moment : std::uint8_t { situation, predict, act, watch, explain };
-constexpr std::array<std::string_view, 5> kMoments{"the title", "Predict", "Act", "Watch", "Explain"};
+enum class StepPhase : std::uint8_t { situation, predict, act, watch, explain };
+constexpr std::array<std::string_view, 5> kMoments{"the title", "Predict", "Act", "Watch",
+                                                   "Explain"};
 
-void trim_lines(std::string& text) {
+void trim_blank_lines(std::string& text) {
   text.erase(0, text.find_first_not_of('\n'));
   text.resize(text.find_last_not_of('\n') + 1);
 }
 
 // The parser's state.
-struct Reading {
+struct ParseState {
   Lab lab;
-  const Kinds* kinds = nullptr;  // Null for an outline.
+  const KindResolver* kinds = nullptr;  // Null for an outline.
   std::vector<std::string> kind_names{};
-  Moment moment{};
+  StepPhase moment{};
   bool has_lab = false, has_system = false;
   int without_line = 0;
 };
 
-void read_lab_block(std::string_view text, int first_line, Reading& reading) {
+void parse_lab_metadata(std::string_view text, int first_line, ParseState& reading) {
   if (std::exchange(reading.has_lab, true)) fail(first_line - 1, "there is a second lab block");
   Lab& lab = reading.lab;
   const toml::table root = parse_toml(text, first_line, "lab");
@@ -70,14 +73,16 @@ void read_lab_block(std::string_view text, int first_line, Reading& reading) {
                *value.value<std::int64_t>() <= 999) {
       lab.number = static_cast<std::size_t>(*value.value<std::int64_t>());
     } else if (name == "level" && text_value) {
-      if (!core::parse(*text_value, lab.level)) fail(line, "level must be beginner, intermediate or advanced");
+      if (!core::parse(*text_value, lab.level))
+        fail(line, "level must be beginner, intermediate or advanced");
     } else if (name == "minutes" && value.is_integer() && *value.value<std::int64_t>() >= 1 &&
                *value.value<std::int64_t>() <= 240) {
       lab.minutes = static_cast<std::size_t>(*value.value<std::int64_t>());
     } else if (name == "builds_on" && value.is_array()) {
-      for (const auto& one : *value.as_array()) {
-        if (!one.is_string()) fail(line, "builds_on must be a list of lab names, such as [\"raft-elections\"]");
-        lab.builds_on.push_back(*one.value<std::string>());
+      for (const auto& item : *value.as_array()) {
+        if (!item.is_string())
+          fail(line, "builds_on must be a list of lab names, such as [\"raft-elections\"]");
+        lab.builds_on.push_back(*item.value<std::string>());
       }
     } else if (name == "seed" && value.is_integer() && *value.value<std::int64_t>() >= 0) {
       lab.seed = static_cast<std::uint64_t>(*value.value<std::int64_t>());
@@ -88,22 +93,23 @@ void read_lab_block(std::string_view text, int first_line, Reading& reading) {
         fail(line, "limit takes a duration such as \"30s\"");
     } else if (name == "without" && value.is_array()) {
       reading.without_line = line;
-      for (const auto& one : *value.as_array()) {
-        if (!one.is_string()) fail(line, "without must be a list of strings, such as [\"raft.voters=1\"]");
-        lab.without.push_back(*one.value<std::string>());
+      for (const auto& item : *value.as_array()) {
+        if (!item.is_string())
+          fail(line, "without must be a list of strings, such as [\"raft.voters=1\"]");
+        lab.without.push_back(*item.value<std::string>());
       }
     } else {
-      const std::string near = core::nearest(name, known);
+      const std::string near = core::closest_match(name, known);
       fail(line, "the lab block has no `" + name + "` of this type" +
                      (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));
     }
   }
 }
 
-Ask read_ask(std::string_view text, int first_line) {
-  Ask ask;
+Question read_question(std::string_view text, int first_line) {
+  Question ask;
   std::vector<int> at;  // The lines of the choices.
-  Lines lines{text, first_line - 1};
+  LineReader lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line)) {
     const std::string_view words = strings::trim(line);
@@ -120,23 +126,26 @@ Ask read_ask(std::string_view text, int first_line) {
       into += (into.empty() ? "" : " ") + std::string(words);
     }
   }
-  const auto rights = std::count_if(ask.choices.begin(), ask.choices.end(), [](const Choice& c) { return c.right; });
+  const auto rights = std::count_if(ask.choices.begin(), ask.choices.end(),
+                                    [](const Choice& c) { return c.right; });
   if (ask.choices.size() < 2 || rights != 1)
     fail(first_line - 1, "an ask block needs at least two choices, exactly one of them marked [x]");
   for (std::size_t i = 0; i < ask.choices.size(); ++i)
-    if (ask.choices[i].explanation.empty()) fail(at[i], "the choice `" + ask.choices[i].text + "` has no explanation");
+    if (ask.choices[i].explanation.empty())
+      fail(at[i], "the choice `" + ask.choices[i].text + "` has no explanation");
   return ask;
 }
 
-void read_until(std::string_view text, int first_line, std::vector<Condition>& until) {
-  Lines lines{text, first_line - 1};
+void read_conditions(std::string_view text, int first_line, std::vector<Condition>& until) {
+  LineReader lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line))
     if (const auto words = strings::trim(line); !words.empty() && words[0] != '#')
-      until.push_back(read_condition(words, lines.number));
+      until.push_back(parse_condition_line(words, lines.number));
 }
 
-void read_do(std::string_view text, int first_line, std::vector<world::ScriptLine>& commands) {
+void read_commands(std::string_view text, int first_line,
+                   std::vector<world::ScriptLine>& commands) {
   try {
     for (auto& line : world::parse_script(text, first_line)) commands.push_back(std::move(line));
   } catch (const world::BadCommand& bad) {
@@ -150,38 +159,39 @@ struct CodeBlock {
 };
 
 // `### Act`: what follows belongs to that moment. Other headings are prose.
-bool begin_moment(const Block& block, Reading& reading) {
+bool begin_phase(const Block& block, ParseState& reading) {
   const auto title = heading_title(block, "### ");
   if (!title || reading.lab.steps.empty() || !reading.lab.challenges.empty()) return false;
   const auto* const found = std::find(kMoments.begin() + 1, kMoments.end(), *title);
   if (found == kMoments.end()) return false;
-  const auto moment = static_cast<Moment>(found - kMoments.begin());
-  if (moment <= reading.moment) fail(block.line, "a step has Predict, Act, Watch and Explain in this order, each at most once");
+  const auto moment = static_cast<StepPhase>(found - kMoments.begin());
+  if (moment <= reading.moment)
+    fail(block.line, "a step has Predict, Act, Watch and Explain in this order, each at most once");
   reading.moment = moment;
   return true;
 }
 
-std::string& prose_of(Reading& reading) {
+std::string& current_prose(ParseState& reading) {
   if (!reading.lab.challenges.empty()) return reading.lab.challenges.back().prose;
   if (reading.lab.steps.empty()) return reading.lab.prose;
   LabStep& step = reading.lab.steps.back();
   switch (reading.moment) {
-    case Moment::act:
+    case StepPhase::act:
       return step.act;
-    case Moment::watch:
+    case StepPhase::watch:
       return step.watch;
-    case Moment::explain:
+    case StepPhase::explain:
       return step.explain;
     default:
       return step.prose;
   }
 }
 
-void check_moment(const std::string& info, int fence, Moment moment) {
-  if (moment == Moment::situation) return;  // A short step needs no headings.
-  const bool fits = info == "ask"     ? moment == Moment::predict
-                    : info == "until" ? moment == Moment::act || moment == Moment::watch
-                                      : moment == Moment::act;
+void check_block_phase(const std::string& info, int fence, StepPhase moment) {
+  if (moment == StepPhase::situation) return;  // A short step needs no headings.
+  const bool fits = info == "ask"     ? moment == StepPhase::predict
+                    : info == "until" ? moment == StepPhase::act || moment == StepPhase::watch
+                                      : moment == StepPhase::act;
   if (!fits)
     fail(fence, "a `" + info + "` block belongs under " +
                     (info == "ask"     ? "### Predict"
@@ -192,38 +202,41 @@ void check_moment(const std::string& info, int fence, Moment moment) {
 
 void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
   const std::vector<std::string> known{"challenge", "until", "never", "bugs", "do", "hint"};
-  if (block.info == "challenge") return read_rules(block.text, block.first_line, challenge);
-  if (block.info == "until") return read_until(block.text, block.first_line, challenge.until);
-  if (block.info == "never") return read_until(block.text, block.first_line, challenge.never);
-  if (block.info == "bugs") return read_bugs(block.text, block.first_line, challenge);
-  if (block.info == "do") return read_do(block.text, block.first_line, challenge.solution);
+  if (block.info == "challenge")
+    return parse_challenge_rules(block.text, block.first_line, challenge);
+  if (block.info == "until") return read_conditions(block.text, block.first_line, challenge.until);
+  if (block.info == "never") return read_conditions(block.text, block.first_line, challenge.never);
+  if (block.info == "bugs") return parse_bugs_block(block.text, block.first_line, challenge);
+  if (block.info == "do") return read_commands(block.text, block.first_line, challenge.solution);
   if (block.info == "hint") return void(challenge.hint += block.text);
-  const std::string near = core::nearest(block.info, known);
-  fail(block.first_line - 1,
-       "a challenge has no `" + block.info + "` block" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
+  const std::string near = core::closest_match(block.info, known);
+  fail(block.first_line - 1, "a challenge has no `" + block.info + "` block" +
+                                 (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
-void read_block(const CodeBlock& block, Reading& reading) {
+void parse_code_block(const CodeBlock& block, ParseState& reading) {
   Lab& lab = reading.lab;
   if (!lab.challenges.empty()) return read_challenge_block(block, lab.challenges.back());
   const std::vector<std::string> in_lab{"lab", "system"}, in_step{"do", "until", "ask", "hint"};
   const bool top = lab.steps.empty();
   const int fence = block.first_line - 1;
   const bool blank = block.text.find_first_not_of(" \t\r\n") == std::string::npos;
-  if (block.info == "lab" && top) return read_lab_block(block.text, block.first_line, reading);
+  if (block.info == "lab" && top) return parse_lab_metadata(block.text, block.first_line, reading);
   if (block.info == "system" && top) {
     if (std::exchange(reading.has_system, true)) fail(fence, "there is a second system block");
-    if (reading.kinds == nullptr) reading.kind_names = read_kind_names(block.text, block.first_line);
-    else lab.system = read_system(block.text, *reading.kinds, block.first_line);
+    if (reading.kinds == nullptr)
+      reading.kind_names = read_kind_names(block.text, block.first_line);
+    else lab.system = parse_system_toml(block.text, *reading.kinds, block.first_line);
     return;
   }
   if (!top && std::find(in_step.begin(), in_step.end(), block.info) != in_step.end()) {
     if (blank) fail(fence, "this " + block.info + " block is empty");
-    check_moment(block.info, fence, reading.moment);
+    check_block_phase(block.info, fence, reading.moment);
     LabStep& step = lab.steps.back();
-    if (block.info == "do") return read_do(block.text, block.first_line, step.commands);
-    if (block.info == "until") return read_until(block.text, block.first_line, step.until);
-    if (block.info == "ask") return step.asks.push_back(read_ask(block.text, block.first_line));
+    if (block.info == "do") return read_commands(block.text, block.first_line, step.commands);
+    if (block.info == "until") return read_conditions(block.text, block.first_line, step.until);
+    if (block.info == "ask")
+      return step.asks.push_back(read_question(block.text, block.first_line));
     step.hint += (step.hint.empty() ? "" : "\n") + std::string(strings::trim(block.text));
     return;
   }
@@ -231,29 +244,31 @@ void read_block(const CodeBlock& block, Reading& reading) {
   std::vector<std::string> all = in_lab;
   all.insert(all.end(), in_step.begin(), in_step.end());
   if (std::find(all.begin(), all.end(), block.info) != all.end())
-    fail(fence, "a `" + block.info + "` block belongs " + (top ? "in a step, after a ## heading" : "before the first step"));
-  const std::string near = core::nearest(block.info, all);
+    fail(fence, "a `" + block.info + "` block belongs " +
+                    (top ? "in a step, after a ## heading" : "before the first step"));
+  const std::string near = core::closest_match(block.info, all);
   if (!block.info.empty() && !near.empty() && block.info.size() > 1)
     fail(fence, "unknown `" + block.info + "` block, did you mean `" + near + "`?");
-  prose_of(reading) += "```" + block.info + "\n" + block.text + "```\n";
+  current_prose(reading) += "```" + block.info + "\n" + block.text + "```\n";
 }
 
-void check_closed(const Block& block) {
-  // A block without a closing fence takes that of the next block, whose opening fence is then among its lines.
+void check_fence_closed(const Block& block) {
+  // A block without a closing fence takes that of the next block, whose opening fence is then among
+  // its lines.
   const std::string fence = block.source.substr(0, block.source.find_first_not_of('`'));
   const auto is_fence = [&](const Span& line) { return line.text.starts_with(fence); };
   if (!block.closed || (is_top_level_code(block) && std::ranges::any_of(block.spans, is_fence)))
     fail(block.line, "this block is not closed");
 }
 
-void add_prose(std::string_view text, Reading& reading) {
-  Lines lines{text, 0};
+void add_prose(std::string_view text, ParseState& reading) {
+  LineReader lines{text, 0};
   std::string_view line;
-  while (lines.next(line)) prose_of(reading) += std::string(line) + "\n";
+  while (lines.next(line)) current_prose(reading) += std::string(line) + "\n";
 }
 
 // `## TITLE` or `## Challenge: TITLE`
-void begin_part(std::string_view title, int line, Reading& reading) {
+void begin_section(std::string_view title, int line, ParseState& reading) {
   constexpr std::string_view kChallenge = "Challenge: ";
   Lab& lab = reading.lab;
   if (title.starts_with(kChallenge)) {
@@ -261,8 +276,11 @@ void begin_part(std::string_view title, int line, Reading& reading) {
     lab.challenges.emplace_back();
     lab.challenges.back().title = strings::trim(title.substr(kChallenge.size()));
     lab.challenges.back().line = line;
-    const auto same = [&](const Challenge& one) { return one.title == lab.challenges.back().title; };
-    if (lab.challenges.back().title.empty() || std::count_if(lab.challenges.begin(), lab.challenges.end(), same) > 1)
+    const auto same = [&](const Challenge& challenge) {
+      return challenge.title == lab.challenges.back().title;
+    };
+    if (lab.challenges.back().title.empty() ||
+        std::count_if(lab.challenges.begin(), lab.challenges.end(), same) > 1)
       fail(line, "a challenge needs a title, `## Challenge: ...`");
     return;
   }
@@ -271,54 +289,61 @@ void begin_part(std::string_view title, int line, Reading& reading) {
   if (title.empty()) fail(line, "a step must begin with its title, `## ...`");
   lab.steps.emplace_back();
   lab.steps.back().title = title;
-  reading.moment = Moment::situation;
+  reading.moment = StepPhase::situation;
 }
 
 void check_challenge(const Lab& lab, const Challenge& challenge) {
-  check_whole(challenge);
+  validate_challenge(challenge);
   std::vector<std::vector<std::string>> all{challenge.settings};
   for (const auto& bug : challenge.bugs) all.push_back({bug.setting});
   for (const auto& settings : all) {
     world::System trial = lab.system;
     try {
       apply_settings(trial, settings);
-    } catch (const BadLab& bad) { fail(challenge.line, "in the challenge `" + challenge.title + "`: " + bad.what()); }
+    } catch (const BadLab& bad) {
+      fail(challenge.line, "in the challenge `" + challenge.title + "`: " + bad.what());
+    }
   }
 }
 
-void check_without(const Reading& reading) {
+void validate_without_list(const ParseState& reading) {
   for (const auto& setting : reading.lab.without) {
     world::System trial = reading.lab.system;
     try {
       apply_settings(trial, {setting});
-    } catch (const BadLab& bad) { fail(reading.without_line, std::string("in `without`: ") + bad.what()); }
+    } catch (const BadLab& bad) {
+      fail(reading.without_line, std::string("in `without`: ") + bad.what());
+    }
   }
 }
 
 // Returns false if the block is prose.
-bool read_structure(const Block& block, Reading& reading) {
+bool parse_heading_or_code_block(const Block& block, ParseState& reading) {
   Lab& lab = reading.lab;
-  if (block.kind == Block::Kind::code) check_closed(block);
+  if (block.kind == Block::Kind::code) check_fence_closed(block);
   if (is_top_level_code(block)) {
-    read_block({.info = block.info, .text = plain_text(block), .first_line = block.line + 1}, reading);
+    parse_code_block({.info = block.info, .text = plain_text(block), .first_line = block.line + 1},
+                     reading);
     return true;
   }
   if (const auto title = heading_title(block, "## ")) {
-    begin_part(*title, block.line, reading);
+    begin_section(*title, block.line, reading);
     return true;
   }
-  if (const auto title = heading_title(block, "# "); title && lab.title.empty() && lab.steps.empty() && lab.challenges.empty()) {
+  if (const auto title = heading_title(block, "# ");
+      title && lab.title.empty() && lab.steps.empty() && lab.challenges.empty()) {
     lab.title = *title;
     return true;
   }
-  return begin_moment(block, reading);
+  return begin_phase(block, reading);
 }
 
-Reading parse_lab(std::string name, std::string_view text, const Kinds* kinds) {
+ParseState parse_lab(std::string name, std::string_view text, const KindResolver* kinds) {
   if (text.size() > kMaxFile) throw BadLab("a lab file can be at most 1 MiB");
   if (text.find('\0') != std::string_view::npos) throw BadLab("this is not a text file");
-  if (is_too_complex(text)) throw BadLab("the file has too many brackets, or its lists are nested too deeply");
-  Reading reading{{}, kinds};
+  if (is_too_complex(text))
+    throw BadLab("the file has too many brackets, or its lists are nested too deeply");
+  ParseState reading{{}, kinds};
   Lab& lab = reading.lab;
   lab.name = std::move(name);
   lab.text = text;
@@ -326,15 +351,17 @@ Reading parse_lab(std::string name, std::string_view text, const Kinds* kinds) {
   std::size_t prose_begin = 0;
   for (const Block& block : read_markdown(text)) {
     add_prose(text.substr(prose_begin, block.offset - prose_begin), reading);
-    prose_begin = block.offset + (read_structure(block, reading) ? block.source.size() : 0);
+    prose_begin =
+        block.offset + (parse_heading_or_code_block(block, reading) ? block.source.size() : 0);
   }
   add_prose(text.substr(prose_begin), reading);
   for (LabStep& step : lab.steps)
-    for (std::string* const words : {&step.act, &step.watch, &step.explain}) trim_lines(*words);
+    for (std::string* const words : {&step.act, &step.watch, &step.explain})
+      trim_blank_lines(*words);
   if (lab.title.empty()) fail(1, "a lab must begin with its title, `# ...`");
   const int last_line = 1 + static_cast<int>(std::count(text.begin(), text.end() - 1, '\n'));
   if (!reading.has_system) fail(last_line, "the file ends without a system block");
-  for (Challenge& challenge : lab.challenges) trim_lines(challenge.prose);
+  for (Challenge& challenge : lab.challenges) trim_blank_lines(challenge.prose);
   return reading;
 }
 
@@ -342,21 +369,22 @@ Reading parse_lab(std::string name, std::string_view text, const Kinds* kinds) {
 
 bool checks_promises(const Lab& lab) {
   return std::any_of(lab.steps.begin(), lab.steps.end(), [](const LabStep& step) {
-    return std::any_of(step.until.begin(), step.until.end(),
-                       [](const Condition& one) { return one.kind == Condition::Kind::promise; });
+    return std::any_of(step.until.begin(), step.until.end(), [](const Condition& condition) {
+      return condition.kind == Condition::Kind::promise;
+    });
   });
 }
 
-Lab read_lab(std::string name, std::string_view text, const Kinds& kinds) {
-  Reading reading = parse_lab(std::move(name), text, &kinds);
-  check_without(reading);
+Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds) {
+  ParseState reading = parse_lab(std::move(name), text, &kinds);
+  validate_without_list(reading);
   for (const Challenge& challenge : reading.lab.challenges) check_challenge(reading.lab, challenge);
-  check_names(reading.lab);
+  validate_condition_names(reading.lab);
   return std::move(reading.lab);
 }
 
 LabOutline read_outline(std::string name, std::string_view text) {
-  Reading reading = parse_lab(std::move(name), text, nullptr);
+  ParseState reading = parse_lab(std::move(name), text, nullptr);
   return {std::move(reading.lab), std::move(reading.kind_names)};
 }
 

@@ -1,20 +1,25 @@
-// A lab: one Markdown file that reads well as a page, runs in the window, and runs headless as a test.
+// A lab: one Markdown file that reads well as a page, runs in the window, and runs headless as a
+// test.
 //
 //   # Title              prose, then at most one ```lab and exactly one ```system block
-//   ## Step              the situation, in a sentence or two that don't give the answer away. Then up to four moments, in order:
+//   ## Step              the situation, in a sentence or two that don't give the answer away. Then
+//                        up to four moments, in order:
 //   ### Predict
-//   ```ask               the question, then `[ ] choice` or `[x] the right one`, each followed by indented lines that explain it
+//   ```ask               the question, then `[ ] choice` or `[x] the right one`, each followed by
+//                        indented lines that explain it
 //   ### Act              what to do, with the mouse first
 //   ```do                commands (labs/engine/world/command.h): what `Do it for me` runs
 //   ```hint              where to look; without one, the window says where the commands are found
 //   ### Watch            what to look at while it happens
-//   ```until             conditions (condition.h), one per line; the step is done when all of them hold
+//   ```until             conditions (condition.h), one per line; the step is done when all of them
+//                        hold
 //   ### Explain          what happened and why; shown when the step is done
 //   ## Challenge: TITLE  any number of these, after the steps: see challenge.h
 //
-// The user sees one moment at a time. A step with a `do` block is not done until a command has been given in it.
-// Time slows down when its conditions are met, and the explanation links to those events. A setting in `without` keeps its value
-// through the whole lab, whatever the steps set it to.
+// The user sees one moment at a time. A step with a `do` block is not done until a command has been
+// given in it. Time slows down when its conditions are met, and the explanation links to those
+// events. A setting in `without` keeps its value through the whole lab, whatever the steps set it
+// to.
 #pragma once
 #include <array>
 #include <string>
@@ -32,23 +37,25 @@ struct Choice {
   std::string text, explanation;
   bool right = false;
 };
-struct Ask {
+struct Question {
   std::string question;
   std::vector<Choice> choices;
 };
 
 struct LabStep {
   std::string title;
-  std::string prose;                        // The situation: the Markdown before the first moment, without the blocks.
+  std::string prose;  // The situation: the Markdown before the first moment, without the blocks.
   std::string act, watch, explain;          // The text of these moments.
   std::vector<world::ScriptLine> commands;  // `do`
   std::vector<Condition> until;
-  std::vector<Ask> asks;
+  std::vector<Question> asks;
   std::string hint;
 };
 
-enum class Level : std::uint8_t { beginner, intermediate, advanced };
-constexpr std::array<std::string_view, 3> names(Level) { return {"beginner", "intermediate", "advanced"}; }
+enum class Difficulty : std::uint8_t { beginner, intermediate, advanced };
+constexpr std::array<std::string_view, 3> names(Difficulty) {
+  return {"beginner", "intermediate", "advanced"};
+}
 
 struct Lab {
   std::string name;  // The file name, without .md.
@@ -56,25 +63,27 @@ struct Lab {
   std::string text;  // The whole file.
   // From the `lab` block:
   std::string family = "other";
-  std::size_t number = 0;                           // Its position in teaching order; 0: none.
-  std::string summary;                              // One line, for the gallery.
-  Level level{};                                    // The expected prior knowledge.
-  std::size_t minutes = 0;                          // The time it takes when read in full; 0: not given.
-  std::vector<std::string> builds_on;               // Labs that explain what this one assumes.
-  std::uint64_t seed = 1;                           // The default seed.
+  std::size_t number = 0;              // Its position in teaching order; 0: none.
+  std::string summary;                 // One line, for the gallery.
+  Difficulty level{};                  // The expected prior knowledge.
+  std::size_t minutes = 0;             // The time it takes when read in full; 0: not given.
+  std::vector<std::string> builds_on;  // Labs that explain what this one assumes.
+  std::uint64_t seed = 1;              // The default seed.
   core::Duration limit = std::chrono::seconds(30);  // For each step.
-  std::vector<std::string> without;                 // Settings that remove the lab's remedy; with them, it must fail.
-  bool loopback = false;                            // Also tested over real sockets.
+  // Settings that remove the lab's remedy; with them, it must fail.
+  std::vector<std::string> without;
+  bool loopback = false;  // Also tested over real sockets.
   world::System system;
   std::vector<LabStep> steps;
   std::vector<Challenge> challenges;
 };
 
-// Whether any step's condition checks a promise to clients, in which case all operations must be kept.
+// Whether any step's condition checks a promise to clients, in which case all operations must be
+// kept.
 bool checks_promises(const Lab& lab);
 
 // Throws BadLab, with the line.
-Lab read_lab(std::string name, std::string_view text, const Kinds& kinds);
+Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds);
 
 // What can be read without the kinds of nodes: enough to list a lab, but not to run it.
 struct LabOutline {

@@ -15,14 +15,17 @@ namespace {
 constexpr std::size_t kMaxBracketsTimesLines = 500'000'000;
 constexpr std::size_t kMaxLinePrefix = 200;  // Bytes of indentation, list marks and quote marks.
 
-// Collects md4c's callbacks into blocks. md4c reports no positions, but the text that it passes points into the document.
+// Collects md4c's callbacks into blocks. md4c reports no positions, but the text that it passes
+// points into the document.
 class MarkdownReader {
  public:
-  explicit MarkdownReader(std::string_view document) : document_(document), buffer_(document), link_budget_(8 * document.size()) {
+  explicit MarkdownReader(std::string_view document)
+      : document_(document), buffer_(document), link_budget_(8 * document.size()) {
     // md4c 0.4.8 may read one byte beyond a last line that has no line end.
     if (!buffer_.ends_with('\n')) buffer_ += '\n';
     for (std::size_t i = 0; i < buffer_.size(); ++i)
-      if (buffer_[i] == '\n' || (buffer_[i] == '\r' && buffer_[i + 1] != '\n')) line_starts_.push_back(i + 1);
+      if (buffer_[i] == '\n' || (buffer_[i] == '\r' && buffer_[i + 1] != '\n'))
+        line_starts_.push_back(i + 1);
   }
 
   std::vector<Block> read() {
@@ -56,7 +59,8 @@ class MarkdownReader {
     // The text of an item in a tight list is not in a paragraph, so any other block ends it.
     if (!block_.spans.empty()) finish_block();
     if (type == MD_BLOCK_UL) item_numbers_.emplace_back();
-    if (type == MD_BLOCK_OL) item_numbers_.emplace_back(static_cast<const MD_BLOCK_OL_DETAIL*>(detail)->start);
+    if (type == MD_BLOCK_OL)
+      item_numbers_.emplace_back(static_cast<const MD_BLOCK_OL_DETAIL*>(detail)->start);
     if (type == MD_BLOCK_H) block_.kind = Kind::heading;
     if (type == MD_BLOCK_LI) {
       std::optional<unsigned>& number = item_numbers_.back();
@@ -89,7 +93,9 @@ class MarkdownReader {
     } else if (style() == Style::link) {
       styles_.push_back(Style::link);
     } else {
-      styles_.push_back(type == MD_SPAN_CODE ? Style::code : type == MD_SPAN_STRONG ? Style::strong : Style::emphasis);
+      styles_.push_back(type == MD_SPAN_CODE     ? Style::code
+                        : type == MD_SPAN_STRONG ? Style::strong
+                                                 : Style::emphasis);
     }
   }
 
@@ -107,16 +113,19 @@ class MarkdownReader {
   void add_text(MD_TEXTTYPE type, std::string_view text) {
     std::vector<Span>& spans = block_.spans;
     if (block_.kind == Kind::code) {
-      if (spans.empty() || spans.back().text.ends_with('\n')) spans.push_back({Style::code, "", ""});
+      if (spans.empty() || spans.back().text.ends_with('\n'))
+        spans.push_back({Style::code, "", ""});
       spans.back().text += text;
       return;
     }
     // Line breaks and replacement characters are not in the buffer.
-    if (std::less_equal<>()(buffer_.data(), text.data()) && std::less<>()(text.data(), buffer_.data() + buffer_.size())) {
+    if (std::less_equal<>()(buffer_.data(), text.data()) &&
+        std::less<>()(text.data(), buffer_.data() + buffer_.size())) {
       last_text_ = static_cast<std::size_t>(text.data() - buffer_.data());
       if (!first_text_) first_text_ = last_text_;
     }
-    if (spans.empty() || spans.back().style != style() || spans.back().target != target_) spans.push_back({style(), "", target_});
+    if (spans.empty() || spans.back().style != style() || spans.back().target != target_)
+      spans.push_back({style(), "", target_});
     spans.back().text += type == MD_TEXT_SOFTBR || type == MD_TEXT_BR ? " " : text;
   }
 
@@ -124,43 +133,52 @@ class MarkdownReader {
     const bool code = block_.kind == Kind::code;
     // A block without text is at the first occurrence of its mark after the previous block.
     const std::size_t previous_end = line_start(next_line_);
-    const std::string_view mark = code ? std::string_view(fence_) : block_.kind == Kind::heading ? "#" : "";
-    const std::size_t first = std::max(next_line_, line_at(first_text_ ? *first_text_ : buffer_.find(mark, previous_end)));
+    const std::string_view mark = code                           ? std::string_view(fence_)
+                                  : block_.kind == Kind::heading ? "#"
+                                                                 : "";
+    const std::size_t first = std::max(
+        next_line_, line_at(first_text_ ? *first_text_ : buffer_.find(mark, previous_end)));
     next_line_ = std::max(first, first_text_ ? line_at(last_text_) : 0) + 1;
     if (code) {
       next_line_ += block_.spans.size();
-      const std::string_view after = lines(next_line_, next_line_ + 1);
-      block_.closed = after.find(fence_) != after.npos && after.find_first_not_of(fence_ + " \t>\r\n") == after.npos;
+      const std::string_view after = source_lines(next_line_, next_line_ + 1);
+      block_.closed = after.find(fence_) != after.npos &&
+                      after.find_first_not_of(fence_ + " \t>\r\n") == after.npos;
       if (block_.closed) ++next_line_;
     }
     block_.line = static_cast<int>(first) + 1;
     block_.offset = line_start(first);
-    block_.source = lines(first, next_line_);
+    block_.source = source_lines(first, next_line_);
     blocks_.push_back(std::exchange(block_, {}));
     first_text_.reset();
   }
 
   // These count lines from 0. A line beyond the document is empty.
   std::size_t line_at(std::size_t offset) const {
-    return static_cast<std::size_t>(std::ranges::upper_bound(line_starts_, offset) - line_starts_.begin()) - 1;
+    return static_cast<std::size_t>(std::ranges::upper_bound(line_starts_, offset) -
+                                    line_starts_.begin()) -
+           1;
   }
   std::size_t line_start(std::size_t line) const {
-    return line < line_starts_.size() ? std::min(line_starts_[line], document_.size()) : document_.size();
+    return line < line_starts_.size() ? std::min(line_starts_[line], document_.size())
+                                      : document_.size();
   }
-  std::string_view lines(std::size_t begin, std::size_t end) const {
+  std::string_view source_lines(std::size_t begin, std::size_t end) const {
     return document_.substr(line_start(begin), line_start(end) - line_start(begin));
   }
 
   const std::string_view document_;
   std::string buffer_;  // The document, ending with a newline.
   std::vector<std::size_t> line_starts_{0};
-  // Every use of a link reference repeats its target, which would let a hostile document take quadratic time and memory.
+  // Every use of a link reference repeats its target, which would let a hostile document take
+  // quadratic time and memory.
   const std::size_t link_budget_;
   std::size_t link_bytes_ = 0;
 
   std::vector<Block> blocks_;
-  std::size_t next_line_ = 0;                          // The line after the last of blocks_.
-  std::vector<std::optional<unsigned>> item_numbers_;  // The next number of each open list; none for bullets.
+  std::size_t next_line_ = 0;  // The line after the last of blocks_.
+  // The next number of each open list; none for bullets.
+  std::vector<std::optional<unsigned>> item_numbers_;
 
   Block block_;                            // The block being read.
   std::optional<std::size_t> first_text_;  // The offsets of its first and last pieces of text.
@@ -177,10 +195,12 @@ bool is_too_complex(std::string_view document) {
   for (std::size_t begin = 0; begin < document.size(); ++lines) {
     const std::size_t end = std::min(document.find_first_of("\r\n", begin), document.size());
     const std::string_view line = document.substr(begin, end - begin);
-    if (std::min(line.find_first_not_of(" \t>-+*0123456789.)"), line.size()) > kMaxLinePrefix) return true;
+    if (std::min(line.find_first_not_of(" \t>-+*0123456789.)"), line.size()) > kMaxLinePrefix)
+      return true;
     begin = end + 1;
   }
-  return static_cast<std::size_t>(std::ranges::count(document, ']')) * lines > kMaxBracketsTimesLines;
+  return static_cast<std::size_t>(std::ranges::count(document, ']')) * lines >
+         kMaxBracketsTimesLines;
 }
 
 std::vector<Block> read_markdown(std::string_view document) {
@@ -199,6 +219,8 @@ std::optional<std::string_view> heading_title(const Block& block, std::string_vi
   return strings::trim(std::string_view(block.source).substr(prefix.size()), " \t\r\n");
 }
 
-bool is_top_level_code(const Block& block) { return block.kind == Block::Kind::code && block.source.starts_with("```"); }
+bool is_top_level_code(const Block& block) {
+  return block.kind == Block::Kind::code && block.source.starts_with("```");
+}
 
 }  // namespace guide

@@ -1,5 +1,6 @@
-// The Markdown reader of lab files, the glossary and the window: CommonMark without HTML and indented code, parsed by md4c. A
-// document is a flat list of blocks, each with its place in the source.
+// The Markdown reader of lab files, the glossary and the window: CommonMark without HTML and
+// indented code, parsed by md4c. A document is a flat list of blocks, each with its place in the
+// source.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -27,11 +28,12 @@ struct Block {
   std::string source;       // Its lines as written, with fences and line ends.
 };
 
-// Whether it has tens of thousands of brackets and lines, or a hundred levels of nesting, for which md4c takes quadratic time.
+// Whether it has tens of thousands of brackets and lines, or a hundred levels of nesting, for which
+// md4c takes quadratic time.
 bool is_too_complex(std::string_view document);
 
-// Never fails: markup that is not closed is text. It returns nothing for a document that is too complex, and stops early if link
-// references would inflate it.
+// Never fails: markup that is not closed is text. It returns nothing for a document that is too
+// complex, and stops early if link references would inflate it.
 std::vector<Block> read_markdown(std::string_view document);
 
 // A block's text without markup. Each line of code ends with a newline.
@@ -40,7 +42,8 @@ std::string plain_text(const Block& block);
 // The title as written, if the block is a heading that begins with `prefix`, such as "## ".
 std::optional<std::string_view> heading_title(const Block& block, std::string_view prefix);
 
-// Whether the block is code whose fence is made of backticks and is not indented. Only such blocks have a meaning in a lab file.
+// Whether the block is code whose fence is made of backticks and is not indented. Only such blocks
+// have a meaning in a lab file.
 bool is_top_level_code(const Block& block);
 
 }  // namespace guide

@@ -7,6 +7,6 @@
 namespace guide {
 
 // In step order, each once. Includes promises that the lab breaks on purpose.
-std::vector<check::Promise> promises_told(const Lab& lab);
+std::vector<check::Promise> mentioned_promises(const Lab& lab);
 
 }  // namespace guide

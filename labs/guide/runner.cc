@@ -4,16 +4,18 @@
 
 namespace guide {
 
-Progress::Progress(const LabStep& step, Facts& facts) : conditions_(step.until), since_(step.until.size(), core::Time::max()) {
+StepProgress::StepProgress(const LabStep& step, RunStats& facts)
+    : conditions_(step.until), since_(step.until.size(), core::Time::max()) {
   facts.begin_step();
-  for (const auto& condition : conditions_) lines_.push_back({condition.text, "", false, false, {}, condition.hold});
+  for (const auto& condition : conditions_)
+    lines_.push_back({condition.text, "", false, false, {}, condition.hold});
 }
 
-bool Progress::update(const Facts& facts) {
+bool StepProgress::update(const RunStats& facts) {
   bool all = true;
   const auto judge = [&](std::size_t i) {
     const State state = evaluate(conditions_[i], facts);
-    Line& line = lines_[i];
+    GoalStatus& line = lines_[i];
     line.now = state.now;
     line.holds = state.holds;
     if (!state.holds) since_[i] = core::Time::max();
@@ -22,7 +24,9 @@ bool Progress::update(const Facts& facts) {
     line.done = state.holds && line.held >= line.needed;
     all = all && line.done;
   };
-  const auto costly = [&](std::size_t i) { return conditions_[i].kind == Condition::Kind::promise; };
+  const auto costly = [&](std::size_t i) {
+    return conditions_[i].kind == Condition::Kind::promise;
+  };
   for (std::size_t i = 0; i < conditions_.size(); ++i)
     if (!costly(i)) judge(i);
   if (!all) return false;
@@ -41,35 +45,41 @@ bool LabResult::passed() const {
          std::all_of(steps.begin(), steps.end(), [](const StepResult& step) { return step.done; });
 }
 
-std::string LabResult::why_not() const {
+std::string LabResult::failure_reason() const {
   if (passed()) return {};
   if (!violation.empty() && !violation_expected) return "an invariant was violated: " + violation;
   if (stopped) return "it was stopped";
   if (!refused.empty()) return "a command failed: " + refused.front();
-  const auto step = std::find_if(steps.begin(), steps.end(), [](const StepResult& one) { return !one.done; });
+  const auto step = std::find_if(steps.begin(), steps.end(),
+                                 [](const StepResult& step_result) { return !step_result.done; });
   return "`" + step->title + "` is not done";
 }
 
 namespace {
 
 // Gives commands at their times while time passes in slices.
-class Walk {
+class ScriptPlayer {
  public:
-  Walk(world::World& world, Facts& facts, const RunOptions& options, LabResult& result)
+  ScriptPlayer(world::World& world, RunStats& facts, const RunOptions& options, LabResult& result)
       : world_(world), facts_(facts), options_(options), result_(result) {}
 
-  // Runs until `done()` or the limit; false if stopped. `script` runs meanwhile; `begins` is called before its first command.
+  // Runs until `done()` or the limit; false if stopped. `script` runs meanwhile; `begins` is called
+  // before its first command.
   template <class Done>
   bool run(
       const std::vector<world::ScriptLine>& script, core::Duration limit, const Done& done,
       const std::function<void()>& begins = [] {}) {
-    const core::Time begin = world_.now(), end = options_.until ? core::kStart + *options_.until : core::Time::max();
+    const core::Time begin = world_.now(),
+                     end = options_.until ? core::kStart + *options_.until : core::Time::max();
     std::size_t next = 0;
     core::Time due = begin + (script.empty() ? core::Duration{} : script[0].wait);
     for (;;) {
       while (next < script.size() && due <= world_.now()) {
-        if (next == 0) facts_.at(world_.now()), begins();
-        give(script[next]);
+        if (next == 0) {
+          facts_.at(world_.now());
+          begins();
+        }
+        apply_line(script[next]);
         if (++next < script.size()) due += script[next].wait;
       }
       facts_.at(world_.now());
@@ -84,55 +94,65 @@ class Walk {
   }
 
  private:
-  void give(const world::ScriptLine& line) {
+  void apply_line(const world::ScriptLine& line) {
     try {
-      // After everything due at this time, so that the commands and their times alone reproduce the run.
+      // After everything due at this time, so that the commands and their times alone reproduce the
+      // run.
       world_.run_until(world_.now());
-      if (const std::string why = options_.refuse ? options_.refuse(line.command) : ""; !why.empty())
+      if (const std::string why = options_.refuse ? options_.refuse(line.command) : "";
+          !why.empty())
         throw world::BadCommand(why);
       world_.apply(line.command);
-    } catch (const world::BadCommand& bad) { result_.refused.push_back(bad.what()); }
+    } catch (const world::BadCommand& bad) {
+      result_.refused.push_back(bad.what());
+    }
   }
 
   world::World& world_;
-  Facts& facts_;
+  RunStats& facts_;
   const RunOptions& options_;
   LabResult& result_;
 };
 
 }  // namespace
 
-LabResult run_lab(const Lab& lab, world::World& world, Facts& facts, const RunOptions& options) {
+LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options) {
   LabResult result;
   world.run_until(world.now());  // Start the nodes, or they would all appear to be down.
-  Walk walk(world, facts, options, result);
+  ScriptPlayer walk(world, facts, options, result);
   const std::vector<world::ScriptLine> none;
   const bool own_script = !options.script.empty();
   for (std::size_t i = 0; i < lab.steps.size() && !result.stopped; ++i) {
     const LabStep& step = lab.steps[i];
-    Progress progress(step, facts);
+    StepProgress progress(step, facts);
     StepResult& outcome = result.steps.emplace_back();
     outcome.title = step.title;
-    const auto& script = own_script ? (i == 0 ? options.script : none) : options.do_commands ? step.commands : none;
+    const auto& script = own_script            ? (i == 0 ? options.script : none)
+                         : options.do_commands ? step.commands
+                                               : none;
     const auto done = [&] { return outcome.done = progress.update(facts); };
     const auto count_from_here = [&] {
-      if (!step.commands.empty()) progress = Progress(step, facts);
+      if (!step.commands.empty()) progress = StepProgress(step, facts);
     };
     result.stopped = !walk.run(script, lab.limit, done, count_from_here);
     outcome.ended = world.now();
-    outcome.lines = progress.lines();
+    outcome.lines = progress.goal_statuses();
     for (const auto& condition : step.until)
-      if (condition.kind == Condition::Kind::violation && !condition.negated) result.violation_expected = true;
+      if (condition.kind == Condition::Kind::violation && !condition.negated)
+        result.violation_expected = true;
     // Later steps make no sense unless this one is done.
     if (!outcome.done) break;
   }
-  if (lab.steps.empty() && own_script) result.stopped = !walk.run(options.script, {}, [] { return true; });
+  if (lab.steps.empty() && own_script)
+    result.stopped = !walk.run(options.script, {}, [] { return true; });
   if (!result.stopped && world.now().time_since_epoch() < options.until)
-    result.stopped = !walk.run(none, *options.until - world.now().time_since_epoch(), [] { return false; });
+    result.stopped =
+        !walk.run(none, *options.until - world.now().time_since_epoch(), [] { return false; });
   for (std::size_t i = result.steps.size(); i < lab.steps.size(); ++i)
     result.steps.push_back({lab.steps[i].title, false, {}, {}});
   result.violation = facts.violation();
-  // The search that found this lab skips commands without a target, such as `resume all` when no node is paused.
+  // The search that found this lab skips commands without a target, such as `resume all` when no
+  // node is paused.
   if (lab.family == "found") result.refused.clear();
   return result;
 }

@@ -1,4 +1,5 @@
-// Runs a lab: tracks what a step waits for and how long it has held (Progress), and runs a whole lab unattended (run_lab).
+// Runs a lab: tracks what a step waits for and how long it has held (Progress), and runs a whole
+// lab unattended (run_lab).
 #pragma once
 #include <functional>
 #include <optional>
@@ -11,9 +12,9 @@
 namespace guide {
 
 // The progress of one step. The window draws it; the runner polls it.
-class Progress {
+class StepProgress {
  public:
-  struct Line {
+  struct GoalStatus {
     std::string text, now;
     bool holds = false;  // At this moment.
     bool done = false;   // Has held for the required time.
@@ -21,15 +22,16 @@ class Progress {
   };
 
   // The step begins at the facts' present time.
-  Progress(const LabStep& step, Facts& facts);
-  // Evaluates all conditions at the facts' current time; true when all are done. Promises to clients are expensive, so they are
-  // checked only once everything else is done, and then four times per second.
-  bool update(const Facts& facts);
-  const std::vector<Line>& lines() const { return lines_; }
+  StepProgress(const LabStep& step, RunStats& facts);
+  // Evaluates all conditions at the facts' current time; true when all are done. Promises to
+  // clients are expensive, so they are checked only once everything else is done, and then four
+  // times per second.
+  bool update(const RunStats& facts);
+  const std::vector<GoalStatus>& goal_statuses() const { return lines_; }
 
  private:
   std::vector<Condition> conditions_;
-  std::vector<Line> lines_;
+  std::vector<GoalStatus> lines_;
   std::vector<core::Time> since_;  // When each began to hold.
   core::Time next_costly_{};
 };
@@ -38,7 +40,7 @@ struct StepResult {
   std::string title;
   bool done = false;
   core::Time ended{};
-  std::vector<Progress::Line> lines;
+  std::vector<StepProgress::GoalStatus> lines;
 };
 struct LabResult {
   std::vector<StepResult> steps;
@@ -49,21 +51,23 @@ struct LabResult {
   bool passed() const;
   bool violation_expected = false;
   // Empty when it passed.
-  std::string why_not() const;
+  std::string failure_reason() const;
 };
 
 struct RunOptions {
-  bool do_commands = true;                // false: only watch.
-  std::vector<world::ScriptLine> script;  // Instead of the labs' own commands, when it is not empty.
-  // The run ends at this time, whether its steps are done earlier or not at all. Empty: it ends with its last step.
+  bool do_commands = true;  // false: only watch.
+  // Instead of the labs' own commands, when it is not empty.
+  std::vector<world::ScriptLine> script;
+  // The run ends at this time, whether its steps are done earlier or not at all. Empty: it ends
+  // with its last step.
   std::optional<core::Duration> until;
   core::Duration slice = std::chrono::milliseconds(10);
-  std::function<bool(const Facts&)> watch;  // Called after each slice; false stops.
+  std::function<bool(const RunStats&)> watch;  // Called after each slice; false stops.
   // Why a command is not allowed; empty if it is.
   std::function<std::string(const world::Command&)> refuse;
 };
 
 // The world must not have been started; `facts` must be listening to it.
-LabResult run_lab(const Lab& lab, world::World& world, Facts& facts, const RunOptions& options);
+LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options);
 
 }  // namespace guide

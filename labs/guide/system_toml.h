@@ -1,13 +1,24 @@
-// A lab file's `system` block: TOML that describes the nodes, their connections, links and disks, and the limits for real clients
-// (`[gateway]`, world::GatewayLimits).
+// A lab file's `system` block: TOML that describes the nodes, their connections, links and disks,
+// and the limits for real clients (`[gateway]`, world::GatewayLimits).
 //
-//   [link]                       [disk]              [[group]]
-//   delay = "4ms"                sync = "1ms"        name = "servers"
-//   jitter = "1ms"               files = false       kind = "raft"
-//   bandwidth = "1MiB"                               count = 5
-//                                                    to = ["other group"]
-//                                                    settings = { election_timeout = "150ms..300ms", pre_vote = true }
-// `delay` may also be a distribution, sampled for each message: delay = "pareto(1ms,2.5)" (delay_distribution.h).
+//   [link]
+//   delay = "4ms"
+//   jitter = "1ms"
+//   bandwidth = "1MiB"
+//
+//   [disk]
+//   sync = "1ms"
+//   files = false
+//
+//   [[group]]
+//   name = "servers"
+//   kind = "raft"
+//   count = 5
+//   to = ["other group"]
+//   settings = { election_timeout = "150ms..300ms", pre_vote = true }
+//
+// `delay` may also be a distribution, sampled for each message: delay = "pareto(1ms,2.5)"
+// (delay_distribution.h).
 #pragma once
 #include <functional>
 #include <stdexcept>
@@ -16,17 +27,18 @@
 #include <vector>
 
 #include "labs/engine/world/system.h"
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 
 namespace guide {
 
-// An invalid lab file, with the line number if there is one. The message stays short, however much of the file it quotes.
+// An invalid lab file, with the line number if there is one. The message stays short, however much
+// of the file it quotes.
 struct BadLab : std::runtime_error {
-  explicit BadLab(const std::string& why) : std::runtime_error(core::in_brief(why, 600)) {}
+  explicit BadLab(const std::string& why) : std::runtime_error(core::abbreviate(why, 600)) {}
 };
 
 // Finds a kind by name, or returns null. `names` lists them all, for error messages.
-struct Kinds {
+struct KindResolver {
   std::function<const world::Kind*(std::string_view)> find;
   std::function<std::vector<std::string>()> names;
   // The kinds that an error may suggest instead, if finding all of `names` would cost too much.
@@ -34,13 +46,15 @@ struct Kinds {
 };
 
 // `first_line`: where the block begins in its file. Throws BadLab.
-world::System read_system(std::string_view toml, const Kinds& kinds, int first_line = 1);
+world::System parse_system_toml(std::string_view toml, const KindResolver& kinds,
+                                int first_line = 1);
 // The kind of each group, without looking it up. Throws BadLab only for invalid TOML.
 std::vector<std::string> read_kind_names(std::string_view toml, int first_line = 1);
-std::string write_system(const world::System& system);
+std::string format_system_toml(const world::System& system);
 
-// Applies settings such as `raft.heartbeat=20ms` or `servers.count=7` (by kind or group), `link.delay=5ms` or `disk.sync=1ms`;
-// throws BadLab. Conflicts are checked after all have been applied.
+// Applies settings such as `raft.heartbeat=20ms` or `servers.count=7` (by kind or group),
+// `link.delay=5ms` or `disk.sync=1ms`; throws BadLab. Conflicts are checked after all have been
+// applied.
 void apply_settings(world::System& system, const std::vector<std::string>& assignments);
 
 }  // namespace guide

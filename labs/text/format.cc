@@ -15,9 +15,13 @@ std::string with_noun(const std::string& number, std::uint64_t value, std::strin
 
 }  // namespace
 
-std::string format_fixed(double value, int decimals) { return fmt::format("{:.{}f}", value, decimals); }
+std::string format_fixed(double value, int decimals) {
+  return fmt::format("{:.{}f}", value, decimals);
+}
 
-std::string format_general(double value, int digits) { return fmt::format("{:.{}g}", value, digits); }
+std::string format_general(double value, int digits) {
+  return fmt::format("{:.{}g}", value, digits);
+}
 
 std::string format_number(double value) {
   if (value == 0) return "0";
@@ -36,7 +40,9 @@ std::string format_integer(std::uint64_t value) {
   return digits;
 }
 
-std::string format_integer(std::uint64_t value, std::string_view noun) { return with_noun(format_integer(value), value, noun); }
+std::string format_integer(std::uint64_t value, std::string_view noun) {
+  return with_noun(format_integer(value), value, noun);
+}
 
 std::string format_count(double value) {
   if (value < 0) return "-" + format_count(-value);
@@ -61,9 +67,11 @@ std::string format_bytes(double bytes) {
 
 std::string format_percent(double share) { return format_general(100 * share, 4) + " %"; }
 
-std::string format_percent(double share, int decimals) { return format_fixed(100 * share, decimals) + " %"; }
+std::string format_percent(double share, int decimals) {
+  return format_fixed(100 * share, decimals) + " %";
+}
 
-std::string format_change(double share) { return fmt::format("{:+.1f} %", 100 * share); }
+std::string format_percent_change(double share) { return fmt::format("{:+.1f} %", 100 * share); }
 
 std::string format_duration(core::Duration length) {
   const double ns = static_cast<double>(length.count());
@@ -85,10 +93,13 @@ std::string format_time(core::Time at) {
 
 std::string format_exact_time(core::Time at) {
   const auto ns = at.time_since_epoch().count();
-  return fmt::format("{}.{:03} {:03} {:03} s", ns / 1'000'000'000, ns / 1'000'000 % 1000, ns / 1000 % 1000, ns % 1000);
+  return fmt::format("{}.{:03} {:03} {:03} s", ns / 1'000'000'000, ns / 1'000'000 % 1000,
+                     ns / 1000 % 1000, ns % 1000);
 }
 
-std::string format_hex(std::uint64_t value, int digits) { return fmt::format("{:0{}x}", value, digits); }
+std::string format_hex(std::uint64_t value, int digits) {
+  return fmt::format("{:0{}x}", value, digits);
+}
 
 std::string format_hex(std::span<const std::uint8_t> bytes) {
   constexpr char kDigits[] = "0123456789abcdef";

@@ -11,7 +11,8 @@ std::string to_lower(std::string_view text) {
 }
 
 std::string capitalize(std::string text) {
-  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z')
+    text[0] = static_cast<char>(text[0] - 'a' + 'A');
   return text;
 }
 
@@ -29,14 +30,16 @@ std::string truncate(std::string_view text, std::size_t max_bytes, std::string_v
 }
 
 std::string replace_all(std::string text, std::string_view from, std::string_view to) {
-  for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+  for (std::size_t at = text.find(from); at != std::string::npos;
+       at = text.find(from, at + to.size()))
     text.replace(at, from.size(), to);
   return text;
 }
 
 std::string join_list(const std::vector<std::string>& parts, std::string_view conjunction) {
   if (parts.size() < 2) return join(parts, "");
-  return join(std::span(parts).first(parts.size() - 1), ", ") + " " + std::string(conjunction) + " " + parts.back();
+  return join(std::span(parts).first(parts.size() - 1), ", ") + " " + std::string(conjunction) +
+         " " + parts.back();
 }
 
 }  // namespace strings

@@ -7,15 +7,19 @@
 
 namespace strings {
 
-constexpr char to_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+constexpr char to_lower(char c) {
+  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+}
 std::string to_lower(std::string_view text);
 // Changes only the first letter.
 std::string capitalize(std::string text);
 
 // The result points into `text`.
 std::string_view trim(std::string_view text, std::string_view blanks = " \t\r");
-// If `text` is longer than `max_bytes`, cuts it there, or earlier to keep a UTF-8 character whole, and appends `suffix`.
-std::string truncate(std::string_view text, std::size_t max_bytes, std::string_view suffix = "\u2026");
+// If `text` is longer than `max_bytes`, cuts it there, or earlier to keep a UTF-8 character whole,
+// and appends `suffix`.
+std::string truncate(std::string_view text, std::size_t max_bytes,
+                     std::string_view suffix = "\u2026");
 // `from` must not be empty. Replacements are not searched again.
 std::string replace_all(std::string text, std::string_view from, std::string_view to);
 
@@ -23,7 +27,8 @@ std::string replace_all(std::string text, std::string_view from, std::string_vie
 template <class String = std::string_view>
 std::vector<String> split(std::string_view text, char separator) {
   std::vector<String> parts;
-  for (std::size_t end = text.find(separator); end != std::string_view::npos; end = text.find(separator)) {
+  for (std::size_t end = text.find(separator); end != std::string_view::npos;
+       end = text.find(separator)) {
     parts.emplace_back(text.substr(0, end));
     text.remove_prefix(end + 1);
   }

@@ -13,8 +13,8 @@ constexpr int kSteps = 100;
 
 }  // namespace
 
-Pool::Pool(const Settings& settings, const Balancer::Settings& balancer, const HealthCheck::Settings& health,
-           const Outliers::Settings& outliers)
+Pool::Pool(const Settings& settings, const Balancer::Settings& balancer,
+           const HealthCheck::Settings& health, const OutlierDetector::Settings& outliers)
     : settings_(settings), health_(health), balancer_(balancer), outliers_(outliers) {}
 
 const Pool::Member* Pool::find(core::NodeId id) const {
@@ -23,72 +23,82 @@ const Pool::Member* Pool::find(core::NodeId id) const {
   return at != members_.end() && at->backend.id == id ? &*at : nullptr;
 }
 
-Pool::Member* Pool::find(core::NodeId id) { return const_cast<Member*>(std::as_const(*this).find(id)); }
+Pool::Member* Pool::find(core::NodeId id) {
+  return const_cast<Member*>(std::as_const(*this).find(id));
+}
 
-void Pool::set(core::Time now, const Settings& settings, const Balancer::Settings& balancer, const HealthCheck::Settings& health,
-               const Outliers::Settings& outliers) {
-  settings_ = settings, health_ = health;
+void Pool::set(core::Time now, const Settings& settings, const Balancer::Settings& balancer,
+               const HealthCheck::Settings& health, const OutlierDetector::Settings& outliers) {
+  settings_ = settings;
+  health_ = health;
   if (balancer_.settings() != balancer) balancer_.set(balancer);
   for (Member& m : members_) m.health.set(health);
   outliers_.set(outliers);
-  grow(now);
-  choose_eligible();
+  ramp_slow_start(now);
+  update_eligibility();
 }
 
-void Pool::join(core::Time now, Backend backend, State state) {
+void Pool::join(core::Time now, Backend backend, AdminState state) {
   CHECK(!find(backend.id));
-  const auto at = std::find_if(members_.begin(), members_.end(), [&](const Member& m) { return m.backend.id > backend.id; });
+  const auto at = std::find_if(members_.begin(), members_.end(),
+                               [&](const Member& m) { return m.backend.id > backend.id; });
   Member& member = *members_.insert(at, Member{backend, HealthCheck(health_), state, now, false});
-  if (state == State::maint) return;
-  enter(now, member);
+  if (state == AdminState::maint) return;
+  add_to_balancer(now, member);
   // The initial backends skip slow start, since something has to take the load.
   member.growing = now > core::kStart;
-  grow(now);
-  choose_eligible();
+  ramp_slow_start(now);
+  update_eligibility();
 }
 
-void Pool::enter(core::Time now, Member& member) {
-  balancer_.join(member.backend);
+void Pool::add_to_balancer(core::Time now, Member& member) {
+  balancer_.add_backend(member.backend);
   outliers_.join(member.backend.id);
-  member.since = now, member.growing = true;
+  member.since = now;
+  member.growing = true;
 }
 
-void Pool::set_state(core::Time now, core::NodeId id, State state) {
+void Pool::set_state(core::Time now, core::NodeId id, AdminState state) {
   Member* member = find(id);
   CHECK(member);
-  const State before = std::exchange(member->state, state);
+  const AdminState before = std::exchange(member->state, state);
   if (before == state) return;
-  if (state == State::maint) {
-    balancer_.leave(id);
+  if (state == AdminState::maint) {
+    balancer_.remove_backend(id);
     outliers_.leave(id);
     member->health = HealthCheck(health_);
-  } else if (before == State::maint) {
-    enter(now, *member);
-  } else if (state == State::ready) {
-    member->since = now, member->growing = true;
+  } else if (before == AdminState::maint) {
+    add_to_balancer(now, *member);
+  } else if (state == AdminState::ready) {
+    member->since = now;
+    member->growing = true;
   }
-  grow(now);
-  choose_eligible();
+  ramp_slow_start(now);
+  update_eligibility();
 }
 
-void Pool::give_up_checks(core::Time now) {
+void Pool::disable_health_checks(core::Time now) {
   for (Member& m : members_) {
-    if (!m.health.up()) m.since = now, m.growing = true;
+    if (!m.health.is_up()) {
+      m.since = now;
+      m.growing = true;
+    }
     m.health = HealthCheck(health_);
   }
-  grow(now);
-  choose_eligible();
+  ramp_slow_start(now);
+  update_eligibility();
 }
 
-void Pool::weigh(core::Time now, core::NodeId id, double weight) {
+void Pool::set_weight(core::Time now, core::NodeId id, double weight) {
   Member* member = find(id);
   CHECK(member && weight > 0);
   member->backend.weight = weight;
-  if (member->state != State::maint && !member->growing) balancer_.set_weight(id, weight);
-  grow(now);
+  if (member->state != AdminState::maint && !member->growing) balancer_.set_weight(id, weight);
+  ramp_slow_start(now);
 }
 
-core::NodeId Pool::pick(core::Time now, core::Rng& rng, std::uint64_t hash, std::span<const core::NodeId> but) {
+core::NodeId Pool::pick(core::Time now, core::Rng& rng, std::uint64_t hash,
+                        std::span<const core::NodeId> but) {
   advance(now);
   const core::NodeId picked = balancer_.pick(rng, hash, but);
   if (picked != core::kNobody) balancer_.begin(picked);
@@ -102,71 +112,85 @@ void Pool::end(core::Time now, core::NodeId id, bool failed) {
 
 void Pool::record(core::Time now, core::NodeId id, bool failed) {
   if (outliers_.record(now, id, failed)) {
-    next_look_ = std::min(next_look_, outliers_.changes_at());
-    choose_eligible();
+    next_update_ = std::min(next_update_, outliers_.next_deadline());
+    update_eligibility();
   }
   advance(now);
 }
 
 bool Pool::on_check(core::Time now, core::NodeId id, bool passed) {
   Member* member = find(id);
-  if (!member || member->state == State::maint || !member->health.on_check(now, passed)) return false;
-  if (member->health.up()) member->since = now, member->growing = true;
-  grow(now);
-  choose_eligible();
+  if (!member || member->state == AdminState::maint || !member->health.on_check(now, passed))
+    return false;
+  if (member->health.is_up()) {
+    member->since = now;
+    member->growing = true;
+  }
+  ramp_slow_start(now);
+  update_eligibility();
   return true;
 }
 
 void Pool::advance(core::Time now) {
-  if (now < next_look_) return;
+  if (now < next_update_) return;
   std::vector<bool> out;
-  for (const Member& m : members_) out.push_back(outliers_.ejected(m.backend.id));
+  for (const Member& m : members_) out.push_back(outliers_.is_ejected(m.backend.id));
   outliers_.advance(now);
   for (std::size_t i = 0; i < members_.size(); ++i)
-    if (out[i] && !outliers_.ejected(members_[i].backend.id)) members_[i].since = now, members_[i].growing = true;
-  grow(now);
-  choose_eligible();
+    if (out[i] && !outliers_.is_ejected(members_[i].backend.id)) {
+      members_[i].since = now;
+      members_[i].growing = true;
+    }
+  ramp_slow_start(now);
+  update_eligibility();
 }
 
-void Pool::grow(core::Time now) {
-  next_look_ = outliers_.changes_at();
+void Pool::ramp_slow_start(core::Time now) {
+  next_update_ = outliers_.next_deadline();
   for (Member& m : members_) {
-    if (!m.growing || m.state == State::maint) continue;
+    if (!m.growing || m.state == AdminState::maint) continue;
     const core::Duration grown = now - m.since;
     m.growing = grown < settings_.slow_start;
-    const double share = m.growing ? core::in_ms(grown) / core::in_ms(settings_.slow_start) : 1;
-    const double part = std::max(settings_.slow_start_least / 100, share);
+    const double share = m.growing ? core::to_ms(grown) / core::to_ms(settings_.slow_start) : 1;
+    const double part = std::max(settings_.slow_start_min / 100, share);
     balancer_.set_weight(m.backend.id, m.backend.weight * part);
-    if (m.growing) next_look_ = std::min(next_look_, now + std::max(settings_.slow_start / kSteps, core::Duration(1)));
+    if (m.growing)
+      next_update_ =
+          std::min(next_update_, now + std::max(settings_.slow_start / kSteps, core::Duration(1)));
   }
 }
 
-void Pool::choose_eligible() {
+void Pool::update_eligibility() {
   double all = 0, fit_ones = 0;
-  for (const Member& m : members_) all += m.state != State::maint, fit_ones += fit(m);
+  for (const Member& m : members_) {
+    all += m.state != AdminState::maint;
+    fit_ones += is_available(m);
+  }
   panicking_ = 100 * fit_ones < settings_.panic * all;
   for (const Member& m : members_)
-    if (m.state != State::maint) balancer_.set_eligible(m.backend.id, panicking_ ? m.state == State::ready : fit(m));
+    if (m.state != AdminState::maint)
+      balancer_.set_eligible(m.backend.id,
+                             panicking_ ? m.state == AdminState::ready : is_available(m));
 }
 
-State Pool::state(core::NodeId id) const {
+AdminState Pool::state(core::NodeId id) const {
   const Member* member = find(id);
-  return member ? member->state : State::maint;
+  return member ? member->state : AdminState::maint;
 }
 
-bool Pool::fit(core::NodeId id) const {
+bool Pool::is_available(core::NodeId id) const {
   const Member* member = find(id);
-  return member && fit(*member);
+  return member && is_available(*member);
 }
 
-bool Pool::up(core::NodeId id) const {
+bool Pool::is_up(core::NodeId id) const {
   const Member* member = find(id);
-  return member && member->health.up();
+  return member && member->health.is_up();
 }
 
-bool Pool::drained(core::NodeId id) const {
+bool Pool::is_drained(core::NodeId id) const {
   const Member* member = find(id);
-  return member && member->state != State::ready && balancer_.open(id) == 0;
+  return member && member->state != AdminState::ready && balancer_.open_requests(id) == 0;
 }
 
 }  // namespace balancing

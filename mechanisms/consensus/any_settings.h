@@ -11,10 +11,11 @@ struct AnySettings {
   AnyProtocol agreement = AnyProtocol::raft;
   raft::Settings raft;  // Multi-Paxos uses those that it has, too.
   FIELDS(AnySettings, agreement, raft)
-  static constexpr bool kNameless = true;
+  static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
       core::Setting{"agreement", "", "", "",
-                    "The protocol of the replicated log; fixed once the log exists. Multi-Paxos shares Raft's settings for "
+                    "The protocol of the replicated log; fixed once the log exists. Multi-Paxos "
+                    "shares Raft's settings for "
                     "timeouts, pre-vote, voters, batches and snapshots, and ignores the rest."}};
   core::LoadModel load_model(std::size_t nodes) const { return raft.load_model(nodes); }
 };

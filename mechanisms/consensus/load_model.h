@@ -6,8 +6,8 @@
 
 namespace consensus {
 
-// A write takes a round trip to a majority. Without a lease, reads share the next such round trip, and arrive at any time during
-// the previous one.
+// A write takes a round trip to a majority. Without a lease, reads share the next such round trip,
+// and arrive at any time during the previous one.
 inline core::LoadModel majority_load_model(std::size_t nodes, bool lease_reads) {
   core::LoadModel::Replication replication;
   if (nodes > 1) {

@@ -7,44 +7,53 @@
 namespace coordination {
 
 void Service::on_message(Step& step, core::NodeId from, const Hello& m) {
-  const Line& line = m.line;
+  const SessionHeader& line = m.line;
   if (const auto known = connections_.find(line.session); known != connections_.end()) {
     const Connection& c = known->second;
     if (line.connection < c.number) return;  // A delayed message from an earlier connection.
-    if (line.connection == c.number && c.node == from && !c.opening) return reply(step, c, {line, Status::ok});
+    if (line.connection == c.number && c.node == from && !c.opening)
+      return reply(step, c, {line, Status::ok});
   }
   if (state_.index() < line.seen) return refuse(step, from, line, Status::behind);
   const Session* const session = state_.find(line.session);
-  if (session == nullptr && m.timeout <= core::Duration{}) return refuse(step, from, line, Status::expired);
-  if (session != nullptr && session->secret != m.secret) return refuse(step, from, line, Status::denied);
-  watches_.drop(line.session);
+  if (session == nullptr && m.timeout <= core::Duration{})
+    return refuse(step, from, line, Status::expired);
+  if (session != nullptr && session->secret != m.secret)
+    return refuse(step, from, line, Status::denied);
+  watches_.remove_session(line.session);
   Connection& c = connections_[line.session] = Connection{};
-  c.node = from, c.number = line.connection, c.heard = step.now;
+  c.node = from;
+  c.number = line.connection;
+  c.heard = step.now;
   if (session == nullptr) {
     c.opening = true;
-    Command open{Action::open, line.session};
-    open.timeout = m.timeout, open.secret = m.secret;
+    Command open{.action = CommandType::open, .session = line.session};
+    open.timeout = m.timeout;
+    open.secret = m.secret;
     return propose(step, std::move(open));
   }
   for (const Watch& watch : m.watches) {
-    const auto happened = missed(state_.tree(), watch, line.seen);
-    for (const Happened& one : happened) c.events.push_back({++c.last_event, state_.index(), one});
-    if (happened.empty() && is_path(watch.path)) watches_.add(line.session, watch.aspect, watch.path);
+    const auto happened = missed_events(state_.tree(), watch, line.seen);
+    for (const NodeEvent& node_event : happened)
+      c.events.push_back({++c.last_event, state_.index(), node_event});
+    if (happened.empty() && is_valid_path(watch.path))
+      watches_.add(line.session, watch.aspect, watch.path);
   }
   reply(step, c, {line, Status::ok});
 }
 
 // Null if it has already been answered.
-Service::Connection* Service::connection(Step& step, core::NodeId from, const Line& line) {
+Service::Connection* Service::connection(Step& step, core::NodeId from, const SessionHeader& line) {
   const auto it = connections_.find(line.session);
   if (it != connections_.end() && line.connection < it->second.number) return nullptr;
-  if (it == connections_.end() || line.connection != it->second.number || it->second.node != from || it->second.opening) {
+  if (it == connections_.end() || line.connection != it->second.number || it->second.node != from ||
+      it->second.opening) {
     refuse(step, from, line, Status::unattached);
     return nullptr;
   }
   Connection& c = it->second;
   c.heard = step.now;
-  std::erase_if(c.events, [&](const Event& event) { return event.number <= line.heard; });
+  std::erase_if(c.events, [&](const WatchEvent& event) { return event.number <= line.heard; });
   // A late duplicate of an earlier call must not replace the one the client is waiting for.
   if (line.call != 0 && line.call < c.call) return nullptr;
   c.call = std::max(c.call, line.call);
@@ -55,32 +64,40 @@ void Service::on_message(Step& step, core::NodeId from, const Transact& m) {
   Connection* const c = connection(step, from, m.line);
   if (c == nullptr) return;
   c->changing = m.line;
-  Command command{Action::change, m.line.session, m.line.call, m.changes};
+  Command command{.action = CommandType::change,
+                  .session = m.line.session,
+                  .call = m.line.call,
+                  .changes = m.changes};
   propose(step, std::move(command));
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Read& m) {
   if (Connection* const c = connection(step, from, m.line))
-    wait(step, *c, {m, m.line, 0, m.line.seen, {}}, m.sync && !settings_.flaws.sync_alone);
+    park_request(step, *c, {m, m.line, 0, m.line.seen, {}},
+                 m.sync && !settings_.flaws.sync_without_leader);
 }
 
 void Service::on_message(Step& step, core::NodeId from, const KeepAlive& m) {
-  if (Connection* const c = connection(step, from, m.line)) wait(step, *c, {std::nullopt, m.line, 0, 0, m}, true);
+  if (Connection* const c = connection(step, from, m.line))
+    park_request(step, *c, {std::nullopt, m.line, 0, 0, m}, true);
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Bye& m) {
-  if (connection(step, from, m.line) != nullptr) propose(step, {Action::close, m.line.session});
+  if (connection(step, from, m.line) != nullptr)
+    propose(step, {CommandType::close, m.line.session});
 }
 
-void Service::wait(Step& step, Connection& c, Waiting waiting, bool sync) {
-  std::erase_if(c.waiting, [&](const Waiting& one) { return one.read.has_value() == waiting.read.has_value(); });
+void Service::park_request(Step& step, Connection& c, PendingRequest waiting, bool sync) {
+  std::erase_if(c.waiting, [&](const PendingRequest& request) {
+    return request.read.has_value() == waiting.read.has_value();
+  });
   if (sync) {
     waiting.round = round_ + 1;  // A round in flight may have been answered before this call began.
     to_confirm_.insert(waiting.line.session);
   }
   waiting_.insert(waiting.line.session);
   c.waiting.push_back(std::move(waiting));
-  if (sync && being_confirmed_.empty()) ask_leader(step);
+  if (sync && being_confirmed_.empty()) confirm_with_leader(step);
   answer_waiting(step);
 }
 
@@ -89,19 +106,22 @@ void Service::answer_waiting(Step& step) {
     const auto connection = connections_.find(*it);
     if (connection != connections_.end()) {
       auto& all = connection->second.waiting;
-      std::vector<Waiting> ready;
-      for (const Waiting& one : all)
-        if (one.round == 0 && one.after <= state_.index()) ready.push_back(one);
-      std::erase_if(all, [&](const Waiting& one) { return one.round == 0 && one.after <= state_.index(); });
-      for (const Waiting& one : ready) answer(step, connection->second, one);
+      std::vector<PendingRequest> ready;
+      for (const PendingRequest& request : all)
+        if (request.round == 0 && request.after <= state_.index()) ready.push_back(request);
+      std::erase_if(all, [&](const PendingRequest& request) {
+        return request.round == 0 && request.after <= state_.index();
+      });
+      for (const PendingRequest& request : ready) answer(step, connection->second, request);
     }
-    if (connection == connections_.end() || connection->second.waiting.empty()) it = waiting_.erase(it);
+    if (connection == connections_.end() || connection->second.waiting.empty())
+      it = waiting_.erase(it);
     else ++it;
   }
 }
 
-void Service::answer(Step& step, const Connection& c, const Waiting& waiting) {
-  SessionReply all{waiting.line, Status::ok};
+void Service::answer(Step& step, const Connection& c, const PendingRequest& waiting) {
+  SessionReply all{.line = waiting.line, .status = Status::ok};
   if (!waiting.read) {
     const core::Duration length = state_.find(waiting.line.session)->timeout;
     all.lease = Lease{waiting.alive.number, waiting.alive.sent, length, step.now + length};
@@ -111,16 +131,20 @@ void Service::answer(Step& step, const Connection& c, const Waiting& waiting) {
   const Tree::Node* const node = state_.tree().find(wanted.path);
   if (wanted.at != 0) {
     auto then = state_.tree().at(wanted.path, wanted.at);
-    all.status = wanted.at < state_.tree().compacted() ? Status::compacted : then ? Status::ok : Status::no_node;
-    if (all.status == Status::ok) all.found = Found{std::move(*then), {}, {}};
+    all.status = wanted.at < state_.tree().compacted() ? Status::compacted
+                 : then                                ? Status::ok
+                                                       : Status::no_node;
+    if (all.status == Status::ok) all.found = ReadResult{std::move(*then), {}, {}};
     return reply(step, c, std::move(all));
   }
-  if (node == nullptr) all.status = is_path(wanted.path) ? Status::no_node : Status::bad_path;
-  else all.found = Found{node->data, node->stat, {}};
-  if (node != nullptr && wanted.list) all.found->children.assign(node->children.begin(), node->children.end());
+  if (node == nullptr) all.status = is_valid_path(wanted.path) ? Status::no_node : Status::bad_path;
+  else all.found = ReadResult{node->data, node->stat, {}};
+  if (node != nullptr && wanted.list)
+    all.found->children.assign(node->children.begin(), node->children.end());
   // A client may watch a node that does not exist, but not its children.
   if (wanted.watch && (node != nullptr || (all.status == Status::no_node && !wanted.list)))
-    watches_.add(wanted.line.session, wanted.list ? Aspect::children : Aspect::data, wanted.path);
+    watches_.add(wanted.line.session, wanted.list ? WatchType::children : WatchType::data,
+                 wanted.path);
   reply(step, c, std::move(all));
 }
 
@@ -131,16 +155,18 @@ void Service::reply(Step& step, const Connection& to, SessionReply all) const {
   step.send(to.node, all);
 }
 
-void Service::refuse(Step& step, core::NodeId to, const Line& line, Status why) const { step.send(to, SessionReply{line, why}); }
+void Service::refuse(Step& step, core::NodeId to, const SessionHeader& line, Status why) const {
+  step.send(to, SessionReply{.line = line, .status = why});
+}
 
 // Notifies watchers now, except `but`, whose immediate reply carries the event.
-void Service::notify_watchers(Step& step, const std::vector<Happened>& happened, SessionId but) {
+void Service::notify_watchers(Step& step, const std::vector<NodeEvent>& happened, SessionId but) {
   std::set<SessionId> told;
-  for (const Happened& one : happened)
-    for (const SessionId session : watches_.take(one)) {
+  for (const NodeEvent& node_event : happened)
+    for (const SessionId session : watches_.trigger(node_event)) {
       const auto to = connections_.find(session);
       if (to == connections_.end()) continue;
-      to->second.events.push_back({++to->second.last_event, state_.index(), one});
+      to->second.events.push_back({++to->second.last_event, state_.index(), node_event});
       step.count(metrics::kEvents);
       told.insert(session);
     }
@@ -152,22 +178,23 @@ void Service::notify_watchers(Step& step, const std::vector<Happened>& happened,
 }
 
 // The session has ended.
-void Service::hang_up(Step& step, SessionId session) {
-  watches_.drop(session);
+void Service::disconnect_session(Step& step, SessionId session) {
+  watches_.remove_session(session);
   if (const auto gone = connections_.extract(session))
     refuse(step, gone.mapped().node, {session, gone.mapped().number, 0, 0, 0}, Status::expired);
 }
 
 // They have moved to another server.
-void Service::forget_silent_clients(Step& step) {
+void Service::drop_idle_connections(Step& step) {
   for (auto it = connections_.begin(); it != connections_.end();) {
     const Session* const session = state_.find(it->first);
-    const core::Duration patience = 2 * (session != nullptr ? session->timeout : settings_.max_timeout);
+    const core::Duration patience =
+        2 * (session != nullptr ? session->timeout : settings_.max_timeout);
     if (step.now < it->second.heard + patience) {
       ++it;
       continue;
     }
-    watches_.drop(it->first);
+    watches_.remove_session(it->first);
     it = connections_.erase(it);
   }
 }

@@ -7,12 +7,14 @@ namespace descriptors {
 inline constexpr core::Descriptor kCoordination{
     .name = "coordination",
     .title = "Coordination service",
-    .summary = "A server of a coordination service, with a tree of small nodes, sessions and watches.",
+    .summary =
+        "A server of a coordination service, with a tree of small nodes, sessions and watches.",
     .products = "ZooKeeper, etcd, Chubby",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .common = true,
     .nodes = 3,
-    .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout", core::kNeedsMajority},
+    .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout",
+                   core::kNeedsMajority},
     .usual_role = "follower",
 };
 
@@ -20,7 +22,7 @@ inline constexpr core::Descriptor kCoordinationClient{
     .name = "coordination-client",
     .title = "Coordination clients",
     .summary = "Clients that use a coordination service as a key-value store.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

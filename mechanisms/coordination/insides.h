@@ -26,17 +26,17 @@ struct Insides {
   std::vector<SessionInsides> sessions{};  // The first few,
   std::uint64_t more_sessions{};           // and how many more there are.
   std::vector<core::KeyState> newest{};    // The nodes that changed last.
-  FIELDS(Insides, leader, last, commit, epochs, entries, nodes, watches, space, of_history, quota, no_space, sessions,
-         more_sessions, newest)
+  FIELDS(Insides, leader, last, commit, epochs, entries, nodes, watches, space, of_history, quota,
+         no_space, sessions, more_sessions, newest)
 };
 inline core::Picture picture(const Insides& shown) {
   core::Picture all;
-  all.log = core::Entries{shown.last, shown.commit, shown.epochs, shown.entries};
-  all.keys = core::Keys{shown.nodes, shown.newest, ""};
+  all.log = core::LogTail{shown.last, shown.commit, shown.epochs, shown.entries};
+  all.keys = core::KeysSummary{shown.nodes, shown.newest, ""};
   return all;
 }
 
 // Everything except the log.
-Insides insides_of(const Service& service);
+Insides make_insides(const Service& service);
 
 }  // namespace coordination

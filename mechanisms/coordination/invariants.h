@@ -11,17 +11,19 @@ namespace coordination {
 
 class Invariants {
  public:
-  // `all` is in group order, with null for a server that is down. Describes the invariant that the step of `all[stepped]`
-  // violated, or returns an empty string.
+  // `all` is in group order, with null for a server that is down. Describes the invariant that the
+  // step of `all[stepped]` violated, or returns an empty string.
   std::string after(std::span<const Server* const> all, std::size_t stepped) {
-    return all[stepped] == nullptr ? "" : after(stepped, all[stepped]->service().state(), all[stepped]->name());
+    return all[stepped] == nullptr
+               ? ""
+               : after(stepped, all[stepped]->service().state(), all[stepped]->name());
   }
 
  private:
   std::string after(std::size_t server, const State& state, const std::string& name);
 
   std::map<Index, std::uint64_t> digests_;  // The state's digest after each command.
-  std::vector<Index> seen_;                 // By server: the last state checked.
+  std::vector<Index> last_checked_;         // By server: the last state checked.
 };
 
 }  // namespace coordination

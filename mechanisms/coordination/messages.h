@@ -1,79 +1,83 @@
 // The client-server and server-server messages of a coordination service.
 //
-// A client is connected to any one server at a time. That server serves reads from its own copy, which may be stale. It forwards
-// changes to the leader and replies once it has applied them itself, so a client reads its own writes.
+// A client is connected to any one server at a time. That server serves reads from its own copy,
+// which may be stale. It forwards changes to the leader and replies once it has applied them
+// itself, so a client reads its own writes.
 #pragma once
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "mechanisms/coordination/state.h"
-#include "mechanisms/coordination/watches.h"
+#include "mechanisms/coordination/watch_table.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
 
 namespace coordination {
 
-// Identifies a session and its connection. A client that moves to another server increments the number.
-struct Line {
+// Identifies a session and its connection. A client that moves to another server increments the
+// number.
+struct SessionHeader {
   SessionId session{};
   std::uint64_t connection{};
   std::uint64_t call{};   // 0: concerns the connection itself.
   std::uint64_t heard{};  // Events up to this number have arrived.
-  Index seen{};           // The client has seen the state at this index, and must not see an older one.
-  FIELDS(Line, session, connection, call, heard, seen)
+  Index seen{};  // The client has seen the state at this index, and must not see an older one.
+  FIELDS(SessionHeader, session, connection, call, heard, seen)
 };
 
 // Unique within a run, like the operation it belongs to.
-constexpr std::uint64_t number_of(const Line& line) { return line.session << 20 | (line.call & 0xfffff); }
+constexpr std::uint64_t call_id(const SessionHeader& line) {
+  return line.session << 20 | (line.call & 0xfffff);
+}
 
 // Opens a session, or resumes it on this server.
 struct Hello {
-  Line line{};
+  SessionHeader line{};
   std::uint64_t secret{};
   core::Duration timeout{};  // 0: the session already exists.
   std::vector<Watch> watches{};
   FIELDS(Hello, line, secret, timeout, watches)
 };
 struct Transact {
-  Line line{};
+  SessionHeader line{};
   std::vector<Change> changes{};
   FIELDS(Transact, line, changes)
-  core::Call call() const { return {number_of(line), number_of(line), false}; }
+  core::CallIds call() const { return {call_id(line), call_id(line), false}; }
 };
 struct Read {
-  Line line{};
+  SessionHeader line{};
   std::string path{};
   bool sync{};   // Wait until this server has every change acknowledged so far.
   bool list{};   // Also return the children.
   bool watch{};  // Set a watch: on the children with `list`, otherwise on the node.
   Index at{};    // Read as of this index; 0: the current state.
   FIELDS(Read, line, path, sync, list, watch, at)
-  core::Call call() const { return {number_of(line), number_of(line), false}; }
+  core::CallIds call() const { return {call_id(line), call_id(line), false}; }
 };
 // Keeps the session alive. The reply confirms that the leader has seen it.
 struct KeepAlive {
-  Line line{};
+  SessionHeader line{};
   std::uint64_t number{};  // The session's number; both fields are echoed.
   core::Time sent{};       // By the client's clock.
   FIELDS(KeepAlive, line, number, sent)
 };
 struct Bye {
-  Line line{};
+  SessionHeader line{};
   FIELDS(Bye, line)
 };
 
-struct Event {
+struct WatchEvent {
   std::uint64_t number{};  // The connection number.
   Index index{};
-  Happened happened{};
-  FIELDS(Event, number, index, happened)
+  NodeEvent happened{};
+  FIELDS(WatchEvent, number, index, happened)
 };
-struct Found {
+struct ReadResult {
   std::string data{};
   Stat stat{};
   std::vector<std::string> children{};
-  FIELDS(Found, data, stat, children)
+  FIELDS(ReadResult, data, stat, children)
 };
 // The session lasts at least this long after the client sent its KeepAlive.
 struct Lease {
@@ -84,15 +88,16 @@ struct Lease {
   FIELDS(Lease, number, sent, length, ends)
 };
 struct SessionReply {
-  Line line{};  // As in the request.
+  SessionHeader line{};  // As in the request.
   Status status{};
-  Index index{};                 // The index of the state this reply reflects.
-  std::vector<Event> events{};   // All unacknowledged events, so that none arrives after the data it announces.
-  std::vector<Done> done{};      // For a Transact.
-  std::optional<Found> found{};  // For a Read.
-  std::optional<Lease> lease{};  // For a KeepAlive.
+  Index index{};  // The index of the state this reply reflects.
+  // All unacknowledged events, so that none arrives after the data it announces.
+  std::vector<WatchEvent> events{};
+  std::vector<ChangeResult> done{};   // For a Transact.
+  std::optional<ReadResult> found{};  // For a Read.
+  std::optional<Lease> lease{};       // For a KeepAlive.
   FIELDS(SessionReply, line, status, index, events, done, found, lease)
-  core::Call call() const { return {0, line.call == 0 ? 0 : number_of(line), true}; }
+  core::CallIds call() const { return {0, line.call == 0 ? 0 : call_id(line), true}; }
 };
 
 // --- To the leader.
@@ -101,7 +106,8 @@ struct Propose {
   Command command{};
   FIELDS(Propose, command)
 };
-// Reports the clients that were heard from, and asks the leader to confirm its leadership and log position.
+// Reports the clients that were heard from, and asks the leader to confirm its leadership and log
+// position.
 struct Confirm {
   std::uint64_t round{};
   std::vector<SessionId> sessions{};

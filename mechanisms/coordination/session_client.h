@@ -1,6 +1,6 @@
-// The client side of one session with a coordination service. It connects to a server and fails over to the next if that one is
-// silent, keeps the session alive, sends one call at a time and retries until it is answered, and remembers its watches so that
-// none is lost in a failover.
+// The client side of one session with a coordination service. It connects to a server and fails
+// over to the next if that one is silent, keeps the session alive, sends one call at a time and
+// retries until it is answered, and remembers its watches so that none is lost in a failover.
 //
 // It is a part of a node, which forwards the relevant replies and timers to it.
 #pragma once
@@ -19,73 +19,83 @@ namespace coordination {
 struct SessionSettings {
   core::Duration session_timeout = std::chrono::seconds(2);
   core::Duration timeout = std::chrono::milliseconds(200);
-  std::uint32_t only = 0;
-  FIELDS(SessionSettings, session_timeout, timeout, only)
-  static constexpr bool kNameless = true;
+  std::uint32_t only_server = 0;
+  FIELDS(SessionSettings, session_timeout, timeout, only_server)
+  static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
       core::Setting{"session_timeout", "1ms", "1h", "",
-                    "If a client is silent for this long, the service ends its session and removes its ephemeral nodes."},
-      core::Setting{"timeout", "1ms", "1h", "", "How long it waits for a reply before it tries another server."},
-      core::Setting{"only", "0", "65535", "", "Use only this server; 0: any."}};
+                    "If a client is silent for this long, the service ends its session and removes "
+                    "its ephemeral nodes."},
+      core::Setting{"timeout", "1ms", "1h", "",
+                    "How long it waits for a reply before it tries another server."},
+      core::Setting{"only_server", "0", "65535", "", "Use only this server; 0: any."}};
 };
 
-enum class SessionAlarm : std::uint8_t {
+enum class SessionTimer : std::uint8_t {
   unanswered,  // Per session: the server is silent.
   keep_alive,
 };
-constexpr auto names(SessionAlarm) { return std::array<std::string_view, 2>{"unanswered", "keep_alive"}; }
+constexpr auto names(SessionTimer) {
+  return std::array<std::string_view, 2>{"unanswered", "keep_alive"};
+}
 
 class SessionClient {
  public:
   using Call = std::variant<std::vector<Change>, Read>;
 
   // `slot`: the index among its owner's sessions, used as the key of its timers.
-  SessionClient(std::vector<core::NodeId> servers, std::uint64_t slot) : servers_(std::move(servers)), slot_(slot) {}
+  SessionClient(std::vector<core::NodeId> servers, std::uint64_t slot)
+      : servers_(std::move(servers)), slot_(slot) {}
 
   // Starts a session with this unique number, and forgets the previous one.
   void open(core::Step& step, const SessionSettings& settings, SessionId session);
   // Resumes a session opened by a client that is gone.
-  void adopt(core::Step& step, const SessionSettings& settings, SessionId session, std::uint64_t secret, Index seen);
+  void resume_session(core::Step& step, const SessionSettings& settings, SessionId session,
+                      std::uint64_t secret, Index seen);
   // The session remains until it times out.
-  void leave(core::Step& step);
+  void detach(core::Step& step);
   // Asks now whether the session is still alive.
   void keep_alive(core::Step& step);
   // One call at a time. It is sent immediately if connected, otherwise later.
-  void ask(core::Step& step, Call call);
+  void submit(core::Step& step, Call call);
   void close(core::Step& step);
-  // Empty if the reply completes no call. An ended session is reported as Status::expired, with or without a pending call.
-  std::optional<SessionReply> hear(core::Step& step, core::NodeId from, const SessionReply& m);
-  void on_timer(core::Step& step, SessionAlarm alarm);
+  // Empty if the reply completes no call. An ended session is reported as Status::expired, with or
+  // without a pending call.
+  std::optional<SessionReply> on_receive(core::Step& step, core::NodeId from,
+                                         const SessionReply& m);
+  void on_timer(core::Step& step, SessionTimer alarm);
 
   SessionId session() const { return session_; }  // 0: there is none.
   std::uint64_t secret() const { return secret_; }
   bool connected() const { return state_ == State::connected; }
   bool busy() const { return call_.has_value(); }
-  std::uint64_t call_number() const { return number_of({session_, 0, last_call_, 0, 0}); }
-  std::vector<Happened> take_events() { return std::exchange(events_, {}); }
+  std::uint64_t call_number() const { return call_id({session_, 0, last_call_, 0, 0}); }
+  std::vector<NodeEvent> take_events() { return std::exchange(events_, {}); }
   // How long the session is guaranteed to last. Empty until a server has confirmed it.
   const std::optional<Lease>& lease() const { return lease_; }
   core::NodeId server() const { return server_; }
   const SessionSettings& settings() const { return settings_; }
   void set(const SessionSettings& settings) { settings_ = settings; }
   // It has read data newer than a watch event that it has not received.
-  const std::string& early_data() const { return early_data_; }
+  const std::string& watch_order_violation() const { return early_data_; }
   friend bool operator==(const SessionClient&, const SessionClient&) = default;
 
  private:
   enum class State : std::uint8_t { none, connecting, connected };
-  struct Expected {
+  struct PendingWatch {
     Watch watch;
     Index since = 0;
-    friend bool operator==(const Expected&, const Expected&) = default;
+    friend bool operator==(const PendingWatch&, const PendingWatch&) = default;
   };
 
-  Line line(std::uint64_t call) const { return {session_, connection_, call, heard_, seen_}; }
+  SessionHeader make_header(std::uint64_t call) const {
+    return {session_, connection_, call, last_event_, last_seen_index_};
+  }
   void connect(core::Step& step);
-  core::Duration patience() const { return settings_.timeout * (1 << std::min(silent_, 5u)); }
+  core::Duration reply_timeout() const { return settings_.timeout * (1 << std::min(silent_, 5u)); }
   void send_call(core::Step& step);
-  void take_new_events(const SessionReply& m);
-  void note_watch(const SessionReply& m);
+  void collect_events(const SessionReply& m);
+  void record_watch(const SessionReply& m);
   void end();
 
   std::vector<core::NodeId> servers_;
@@ -93,17 +103,17 @@ class SessionClient {
   SessionSettings settings_{};
   State state_ = State::none;
   SessionId session_ = 0;
-  std::uint64_t secret_ = 0, connection_ = 0, heard_ = 0, last_call_ = 0, last_alive_ = 0;
+  std::uint64_t secret_ = 0, connection_ = 0, last_event_ = 0, last_call_ = 0, last_alive_ = 0;
   std::uint32_t silent_ = 0;   // Consecutive servers that have not answered.
   bool awaits_lease_ = false;  // The timer `unanswered` is running for a KeepAlive.
   std::uint32_t behind_ = 0;   // Replies since the last connect that said the server is behind.
   bool exists_ = false;        // A server has confirmed the session.
-  Index seen_ = 0;
+  Index last_seen_index_ = 0;
   core::NodeId server_ = core::kNobody;
   std::optional<Call> call_;
-  std::vector<Expected> watches_;
-  std::vector<Happened> events_;   // Not yet taken by the owner.
-  std::vector<Event> unexpected_;  // Arrived during a call that may set their watch.
+  std::vector<PendingWatch> watches_;
+  std::vector<NodeEvent> events_;       // Not yet taken by the owner.
+  std::vector<WatchEvent> unexpected_;  // Arrived during a call that may set their watch.
   std::optional<Lease> lease_;
   std::string early_data_;
 };

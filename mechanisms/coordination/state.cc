@@ -2,59 +2,66 @@
 
 #include <algorithm>
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/fingerprint.h"
 
 namespace coordination {
 
-std::optional<Command> command_of(const core::Packed& packed) {
+std::optional<Command> unpack_command(const core::Packed& packed) {
   try {
     return packed.as<Command>();
-  } catch (const core::Malformed&) { return std::nullopt; }
+  } catch (const core::Malformed&) {
+    return std::nullopt;
+  }
 }
 
-std::string in_short(const core::Packed* packed) {
-  const auto command = packed != nullptr ? command_of(*packed) : std::nullopt;
+std::string format_command(const core::Packed* packed) {
+  const auto command = packed != nullptr ? unpack_command(*packed) : std::nullopt;
   if (!command) return "";
-  if (command->action != Action::change || command->changes.empty()) return std::string(core::name_of(command->action));
+  if (command->action != CommandType::change || command->changes.empty())
+    return std::string(core::name_of(command->action));
   const Change& first = command->changes.front();
-  const std::string more = command->changes.size() > 1 ? " + " + std::to_string(command->changes.size() - 1) : "";
-  return std::string(core::name_of(first.verb)) + " " + core::in_brief(first.path, 30) + more;
+  const std::string more =
+      command->changes.size() > 1 ? " + " + std::to_string(command->changes.size() - 1) : "";
+  return std::string(core::name_of(first.verb)) + " " + core::abbreviate(first.path, 30) + more;
 }
 
-State::Applied State::apply(Index index, const Command& command, bool repeats, bool keeps_ephemerals) {
+State::ApplyResult State::apply(Index index, const Command& command, bool repeats,
+                                bool keeps_ephemerals) {
   index_ = index;
-  Applied applied = perform(command, repeats, keeps_ephemerals);
+  ApplyResult applied = perform(command, repeats, keeps_ephemerals);
   applied.result.index = applied.result.index == 0 ? index : applied.result.index;
   // Not on every command: this erases from the front of a long list.
   const Index old = command.history == 0 || index < command.history ? 0 : index - command.history;
   if (old > tree_.compacted() + command.history / 8) tree_.compact(old);
   core::Bytes said;
-  core::encode(command, said), core::encode(applied.result, said);
-  digest_ = core::fingerprint(digest_, std::string_view(reinterpret_cast<const char*>(said.data()), said.size()));
+  core::encode(command, said);
+  core::encode(applied.result, said);
+  digest_ = core::fingerprint(
+      digest_, std::string_view(reinterpret_cast<const char*>(said.data()), said.size()));
   return applied;
 }
 
-State::Applied State::perform(const Command& command, bool repeats, bool keeps_ephemerals) {
+State::ApplyResult State::perform(const Command& command, bool repeats, bool keeps_ephemerals) {
   switch (command.action) {
-    case Action::open:
-      return {open(command), {}};
-    case Action::change:
-      return change(command, repeats);
-    case Action::close:
-    case Action::expire:
+    case CommandType::open:
+      return {open_session(command), {}};
+    case CommandType::change:
+      return apply_changes(command, repeats);
+    case CommandType::close:
+    case CommandType::expire:
       return end(command.session, keeps_ephemerals);
-    case Action::compact:
+    case CommandType::compact:
       tree_.compact(index_);
       break;
-    case Action::disarm:
+    case CommandType::disarm:
       alarm_ = false;
       break;
   }
   return {};
 }
 
-Result State::open(const Command& command) {
+Result State::open_session(const Command& command) {
   if (sessions_.count(command.session) > 0) return {};  // A retry.
   const auto ended = ended_.find(command.session >> kSessionBits);
   if (ended != ended_.end() && command.session <= ended->second) return {Status::expired, {}, 0};
@@ -62,15 +69,17 @@ Result State::open(const Command& command) {
   return {};
 }
 
-State::Applied State::change(const Command& command, bool repeats) {
+State::ApplyResult State::apply_changes(const Command& command, bool repeats) {
   const auto session = sessions_.find(command.session);
   if (session == sessions_.end()) return {{Status::expired, {}, 0}, {}};
   Session& known = session->second;
   if (command.call == known.call && !repeats) return {known.result, {}};
-  if (command.call < known.call) return {{Status::expired, {}, 0}, {}};  // The client is no longer waiting for it.
+  // The client is no longer waiting for it.
+  if (command.call < known.call) return {{Status::expired, {}, 0}, {}};
   // While the alarm is on, nothing can grow, even if space has been freed.
   const std::uint64_t room = alarm_ ? 0 : command.quota;
-  Tree::Made made = tree_.apply(command.changes, index_, command.at, command.session, room);
+  Tree::TransactionResult made =
+      tree_.apply(command.changes, index_, command.at, command.session, room);
   const Status status = made.done.empty() ? Status::ok : made.done.back().status;
   alarm_ = alarm_ || status == Status::no_space;
   known.call = command.call;
@@ -78,12 +87,12 @@ State::Applied State::change(const Command& command, bool repeats) {
   return {known.result, std::move(made.happened)};
 }
 
-State::Applied State::end(SessionId session, bool keeps_ephemerals) {
+State::ApplyResult State::end(SessionId session, bool keeps_ephemerals) {
   if (sessions_.erase(session) == 0) return {{Status::expired, {}, 0}, {}};
   SessionId& latest = ended_[session >> kSessionBits];
   latest = std::max(latest, session);
   if (keeps_ephemerals) return {};
-  return {{}, tree_.remove_all_of(session, index_)};
+  return {{}, tree_.remove_ephemerals(session, index_)};
 }
 
 }  // namespace coordination

@@ -1,8 +1,8 @@
-// The replicated state of a coordination service: the tree, the sessions, and whether the quota is exhausted. The same commands
-// in the same order produce the same state on every server.
+// The replicated state of a coordination service: the tree, the sessions, and whether the quota is
+// exhausted. The same commands in the same order produce the same state on every server.
 //
-// A session is also what etcd calls a lease: it lasts for its timeout after the client was last heard from, and its ephemeral
-// nodes end with it.
+// A session is also what etcd calls a lease: it lasts for its timeout after the client was last
+// heard from, and its ephemeral nodes end with it.
 #pragma once
 #include <map>
 #include <optional>
@@ -15,7 +15,7 @@
 
 namespace coordination {
 
-enum class Action : std::uint8_t {
+enum class CommandType : std::uint8_t {
   open,     // Open a session.
   change,   // Change the tree.
   close,    // The client closes its session.
@@ -23,12 +23,15 @@ enum class Action : std::uint8_t {
   compact,  // Discard the history up to now.
   disarm,   // Clear the out-of-space alarm.
 };
-constexpr auto names(Action) { return std::array<std::string_view, 6>{"open", "change", "close", "expire", "compact", "disarm"}; }
+constexpr auto names(CommandType) {
+  return std::array<std::string_view, 6>{"open", "change", "close", "expire", "compact", "disarm"};
+}
 
 struct Command {
-  Action action{};
+  CommandType action{};
   SessionId session{};
-  std::uint64_t call{};  // Increases within a session. A repeated call is answered again but not applied again.
+  // Increases within a session. A repeated call is answered again but not applied again.
+  std::uint64_t call{};
   std::vector<Change> changes{};
   core::Duration timeout{};  // For a new session.
   std::uint64_t secret{};    // Required to use the session.
@@ -38,13 +41,13 @@ struct Command {
   Index history{};  // How many indexes back can be read; 0: all.
   FIELDS(Command, action, session, call, changes, timeout, secret, at, quota, history)
 };
-std::optional<Command> command_of(const core::Packed& packed);
+std::optional<Command> unpack_command(const core::Packed& packed);
 // For display, as in `create /locks/a-`. Empty for null or for another service's command.
-std::string in_short(const core::Packed* packed);
+std::string format_command(const core::Packed* packed);
 
 struct Result {
   Status status{};
-  std::vector<Done> done{};
+  std::vector<ChangeResult> done{};
   Index index{};
   FIELDS(Result, status, done, index)
 };
@@ -59,12 +62,13 @@ struct Session {
 
 class State {
  public:
-  struct Applied {
+  struct ApplyResult {
     Result result;
-    std::vector<Happened> happened;
+    std::vector<NodeEvent> happened;
   };
   // `repeats`: apply a repeated call again.
-  Applied apply(Index index, const Command& command, bool repeats = false, bool keeps_ephemerals = false);
+  ApplyResult apply(Index index, const Command& command, bool repeats = false,
+                    bool keeps_ephemerals = false);
 
   const Tree& tree() const { return tree_; }
   const std::map<SessionId, Session>& sessions() const { return sessions_; }
@@ -72,21 +76,22 @@ class State {
     const auto it = sessions_.find(session);
     return it == sessions_.end() ? nullptr : &it->second;
   }
-  bool alarm() const { return alarm_; }
+  bool has_space_alarm() const { return alarm_; }
   Index index() const { return index_; }            // The index of the last command.
   std::uint64_t digest() const { return digest_; }  // A fingerprint of the whole state.
 
   FIELDS(State, tree_, sessions_, ended_, alarm_, index_, digest_)
 
  private:
-  Applied perform(const Command& command, bool repeats, bool keeps_ephemerals);
-  Result open(const Command& command);
-  Applied change(const Command& command, bool repeats);
-  Applied end(SessionId session, bool keeps_ephemerals);
+  ApplyResult perform(const Command& command, bool repeats, bool keeps_ephemerals);
+  Result open_session(const Command& command);
+  ApplyResult apply_changes(const Command& command, bool repeats);
+  ApplyResult end(SessionId session, bool keeps_ephemerals);
 
   Tree tree_;
   std::map<SessionId, Session> sessions_;
-  std::map<std::uint64_t, SessionId> ended_;  // By client: its latest ended session, which cannot be reopened.
+  // By client: its latest ended session, which cannot be reopened.
+  std::map<std::uint64_t, SessionId> ended_;
   bool alarm_ = false;
   Index index_ = 0;
   std::uint64_t digest_ = 0;

@@ -1,8 +1,9 @@
-// An append, add, insert or transaction on a tree, which has none of them: read the nodes, compute the result, and write it in one
-// change that fails if any of the nodes differs from what was read; then start over. Curator's DistributedAtomicLong works this way.
+// An append, add, insert or transaction on a tree, which has none of them: read the nodes, compute
+// the result, and write it in one change that fails if any of the nodes differs from what was read;
+// then start over. Curator's DistributedAtomicLong works this way.
 //
-// The reads need no sync, because the change checks them. A tree cannot check that a node is missing, so the change creates and
-// removes it, which watchers notice.
+// The reads need no sync, because the change checks them. A tree cannot check that a node is
+// missing, so the change creates and removes it, which watchers notice.
 #pragma once
 #include <map>
 #include <optional>
@@ -21,7 +22,7 @@ class OptimisticUpdate {
   explicit OptimisticUpdate(clients::KvOperation wants);
   SessionClient::Call next_call();
   // Takes the reply to that call. Returns the result if the update has ended.
-  std::optional<core::Completion> hear(const SessionReply& reply);
+  std::optional<core::Completion> on_receive(const SessionReply& reply);
   friend bool operator==(const OptimisticUpdate&, const OptimisticUpdate&) = default;
 
  private:

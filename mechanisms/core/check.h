@@ -1,5 +1,6 @@
-// CHECK(condition): an assertion that is always on. A failure means a bug in our code, never bad input. It throws, and is caught
-// only at the step boundary: the node crashes, and the recording shows where.
+// CHECK(condition): an assertion that is always on. A failure means a bug in our code, never bad
+// input. It throws, and is caught only at the step boundary: the node crashes, and the recording
+// shows where.
 #pragma once
 #include <stdexcept>
 
@@ -13,4 +14,5 @@ struct CheckFailed : std::logic_error {
 
 }  // namespace core
 
-#define CHECK(condition) ((condition) ? static_cast<void>(0) : ::core::check_failed(#condition, __FILE__, __LINE__))
+#define CHECK(condition) \
+  ((condition) ? static_cast<void>(0) : ::core::check_failed(#condition, __FILE__, __LINE__))

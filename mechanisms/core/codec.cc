@@ -4,15 +4,18 @@
 
 namespace core {
 
-void malformed(const char* why) { throw Malformed(why); }
+void throw_malformed(const char* why) { throw Malformed(why); }
 
 void Writer::put(double v) {
   const auto bits = std::bit_cast<std::uint64_t>(v);
-  for (int shift = 0; shift < 64; shift += 8) buffer_[used_++] = static_cast<std::uint8_t>(bits >> shift);
+  for (int shift = 0; shift < 64; shift += 8)
+    buffer_[used_++] = static_cast<std::uint8_t>(bits >> shift);
   if (used_ > kBuffered) flush();
 }
 
-void Writer::put(const std::string& v) { put_bytes({reinterpret_cast<const std::uint8_t*>(v.data()), v.size()}); }
+void Writer::put(const std::string& v) {
+  put_bytes({reinterpret_cast<const std::uint8_t*>(v.data()), v.size()});
+}
 void Writer::put(const Bytes& v) { put_bytes(v); }
 void Writer::put(const SharedBytes& v) { put_bytes(v.view()); }
 
@@ -45,30 +48,30 @@ std::uint64_t Reader::get_varint() {
   std::uint64_t value = 0;
   for (std::size_t i = 0; i < in_.size(); ++i) {
     const std::uint8_t byte = in_[i];
-    if (i == 9 && byte > 1) malformed("a number is out of range");
+    if (i == 9 && byte > 1) throw_malformed("a number is out of range");
     value |= static_cast<std::uint64_t>(byte & 0x7f) << (7 * i);
     if (byte >= 0x80) continue;
     in_ = {in_.data() + i + 1, in_.size() - i - 1};
     return value;
   }
-  malformed("unexpected end of data");
+  throw_malformed("unexpected end of data");
 }
 
 std::size_t Reader::get_count() {
   const std::uint64_t n = get_varint();
-  if (n > in_.size()) malformed("a length exceeds the remaining data");
+  if (n > in_.size()) throw_malformed("a length exceeds the remaining data");
   return static_cast<std::size_t>(n);
 }
 
 void Reader::get(bool& v) {
-  if (in_.empty()) malformed("unexpected end of data");
-  if (in_[0] > 1) malformed("invalid boolean value");
+  if (in_.empty()) throw_malformed("unexpected end of data");
+  if (in_[0] > 1) throw_malformed("invalid boolean value");
   v = in_[0] == 1;
   in_ = in_.subspan(1);
 }
 
 void Reader::get(double& v) {
-  if (in_.size() < 8) malformed("unexpected end of data");
+  if (in_.size() < 8) throw_malformed("unexpected end of data");
   std::uint64_t bits = 0;
   for (unsigned i = 0; i < 8; ++i) bits |= static_cast<std::uint64_t>(in_[i]) << (8 * i);
   in_ = in_.subspan(8);

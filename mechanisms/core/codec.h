@@ -1,6 +1,6 @@
-// Serialization. Every message and durable write passes through here, even in simulation, so nodes cannot share state by
-// accident. Integers are LEB128 (zigzag-encoded first if signed), so the common small numbers take one byte on the wire and in a
-// recording.
+// Serialization. Every message and durable write passes through here, even in simulation, so nodes
+// cannot share state by accident. Integers are LEB128 (zigzag-encoded first if signed), so the
+// common small numbers take one byte on the wire and in a recording.
 #pragma once
 #include <array>
 #include <bit>
@@ -20,13 +20,15 @@
 
 namespace core {
 
-// Bytes that do not decode to the expected type. They are external input, so they are dropped and recorded, never a crash.
+// Bytes that do not decode to the expected type. They are external input, so they are dropped and
+// recorded, never a crash.
 struct Malformed : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-[[noreturn]] void malformed(const char* why);  // Throws it.
+[[noreturn]] void throw_malformed(const char* why);  // Throws it.
 
-// Implements encode(). It uses its own buffer, because growing a vector byte by byte takes three times as long.
+// Implements encode(). It uses its own buffer, because growing a vector byte by byte takes three
+// times as long.
 class Writer {
   template <class T>
   friend void encode(const T& value, Bytes& out);
@@ -43,7 +45,10 @@ class Writer {
   void put(double v);
   void put(Duration v) { put(static_cast<std::int64_t>(v.count())); }
   void put(Time v) { put(v.time_since_epoch()); }
-  void put(const Span& v) { put(v.low), put(v.high); }
+  void put(const Span& v) {
+    put(v.low);
+    put(v.high);
+  }
   void put(const std::string& v);
   void put(const Bytes& v);
   void put(const SharedBytes& v);
@@ -69,7 +74,8 @@ class Writer {
   }
   template <class A, class B>
   void put(const std::pair<A, B>& v) {
-    put(v.first), put(v.second);
+    put(v.first);
+    put(v.second);
   }
   template <class T>
   void put(const std::optional<T>& v) {
@@ -96,13 +102,14 @@ class Writer {
   }
   void flush();
 
-  static constexpr std::size_t kBuffered = 256, kLongestVarint = 10;
+  static constexpr std::size_t kBuffered = 256, kMaxVarint = 10;
   Bytes& out_;
   std::size_t used_ = 0;  // At most kBuffered between calls, so a number always fits.
-  std::uint8_t buffer_[kBuffered + kLongestVarint];
+  std::uint8_t buffer_[kBuffered + kMaxVarint];
 };
 
-// Reads values from the front of a byte span; throws Malformed. Allocations are bounded by the input size.
+// Reads values from the front of a byte span; throws Malformed. Allocations are bounded by the
+// input size.
 class Reader {
  public:
   explicit Reader(BytesView in) : in_(in) {}
@@ -115,7 +122,7 @@ class Reader {
   void get(T& v) {
     const std::uint64_t wide = get_varint();
     v = static_cast<T>(wide);
-    if (v != wide) malformed("a number is out of range");
+    if (v != wide) throw_malformed("a number is out of range");
   }
   void get(NodeId& v) {
     std::uint32_t number = 0;
@@ -127,19 +134,22 @@ class Reader {
     const std::uint64_t coded = get_varint();
     const auto wide = static_cast<std::int64_t>((coded >> 1) ^ (~(coded & 1) + 1));
     v = static_cast<T>(wide);
-    if (v != wide) malformed("a number is out of range");
+    if (v != wide) throw_malformed("a number is out of range");
   }
   void get(double& v);
   void get(Duration& v);
   void get(Time& v);
-  void get(Span& v) { get(v.low), get(v.high); }
+  void get(Span& v) {
+    get(v.low);
+    get(v.high);
+  }
   void get(std::string& v);
   void get(Bytes& v);
   void get(SharedBytes& v);
   template <NamedEnum E>
   void get(E& v) {
     const std::uint64_t raw = get_varint();
-    if (raw >= names(E{}).size()) malformed("invalid enum value");
+    if (raw >= names(E{}).size()) throw_malformed("invalid enum value");
     v = static_cast<E>(raw);
   }
   template <class T, std::size_t N>
@@ -171,7 +181,8 @@ class Reader {
   }
   template <class A, class B>
   void get(std::pair<A, B>& v) {
-    get(v.first), get(v.second);
+    get(v.first);
+    get(v.second);
   }
   template <class T>
   void get(std::optional<T>& v) {
@@ -184,8 +195,8 @@ class Reader {
   void get(std::variant<T...>& v) {
     const std::uint64_t tag = get_varint();
     std::uint64_t i = 0;
-    const bool known = ((tag == i++ ? (get(alternative<T>(v)), true) : false) || ...);
-    if (!known) malformed("unknown variant alternative");
+    const bool known = ((tag == i++ ? (get(ensure_alternative<T>(v)), true) : false) || ...);
+    if (!known) throw_malformed("unknown variant alternative");
   }
   template <Described T>
   void get(T& v) {
@@ -194,14 +205,16 @@ class Reader {
   }
 
  private:
-  // The active alternative is overwritten in place, so decoding repeatedly into the same variant reuses its memory.
+  // The active alternative is overwritten in place, so decoding repeatedly into the same variant
+  // reuses its memory.
   template <class T, class Variant>
-  static T& alternative(Variant& v) {
+  static T& ensure_alternative(Variant& v) {
     if (auto* there = std::get_if<T>(&v)) return *there;
     return v.template emplace<T>();
   }
   std::uint64_t get_varint();
-  // An element count. Each element must take at least one byte; lists of empty structs are not supported.
+  // An element count. Each element must take at least one byte; lists of empty structs are not
+  // supported.
   std::size_t get_count();
 
   BytesView in_;
@@ -226,7 +239,7 @@ template <class T>
 void decode_into(T& value, BytesView bytes) {
   Reader in(bytes);
   in.get(value);
-  if (!in.done()) malformed("trailing bytes");
+  if (!in.done()) throw_malformed("trailing bytes");
 }
 
 template <class T>

@@ -1,5 +1,5 @@
-// FIELDS lists a struct's members once. The codec, the text form, the inspector, the recorder, settings and == are all built on
-// it; nothing else in the project lists members.
+// FIELDS lists a struct's members once. The codec, the text form, the inspector, the recorder,
+// settings and == are all built on it; nothing else in the project lists members.
 //
 //   struct RequestVote {
 //     Term term{};
@@ -7,8 +7,8 @@
 //     FIELDS(RequestVote, term, candidate)
 //   };
 //
-// Omitting a member is a compile error: users of the list assert fields_complete<T>. (The struct cannot assert this itself,
-// because it is still incomplete.) Supports at most 80 members.
+// Omitting a member is a compile error: users of the list assert fields_complete<T>. (The struct
+// cannot assert this itself, because it is still incomplete.) Supports at most 80 members.
 #pragma once
 #include <array>
 #include <cstddef>
@@ -28,15 +28,16 @@
 #define FIELDS_COUNT_(member, ...) +1 __VA_OPT__(FIELDS_COUNT_AGAIN_ FIELDS_PARENS_(__VA_ARGS__))
 #define FIELDS_COUNT_AGAIN_() FIELDS_COUNT_
 
-// `fields(self, visit)` calls visit("name", self.name) for each member in order. A file-local type may leave parts of the macro
-// unused, which clang would warn about.
-#define FIELDS(Type, ...)                                                                                             \
-  [[maybe_unused]] static constexpr std::string_view kTypeName = #Type;                                               \
-  [[maybe_unused]] static constexpr std::size_t kFieldCount = 0 __VA_OPT__(FIELDS_SCAN_(FIELDS_COUNT_(__VA_ARGS__))); \
-  template <class Self, class Visit>                                                                                  \
-  static constexpr void fields([[maybe_unused]] Self& self, [[maybe_unused]] Visit&& visit) {                         \
-    __VA_OPT__(FIELDS_SCAN_(FIELDS_VISIT_(__VA_ARGS__)))                                                              \
-  }                                                                                                                   \
+// `fields(self, visit)` calls visit("name", self.name) for each member in order. A file-local type
+// may leave parts of the macro unused, which clang would warn about.
+#define FIELDS(Type, ...)                                                                     \
+  [[maybe_unused]] static constexpr std::string_view kTypeName = #Type;                       \
+  [[maybe_unused]] static constexpr std::size_t kFieldCount =                                 \
+      0 __VA_OPT__(FIELDS_SCAN_(FIELDS_COUNT_(__VA_ARGS__)));                                 \
+  template <class Self, class Visit>                                                          \
+  static constexpr void fields([[maybe_unused]] Self& self, [[maybe_unused]] Visit&& visit) { \
+    __VA_OPT__(FIELDS_SCAN_(FIELDS_VISIT_(__VA_ARGS__)))                                      \
+  }                                                                                           \
   [[maybe_unused]] friend bool operator==(const Type&, const Type&) = default;
 
 namespace core {
@@ -46,8 +47,9 @@ concept Described = requires {
   T::kTypeName;
 };
 
-// An enum with names: `constexpr auto names(Role) { return std::array<std::string_view, 2>{"follower", "leader"}; }` beside it,
-// found by argument-dependent lookup. Its values start at 0. Other values are malformed when decoded.
+// An enum with names. They are defined beside it, and found by argument-dependent lookup:
+//   constexpr auto names(Role) { return std::array<std::string_view, 2>{"follower", "leader"}; }
+// Its values start at 0. Other values are malformed when decoded.
 template <class E>
 concept NamedEnum = std::is_enum_v<E> && requires(E e) {
   names(e).size();
@@ -63,7 +65,7 @@ constexpr std::string_view name_of(E e) {
 namespace detail {
 
 // Converts to any type; used to count the initializers that an aggregate accepts.
-struct Anything {
+struct ConvertsToAny {
   std::size_t index;
   template <class T>
   operator T&() const& noexcept;
@@ -72,13 +74,14 @@ struct Anything {
 };
 
 template <class T, std::size_t... I>
-constexpr bool takes(std::index_sequence<I...>) {
-  return requires { T{Anything{I}...}; };
+constexpr bool accepts_initializers(std::index_sequence<I...>) {
+  return requires { T{ConvertsToAny{I}...}; };
 }
 
 template <class T, std::size_t N = 0>
 constexpr std::size_t member_count() {
-  if constexpr (takes<T>(std::make_index_sequence<N + 1>{})) return member_count<T, N + 1>();
+  if constexpr (accepts_initializers<T>(std::make_index_sequence<N + 1>{}))
+    return member_count<T, N + 1>();
   else return N;
 }
 

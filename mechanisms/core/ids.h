@@ -13,13 +13,14 @@
 
 namespace core {
 
-// A node's ID, numbered from 1 in the order of the lab's system; 0 means no node. It behaves like an integer, and is a separate
-// type only so that it can be printed as the node's name.
+// A node's ID, numbered from 1 in the order of the lab's system; 0 means no node. It behaves like
+// an integer, and is a separate type only so that it can be printed as the node's name.
 class NodeId {
  public:
   constexpr NodeId() = default;
   template <std::integral T>
-  constexpr explicit(sizeof(T) > sizeof(std::uint32_t)) NodeId(T number) : number_(static_cast<std::uint32_t>(number)) {}
+  constexpr explicit(sizeof(T) > sizeof(std::uint32_t)) NodeId(T number)
+      : number_(static_cast<std::uint32_t>(number)) {}
   constexpr operator std::uint32_t() const { return number_; }
   constexpr NodeId& operator++() {
     ++number_;
@@ -41,25 +42,28 @@ class SharedBytes {
   explicit SharedBytes(Bytes bytes) : all_(std::make_shared<const Bytes>(std::move(bytes))) {}
   BytesView view() const { return all_ ? BytesView(*all_) : BytesView(); }
   friend bool operator==(const SharedBytes& a, const SharedBytes& b) {
-    return a.all_ == b.all_ || std::equal(a.view().begin(), a.view().end(), b.view().begin(), b.view().end());
+    return a.all_ == b.all_ ||
+           std::equal(a.view().begin(), a.view().end(), b.view().begin(), b.view().end());
   }
 
  private:
   std::shared_ptr<const Bytes> all_;
 };
 
-// The display names of a world's nodes, such as "S1". All nodes share one immutable list, so a copied node is still a value.
-class Names {
+// The display names of a world's nodes, such as "S1". All nodes share one immutable list, so a
+// copied node is still a value.
+class NodeNames {
  public:
-  Names() = default;  // No names: numbers are used instead.
-  explicit Names(std::vector<std::string> all) : all_(std::make_shared<const std::vector<std::string>>(std::move(all))) {}
+  NodeNames() = default;  // No names: numbers are used instead.
+  explicit NodeNames(std::vector<std::string> all)
+      : all_(std::make_shared<const std::vector<std::string>>(std::move(all))) {}
 
   std::string of(NodeId id) const {
     if (all_ && id == kNobody) return "nobody";
     return all_ && id >= 1 && id <= all_->size() ? (*all_)[id - 1] : std::to_string(id);
   }
   // For use in a sentence: "S1", or "node 1" if there are no names.
-  std::string in_words(NodeId id) const { return all_ ? of(id) : "node " + of(id); }
+  std::string display_name(NodeId id) const { return all_ ? of(id) : "node " + of(id); }
   // Looks up a name or a number; kNobody if it is neither.
   NodeId find(std::string_view word) const {
     for (std::size_t i = 0; all_ && i < all_->size(); ++i)
@@ -68,7 +72,9 @@ class Names {
     const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
     return error == std::errc() && end == word.data() + word.size() ? NodeId(number) : kNobody;
   }
-  friend bool operator==(const Names& a, const Names& b) { return a.all_ == b.all_ || (a.all_ && b.all_ && *a.all_ == *b.all_); }
+  friend bool operator==(const NodeNames& a, const NodeNames& b) {
+    return a.all_ == b.all_ || (a.all_ && b.all_ && *a.all_ == *b.all_);
+  }
 
  private:
   std::shared_ptr<const std::vector<std::string>> all_;
@@ -80,20 +86,22 @@ struct Roster {
   struct Upstream {
     std::string group;
     std::vector<NodeId> nodes;
-    bool forwards = false;  // Any of them takes any request, and passes it on to the node that has the data.
+    // Any of them takes any request, and passes it on to the node that has the data.
+    bool forwards = false;
   };
   NodeId self = kNobody;
   std::vector<NodeId> peers;       // Its own group in order, including itself.
   std::vector<Upstream> upstream;  // In the order of the lab file.
-  Names names{};                   // For all nodes in the world.
+  NodeNames names{};               // For all nodes in the world.
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {
     std::vector<NodeId> all;
-    for (const auto& group : upstream) all.insert(all.end(), group.nodes.begin(), group.nodes.end());
+    for (const auto& group : upstream)
+      all.insert(all.end(), group.nodes.begin(), group.nodes.end());
     return all;
   }
-  bool servers_forward() const { return !upstream.empty() && upstream.front().forwards; }
+  bool upstream_forwards() const { return !upstream.empty() && upstream.front().forwards; }
 };
 
 }  // namespace core

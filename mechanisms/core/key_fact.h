@@ -1,5 +1,5 @@
-// What a node reports about its copy of a key, through Step::stored() and Step::proposed(). A key's history across the cluster is
-// drawn from these.
+// What a node reports about its copy of a key, through Step::report_stored() and Step::report_proposed(). A key's
+// history across the cluster is drawn from these.
 #pragma once
 #include <string>
 

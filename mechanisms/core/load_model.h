@@ -1,5 +1,6 @@
-// How a node generates, serves and passes on requests, in means. A mechanism computes this from its settings, so that tools can
-// estimate a system's capacity without running it and without knowing the mechanism. A node declares only what applies to it.
+// How a node generates, serves and passes on requests, in means. A mechanism computes this from its
+// settings, so that tools can estimate a system's capacity without running it and without knowing
+// the mechanism. A node declares only what applies to it.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -28,14 +29,15 @@ struct LoadModel {
   };
   struct Service {
     std::uint32_t workers = 1;
-    Duration time{};                       // Of an ordinary request.
-    double slowdown = 1;                   // The mean over all requests, slow ones included, divided by `time`.
-    bool blocks = false;                   // A worker does nothing else during its call to the last upstream group.
+    Duration time{};      // Of an ordinary request.
+    double slowdown = 1;  // The mean over all requests, slow ones included, divided by `time`.
+    bool blocks = false;  // A worker does nothing else during its call to the last upstream group.
     std::optional<std::size_t> leaders{};  // At most this many nodes of the group do all the work.
   };
   // A store without workers, whose clients wait for messages.
   struct Replication {
-    // One-way message delays from a request to its response, including the two between client and store.
+    // One-way message delays from a request to its response, including the two between client and
+    // store.
     double read_delays = 2;
     double write_delays = 2;
     double max_write_rate = 0;  // Per second, before replicas fall behind; 0: no limit.
@@ -49,8 +51,9 @@ struct LoadModel {
   enum class Forwarding : std::uint8_t {
     all,  // To all upstream nodes alike.
     none,
-    misses,       // As `all`, except for the reads that its own cache serves.
-    cache_aside,  // With several upstream groups: to the first, a cache, and on a miss or a write to the last.
+    misses,  // As `all`, except for the reads that its own cache serves.
+    // With several upstream groups: to the first, a cache, and on a miss or a write to the last.
+    cache_aside,
   };
   // What a write does to the cache, with `misses` and `cache_aside`.
   enum class CacheWrite : std::uint8_t { invalidate, update, keep };

@@ -1,5 +1,5 @@
-// A mechanism's metrics, with names familiar to operators. Each is declared once as a constant next to the mechanism, and steps
-// emit samples.
+// A mechanism's metrics, with names familiar to operators. Each is declared once as a constant next
+// to the mechanism, and steps emit samples.
 #pragma once
 #include <array>
 #include <cstddef>
@@ -8,9 +8,9 @@
 
 namespace core {
 
-// Which direction is better when comparing runs. Latencies, losses and failures should be low, and successes high. Measures of
-// work, size or position (entries, terms, signed offsets) are neutral.
-enum class Better : std::uint8_t { neither, lower, higher };
+// Which direction is better when comparing runs. Latencies, losses and failures should be low, and
+// successes high. Measures of work, size or position (entries, terms, signed offsets) are neutral.
+enum class BetterDirection : std::uint8_t { neither, lower, higher };
 
 struct Metric {
   enum class Kind { counter, gauge, timing };
@@ -19,12 +19,13 @@ struct Metric {
   Kind kind = Kind::gauge;
   std::string_view unit;  // "", "ms", "bytes", "entries", "percent": for the axis.
   std::string_view help;  // One line.
-  Better better = Better::neither;
-  // For a gauge whose values are states numbered from 0: their names, separated by `|`, from normal to worst. It is drawn as a
-  // strip of states over time.
+  BetterDirection better = BetterDirection::neither;
+  // For a gauge whose values are states numbered from 0: their names, separated by `|`, from normal
+  // to worst. It is drawn as a strip of states over time.
   std::string_view states{};
-  // For a counter that rises only on trouble: the text shown on the node, where `%` is replaced by the amount. For a gauge, the
-  // text is shown from 1 upwards; for ms from one second, and for percent from 50.
+  // For a counter that rises only on trouble: the text shown on the node, where `%` is replaced by
+  // the amount. For a gauge, the text is shown from 1 upwards; for ms from one second, and for
+  // percent from 50.
   std::string_view trouble{};
   // For a gauge that is 0 or 1: what holds when it is 1, as a clause.
   std::string_view flag{};
@@ -32,7 +33,7 @@ struct Metric {
 
 // Joins the metrics of a node and its parts into one list.
 template <std::size_t... N>
-constexpr auto joined(const std::array<const Metric*, N>&... lists) {
+constexpr auto concat_metrics(const std::array<const Metric*, N>&... lists) {
   std::array<const Metric*, (N + ...)> all{};
   std::size_t at = 0;
   const auto append = [&](const auto& list) {

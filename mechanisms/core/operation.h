@@ -26,7 +26,8 @@ enum class Function : std::uint8_t {
   // Logs and queues.
   send,
   poll,
-  // Registers and locks, in Jepsen's histories. No mechanism invokes these; they select the checker's model.
+  // Registers and locks, in Jepsen's histories. No mechanism invokes these; they select the
+  // checker's model.
   read,
   write,
   acquire,
@@ -34,24 +35,32 @@ enum class Function : std::uint8_t {
   scan,  // Of a range of keys. Only in calls between nodes.
 };
 constexpr auto names(Function) {
-  return std::array<std::string_view, 16>{"get", "put",  "append", "cas",  "delete", "create",  "add",     "insert",
-                                          "txn", "send", "poll",   "read", "write",  "acquire", "release", "scan"};
+  return std::array<std::string_view, 16>{"get",   "put",     "append",  "cas",  "delete", "create",
+                                          "add",   "insert",  "txn",     "send", "poll",   "read",
+                                          "write", "acquire", "release", "scan"};
 }
 
 // The functions of a key-value store come first, so that they can index tables of this size.
 inline constexpr std::size_t kStoreFunctionCount = static_cast<std::size_t>(Function::txn) + 1;
 
 constexpr bool is_store_function(Function function) { return function <= Function::txn; }
-constexpr bool is_message_function(Function function) { return function == Function::send || function == Function::poll; }
+constexpr bool is_message_function(Function function) {
+  return function == Function::send || function == Function::poll;
+}
 // Whether it returns the value of one key or register.
-constexpr bool is_read(Function function) { return function == Function::get || function == Function::read; }
+constexpr bool is_read(Function function) {
+  return function == Function::get || function == Function::read;
+}
 // Whether it unconditionally replaces the value of one key or register.
-constexpr bool is_overwrite(Function function) { return function == Function::put || function == Function::write; }
+constexpr bool is_overwrite(Function function) {
+  return function == Function::put || function == Function::write;
+}
 
 // The start of a client operation.
 struct Invocation {
-  std::uint64_t id{};       // Unique in the run.
-  std::uint64_t process{};  // The logical client. It has at most one open operation and is not reused after `unknown`.
+  std::uint64_t id{};  // Unique in the run.
+  // The logical client. It has at most one open operation and is not reused after `unknown`.
+  std::uint64_t process{};
   Function function{};
   std::string key;
   std::string value;     // The value written; empty for reads.
@@ -69,20 +78,24 @@ constexpr auto names(Outcome) { return std::array<std::string_view, 3>{"ok", "fa
 struct Completion {
   std::uint64_t id{};
   Outcome outcome{};
-  std::optional<std::string> value{};   // A read's result; empty if the key was absent or it was not a read.
-  std::vector<std::string> siblings{};  // Other values that a read returned, from concurrent writes.
-  std::string version{};                // The value's position in the system's own order: "3.17" is
-                                        // epoch 3, position 17; empty if not reported. Higher numbers are later.
+  // A read's result; empty if the key was absent or it was not a read.
+  std::optional<std::string> value{};
+  // Other values that a read returned, from concurrent writes.
+  std::vector<std::string> siblings{};
+  // The value's position in the system's own order: "3.17" is epoch 3, position 17; empty if not
+  // reported. Higher numbers are later.
+  std::string version{};
   FIELDS(Completion, id, outcome, value, siblings, version)
 };
 
-// Identifies a message's operation and the call between two nodes that it begins or ends. Messages that provide `core::Call
-// call() const` can be traced through all nodes.
-struct Call {
+// Identifies a message's operation and the call between two nodes that it begins or ends. Messages
+// that provide `core::CallIds call() const` can be traced through all nodes.
+struct CallIds {
   std::uint64_t operation = 0;  // Not needed in a response.
   std::uint64_t number = 0;     // Chosen by the caller and echoed in the response.
   bool answer = false;
-  std::optional<Function> function{};  // If the calls for one operation may differ in it, as a cache's get and fill do.
+  // If the calls for one operation may differ in it, as a cache's get and fill do.
+  std::optional<Function> function{};
 };
 
 }  // namespace core

@@ -1,5 +1,5 @@
-// An opaque value whose type only its producer and consumer know. Intermediaries carry it unread, as Raft does with its
-// application's commands.
+// An opaque value whose type only its producer and consumer know. Intermediaries carry it unread,
+// as Raft does with its application's commands.
 #pragma once
 #include <optional>
 
@@ -12,7 +12,8 @@ class Packed {
  public:
   Packed() = default;
   template <Described T>
-  requires(!std::is_same_v<T, Packed>) Packed(const T& value) : type_(type_id<T>), bytes_(encode(value)) {}
+  requires(!std::is_same_v<T, Packed>) Packed(const T& value)
+      : type_(type_id<T>), bytes_(encode(value)) {}
 
   TypeId type() const { return type_; }
   BytesView bytes() const { return bytes_.view(); }

@@ -10,7 +10,7 @@ std::string part_name(std::string_view word, std::uint64_t number) {
   return name;
 }
 
-PartPath path_through(std::string_view word, std::string_view path) {
+PartPath split_part_path(std::string_view word, std::string_view path) {
   PartPath at;
   at.inside = path;
   if (word.empty()) return at;
@@ -21,8 +21,10 @@ PartPath path_through(std::string_view word, std::string_view path) {
   at.word = name.substr(0, space);
   if (space == name.npos) return at;
   const std::string_view number = name.substr(space + 1);
-  const auto [rest, error] = std::from_chars(number.data(), number.data() + number.size(), at.number);
-  if (error != std::errc() || rest != number.data() + number.size()) throw Malformed("invalid part name");
+  const auto [rest, error] =
+      std::from_chars(number.data(), number.data() + number.size(), at.number);
+  if (error != std::errc() || rest != number.data() + number.size())
+    throw Malformed("invalid part name");
   return at;
 }
 

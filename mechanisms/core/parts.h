@@ -1,24 +1,27 @@
-// Nodes can be composed of parts. A part is a complete node that is unaware of being nested. A store with forty ranges holds
-// forty raft::Servers, each with its own messages, timers, writes, metrics and invariants, shown under the part's name: `range 7
-// / AppendEntries`.
+// Nodes can be composed of parts. A part is a complete node that is unaware of being nested. A
+// store with forty ranges holds forty raft::Servers, each with its own messages, timers, writes,
+// metrics and invariants, shown under the part's name: `range 7 / AppendEntries`.
 //
 //   class Store {
 //     core::Parts<raft::Server, "range"> ranges_;
 //    public:
 //     static constexpr std::tuple kParts{&Store::ranges_};
-//     struct Durable {                                        the durable state, including the parts'
+//     // The durable state, including the parts'.
+//     struct Durable {
 //       core::DurableParts<raft::Server, "range"> ranges;
 //       static constexpr std::tuple kParts{&Durable::ranges};
 //       ..
 //     };
+//     // That part has handled an event: collect its results.
 //     void on_part(core::Step&, core::Parts<raft::Server, "range">&, std::uint64_t number);
-//                                                             that part has handled an event: collect its results
 //   };
 //
-// A part with an empty name acts under its owner's name and receives the messages that the owner does not handle. A service
-// wrapping a single raft::Server therefore looks like one to other nodes.
+// A part with an empty name acts under its owner's name and receives the messages that the owner
+// does not handle. A service wrapping a single raft::Server therefore looks like one to other
+// nodes.
 //
-// The functions after the classes treat a node and its parts uniformly. Hosts and tests use them; nodes do not need to.
+// The functions after the classes treat a node and its parts uniformly. Hosts and tests use them;
+// nodes do not need to.
 #pragma once
 #include <algorithm>
 #include <map>
@@ -33,8 +36,8 @@ namespace core {
 
 // A part's name, as a template argument.
 template <std::size_t N>
-struct Word {
-  constexpr Word(const char (&text)[N]) { std::copy_n(text, N, letters); }
+struct FixedString {
+  constexpr FixedString(const char (&text)[N]) { std::copy_n(text, N, letters); }
   constexpr std::string_view view() const { return {letters, N - 1}; }
   char letters[N];
 };
@@ -49,9 +52,9 @@ struct PartPath {
   std::string_view inside;  // The remaining path within that part.
 };
 // Splits the path for parts with this name; unnamed parts match every path. Throws Malformed.
-PartPath path_through(std::string_view word, std::string_view path);
+PartPath split_part_path(std::string_view word, std::string_view path);
 
-template <class NodeT, Word word>
+template <class NodeT, FixedString word>
 class Parts {
  public:
   using Node = NodeT;
@@ -63,21 +66,22 @@ class Parts {
     all_.try_emplace(number, std::move(node));
   }
   void start(Step& step) {
-    for (auto& [number, part] : all_) act(step, number, [&](Node& node) { node.start(step); });
+    for (auto& [number, part] : all_)
+      with_part(step, number, [&](Node& node) { node.start(step); });
   }
   // Adds a new part while the owner is running.
   void add(Step& step, std::uint64_t number, Node node) {
     put(number, std::move(node));
-    act(step, number, [&](Node& one) { one.start(step); });
+    with_part(step, number, [&](Node& item) { item.start(step); });
   }
   // Also removes its timers and durable state.
   void remove(Step& step, std::uint64_t number) {
-    step.as(part_name(kWord, number), [&] { step.persist(Removed{}); });
+    step.as(part_name(kWord, number), [&] { step.persist(DeletePart{}); });
     all_.erase(number);
   }
   // Effects produced within `doing` are attributed to the part.
   template <class Action>
-  void act(Step& step, std::uint64_t number, const Action& doing) {
+  void with_part(Step& step, std::uint64_t number, const Action& doing) {
     Part& part = all_.at(number);
     ++part.steps;
     if constexpr (kWord.empty()) doing(part.node);
@@ -86,11 +90,12 @@ class Parts {
 
   Node* find(std::uint64_t number) { return const_cast<Node*>(std::as_const(*this).find(number)); }
   const Node* find(std::uint64_t number) const {
-    const auto it = kWord.empty() ? all_.begin() : all_.find(number);  // An unnamed part is a singleton.
+    // An unnamed part is a singleton.
+    const auto it = kWord.empty() ? all_.begin() : all_.find(number);
     return it == all_.end() ? nullptr : &it->second.node;
   }
   // The part's step count, for detecting changes; 0 if there is no such part.
-  std::uint64_t steps(std::uint64_t number) const {
+  std::uint64_t step_count(std::uint64_t number) const {
     const auto it = all_.find(number);
     return it == all_.end() ? 0 : it->second.steps;
   }
@@ -117,7 +122,7 @@ class Parts {
 };
 
 // The durable state of each part.
-template <class Node, Word word>
+template <class Node, FixedString word>
 struct DurableParts {
   static constexpr std::string_view kWord = word.view();
   // For the owner's constructor: this part's durable state, empty if it never existed.
@@ -136,22 +141,24 @@ concept MadeOfParts = requires {
 
 // Calls visit(parts) for each container of parts that a node or a Durable has.
 template <class Whole, class Visit>
-void each_parts(Whole& whole, const Visit& visit) {
+void for_each_part_container(Whole& whole, const Visit& visit) {
   if constexpr (MadeOfParts<std::remove_const_t<Whole>>)
-    std::apply([&](auto... member) { (visit(whole.*member), ...); }, std::remove_const_t<Whole>::kParts);
+    std::apply([&](auto... member) { (visit(whole.*member), ...); },
+               std::remove_const_t<Whole>::kParts);
 }
 
-// Calls act(target) for the node itself or its part with this name, until one returns true. The part's owners then collect its
-// results. Returns false if no current target handles it.
+// Calls act(target) for the node itself or its part with this name, until one returns true. The
+// part's owners then collect its results. Returns false if no current target handles it.
 template <class Node, class Act>
-bool act_as(Node& node, Step& step, std::string_view path, const Act& act) {
+bool dispatch_to_part(Node& node, Step& step, std::string_view path, const Act& act) {
   if (path.empty() && act(node)) return true;
   bool done = false;
   if constexpr (MadeOfParts<Node>)
-    each_parts(node, [&](auto& parts) {
-      const PartPath at = path_through(parts.kWord, path);
+    for_each_part_container(node, [&](auto& parts) {
+      const PartPath at = split_part_path(parts.kWord, path);
       if (done || at.word != parts.kWord || parts.find(at.number) == nullptr) return;
-      parts.act(step, at.number, [&](auto& part) { done = act_as(part, step, at.inside, act); });
+      parts.with_part(step, at.number,
+                      [&](auto& part) { done = dispatch_to_part(part, step, at.inside, act); });
       if (done) node.on_part(step, parts, at.number);
     });
   return done;
@@ -159,70 +166,88 @@ bool act_as(Node& node, Step& step, std::string_view path, const Act& act) {
 
 // The messages that a node or any of its parts understands, as Types.
 template <class Node>
-constexpr auto understood_by() {
+constexpr auto handled_messages() {
   if constexpr (MadeOfParts<Node>)
     return std::apply(
-        []<class... P>(P Node::*...) { return united(typename Node::Messages{}, understood_by<typename P::Node>()...); },
+        []<class... P>(P Node::*...) {
+          return type_union(typename Node::Messages{}, handled_messages<typename P::Node>()...);
+        },
         Node::kParts);
   else return typename Node::Messages{};
 }
 
-// Returns false if the node does not handle the message. `read(std::type_identity<M>{})` decodes it and may throw Malformed.
+// Returns false if the node does not handle the message. `read(std::type_identity<M>{})` decodes it
+// and may throw Malformed.
 template <class Node, class Read>
-requires(!std::is_convertible_v<Read, BytesView>) bool deliver(Node& node, Step& step, std::string_view part, NodeId from,
+requires(!std::is_convertible_v<Read, BytesView>) bool deliver(Node& node, Step& step,
+                                                               std::string_view part, NodeId from,
                                                                TypeId type, const Read& read) {
-  return act_as(node, step, part, [&]<class Target>(Target& target) {
+  return dispatch_to_part(node, step, part, [&]<class Target>(Target& target) {
     if constexpr (Target::Messages::kCount == 0) return false;
     else
-      return Target::Messages::find(type, [&]<class M>(std::type_identity<M> one) { target.on_message(step, from, read(one)); });
+      return Target::Messages::find(type, [&]<class M>(std::type_identity<M> item) {
+        target.on_message(step, from, read(item));
+      });
   });
 }
 template <class Node>
-bool deliver(Node& node, Step& step, std::string_view part, NodeId from, TypeId type, BytesView bytes) {
-  return deliver(node, step, part, from, type, [&]<class M>(std::type_identity<M>) { return decode<M>(bytes); });
+bool deliver(Node& node, Step& step, std::string_view part, NodeId from, TypeId type,
+             BytesView bytes) {
+  return deliver(node, step, part, from, type,
+                 [&]<class M>(std::type_identity<M>) { return decode<M>(bytes); });
 }
 
 template <class Node>
-void ring(Node& node, Step& step, std::string_view part, TypeId alarm, std::uint64_t key) {
-  act_as(node, step, part, [&]<class Target>(Target& target) {
-    if constexpr (Target::Alarms::kCount == 0) return false;
+void fire_timer(Node& node, Step& step, std::string_view part, TypeId timer_kind,
+                std::uint64_t key) {
+  dispatch_to_part(node, step, part, [&]<class Target>(Target& target) {
+    if constexpr (Target::Timers::kCount == 0) return false;
     else
-      return Target::Alarms::find_alarm(alarm, [&]<class Alarm>(Alarm kind) { target.on_timer(step, Timer<Alarm>{kind, key}); });
+      return Target::Timers::find_timer_kind(timer_kind, [&]<class TimerKind>(TimerKind kind) {
+        target.on_timer(step, Timer<TimerKind>{kind, key});
+      });
   });
 }
 
 // Calls look(target) for the node itself or its part with this name.
 template <class Node, class Look>
-void look_at(const Node& node, std::string_view path, const Look& look) {
+void inspect_part(const Node& node, std::string_view path, const Look& look) {
   if (path.empty()) return look(node);
-  each_parts(node, [&](const auto& parts) {
-    const PartPath at = path_through(parts.kWord, path);
-    if (const auto* part = at.word == parts.kWord ? parts.find(at.number) : nullptr) look_at(*part, at.inside, look);
+  for_each_part_container(node, [&](const auto& parts) {
+    const PartPath at = split_part_path(parts.kWord, path);
+    if (const auto* part = at.word == parts.kWord ? parts.find(at.number) : nullptr)
+      inspect_part(*part, at.inside, look);
   });
 }
 
-// Applies one durable write of a node or its part. Returns false for an unknown write type. Throws Malformed.
+// Applies one durable write of a node or its part. Returns false for an unknown write type. Throws
+// Malformed.
 template <class Durable>
-bool restore(Durable& durable, std::string_view path, TypeId type, BytesView bytes) {
+bool apply_durable_write(Durable& durable, std::string_view path, TypeId type, BytesView bytes) {
   if constexpr (Durable::Writes::kCount > 0)
-    if (path.empty() && Durable::Writes::find(type, [&]<class W>(std::type_identity<W>) { durable.apply(decode<W>(bytes)); }))
+    if (path.empty() && Durable::Writes::find(type, [&]<class W>(std::type_identity<W>) {
+          durable.apply(decode<W>(bytes));
+        }))
       return true;
   bool known = false;
-  each_parts(durable, [&](auto& parts) {
-    const PartPath at = path_through(parts.kWord, path);
+  for_each_part_container(durable, [&](auto& parts) {
+    const PartPath at = split_part_path(parts.kWord, path);
     if (known || at.word != parts.kWord) return;
-    if (at.inside.empty() && type == kRemoved) known = true, parts.all.erase(at.number);
-    else known = restore(parts.all[at.number], at.inside, type, bytes);
+    if (at.inside.empty() && type == kRemoved) {
+      known = true;
+      parts.all.erase(at.number);
+    } else known = apply_durable_write(parts.all[at.number], at.inside, type, bytes);
   });
   return known;
 }
 
 // Emits the minimal writes that recreate the state, including that of its parts.
 template <class Durable>
-void image(const Durable& durable, Step& step) {
-  durable.image(step);
-  each_parts(durable, [&](const auto& parts) {
-    for (const auto& one : parts.all) step.as(part_name(parts.kWord, one.first), [&] { image(one.second, step); });
+void write_snapshot(const Durable& durable, Step& step) {
+  durable.write_snapshot(step);
+  for_each_part_container(durable, [&](const auto& parts) {
+    for (const auto& entry : parts.all)
+      step.as(part_name(parts.kWord, entry.first), [&] { write_snapshot(entry.second, step); });
   });
 }
 

@@ -1,11 +1,11 @@
-// The picture vocabulary: the few elements from which a node builds the picture of its insides. The stage draws them small and
-// the inspector large, and neither knows which mechanism they come from.
+// The picture vocabulary: the few elements from which a node builds the picture of its insides. The
+// stage draws them small and the inspector large, and neither knows which mechanism they come from.
 //
 //   inline core::Picture picture(const Insides& shown) { return {.workers = shown.work}; }
-//   inline core::Ring ring(const Insides& shown) { return partitioning::ring_of(shown.owners); }
+//   inline core::Ring ring(const Insides& shown) { return partitioning::make_ring_picture(shown.owners); }
 //
-// These functions are declared next to a node's Insides (step.h) and found there. The second is slower and used only for the
-// large picture. Add a new element only when two mechanisms need it.
+// These functions are declared next to a node's Insides (step.h) and found there. The second is
+// slower and used only for the large picture. Add a new element only when two mechanisms need it.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -20,14 +20,14 @@
 namespace core {
 
 // A worker pool and its queue.
-struct Workers {
+struct WorkerStats {
   std::uint32_t busy{}, count{};
   std::uint32_t queued{}, room{};
-  FIELDS(Workers, busy, count, queued, room)
+  FIELDS(WorkerStats, busy, count, queued, room)
 };
 
 // The tail of a log. Entries up to `commit` are final.
-struct Entries {
+struct LogTail {
   std::uint64_t last{}, commit{};
   std::vector<std::uint64_t> epochs{};  // Of the last entries; empty if the log has no epochs.
   std::vector<std::string> texts{};     // Their contents, such as `k3=7`: one each, or none.
@@ -40,26 +40,26 @@ struct KeyValue {
   std::uint64_t number{};
   FIELDS(KeyValue, text, by, number)
 };
-// A key's stored state. Multiple values are siblings from concurrent writes. `writes` grows with each known write, so that
-// replicas can be compared.
+// A key's stored state. Multiple values are siblings from concurrent writes. `writes` grows with
+// each known write, so that replicas can be compared.
 struct KeyState {
   std::string key;
   std::uint64_t writes{};
   std::vector<KeyValue> values;
   FIELDS(KeyState, key, writes, values)
 };
-struct Keys {
+struct KeysSummary {
   std::uint64_t count{};
   std::vector<KeyState> newest{};  // The most recently changed keys.
   std::string hottest{};           // The most requested key.
 };
 
 // The owner of one part of the key space. Parts are in key order; on a ring they wrap around.
-struct Share {
+struct KeySpaceShare {
   static constexpr std::uint32_t kWhole = 1'000'000;
   NodeId owner{};
   std::uint32_t until{};  // Where it ends, out of kWhole.
-  FIELDS(Share, owner, until)
+  FIELDS(KeySpaceShare, owner, until)
 };
 struct Ring {
   struct Key {
@@ -67,41 +67,47 @@ struct Ring {
     std::uint32_t at{};
     std::vector<NodeId> owners;
   };
-  std::vector<Share> shares{};
+  std::vector<KeySpaceShare> shares{};
   std::vector<Key> keys{};  // The positions of some sample keys.
   bool scattered = false;   // Hash modulo the node count: if one leaves, nearly all keys move.
 };
 
+// Ordered from light to dark in a strip.
+enum class BreakerViewState : std::uint8_t { closed, half_open, open };
+constexpr auto names(BreakerViewState) {
+  return std::array<std::string_view, 3>{"closed", "half_open", "open"};
+}
 // A breaker on the path to another node, or to all nodes like it.
-enum class SwitchState : std::uint8_t { closed, half_open, open };  // Ordered from light to dark in a strip.
-constexpr auto names(SwitchState) { return std::array<std::string_view, 3>{"closed", "half_open", "open"}; }
-struct Switch {
+struct BreakerView {
   NodeId to{};
-  SwitchState state{};
+  BreakerViewState state{};
   bool all{};
-  FIELDS(Switch, to, state, all)
+  FIELDS(BreakerView, to, state, all)
 };
 
 // The recent calls that the breaker evaluates. It opens when `limit` percent of them have failed.
-struct Results {
+struct BreakerCallStats {
   NodeId to{};
   bool all{};
   std::uint32_t calls{}, failed{}, slow{}, limit{};
-  FIELDS(Results, to, all, calls, failed, slow, limit)
+  FIELDS(BreakerCallStats, to, all, calls, failed, slow, limit)
 };
 
-// A bound on concurrent calls to a node (a bulkhead) or, with kNobody, on the requests admitted here (a limit).
-struct Gate {
+// A bound on concurrent calls to a node (a bulkhead) or, with kNobody, on the requests admitted
+// here (a limit).
+struct AdmissionLimit {
   NodeId to{};
   std::uint32_t inside{}, room{};
   std::uint32_t kept_out{};  // Recently rejected, or waiting.
   bool a_second{};           // `room` is a rate.
-  FIELDS(Gate, to, inside, room, kept_out, a_second)
+  FIELDS(AdmissionLimit, to, inside, room, kept_out, a_second)
 };
 
 // A node's view of another node.
 enum class Belief : std::uint8_t { alive, suspected, dead };
-constexpr auto names(Belief) { return std::array<std::string_view, 3>{"alive", "suspected", "dead"}; }
+constexpr auto names(Belief) {
+  return std::array<std::string_view, 3>{"alive", "suspected", "dead"};
+}
 struct PeerView {
   NodeId node{};
   Belief belief{};
@@ -109,11 +115,12 @@ struct PeerView {
 };
 
 // A node's clock correction and its remaining error bound.
-struct ClockReading {
+struct ClockCorrection {
   Duration correction{}, error{};
 };
 
-// The top left corner of a search tree, level by level from the root. A node with n keys has n + 1 children in the next level.
+// The top left corner of a search tree, level by level from the root. A node with n keys has n + 1
+// children in the next level.
 struct Tree {
   using Node = std::vector<std::string>;
   std::uint64_t keys{};
@@ -122,28 +129,28 @@ struct Tree {
 };
 
 // A row of a lock table. Each holder or waiter is a name and a mode: `T12 X`.
-struct Lock {
+struct LockRow {
   std::string key;  // Empty: the lock on all keys.
   std::vector<std::string> held, waiting;
-  FIELDS(Lock, key, held, waiting)
+  FIELDS(LockRow, key, held, waiting)
 };
 // An edge of the wait-for graph.
-struct Wait {
+struct WaitEdge {
   std::string waiter, blocker;
-  FIELDS(Wait, waiter, blocker)
+  FIELDS(WaitEdge, waiter, blocker)
 };
 
 // An overview of a log of any length, with each reader's position.
-struct Cursor {
+struct ReaderCursor {
   std::string reader;
   std::uint64_t at{};
-  FIELDS(Cursor, reader, at)
+  FIELDS(ReaderCursor, reader, at)
 };
-struct Strip {
+struct LogOverview {
   std::string name;
   std::uint64_t start{}, readable{}, end{};
-  std::vector<Cursor> cursors{};
-  FIELDS(Strip, name, start, readable, end, cursors)
+  std::vector<ReaderCursor> cursors{};
+  FIELDS(LogOverview, name, start, readable, end, cursors)
 };
 
 // Event-time windows. Those that end before the watermark are closed.
@@ -165,19 +172,19 @@ struct ErrorBar {
 };
 
 struct Picture {
-  std::optional<Workers> workers{};
-  std::optional<Entries> log{};
-  std::vector<Switch> switches{};   // Only those that are not closed.
-  std::vector<PeerView> members{};  // Only those not considered alive.
-  std::optional<ClockReading> clock{};
-  std::optional<Keys> keys{};
+  std::optional<WorkerStats> workers{};
+  std::optional<LogTail> log{};
+  std::vector<BreakerView> switches{};  // Only those that are not closed.
+  std::vector<PeerView> members{};      // Only those not considered alive.
+  std::optional<ClockCorrection> clock{};
+  std::optional<KeysSummary> keys{};
   std::optional<Ring> ring{};  // Only in the large picture.
-  std::vector<Results> results{};
-  std::vector<Gate> gates{};
+  std::vector<BreakerCallStats> results{};
+  std::vector<AdmissionLimit> gates{};
   std::optional<Tree> tree{};
-  std::vector<Lock> locks{};
-  std::vector<Wait> waits{};
-  std::vector<Strip> strips{};
+  std::vector<LockRow> locks{};
+  std::vector<WaitEdge> waits{};
+  std::vector<LogOverview> strips{};
   std::optional<TimeWindows> windows{};
   std::optional<ErrorBar> estimate{};
 };

@@ -1,25 +1,32 @@
-// A mechanism declares its settings once: as members of a FIELDS struct (type and default), with a `Setting` for each (range,
-// unit, help). The window's sliders, lab files, `--set`, sweeps and presets are all derived from this.
+// A mechanism declares its settings once: as members of a FIELDS struct (type and default), with a
+// `Setting` for each (range, unit, help). The window's sliders, lab files, `--set`, sweeps and
+// presets are all derived from this.
 //
 //   struct Settings {
 //     core::Duration heartbeat = 50ms;
 //     bool pre_vote = true;
-//     Flaws flaws;                       // a struct of switches, set as `flaw.forget_vote`; its member is always `flaws`
-//     resilience::Breaker::Settings breaker;   // the settings of a part, set as `breaker.failure_rate`
+//     // A struct of switches, set as `flaw.forget_vote`; its member is always `flaws`.
+//     Flaws flaws;
+//     // The settings of a part, set as `breaker.failure_rate`.
+//     resilience::Breaker::Settings breaker;
 //     FIELDS(Settings, heartbeat, pre_vote, flaws, breaker)
 //     static constexpr auto kDeclared = std::array{
 //         core::Setting{"heartbeat", "1ms", "10s", "", "How often a leader sends heartbeats."},
 //         core::Setting{"pre_vote", "", "", "", "Check that an election can be won first."}};
 //   };
 //
-// Values can be individually valid but conflict with each other. The settings' `std::string conflict() const` returns the reason,
-// or an empty string. It is called, also for parts, when a lab is read and whenever a setting changes. A part's flaws are flaws
-// of the whole, so parts with a flaw of the same name share its switch. A node's settings may also have
-// `std::string too_few(std::size_t nodes) const`, which says why they cannot work in a group of this size.
+// Values can be individually valid but conflict with each other. The settings'
+// `std::string conflict() const` returns the reason, or an empty string. It is called, also for
+// parts, when a lab is read and whenever a setting changes. A part's flaws are flaws of the whole,
+// so parts with a flaw of the same name share its switch. A node's settings may also have
+// `std::string check_node_count(std::size_t nodes) const`, which says why they cannot work in a
+// group of this size.
 //
-// If a part declares `static constexpr bool kNameless = true;`, its settings appear without a prefix, as the whole's own.
+// If a part declares `static constexpr bool kFlattenSettings = true;`, its settings appear without
+// a prefix, as the whole's own.
 //
-// describe() rejects a member without a declaration, or a declaration without a member, when the kind is listed.
+// describe_settings() rejects a member without a declaration, or a declaration without a member,
+// when the kind is listed.
 #pragma once
 #include <cstddef>
 #include <span>
@@ -37,8 +44,8 @@ namespace core {
 struct Setting {
   std::string_view name;
   std::string_view low, high;  // The range in the setting's own text form; empty: no bound.
-  std::string_view unit;       // "entries", "bytes", "/s"; empty for durations, switches and choices.
-  std::string_view help;       // One line.
+  std::string_view unit;  // "entries", "bytes", "/s"; empty for durations, switches and choices.
+  std::string_view help;  // One line.
 };
 
 // A declaration plus the information derived from its type, as hosts display it.
@@ -52,8 +59,9 @@ struct SettingInfo {
   bool flaw = false;                 // A known bug to switch on, not a tuning knob.
 };
 
-// The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level setting.
-constexpr std::string_view part_of_name(std::string_view name) {
+// The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level
+// setting.
+constexpr std::string_view setting_prefix(std::string_view name) {
   const auto dot = name.rfind('.');
   return name.substr(0, dot == std::string_view::npos ? 0 : dot);
 }
@@ -70,9 +78,9 @@ struct ValueType {
   std::vector<std::string> (*choices)();
 };
 
-// A setting's location within its settings struct. There are about 750 settings in 18 node kinds, so the code that handles them
-// works on this list and is compiled once rather than per setting.
-struct Place {
+// A setting's location within its settings struct. There are about 750 settings in 18 node kinds,
+// so the code that handles them works on this list and is compiled once rather than per setting.
+struct SettingLocation {
   std::string name;    // The full name.
   std::size_t offset;  // In bytes from the start of the settings.
   const ValueType* type;
@@ -81,8 +89,8 @@ struct Place {
 };
 
 template <class T>
-constexpr bool nameless() {
-  if constexpr (requires { T::kNameless; }) return T::kNameless;
+constexpr bool flattens_settings() {
+  if constexpr (requires { T::kFlattenSettings; }) return T::kFlattenSettings;
   else return false;
 }
 
@@ -102,7 +110,8 @@ template <class T>
 bool in_range(const T& v, const Setting& declared) {
   if constexpr (std::is_same_v<T, Span>) {
     return in_range(v.low, declared) && in_range(v.high, declared);
-  } else if constexpr (std::is_same_v<T, bool> || std::is_enum_v<T> || std::is_same_v<T, std::string>) {
+  } else if constexpr (std::is_same_v<T, bool> || std::is_enum_v<T> ||
+                       std::is_same_v<T, std::string>) {
     return true;
   } else {
     T bound{};
@@ -119,7 +128,7 @@ std::string text_of(const void* value) {
 }
 
 template <class T>
-bool assign(void* value, std::string_view text, const Setting& declared) {
+bool parse_and_assign(void* value, std::string_view text, const Setting& declared) {
   T parsed{};
   if (!parse(text, parsed) || !in_range(parsed, declared)) return false;
   *static_cast<T*>(value) = std::move(parsed);
@@ -127,7 +136,7 @@ bool assign(void* value, std::string_view text, const Setting& declared) {
 }
 
 template <class T>
-std::vector<std::string> choices_of() {
+std::vector<std::string> enum_choices() {
   if constexpr (std::is_enum_v<T>) {
     const auto all = names(T{});
     return {all.begin(), all.end()};
@@ -137,59 +146,68 @@ std::vector<std::string> choices_of() {
 }
 
 template <class T>
-inline constexpr ValueType kValueType{
-    setting_type<T>(), text_of<T>,
-    [](const void* v, const Setting& declared) { return in_range(*static_cast<const T*>(v), declared); }, assign<T>,
-    choices_of<T>};
+inline constexpr ValueType kValueType{setting_type<T>(), text_of<T>,
+                                      [](const void* v, const Setting& declared) {
+                                        return in_range(*static_cast<const T*>(v), declared);
+                                      },
+                                      parse_and_assign<T>, enum_choices<T>};
 
 // Rejects a member that is not declared.
-void add_place(std::vector<Place>& all, const std::string& before, std::string_view member, std::size_t offset,
-               const ValueType& type, std::span<const Setting> declared, bool flaw);
+void add_location(std::vector<SettingLocation>& all, const std::string& before,
+                  std::string_view member, std::size_t offset, const ValueType& type,
+                  std::span<const Setting> declared, bool flaw);
 
 // Adds every setting in `settings`, which is nested in `whole`.
 template <class S>
-void add_places(std::vector<Place>& all, const S& settings, const void* whole, const std::string& before = "",
-                bool flaws = false) {
+void add_locations(std::vector<SettingLocation>& all, const S& settings, const void* whole,
+                   const std::string& before = "", bool flaws = false) {
   static_assert(core::fields_complete<S>, "FIELDS of these settings is missing a member");
   S::fields(settings, [&](std::string_view name, const auto& member) {
     using Member = std::remove_cvref_t<decltype(member)>;
     if constexpr (Described<Member>) {
-      if (name == "flaws") add_places(all, member, whole, "flaw.", true);
-      else add_places(all, member, whole, nameless<Member>() ? before : before + std::string(name) + ".", flaws);
+      if (name == "flaws") add_locations(all, member, whole, "flaw.", true);
+      else
+        add_locations(all, member, whole,
+                      flattens_settings<Member>() ? before : before + std::string(name) + ".",
+                      flaws);
     } else {
-      const auto offset = static_cast<std::size_t>(reinterpret_cast<const char*>(&member) - static_cast<const char*>(whole));
-      add_place(all, before, name, offset, kValueType<Member>, S::kDeclared, flaws);
+      const auto offset = static_cast<std::size_t>(reinterpret_cast<const char*>(&member) -
+                                                   static_cast<const char*>(whole));
+      add_location(all, before, name, offset, kValueType<Member>, S::kDeclared, flaws);
     }
   });
 }
 
 template <class S>
-const std::vector<Place>& places() {
+const std::vector<SettingLocation>& setting_locations() {
   static const auto all = [] {
-    std::vector<Place> found;
+    std::vector<SettingLocation> found;
     const S any{};
-    add_places(found, any, &any);
+    add_locations(found, any, &any);
     return found;
   }();
   return all;
 }
 
 // Type-erased versions of the functions below.
-std::vector<SettingInfo> describe(const std::vector<Place>& places, const void* settings);
-std::string set(const std::vector<Place>& places, void* settings, std::string_view wanted, std::string_view value);
-std::string get(const std::vector<Place>& places, const void* settings, std::string_view wanted);
+std::vector<SettingInfo> describe(const std::vector<SettingLocation>& places, const void* settings);
+std::string set(const std::vector<SettingLocation>& places, void* settings, std::string_view wanted,
+                std::string_view value);
+std::string get(const std::vector<SettingLocation>& places, const void* settings,
+                std::string_view wanted);
 
 }  // namespace detail
 
 // Why these individually valid values conflict, including within parts.
 template <class S>
-std::string conflict_of(const S& settings) {
+std::string find_conflict(const S& settings) {
   std::string why;
   S::fields(settings, [&](std::string_view name, const auto& member) {
     using Member = std::remove_cvref_t<decltype(member)>;
     if constexpr (Described<Member>) {
-      const std::string of_part = conflict_of(member);
-      if (why.empty() && !of_part.empty()) why = detail::nameless<Member>() ? of_part : std::string(name) + ": " + of_part;
+      const std::string of_part = find_conflict(member);
+      if (why.empty() && !of_part.empty())
+        why = detail::flattens_settings<Member>() ? of_part : std::string(name) + ": " + of_part;
     }
   });
   if constexpr (requires { settings.conflict(); })
@@ -201,19 +219,19 @@ std::string conflict_of(const S& settings) {
 template <class S>
 std::vector<SettingInfo> describe_settings() {
   const S initial{};
-  return detail::describe(detail::places<S>(), &initial);
+  return detail::describe(detail::setting_locations<S>(), &initial);
 }
 
 // Sets one setting from text. Returns an error, or an empty string.
 template <class S>
 std::string set_setting(S& settings, std::string_view wanted, std::string_view value) {
-  return detail::set(detail::places<S>(), &settings, wanted, value);
+  return detail::set(detail::setting_locations<S>(), &settings, wanted, value);
 }
 
 // One setting's value as text; empty if there is no such setting.
 template <class S>
 std::string get_setting(const S& settings, std::string_view wanted) {
-  return detail::get(detail::places<S>(), &settings, wanted);
+  return detail::get(detail::setting_locations<S>(), &settings, wanted);
 }
 
 }  // namespace core

@@ -5,19 +5,39 @@
 #include "mechanisms/core/key_fact.h"
 
 namespace core {
+namespace {
 
-void Step::report(bool proposed, std::string_view key, std::string_view value, std::uint64_t index) {
+std::string tail_of(std::string_view value) {
   constexpr std::size_t kMaxValue = 256;
-  KeyFact fact{.proposed = proposed,
-               .key = std::string(key),
-               .value = std::string(value.substr(value.size() - std::min(value.size(), kMaxValue)))};
-  if (value.size() > kMaxValue) fact.value.insert(0, "...");
-  const auto begin = static_cast<std::uint32_t>(bytes.size());
-  encode(fact, bytes);
-  facts.push_back({.part = part_, .index = index, .begin = begin, .end = static_cast<std::uint32_t>(bytes.size())});
+  if (value.size() <= kMaxValue) return std::string(value);
+  return "..." + std::string(value.substr(value.size() - kMaxValue));
 }
 
-std::uint32_t Step::enter(std::string_view part) {
+}  // namespace
+
+void Step::record_key_fact(bool proposed, std::string_view key, std::string_view value,
+                           std::uint64_t index) {
+  const std::size_t begin = bytes.size();
+  if (key.size() < 0x80 && value.size() < 0x80) {
+    // What encode() would write, without copying the strings first: every replica reports every
+    // write.
+    bytes.resize(begin + 3 + key.size() + value.size());
+    std::uint8_t* out = bytes.data() + begin;
+    *out++ = proposed;
+    for (const std::string_view field : {key, value}) {
+      *out++ = static_cast<std::uint8_t>(field.size());
+      for (const char c : field) *out++ = static_cast<std::uint8_t>(c);
+    }
+  } else {
+    encode(KeyFact{.proposed = proposed, .key = std::string(key), .value = tail_of(value)}, bytes);
+  }
+  facts.push_back({.part = part_,
+                   .index = index,
+                   .begin = static_cast<std::uint32_t>(begin),
+                   .end = static_cast<std::uint32_t>(bytes.size())});
+}
+
+std::uint32_t Step::enter_part(std::string_view part) {
   if (part.empty()) return part_;
   std::string path(part_name(part_));
   if (!path.empty()) path += kInside;

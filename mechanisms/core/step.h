@@ -1,48 +1,57 @@
-// What a node can see and do during one step. Inputs are values and outputs are data: the host (simulated or loopback) applies
-// the outputs only after the handler returns, durable writes first. A step is therefore atomic, a crash happens before or after
-// it, and tests inspect vectors instead of using mocks.
+// What a node can see and do during one step. Inputs are values and outputs are data: the host
+// (simulated or loopback) applies the outputs only after the handler returns, durable writes first.
+// A step is therefore atomic, a crash happens before or after it, and tests inspect vectors instead
+// of using mocks.
 //
 // A node kind is a copyable class that has:
 //
-//   using Messages = core::Types<..>;          the messages it handles: FIELDS structs, with one on_message for each
-//   using Alarms   = core::Types<..>;          enums with names(): its timers, with one on_timer for each enum.
-//                                              An enum may also have retry_timer(): its timer that ends the wait before a retry
-//   struct Durable                             the state that survives a restart, or core::Nothing. It has
-//     using Writes = core::Types<..>;            FIELDS structs; one durable change each
-//     void apply(const W&);                      one overload for each
-//     void image(Step&) const;                   persists the minimal writes that recreate it (used to compact the disk)
-//   struct Settings                            see settings.h. It may have
-//     core::LoadModel load_model(std::size_t nodes) const;   the load that a node in a group of this size generates, serves and
-//                                                passes on (load_model.h). Capacity estimates use only this
-//   struct Insides                             FIELDS; a small summary of its state for the inspector
+//   using Messages = core::Types<..>;   FIELDS structs, with one on_message for each
+//   using Timers = core::Types<..>;     enums with names(), with one on_timer for each; an enum's
+//                                       retry_timer() names the timer that waits before a retry
+//   struct Durable                      what survives a restart, or core::NoDurableState:
+//     using Writes = core::Types<..>;     FIELDS structs, one for each durable change
+//     void apply(const W&);               one overload for each
+//     void write_snapshot(Step&) const;   the fewest writes that recreate it, to compact the disk
+//   struct Settings                     see settings.h, and load_model.h for capacity estimates
+//   struct Insides                      FIELDS; a small summary of its state for the inspector
 //
-//   Node(const core::Roster&, const Settings&, Durable);    also called on restart after a crash
+//   Node(const core::Roster&, const Settings&, Durable);   also on restart after a crash
 //   void start(Step&);
 //   void on_message(Step&, core::NodeId from, const M&);
-//   void on_timer(Step&, core::Timer<Alarm>);
+//   void on_timer(Step&, core::Timer<TimerKind>);
+//   void on_settings(Step&, const Settings&);
 //   Insides insides() const;
 //   core::RoleInfo role_info() const;
-//   void on_settings(Step&, const Settings&);               the settings changed at run time
-//   std::string on_admin_command(Step&, std::string_view words);     optional: a text command; returns an error, if any
-//   std::uint64_t on_operation(Step&, clients::KvOperation);              optional, for clients: an external request. Returns
-//                                           the ID of the invoked operation, or 0 if the store does not support it
-//   using Requests = core::Types<..>;                       optional: the requests it sends to its upstream nodes. Only
-//                                           kinds that handle all of them can be its upstreams
-//   using LaterRequests = core::Types<..>;                  optional: replaces Requests for all upstream groups but the first
-//   static constexpr bool kUpstreamIsOptional = true;       optional, with Requests: it also works when connected to nothing
-//   static constexpr bool kAuxiliary = true;                optional: as a part, it holds none of its node's data and has no leader
-//   using Awaits = core::Types<..>;                         optional: messages it must receive before it can do anything
-//   using Commands = core::Types<..>;                       optional: its consensus commands (mechanisms/consensus/agreement.h)
-//   static constexpr std::array kAdminCommands{core::AdminCommand{...}};    with on_admin_command: the commands it accepts
-//   static constexpr std::array kMetrics{&kElections, ...}; optional: the metrics it samples. Plots and labs can use only these
-//   class Invariants                                        optional: watches all nodes of a group. It has
-//     std::string after(std::span<const Node* const> all, std::size_t stepped);   after each step of all[stepped]: returns the
-//                                           violated invariant, if any. Null: that node is down
-//   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "term";   optional: the role_info() of the node that
-//                                           the others follow, and what its epoch is called
 //
-// A node can be made of other nodes: see parts.h. labs/engine/world/kind_of.h makes any such class hostable; labs/families/ lists
-// the kinds, each with its descriptor (descriptor.h).
+// It may also have:
+//
+//   static constexpr std::array kAdminCommands{core::AdminCommand{..}};
+//   std::string on_admin_command(Step&, std::string_view words);
+//       The text commands that it accepts. Returns an error, if any.
+//   std::uint64_t on_operation(Step&, clients::KvOperation);
+//       For clients: an external request. Returns the operation's ID, or 0 if it is not supported.
+//   using Requests = core::Types<..>;
+//       What it sends upstream. Only kinds that handle all of these can be its upstreams.
+//   using LaterRequests = core::Types<..>;
+//       Replaces Requests for all upstream groups but the first.
+//   static constexpr bool kUpstreamIsOptional = true;
+//       It also works when it is connected to nothing.
+//   using StartupMessages = core::Types<..>;
+//       What it must receive before it can do anything.
+//   using Commands = core::Types<..>;
+//       Its consensus commands (mechanisms/consensus/agreement.h).
+//   static constexpr bool kAuxiliary = true;
+//       As a part, it holds none of its node's data and has no leader.
+//   static constexpr std::array kMetrics{&kElections, ..};
+//       The metrics that it samples. Plots and labs can use only these.
+//   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "term";
+//       The role that the others follow, and what its epoch is called.
+//   class Invariants { std::string after(std::span<const Node* const> all, std::size_t stepped); };
+//       Watches a group. Called after each step of all[stepped], with null for the nodes that are
+//       down. Returns the violated invariant, if any.
+//
+// A node can be made of other nodes: see parts.h. labs/engine/world/kind_of.h makes any such class
+// hostable; labs/families/ lists the kinds, each with its descriptor (descriptor.h).
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -62,10 +71,11 @@
 
 namespace core {
 
-// A timer is data. Setting one that is already set replaces it; `key` distinguishes timers of the same kind.
-template <class Alarm>
+// A timer is data. Setting one that is already set replaces it; `key` distinguishes timers of the
+// same kind.
+template <class TimerKind>
 struct Timer {
-  Alarm kind{};
+  TimerKind kind{};
   std::uint64_t key = 0;
   friend bool operator==(const Timer&, const Timer&) = default;
 };
@@ -85,33 +95,35 @@ struct AdminCommand {
 // Separates nested part names: `range 7 / lease`.
 inline constexpr std::string_view kInside = " / ";
 // Whether a recorded name belongs to a part of a node, such as `range 7 / consensus_term`.
-inline bool in_part(std::string_view name) { return name.find(kInside) != name.npos; }
+inline bool is_part_name(std::string_view name) { return name.find(kInside) != name.npos; }
 
-// How a message is classified in traffic views. Messages that are not always ordinary provide `core::Traffic traffic() const`.
-enum class Traffic : std::uint8_t {
+// How a message is classified in traffic views. Messages that are not always ordinary provide
+// `core::TrafficClass traffic() const`.
+enum class TrafficClass : std::uint8_t {
   ordinary,
   again,   // A retried request.
   failed,  // The response to a failed request.
 };
 
-// A step's outputs, in the order they were produced. Messages, writes and operations are stored as consecutive bytes, so that
-// nothing is shared by accident, even in simulation.
+// A step's outputs, in the order they were produced. Messages, writes and operations are stored as
+// consecutive bytes, so that nothing is shared by accident, even in simulation.
 struct Effects {
   // A message or a durable write.
-  struct Said {
+  struct EncodedMessage {
     std::uint32_t part = 0;  // The part that produced it: see part_name().
     TypeId type = 0;
-    std::string_view name;  // The type's display name. Like all names here, it points to a constant.
+    // The type's display name. Like all names here, it points to a constant.
+    std::string_view name;
     std::uint32_t begin = 0, end = 0;
   };
   struct Send {
     NodeId to;
-    Said message;
-    Traffic traffic = Traffic::ordinary;
+    EncodedMessage message;
+    TrafficClass traffic = TrafficClass::ordinary;
   };
   struct TimerChange {
     std::uint32_t part = 0;
-    TypeId alarm = 0;  // The alarm_id() of the timer's enum value.
+    TypeId timer_kind = 0;  // The timer_id() of the timer's enum value.
     std::string_view name;
     std::uint64_t key = 0;
     bool set = false;  // false: cancelled.
@@ -133,7 +145,7 @@ struct Effects {
     std::string word;  // The function for an invocation, the outcome for a completion.
     std::uint32_t begin = 0, end = 0;
   };
-  struct Fact {
+  struct KeyFactRecord {
     std::uint32_t part = 0;
     std::uint64_t index = 0;           // Of the log entry; 0: none.
     std::uint32_t begin = 0, end = 0;  // A KeyFact.
@@ -142,23 +154,27 @@ struct Effects {
   Bytes bytes;
   std::vector<Send> sends;
   std::vector<TimerChange> timers;
-  std::vector<Said> writes;
+  std::vector<EncodedMessage> writes;
   std::vector<LogLine> notes;
   std::vector<Sample> samples;
-  std::vector<Fact> facts;
-  std::vector<Operation> operations;  // In order: a completion can be followed by an invocation in the same step.
-  std::vector<std::string> parts;     // The parts that produced effects.
+  std::vector<KeyFactRecord> facts;
+  // In order: a completion can be followed by an invocation in the same step.
+  std::vector<Operation> operations;
+  std::vector<std::string> parts;  // The parts that produced effects.
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
     return part == 0 ? std::string_view() : std::string_view(parts[part - 1]);
   }
-  BytesView view(std::uint32_t begin, std::uint32_t end) const { return BytesView(bytes).subspan(begin, end - begin); }
-  BytesView view(const Said& said) const { return view(said.begin, said.end); }
+  BytesView view(std::uint32_t begin, std::uint32_t end) const {
+    return BytesView(bytes).subspan(begin, end - begin);
+  }
+  BytesView view(const EncodedMessage& said) const { return view(said.begin, said.end); }
 
-  // Decodes this message or write if it is an M. For tests, and for nodes that inspect their parts' output.
+  // Decodes this message or write if it is an M. For tests, and for nodes that inspect their parts'
+  // output.
   template <Described M>
-  std::optional<M> read(const Said& said) const {
+  std::optional<M> read(const EncodedMessage& said) const {
     if (said.type != type_id<M>) return std::nullopt;
     return decode<M>(view(said));
   }
@@ -171,19 +187,25 @@ struct Effects {
     return all;
   }
   bool empty() const {
-    return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() && operations.empty() &&
-           facts.empty() && parts.empty();
+    return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
+           operations.empty() && facts.empty() && parts.empty();
   }
   // Keeps the allocated memory.
   void clear() {
-    bytes.clear(), sends.clear(), timers.clear(), writes.clear(), notes.clear(), samples.clear();
+    bytes.clear();
+    sends.clear();
+    timers.clear();
+    writes.clear();
+    notes.clear();
+    samples.clear();
     facts.clear();
-    operations.clear(), parts.clear();
+    operations.clear();
+    parts.clear();
   }
 };
 
-// Numbers that a node never gets twice, even if it loses its disk: the host keeps the count. They serve where a real program
-// would draw a UUID, and are short enough to read. They start at 1.
+// Numbers that a node never gets twice, even if it loses its disk: the host keeps the count. They
+// serve where a real program would draw a UUID, and are short enough to read. They start at 1.
 class UniqueNumbers {
  public:
   std::uint64_t take() { return next_++; }
@@ -200,78 +222,93 @@ struct Step : Effects {
 
   template <Described M>
   void send(NodeId to, const M& message) {
-    sends.push_back({to, say(message)});
+    sends.push_back({to, encode_message(message)});
     if constexpr (requires { message.traffic(); }) sends.back().traffic = message.traffic();
   }
-  template <NamedEnum Alarm>
-  void set_timer(Alarm alarm, std::uint64_t key, Duration after) {
-    timers.push_back({part_, alarm_id(alarm), name_of(alarm), key, true, after});
+  template <NamedEnum TimerKind>
+  void set_timer(TimerKind timer_kind, std::uint64_t key, Duration after) {
+    timers.push_back({part_, timer_id(timer_kind), name_of(timer_kind), key, true, after});
   }
-  template <NamedEnum Alarm>
-  void set_timer(Alarm alarm, Duration after) {
-    set_timer(alarm, 0, after);
+  template <NamedEnum TimerKind>
+  void set_timer(TimerKind timer_kind, Duration after) {
+    set_timer(timer_kind, 0, after);
   }
-  template <NamedEnum Alarm>
-  void cancel_timer(Alarm alarm, std::uint64_t key = 0) {
-    timers.push_back({part_, alarm_id(alarm), name_of(alarm), key, false, {}});
+  template <NamedEnum TimerKind>
+  void cancel_timer(TimerKind timer_kind, std::uint64_t key = 0) {
+    timers.push_back({part_, timer_id(timer_kind), name_of(timer_kind), key, false, {}});
   }
   // Durable before any send of this step leaves the node.
   template <Described W>
   void persist(const W& write) {
-    writes.push_back(say(write));
+    writes.push_back(encode_message(write));
   }
   void log(std::string text) { notes.push_back({part_, std::move(text), false}); }
   void refuse(std::string why) { notes.push_back({part_, std::move(why), true}); }
   void count(const Metric& metric, double more = 1) { samples.push_back({part_, &metric, more}); }
   void gauge(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
   void timing(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
-  // This node's copy of the key now has this value; empty: it has none. With an index: its log is committed up to that entry.
-  void stored(std::string_view key, std::string_view value, std::uint64_t index = 0) { report(false, key, value, index); }
-  // The key will have this value if this log entry is committed. It replaces any earlier entry at its index.
-  void proposed(std::string_view key, std::string_view value, std::uint64_t index) { report(true, key, value, index); }
-  void invoke(const Invocation& operation) { operate(false, operation.id, name_of(operation.function), operation); }
-  void complete(const Completion& result) { operate(true, result.id, name_of(result.outcome), result); }
+  // This node's copy of the key now has this value; empty: it has none. With an index: its log is
+  // committed up to that entry.
+  void report_stored(std::string_view key, std::string_view value, std::uint64_t index = 0) {
+    record_key_fact(false, key, value, index);
+  }
+  // The key will have this value if this log entry is committed. It replaces any earlier entry at
+  // its index.
+  void report_proposed(std::string_view key, std::string_view value, std::uint64_t index) {
+    record_key_fact(true, key, value, index);
+  }
+  void invoke(const Invocation& operation) {
+    record_operation(false, operation.id, name_of(operation.function), operation);
+  }
+  void complete(const Completion& result) {
+    record_operation(true, result.id, name_of(result.outcome), result);
+  }
 
-  void clear() { Effects::clear(), part_ = 0; }
+  void clear() {
+    Effects::clear();
+    part_ = 0;
+  }
 
   // Attributes the effects of `act` to that part of the node.
   template <class Act>
   void as(std::string_view part, const Act& act) {
-    const std::uint32_t before = enter(part);
+    const std::uint32_t before = enter_part(part);
     act();
     part_ = before;
   }
 
  private:
   template <Described T>
-  Said say(const T& value) {
+  EncodedMessage encode_message(const T& value) {
     const auto begin = static_cast<std::uint32_t>(bytes.size());
     encode(value, bytes);
     return {part_, type_id<T>, T::kTypeName, begin, static_cast<std::uint32_t>(bytes.size())};
   }
   template <class T>
-  void operate(bool completed, std::uint64_t id, std::string_view word, const T& value) {
+  void record_operation(bool completed, std::uint64_t id, std::string_view word, const T& value) {
     const auto begin = static_cast<std::uint32_t>(bytes.size());
     encode(value, bytes);
-    operations.push_back({completed, id, std::string(word), begin, static_cast<std::uint32_t>(bytes.size())});
+    operations.push_back(
+        {completed, id, std::string(word), begin, static_cast<std::uint32_t>(bytes.size())});
   }
-  void report(bool proposed, std::string_view key, std::string_view value, std::uint64_t index);
-  std::uint32_t enter(std::string_view part);
+  void record_key_fact(bool proposed, std::string_view key, std::string_view value,
+                       std::uint64_t index);
+  std::uint32_t enter_part(std::string_view part);
 
   std::uint32_t part_ = 0;  // Who speaks.
 };
 
 // The write that records a part's removal (parts.h).
-struct Removed {
-  FIELDS(Removed)
+struct DeletePart {
+  FIELDS(DeletePart)
 };
-inline constexpr TypeId kRemoved = type_id<Removed>;
+inline constexpr TypeId kRemoved = type_id<DeletePart>;
 
 // The Durable of a node without durable state.
-struct Nothing {
+struct NoDurableState {
   using Writes = Types<>;
-  void image(Step&) const {}
-  friend bool operator==(const Nothing&, const Nothing&) = default;
+  void write_snapshot(Step&) const {}
+  friend bool operator==(const NoDurableState&, const NoDurableState&) = default;
 };
 
 }  // namespace core

@@ -15,8 +15,12 @@ struct Unit {
 constexpr std::pair<std::string_view, std::uint64_t> kSizes[] = {
     {"KiB", 1 << 10}, {"MiB", 1 << 20},  {"GiB", 1 << 30},      {"TiB", 1ULL << 40},
     {"kB", 1'000},    {"MB", 1'000'000}, {"GB", 1'000'000'000}, {"TB", 1'000'000'000'000}};
-constexpr Unit kUnits[] = {
-    {"ns", 1}, {"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
+constexpr Unit kUnits[] = {{"ns", 1},
+                           {"us", 1'000},
+                           {"ms", 1'000'000},
+                           {"s", 1'000'000'000},
+                           {"m", 60'000'000'000},
+                           {"h", 3'600'000'000'000}};
 
 template <class T>
 bool parse_all(std::string_view text, T& v) {
@@ -47,7 +51,8 @@ void TextWriter::put(double v) {
   out_.append(buffer, std::to_chars(buffer, buffer + sizeof buffer, v).ptr);
 }
 
-// Uses the largest fitting unit up to seconds, with all significant decimals: 150ms, 1.5s, 12.345us.
+// Uses the largest fitting unit up to seconds, with all significant decimals: 150ms, 1.5s,
+// 12.345us.
 void TextWriter::put(Duration v) {
   const std::int64_t ns = v.count();
   if (ns == 0) {
@@ -56,7 +61,8 @@ void TextWriter::put(Duration v) {
   }
   if (ns < 0) out_ += '-';
   // Unsigned, because the minimum value cannot be negated.
-  const std::uint64_t size = ns < 0 ? ~static_cast<std::uint64_t>(ns) + 1 : static_cast<std::uint64_t>(ns);
+  const std::uint64_t size =
+      ns < 0 ? ~static_cast<std::uint64_t>(ns) + 1 : static_cast<std::uint64_t>(ns);
   std::size_t u = 3;
   while (u > 0 && size < static_cast<std::uint64_t>(kUnits[u].ns)) --u;
   const auto unit = static_cast<std::uint64_t>(kUnits[u].ns);
@@ -131,19 +137,25 @@ bool parse(std::string_view text, bool& v) {
 bool parse(std::string_view text, std::uint64_t& v) {
   std::uint64_t scale = 1;
   for (const auto& [name, size] : kSizes)
-    if (text.ends_with(name)) scale = size, text.remove_suffix(name.size());
+    if (text.ends_with(name)) {
+      scale = size;
+      text.remove_suffix(name.size());
+    }
   // 1.5MiB: the whole units, plus the fraction rounded down to bytes.
   std::uint64_t part = 0;
   if (const std::size_t point = text.find('.'); point != text.npos) {
     std::uint64_t unit = 1;
     const std::string_view digits = text.substr(point + 1);
-    if (scale == 1 || digits.empty() || digits.size() > 9 || digits.front() == '+' || !parse_all(digits, part)) return false;
+    if (scale == 1 || digits.empty() || digits.size() > 9 || digits.front() == '+' ||
+        !parse_all(digits, part))
+      return false;
     for (std::size_t i = 0; i < digits.size(); ++i) unit *= 10;
     part = part * scale / unit;
     text = text.substr(0, point);
   }
   std::uint64_t n = 0;
-  if (!parse_all(text, n) || n > (std::numeric_limits<std::uint64_t>::max() - part) / scale) return false;
+  if (!parse_all(text, n) || n > (std::numeric_limits<std::uint64_t>::max() - part) / scale)
+    return false;
   v = n * scale + part;
   return true;
 }
@@ -196,12 +208,14 @@ bool parse(std::string_view text, std::string& v) {
   return true;
 }
 
-std::string nearest(std::string_view word, const std::vector<std::string>& known) {
+std::string closest_match(std::string_view word, const std::vector<std::string>& known) {
   std::string best;
   std::size_t best_distance = std::max<std::size_t>(2, word.size() / 2) + 1;
   for (const std::string& candidate : known) {
     // The length difference is a lower bound on the distance. The input may be as long as a file.
-    if (std::max(word.size(), candidate.size()) - std::min(word.size(), candidate.size()) >= best_distance) continue;
+    if (std::max(word.size(), candidate.size()) - std::min(word.size(), candidate.size()) >=
+        best_distance)
+      continue;
     std::vector<std::size_t> row(candidate.size() + 1);
     for (std::size_t j = 0; j < row.size(); ++j) row[j] = j;
     for (std::size_t i = 1; i <= word.size(); ++i) {
@@ -213,7 +227,10 @@ std::string nearest(std::string_view word, const std::vector<std::string>& known
         row[j] = std::min({row[j] + 1, row[j - 1] + 1, replaced});
       }
     }
-    if (row.back() < best_distance) best_distance = row.back(), best = candidate;
+    if (row.back() < best_distance) {
+      best_distance = row.back();
+      best = candidate;
+    }
   }
   return best;
 }
@@ -223,12 +240,18 @@ std::vector<std::string> split_words(std::string_view line) {
   bool quoted = false, open = false;
   for (const char c : line) {
     if (c == '"') {
-      if (!quoted && !open) words.emplace_back(), open = true;
+      if (!quoted && !open) {
+        words.emplace_back();
+        open = true;
+      }
       quoted = !quoted;
     } else if (!quoted && (c == ' ' || c == '\t' || c == '\r')) {
       open = false;
     } else {
-      if (!open) words.emplace_back(), open = true;
+      if (!open) {
+        words.emplace_back();
+        open = true;
+      }
       words.back() += c;
     }
   }

@@ -1,5 +1,6 @@
-// The text form of values: `RequestVote{term=3 candidate=1}`. Golden scripts, the inspector, exports and error messages
-// use it; settings and commands are read back from it. Independent of the locale.
+// The text form of values: `RequestVote{term=3 candidate=1}`. Golden scripts, the inspector,
+// exports and error messages use it; settings and commands are read back from it. Independent of
+// the locale.
 #pragma once
 #include <array>
 #include <concepts>
@@ -23,10 +24,10 @@ namespace core {
 class TextWriter {
  public:
   // Formats a Packed value; supplied by code that knows its type.
-  using Unpack = std::string (*)(const Packed&, const Names&);
+  using Unpack = std::string (*)(const Packed&, const NodeNames&);
 
   // Nodes are printed by name, or by number if there are no names.
-  explicit TextWriter(std::string& out, Names names = {}, Unpack unpack = nullptr)
+  explicit TextWriter(std::string& out, NodeNames names = {}, Unpack unpack = nullptr)
       : out_(out), names_(std::move(names)), unpack_(unpack) {}
 
   void put(bool v) { append(v ? "true" : "false"); }
@@ -39,7 +40,9 @@ class TextWriter {
   void put(const Span& v);
   void put(const std::string& v);  // Quoted, with C's escapes.
   void put(const Bytes& v);        // Its size and its first bytes in hexadecimal.
-  void put(const Packed& v) { unpack_ ? void(out_ += unpack_(v, names_)) : put(Bytes(v.bytes().begin(), v.bytes().end())); }
+  void put(const Packed& v) {
+    unpack_ ? void(out_ += unpack_(v, names_)) : put(Bytes(v.bytes().begin(), v.bytes().end()));
+  }
   template <NamedEnum E>
   void put(E v) {
     append(name_of(v));
@@ -110,18 +113,19 @@ class TextWriter {
   }
 
   std::string& out_;
-  Names names_;
+  NodeNames names_;
   Unpack unpack_;
 };
 
 template <class T>
-std::string text(const T& value, const Names& names = {}, TextWriter::Unpack unpack = nullptr) {
+std::string text(const T& value, const NodeNames& names = {}, TextWriter::Unpack unpack = nullptr) {
   std::string out;
   TextWriter(out, names, unpack).put(value);
   return out;
 }
 
-// Parses one value; returns false if the text is invalid. `what` in settings.h describes the expected form.
+// Parses one value; returns false if the text is invalid. `what` in settings.h describes the
+// expected form.
 bool parse(std::string_view text, bool& v);           // true false on off yes no
 bool parse(std::string_view text, std::uint64_t& v);  // 100, 64KiB, 1.5MiB, 2GB
 bool parse(std::string_view text, std::int64_t& v);
@@ -146,8 +150,9 @@ bool parse(std::string_view text, E& v) {
   return false;
 }
 
-// The entry of `known` closest to `word` by edit distance, for "did you mean ...?"; empty if none is close.
-std::string nearest(std::string_view word, const std::vector<std::string>& known);
+// The entry of `known` closest to `word` by edit distance, for "did you mean ...?"; empty if none
+// is close.
+std::string closest_match(std::string_view word, const std::vector<std::string>& known);
 
 // Splits a line at spaces; "quoted words" may contain spaces.
 std::vector<std::string> split_words(std::string_view line);

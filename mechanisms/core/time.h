@@ -1,5 +1,5 @@
-// Time as mechanisms see it: nanoseconds on a node's own clock. There is no now(): only the host knows the time, and passes it to
-// the node (step.h).
+// Time as mechanisms see it: nanoseconds on a node's own clock. There is no now(): only the host
+// knows the time, and passes it to the node (step.h).
 #pragma once
 #include <chrono>
 
@@ -26,6 +26,6 @@ struct Span {
 inline constexpr Time kStart{};
 
 // Milliseconds, for metrics and display.
-constexpr double in_ms(Duration d) { return static_cast<double>(d.count()) / 1e6; }
+constexpr double to_ms(Duration d) { return static_cast<double>(d.count()) / 1e6; }
 
 }  // namespace core

@@ -1,5 +1,6 @@
-// Messages, durable writes and timers are identified by their type, not by their position in a list. Any two node kinds that list
-// the same struct can communicate, and adding a message to one mechanism affects no other.
+// Messages, durable writes and timers are identified by their type, not by their position in a
+// list. Any two node kinds that list the same struct can communicate, and adding a message to one
+// mechanism affects no other.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -10,13 +11,14 @@
 
 namespace core {
 
-// Derived from the type's full name, such as `raft::AppendEntries`, so it is the same in every program.
+// Derived from the type's full name, such as `raft::AppendEntries`, so it is the same in every
+// program.
 using TypeId = std::uint32_t;
 
 namespace detail {
 
 template <class T>
-constexpr std::string_view full_name() {
+constexpr std::string_view full_type_name() {
   // g++ produces `.. [with T = raft::AppendEntries; ..]`, clang `.. [T = raft::AppendEntries]`.
   constexpr std::string_view signature = __PRETTY_FUNCTION__;
   constexpr std::size_t begin = signature.find("T = ") + 4;
@@ -32,12 +34,12 @@ constexpr TypeId fnv1a(std::string_view name) {
 }  // namespace detail
 
 template <class T>
-inline constexpr TypeId type_id = detail::fnv1a(detail::full_name<T>());
+inline constexpr TypeId type_id = detail::fnv1a(detail::full_type_name<T>());
 
 // The values of a timer enum get consecutive IDs.
-template <NamedEnum Alarm>
-constexpr TypeId alarm_id(Alarm alarm) {
-  return type_id<Alarm> + static_cast<TypeId>(alarm);
+template <NamedEnum TimerKind>
+constexpr TypeId timer_id(TimerKind timer_kind) {
+  return type_id<TimerKind> + static_cast<TypeId>(timer_kind);
 }
 
 // A list of a node's message, write or timer types.
@@ -56,24 +58,27 @@ struct Types {
   }
   // Calls visit(alarm) for the enum value with this ID.
   template <class Visit>
-  static constexpr bool find_alarm(TypeId id, const Visit& visit) {
-    return ((id - type_id<T> < names(T{}).size() && (visit(static_cast<T>(id - type_id<T>)), true)) || ...);
+  static constexpr bool find_timer_kind(TypeId id, const Visit& visit) {
+    return (
+        (id - type_id<T> < names(T{}).size() && (visit(static_cast<T>(id - type_id<T>)), true)) ||
+        ...);
   }
 };
 
 // The union of the lists, without duplicates.
 template <class... A>
-constexpr Types<A...> united(Types<A...>) {
+constexpr Types<A...> type_union(Types<A...>) {
   return {};
 }
 template <class... A, class... Lists>
-constexpr auto united(Types<A...>, Types<>, Lists... lists) {
-  return united(Types<A...>{}, lists...);
+constexpr auto type_union(Types<A...>, Types<>, Lists... lists) {
+  return type_union(Types<A...>{}, lists...);
 }
 template <class... A, class B, class... More, class... Lists>
-constexpr auto united(Types<A...>, Types<B, More...>, Lists... lists) {
-  if constexpr ((std::is_same_v<A, B> || ...)) return united(Types<A...>{}, Types<More...>{}, lists...);
-  else return united(Types<A..., B>{}, Types<More...>{}, lists...);
+constexpr auto type_union(Types<A...>, Types<B, More...>, Lists... lists) {
+  if constexpr ((std::is_same_v<A, B> || ...))
+    return type_union(Types<A...>{}, Types<More...>{}, lists...);
+  else return type_union(Types<A..., B>{}, Types<More...>{}, lists...);
 }
 
 }  // namespace core

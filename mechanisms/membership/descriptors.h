@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kMember{
     .title = "Membership",
     .summary = "A group member that detects failed nodes using heartbeats, phi accrual or SWIM.",
     .products = "Serf, memberlist, Cassandra",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .guarantees = {"All other nodes eventually detect a dead node"},
     .usual_role = "member",

@@ -1,8 +1,10 @@
-// The failure detector for any mechanism that receives regular signs of life. The setting `detector` chooses a fixed timeout
-// (timeout_detector.h) or phi accrual (phi_detector.h). A plain object: one for each node that is watched.
+// The failure detector for any mechanism that receives regular signs of life. The setting
+// `detector` chooses a fixed timeout (timeout_detector.h) or phi accrual (phi_detector.h). A plain
+// object: one for each node that is watched.
 //
-// With `swim` or `lifeguard` it is a fixed timeout too, but the watcher acts on it only when its Agent (agent.h) no longer vouches
-// for the node: no other node could reach it either, and it has not refuted the suspicion.
+// With `swim` or `lifeguard` it is a fixed timeout too, but the watcher acts on it only when its
+// Agent (swim_agent.h) no longer vouches for the node: no other node could reach it either, and it
+// has not refuted the suspicion.
 #pragma once
 #include <variant>
 
@@ -14,23 +16,28 @@ namespace membership {
 class FailureDetector {
  public:
   enum class Method : std::uint8_t { heartbeat, phi, swim, lifeguard };
-  friend constexpr auto names(Method) { return std::array<std::string_view, 4>{"heartbeat", "phi", "swim", "lifeguard"}; }
+  friend constexpr auto names(Method) {
+    return std::array<std::string_view, 4>{"heartbeat", "phi", "swim", "lifeguard"};
+  }
   struct Settings {
     Method detector = Method::heartbeat;
     PhiDetector::Settings phi;
     FIELDS(Settings, detector, phi)
-    static constexpr bool kNameless = true;
-    static constexpr std::array kDeclared{core::Setting{
-        "detector", "", "", "",
-        "When a silent node is considered dead. heartbeat: after a fixed time. phi: when its silence is unusually long. "
-        "swim: when others cannot reach it either, and it does not refute that in time. lifeguard: SWIM with Lifeguard's "
-        "corrections."}};
+    static constexpr bool kFlattenSettings = true;
+    static constexpr std::array kDeclared{
+        core::Setting{"detector", "", "", "",
+                      "When a silent node is considered dead. heartbeat: after a fixed time. phi: "
+                      "when its silence is unusually long. "
+                      "swim: when others cannot reach it either, and it does not refute that in "
+                      "time. lifeguard: SWIM with Lifeguard's "
+                      "corrections."}};
     bool runs_swim() const { return detector == Method::swim || detector == Method::lifeguard; }
   };
 
   FailureDetector() = default;  // Watches nobody.
   // Heartbeats are expected every `interval`. Phi ignores `timeout`.
-  FailureDetector(const Settings& settings, core::Duration interval, core::Duration timeout, core::Time now) {
+  FailureDetector(const Settings& settings, core::Duration interval, core::Duration timeout,
+                  core::Time now) {
     if (settings.detector == Method::phi) chosen_ = PhiDetector(settings.phi, interval, now);
     else chosen_ = TimeoutDetector(timeout, now);
   }

@@ -9,47 +9,60 @@ std::string node(core::NodeId id) { return "node " + core::text(std::uint32_t{id
 
 }  // namespace
 
-std::string knows_no_later(const Member& member, const Member& other) {
+std::string check_incarnation_bound(const Member& member, const Member& other) {
   const auto peer = member.peers().find(other.id());
   if (peer == member.peers().end() || peer->second.incarnation <= other.incarnation()) return "";
-  return node(member.id()) + " knows of a later incarnation of " + node(other.id()) + " than " + node(other.id()) + " itself";
+  return node(member.id()) + " knows of a later incarnation of " + node(other.id()) + " than " +
+         node(other.id()) + " itself";
 }
 
-std::string moves_forward(core::NodeId of, const Member::Known& before, const Member::Known& after) {
-  if (std::pair(after.incarnation, after.belief) >= std::pair(before.incarnation, before.belief)) return "";
-  return "Stale news about " + node(of) + " was accepted: it was " + std::string(name_of(before.belief)) + ", and became " +
+std::string check_view_monotonic(core::NodeId of, const Member::PeerState& before,
+                                 const Member::PeerState& after) {
+  if (std::pair(after.incarnation, after.belief) >= std::pair(before.incarnation, before.belief))
+    return "";
+  return "Stale news about " + node(of) + " was accepted: it was " +
+         std::string(name_of(before.belief)) + ", and became " +
          std::string(name_of(after.belief)) + " without a later incarnation";
 }
 
-std::string counts_new_heartbeats(core::NodeId of, const Member::Known& before, const Member::Known& after) {
+std::string check_heartbeat_count(core::NodeId of, const Member::PeerState& before,
+                                  const Member::PeerState& after) {
   if (after.heartbeats == before.heartbeats) return "";
-  if (std::pair(after.last_life, after.last_number) > std::pair(before.last_life, before.last_number)) return "";
+  if (std::pair(after.last_life, after.last_number) >
+      std::pair(before.last_life, before.last_number))
+    return "";
   return "An old heartbeat of " + node(of) + " was counted as a sign of life";
 }
 
 std::string Invariants::after(std::span<const Member* const> all, std::size_t stepped) {
-  seen_.resize(all.size());
+  last_states_.resize(all.size());
   const Member* const member = all[stepped];
-  Seen& seen = seen_[stepped];
+  LastState& seen = last_states_[stepped];
   if (member == nullptr) {
     seen = {};
     return "";
   }
-  if (seen.up && seen.changes == member->changes()) return "";
+  if (seen.up && seen.changes == member->view_change_count()) return "";
   std::string broken;
   const auto check = [&](const std::string& reason) {
     if (broken.empty()) broken = reason;
   };
   for (const Member* other : all)
-    if (other != nullptr && other != member) check(knows_no_later(*member, *other)), check(knows_no_later(*other, *member));
+    if (other != nullptr && other != member) {
+      check(check_incarnation_bound(*member, *other));
+      check(check_incarnation_bound(*other, *member));
+    }
   const bool same_watch = seen.up && seen.settings == member->settings();
   for (const auto& [id, peer] : member->peers()) {
-    Member::Known& before = seen.peers[id];
-    if (same_watch && member->settings().detector == Detector::swim) check(moves_forward(id, before, peer));
-    if (same_watch) check(counts_new_heartbeats(id, before, peer));
+    Member::PeerState& before = seen.peers[id];
+    if (same_watch && member->settings().detector == DetectorType::swim)
+      check(check_view_monotonic(id, before, peer));
+    if (same_watch) check(check_heartbeat_count(id, before, peer));
     before = peer;
   }
-  seen.up = true, seen.changes = member->changes(), seen.settings = member->settings();
+  seen.up = true;
+  seen.changes = member->view_change_count();
+  seen.settings = member->settings();
   return broken;
 }
 

@@ -1,22 +1,28 @@
-// A group member that monitors which of the others are alive. A setting selects the failure detector:
+// A group member that monitors which of the others are alive. A setting selects the failure
+// detector:
 //
-//   heartbeat   All-to-all heartbeats. A node that is silent for longer than a timeout is considered dead.
+//   heartbeat   All-to-all heartbeats. A node that is silent for longer than a timeout is
+//               considered dead.
 //   phi         The same, with a timeout that adapts to the network (phi_detector.h).
-//   swim        SWIM (Das, Gupta, Motivala: SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol,
-//               2002): each node pings one other per interval, asks helpers before suspecting it, and piggybacks updates.
-//               Lifeguard's three extensions (Dadgar, Phillips, Currey: Lifeguard, 2017) are settings.
+//   swim        SWIM (Das, Gupta, Motivala: SWIM: Scalable Weakly-consistent Infection-style
+//               Process Group Membership Protocol, 2002): each node pings one other per interval,
+//               asks helpers before suspecting it, and piggybacks updates. Lifeguard's three
+//               extensions (Dadgar, Phillips, Currey: Lifeguard, 2017) are settings.
 //
-// member.cc has the shared code, heartbeats.cc the first two detectors, probing.cc SWIM's section 3.1, suspicion.cc section 4.2.
+// member.cc has the shared code, heartbeats.cc the first two detectors, probing.cc SWIM's section
+// 3.1, suspicion.cc section 4.2.
 //
 // Guarantees
 //   1. Completeness   All nodes that can reach each other eventually consider a stopped node dead.
-//   2. Accuracy       Never certain: a slow or isolated node is indistinguishable from a dead one. But once the network has
-//                     healed, all nodes consider each other alive again.
-//   3. No node knows of a later incarnation of a member than the member itself. With SWIM, beliefs only move forward: to a
-//      later incarnation, or within one incarnation from alive to suspected to dead.
+//   2. Accuracy       Never certain: a slow or isolated node is indistinguishable from a dead one.
+//                     But once the network has healed, all nodes consider each other alive again.
+//   3. No node knows of a later incarnation of a member than the member itself. With SWIM, beliefs
+//      only move forward: to a later incarnation, or within one incarnation from alive to suspected
+//      to dead.
 //   4. SWIM's load per node is independent of the group size; the load of heartbeats grows with it.
 //
-// Not implemented: joining and leaving (the lab's system defines the members, and a restart is a join).
+// Not implemented: joining and leaving (the lab's system defines the members, and a restart is a
+// join).
 #pragma once
 #include <map>
 #include <optional>
@@ -37,25 +43,25 @@ class Invariants;  // invariants.h
 
 class Member {
  public:
-  enum class Alarm : std::uint8_t {
+  enum class TimerKind : std::uint8_t {
     interval,   // Time for the next heartbeats or the next probe.
     silence,    // A heartbeat is overdue. Keyed by node.
     probe,      // The ping was not answered: ask helpers.
     relay,      // An indirect ping got no reply. Keyed by request.
     suspicion,  // A suspicion was not refuted. Keyed by node.
   };
-  friend constexpr auto names(Alarm) {
+  friend constexpr auto names(TimerKind) {
     return std::array<std::string_view, 5>{"interval", "silence", "probe", "relay", "suspicion"};
   }
-  struct Life {
+  struct SaveStartCount {
     std::uint32_t number{};
-    FIELDS(Life, number)
+    FIELDS(SaveStartCount, number)
   };
   struct Durable {
     std::uint32_t lives = 0;  // How often it has started.
-    using Writes = core::Types<Life>;
-    void apply(const Life& write) { lives = write.number; }
-    void image(core::Step& step) const { step.persist(Life{lives}); }
+    using Writes = core::Types<SaveStartCount>;
+    void apply(const SaveStartCount& write) { lives = write.number; }
+    void write_snapshot(core::Step& step) const { step.persist(SaveStartCount{lives}); }
     friend bool operator==(const Durable&, const Durable&) = default;
   };
   struct Insides {
@@ -67,7 +73,7 @@ class Member {
   };
   static constexpr bool kAuxiliary = true;
   using Messages = core::Types<Heartbeat, Ping, PingRequest, Ack, Nack>;
-  using Alarms = core::Types<Alarm>;
+  using Timers = core::Types<TimerKind>;
   using Settings = membership::Settings;
   using Step = core::Step;
   using Invariants = membership::Invariants;
@@ -75,16 +81,17 @@ class Member {
                                        &kPhi,   &kSuspicions, &kRefutations, &kHealth};
 
   // What it knows of another member.
-  struct Known {
+  struct PeerState {
     Belief belief = Belief::alive;
-    Incarnation incarnation = first_of_life(1);  // Assumed at first, so that startup causes no updates.
+    // Assumed at first, so that startup causes no updates.
+    Incarnation incarnation = first_incarnation(1);
     // Without SWIM:
     std::uint64_t heartbeats = 0;   // Heartbeats counted as signs of life,
     std::uint64_t last_number = 0;  // the number of the last one,
     Incarnation last_life = 0;      // and the incarnation that sent it.
-    friend bool operator==(const Known&, const Known&) = default;
+    friend bool operator==(const PeerState&, const PeerState&) = default;
   };
-  struct Peer : Known {
+  struct Peer : PeerState {
     core::Time heard{};  // Its last message that came here, or when the watch began.
     FailureDetector detector;
     // While it is suspected:
@@ -100,40 +107,44 @@ class Member {
   void on_message(Step& step, core::NodeId from, const PingRequest& m);
   void on_message(Step& step, core::NodeId from, const Ack& m);
   void on_message(Step& step, core::NodeId from, const Nack& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const;
-  core::RoleInfo role_info() const { return {alive_ == peers_.size() + 1 ? "member" : "alarmed", 0}; }
+  core::RoleInfo role_info() const {
+    return {alive_ == peers_.size() + 1 ? "member" : "alarmed", 0};
+  }
 
   core::NodeId id() const { return id_; }
   const Settings& settings() const { return settings_; }
   Incarnation incarnation() const { return incarnation_; }
   const std::map<core::NodeId, Peer>& peers() const { return peers_; }
-  std::uint32_t health() const { return health_; }
-  std::uint64_t changes() const { return changes_; }  // Changes to its view of the others since it started.
+  std::uint32_t local_health() const { return health_; }
+  // Changes to its view of the others since it started.
+  std::uint64_t view_change_count() const { return changes_; }
   friend bool operator==(const Member&, const Member&) = default;
 
  private:
   // The probe of this interval.
   struct Probe {
     core::NodeId target = core::kNobody;
-    Incarnation incarnation = 0;  // As known at the time of the ping. A later incarnation is not suspected.
+    // As known at the time of the ping. A later incarnation is not suspected.
+    Incarnation incarnation = 0;
     std::uint64_t number = 0;
     bool answered = false;
     std::uint32_t nacks_missing = 0;  // Helpers that have not replied.
     friend bool operator==(const Probe&, const Probe&) = default;
   };
   // A ping sent on behalf of another node.
-  struct Relay {
+  struct RelayedPing {
     core::NodeId asker = core::kNobody;
     std::uint64_t number = 0;  // The requester's number.
-    friend bool operator==(const Relay&, const Relay&) = default;
+    friend bool operator==(const RelayedPing&, const RelayedPing&) = default;
   };
 
   // member.cc
   void reset_detectors(core::Time now);
-  void believe(Step& step, core::NodeId member, Belief belief, Incarnation incarnation);
-  void show_alive(Step& step);
+  void set_belief(Step& step, core::NodeId member, Belief belief, Incarnation incarnation);
+  void report_alive_count(Step& step);
   template <class M>
   void send(Step& step, core::NodeId to, const M& message) {
     step.count(kSent);
@@ -142,30 +153,31 @@ class Member {
 
   // heartbeats.cc
   void send_heartbeats(Step& step);
-  void watch_silence(Step& step, core::NodeId member, const Peer& peer);
-  void on_silence(Step& step, core::NodeId member);
+  void arm_failure_timer(Step& step, core::NodeId member, const Peer& peer);
+  void on_failure_timeout(Step& step, core::NodeId member);
 
   // probing.cc
   void probe_next(Step& step);
   void end_probe(Step& step);
-  void ask_helpers(Step& step);
-  void give_up_relay(Step& step, std::uint64_t number);
+  void probe_indirectly(Step& step);
+  void expire_relay(Step& step, std::uint64_t number);
   void change_health(Step& step, int by);
   core::NodeId next_target(Step& step);
-  core::Duration patience(core::Duration of) const { return of * (1 + health_); }
-  void hear(Step& step, core::NodeId from, Incarnation incarnation, const std::vector<Update>& updates);
-  std::vector<Update> news_for(core::NodeId to);
+  core::Duration scaled_timeout(core::Duration of) const { return of * (1 + health_); }
+  void on_peer_message(Step& step, core::NodeId from, Incarnation incarnation,
+                       const std::vector<Update>& updates);
+  std::vector<Update> piggyback_updates(core::NodeId to);
 
   // suspicion.cc
-  void learn(Step& step, const Update& update);
-  void contradict(Step& step, const Update& update);
+  void apply_update(Step& step, const Update& update);
+  void refute_suspicion(Step& step, const Update& update);
   void suspect(Step& step, core::NodeId member, const Update& update);
-  void set_suspicion(Step& step, core::NodeId member, const Peer& peer);
-  core::Duration suspicion_time(const Peer& peer) const;
-  double log_size() const;
+  void arm_suspicion_timer(Step& step, core::NodeId member, const Peer& peer);
+  core::Duration suspicion_timeout(const Peer& peer) const;
+  double log_of_group_size() const;
 
   core::NodeId id_;
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
   std::uint32_t life_;
   Incarnation incarnation_;
@@ -177,9 +189,10 @@ class Member {
 
   // SWIM only.
   UpdateQueue updates_;
-  std::vector<core::NodeId> round_;  // Ping targets, taken from the end. Each is pinged once per round (section 4.3).
+  // Ping targets, taken from the end. Each is pinged once per round (section 4.3).
+  std::vector<core::NodeId> round_;
   std::optional<Probe> probe_;
-  std::map<std::uint64_t, Relay> relays_;
+  std::map<std::uint64_t, RelayedPing> relays_;
   std::uint64_t intervals_ = 0;
   std::uint32_t health_ = 0;  // Lifeguard's local health multiplier minus 1.
 };

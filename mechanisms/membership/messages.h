@@ -10,14 +10,17 @@ namespace membership {
 
 using core::Belief;
 
-// Orders the updates about a member. Only the member itself increments it: 3000002 means that it has started three times and
-// refuted two suspicions since.
+// Orders the updates about a member. Only the member itself increments it: 3000002 means that it
+// has started three times and refuted two suspicions since.
 using Incarnation = std::uint64_t;
 inline constexpr Incarnation kLife = 1'000'000;
-constexpr Incarnation first_of_life(std::uint32_t life) { return life * kLife; }
-constexpr std::uint32_t life_of(Incarnation incarnation) { return static_cast<std::uint32_t>(incarnation / kLife); }
+constexpr Incarnation first_incarnation(std::uint32_t life) { return life * kLife; }
+constexpr std::uint32_t start_count_of(Incarnation incarnation) {
+  return static_cast<std::uint32_t>(incarnation / kLife);
+}
 
-// An update about a member. The later incarnation wins; within one incarnation, the worse belief wins (SWIM, section 4.2).
+// An update about a member. The later incarnation wins; within one incarnation, the worse belief
+// wins (SWIM, section 4.2).
 struct Update {
   core::NodeId member{};
   Belief belief{};
@@ -28,7 +31,8 @@ struct Update {
 
 // Sent to all members, except with SWIM.
 struct Heartbeat {
-  std::uint64_t number{};  // The sender's sequence number: a duplicate or late heartbeat is not a sign of life.
+  // The sender's sequence number: a duplicate or late heartbeat is not a sign of life.
+  std::uint64_t number{};
   Incarnation incarnation{};
   FIELDS(Heartbeat, number, incarnation)
 };
@@ -54,7 +58,8 @@ struct Ack {
   std::vector<Update> updates;
   FIELDS(Ack, number, incarnation, updates)
 };
-// Lifeguard: the helper got no reply from the target either. It shows the requester that the helper is reachable.
+// Lifeguard: the helper got no reply from the target either. It shows the requester that the helper
+// is reachable.
 struct Nack {
   std::uint64_t number{};
   FIELDS(Nack, number)

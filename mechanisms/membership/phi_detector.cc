@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "mechanisms/core/real.h"
+#include "mechanisms/core/portable_math.h"
 
 namespace membership {
 namespace {
@@ -13,7 +13,7 @@ constexpr double kLn10 = 2.302585092994046;
 constexpr double kLnSqrt2Pi = 0.9189385332046727;
 
 // The inverse of phi_of, which is monotonically increasing.
-double deviations_at(double phi) {
+double deviations_for_phi(double phi) {
   double low = -5, high = 30;  // phi_of(30) is 197.
   for (int i = 0; i < 60; ++i) {
     const double middle = (low + high) / 2;
@@ -43,25 +43,30 @@ PhiDetector::PhiDetector(const Settings& settings, core::Duration expected, core
       last_(now),
       mean_(static_cast<double>(expected.count())),
       deviation_(std::max(mean_, static_cast<double>(settings.min_deviation.count()))),
-      most_deviations_(deviations_at(settings.threshold)) {}
+      threshold_deviations_(deviations_for_phi(settings.threshold)) {}
 
 void PhiDetector::on_heartbeat(core::Time now) {
-  // Cap gaps far above the tolerated silence: the node was down or isolated, which says little about the network.
+  // Cap gaps far above the tolerated silence: the node was down or isolated, which says little
+  // about the network.
   const core::Duration most = 2 * (deadline() - last_);
   const double gap = static_cast<double>(std::clamp(now - last_, core::Duration{}, most).count());
   last_ = now;
   if (gaps_.size() < settings_.window) gaps_.push_back(gap);
-  else gaps_[next_] = gap, next_ = (next_ + 1) % gaps_.size();
-  if (gaps_.size() >= std::min<std::size_t>(kFewGaps, settings_.window)) estimate();
+  else {
+    gaps_[next_] = gap;
+    next_ = (next_ + 1) % gaps_.size();
+  }
+  if (gaps_.size() >= std::min<std::size_t>(kFewGaps, settings_.window)) update_estimate();
 }
 
-void PhiDetector::estimate() {
+void PhiDetector::update_estimate() {
   const double count = static_cast<double>(gaps_.size());
   double sum = 0, squares = 0;
   for (const double gap : gaps_) sum += gap;
   mean_ = sum / count;
   for (const double gap : gaps_) squares += (gap - mean_) * (gap - mean_);
-  deviation_ = std::max(std::sqrt(squares / count), static_cast<double>(settings_.min_deviation.count()));
+  deviation_ =
+      std::max(std::sqrt(squares / count), static_cast<double>(settings_.min_deviation.count()));
 }
 
 double PhiDetector::phi(core::Time now) const {
@@ -69,7 +74,8 @@ double PhiDetector::phi(core::Time now) const {
 }
 
 core::Time PhiDetector::deadline() const {
-  return last_ + core::Duration(static_cast<core::Duration::rep>(std::max(0.0, mean_ + most_deviations_ * deviation_)));
+  return last_ + core::Duration(static_cast<core::Duration::rep>(
+                     std::max(0.0, mean_ + threshold_deviations_ * deviation_)));
 }
 
 }  // namespace membership

@@ -4,12 +4,13 @@
 
 namespace messaging {
 
-// Sets the timer for the next of `rate` arrivals per second, or cancels it if the rate is nearly 0. Gaps vary by half their mean.
-template <class Alarm>
-void schedule_arrival(core::Step& step, Alarm alarm, double rate) {
-  if (rate < 1e-6) return step.cancel_timer(alarm);
+// Sets the timer for the next of `rate` arrivals per second, or cancels it if the rate is nearly 0.
+// Gaps vary by half their mean.
+template <class TimerKind>
+void schedule_arrival(core::Step& step, TimerKind timer_kind, double rate) {
+  if (rate < 1e-6) return step.cancel_timer(timer_kind);
   const auto gap = std::chrono::round<core::Duration>(std::chrono::duration<double>(1 / rate));
-  step.set_timer(alarm, step.rng->between(gap / 2, gap * 3 / 2));
+  step.set_timer(timer_kind, step.rng->between(gap / 2, gap * 3 / 2));
 }
 
 }  // namespace messaging

@@ -40,10 +40,11 @@ std::vector<HeavyHitters::Hitter> HeavyHitters::top(std::size_t most) const {
   return found;
 }
 
-std::vector<HeavyHitters::Hitter> HeavyHitters::above(double part) const {
+std::vector<HeavyHitters::Hitter> HeavyHitters::keys_above(double part) const {
   std::vector<Hitter> found = top(counters_);
-  std::erase_if(
-      found, [&](const Hitter& hitter) { return static_cast<double>(hitter.at_least()) <= part * static_cast<double>(total_); });
+  std::erase_if(found, [&](const Hitter& hitter) {
+    return static_cast<double>(hitter.guaranteed_count()) <= part * static_cast<double>(total_);
+  });
   return found;
 }
 
@@ -52,7 +53,8 @@ void HeavyHitters::halve() {
   by_count_.clear();
   for (auto it = by_key_.begin(); it != by_key_.end();) {
     auto& [count, error] = it->second;
-    count /= 2, error /= 2;
+    count /= 2;
+    error /= 2;
     if (count == 0) {
       it = by_key_.erase(it);
       continue;

@@ -1,5 +1,5 @@
-// The invariants of a sharded store, as functions of all nodes' state. Each returns a description of the violation, or an empty
-// string.
+// The invariants of a sharded store, as functions of all nodes' state. Each returns a description
+// of the violation, or an empty string.
 #pragma once
 #include <string>
 #include <vector>
@@ -9,15 +9,15 @@
 namespace partitioning {
 
 // A table's ranges cover all points in order, without gaps or overlaps.
-std::string not_a_partition(const Table& table);
+std::string check_full_coverage(const Table& table);
 
 // No point has two owners in the same epoch, among all shards that any node holds or knows of.
-std::string two_owners(const std::vector<Shard>& all);
+std::string check_single_owner(const std::vector<Shard>& all);
 
 // A shard's owner and replicas are on different nodes, so one crash cannot take two copies.
-std::string copies_share_a_node(const Table& table);
+std::string check_replicas_distinct(const Table& table);
 
 // A table's entry for a point never goes back to an older one.
-std::string went_back(const Table& before, const Table& after);
+std::string check_table_monotonic(const Table& before, const Table& after);
 
 }  // namespace partitioning

@@ -7,19 +7,20 @@ namespace {
 
 constexpr std::size_t kSlotLetters = 4, kPositionLetters = 16;
 
-std::string in_letters(std::uint64_t number, std::size_t letters) {
+std::string encode_prefix(std::uint64_t number, std::size_t letters) {
   std::string text(letters, '0');
-  for (std::size_t i = letters; i > 0; --i, number >>= 4) text[i - 1] = "0123456789abcdef"[number & 15];
+  for (std::size_t i = letters; i > 0; --i, number >>= 4)
+    text[i - 1] = "0123456789abcdef"[number & 15];
   return text;
 }
 
-std::size_t letters_of(Order order) {
+std::size_t prefix_length(KeyOrder order) {
   switch (order) {
-    case Order::key:
+    case KeyOrder::key:
       return 0;
-    case Order::slot:
+    case KeyOrder::slot:
       return kSlotLetters;
-    case Order::hash:
+    case KeyOrder::hash:
       return kPositionLetters;
   }
   return 0;
@@ -27,31 +28,31 @@ std::size_t letters_of(Order order) {
 
 }  // namespace
 
-std::string first_of(Slot slot) { return in_letters(slot, kSlotLetters); }
-std::string first_of(Position position) { return in_letters(position, kPositionLetters); }
+std::string first_point(Slot slot) { return encode_prefix(slot, kSlotLetters); }
+std::string first_point(Position position) { return encode_prefix(position, kPositionLetters); }
 
-std::string point_of(Order order, std::string_view key) {
+std::string point_of(KeyOrder order, std::string_view key) {
   switch (order) {
-    case Order::key:
+    case KeyOrder::key:
       break;
-    case Order::slot:
-      return first_of(slot_of(key)).append(key);
-    case Order::hash:
-      return first_of(position_of(key)).append(key);
+    case KeyOrder::slot:
+      return first_point(slot_of(key)).append(key);
+    case KeyOrder::hash:
+      return first_point(position_of(key)).append(key);
   }
   return std::string(key);
 }
 
-std::string_view key_of(Order order, std::string_view point) {
-  const std::size_t letters = letters_of(order);
+std::string_view key_of(KeyOrder order, std::string_view point) {
+  const std::size_t letters = prefix_length(order);
   return point.substr(point.size() < letters ? point.size() : letters);
 }
 
-std::string cut_at(Order order, std::string_view point) {
-  return std::string(order == Order::slot ? point.substr(0, kSlotLetters) : point);
+std::string align_split_point(KeyOrder order, std::string_view point) {
+  return std::string(order == KeyOrder::slot ? point.substr(0, kSlotLetters) : point);
 }
 
-std::size_t modulo_of(Position position, std::size_t n) {
+std::size_t modulo_bucket(Position position, std::size_t n) {
   CHECK(n > 0);
   return static_cast<std::size_t>(position % n);
 }

@@ -8,12 +8,14 @@ namespace partitioning {
 core::NodeId lightest_node(const NodeWeights& nodes, std::span<const core::NodeId> copies) {
   core::NodeId best = core::kNobody;
   for (const auto& [node, weight] : nodes)
-    if (std::ranges::count(copies, node) == 0 && (best == core::kNobody || weight < nodes.at(best))) best = node;
+    if (std::ranges::count(copies, node) == 0 && (best == core::kNobody || weight < nodes.at(best)))
+      best = node;
   return best;
 }
 
-std::optional<Move> best_move(const NodeWeights& nodes, std::span<const MovableCopy> candidates, double tolerance,
-                              const std::function<bool(core::NodeId from, core::NodeId to)>& is_allowed) {
+std::optional<Move> best_move(
+    const NodeWeights& nodes, std::span<const MovableCopy> candidates, double tolerance,
+    const std::function<bool(core::NodeId from, core::NodeId to)>& is_allowed) {
   if (nodes.size() < 2) return std::nullopt;
   double total = 0;
   for (const auto& [node, weight] : nodes) total += weight;
@@ -26,7 +28,9 @@ std::optional<Move> best_move(const NodeWeights& nodes, std::span<const MovableC
       if (light >= mean * (1 - tolerance) || !is_allowed(from, to)) continue;
       const double gap = heavy - light;
       for (const MovableCopy& copy : candidates) {
-        if (copy.node != from || copy.weight <= 0 || copy.weight >= gap || std::ranges::count(copy.copies, to) > 0) continue;
+        if (copy.node != from || copy.weight <= 0 || copy.weight >= gap ||
+            std::ranges::count(copy.copies, to) > 0)
+          continue;
         const std::pair score{gap - std::abs(gap - 2 * copy.weight), gap};
         if (score <= best_score) continue;
         best = Move{.piece = copy.piece, .from = from, .to = to};

@@ -1,10 +1,12 @@
-// The placement policy: when a piece of the key space is split, merged or moved. Sharded stores ask it from a central driver
-// (shards/placement.h), and stores of replicated ranges from each range's leader (consensus/store/placement.h). The thresholds follow
-// CockroachDB (splits by size and by load, rebalance threshold) and TiKV's placement driver (region merge).
+// The placement policy: when a piece of the key space is split, merged or moved. Sharded stores ask
+// it from a central driver (shards/placement.h), and stores of replicated ranges from each range's
+// leader (consensus/store/placement.h). The thresholds follow CockroachDB (splits by size and by
+// load, rebalance threshold) and TiKV's placement driver (region merge).
 //
 // Guarantees
-//   1. A move leaves the source fuller than the target was before, so the same statistics never justify undoing it. Both nodes must
-//      be further from the mean than the tolerance (hysteresis).
+//   1. A move leaves the source fuller than the target was before, so the same statistics never
+//      justify undoing it. Both nodes must be further from the mean than the tolerance
+//      (hysteresis).
 //   2. Nothing is moved to a node that has a copy of it.
 #pragma once
 #include <functional>
@@ -50,8 +52,10 @@ struct Move {
   std::uint64_t piece = 0;
   core::NodeId from = core::kNobody, to = core::kNobody;
 };
-// The allowed move that narrows a gap between two nodes the most. On a tie the wider gap wins, and then the earlier candidate.
-std::optional<Move> best_move(const NodeWeights& nodes, std::span<const MovableCopy> candidates, double tolerance,
-                              const std::function<bool(core::NodeId from, core::NodeId to)>& is_allowed);
+// The allowed move that narrows a gap between two nodes the most. On a tie the wider gap wins, and
+// then the earlier candidate.
+std::optional<Move> best_move(
+    const NodeWeights& nodes, std::span<const MovableCopy> candidates, double tolerance,
+    const std::function<bool(core::NodeId from, core::NodeId to)>& is_allowed);
 
 }  // namespace partitioning

@@ -21,20 +21,25 @@ void Ring::leave(core::NodeId node) {
 }
 
 bool Ring::has(core::NodeId node) const {
-  return std::any_of(points_.begin(), points_.end(), [node](const Point& point) { return point.node == node; });
+  return std::any_of(points_.begin(), points_.end(),
+                     [node](const Point& point) { return point.node == node; });
 }
 
 std::size_t Ring::arc_of(Position at) const {
-  const auto it =
-      std::lower_bound(points_.begin(), points_.end(), at, [](const Point& point, Position p) { return point.at < p; });
+  const auto it = std::lower_bound(points_.begin(), points_.end(), at,
+                                   [](const Point& point, Position p) { return point.at < p; });
   return it == points_.end() ? 0 : static_cast<std::size_t>(it - points_.begin());
 }
 
-Arc Ring::arc(std::size_t index) const { return {points_[index == 0 ? points_.size() - 1 : index - 1].at, points_[index].at}; }
+Arc Ring::arc(std::size_t index) const {
+  return {points_[index == 0 ? points_.size() - 1 : index - 1].at, points_[index].at};
+}
 
-core::NodeId Ring::owner(Position at) const { return points_.empty() ? core::kNobody : points_[arc_of(at)].node; }
+core::NodeId Ring::owner(Position at) const {
+  return points_.empty() ? core::kNobody : points_[arc_of(at)].node;
+}
 
-std::vector<core::NodeId> Ring::preference(Position at, std::size_t count) const {
+std::vector<core::NodeId> Ring::preference_list(Position at, std::size_t count) const {
   std::vector<core::NodeId> nodes;
   if (points_.empty()) return nodes;
   std::size_t next = arc_of(at);

@@ -1,13 +1,14 @@
-// The consistent-hash ring: assigns keys to nodes so that a node that joins or leaves moves only its own share. Karger et al.,
-// Consistent Hashing and Random Trees (STOC 1997); with virtual nodes and preference lists as in DeCandia et al., Dynamo (SOSP
-// 2007), sections 4.2 and 4.3.
+// The consistent-hash ring: assigns keys to nodes so that a node that joins or leaves moves only
+// its own share. Karger et al., Consistent Hashing and Random Trees (STOC 1997); with virtual nodes
+// and preference lists as in DeCandia et al., Dynamo (SOSP 2007), sections 4.2 and 4.3.
 //
 // Guarantees
 //   1. Rings with the same nodes and points are equal, regardless of join order.
 //   2. A preference list has distinct nodes: several points of one node count once (section 4.3).
 //   3. When a node joins or leaves, no key moves between two other nodes.
 //
-// With `points` per node, a node's share of the keys has a standard deviation of about 1 / sqrt(points) of its mean.
+// With `points` per node, a node's share of the keys has a standard deviation of about 1 /
+// sqrt(points) of its mean.
 #pragma once
 #include <cstdint>
 #include <string_view>
@@ -28,7 +29,7 @@ struct Arc {
   Position after{};
   Position until{};
   FIELDS(Arc, after, until)
-  bool holds(Position at) const { return after == until || at - after - 1 < until - after; }
+  bool contains(Position at) const { return after == until || at - after - 1 < until - after; }
 };
 
 class Ring {
@@ -48,9 +49,9 @@ class Ring {
   // The first node clockwise from a position; kNobody if the ring is empty.
   core::NodeId owner(Position at) const;
   // The first `count` distinct nodes clockwise, or fewer if there are not enough.
-  std::vector<core::NodeId> preference(Position at, std::size_t count) const;
+  std::vector<core::NodeId> preference_list(Position at, std::size_t count) const;
   // All keys in an arc share a preference list. Each point ends one arc.
-  std::size_t arcs() const { return points_.size(); }
+  std::size_t arc_count() const { return points_.size(); }
   Arc arc(std::size_t index) const;
   std::size_t arc_of(Position at) const;  // The ring must not be empty.
 

@@ -14,7 +14,7 @@ constexpr char kStamp = '\x1f';
 
 }  // namespace
 
-bool SaltSettings::holds(std::string_view key) const {
+bool SaltSettings::applies_to(std::string_view key) const {
   std::string_view rest = keys;
   while (!rest.empty()) {
     const auto comma = std::min(rest.find(','), rest.size());
@@ -24,26 +24,28 @@ bool SaltSettings::holds(std::string_view key) const {
   return false;
 }
 
-std::string salted(std::string_view key, std::uint32_t salt) {
+std::string salted_key(std::string_view key, std::uint32_t salt) {
   const std::string_view tag = hash_tag(key);
   const auto behind = static_cast<std::size_t>(tag.data() - key.data()) + tag.size();
-  return std::string(key.substr(0, behind)) + "#" + std::to_string(salt) + std::string(key.substr(behind));
+  return std::string(key.substr(0, behind)) + "#" + std::to_string(salt) +
+         std::string(key.substr(behind));
 }
 
 std::vector<std::string> salted_for_read(std::string_view key, std::uint32_t salts) {
   std::vector<std::string> all;
-  for (std::uint32_t salt = 0; salt < salts; ++salt) all.push_back(salted(key, salt));
+  for (std::uint32_t salt = 0; salt < salts; ++salt) all.push_back(salted_key(key, salt));
   return all;
 }
 
-std::string stamped(const Stamped& value) {
+std::string encode_timestamped(const TimestampedValue& value) {
   return kStamp + std::to_string(value.stamp) + (value.value ? '=' + *value.value : "-");
 }
 
-Stamped unstamped(std::string_view text) {
-  Stamped found;
+TimestampedValue decode_timestamped(std::string_view text) {
+  TimestampedValue found;
   if (!text.empty() && text.front() == kStamp) {
-    const auto [end, error] = std::from_chars(text.data() + 1, text.data() + text.size(), found.stamp);
+    const auto [end, error] =
+        std::from_chars(text.data() + 1, text.data() + text.size(), found.stamp);
     const auto behind = static_cast<std::size_t>(end - text.data());
     if (error == std::errc{} && behind < text.size()) {
       if (text[behind] == '=') found.value = text.substr(behind + 1);
@@ -53,16 +55,18 @@ Stamped unstamped(std::string_view text) {
   return {0, std::string(text)};
 }
 
-Stamped put_together(const std::vector<Row>& parts, Together how) {
-  Stamped found;
+TimestampedValue combine_parts(const std::vector<Row>& parts, CombineMode how) {
+  TimestampedValue found;
   bool first = true;
   for (const Row& row : parts) {
     if (!row.value) continue;
-    if (how == Together::all) {
+    if (how == CombineMode::all) {
       found.value = found.value.value_or("") + *row.value;
       continue;
     }
-    if (Stamped one = unstamped(*row.value); std::exchange(first, false) || one.stamp > found.stamp) found = std::move(one);
+    if (TimestampedValue item = decode_timestamped(*row.value);
+        std::exchange(first, false) || item.stamp > found.stamp)
+      found = std::move(item);
   }
   return found;
 }

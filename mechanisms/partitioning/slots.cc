@@ -24,7 +24,8 @@ constexpr auto kCrcTable = crc_table();
 
 std::uint16_t crc16(std::string_view bytes) {
   std::uint32_t crc = 0;
-  for (const char c : bytes) crc = ((crc << 8) & 0xffff) ^ kCrcTable[(crc >> 8) ^ static_cast<unsigned char>(c)];
+  for (const char c : bytes)
+    crc = ((crc << 8) & 0xffff) ^ kCrcTable[(crc >> 8) ^ static_cast<unsigned char>(c)];
   return static_cast<std::uint16_t>(crc);
 }
 
@@ -55,13 +56,16 @@ void SlotMap::assign(Slot first, Slot last, core::NodeId node) {
 
 std::uint32_t SlotMap::rebalance(const std::vector<core::NodeId>& nodes) {
   CHECK(!nodes.empty());
-  // If the slots do not divide evenly, the nodes with the most keep the extra ones, which minimizes moves.
+  // If the slots do not divide evenly, the nodes with the most keep the extra ones, which minimizes
+  // moves.
   std::vector<std::pair<std::uint32_t, core::NodeId>> order;
   for (const core::NodeId node : nodes) order.emplace_back(count(node), node);
-  std::stable_sort(order.begin(), order.end(), [](const auto& a, const auto& b) { return a.first > b.first; });
+  std::stable_sort(order.begin(), order.end(),
+                   [](const auto& a, const auto& b) { return a.first > b.first; });
   const auto n = static_cast<std::uint32_t>(nodes.size());
   std::map<core::NodeId, std::uint32_t> room;
-  for (std::uint32_t i = 0; i < n; ++i) room[order[i].second] = kSlots / n + (i < kSlots % n ? 1 : 0);
+  for (std::uint32_t i = 0; i < n; ++i)
+    room[order[i].second] = kSlots / n + (i < kSlots % n ? 1 : 0);
   std::vector<std::uint32_t> homeless;
   for (std::uint32_t slot = 0; slot < kSlots; ++slot) {
     const auto it = room.find(owners_[slot]);

@@ -23,7 +23,8 @@ void Store::put(const Row& row) {
 
 std::vector<Row> Store::scan(const Range& range, std::size_t limit) const {
   std::vector<Row> found;
-  for (auto it = rows_.lower_bound(range.from); it != rows_.end() && found.size() < limit && range.holds(it->first); ++it)
+  for (auto it = rows_.lower_bound(range.from);
+       it != rows_.end() && found.size() < limit && range.contains(it->first); ++it)
     found.push_back({it->first, it->second});
   return found;
 }
@@ -31,8 +32,8 @@ std::vector<Row> Store::scan(const Range& range, std::size_t limit) const {
 std::vector<Row> Store::scan_bytes(const Range& range, std::uint64_t bytes) const {
   std::vector<Row> found;
   std::uint64_t sum = 0;
-  for (auto it = rows_.lower_bound(range.from); it != rows_.end() && range.holds(it->first) && (found.empty() || sum < bytes);
-       ++it) {
+  for (auto it = rows_.lower_bound(range.from);
+       it != rows_.end() && range.contains(it->first) && (found.empty() || sum < bytes); ++it) {
     found.push_back({it->first, it->second});
     sum += found.back().bytes();
   }
@@ -41,16 +42,17 @@ std::vector<Row> Store::scan_bytes(const Range& range, std::uint64_t bytes) cons
 
 std::uint64_t Store::bytes(const Range& range) const {
   std::uint64_t sum = 0;
-  for (auto it = rows_.lower_bound(range.from); it != rows_.end() && range.holds(it->first); ++it)
+  for (auto it = rows_.lower_bound(range.from); it != rows_.end() && range.contains(it->first);
+       ++it)
     sum += it->first.size() + it->second.size();
   return sum;
 }
 
-std::string Store::middle(Order order) const {
+std::string Store::median_point(KeyOrder order) const {
   std::uint64_t sum = 0;
   std::string first, last;
   for (const auto& [point, value] : rows_) {
-    const std::string cut = cut_at(order, point);
+    const std::string cut = align_split_point(order, point);
     if (sum == 0) first = cut;
     // There is nothing to split off before the first row.
     if (cut != first) {
@@ -71,7 +73,7 @@ Store Store::split_off(std::string_view point) {
   return right;
 }
 
-void Store::take_over(Store other) {
+void Store::merge_from(Store other) {
   rows_.merge(other.rows_);
   CHECK(other.rows_.empty());
   bytes_ += other.bytes_;

@@ -2,7 +2,7 @@
 //
 // Guarantees
 //   1. bytes() always equals the sum over all rows.
-//   2. split_off and take_over neither lose nor duplicate rows.
+//   2. split_off and merge_from neither lose nor duplicate rows.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -30,19 +30,20 @@ class Store {
   void put(const Row& row);
   // The rows of a range in order, at most `limit` of them.
   std::vector<Row> scan(const Range& range, std::size_t limit) const;
-  // The rows of a range in order, until they total at least `bytes`. Returns at least one row if any exists.
+  // The rows of a range in order, until they total at least `bytes`. Returns at least one row if
+  // any exists.
   std::vector<Row> scan_bytes(const Range& range, std::uint64_t bytes) const;
 
   std::size_t size() const { return rows_.size(); }
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t bytes(const Range& range) const;
   // The first valid cut under `order` after half of the bytes; empty if there is none.
-  std::string middle(Order order) const;
+  std::string median_point(KeyOrder order) const;
 
   // Removes and returns the rows from `point` onward.
   Store split_off(std::string_view point);
   // Takes all rows of another store, whose points must not overlap.
-  void take_over(Store other);
+  void merge_from(Store other);
 
   FIELDS(Store, rows_, bytes_)
 

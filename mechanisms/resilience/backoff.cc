@@ -14,8 +14,9 @@ std::optional<core::Duration> Backoff::next(core::Rng& rng) {
   const core::Duration most = std::min(ceiling_, settings_.cap);
   // Apply the cap before converting back to an integer: an hour doubled sixty times would overflow.
   const double longer = static_cast<double>(most.count()) * settings_.factor;
-  ceiling_ = longer < static_cast<double>(settings_.cap.count()) ? core::Duration(static_cast<core::Duration::rep>(longer))
-                                                                 : settings_.cap;
+  ceiling_ = longer < static_cast<double>(settings_.cap.count())
+                 ? core::Duration(static_cast<core::Duration::rep>(longer))
+                 : settings_.cap;
   switch (settings_.jitter) {
     case Jitter::none:
       break;

@@ -8,17 +8,22 @@ namespace resilience {
 
 std::string Breaker::Settings::conflict() const {
   if (window == BreakerWindow::calls && minimum_calls > window_calls)
-    return "minimum_calls is more than window_calls: the window would never have enough calls to evaluate";
+    return "minimum_calls is more than window_calls: the window would never have enough calls to "
+           "evaluate";
   return {};
 }
 
-Breaker::Tally& Breaker::Tally::operator+=(const Tally& more) {
-  calls += more.calls, failed += more.failed, slow += more.slow;
+Breaker::CallCounts& Breaker::CallCounts::operator+=(const CallCounts& more) {
+  calls += more.calls;
+  failed += more.failed;
+  slow += more.slow;
   return *this;
 }
 
-Breaker::Tally& Breaker::Tally::operator-=(const Tally& less) {
-  calls -= less.calls, failed -= less.failed, slow -= less.slow;
+Breaker::CallCounts& Breaker::CallCounts::operator-=(const CallCounts& less) {
+  calls -= less.calls;
+  failed -= less.failed;
+  slow -= less.slow;
   return *this;
 }
 
@@ -26,16 +31,18 @@ Breaker::Breaker(const Settings& settings) : settings_(settings), recent_(settin
 
 void Breaker::set(const Settings& settings) {
   settings_ = settings;
-  recent_ = SlidingSum<Tally>(settings.window_time);
-  last_.clear(), oldest_ = 0;
+  recent_ = SlidingSum<CallCounts>(settings.window_time);
+  last_.clear();
+  oldest_ = 0;
   if (state_ == BreakerState::closed) sum_ = {};
 }
 
-std::optional<Breaker::Pass> Breaker::permit(core::Time now) {
+std::optional<Breaker::Permit> Breaker::try_acquire(core::Time now) {
   advance(now);
   if (state_ == BreakerState::open) return std::nullopt;
   if (state_ == BreakerState::half_open) {
-    // Many callers have been waiting, and admitting them all would overwhelm a backend that has just recovered.
+    // Many callers have been waiting, and admitting them all would overwhelm a backend that has
+    // just recovered.
     if (probes_ >= settings_.half_open_calls && !settings_.flaws.half_open_unlimited) {
       // A rejected call says nothing about the backend.
       if (settings_.flaws.count_rejections) count(now, {1, 1, 0});
@@ -43,50 +50,54 @@ std::optional<Breaker::Pass> Breaker::permit(core::Time now) {
     }
     ++probes_;
   }
-  return Pass{period_};
+  return Permit{period_};
 }
 
-void Breaker::record(core::Time now, Pass pass, bool failed, core::Duration took) {
+void Breaker::record(core::Time now, Permit pass, bool failed, core::Duration took) {
   advance(now);
   // Admitted before the last state change. A timeout from the outage must not spoil the probes.
   if (pass.period != period_) return;
   count(now, {1, failed, took > settings_.slow_call});
-  const Tally& all = tally(now);
+  const CallCounts& all = window_counts(now);
   if (state_ == BreakerState::half_open) {
-    if (all.calls >= settings_.half_open_calls) become(too_bad(all) ? BreakerState::open : BreakerState::closed, now);
-  } else if (all.calls >= enough() && too_bad(all)) {
-    become(BreakerState::open, now);
+    if (all.calls >= settings_.half_open_calls)
+      transition_to(exceeds_threshold(all) ? BreakerState::open : BreakerState::closed, now);
+  } else if (all.calls >= min_calls() && exceeds_threshold(all)) {
+    transition_to(BreakerState::open, now);
   }
 }
 
-void Breaker::release(Pass pass) {
-  if (pass.period == period_ && state_ == BreakerState::half_open && probes_ > sum_.calls) --probes_;
+void Breaker::release(Permit pass) {
+  if (pass.period == period_ && state_ == BreakerState::half_open && probes_ > sum_.calls)
+    --probes_;
 }
 
 void Breaker::advance(core::Time now) {
-  const auto at = changes_at();
+  const auto at = next_deadline();
   if (!at || now < *at) return;
-  become(state_ == BreakerState::open ? BreakerState::half_open : BreakerState::open, now);
+  transition_to(state_ == BreakerState::open ? BreakerState::half_open : BreakerState::open, now);
 }
 
-std::optional<core::Time> Breaker::changes_at() const {
+std::optional<core::Time> Breaker::next_deadline() const {
   if (state_ == BreakerState::open) return since_ + settings_.open_for;
   // Lost probes never finish, so without this it would stay half open forever.
-  if (state_ == BreakerState::half_open && settings_.half_open_for.count() > 0) return since_ + settings_.half_open_for;
+  if (state_ == BreakerState::half_open && settings_.half_open_for.count() > 0)
+    return since_ + settings_.half_open_for;
   return std::nullopt;
 }
 
-void Breaker::become(BreakerState state, core::Time now) {
+void Breaker::transition_to(BreakerState state, core::Time now) {
   state_ = state;
   since_ = now;
   ++period_;
   probes_ = 0;
-  last_.clear(), oldest_ = 0;
+  last_.clear();
+  oldest_ = 0;
   recent_.clear();
   sum_ = {};
 }
 
-void Breaker::count(core::Time now, const Tally& call) {
+void Breaker::count(core::Time now, const CallCounts& call) {
   if (state_ == BreakerState::closed && settings_.window == BreakerWindow::time) {
     recent_.add(now, call);
     return;
@@ -102,23 +113,28 @@ void Breaker::count(core::Time now, const Tally& call) {
   oldest_ = oldest_ + 1 == last_.size() ? 0 : oldest_ + 1;
 }
 
-const Breaker::Tally& Breaker::tally(core::Time now) {
-  return state_ == BreakerState::closed && settings_.window == BreakerWindow::time ? recent_.total(now) : sum_;
+const Breaker::CallCounts& Breaker::window_counts(core::Time now) {
+  return state_ == BreakerState::closed && settings_.window == BreakerWindow::time
+             ? recent_.total(now)
+             : sum_;
 }
 
-bool Breaker::too_bad(const Tally& all) const {
+bool Breaker::exceeds_threshold(const CallCounts& all) const {
   const double calls = all.calls;
-  return 100.0 * all.failed >= settings_.failure_rate * calls || 100.0 * all.slow >= settings_.slow_rate * calls;
+  return 100.0 * all.failed >= settings_.failure_rate * calls ||
+         100.0 * all.slow >= settings_.slow_rate * calls;
 }
 
-std::uint32_t Breaker::enough() const {
-  return settings_.window == BreakerWindow::calls ? std::min(settings_.minimum_calls, settings_.window_calls)
-                                                  : settings_.minimum_calls;
+std::uint32_t Breaker::min_calls() const {
+  return settings_.window == BreakerWindow::calls
+             ? std::min(settings_.minimum_calls, settings_.window_calls)
+             : settings_.minimum_calls;
 }
 
 double Breaker::failure_rate(core::Time now) {
-  const Tally& all = tally(now);
-  const std::uint32_t least = state_ == BreakerState::half_open ? settings_.half_open_calls : enough();
+  const CallCounts& all = window_counts(now);
+  const std::uint32_t least =
+      state_ == BreakerState::half_open ? settings_.half_open_calls : min_calls();
   return all.calls < least ? -1 : 100.0 * all.failed / all.calls;
 }
 

@@ -6,22 +6,24 @@
 
 namespace resilience {
 
-Bulkhead::Entry Bulkhead::enter(core::Time now, Id id) {
-  if (inside_ < room()) {
+Bulkhead::Admission Bulkhead::enter(core::Time now, Id id) {
+  if (inside_ < capacity()) {
     ++inside_;
-    return Entry::entered;
+    return Admission::entered;
   }
-  const bool may_wait = settings_.by == BulkheadBy::pool ? queue_.size() < settings_.queue : settings_.wait.count() > 0;
-  if (!may_wait) return Entry::rejected;
+  const bool may_wait = settings_.by == BulkheadType::pool ? queue_.size() < settings_.queue
+                                                           : settings_.wait.count() > 0;
+  if (!may_wait) return Admission::rejected;
   queue_.push_back({id, now + settings_.wait});
-  return Entry::waits;
+  return Admission::waits;
 }
 
 std::optional<Bulkhead::Id> Bulkhead::leave(core::Time now) {
   CHECK(inside_ > 0);
   // Skip calls whose wait has expired; their callers are about to abandon them.
-  const auto next = std::find_if(queue_.begin(), queue_.end(),
-                                 [&](const Waiting& w) { return settings_.by == BulkheadBy::pool || now < w.until; });
+  const auto next = std::find_if(queue_.begin(), queue_.end(), [&](const QueuedCall& w) {
+    return settings_.by == BulkheadType::pool || now < w.until;
+  });
   if (next == queue_.end()) {
     --inside_;
     return std::nullopt;
@@ -32,7 +34,8 @@ std::optional<Bulkhead::Id> Bulkhead::leave(core::Time now) {
 }
 
 bool Bulkhead::abandon(Id id) {
-  const auto at = std::find_if(queue_.begin(), queue_.end(), [id](const Waiting& w) { return w.id == id; });
+  const auto at =
+      std::find_if(queue_.begin(), queue_.end(), [id](const QueuedCall& w) { return w.id == id; });
   if (at == queue_.end()) return false;
   queue_.erase(at);
   return true;

@@ -1,13 +1,14 @@
-// Idempotency keys: a client that does not know whether its request succeeded resends it with the same key, and it is executed
-// only once. Stripe API, "Idempotent requests"; IETF draft-ietf-httpapi-idempotency-key-header, section 2.
+// Idempotency keys: a client that does not know whether its request succeeded resends it with the
+// same key, and it is executed only once. Stripe API, "Idempotent requests"; IETF
+// draft-ietf-httpapi-idempotency-key-header, section 2.
 //
 // Guarantees
 //   1. At most one request per key is executed, until its response is forgotten.
-//   2. A duplicate gets the first request's response. If that is still in progress, it is told so (draft, 2.6: 409). A different
-//      request with the same key gets a conflict (2.7: 422).
-//   3. A response is stored for `kept`; after that the key counts as new.
-//   4. At most `keys` are stored. When full, the oldest response is evicted, never a request in progress; if all are in progress,
-//      new requests are rejected.
+//   2. A duplicate gets the first request's response. If that is still in progress, it is told so
+//      (draft, 2.6: 409). A different request with the same key gets a conflict (2.7: 422).
+//   3. A response is stored for `ttl`; after that the key counts as new.
+//   4. At most `keys` are stored. When full, the oldest response is evicted, never a request in
+//      progress; if all are in progress, new requests are rejected.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -22,57 +23,59 @@
 
 namespace resilience {
 
-inline constexpr core::Metric kIdempotentReplays{"idempotent_replays_total", core::Metric::Kind::counter, "requests",
-                                                 "Duplicate requests answered with the stored response."};
-inline constexpr core::Metric kIdempotencyConflicts{"idempotency_conflicts_total", core::Metric::Kind::counter, "requests",
-                                                    "Requests that reused another request's key.", core::Better::lower};
+inline constexpr core::Metric kIdempotentReplays{
+    "idempotent_replays_total", core::Metric::Kind::counter, "requests",
+    "Duplicate requests answered with the stored response."};
+inline constexpr core::Metric kIdempotencyConflicts{
+    "idempotency_conflicts_total", core::Metric::Kind::counter, "requests",
+    "Requests that reused another request's key.", core::BetterDirection::lower};
 
 class IdempotencyKeys {
  public:
   struct Settings {
-    core::Duration kept = std::chrono::hours(24);
+    core::Duration ttl = std::chrono::hours(24);
     std::uint32_t keys = 10'000;
-    FIELDS(Settings, kept, keys)
-    static constexpr auto kDeclared =
-        std::array{core::Setting{"kept", "1ms", "8760h", "", "How long a response is stored."},
-                   core::Setting{"keys", "1", "10000000", "keys", "Maximum number of stored keys."}};
+    FIELDS(Settings, ttl, keys)
+    static constexpr auto kDeclared = std::array{
+        core::Setting{"ttl", "1ms", "8760h", "", "How long a response is stored."},
+        core::Setting{"keys", "1", "10000000", "keys", "Maximum number of stored keys."}};
   };
-  enum class Told : std::uint8_t { perform, in_progress, replay, conflict, full };
-  struct Begun {
-    Told told{};
+  enum class BeginStatus : std::uint8_t { perform, in_progress, replay, conflict, full };
+  struct BeginResult {
+    BeginStatus told{};
     std::string answer;  // For a replay.
-    friend bool operator==(const Begun&, const Begun&) = default;
+    friend bool operator==(const BeginResult&, const BeginResult&) = default;
   };
 
   explicit IdempotencyKeys(const Settings& settings) : settings_(settings) {}
 
   // The fingerprint of the request's body detects a different request with the same key.
-  Begun begin(core::Time now, const std::string& key, std::uint64_t fingerprint);
+  BeginResult begin(core::Time now, const std::string& key, std::uint64_t fingerprint);
   void finish(core::Time now, const std::string& key, std::string answer);
   // The request failed in a retryable way: forget the key.
   void abandon(const std::string& key);
-  std::size_t size() const { return known_.size(); }
-  std::uint64_t forgotten() const { return forgotten_; }
+  std::size_t size() const { return records_.size(); }
+  std::uint64_t evicted_count() const { return forgotten_; }
 
   friend bool operator==(const IdempotencyKeys&, const IdempotencyKeys&) = default;
 
  private:
-  struct Known {
+  struct KeyRecord {
     std::uint64_t fingerprint = 0;
     bool done = false;
     std::string answer;
-    friend bool operator==(const Known&, const Known&) = default;
+    friend bool operator==(const KeyRecord&, const KeyRecord&) = default;
   };
-  struct Done {
+  struct ExpiryEntry {
     core::Time until{};
     std::string key;
-    friend bool operator==(const Done&, const Done&) = default;
+    friend bool operator==(const ExpiryEntry&, const ExpiryEntry&) = default;
   };
-  void forget_oldest();
+  void evict_oldest();
 
   Settings settings_;
-  std::map<std::string, Known> known_;
-  std::deque<Done> done_;  // In completion order, which is also expiry order.
+  std::map<std::string, KeyRecord> records_;
+  std::deque<ExpiryEntry> done_;  // In completion order, which is also expiry order.
   std::uint64_t forgotten_ = 0;
 };
 

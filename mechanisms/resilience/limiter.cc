@@ -5,8 +5,8 @@
 namespace resilience {
 namespace {
 
-Verdict let_through(core::Duration delay = {}) { return {true, delay, {}}; }
-Verdict refuse_for(core::Duration retry_after) { return {false, {}, retry_after}; }
+Verdict allow(core::Duration delay = {}) { return {true, delay, {}}; }
+Verdict reject(core::Duration retry_after) { return {false, {}, retry_after}; }
 
 }  // namespace
 
@@ -14,118 +14,133 @@ std::string Limiter::Settings::conflict() const {
   return period.count() < limit ? "limit is more than one call per nanosecond" : "";
 }
 
-core::Duration Limiter::Settings::each() const { return std::max(period / limit, core::Duration(1)); }
+core::Duration Limiter::Settings::emission_interval() const {
+  return std::max(period / limit, core::Duration(1));
+}
 
-Limiter::Limiter(const Settings& settings) : settings_(settings), each_(settings.each()), most_(each_ * settings.burst) {
+Limiter::Limiter(const Settings& settings)
+    : settings_(settings),
+      each_(settings.emission_interval()),
+      burst_duration_(each_ * settings.burst) {
   switch (settings_.by) {
-    case LimitBy::token_bucket:
-      kept_ = TokenBucket{most_};
+    case RateLimitAlgorithm::token_bucket:
+      state_ = TokenBucket{burst_duration_};
       break;
-    case LimitBy::leaky_meter:
-      kept_ = LeakyMeter{};
+    case RateLimitAlgorithm::leaky_meter:
+      state_ = LeakyMeter{};
       break;
-    case LimitBy::leaky_queue:
-      kept_ = LeakyQueue{};
+    case RateLimitAlgorithm::leaky_queue:
+      state_ = LeakyQueue{};
       break;
-    case LimitBy::fixed_window:
-      kept_ = FixedWindow{};
+    case RateLimitAlgorithm::fixed_window:
+      state_ = FixedWindow{};
       break;
-    case LimitBy::sliding_log:
-      kept_ = SlidingLog{};
+    case RateLimitAlgorithm::sliding_log:
+      state_ = SlidingLog{};
       break;
-    case LimitBy::sliding_counter:
-      kept_ = SlidingCounter{};
+    case RateLimitAlgorithm::sliding_counter:
+      state_ = SlidingCounter{};
       break;
-    case LimitBy::gcra:
-      kept_ = Gcra{};
+    case RateLimitAlgorithm::gcra:
+      state_ = Gcra{};
       break;
   }
 }
 
-Verdict Limiter::ask(core::Time now) {
+Verdict Limiter::try_acquire(core::Time now) {
   passed_ = std::max(now - now_, core::Duration{});
   now_ += passed_;
-  Verdict verdict = std::visit([this](auto& kept) { return decide(kept); }, kept_);
-  if (!verdict.allowed) verdict.retry_after += now_ - now;  // A clock that jumped back has to catch up first.
+  Verdict verdict = std::visit([this](auto& kept) { return decide(kept); }, state_);
+  // A clock that jumped back has to catch up first.
+  if (!verdict.allowed) verdict.retry_after += now_ - now;
   return verdict;
 }
 
-std::int64_t Limiter::window(core::Time at) const { return at.time_since_epoch() / settings_.period; }
-core::Duration Limiter::into_window() const { return now_.time_since_epoch() % settings_.period; }
+std::int64_t Limiter::window_index(core::Time at) const {
+  return at.time_since_epoch() / settings_.period;
+}
+core::Duration Limiter::time_in_window() const {
+  return now_.time_since_epoch() % settings_.period;
+}
 
 Verdict Limiter::decide(TokenBucket& bucket) {
-  bucket.credit = std::min(most_, bucket.credit + passed_);
-  if (bucket.credit < each_) return refuse_for(each_ - bucket.credit);
+  bucket.credit = std::min(burst_duration_, bucket.credit + passed_);
+  if (bucket.credit < each_) return reject(each_ - bucket.credit);
   bucket.credit -= each_;
-  return let_through();
+  return allow();
 }
 
 Verdict Limiter::decide(LeakyMeter& bucket) {
   bucket.level = std::max(core::Duration{}, bucket.level - passed_);
-  if (bucket.level + each_ > most_) return refuse_for(bucket.level + each_ - most_);
+  if (bucket.level + each_ > burst_duration_) return reject(bucket.level + each_ - burst_duration_);
   bucket.level += each_;
-  return let_through();
+  return allow();
 }
 
 Verdict Limiter::decide(LeakyQueue& queue) {
   const core::Time turn = queue.any ? std::max(now_, queue.last_leaves + each_) : now_;
-  if (turn - now_ > most_) return refuse_for(turn - now_ - most_);
-  queue.last_leaves = turn, queue.any = true;
-  return let_through(turn - now_);
+  if (turn - now_ > burst_duration_) return reject(turn - now_ - burst_duration_);
+  queue.last_leaves = turn;
+  queue.any = true;
+  return allow(turn - now_);
 }
 
 Verdict Limiter::decide(FixedWindow& kept) {
-  if (const std::int64_t is = window(now_); kept.window != is) kept = {is, 0};
-  if (kept.calls >= settings_.limit) return refuse_for(settings_.period - into_window());
+  if (const std::int64_t is = window_index(now_); kept.window != is) kept = {is, 0};
+  if (kept.calls >= settings_.limit) return reject(settings_.period - time_in_window());
   ++kept.calls;
-  return let_through();
+  return allow();
 }
 
 Verdict Limiter::decide(SlidingLog& log) {
   if (log.calls.size() < settings_.limit) {
     log.calls.push_back(now_);
-    return let_through();
+    return allow();
   }
   // If the oldest of `limit` calls is a full period old, the current period has fewer than `limit`.
   core::Time& oldest = log.calls[log.oldest];
-  if (now_ - oldest < settings_.period) return refuse_for(oldest + settings_.period - now_);
+  if (now_ - oldest < settings_.period) return reject(oldest + settings_.period - now_);
   oldest = now_;
   log.oldest = log.oldest + 1 == log.calls.size() ? 0 : log.oldest + 1;
-  return let_through();
+  return allow();
 }
 
 Verdict Limiter::decide(SlidingCounter& kept) {
-  const std::int64_t is = window(now_), limit = settings_.limit, period = settings_.period.count();
+  const std::int64_t is = window_index(now_), limit = settings_.limit,
+                     period = settings_.period.count();
   if (kept.window != is) kept = {is, kept.window + 1 == is ? kept.calls : 0, 0};
-  const std::int64_t into = into_window().count();
-  // before * (1 - into / period) + calls + 1 <= limit, in integers. A million calls per hour just fits.
+  const std::int64_t into = time_in_window().count();
+  // before * (1 - into / period) + calls + 1 <= limit, in integers. A million calls per hour just
+  // fits.
   const std::int64_t room = limit - kept.calls - 1;
   if (room >= 0 && kept.before * (period - into) <= room * period) {
     ++kept.calls;
-    return let_through();
+    return allow();
   }
-  // Retry in this period once enough of the previous one has slid out or, if this period is already full, in the next one.
+  // Retry in this period once enough of the previous one has slid out or, if this period is already
+  // full, in the next one.
   if (room >= 0) {
     const std::int64_t at = period - room * period / kept.before;
-    if (at < period) return refuse_for(core::Duration(at - into));
+    if (at < period) return reject(core::Duration(at - into));
   }
-  const std::int64_t next = kept.calls == 0 ? 0 : std::max<std::int64_t>(0, period - (limit - 1) * period / kept.calls);
-  return refuse_for(core::Duration(period - into + next));
+  const std::int64_t next =
+      kept.calls == 0 ? 0 : std::max<std::int64_t>(0, period - (limit - 1) * period / kept.calls);
+  return reject(core::Duration(period - into + next));
 }
 
 Verdict Limiter::decide(Gcra& kept) {
   const core::Time expected = std::max(kept.expected, now_);
   // Too early if beyond the tolerance, which lets burst - 1 calls arrive ahead of schedule.
-  const core::Duration early = expected - now_ - (most_ - each_);
-  if (early.count() > 0) return refuse_for(early);
+  const core::Duration early = expected - now_ - (burst_duration_ - each_);
+  if (early.count() > 0) return reject(early);
   kept.expected = expected + each_;
-  return let_through();
+  return allow();
 }
 
 namespace {
 
 // Whether each algorithm's state at `now` equals its initial state.
-struct Idle {
+struct IdleCheck {
   const Limiter::Settings& settings;
   core::Duration each, most, passed;
   core::Time now;
@@ -133,8 +148,12 @@ struct Idle {
 
   bool operator()(const TokenBucket& bucket) const { return bucket.credit + passed >= most; }
   bool operator()(const LeakyMeter& bucket) const { return bucket.level <= passed; }
-  bool operator()(const LeakyQueue& queue) const { return !queue.any || queue.last_leaves + each <= now; }
-  bool operator()(const FixedWindow& kept) const { return kept.calls == 0 || kept.window != window; }
+  bool operator()(const LeakyQueue& queue) const {
+    return !queue.any || queue.last_leaves + each <= now;
+  }
+  bool operator()(const FixedWindow& kept) const {
+    return kept.calls == 0 || kept.window != window;
+  }
   bool operator()(const SlidingLog& log) const {
     if (log.calls.empty()) return true;
     const std::size_t newest = (log.oldest == 0 ? log.calls.size() : log.oldest) - 1;
@@ -149,9 +168,10 @@ struct Idle {
 
 }  // namespace
 
-bool Limiter::idle(core::Time now) const {
+bool Limiter::is_idle(core::Time now) const {
   const core::Time at = std::max(now, now_);
-  return std::visit(Idle{settings_, each_, most_, at - now_, at, window(at)}, kept_);
+  return std::visit(IdleCheck{settings_, each_, burst_duration_, at - now_, at, window_index(at)},
+                    state_);
 }
 
 }  // namespace resilience

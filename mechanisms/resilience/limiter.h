@@ -1,22 +1,29 @@
-// Rate limits: a number of calls per period, and a policy for bursts. Seven well-known algorithms share one interface.
-//   token_bucket     Tokens accrue at the rate, up to `burst`; each call takes one (Turner 1986; RFC 2697).
-//   leaky_meter      Each call fills a bucket that leaks at the rate; a call that would overflow it is rejected.
+// Rate limits: a number of calls per period, and a policy for bursts. Seven well-known algorithms
+// share one interface.
+//   token_bucket     Tokens accrue at the rate, up to `burst`; each call takes one (Turner 1986;
+//                    RFC 2697).
+//   leaky_meter      Each call fills a bucket that leaks at the rate; a call that would overflow it
+//                    is rejected.
 //   leaky_queue      Calls leave one by one at the rate; at most `burst` wait (nginx's limit_req).
 //   fixed_window     `limit` calls in each clock-aligned period.
 //   sliding_log      `limit` calls in the period ending now: exact, but stores every call.
-//   sliding_counter  Assumes that the previous period's calls were evenly spread (Cloudflare, How we built rate limiting capable
-//                    of scaling to millions of domains, 2017).
-//   gcra             The generic cell rate algorithm (ATM Forum, Traffic Management 4.0, section 4.4.2; throttled). Its state is
-//                    a single timestamp.
+//   sliding_counter  Assumes that the previous period's calls were evenly spread (Cloudflare, How
+//                    we built rate limiting capable of scaling to millions of domains, 2017).
+//   gcra             The generic cell rate algorithm (ATM Forum, Traffic Management 4.0, section
+//                    4.4.2; throttled). Its state is a single timestamp.
 //
 // Guarantees
-//   1. token_bucket, leaky_meter and gcra admit the same calls: at most burst + t * limit / period in any time t.
-//   2. sliding_log admits at most `limit` in any period; fixed_window may admit nearly twice as many.
-//   3. retry_after is exact: with no other calls in between, a call that long after a rejection is admitted, and one a nanosecond
-//      earlier is not.
-//   4. If the clock jumps back, no allowance is gained or lost: time is frozen until the clock catches up.
+//   1. token_bucket, leaky_meter and gcra admit the same calls: at most burst + t * limit / period
+//      in any time t.
+//   2. sliding_log admits at most `limit` in any period; fixed_window may admit nearly twice as
+//      many.
+//   3. retry_after is exact: with no other calls in between, a call that long after a rejection is
+//      admitted, and one a nanosecond earlier is not.
+//   4. If the clock jumps back, no allowance is gained or lost: time is frozen until the clock
+//      catches up.
 //
-// The time between calls is stored in whole nanoseconds, so a rate is exact to one part in period / limit.
+// The time between calls is stored in whole nanoseconds, so a rate is exact to one part in period /
+// limit.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -29,21 +36,35 @@
 
 namespace resilience {
 
-enum class LimitBy : std::uint8_t { token_bucket, leaky_meter, leaky_queue, fixed_window, sliding_log, sliding_counter, gcra };
-constexpr auto names(LimitBy) {
-  return std::array<std::string_view, 7>{"token_bucket", "leaky_meter",     "leaky_queue", "fixed_window",
-                                         "sliding_log",  "sliding_counter", "gcra"};
+enum class RateLimitAlgorithm : std::uint8_t {
+  token_bucket,
+  leaky_meter,
+  leaky_queue,
+  fixed_window,
+  sliding_log,
+  sliding_counter,
+  gcra
+};
+constexpr auto names(RateLimitAlgorithm) {
+  return std::array<std::string_view, 7>{"token_bucket", "leaky_meter", "leaky_queue",
+                                         "fixed_window", "sliding_log", "sliding_counter",
+                                         "gcra"};
 }
 
-inline constexpr core::Metric kRateLimited{
-    "rate_limited_total",     core::Metric::Kind::counter, "calls", "Calls rejected by a rate limit.", core::Better::lower, {},
-    "refuses %/s: rate limit"};
-inline constexpr core::Metric kRateLimitDelay{"rate_limit_delay_ms", core::Metric::Kind::timing, "ms",
-                                              "How long a call waited in the leaky bucket.", core::Better::lower};
+inline constexpr core::Metric kRateLimited{"rate_limited_total",
+                                           core::Metric::Kind::counter,
+                                           "calls",
+                                           "Calls rejected by a rate limit.",
+                                           core::BetterDirection::lower,
+                                           {},
+                                           "refuses %/s: rate limit"};
+inline constexpr core::Metric kRateLimitDelay{"rate_limit_delay_ms", core::Metric::Kind::timing,
+                                              "ms", "How long a call waited in the leaky bucket.",
+                                              core::BetterDirection::lower};
 
 struct Verdict {
   bool allowed = false;
-  core::Duration delay{};        // If allowed: proceed after this delay. Nonzero only for leaky_queue.
+  core::Duration delay{};  // If allowed: proceed after this delay. Nonzero only for leaky_queue.
   core::Duration retry_after{};  // If rejected: the earliest time to retry.
   FIELDS(Verdict, allowed, delay, retry_after)
 };
@@ -72,7 +93,8 @@ struct SlidingLog {
   FIELDS(SlidingLog, calls, oldest)
 };
 struct SlidingCounter {
-  std::int64_t window = 0, before = 0, calls = 0;  // The period's index; calls in the previous and current period.
+  // The period's index; calls in the previous and current period.
+  std::int64_t window = 0, before = 0, calls = 0;
   FIELDS(SlidingCounter, window, before, calls)
 };
 struct Gcra {
@@ -83,25 +105,27 @@ struct Gcra {
 class Limiter {
  public:
   struct Settings {
-    LimitBy by = LimitBy::token_bucket;
+    RateLimitAlgorithm by = RateLimitAlgorithm::token_bucket;
     std::uint32_t limit = 100;
     core::Duration period = std::chrono::seconds(1);
     std::uint32_t burst = 10;
     FIELDS(Settings, by, limit, period, burst)
     static constexpr auto kDeclared = std::array{
-        core::Setting{"by", "", "", "", "Rate limiting algorithm: how calls are counted and bursts are handled."},
+        core::Setting{"by", "", "", "",
+                      "Rate limiting algorithm: how calls are counted and bursts are handled."},
         core::Setting{"limit", "1", "1000000", "calls", "Calls allowed per period."},
         core::Setting{"period", "1ms", "1h", "", "Length of a period."},
-        core::Setting{"burst", "1", "1000000", "calls", "Maximum burst (buckets, gcra) or queue length (leaky_queue)."}};
+        core::Setting{"burst", "1", "1000000", "calls",
+                      "Maximum burst (buckets, gcra) or queue length (leaky_queue)."}};
     std::string conflict() const;
-    core::Duration each() const;  // The interval between calls at the rate.
+    core::Duration emission_interval() const;  // The interval between calls at the rate.
   };
 
   explicit Limiter(const Settings&);
 
-  Verdict ask(core::Time now);
+  Verdict try_acquire(core::Time now);
   // True if it is equivalent to a new limiter, so it can be dropped.
-  bool idle(core::Time now) const;
+  bool is_idle(core::Time now) const;
 
   friend bool operator==(const Limiter&, const Limiter&) = default;
 
@@ -113,15 +137,16 @@ class Limiter {
   Verdict decide(SlidingLog&);
   Verdict decide(SlidingCounter&);
   Verdict decide(Gcra&);
-  std::int64_t window(core::Time) const;  // The index of the clock period at that time.
-  core::Duration into_window() const;
+  std::int64_t window_index(core::Time) const;  // The index of the clock period at that time.
+  core::Duration time_in_window() const;
 
   Settings settings_;
   core::Duration each_;
-  core::Duration most_;      // The time that `burst` calls take at the rate.
-  core::Time now_{};         // The latest time seen.
-  core::Duration passed_{};  // Since the previous call.
-  std::variant<TokenBucket, LeakyMeter, LeakyQueue, FixedWindow, SlidingLog, SlidingCounter, Gcra> kept_;
+  core::Duration burst_duration_;  // The time that `burst` calls take at the rate.
+  core::Time now_{};               // The latest time seen.
+  core::Duration passed_{};        // Since the previous call.
+  std::variant<TokenBucket, LeakyMeter, LeakyQueue, FixedWindow, SlidingLog, SlidingCounter, Gcra>
+      state_;
 };
 
 }  // namespace resilience

@@ -2,9 +2,11 @@
 
 namespace resilience {
 
-std::optional<SheddingQueue::Id> SheddingQueue::push(core::Time now, Id id, Criticality criticality) {
+std::optional<SheddingQueue::Id> SheddingQueue::push(core::Time now, Id id,
+                                                     Criticality criticality) {
   if (size_ == 0) last_empty_ = now;
-  const auto line = static_cast<std::size_t>(settings_.priorities ? criticality : Criticality::critical);
+  const auto line =
+      static_cast<std::size_t>(settings_.priorities ? criticality : Criticality::critical);
   std::optional<Id> shed;
   if (settings_.length == 0) return id;
   if (size_ >= settings_.length) {
@@ -12,23 +14,26 @@ std::optional<SheddingQueue::Id> SheddingQueue::push(core::Time now, Id id, Crit
     while (lines_[least].empty()) --least;
     if (least <= line) return id;
     shed = lines_[least].back().id;  // The one that would have had to wait longest.
-    lines_[least].pop_back(), --size_;
+    lines_[least].pop_back();
+    --size_;
   }
-  lines_[line].push_back({id, now}), ++size_;
+  lines_[line].push_back({id, now});
+  ++size_;
   return shed;
 }
 
-SheddingQueue::Served SheddingQueue::pop(core::Time now) {
-  Served served;
+SheddingQueue::PopResult SheddingQueue::pop(core::Time now) {
+  PopResult served;
   while (size_ > 0) {
     std::size_t line = 0;
     while (lines_[line].empty()) ++line;
-    const bool newest = settings_.lifo && stands(now);
-    const Waiting next = newest ? lines_[line].back() : lines_[line].front();
+    const bool newest = settings_.lifo && is_standing_queue(now);
+    const QueuedRequest next = newest ? lines_[line].back() : lines_[line].front();
     newest ? lines_[line].pop_back() : lines_[line].pop_front();
     --size_;
-    if (!too_late(now, now - next.since)) {
-      served.next = next.id, served.delay = now - next.since;
+    if (!should_shed(now, now - next.since)) {
+      served.next = next.id;
+      served.delay = now - next.since;
       break;
     }
     served.shed.push_back(next.id);
@@ -37,14 +42,14 @@ SheddingQueue::Served SheddingQueue::pop(core::Time now) {
   return served;
 }
 
-bool SheddingQueue::too_late(core::Time now, core::Duration delay) {
+bool SheddingQueue::should_shed(core::Time now, core::Duration delay) {
   switch (settings_.shed) {
-    case Shed::length:
+    case ShedPolicy::length:
       break;
-    case Shed::codel:
-      return codel_.drop(now, delay, size_ == 0);
-    case Shed::controlled_delay:
-      return delay > (stands(now) ? settings_.target : settings_.interval);
+    case ShedPolicy::codel:
+      return codel_.should_drop(now, delay, size_ == 0);
+    case ShedPolicy::controlled_delay:
+      return delay > (is_standing_queue(now) ? settings_.target : settings_.interval);
   }
   return false;
 }

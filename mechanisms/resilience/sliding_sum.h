@@ -1,9 +1,11 @@
-// A sum over a sliding time window, kept as a ring of ten partial sums. resilience4j calls this a time-based sliding window
-// (CircuitBreaker, "Time-based sliding window"), and Finagle a windowed adder. Memory and time are constant, because an expired
-// slice is subtracted from the total as a whole.
+// A sum over a sliding time window, kept as a ring of ten partial sums. resilience4j calls this a
+// time-based sliding window (CircuitBreaker, "Time-based sliding window"), and Finagle a windowed
+// adder. Memory and time are constant, because an expired slice is subtracted from the total as a
+// whole.
 //
 // Guarantees
-//   1. total() includes everything from the last nine tenths of the window, and nothing older than the window.
+//   1. total() includes everything from the last nine tenths of the window, and nothing older than
+//      the window.
 //   2. Nothing is lost if the clock jumps back: additions then go to the newest slice.
 #pragma once
 #include <algorithm>
@@ -20,7 +22,8 @@ class SlidingSum {
  public:
   static constexpr int kSlices = 10;
 
-  explicit SlidingSum(core::Duration window) : slice_(std::max(window / kSlices, core::Duration(1))) {}
+  explicit SlidingSum(core::Duration window)
+      : slice_(std::max(window / kSlices, core::Duration(1))) {}
 
   void add(core::Time now, const Tally& more) {
     advance(now);
@@ -31,7 +34,10 @@ class SlidingSum {
     advance(now);
     return total_;
   }
-  void clear() { slices_ = {}, total_ = {}; }
+  void clear() {
+    slices_ = {};
+    total_ = {};
+  }
 
   friend bool operator==(const SlidingSum&, const SlidingSum&) = default;
 

@@ -7,8 +7,10 @@ namespace descriptors {
 inline constexpr core::Descriptor kUsers{
     .name = "users",
     .title = "Users",
-    .summary = "Users of a service: an open crowd, or a fixed number of users who each wait for a response.",
-    .purpose = core::Purpose::traffic,
+    .summary =
+        "Users of a service: an open crowd, or a fixed number of users who each wait for a "
+        "response.",
+    .purpose = core::NodeCategory::traffic,
     .common = true,
 };
 
@@ -17,7 +19,7 @@ inline constexpr core::Descriptor kProxy{
     .title = "Load balancer",
     .summary = "A proxy that forwards requests, or whole connections, to one of its backends.",
     .products = "nginx, HAProxy, Envoy",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
     .common = true,
     .guarantees = {"Every request is answered exactly once"},
 };
@@ -26,7 +28,7 @@ inline constexpr core::Descriptor kService{
     .name = "service",
     .title = "Service",
     .summary = "A service with workers and a queue, backed by a cache and a store.",
-    .purpose = core::Purpose::compute,
+    .purpose = core::NodeCategory::compute,
     .common = true,
     .nodes = 2,
     .guarantees = {"Every request is answered exactly once"},
@@ -36,7 +38,7 @@ inline constexpr core::Descriptor kServiceClient{
     .name = "service-client",
     .title = "Service clients",
     .summary = "Key-value clients of a service, proxy, cache, sharded store or Raft store.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

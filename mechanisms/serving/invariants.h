@@ -1,19 +1,22 @@
-// The invariants of a node's request queue and upstream clients, checked after each of its steps. Behaviour across nodes is
-// checked through the users' history instead.
+// The invariants of a node's request queue and upstream clients, checked after each of its steps.
+// Behavior across nodes is checked through the users' history instead.
 //
 // For a request queue (request_queue.h)
-//   1. Every request in service has a worker, and there are no more of them than workers. None waits while a worker is free.
+//   1. Every request in service has a worker, and there are no more of them than workers. None
+//      waits while a worker is free.
 //   2. The queue never exceeds its capacity.
-//   3. The adaptive limit counts exactly the requests it admitted that are unanswered, and never more than `most`.
+//   3. The adaptive limit counts exactly the requests it admitted that are unanswered, and at most
+//      `max_limit`.
 // For an upstream (upstream_client.h)
 //   4. Every attempt belongs to an open call that refers back to it.
 //   5. The pool's open count for a target equals its open attempts plus connections.
 //   6. Ejections stay within their limit.
-//   7. A half-open breaker admits no more than its probes, and evaluates no more calls than it admitted.
+//   7. A half-open breaker admits no more than its probes, and evaluates no more calls than it
+//      admitted.
 //   8. The bulkhead counts exactly the calls it admitted, and never exceeds its capacity.
 //   9. No call is retried unless the budget allowed it.
-// A lowered bound applies only to later arrivals. When many calls are open, checks that sum over all of them run only
-// periodically.
+// A lowered bound applies only to later arrivals. When many calls are open, checks that sum over
+// all of them run only periodically.
 #pragma once
 #include <array>
 #include <map>
@@ -30,7 +33,9 @@ namespace serving {
 using OpenConnections = std::map<core::NodeId, std::uint32_t>;
 
 // Whether to run the checks that sum over everything open after this step.
-inline bool adds_up(std::size_t open, std::size_t& steps) { return open <= 16 || ++steps % 32 == 0; }
+inline bool should_check_totals(std::size_t open, std::size_t& steps) {
+  return open <= 16 || ++steps % 32 == 0;
+}
 
 class QueueInvariants {
  public:
@@ -46,34 +51,38 @@ class UpstreamInvariants {
   // `connections`: those of the upstream's node.
   template <class Node>
   std::string after(const UpstreamClient& upstream, const Node& node) {
-    if (std::string why = bounds(upstream); !why.empty() || !adds_up(upstream.open(), steps_)) return why;
-    return sums(upstream, node.connections());
+    if (std::string why = check_bounds(upstream);
+        !why.empty() || !should_check_totals(upstream.open_count(), steps_))
+      return why;
+    return check_totals(upstream, node.connections());
   }
 
  private:
-  std::string bounds(const UpstreamClient& upstream);
-  std::string sums(const UpstreamClient& upstream, const OpenConnections& connections) const;
-  std::string of_breakers(const UpstreamClient& upstream);
+  std::string check_bounds(const UpstreamClient& upstream);
+  std::string check_totals(const UpstreamClient& upstream,
+                           const OpenConnections& connections) const;
+  std::string check_breakers(const UpstreamClient& upstream);
 
   std::map<core::NodeId, std::uint32_t> probes_;  // After the previous step.
   std::size_t inside_ = 0, ejected_ = 0;
   std::size_t steps_ = 0;
 };
 
-// For nodes that expose requests(), upstreams() and connections(), returning null for parts they lack.
+// For nodes that expose requests(), upstreams() and connections(), returning null for parts they
+// lack.
 template <class Node>
 class PathInvariants {
  public:
   std::string after(std::span<const Node* const> all, std::size_t stepped) {
     before_.resize(all.size());
-    Before& before = before_[stepped];
+    NodeCheckers& before = before_[stepped];
     const Node* const node = all[stepped];
     if (node == nullptr) {
       before = {};
       return "";
     }
     std::string why;
-    if (node->requests() != nullptr) why = before.requests.after(*node->requests());
+    if (node->request_queue() != nullptr) why = before.requests.after(*node->request_queue());
     const auto upstreams = node->upstreams();
     for (std::size_t i = 0; i < upstreams.size() && why.empty(); ++i)
       if (upstreams[i] != nullptr) why = before.upstreams[i].after(*upstreams[i], *node);
@@ -81,11 +90,11 @@ class PathInvariants {
   }
 
  private:
-  struct Before {
+  struct NodeCheckers {
     QueueInvariants requests;
     std::array<UpstreamInvariants, 2> upstreams;
   };
-  std::vector<Before> before_;
+  std::vector<NodeCheckers> before_;
 };
 
 }  // namespace serving

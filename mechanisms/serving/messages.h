@@ -1,5 +1,5 @@
-// The messages of the request path. Users, proxies, services, caches and shards share one protocol, so they can be chained in any
-// order.
+// The messages of the request path. Users, proxies, services, caches and shards share one protocol,
+// so they can be chained in any order.
 #pragma once
 #include <array>
 #include <string>
@@ -19,35 +19,46 @@ using core::Step;
 // The store functions of core::Function, and scans. operations.h applies them.
 enum class Function : std::uint8_t { get, put, append, del, scan, cas, create, add, insert, txn };
 constexpr auto names(Function) {
-  return std::array<std::string_view, 10>{"get", "put", "append", "delete", "scan", "cas", "create", "add", "insert", "txn"};
+  return std::array<std::string_view, 10>{"get", "put",    "append", "delete", "scan",
+                                          "cas", "create", "add",    "insert", "txn"};
 }
-constexpr core::Function declared(Function function) {
+constexpr core::Function to_core_function(Function function) {
   using enum core::Function;
-  return std::array{get, put, append, del, scan, cas, create, add, insert, txn}[static_cast<std::size_t>(function)];
+  return std::array{
+      get, put, append, del, scan, cas, create, add, insert, txn}[static_cast<std::size_t>(
+      function)];
 }
 // Whether it may write.
 constexpr bool is_write(Function f) { return f != Function::get && f != Function::scan; }
 
 struct Request {
-  std::uint64_t id{};         // The caller's ID for this attempt, echoed in the reply.
-  std::uint64_t operation{};  // The user's operation, the same on every hop and attempt: the idempotency key.
+  std::uint64_t id{};  // The caller's ID for this attempt, echoed in the reply.
+  // The user's operation, the same on every hop and attempt: the idempotency key.
+  std::uint64_t operation{};
   Function function{};
-  std::string key, value;      // A scan covers the keys from `key` up to `value`. A txn is in `value`, and `key` is its first.
+  // A scan covers the keys from `key` up to `value`. A txn is in `value`, and `key` is its first.
+  std::string key, value;
   std::uint64_t user{};        // The originating user.
   std::uint64_t connection{};  // The user's connection.
   resilience::Criticality criticality = resilience::Criticality::critical;
-  core::Duration patience{};     // Time left until the deadline; a duration, as in gRPC, so clocks are not compared. 0: none.
-  std::uint32_t attempt{};       // 0: the first attempt.
-  std::uint64_t version{};       // For a put into a cache: the value's version.
-  partitioning::Epoch epoch{};   // The shard epoch that the caller knows, if any.
-  std::uint64_t lease{};         // For a cache: a put with a lease is a fill; a delete with a lease returns it because
-                                 // no value was found. 0: an ordinary write.
+  // Time left until the deadline; a duration, as in gRPC, so clocks are not compared. 0: none.
+  core::Duration patience{};
+  std::uint32_t attempt{};      // 0: the first attempt.
+  std::uint64_t version{};      // For a put into a cache: the value's version.
+  partitioning::Epoch epoch{};  // The shard epoch that the caller knows, if any.
+  // For a cache: a put with a lease is a fill; a delete with a lease returns it because no value
+  // was found. 0: an ordinary write.
+  std::uint64_t lease{};
   partitioning::Range within{};  // For one shard of a multi-shard scan: only these points.
   std::string expected{};        // For a cas.
-  FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience, attempt, version, epoch, lease,
-         within, expected)
-  core::Traffic traffic() const { return attempt > 0 ? core::Traffic::again : core::Traffic::ordinary; }
-  core::Call call() const { return {.operation = operation, .number = id, .function = declared(function)}; }
+  FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
+         attempt, version, epoch, lease, within, expected)
+  core::TrafficClass traffic() const {
+    return attempt > 0 ? core::TrafficClass::again : core::TrafficClass::ordinary;
+  }
+  core::CallIds call() const {
+    return {.operation = operation, .number = id, .function = to_core_function(function)};
+  }
 };
 
 enum class Status : std::uint8_t {
@@ -61,31 +72,38 @@ enum class Status : std::uint8_t {
   timed_out,    // A target did not answer; it may have been done.
   moved,        // Not done: the key is owned elsewhere. `newer` says where.
   conflict,     // Not done: another request has used this operation's number.
-  mismatch,     // No effect: a cas or a txn found another value, a create found one, or an add found no number.
+  // No effect: a cas or a txn found another value, a create found one, or an add found no number.
+  mismatch,
   unsupported,  // Not done, and a retry will not help. `value` says why.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 12>{"ok",     "absent",    "overloaded", "limited",  "late",     "unavailable",
-                                          "failed", "timed_out", "moved",      "conflict", "mismatch", "unsupported"};
+  return std::array<std::string_view, 12>{"ok",    "absent",      "overloaded", "limited",
+                                          "late",  "unavailable", "failed",     "timed_out",
+                                          "moved", "conflict",    "mismatch",   "unsupported"};
 }
-constexpr bool answered(Status s) { return s == Status::ok || s == Status::absent || s == Status::mismatch; }
+constexpr bool is_answered(Status s) {
+  return s == Status::ok || s == Status::absent || s == Status::mismatch;
+}
 
 struct Reply {
   std::uint64_t id{};  // The request's ID.
   Status status{};
-  std::string value;        // The result of a get or a txn; the new value after an append, add or insert.
-  std::uint64_t version{};  // The value's version, or that of all values that a txn wrote; higher is newer. 0: unknown.
-  core::Duration age{};     // How long it has been cached.
+  std::string value;  // The result of a get or a txn; the new value after an append, add or insert.
+  // The value's version, or that of all values that a txn wrote; higher is newer. 0: unknown.
+  std::uint64_t version{};
+  core::Duration age{};  // How long it has been cached.
   core::Duration retry_after{};
   std::vector<std::pair<std::string, std::string>> items;  // A scan's results.
-  std::vector<std::string> missing;                        // The shards that did not answer the scan in time.
+  std::vector<std::string> missing;  // The shards that did not answer the scan in time.
   std::vector<partitioning::Shard> newer;
-  std::uint64_t lease{};  // From a cache: fetch the value and fill it using this lease. 0: not needed.
+  // From a cache: fetch the value and fill it using this lease. 0: not needed.
+  std::uint64_t lease{};
   FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease)
-  core::Traffic traffic() const {
-    return answered(status) || status == Status::moved ? core::Traffic::ordinary : core::Traffic::failed;
+  core::TrafficClass traffic() const {
+    return is_answered(status) || status == Status::moved ? core::TrafficClass::ordinary
+                                                          : core::TrafficClass::failed;
   }
-  core::Call call() const { return {0, id, true}; }
+  core::CallIds call() const { return {0, id, true}; }
 };
 
 // An active health check and its reply, which reports the percentage of busy workers.
@@ -112,7 +130,8 @@ struct AskTable {
   FIELDS(AskTable)
 };
 
-// Service discovery: a caller asks a registry (mechanisms/membership/discovery) for the service's instances.
+// Service discovery: a caller asks a registry (mechanisms/membership/discovery) for the service's
+// instances.
 struct Lookup {
   FIELDS(Lookup)
 };

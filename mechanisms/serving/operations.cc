@@ -8,28 +8,30 @@ namespace serving {
 namespace {
 
 // By core::Function.
-constexpr std::array kFunctions{Function::get,    Function::put, Function::append, Function::cas, Function::del,
-                                Function::create, Function::add, Function::insert, Function::txn};
+constexpr std::array kFunctions{Function::get, Function::put,    Function::append,
+                                Function::cas, Function::del,    Function::create,
+                                Function::add, Function::insert, Function::txn};
 static_assert(kFunctions.size() == core::kStoreFunctionCount);
 
 bool returns_new_value(Function function) {
   return function == Function::append || function == Function::add || function == Function::insert;
 }
 
-// Collects an operation's writes on top of the store's values, for clients::perform().
+// Collects an operation's writes on top of the store's values, for clients::compute_writes().
 struct PendingWrites {
   const std::function<const std::string*(const std::string&)>& stored;
-  std::vector<Performed::Write> writes;
+  std::vector<WriteResult::Write> writes;
 
-  auto place(const std::string& key) {
-    return std::find_if(writes.begin(), writes.end(), [&](const Performed::Write& one) { return one.key == key; });
+  auto find_write(const std::string& key) {
+    return std::find_if(writes.begin(), writes.end(),
+                        [&](const WriteResult::Write& item) { return item.key == key; });
   }
   const std::string* find(const std::string& key) {
-    const auto it = place(key);
+    const auto it = find_write(key);
     return it == writes.end() ? stored(key) : it->value ? &*it->value : nullptr;
   }
   void put(const std::string& key, std::optional<std::string> value) {
-    if (const auto it = place(key); it != writes.end()) it->value = std::move(value);
+    if (const auto it = find_write(key); it != writes.end()) it->value = std::move(value);
     else writes.push_back({key, std::move(value)});
   }
   void erase(const std::string& key) { put(key, std::nullopt); }
@@ -37,59 +39,73 @@ struct PendingWrites {
 
 }  // namespace
 
-bool is_request(const clients::KvOperation& operation) {
+bool is_valid_request(const clients::KvOperation& operation) {
   return core::is_store_function(operation.function) && operation.also.empty() &&
-         (operation.function != core::Function::txn || !clients::read_accesses(operation.value).empty());
+         (operation.function != core::Function::txn ||
+          !clients::parse_accesses(operation.value).empty());
 }
 
-Request request_of(const clients::KvOperation& operation) {
+Request to_request(const clients::KvOperation& operation) {
   Request request;
   request.function = kFunctions[static_cast<std::size_t>(operation.function)];
-  request.key = operation.key, request.value = operation.value, request.expected = operation.expected;
-  if (request.function == Function::txn) request.key = clients::read_accesses(request.value).at(0).key;
+  request.key = operation.key;
+  request.value = operation.value;
+  request.expected = operation.expected;
+  if (request.function == Function::txn)
+    request.key = clients::parse_accesses(request.value).at(0).key;
   return request;
 }
 
-core::Outcome outcome_of(Status status) {
-  if (answered(status)) return core::Outcome::ok;
+core::Outcome to_outcome(Status status) {
+  if (is_answered(status)) return core::Outcome::ok;
   return status == Status::timed_out ? core::Outcome::unknown : core::Outcome::failed;
 }
 
 // To the checkers, a failure without a reason means that the operation's condition did not hold.
-core::Completion completion_of(core::Function function, const Reply& reply) {
+core::Completion to_completion(core::Function function, const Reply& reply) {
   using core::Function, core::Outcome;
-  const bool conditional = function == Function::del || function == Function::cas || function == Function::create;
-  const bool returns = function == Function::get || function == Function::add || function == Function::txn;
-  if (reply.status == Status::ok) return {0, Outcome::ok, returns ? std::optional(reply.value) : std::nullopt};
-  if (answered(reply.status)) return {0, conditional || reply.status == Status::mismatch ? Outcome::failed : Outcome::ok};
+  const bool conditional =
+      function == Function::del || function == Function::cas || function == Function::create;
+  const bool returns =
+      function == Function::get || function == Function::add || function == Function::txn;
+  if (reply.status == Status::ok)
+    return {0, Outcome::ok, returns ? std::optional(reply.value) : std::nullopt};
+  if (is_answered(reply.status))
+    return {0, conditional || reply.status == Status::mismatch ? Outcome::failed : Outcome::ok};
   if (reply.status == Status::timed_out || function == Function::del) return {0, Outcome::unknown};
   if (reply.status == Status::unsupported) return {0, Outcome::failed, reply.value};
-  return {0, Outcome::failed, conditional ? std::optional(std::string(core::name_of(reply.status))) : std::nullopt};
+  return {0, Outcome::failed,
+          conditional ? std::optional(std::string(core::name_of(reply.status))) : std::nullopt};
 }
 
 core::Function kv_function(Function function) {
   const auto it = std::find(kFunctions.begin(), kFunctions.end(), function);
-  return it == kFunctions.end() ? core::Function::get : static_cast<core::Function>(it - kFunctions.begin());
+  return it == kFunctions.end() ? core::Function::get
+                                : static_cast<core::Function>(it - kFunctions.begin());
 }
 
 std::vector<std::string> keys_of(const Request& request) {
-  if (request.function == Function::txn) return clients::keys_of(clients::read_accesses(request.value));
+  if (request.function == Function::txn)
+    return clients::keys_of(clients::parse_accesses(request.value));
   return {request.key};
 }
 
 std::vector<std::string> written_keys(const Request& request) {
-  if (request.function == Function::txn) return clients::keys_of(clients::read_accesses(request.value), true);
+  if (request.function == Function::txn)
+    return clients::keys_of(clients::parse_accesses(request.value), true);
   if (!is_write(request.function)) return {};
   return {request.key};
 }
 
-Reply unsupported(std::string_view why) {
+Reply unsupported_reply(std::string_view why) {
   Reply reply;
-  reply.status = Status::unsupported, reply.value = why;
+  reply.status = Status::unsupported;
+  reply.value = why;
   return reply;
 }
 
-Performed perform(const Request& request, const std::function<const std::string*(const std::string& key)>& find) {
+WriteResult compute_writes(const Request& request,
+                           const std::function<const std::string*(const std::string& key)>& find) {
   struct Command {
     core::Function function;
     const std::string &key, &value, &expected;
@@ -99,11 +115,12 @@ Performed perform(const Request& request, const std::function<const std::string*
     std::optional<std::string> value;
   };
   PendingWrites data{find, {}};
-  const Result result =
-      clients::perform<Result>(data, Command{kv_function(request.function), request.key, request.value, request.expected});
-  // A delete counts as a write even if it finds nothing, so that its version orders it among the others.
+  const Result result = clients::perform<Result>(
+      data, Command{kv_function(request.function), request.key, request.value, request.expected});
+  // A delete counts as a write even if it finds nothing, so that its version orders it among the
+  // others.
   if (request.function == Function::del) data.erase(request.key);
-  Performed done{{}, std::move(data.writes)};
+  WriteResult done{{}, std::move(data.writes)};
   done.reply.status = result.status;
   const bool grew = result.status == Status::ok && returns_new_value(request.function);
   done.reply.value = (grew ? done.writes.front().value : result.value).value_or("");
@@ -111,15 +128,17 @@ Performed perform(const Request& request, const std::function<const std::string*
 }
 
 bool had_no_effect(const Request& request, const Reply& reply) {
-  return reply.status == Status::mismatch || (reply.status == Status::absent && request.function == Function::cas);
+  return reply.status == Status::mismatch ||
+         (reply.status == Status::absent && request.function == Function::cas);
 }
 
-// Without a version it may not be the newest: it could be a resent write that has since been overwritten. A replicated store does
-// not return the value after an append or insert.
+// Without a version it may not be the newest: it could be a resent write that has since been
+// overwritten. A replicated store does not return the value after an append or insert.
 std::optional<std::string> value_after(const Request& request, const Reply& reply) {
   const Function function = request.function;
   if (reply.status != Status::ok || reply.version == 0) return std::nullopt;
-  if (function == Function::put || function == Function::cas || function == Function::create) return request.value;
+  if (function == Function::put || function == Function::cas || function == Function::create)
+    return request.value;
   if (returns_new_value(function) && !reply.value.empty()) return reply.value;
   return std::nullopt;
 }

@@ -1,5 +1,6 @@
-// Key-value operations on the request path: how clients turn them into requests and replies into history, and how stores and caches
-// apply them. What each function means is defined once for all stores, in mechanisms/interfaces/store/perform.h.
+// Key-value operations on the request path: how clients turn them into requests and replies into
+// history, and how stores and caches apply them. What each function means is defined once for all
+// stores, in mechanisms/interfaces/store/perform.h.
 #pragma once
 #include <functional>
 #include <optional>
@@ -15,12 +16,12 @@ namespace serving {
 // --- For clients.
 
 // Whether a request can express it.
-bool is_request(const clients::KvOperation& operation);
-Request request_of(const clients::KvOperation& operation);
+bool is_valid_request(const clients::KvOperation& operation);
+Request to_request(const clients::KvOperation& operation);
 // Whether the request was answered, definitely not done, or neither.
-core::Outcome outcome_of(Status status);
+core::Outcome to_outcome(Status status);
 // What the history says about it.
-core::Completion completion_of(core::Function function, const Reply& reply);
+core::Completion to_completion(core::Function function, const Reply& reply);
 
 // --- For stores.
 
@@ -28,9 +29,9 @@ core::Function kv_function(Function function);  // A scan counts as a get.
 // The keys that it reads or writes, and those that it may write.
 std::vector<std::string> keys_of(const Request& request);
 std::vector<std::string> written_keys(const Request& request);
-Reply unsupported(std::string_view why);
+Reply unsupported_reply(std::string_view why);
 
-struct Performed {
+struct WriteResult {
   struct Write {
     std::string key;
     std::optional<std::string> value;  // Empty: the key is deleted.
@@ -39,7 +40,8 @@ struct Performed {
   std::vector<Write> writes;  // For the store to make atomically; one per key.
 };
 // Runs a write against the values that `find` returns, null for a missing key.
-Performed perform(const Request& request, const std::function<const std::string*(const std::string& key)>& find);
+WriteResult compute_writes(const Request& request,
+                           const std::function<const std::string*(const std::string& key)>& find);
 
 // --- For caches.
 

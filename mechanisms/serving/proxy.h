@@ -1,60 +1,72 @@
-// A proxy: forwards each user request to one backend. Like any node in the path, its own work takes time and workers, so it can
-// be the bottleneck itself, and it may limit incoming requests. Its UpstreamClient handles policies, health checks, ejection,
-// slow start, draining, breakers and retries.
+// A proxy: forwards each user request to one backend. Like any node in the path, its own work takes
+// time and workers, so it can be the bottleneck itself, and it may limit incoming requests. Its
+// UpstreamClient handles policies, health checks, ejection, slow start, draining, breakers and
+// retries.
 //
 // `layer` selects what is balanced, using OSI layer numbers as nginx, HAProxy and Envoy do:
 //   requests      7: each request is balanced separately.
-//   connections   4: a connection is balanced on its first request, and later ones follow it. The proxy does not inspect the
-//                 traffic, so it cannot retry or hedge, and it treats an error like any other response. Only silence tells it
-//                 that a backend is unhealthy.
+//   connections   4: a connection is balanced on its first request, and later ones follow it. The
+//                 proxy does not inspect the traffic, so it cannot retry or hedge, and it treats an
+//                 error like any other response. Only silence tells it that a backend is unhealthy.
 //
 // Guarantees
 //   1. Every request is answered exactly once, unless the proxy crashes.
-//   2. layer = connections: all requests on a connection go to one backend until the connection ends, which happens after
-//      `connection_life`, on a timeout, when health checks mark the backend down, or when the layer changes. Draining,
-//      maintenance and ejection do not end connections.
-//   3. A backend that is draining or in maintenance gets no new requests (or connections), and `drained` is logged when its last
-//      one ends.
+//   2. layer = connections: all requests on a connection go to one backend until the connection
+//      ends, which happens after `connection_lifetime`, on a timeout, when health checks mark the
+//      backend down, or when the layer changes. Draining, maintenance and ejection do not end
+//      connections.
+//   3. A backend that is draining or in maintenance gets no new requests (or connections), and
+//      `drained` is logged when its last one ends.
 //
-// Weights and states come from admin commands, not settings, so a crash resets them along with the backends' health.
+// Weights and states come from admin commands, not settings, so a crash resets them along with the
+// backends' health.
 #pragma once
 #include <array>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "mechanisms/balancing/connections.h"
+#include "mechanisms/balancing/connection_table.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/request_queue.h"
 #include "mechanisms/serving/upstream_client.h"
 
 namespace serving {
 
-enum class Layer : std::uint8_t { requests, connections };
-constexpr auto names(Layer) { return std::array<std::string_view, 2>{"requests", "connections"}; }
+enum class BalancingLayer : std::uint8_t { requests, connections };
+constexpr auto names(BalancingLayer) {
+  return std::array<std::string_view, 2>{"requests", "connections"};
+}
 
-inline constexpr core::Metric kConnections{"proxy_connections_active", core::Metric::Kind::gauge, "connections",
+inline constexpr core::Metric kConnections{"proxy_connections_active", core::Metric::Kind::gauge,
+                                           "connections",
                                            "Open connections through the proxy (layer 4)."};
-inline constexpr core::Metric kConnectionsTotal{"proxy_connections_total", core::Metric::Kind::counter, "connections",
+inline constexpr core::Metric kConnectionsTotal{"proxy_connections_total",
+                                                core::Metric::Kind::counter, "connections",
                                                 "Connections opened through the proxy (layer 4)."};
 
 struct ProxySettings {
-  RequestQueue::Settings requests = quick();
-  Layer layer = Layer::requests;
-  core::Duration connection_life{};
+  RequestQueue::Settings requests = default_queue();
+  BalancingLayer layer = BalancingLayer::requests;
+  core::Duration connection_lifetime{};
   UpstreamClient::Settings call;
-  FIELDS(ProxySettings, requests, layer, connection_life, call)
-  static constexpr auto kDeclared =
-      std::array{core::Setting{"layer", "", "", "", "Balance each request (layer 7) or each connection (layer 4)."},
-                 core::Setting{"connection_life", "0", "24h", "",
-                               "Maximum connection lifetime; the next request opens a new one. 0: unlimited."}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.work.service()}; }
+  FIELDS(ProxySettings, requests, layer, connection_lifetime, call)
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"layer", "", "", "",
+                    "Balance each request (layer 7) or each connection (layer 4)."},
+      core::Setting{
+          "connection_lifetime", "0", "24h", "",
+          "Maximum connection lifetime; the next request opens a new one. 0: unlimited."}};
+  core::LoadModel load_model(std::size_t) const {
+    return {.service = requests.work.service_model()};
+  }
 
  private:
   // It only forwards requests.
-  static RequestQueue::Settings quick() {
+  static RequestQueue::Settings default_queue() {
     RequestQueue::Settings requests;
-    requests.work.workers = 4, requests.work.time = std::chrono::microseconds(100);
+    requests.work.workers = 4;
+    requests.work.time = std::chrono::microseconds(100);
     return requests;
   }
 };
@@ -63,8 +75,8 @@ class Proxy {
  public:
   struct Insides {
     std::uint32_t waiting{}, open{}, fit{}, connections{};
-    core::Workers work;
-    std::vector<core::Switch> breakers;
+    core::WorkerStats work;
+    std::vector<core::BreakerView> breakers;
     std::vector<core::PeerView> unfit;  // Targets that it currently avoids.
     UpstreamInsides calls;
     FIELDS(Insides, waiting, open, fit, connections, work, breakers, unfit, calls)
@@ -75,20 +87,24 @@ class Proxy {
               .results = shown.calls.results,
               .gates = shown.calls.gates};
     }
-    friend core::Ring ring(const Insides& shown) { return partitioning::ring_of(shown.calls.owners); }
+    friend core::Ring ring(const Insides& shown) {
+      return partitioning::make_ring_picture(shown.calls.owners);
+    }
   };
   // It does not track who cached the values it forwarded, so it drops invalidations.
-  using Messages = core::Types<Request, Reply, Probe, ProbeReply, partitioning::Table, Invalidate, Instances>;
+  using Messages =
+      core::Types<Request, Reply, Probe, ProbeReply, partitioning::Table, Invalidate, Instances>;
   using Requests = core::Types<Request>;
-  using Alarms = core::Types<QueueAlarm, UpstreamAlarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<QueueTimer, UpstreamTimer>;
+  using Durable = core::NoDurableState;
   using Settings = ProxySettings;
   using Step = core::Step;
   static constexpr auto& kAdminCommands = UpstreamClient::kAdminCommands;
-  static constexpr auto kMetrics =
-      core::joined(kQueueMetrics, metrics_of(kUpstream),
-                   std::array{&kConnections, &kConnectionsTotal, &balancing::kActiveRequests, &balancing::kNoneHealthy,
-                              &balancing::kPanic, &balancing::kEjected, &balancing::kEjections, &balancing::kHealthChanges});
+  static constexpr auto kMetrics = core::concat_metrics(
+      kQueueMetrics, metrics_of(kUpstream),
+      std::array{&kConnections, &kConnectionsTotal, &balancing::kActiveRequests,
+                 &balancing::kNoneHealthy, &balancing::kPanic, &balancing::kEjected,
+                 &balancing::kEjections, &balancing::kHealthChanges});
 
   Proxy(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
@@ -99,7 +115,7 @@ class Proxy {
   void on_message(Step&, core::NodeId, const partitioning::Table& m) { upstream_.on_table(m); }
   void on_message(Step&, core::NodeId, const Invalidate&) {}
   void on_message(Step& step, core::NodeId from, const Instances& m);
-  void on_timer(Step& step, core::Timer<QueueAlarm> timer);
+  void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
@@ -107,34 +123,34 @@ class Proxy {
   core::RoleInfo role_info() const { return {"proxy", 0}; }
 
   using Invariants = PathInvariants<Proxy>;
-  const RequestQueue* requests() const { return &queue_; }
+  const RequestQueue* request_queue() const { return &queue_; }
   std::array<const UpstreamClient*, 1> upstreams() const { return {&upstream_}; }
-  OpenConnections connections() const { return connections_.by_backend(); }
+  OpenConnections connections() const { return connections_.count_by_backend(); }
   friend bool operator==(const Proxy&, const Proxy&) = default;
 
  private:
   // A backend's last logged state.
-  struct Seen {
+  struct BackendState {
     core::NodeId id = core::kNobody;
     bool up = true, ejected = false, drained = false;
-    friend bool operator==(const Seen&, const Seen&) = default;
+    friend bool operator==(const BackendState&, const BackendState&) = default;
   };
 
-  static UpstreamClient::Settings calls_of(const Settings& settings);
-  void pass_on(Step& step, Ticket ticket);
-  core::NodeId connected(Step& step, const RequestQueue::Open& one);
-  void settle(Step& step);
-  void measure(Step& step);
-  void end_old_connections(Step& step);
-  void watch(Step& step);
+  static UpstreamClient::Settings upstream_settings(const Settings& settings);
+  void forward_request(Step& step, Ticket ticket);
+  core::NodeId backend_for_connection(Step& step, const RequestQueue::OpenRequest& open_request);
+  void drain_upstream_results(Step& step);
+  void report_metrics(Step& step);
+  void expire_connections(Step& step);
+  void log_backend_changes(Step& step);
 
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
   RequestQueue queue_;
   UpstreamClient upstream_;
-  balancing::Connections connections_;
-  std::vector<Seen> seen_;       // One per backend.
-  std::uint64_t ejections_ = 0;  // Ejections counted so far.
+  balancing::ConnectionTable connections_;
+  std::vector<BackendState> backend_states_;  // One per backend.
+  std::uint64_t ejections_ = 0;               // Ejections counted so far.
   Insides shown_;
 };
 

@@ -1,16 +1,18 @@
-// A node's inbound side: requests arrive, wait for a worker, are processed and are answered. The node decides what to do once a
-// worker has a request. While waiting for other nodes it may release the worker (like an event loop server) or hold it (like a
-// thread-per-request server).
+// A node's inbound side: requests arrive, wait for a worker, are processed and are answered. The
+// node decides what to do once a worker has a request. While waiting for other nodes it may release
+// the worker (like an event loop server) or hold it (like a thread-per-request server).
 //
-// On arrival, a request passes a rate limit per user or address, an adaptive concurrency limit, and the queue, which sheds what
-// it cannot serve in time, in that order. Each can be disabled.
+// On arrival, a request passes a rate limit per user or address, an adaptive concurrency limit, and
+// the queue, which sheds what it cannot serve in time, in that order. Each can be disabled.
 //
 // Guarantees
 //   1. Every request is answered exactly once, unless the node crashes.
 //   2. No request starts while all workers are busy, and none waits while one is free.
-//   3. Every health check is answered exactly once, unless the node crashes. A queued check does not count as a request and
-//      bypasses the rate and adaptive limits; it fails if the queue sheds it.
-//   4. A rejected request is not executed: network duplicates are not mistaken for new requests (duplicate_filter.h).
+//   3. Every health check is answered exactly once, unless the node crashes. A queued check does
+//      not count as a request and bypasses the rate and adaptive limits; it fails if the queue
+//      sheds it.
+//   4. A rejected request is not executed: network duplicates are not mistaken for new requests
+//      (duplicate_filter.h).
 #pragma once
 #include <map>
 
@@ -24,35 +26,44 @@
 namespace serving {
 
 // What a node tests before answering a health check.
-enum class Health : std::uint8_t {
+enum class HealthCheckDepth : std::uint8_t {
   shallow,  // Nothing: an immediate answer shows that it is alive.
   queued,   // Its queue: the check waits for a worker, so an overloaded node misses it.
   deep,     // Its upstreams: it is unhealthy if it cannot reach them.
 };
-constexpr auto names(Health) { return std::array<std::string_view, 3>{"shallow", "queued", "deep"}; }
+constexpr auto names(HealthCheckDepth) {
+  return std::array<std::string_view, 3>{"shallow", "queued", "deep"};
+}
 
-inline constexpr core::Metric kRequests{"requests_total", core::Metric::Kind::counter, "requests", "Requests received."};
-inline constexpr core::Metric kAnswered{"requests_answered_total", core::Metric::Kind::counter, "requests",
-                                        "Requests answered successfully.", core::Better::higher};
-inline constexpr core::Metric kRejected{"requests_rejected_total", core::Metric::Kind::counter, "requests",
-                                        "Requests rejected on arrival.", core::Better::lower};
-inline constexpr core::Metric kErrors{"requests_failed_total", core::Metric::Kind::counter, "requests",
-                                      "Requests that were admitted but ended in an error.", core::Better::lower};
-inline constexpr core::Metric kTooLate{"requests_too_late_total",
-                                       core::Metric::Kind::counter,
-                                       "requests",
-                                       "Requests dropped from the queue because their deadline had passed.",
-                                       core::Better::lower,
-                                       {},
-                                       "drops %/s: too late"};
+inline constexpr core::Metric kRequests{"requests_total", core::Metric::Kind::counter, "requests",
+                                        "Requests received."};
+inline constexpr core::Metric kAnswered{"requests_answered_total", core::Metric::Kind::counter,
+                                        "requests", "Requests answered successfully.",
+                                        core::BetterDirection::higher};
+inline constexpr core::Metric kRejected{"requests_rejected_total", core::Metric::Kind::counter,
+                                        "requests", "Requests rejected on arrival.",
+                                        core::BetterDirection::lower};
+inline constexpr core::Metric kErrors{
+    "requests_failed_total", core::Metric::Kind::counter, "requests",
+    "Requests that were admitted but ended in an error.", core::BetterDirection::lower};
+inline constexpr core::Metric kTooLate{
+    "requests_too_late_total",
+    core::Metric::Kind::counter,
+    "requests",
+    "Requests dropped from the queue because their deadline had passed.",
+    core::BetterDirection::lower,
+    {},
+    "drops %/s: too late"};
 inline constexpr core::Metric kInVain{"work_in_vain_total", core::Metric::Kind::counter, "requests",
-                                      "Requests completed after the caller had stopped waiting.", core::Better::lower};
+                                      "Requests completed after the caller had stopped waiting.",
+                                      core::BetterDirection::lower};
 inline constexpr core::Metric kInFlight{"requests_in_flight", core::Metric::Kind::gauge, "requests",
                                         "Requests received and not yet answered."};
-inline constexpr core::Metric kUtilisation{"worker_utilization_percent", core::Metric::Kind::gauge, "percent",
-                                           "Worker utilization since the last sample."};
+inline constexpr core::Metric kUtilisation{"worker_utilization_percent", core::Metric::Kind::gauge,
+                                           "percent", "Worker utilization since the last sample."};
 inline constexpr core::Metric kDuration{"request_duration_ms", core::Metric::Kind::timing, "ms",
-                                        "Time from arrival to response, for answered requests.", core::Better::lower};
+                                        "Time from arrival to response, for answered requests.",
+                                        core::BetterDirection::lower};
 
 inline constexpr std::array kQueueMetrics{&kRequests,
                                           &kAnswered,
@@ -73,12 +84,14 @@ inline constexpr std::array kQueueMetrics{&kRequests,
                                           &resilience::kConcurrencyLimit,
                                           &resilience::kConcurrencyRejected};
 
-enum class QueueAlarm : std::uint8_t {
+enum class QueueTimer : std::uint8_t {
   turn,     // A request's rate limit delay has ended.
   served,   // A worker has finished a request.
   measure,  // Periodic sampling of what the node displays.
 };
-constexpr auto names(QueueAlarm) { return std::array<std::string_view, 3>{"turn", "served", "measure"}; }
+constexpr auto names(QueueTimer) {
+  return std::array<std::string_view, 3>{"turn", "served", "measure"};
+}
 
 class RequestQueue {
  public:
@@ -86,29 +99,32 @@ class RequestQueue {
   struct Flaws {
     bool leak_limit{};
     FIELDS(Flaws, leak_limit)
-    static constexpr auto kDeclared = std::array{
-        core::Setting{"leak_limit", "", "", "",
-                      "The adaptive limit keeps counting requests that the queue has shed, until it admits none at all."}};
+    static constexpr auto kDeclared =
+        std::array{core::Setting{"leak_limit", "", "", "",
+                                 "The adaptive limit keeps counting requests that the queue has "
+                                 "shed, until it admits none at all."}};
   };
 
   struct Settings {
-    static constexpr bool kNameless = true;
+    static constexpr bool kFlattenSettings = true;
     WorkerPool::Settings work;
-    bool limiting = false;
+    bool rate_limit = false;
     resilience::KeyedLimiter::Settings limits;
     resilience::Limiter::Settings limit;
-    bool adapting = false;
+    bool adaptive_limit = false;
     resilience::ConcurrencyLimit::Settings adapt;
-    Health health = Health::shallow;
+    HealthCheckDepth health = HealthCheckDepth::shallow;
     Flaws flaws;
-    FIELDS(Settings, work, limiting, limits, limit, adapting, adapt, health, flaws)
+    FIELDS(Settings, work, rate_limit, limits, limit, adaptive_limit, adapt, health, flaws)
     static constexpr auto kDeclared = std::array{
-        core::Setting{"limiting", "", "", "", "Apply a rate limit to new requests."},
-        core::Setting{"adapting", "", "", "", "Apply an adaptive limit to requests in flight."},
-        core::Setting{"health", "", "", "", "What a health check tests: nothing, the node's queue, or its upstreams."}};
+        core::Setting{"rate_limit", "", "", "", "Apply a rate limit to new requests."},
+        core::Setting{"adaptive_limit", "", "", "",
+                      "Apply an adaptive limit to requests in flight."},
+        core::Setting{"health", "", "", "",
+                      "What a health check tests: nothing, the node's queue, or its upstreams."}};
   };
 
-  struct Open {
+  struct OpenRequest {
     core::NodeId from = core::kNobody;
     Request request;
     core::Time came{};
@@ -116,67 +132,73 @@ class RequestQueue {
     bool working = false;             // A worker has it.
     bool counted = false;             // Counted by the adaptive limit.
     bool probe = false;               // A health check rather than a request.
-    friend bool operator==(const Open&, const Open&) = default;
+    friend bool operator==(const OpenRequest&, const OpenRequest&) = default;
   };
 
   explicit RequestQueue(const Settings& settings)
-      : settings_(settings), workers_(settings.work), limiter_(settings.limits, settings.limit), adaptive_(settings.adapt) {}
+      : settings_(settings),
+        workers_(settings.work),
+        limiter_(settings.limits, settings.limit),
+        adaptive_(settings.adapt) {}
 
   void start(Step& step);
   void set(Step& step, const Settings& settings);
 
-  void take(Step& step, core::NodeId from, const Request& request);
+  void on_request(Step& step, core::NodeId from, const Request& request);
   // `reachable`: whether the node's upstreams are reachable.
-  void probe(Step& step, core::NodeId from, const Probe& probe, bool reachable);
-  // Call first when a worker finishes. If the ticket was a health check, answers it and returns true.
-  bool was_probe(Step& step, Ticket ticket);
-  // QueueAlarm::turn: a request's leaky bucket delay has ended.
-  void on_turn(Step& step, Ticket ticket) { admit(step, ticket); }
-  // QueueAlarm::served: a worker has finished this ticket's request. Null if the request is no longer open.
-  const Open* find(Ticket ticket) const;
+  void on_probe(Step& step, core::NodeId from, const Probe& probe, bool reachable);
+  // Call first when a worker finishes. If the ticket was a health check, answers it and returns
+  // true.
+  bool try_answer_probe(Step& step, Ticket ticket);
+  // QueueTimer::turn: a request's leaky bucket delay has ended.
+  void on_delay_elapsed(Step& step, Ticket ticket) { admit(step, ticket); }
+  // QueueTimer::served: a worker has finished this ticket's request. Null if the request is no
+  // longer open.
+  const OpenRequest* find(Ticket ticket) const;
   // Releases the request's worker before the request is answered.
-  void let_go(Step& step, Ticket ticket);
+  void release_worker(Step& step, Ticket ticket);
   // Answers the request and frees its worker. Fills in the ID of `reply`.
   void answer(Step& step, Ticket ticket, Reply reply);
-  // QueueAlarm::measure.
-  void measure(Step& step);
+  // QueueTimer::measure.
+  void report_metrics(Step& step);
 
-  std::size_t open() const { return open_.size(); }
+  std::size_t open_count() const { return open_.size(); }
   // How many open requests have a worker, and how many the adaptive limit admitted.
-  struct Account {
+  struct RequestCounts {
     std::size_t working = 0, counted = 0;
   };
-  Account account() const;
+  RequestCounts count_requests() const;
   const Settings& settings() const { return settings_; }
-  const resilience::ConcurrencyLimit& adaptive() const { return adaptive_; }
+  const resilience::ConcurrencyLimit& concurrency_limit() const { return adaptive_; }
   const WorkerPool& workers() const { return workers_; }
-  const core::Workers& shown() const { return shown_; }  // As of the last measurement.
+  const core::WorkerStats& worker_stats() const { return shown_; }  // As of the last measurement.
   // Adds the admission limits.
-  void show_limits(std::vector<core::Gate>& gates) const;
+  void add_limits_to_picture(std::vector<core::AdmissionLimit>& gates) const;
   friend bool operator==(const RequestQueue&, const RequestQueue&) = default;
 
  private:
   static constexpr core::Duration kMeasured = std::chrono::milliseconds(100);
 
   void admit(Step& step, Ticket ticket);
-  void line_up(Step& step, Ticket ticket);
-  void say_healthy(Step& step, core::NodeId to, std::uint64_t probe, bool healthy) const;
+  void enqueue(Step& step, Ticket ticket);
+  void send_probe_reply(Step& step, core::NodeId to, std::uint64_t probe, bool healthy) const;
   void begin(Step& step, Ticket ticket, core::Duration waited);
-  void next(Step& step, const WorkerPool::Next& next);
+  void dispatch_next(Step& step, const WorkerPool::DispatchResult& next);
   void refuse(Step& step, Ticket ticket, Status why, core::Duration retry_after = {});
-  void uncount(Step& step, const Open& one, bool dropped);
+  void release_limit(Step& step, const OpenRequest& open_request, bool dropped);
 
   Settings settings_;
   WorkerPool workers_;
   resilience::KeyedLimiter limiter_;
   resilience::ConcurrencyLimit adaptive_;
-  std::map<Ticket, Open> open_;
+  std::map<Ticket, OpenRequest> open_;
   DuplicateFilter copies_;
   Ticket last_ = 0;
   core::Duration worked_{};  // Total worker busy time at the last measurement.
   core::Time measured_{};    // The time of that measurement.
-  core::Workers shown_;
-  std::uint32_t limited_ = 0, limited_before_ = 0;  // Rate limit rejections since then, and in the previous interval.
+  core::WorkerStats shown_;
+  // Rate limit rejections since then, and in the previous interval.
+  std::uint32_t limited_ = 0, limited_before_ = 0;
 };
 
 }  // namespace serving

@@ -11,7 +11,7 @@
 namespace serving {
 namespace {
 
-Reply of_our_own(Status status) {
+Reply local_reply(Status status) {
   Reply reply;
   reply.status = status;
   return reply;
@@ -38,87 +38,104 @@ bool is_failure(Status status) {
   return false;
 }
 
-bool is_final(Status status) { return answered(status) || status == Status::conflict || status == Status::unsupported; }
-
-bool is_salted(const UpstreamClient::Settings& settings, const Request& request) {
-  if (request.function != Function::txn) return settings.salt.holds(request.key);
-  const auto keys = keys_of(request);
-  return std::any_of(keys.begin(), keys.end(), [&](const std::string& key) { return settings.salt.holds(key); });
+bool is_final(Status status) {
+  return is_answered(status) || status == Status::conflict || status == Status::unsupported;
 }
 
-balancing::Outliers::Settings outliers_of(const UpstreamClient::Settings& settings) {
+bool is_salted(const UpstreamClient::Settings& settings, const Request& request) {
+  if (request.function != Function::txn) return settings.salt.applies_to(request.key);
+  const auto keys = keys_of(request);
+  return std::any_of(keys.begin(), keys.end(),
+                     [&](const std::string& key) { return settings.salt.applies_to(key); });
+}
+
+balancing::OutlierDetector::Settings outlier_settings(const UpstreamClient::Settings& settings) {
   auto outliers = settings.outliers;
-  if (!settings.ejecting) outliers.consecutive_failures = 0, outliers.stdev_factor = 0;
+  if (!settings.outlier_detection) {
+    outliers.consecutive_failures = 0;
+    outliers.stdev_factor = 0;
+  }
   return outliers;
 }
 
 }  // namespace
 
-UpstreamClient::UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics, std::vector<core::NodeId> targets,
-                               const Settings& settings)
+UpstreamClient::UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics,
+                               std::vector<core::NodeId> targets, const Settings& settings)
     : number_(number),
       metrics_(&metrics),
       targets_(std::move(targets)),
       settings_(settings),
-      pool_(settings.pool, settings.balance, settings.health, outliers_of(settings)),
+      pool_(settings.pool, settings.balance, settings.health, outlier_settings(settings)),
       budget_(settings.budget),
       bulkhead_(settings.bulkhead),
       hedging_(settings.hedge) {
-  set_breakers();
+  configure_breakers();
   std::size_t left = targets_.size();
   for (const auto target : targets_)
-    pool_.join(core::kStart, {target}, left-- > settings.pool.spare ? balancing::State::ready : balancing::State::maint);
+    pool_.join(
+        core::kStart, {target},
+        left-- > settings.pool.spare ? balancing::AdminState::ready : balancing::AdminState::maint);
 }
 
-void UpstreamClient::set_breakers() {
-  if (settings_.breaking == Breaking::all) breakers_.emplace(core::kNobody, settings_.breaker);
-  if (settings_.breaking == Breaking::each)
+void UpstreamClient::configure_breakers() {
+  if (settings_.breakers == BreakerScope::all) breakers_.emplace(core::kNobody, settings_.breaker);
+  if (settings_.breakers == BreakerScope::each)
     for (const auto target : targets_) breakers_.emplace(target, settings_.breaker);
 }
 
 void UpstreamClient::start(Step& step) {
   // Replies to requests from before a crash may still arrive, and must not match a new ID.
   last_ = step.rng->next();
-  if (settings_.route == Route::table) ask_for_table(step);
-  arm_probes(step);
+  if (settings_.route == RoutingMode::table) request_table(step);
+  schedule_probes(step);
 }
 
 void UpstreamClient::set(Step& step, const Settings& settings) {
   const Settings before = settings_;
   settings_ = settings;
-  pool_.set(step.now, settings.pool, settings.balance, settings.health, outliers_of(settings));
-  if (settings.checking != before.checking || settings.health != before.health) arm_probes(step);
-  if (!settings.checking && before.checking) pool_.give_up_checks(step.now);
-  if (settings.budget != before.budget) budget_ = resilience::RetryBudget(settings.budget), retried_ = 0;
+  pool_.set(step.now, settings.pool, settings.balance, settings.health, outlier_settings(settings));
+  if (settings.health_checks != before.health_checks || settings.health != before.health)
+    schedule_probes(step);
+  if (!settings.health_checks && before.health_checks) pool_.disable_health_checks(step.now);
+  if (settings.budget != before.budget) {
+    budget_ = resilience::RetryBudget(settings.budget);
+    retried_ = 0;
+  }
   if (settings.hedge != before.hedge) hedging_ = resilience::Hedging(settings.hedge);
-  if (settings.bulkhead != before.bulkhead || settings.isolating != before.isolating) {
+  if (settings.bulkhead != before.bulkhead || settings.use_bulkhead != before.use_bulkhead) {
     // Calls waiting for the old bulkhead proceed immediately; calls inside it no longer count.
-    const resilience::Bulkhead old = std::exchange(bulkhead_, resilience::Bulkhead(settings.bulkhead));
+    const resilience::Bulkhead old =
+        std::exchange(bulkhead_, resilience::Bulkhead(settings.bulkhead));
     std::vector<std::uint64_t> waiting;
     for (auto& [id, call] : calls_) {
       if (!call.inside && call.made == 0 && call.attempts.empty()) waiting.push_back(id);
       call.inside = false;
     }
     for (const auto id : waiting) {
-      step.cancel_timer(UpstreamAlarm::room, id);
-      if (const auto call = calls_.find(id); call != calls_.end()) attempt(step, call);
+      step.cancel_timer(UpstreamTimer::room, id);
+      if (const auto call = calls_.find(id); call != calls_.end()) start_attempt(step, call);
     }
   }
-  if (settings.breaking != before.breaking) breakers_.clear();
+  if (settings.breakers != before.breakers) breakers_.clear();
   if (settings.breaker != before.breaker)
     for (auto& [target, breaker] : breakers_) breaker.set(settings_.breaker);
-  set_breakers();
-  if (settings.min_ttl != before.min_ttl) look_up(step);
-  if (settings.route != before.route && settings_.route == Route::table) ask_for_table(step);
-  show(step);
+  configure_breakers();
+  if (settings.min_ttl != before.min_ttl) query_registry(step);
+  if (settings.route != before.route && settings_.route == RoutingMode::table) request_table(step);
+  report_metrics(step);
 }
 
 // --- Calls.
 
-void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<core::Time> until, core::NodeId over) {
-  if (settings_.route == Route::table && request.function == Function::scan) return scatter(step, tag, request, until);
-  if (settings_.route == Route::table && is_salted(settings_, request)) return call_salted(step, tag, request, until);
-  begin(step, Call{tag, std::move(request), until, over, resilience::Backoff(settings_.retry), step.now});
+void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<core::Time> until,
+                          core::NodeId over) {
+  if (settings_.route == RoutingMode::table && request.function == Function::scan)
+    return scatter(step, tag, request, until);
+  if (settings_.route == RoutingMode::table && is_salted(settings_, request))
+    return call_salted(step, tag, request, until);
+  begin(step,
+        Call{tag, std::move(request), until, over, resilience::Backoff(settings_.retry), step.now});
 }
 
 void UpstreamClient::begin(Step& step, Call call) {
@@ -127,19 +144,22 @@ void UpstreamClient::begin(Step& step, Call call) {
   const std::optional<core::Time> until = call.until;
   const auto [it, fresh] = calls_.emplace(next_id(), std::move(call));
   CHECK(fresh);
-  if (!settings_.isolating) return attempt(step, it);
+  if (!settings_.use_bulkhead) return start_attempt(step, it);
   switch (bulkhead_.enter(step.now, it->first)) {
-    case resilience::Bulkhead::Entry::entered:
+    case resilience::Bulkhead::Admission::entered:
       it->second.inside = true;
-      return attempt(step, it);
-    case resilience::Bulkhead::Entry::rejected:
+      return start_attempt(step, it);
+    case resilience::Bulkhead::Admission::rejected:
       step.count(metrics_->kept_back);
-      return end(step, it, of_our_own(Status::unavailable), core::kNobody);
-    case resilience::Bulkhead::Entry::waits: {
+      return end(step, it, local_reply(Status::unavailable), core::kNobody);
+    case resilience::Bulkhead::Admission::waits: {
       std::optional<core::Duration> wait;
-      if (settings_.bulkhead.by == resilience::BulkheadBy::semaphore) wait = settings_.bulkhead.wait;
-      if (until) wait = std::min(wait.value_or(core::Duration::max()), std::max(*until - step.now, core::Duration{}));
-      if (wait) step.set_timer(UpstreamAlarm::room, it->first, *wait);
+      if (settings_.bulkhead.by == resilience::BulkheadType::semaphore)
+        wait = settings_.bulkhead.wait;
+      if (until)
+        wait = std::min(wait.value_or(core::Duration::max()),
+                        std::max(*until - step.now, core::Duration{}));
+      if (wait) step.set_timer(UpstreamTimer::room, it->first, *wait);
     }
   }
 }
@@ -147,85 +167,104 @@ void UpstreamClient::begin(Step& step, Call call) {
 void UpstreamClient::leave_bulkhead(Step& step) {
   const auto next = bulkhead_.leave(step.now);
   if (!next) return;
-  step.cancel_timer(UpstreamAlarm::room, *next);
+  step.cancel_timer(UpstreamTimer::room, *next);
   const auto call = calls_.find(*next);
   CHECK(call != calls_.end());
   call->second.inside = true;
-  attempt(step, call);
+  start_attempt(step, call);
 }
 
 resilience::Breaker* UpstreamClient::breaker_of(core::NodeId target) {
-  const auto it = breakers_.find(settings_.breaking == Breaking::each ? target : core::kNobody);
+  const auto it = breakers_.find(settings_.breakers == BreakerScope::each ? target : core::kNobody);
   return it == breakers_.end() ? nullptr : &it->second;
 }
 
-core::NodeId UpstreamClient::choose(Step& step, Call& call) {
+core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
-  if (settings_.route == Route::balance) {
+  if (settings_.route == RoutingMode::balance) {
     // A hedged attempt goes to a different target.
     std::vector<core::NodeId> but;
     for (const auto id : call.attempts) but.push_back(attempts_.at(id).target);
     return choose_from_pool(step, call.request, std::move(but));
   }
   const bool part = call.request.function == Function::scan;
-  const partitioning::Shard* shard = table_.find(part ? call.rest.from : partitioning::point_of(table_.order, call.request.key));
+  const partitioning::Shard* shard =
+      table_.find(part ? call.rest.from : partitioning::point_of(table_.order, call.request.key));
   if (shard != nullptr) {
     call.request.epoch = shard->epoch;
-    if (part) call.request.within = partitioning::common(call.rest, shard->range);
-    return reader_of(*shard, call);
+    if (part) call.request.within = partitioning::intersection(call.rest, shard->range);
+    return choose_read_replica(*shard, call);
   }
   // There is no table yet. Any target will redirect the request if necessary.
-  ask_for_table(step);
+  request_table(step);
   call.request.epoch = {};
   return targets_.empty() ? core::kNobody : targets_[step.rng->below(targets_.size())];
 }
 
-// A read that a replica can serve goes to the next in turn. A hedged attempt goes to a different node.
-core::NodeId UpstreamClient::reader_of(const partitioning::Shard& shard, const Call& call) {
-  if (settings_.read_from == ReadFrom::owner || is_write(call.request.function) || call.owner_only || shard.replicas.empty())
+// A read that a replica can serve goes to the next in turn. A hedged attempt goes to a different
+// node.
+core::NodeId UpstreamClient::choose_read_replica(const partitioning::Shard& shard,
+                                                 const Call& call) {
+  if (settings_.read_from == ReadFrom::owner || is_write(call.request.function) ||
+      call.owner_only || shard.replicas.empty())
     return shard.owner;
   std::vector<core::NodeId> all{shard.owner};
   all.insert(all.end(), shard.replicas.begin(), shard.replicas.end());
-  std::rotate(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(turn_++ % all.size()), all.end());
+  std::rotate(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(turn_++ % all.size()),
+              all.end());
   std::erase_if(all, [&](core::NodeId node) {
     const auto* breaker = breaker_of(node);
     if (breaker != nullptr && breaker->state() == resilience::BreakerState::open) return true;
-    return std::any_of(call.attempts.begin(), call.attempts.end(), [&](auto id) { return attempts_.at(id).target == node; });
+    return std::any_of(call.attempts.begin(), call.attempts.end(),
+                       [&](auto id) { return attempts_.at(id).target == node; });
   });
   if (all.empty()) return shard.owner;
   if (settings_.read_from == ReadFrom::any) return all.front();
-  return *std::min_element(all.begin(), all.end(), [this](core::NodeId a, core::NodeId b) { return asked_[a] < asked_[b]; });
+  return *std::min_element(all.begin(), all.end(), [this](core::NodeId a, core::NodeId b) {
+    return open_attempts_[a] < open_attempts_[b];
+  });
 }
 
-core::NodeId UpstreamClient::open_connection(Step& step, const Request& first) { return choose_from_pool(step, first, {}); }
+core::NodeId UpstreamClient::open_connection(Step& step, const Request& first) {
+  return choose_from_pool(step, first, {});
+}
 
-core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r, std::vector<core::NodeId> but) {
+core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
+                                              std::vector<core::NodeId> but) {
   // Skip targets whose breaker is open.
-  if (settings_.breaking == Breaking::each)
+  if (settings_.breakers == BreakerScope::each)
     for (auto& [target, breaker] : breakers_) {
       breaker.advance(step.now);
       if (breaker.state() == resilience::BreakerState::open) but.push_back(target);
     }
-  const std::uint64_t hash = settings_.hash_by == HashBy::key
-                                 ? partitioning::position_of(r.key)
-                                 : core::derive_seed(0, "address", settings_.hash_by == HashBy::user ? r.user : r.connection);
+  const std::uint64_t hash =
+      settings_.hash_by == HashBy::key
+          ? partitioning::position_of(r.key)
+          : core::derive_seed(0, "address",
+                              settings_.hash_by == HashBy::user ? r.user : r.connection);
   return pool_.pick(step.now, *step.rng, hash, but);
 }
 
-void UpstreamClient::attempt(Step& step, Calls::iterator it) {
+void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
   Call& call = it->second;
-  if (call.until && step.now >= *call.until) return end(step, it, of_our_own(Status::late), core::kNobody);
-  const core::NodeId target = choose(step, call);
-  if (target == core::kNobody) return failed(step, it, of_our_own(Status::unavailable), core::kNobody);
-  Attempt one{it->first,          target, step.now, {}, call.over == core::kNobody && settings_.route == Route::balance,
+  if (call.until && step.now >= *call.until)
+    return end(step, it, local_reply(Status::late), core::kNobody);
+  const core::NodeId target = choose_target(step, call);
+  if (target == core::kNobody)
+    return on_attempt_failed(step, it, local_reply(Status::unavailable), core::kNobody);
+  Attempt one{it->first,
+              target,
+              step.now,
+              {},
+              call.over == core::kNobody && settings_.route == RoutingMode::balance,
               call.request.within};
   if (resilience::Breaker* breaker = breaker_of(target)) {
-    const auto pass = breaker->permit(step.now);
-    show(step);
+    const auto pass = breaker->try_acquire(step.now);
+    report_metrics(step);
     if (!pass) {
       step.count(metrics_->kept_back);
       if (one.picked) pool_.end(step.now, target, false);
-      return failed(step, it, of_our_own(Status::unavailable), core::kNobody);
+      return on_attempt_failed(step, it, local_reply(Status::unavailable), core::kNobody);
     }
     one.pass = *pass;
   }
@@ -237,111 +276,123 @@ void UpstreamClient::attempt(Step& step, Calls::iterator it) {
   call.request.patience = settings_.pass_deadline ? patience : core::Duration{};
   call.attempts.push_back(id);
   attempts_.emplace(id, one);
-  ++asked_[target];
-  step.set_timer(UpstreamAlarm::attempt, id, patience);
+  ++open_attempts_[target];
+  step.set_timer(UpstreamTimer::attempt, id, patience);
   step.send(target, call.request);
   // Hedge only requests that are safe to run twice.
   if (call.made == 1 && !is_write(call.request.function))
-    if (const auto after = hedging_.on_request(step.now)) step.set_timer(UpstreamAlarm::hedge, it->first, *after);
+    if (const auto after = hedging_.on_request(step.now))
+      step.set_timer(UpstreamTimer::hedge, it->first, *after);
 }
 
-UpstreamClient::Attempt UpstreamClient::close(Step& step, std::uint64_t id, std::optional<bool> failure) {
+UpstreamClient::Attempt UpstreamClient::close_attempt(Step& step, std::uint64_t id,
+                                                      std::optional<bool> failure) {
   const auto it = attempts_.find(id);
   const Attempt one = it->second;
   attempts_.erase(it);
-  --asked_[one.target];
-  step.cancel_timer(UpstreamAlarm::attempt, id);
+  --open_attempts_[one.target];
+  step.cancel_timer(UpstreamTimer::attempt, id);
   Call& call = calls_.at(one.call);
   std::erase(call.attempts, id);
   const bool silent = failure == true && step.now - one.began >= settings_.timeout;
-  if (one.picked && !(silent && settings_.flaws.forget_in_flight)) pool_.end(step.now, one.target, failure.value_or(false));
-  else if (call.over != core::kNobody && failure) pool_.record(step.now, one.target, *failure);  // Its connection stays open.
+  if (one.picked && !(silent && settings_.flaws.forget_in_flight))
+    pool_.end(step.now, one.target, failure.value_or(false));
+  else if (call.over != core::kNobody && failure)
+    pool_.record(step.now, one.target, *failure);  // Its connection stays open.
   if (resilience::Breaker* const breaker = breaker_of(one.target)) {
     if (failure) breaker->record(step.now, one.pass, *failure, step.now - one.began);
     else breaker->release(one.pass);
   }
-  show(step);
+  report_metrics(step);
   return one;
 }
 
-void UpstreamClient::abandon(Step& step, std::uint64_t id) {
-  const Attempt one = close(step, id, std::nullopt);
+void UpstreamClient::abandon_attempt(Step& step, std::uint64_t id) {
+  const Attempt one = close_attempt(step, id, std::nullopt);
   if (!settings_.hedge.on) return;
   orphans_.emplace(id, one.began);
-  step.set_timer(UpstreamAlarm::attempt, id, std::max(one.began + settings_.timeout - step.now, core::Duration{}));
+  step.set_timer(UpstreamTimer::attempt, id,
+                 std::max(one.began + settings_.timeout - step.now, core::Duration{}));
 }
 
 void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply) {
   if (const auto orphan = orphans_.find(reply.id); orphan != orphans_.end()) {
     hedging_.on_answer(step.now - orphan->second);
-    step.cancel_timer(UpstreamAlarm::attempt, reply.id);
+    step.cancel_timer(UpstreamTimer::attempt, reply.id);
     orphans_.erase(orphan);
     return;
   }
   const auto it = attempts_.find(reply.id);
-  if (it == attempts_.end() || it->second.target != from) return;  // Too late, or from the wrong node.
+  // Too late, or from the wrong node.
+  if (it == attempts_.end() || it->second.target != from) return;
   const auto call = calls_.find(it->second.call);
   // A connection-level proxy sees only that a reply arrived, not its content.
   const bool bad = is_failure(reply.status) && call->second.over == core::kNobody;
-  const Attempt one = close(step, reply.id, bad);
+  const Attempt one = close_attempt(step, reply.id, bad);
   bad ? budget_.on_failure() : budget_.on_success();
   if (!bad && !is_write(call->second.request.function)) hedging_.on_answer(step.now - one.began);
   if (reply.status == Status::timed_out) call->second.uncertain = true;
-  if (call->second.gathering != 0 && answered(reply.status)) return part_answered(step, call, reply, one.within, from);
+  if (call->second.gathering != 0 && is_answered(reply.status))
+    return on_part_reply(step, call, reply, one.within, from);
   if (is_final(reply.status)) return end(step, call, reply, from);
-  if (reply.status == Status::moved) return redirected(step, call, reply, from);
-  failed(step, call, reply, from);
+  if (reply.status == Status::moved) return on_redirect(step, call, reply, from);
+  on_attempt_failed(step, call, reply, from);
 }
 
-void UpstreamClient::redirected(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from) {
-  if (is_registry(from) && call->second.over == core::kNobody) return attempt(step, call);
+void UpstreamClient::on_redirect(Step& step, Calls::iterator call, const Reply& reply,
+                                 core::NodeId from) {
+  if (is_registry(from) && call->second.over == core::kNobody) return start_attempt(step, call);
   bool learned = false;
-  for (const auto& shard : reply.newer) learned = table_.absorb(shard) || learned;
-  if (table_.shards.empty()) ask_for_table(step);
+  for (const auto& shard : reply.newer) learned = table_.merge_newer(shard) || learned;
+  if (table_.shards.empty()) request_table(step);
   // A replica that cannot serve replies with an entry we already know; the owner can serve it.
-  if (!learned && settings_.read_from != ReadFrom::owner && !std::exchange(call->second.owner_only, true)) learned = true;
+  if (!learned && settings_.read_from != ReadFrom::owner &&
+      !std::exchange(call->second.owner_only, true))
+    learned = true;
   // Two nodes that redirect to each other must not cause an endless loop.
-  if (!learned || ++call->second.moves > kMostMoves) return failed(step, call, reply, from);
-  attempt(step, call);
+  if (!learned || ++call->second.moves > kMaxMoves)
+    return on_attempt_failed(step, call, reply, from);
+  start_attempt(step, call);
 }
 
-void UpstreamClient::failed(Step& step, Calls::iterator it, const Reply& reply, core::NodeId from) {
+void UpstreamClient::on_attempt_failed(Step& step, Calls::iterator it, const Reply& reply,
+                                       core::NodeId from) {
   Call& call = it->second;
   if (!call.attempts.empty()) return;  // Another attempt is still open.
   std::optional<core::Duration> wait = call.backoff.next(*step.rng);
   if (!wait) return end(step, it, reply, from);
   *wait = std::max(*wait, reply.retry_after);
   if (call.until && step.now + *wait >= *call.until) return end(step, it, reply, from);
-  if (!budget_.retry(step.now) && !settings_.flaws.retry_without_budget) {
+  if (!budget_.try_retry(step.now) && !settings_.flaws.retry_without_budget) {
     step.count(metrics_->kept_back);
     return end(step, it, reply, from);
   }
   ++retried_;
   step.count(metrics_->retries);
-  step.set_timer(UpstreamAlarm::retry, it->first, *wait);
+  step.set_timer(UpstreamTimer::retry, it->first, *wait);
 }
 
 void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::NodeId from) {
   Call& call = it->second;
-  while (!call.attempts.empty()) abandon(step, call.attempts.back());
-  step.cancel_timer(UpstreamAlarm::retry, it->first);
-  step.cancel_timer(UpstreamAlarm::hedge, it->first);
+  while (!call.attempts.empty()) abandon_attempt(step, call.attempts.back());
+  step.cancel_timer(UpstreamTimer::retry, it->first);
+  step.cancel_timer(UpstreamTimer::hedge, it->first);
   // An earlier attempt went unanswered. A later rejection does not undo what it may have done.
-  if (call.uncertain && !answered(reply.status)) reply.status = Status::timed_out;
+  if (call.uncertain && !is_answered(reply.status)) reply.status = Status::timed_out;
   // One part's shard sequence number is not comparable with the others'.
   if (call.stamp != 0) reply.version = call.stamp;
-  if (answered(reply.status)) {
+  if (is_answered(reply.status)) {
     step.count(metrics_->answered);
-    step.timing(metrics_->latency, core::in_ms(step.now - call.began));
+    step.timing(metrics_->latency, core::to_ms(step.now - call.began));
   }
   const Call done = std::move(call);
   calls_.erase(it);
-  if (done.gathering != 0) part_ended(step, done, answered(reply.status));
+  if (done.gathering != 0) on_part_ended(step, done, is_answered(reply.status));
   else ended_.push_back({done.tag, std::move(reply), from, done.made});
   if (done.inside) leave_bulkhead(step);
 }
 
-std::optional<UpstreamClient::Result> UpstreamClient::ended() {
+std::optional<UpstreamClient::Result> UpstreamClient::take_result() {
   if (ended_.empty()) return std::nullopt;
   Result first = std::move(ended_.front());
   ended_.pop_front();
@@ -351,9 +402,9 @@ std::optional<UpstreamClient::Result> UpstreamClient::ended() {
 void UpstreamClient::on_timer(Step& step, Timer timer) {
   const auto call = calls_.find(timer.key);
   switch (timer.kind) {
-    case UpstreamAlarm::lookup:
-      return look_up(step);
-    case UpstreamAlarm::attempt: {
+    case UpstreamTimer::lookup:
+      return query_registry(step);
+    case UpstreamTimer::attempt: {
       if (const auto orphan = orphans_.find(timer.key); orphan != orphans_.end()) {
         hedging_.on_answer(step.now - orphan->second);
         orphans_.erase(orphan);
@@ -363,177 +414,150 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       if (it == attempts_.end()) return;
       const core::NodeId target = it->second.target;
       const auto of = calls_.find(it->second.call);
-      const Attempt one = close(step, timer.key, true);
+      const Attempt one = close_attempt(step, timer.key, true);
       budget_.on_failure();
       if (!is_write(of->second.request.function)) hedging_.on_answer(step.now - one.began);
       step.count(metrics_->timeouts);
       of->second.uncertain = true;
       // A silent node may have handed off its shards and died, leaving no node to redirect us.
-      if (settings_.route == Route::table) ask_for_table(step);
-      return failed(step, of, of_our_own(Status::timed_out), target);
+      if (settings_.route == RoutingMode::table) request_table(step);
+      return on_attempt_failed(step, of, local_reply(Status::timed_out), target);
     }
-    case UpstreamAlarm::room:
+    case UpstreamTimer::room:
       if (call == calls_.end() || !bulkhead_.abandon(timer.key)) return;
       step.count(metrics_->kept_back);
-      return end(step, call, of_our_own(Status::unavailable), core::kNobody);
-    case UpstreamAlarm::retry:
-      if (call != calls_.end()) attempt(step, call);
+      return end(step, call, local_reply(Status::unavailable), core::kNobody);
+    case UpstreamTimer::retry:
+      if (call != calls_.end()) start_attempt(step, call);
       return;
-    case UpstreamAlarm::hedge:
-      if (call == calls_.end() || call->second.attempts.size() != 1 || !hedging_.hedge(step.now)) return;
+    case UpstreamTimer::hedge:
+      if (call == calls_.end() || call->second.attempts.size() != 1 ||
+          !hedging_.try_hedge(step.now))
+        return;
       step.count(metrics_->hedges);
-      return attempt(step, call);
-    case UpstreamAlarm::probe:
+      return start_attempt(step, call);
+    case UpstreamTimer::probe:
       return probe(step, core::NodeId(timer.key & 0xffffffffu));
-    case UpstreamAlarm::silence: {
+    case UpstreamTimer::silence: {
       const auto it = probes_.find(timer.key);
       if (it == probes_.end()) return;
       const core::NodeId target = it->second;
       probes_.erase(it);
       pool_.on_check(step.now, target, false);
-      return show(step);
+      return report_metrics(step);
     }
-    case UpstreamAlarm::gather: {
+    case UpstreamTimer::gather: {
       const auto it = gatherings_.find(timer.key);
       if (it == gatherings_.end()) return;
       it->second.scatter.tick(step.now);
-      return gathered(step, timer.key);
+      return finish_scatter(step, timer.key);
     }
   }
 }
 
 // --- Targets.
 
-void UpstreamClient::ask_for_table(Step& step) {
+void UpstreamClient::request_table(Step& step) {
   if (!targets_.empty()) step.send(targets_[step.rng->below(targets_.size())], AskTable{});
 }
 
-std::string UpstreamClient::tell(Step& step, std::string_view line, const core::Names& names,
-                                 std::span<UpstreamClient* const> upstreams) {
+std::string UpstreamClient::run_admin_command(Step& step, std::string_view line,
+                                              const core::NodeNames& names,
+                                              std::span<UpstreamClient* const> upstreams) {
   const auto words = core::split_words(line);
   const bool weighing = words.size() == 3 && words[0] == "weigh";
-  if (!weighing && !(words.size() == 2 && (words[0] == "drain" || words[0] == "maint" || words[0] == "ready")))
-    return clients::expected_one_of(kAdminCommands);
+  if (!weighing &&
+      !(words.size() == 2 && (words[0] == "drain" || words[0] == "maint" || words[0] == "ready")))
+    return clients::format_expected_commands(kAdminCommands);
   const core::NodeId target = names.find(words[1]);
   std::string why = "`" + words[1] + "` is not an upstream of this node";
   for (UpstreamClient* const upstream : upstreams)
-    if (std::find(upstream->targets_.begin(), upstream->targets_.end(), target) != upstream->targets_.end())
-      why = upstream->tell(step, words[0], target, weighing ? words[2] : "");
+    if (std::find(upstream->targets_.begin(), upstream->targets_.end(), target) !=
+        upstream->targets_.end())
+      why = upstream->run_admin_command(step, words[0], target, weighing ? words[2] : "");
   return why;
 }
 
-std::string UpstreamClient::tell(Step& step, std::string_view verb, core::NodeId target, std::string_view text) {
+std::string UpstreamClient::run_admin_command(Step& step, std::string_view verb,
+                                              core::NodeId target, std::string_view text) {
   double weight = 0;
-  balancing::State state{};
+  balancing::AdminState state{};
   if (core::parse(verb, state)) {
     pool_.set_state(step.now, target, state);
   } else {
     if (!core::parse(text, weight) || !(weight >= 0.001 && weight <= 1000))
       return "the weight must be a number from 0.001 to 1000";
-    pool_.weigh(step.now, target, weight);
+    pool_.set_weight(step.now, target, weight);
   }
-  show(step);
+  report_metrics(step);
   return "";
 }
 
-void UpstreamClient::arm_probes(Step& step) {
+void UpstreamClient::schedule_probes(Step& step) {
   probes_.clear();
   for (std::size_t i = 0; i < targets_.size(); ++i) {
-    const std::uint64_t key = named(targets_[i]);
-    step.cancel_timer(UpstreamAlarm::probe, key);
+    const std::uint64_t key = make_id(targets_[i]);
+    step.cancel_timer(UpstreamTimer::probe, key);
     // Stagger the checks.
-    if (settings_.checking)
-      step.set_timer(UpstreamAlarm::probe, key,
-                     settings_.health.interval * static_cast<int>(i) / static_cast<int>(targets_.size()));
+    if (settings_.health_checks)
+      step.set_timer(
+          UpstreamTimer::probe, key,
+          settings_.health.interval * static_cast<int>(i) / static_cast<int>(targets_.size()));
   }
 }
 
 void UpstreamClient::probe(Step& step, core::NodeId target) {
-  if (!settings_.checking) return;
-  step.set_timer(UpstreamAlarm::probe, named(target), settings_.health.interval);
-  if (pool_.state(target) == balancing::State::maint) return;
+  if (!settings_.health_checks) return;
+  step.set_timer(UpstreamTimer::probe, make_id(target), settings_.health.interval);
+  if (pool_.state(target) == balancing::AdminState::maint) return;
   const std::uint64_t id = next_id();
   probes_[id] = target;
   step.send(target, Probe{id});
-  step.set_timer(UpstreamAlarm::silence, id, settings_.health.timeout);
+  step.set_timer(UpstreamTimer::silence, id, settings_.health.timeout);
 }
 
 void UpstreamClient::on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply) {
   const auto it = probes_.find(reply.id);
   if (it == probes_.end() || it->second != from) return;
   probes_.erase(it);
-  step.cancel_timer(UpstreamAlarm::silence, reply.id);
+  step.cancel_timer(UpstreamTimer::silence, reply.id);
   pool_.on_check(step.now, from, reply.healthy);
-  show(step);
+  report_metrics(step);
 }
 
 void UpstreamClient::advance(Step& step) {
   pool_.advance(step.now);
   for (auto& [target, breaker] : breakers_) breaker.advance(step.now);
-  show(step);
+  report_metrics(step);
 }
 
 bool UpstreamClient::reachable(core::Time now) {
-  // Let open breakers turn half open here. A node that is considered unhealthy gets no requests, so nothing else would notice
-  // that its upstreams have recovered.
+  // Let open breakers turn half open here. A node that is considered unhealthy gets no requests, so
+  // nothing else would notice that its upstreams have recovered.
   for (auto& [target, breaker] : breakers_) breaker.advance(now);
   pool_.advance(now);
   return std::any_of(targets_.begin(), targets_.end(), [&](core::NodeId target) {
     const auto* breaker = breaker_of(target);
-    return pool_.fit(target) && (breaker == nullptr || breaker->state() != resilience::BreakerState::open);
+    return pool_.is_available(target) &&
+           (breaker == nullptr || breaker->state() != resilience::BreakerState::open);
   });
 }
 
-UpstreamClient::Account UpstreamClient::account() const {
-  Account all;
+UpstreamClient::ExpectedCounts UpstreamClient::recount_in_flight() const {
+  ExpectedCounts all;
   for (const auto& [id, call] : calls_) {
     all.inside += call.inside;
     all.astray += static_cast<std::size_t>(
-        std::count_if(call.attempts.begin(), call.attempts.end(), [this](auto one) { return attempts_.count(one) == 0; }));
+        std::count_if(call.attempts.begin(), call.attempts.end(),
+                      [this](auto attempt) { return attempts_.count(attempt) == 0; }));
   }
   for (const auto& [id, one] : attempts_) {
     const auto call = calls_.find(one.call);
-    all.astray += call == calls_.end() || std::count(call->second.attempts.begin(), call->second.attempts.end(), id) != 1;
+    all.astray += call == calls_.end() ||
+                  std::count(call->second.attempts.begin(), call->second.attempts.end(), id) != 1;
     if (one.picked) ++all.picked[one.target];
   }
   return all;
-}
-
-resilience::BreakerState UpstreamClient::breaker_state() const {
-  auto most = resilience::BreakerState::closed;
-  for (const auto& [target, breaker] : breakers_) most = std::max(most, breaker.state());
-  return most;
-}
-
-void UpstreamClient::show_calls(core::Time now, std::vector<core::Switch>& breakers, UpstreamInsides& all) {
-  if (targets_.empty()) return;
-  // A guard for all targets is drawn on the path to the middle one.
-  const core::NodeId middle = targets_[targets_.size() / 2];
-  for (auto& [of, breaker] : breakers_) {
-    const bool each = of != core::kNobody;
-    const auto recent = breaker.recent(now);
-    all.results.push_back({each ? of : middle, !each, recent.calls, recent.failed, recent.slow,
-                           static_cast<std::uint32_t>(breaker.settings().failure_rate)});
-    if (breaker.state() != resilience::BreakerState::closed) breakers.push_back({each ? of : middle, breaker.state(), !each});
-  }
-  if (settings_.isolating)
-    all.gates.push_back({middle, bulkhead_.inside(), bulkhead_.room(), static_cast<std::uint32_t>(bulkhead_.waiting()), false});
-  if (settings_.route == Route::table) {
-    all.owners = partitioning::owners_of(table_);
-    return;
-  }
-  const bool modulo = settings_.balance.policy == balancing::Policy::modulo;
-  if (!modulo && settings_.balance.policy != balancing::Policy::bounded_hash) return;
-  all.owners.points = modulo ? 0 : settings_.balance.points;
-  for (const auto target : targets_)
-    if (pool_.balancer().has(target) && (!modulo || pool_.balancer().eligible(target))) all.owners.nodes.push_back(target);
-}
-
-void UpstreamClient::show(Step& step) const {
-  if (settings_.breaking != Breaking::off) step.gauge(metrics_->breaker, static_cast<double>(breaker_state()));
-  if (!settings_.checking && !settings_.ejecting) return;
-  const auto fit = std::count_if(targets_.begin(), targets_.end(), [&](core::NodeId id) { return pool_.fit(id); });
-  step.gauge(metrics_->healthy, static_cast<double>(fit));
 }
 
 }  // namespace serving

@@ -1,22 +1,24 @@
-// A node's outbound calls: target selection, timeouts, retries, and when not to call at all. There is one per upstream group, so
-// a service that uses a cache and a store has two.
+// A node's outbound calls: target selection, timeouts, retries, and when not to call at all. There
+// is one per upstream group, so a service that uses a cache and a store has two.
 //
-// A call makes one or more attempts at one or more targets, until one is answered or there is nothing left to try:
+// A call makes one or more attempts at one or more targets, until one is answered or there is
+// nothing left to try:
 //   bulkhead -> [ target -> breaker -> send -> answer or timeout ] -> budget -> backoff -> retry
-// The order follows resilience4j's documentation: each retry passes the breaker again, and the bulkhead covers the whole call. An
-// unusually slow read is hedged with a second, parallel attempt.
+// The order follows resilience4j's documentation: each retry passes the breaker again, and the
+// bulkhead covers the whole call. An unusually slow read is hedged with a second, parallel attempt.
 //
-// Targets are either a pool with balancing, health checks and outlier ejection (balancing/pool.h), or shard owners found in the
-// routing table (partitioning/table.h). With a table, a scan is scattered to every shard it covers and gathered until all have
-// answered or the deadline passes (partitioning/scatter.h); the reply names any missing shards. Reads may also go to a shard's
-// replicas, though only the owner has the newest data (shards/read_replicas.h), and hot keys may be salted
-// (partitioning/salt.h).
+// Targets are either a pool with balancing, health checks and outlier ejection (balancing/pool.h),
+// or shard owners found in the routing table (partitioning/table.h). With a table, a scan is
+// scattered to every shard it covers and gathered until all have answered or the deadline passes
+// (partitioning/scatter.h); the reply names any missing shards. Reads may also go to a shard's
+// replicas, though only the owner has the newest data (shards/read_replicas.h), and hot keys may be
+// salted (partitioning/salt.h).
 //
 // Guarantees
 //   1. Every call ends in exactly one Result.
 //   2. No attempt starts after the call's deadline, and no call ends after it.
-//   3. A call that failed with any result other than `timed_out` was not executed. An unanswered attempt may have been, so it
-//      makes the call timed_out regardless of later failures.
+//   3. A call that failed with any result other than `timed_out` was not executed. An unanswered
+//      attempt may have been, so it makes the call timed_out regardless of later failures.
 #pragma once
 #include <deque>
 #include <map>
@@ -27,29 +29,33 @@
 
 #include "mechanisms/balancing/pool.h"
 #include "mechanisms/partitioning/salt.h"
-#include "mechanisms/partitioning/scatter.h"
+#include "mechanisms/partitioning/scatter_gather.h"
 #include "mechanisms/resilience/backoff.h"
 #include "mechanisms/resilience/breaker.h"
 #include "mechanisms/resilience/bulkhead.h"
 #include "mechanisms/resilience/hedging.h"
 #include "mechanisms/resilience/retry_budget.h"
 #include "mechanisms/serving/messages.h"
-#include "mechanisms/serving/upstream_choices.h"
 #include "mechanisms/serving/upstream_insides.h"
 #include "mechanisms/serving/upstream_metrics.h"
+#include "mechanisms/serving/upstream_options.h"
 
 namespace serving {
 
 class UpstreamClient {
  public:
-  using Timer = core::Timer<UpstreamAlarm>;
+  using Timer = core::Timer<UpstreamTimer>;
   // Identifies the call in its result; usually the node's ticket.
   using Tag = std::uint64_t;
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"drain NODE", "Send it no new requests, but let open ones finish."},
-      core::AdminCommand{"maint NODE", "Take it out of the pool: the others share its keys, and it is not health-checked."},
+      core::AdminCommand{
+          "maint NODE",
+          "Take it out of the pool: the others share its keys, and it is not health-checked."},
       core::AdminCommand{"ready NODE", "Put it back in service after drain or maint."},
-      core::AdminCommand{"weigh NODE WEIGHT", "Set its relative share of requests (default 1). Some policies ignore weights."}};
+      core::AdminCommand{
+          "weigh NODE WEIGHT",
+          "Set its relative share of requests (default 1). Some policies ignore weights."}};
 
   // Known bugs, each read at exactly one `if`.
   struct Flaws {
@@ -57,60 +63,70 @@ class UpstreamClient {
     bool forget_in_flight{};
     FIELDS(Flaws, retry_without_budget, forget_in_flight)
     static constexpr auto kDeclared = std::array{
-        core::Setting{"retry_without_budget", "", "", "", "Calls are retried even when the retry budget is exhausted."},
-        core::Setting{"forget_in_flight", "", "", "",
-                      "Timed-out attempts stay counted as open, so their target looks busier and busier."}};
+        core::Setting{"retry_without_budget", "", "", "",
+                      "Calls are retried even when the retry budget is exhausted."},
+        core::Setting{
+            "forget_in_flight", "", "", "",
+            "Timed-out attempts stay counted as open, so their target looks busier and busier."}};
   };
 
   struct Settings {
     core::Duration timeout = std::chrono::seconds(1);
     bool pass_deadline = true;
     core::Duration min_ttl{};
-    Route route = Route::balance;
+    RoutingMode route = RoutingMode::balance;
     ReadFrom read_from = ReadFrom::owner;
     HashBy hash_by = HashBy::key;
-    bool checking = false;
-    bool ejecting = false;
-    Breaking breaking = Breaking::off;
-    bool isolating = false;
+    bool health_checks = false;
+    bool outlier_detection = false;
+    BreakerScope breakers = BreakerScope::off;
+    bool use_bulkhead = false;
     balancing::Balancer::Settings balance;
     balancing::Pool::Settings pool;
     balancing::HealthCheck::Settings health;
-    balancing::Outliers::Settings outliers;
-    resilience::Backoff::Settings retry = once();
-    resilience::RetryBudget::Settings budget = unlimited();
+    balancing::OutlierDetector::Settings outliers;
+    resilience::Backoff::Settings retry = no_retries();
+    resilience::RetryBudget::Settings budget = unlimited_budget();
     resilience::Breaker::Settings breaker;
     resilience::Bulkhead::Settings bulkhead;
     resilience::Hedging::Settings hedge;
     partitioning::ScatterSettings scatter;
     partitioning::SaltSettings salt;
     Flaws flaws;
-    FIELDS(Settings, timeout, pass_deadline, min_ttl, route, read_from, hash_by, checking, ejecting, breaking, isolating, balance,
-           pool, health, outliers, retry, budget, breaker, bulkhead, hedge, scatter, salt, flaws)
+    FIELDS(Settings, timeout, pass_deadline, min_ttl, route, read_from, hash_by, health_checks,
+           outlier_detection, breakers, use_bulkhead, balance, pool, health, outliers, retry,
+           budget, breaker, bulkhead, hedge, scatter, salt, flaws)
     static constexpr auto kDeclared = std::array{
         core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt."},
-        core::Setting{"pass_deadline", "", "", "", "Propagate the remaining deadline so that upstreams can skip expired work."},
-        core::Setting{"min_ttl", "0", "24h", "", "Addresses from a registry are cached at least this long, whatever their TTL."},
+        core::Setting{"pass_deadline", "", "", "",
+                      "Propagate the remaining deadline so that upstreams can skip expired work."},
+        core::Setting{
+            "min_ttl", "0", "24h", "",
+            "Addresses from a registry are cached at least this long, whatever their TTL."},
         core::Setting{"route", "", "", "",
-                      "Balance requests over all targets, or route each to its key's owner using the routing table."},
+                      "Balance requests over all targets, or route each to its key's owner using "
+                      "the routing table."},
         core::Setting{"read_from", "", "", "",
-                      "With table routing: read from the owner only, or also from replicas (in turn or least busy). Replicas may "
+                      "With table routing: read from the owner only, or also from replicas (in "
+                      "turn or least busy). Replicas may "
                       "be stale."},
         core::Setting{"hash_by", "", "", "", "What hash-based balancers hash on."},
-        core::Setting{"checking", "", "", "", "Active health checks: targets are probed."},
-        core::Setting{"ejecting", "", "", "", "Passive health checks: targets that fail more than others are ejected."},
-        core::Setting{"breaking", "", "", "", "Circuit breakers: none, one shared by all targets, or one per target."},
-        core::Setting{"isolating", "", "", "", "Limit open calls with a bulkhead."}};
+        core::Setting{"health_checks", "", "", "", "Active health checks: targets are probed."},
+        core::Setting{"outlier_detection", "", "", "",
+                      "Passive health checks: targets that fail more than others are ejected."},
+        core::Setting{"breakers", "", "", "",
+                      "Circuit breakers: none, one shared by all targets, or one per target."},
+        core::Setting{"use_bulkhead", "", "", "", "Limit open calls with a bulkhead."}};
 
    private:
-    static resilience::Backoff::Settings once() {
+    static resilience::Backoff::Settings no_retries() {
       resilience::Backoff::Settings settings;
       settings.attempts = 1;
       return settings;
     }
-    static resilience::RetryBudget::Settings unlimited() {
+    static resilience::RetryBudget::Settings unlimited_budget() {
       resilience::RetryBudget::Settings settings;
-      settings.budget = resilience::Budget::none;
+      settings.budget = resilience::BudgetType::none;
       return settings;
     }
   };
@@ -123,29 +139,34 @@ class UpstreamClient {
   };
 
   // `number` (0 to 255) distinguishes a node's upstreams. `metrics` must be a constant.
-  UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics, std::vector<core::NodeId> targets,
-                 const Settings& settings);
+  UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics,
+                 std::vector<core::NodeId> targets, const Settings& settings);
 
   void start(Step& step);
   void set(Step& step, const Settings& settings);
 
-  // Fills in the request's id, patience, attempt and epoch. `until`: the deadline. `over`: a connection's fixed target, or
-  // kNobody to pick one for this call.
-  void call(Step& step, Tag tag, Request request, std::optional<core::Time> until, core::NodeId over = core::kNobody);
-  // Picks the target for a new connection; kNobody if there is none. It counts as open there until it is closed.
+  // Fills in the request's id, patience, attempt and epoch. `until`: the deadline. `over`: a
+  // connection's fixed target, or kNobody to pick one for this call.
+  void call(Step& step, Tag tag, Request request, std::optional<core::Time> until,
+            core::NodeId over = core::kNobody);
+  // Picks the target for a new connection; kNobody if there is none. It counts as open there until
+  // it is closed.
   core::NodeId open_connection(Step& step, const Request& first);
   void close_connection(core::Time now, core::NodeId target) { pool_.end(now, target, false); }
   void on_reply(Step& step, core::NodeId from, const Reply& reply);
   void on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply);
   void on_timer(Step& step, Timer timer);
-  // Returns the next finished call. After each of the methods above, call it until it returns nothing.
-  std::optional<Result> ended();
-  void on_table(const partitioning::Table& newer) { table_.absorb(newer); }
+  // Returns the next finished call. After each of the methods above, call it until it returns
+  // nothing.
+  std::optional<Result> take_result();
+  void on_table(const partitioning::Table& newer) { table_.merge_newer(newer); }
   // The targets are a registry that lists the real ones: see upstream_discovery.cc.
   void on_instances(Step& step, core::NodeId from, const Instances& instances);
-  // Runs one of kAdminCommands on each upstream that has the named target. Returns an error, or an empty string.
-  static std::string tell(Step& step, std::string_view line, const core::Names& names,
-                          std::span<UpstreamClient* const> upstreams);
+  // Runs one of kAdminCommands on each upstream that has the named target. Returns an error, or an
+  // empty string.
+  static std::string run_admin_command(Step& step, std::string_view line,
+                                       const core::NodeNames& names,
+                                       std::span<UpstreamClient* const> upstreams);
   // Applies time-based changes: ejections end and breakers turn half open. Calls do this too.
   void advance(Step& step);
   // Whether a call made now would reach any target.
@@ -153,22 +174,23 @@ class UpstreamClient {
   const std::vector<core::NodeId>& targets() const { return targets_; }
 
   // Whether a reply's ID or a timer's key belongs to this upstream.
-  bool owns(std::uint64_t id) const { return id >> kNumberShift == number_; }
-  std::size_t open() const { return calls_.size(); }
+  bool owns_id(std::uint64_t id) const { return id >> kNumberShift == number_; }
+  std::size_t open_count() const { return calls_.size(); }
   resilience::BreakerState breaker_state() const;
   // Adds this upstream's display state, including the breakers that are not closed.
-  void show_calls(core::Time now, std::vector<core::Switch>& breakers, UpstreamInsides& all);
+  void add_to_insides(core::Time now, std::vector<core::BreakerView>& breakers,
+                      UpstreamInsides& all);
   // The counts that the components should have, computed from the open calls and attempts.
-  struct Account {
+  struct ExpectedCounts {
     std::map<core::NodeId, std::uint32_t> picked;  // Attempts, by target.
     std::size_t inside = 0;                        // Calls in the bulkhead.
-    std::size_t astray = 0;                        // Attempts whose call is missing or does not refer to them.
+    std::size_t astray = 0;  // Attempts whose call is missing or does not refer to them.
   };
-  Account account() const;
+  ExpectedCounts recount_in_flight() const;
   const Settings& settings() const { return settings_; }
   const resilience::Bulkhead& bulkhead() const { return bulkhead_; }
   const resilience::RetryBudget& budget() const { return budget_; }
-  std::uint64_t retried() const { return retried_; }  // Since the budget was last replaced.
+  std::uint64_t retry_count() const { return retried_; }  // Since the budget was last replaced.
   const std::map<core::NodeId, resilience::Breaker>& breakers() const { return breakers_; }
   const partitioning::Table& table() const { return table_; }
   const balancing::Pool& pool() const { return pool_; }
@@ -176,7 +198,8 @@ class UpstreamClient {
 
  private:
   static constexpr int kNumberShift = 56;
-  static constexpr std::uint32_t kMostMoves = 8;  // After this many consecutive redirects, back off as for an error.
+  // After this many consecutive redirects, back off as for an error.
+  static constexpr std::uint32_t kMaxMoves = 8;
 
   struct Call {
     Tag tag{};
@@ -188,66 +211,71 @@ class UpstreamClient {
     std::vector<std::uint64_t> attempts{};  // Open ones.
     std::uint32_t made = 0;
     std::uint32_t moves = 0;
-    bool owner_only = false;                // A replica could not answer.
-    std::uint64_t stamp = 0;                // The timestamp for a write to a salted key; otherwise 0.
-    bool inside = false;                    // The bulkhead.
-    bool uncertain = false;                 // An attempt was not answered.
-    std::uint64_t gathering = 0;            // For part of a scan: that scan's ID; otherwise 0.
-    partitioning::ShardId part{};           // Which part,
-    partitioning::Range rest{};             // The points not answered yet.
-    std::vector<partitioning::Row> rows{};  // Rows received so far, if the shard was split meanwhile.
+    bool owner_only = false;       // A replica could not answer.
+    std::uint64_t stamp = 0;       // The timestamp for a write to a salted key; otherwise 0.
+    bool inside = false;           // The bulkhead.
+    bool uncertain = false;        // An attempt was not answered.
+    std::uint64_t gathering = 0;   // For part of a scan: that scan's ID; otherwise 0.
+    partitioning::ShardId part{};  // Which part,
+    partitioning::Range rest{};    // The points not answered yet.
+    // Rows received so far, if the shard was split meanwhile.
+    std::vector<partitioning::Row> rows{};
     friend bool operator==(const Call&, const Call&) = default;
   };
   struct Attempt {
     std::uint64_t call{};
     core::NodeId target = core::kNobody;
     core::Time began{};
-    resilience::Breaker::Pass pass{};
+    resilience::Breaker::Permit pass{};
     bool picked = false;           // Picked from the pool and counted as open there.
     partitioning::Range within{};  // For part of a scan: the requested points.
     friend bool operator==(const Attempt&, const Attempt&) = default;
   };
   using Calls = std::map<std::uint64_t, Call>;
   // A multi-shard scan, or a read of all parts of a salted key.
-  struct Gathering {
+  struct ScatterCall {
     Tag tag{};
     bool salted = false;
-    partitioning::Scatter scatter;
+    partitioning::ScatterGather scatter;
     std::map<partitioning::ShardId, std::string> names;  // The names of its parts.
-    friend bool operator==(const Gathering&, const Gathering&) = default;
+    friend bool operator==(const ScatterCall&, const ScatterCall&) = default;
   };
 
-  std::uint64_t next_id() { return named(++last_); }
-  std::uint64_t named(std::uint64_t number) const {
-    return static_cast<std::uint64_t>(number_) << kNumberShift | (number & ((1ull << kNumberShift) - 1));
+  std::uint64_t next_id() { return make_id(++last_); }
+  std::uint64_t make_id(std::uint64_t number) const {
+    return static_cast<std::uint64_t>(number_) << kNumberShift |
+           (number & ((1ull << kNumberShift) - 1));
   }
   void begin(Step& step, Call call);
   void scatter(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void call_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void read_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
-  void part_answered(Step& step, Calls::iterator call, const Reply& reply, const partitioning::Range& within, core::NodeId from);
-  void part_ended(Step& step, const Call& call, bool answered);
-  void gathered(Step& step, std::uint64_t id);
-  void attempt(Step& step, Calls::iterator call);
-  void failed(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
-  void redirected(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
+  void on_part_reply(Step& step, Calls::iterator call, const Reply& reply,
+                     const partitioning::Range& within, core::NodeId from);
+  void on_part_ended(Step& step, const Call& call, bool answered);
+  void finish_scatter(Step& step, std::uint64_t id);
+  void start_attempt(Step& step, Calls::iterator call);
+  void on_attempt_failed(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
+  void on_redirect(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
   void end(Step& step, Calls::iterator call, Reply reply, core::NodeId from);
-  // Ends an attempt and updates its target and breaker. An empty `failure` says nothing about the target's health.
-  Attempt close(Step& step, std::uint64_t id, std::optional<bool> failure);
-  void abandon(Step& step, std::uint64_t id);
+  // Ends an attempt and updates its target and breaker. An empty `failure` says nothing about the
+  // target's health.
+  Attempt close_attempt(Step& step, std::uint64_t id, std::optional<bool> failure);
+  void abandon_attempt(Step& step, std::uint64_t id);
   void leave_bulkhead(Step& step);
-  core::NodeId choose(Step& step, Call& call);
-  core::NodeId reader_of(const partitioning::Shard& shard, const Call& call);
+  core::NodeId choose_target(Step& step, Call& call);
+  core::NodeId choose_read_replica(const partitioning::Shard& shard, const Call& call);
   core::NodeId choose_from_pool(Step& step, const Request& request, std::vector<core::NodeId> but);
-  void ask_for_table(Step& step);
+  void request_table(Step& step);
   void probe(Step& step, core::NodeId target);
-  void look_up(Step& step);
+  void query_registry(Step& step);
   bool is_registry(core::NodeId node) const;
-  void arm_probes(Step& step);
-  void set_breakers();
-  std::string tell(Step& step, std::string_view verb, core::NodeId target, std::string_view weight);
+  void schedule_probes(Step& step);
+  void configure_breakers();
+  std::string run_admin_command(Step& step, std::string_view verb, core::NodeId target,
+                                std::string_view weight);
   resilience::Breaker* breaker_of(core::NodeId target);
-  void show(Step& step) const;
+  void report_metrics(Step& step) const;
 
   std::uint8_t number_;
   const UpstreamMetrics* metrics_;
@@ -260,20 +288,21 @@ class UpstreamClient {
   resilience::Hedging hedging_;
   std::map<core::NodeId, resilience::Breaker> breakers_;  // With `all`, the key is kNobody.
   partitioning::Table table_;
-  std::vector<core::NodeId> registries_, listed_;  // Registries, next to ask first; and the instances they last listed.
+  // Registries, next to ask first; and the instances they last listed.
+  std::vector<core::NodeId> registries_, listed_;
   core::Time cached_until_ = core::Time::min();
   Calls calls_;
-  std::map<std::uint64_t, Gathering> gatherings_;
+  std::map<std::uint64_t, ScatterCall> gatherings_;
   std::map<std::uint64_t, Attempt> attempts_;
-  // Attempts that outlived their call. Their latencies are still measured; otherwise hedging would cut off the tail, lower its
-  // own threshold and hedge more and more.
+  // Attempts that outlived their call. Their latencies are still measured; otherwise hedging would
+  // cut off the tail, lower its own threshold and hedge more and more.
   std::map<std::uint64_t, core::Time> orphans_;
   std::map<std::uint64_t, core::NodeId> probes_;  // Unanswered probes.
   std::deque<Result> ended_;
   std::uint64_t last_ = 0;
-  std::uint64_t turn_ = 0;                       // Round-robin counter for reads over owner and replicas.
-  std::map<core::NodeId, std::uint32_t> asked_;  // Open attempts per target.
-  std::uint64_t stamp_ = 0;                      // The timestamp of the last write to a salted key.
+  std::uint64_t turn_ = 0;  // Round-robin counter for reads over owner and replicas.
+  std::map<core::NodeId, std::uint32_t> open_attempts_;  // Open attempts per target.
+  std::uint64_t stamp_ = 0;  // The timestamp of the last write to a salted key.
 };
 
 }  // namespace serving

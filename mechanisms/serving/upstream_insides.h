@@ -3,14 +3,15 @@
 #include <vector>
 
 #include "mechanisms/core/picture.h"
-#include "mechanisms/partitioning/owners.h"
+#include "mechanisms/partitioning/key_ownership.h"
 
 namespace serving {
 
 struct UpstreamInsides {
-  std::vector<core::Results> results;  // One per breaker.
-  std::vector<core::Gate> gates;       // Bulkheads, and the node's own admission limits.
-  partitioning::Owners owners;         // Which node it calls for which keys, if routing depends on the key.
+  std::vector<core::BreakerCallStats> results;  // One per breaker.
+  std::vector<core::AdmissionLimit> gates;      // Bulkheads, and the node's own admission limits.
+  // Which node it calls for which keys, if routing depends on the key.
+  partitioning::KeyOwnership owners;
   FIELDS(UpstreamInsides, results, gates, owners)
 };
 

@@ -3,7 +3,7 @@
 #include <array>
 
 #include "mechanisms/core/metric.h"
-#include "mechanisms/partitioning/scatter.h"
+#include "mechanisms/partitioning/scatter_gather.h"
 
 namespace serving {
 
@@ -12,47 +12,62 @@ struct UpstreamMetrics {
   core::Metric calls, answered, retries, timeouts, kept_back, hedges, breaker, healthy, latency;
 };
 inline constexpr UpstreamMetrics kUpstream{
-    {"upstream_calls_total", core::Metric::Kind::counter, "calls", "Upstream calls, not counting retries."},
-    {"upstream_answered_total", core::Metric::Kind::counter, "calls", "Calls answered successfully.", core::Better::higher},
-    {"upstream_retries_total", core::Metric::Kind::counter, "calls", "Attempts after the first.", core::Better::lower},
+    {"upstream_calls_total", core::Metric::Kind::counter, "calls",
+     "Upstream calls, not counting retries."},
+    {"upstream_answered_total", core::Metric::Kind::counter, "calls",
+     "Calls answered successfully.", core::BetterDirection::higher},
+    {"upstream_retries_total", core::Metric::Kind::counter, "calls", "Attempts after the first.",
+     core::BetterDirection::lower},
     {"upstream_timeouts_total",
      core::Metric::Kind::counter,
      "calls",
      "Attempts that timed out.",
-     core::Better::lower,
+     core::BetterDirection::lower,
      {},
      "%/s timeouts"},
-    {"upstream_kept_back_total", core::Metric::Kind::counter, "calls", "Attempts blocked by a breaker, bulkhead or budget."},
-    {"upstream_hedges_total", core::Metric::Kind::counter, "calls", "Hedged attempts sent because the first was slow."},
-    {"breaker_state", core::Metric::Kind::gauge, "", "Worst state among its circuit breakers: 0 closed, 1 half open, 2 open.",
-     core::Better::lower, "closed|half open|open"},
-    {"upstream_healthy", core::Metric::Kind::gauge, "nodes", "Healthy targets.", core::Better::higher},
-    {"upstream_latency_ms", core::Metric::Kind::timing, "ms", "Call latency, including retries and backoff.",
-     core::Better::lower}};
+    {"upstream_kept_back_total", core::Metric::Kind::counter, "calls",
+     "Attempts blocked by a breaker, bulkhead or budget."},
+    {"upstream_hedges_total", core::Metric::Kind::counter, "calls",
+     "Hedged attempts sent because the first was slow."},
+    {"breaker_state", core::Metric::Kind::gauge, "",
+     "Worst state among its circuit breakers: 0 closed, 1 half open, 2 open.",
+     core::BetterDirection::lower, "closed|half open|open"},
+    {"upstream_healthy", core::Metric::Kind::gauge, "nodes", "Healthy targets.",
+     core::BetterDirection::higher},
+    {"upstream_latency_ms", core::Metric::Kind::timing, "ms",
+     "Call latency, including retries and backoff.", core::BetterDirection::lower}};
 inline constexpr UpstreamMetrics kCacheUpstream{
-    {"cache_calls_total", core::Metric::Kind::counter, "calls", "Cache calls, not counting retries."},
-    {"cache_answered_total", core::Metric::Kind::counter, "calls", "Cache calls that were answered.", core::Better::higher},
-    {"cache_retries_total", core::Metric::Kind::counter, "calls", "Cache attempts after the first.", core::Better::lower},
+    {"cache_calls_total", core::Metric::Kind::counter, "calls",
+     "Cache calls, not counting retries."},
+    {"cache_answered_total", core::Metric::Kind::counter, "calls",
+     "Cache calls that were answered.", core::BetterDirection::higher},
+    {"cache_retries_total", core::Metric::Kind::counter, "calls", "Cache attempts after the first.",
+     core::BetterDirection::lower},
     {"cache_timeouts_total",
      core::Metric::Kind::counter,
      "calls",
      "Cache attempts that timed out.",
-     core::Better::lower,
+     core::BetterDirection::lower,
      {},
      "%/s cache timeouts"},
-    {"cache_kept_back_total", core::Metric::Kind::counter, "calls", "Cache attempts blocked by a breaker, bulkhead or budget."},
+    {"cache_kept_back_total", core::Metric::Kind::counter, "calls",
+     "Cache attempts blocked by a breaker, bulkhead or budget."},
     {"cache_hedges_total", core::Metric::Kind::counter, "calls", "Hedged cache attempts."},
     {"cache_breaker_state", core::Metric::Kind::gauge, "",
-     "Worst state among the cache's circuit breakers: 0 closed, 1 half open, 2 open.", core::Better::lower,
-     "closed|half open|open"},
-    {"cache_healthy", core::Metric::Kind::gauge, "nodes", "Healthy caches.", core::Better::higher},
-    {"cache_latency_ms", core::Metric::Kind::timing, "ms", "Cache call latency.", core::Better::lower}};
+     "Worst state among the cache's circuit breakers: 0 closed, 1 half open, 2 open.",
+     core::BetterDirection::lower, "closed|half open|open"},
+    {"cache_healthy", core::Metric::Kind::gauge, "nodes", "Healthy caches.",
+     core::BetterDirection::higher},
+    {"cache_latency_ms", core::Metric::Kind::timing, "ms", "Cache call latency.",
+     core::BetterDirection::lower}};
 
 constexpr std::array<const core::Metric*, 9> metrics_of(const UpstreamMetrics& m) {
-  return {&m.calls, &m.answered, &m.retries, &m.timeouts, &m.kept_back, &m.hedges, &m.breaker, &m.healthy, &m.latency};
+  return {&m.calls,  &m.answered, &m.retries, &m.timeouts, &m.kept_back,
+          &m.hedges, &m.breaker,  &m.healthy, &m.latency};
 }
 
 // Multi-shard scans, for any upstream.
-inline constexpr std::array kScatterMetrics{&partitioning::kScatterLatency, &partitioning::kScatterPartial};
+inline constexpr std::array kScatterMetrics{&partitioning::kScatterLatency,
+                                            &partitioning::kScatterPartial};
 
 }  // namespace serving

@@ -4,15 +4,16 @@
 
 namespace serving {
 
-void WorkerPool::account(core::Time now) {
-  worked_ = worked(now);
+void WorkerPool::accumulate_busy_time(core::Time now) {
+  worked_ = busy_time(now);
   since_ = now;
 }
 
-WorkerPool::Arrival WorkerPool::arrive(core::Time now, Ticket ticket, std::optional<core::Time> until,
-                                       resilience::Criticality criticality) {
+WorkerPool::SubmitResult WorkerPool::submit(core::Time now, Ticket ticket,
+                                            std::optional<core::Time> until,
+                                            resilience::Criticality criticality) {
   if (busy_ < settings_.workers && queue_.size() == 0) {
-    account(now);
+    accumulate_busy_time(now);
     ++busy_;
     return {true, std::nullopt};
   }
@@ -22,15 +23,15 @@ WorkerPool::Arrival WorkerPool::arrive(core::Time now, Ticket ticket, std::optio
   return {false, shed};
 }
 
-WorkerPool::Next WorkerPool::release(core::Time now) {
+WorkerPool::DispatchResult WorkerPool::release(core::Time now) {
   CHECK(busy_ > 0);
-  account(now);
+  accumulate_busy_time(now);
   --busy_;
   return begin_next(now);
 }
 
-WorkerPool::Next WorkerPool::begin_next(core::Time now) {
-  Next next;
+WorkerPool::DispatchResult WorkerPool::begin_next(core::Time now) {
+  DispatchResult next;
   while (busy_ < settings_.workers && !next.begins) {
     const auto served = queue_.pop(now);
     for (const Ticket ticket : served.shed) {
@@ -45,7 +46,7 @@ WorkerPool::Next WorkerPool::begin_next(core::Time now) {
       next.late.push_back(*served.next);
       continue;
     }
-    account(now);
+    accumulate_busy_time(now);
     ++busy_;
     next.begins = served.next;
     next.waited = served.delay;
@@ -55,10 +56,13 @@ WorkerPool::Next WorkerPool::begin_next(core::Time now) {
 
 core::Duration WorkerPool::draw(core::Rng& rng) const {
   core::Duration took = settings_.time;
-  if (settings_.shape == Shape::uniform) took = rng.between({}, 2 * settings_.time);
-  if (settings_.shape == Shape::exponential) took = rng.exponential(settings_.time);
+  if (settings_.shape == ServiceTimeDistribution::uniform)
+    took = rng.between({}, 2 * settings_.time);
+  if (settings_.shape == ServiceTimeDistribution::exponential)
+    took = rng.exponential(settings_.time);
   if (rng.chance(settings_.slow_share))
-    took = core::Duration(static_cast<core::Duration::rep>(static_cast<double>(took.count()) * settings_.slow_factor));
+    took = core::Duration(static_cast<core::Duration::rep>(static_cast<double>(took.count()) *
+                                                           settings_.slow_factor));
   return took;
 }
 

@@ -1,10 +1,12 @@
-// A pool of workers with a queue. Overload is real here: a request waits if all workers are busy, and is rejected if the queue is
-// full. In Kendall's notation, A/S/c/K with K = workers + queue (Kleinrock, Queueing Systems, volume 1, 1975). It handles
-// tickets, not requests; request_queue.h connects it to a node.
+// A pool of workers with a queue. Overload is real here: a request waits if all workers are busy,
+// and is rejected if the queue is full. In Kendall's notation, A/S/c/K with K = workers + queue
+// (Kleinrock, Queueing Systems, volume 1, 1975). It handles tickets, not requests; request_queue.h
+// connects it to a node.
 //
 // Guarantees
 //   1. No ticket starts while all workers are busy, and none waits while one is free.
-//   2. Every started or waiting ticket leaves exactly once: through `release`, or in a list of shed or late tickets.
+//   2. Every started or waiting ticket leaves exactly once: through `release`, or in a list of shed
+//      or late tickets.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -20,16 +22,18 @@ namespace serving {
 
 using Ticket = std::uint64_t;
 
-enum class Shape : std::uint8_t { constant, uniform, exponential };
-constexpr auto names(Shape) { return std::array<std::string_view, 3>{"constant", "uniform", "exponential"}; }
+enum class ServiceTimeDistribution : std::uint8_t { constant, uniform, exponential };
+constexpr auto names(ServiceTimeDistribution) {
+  return std::array<std::string_view, 3>{"constant", "uniform", "exponential"};
+}
 
 class WorkerPool {
  public:
   struct Settings {
-    static constexpr bool kNameless = true;
+    static constexpr bool kFlattenSettings = true;
     std::uint32_t workers = 8;
     core::Duration time = std::chrono::milliseconds(1);
-    Shape shape = Shape::exponential;
+    ServiceTimeDistribution shape = ServiceTimeDistribution::exponential;
     double slow_share = 0;
     double slow_factor = 10;
     bool drop_late = true;
@@ -38,20 +42,21 @@ class WorkerPool {
     static constexpr auto kDeclared = std::array{
         core::Setting{"workers", "1", "10000", "workers", "How many requests it works on at once."},
         core::Setting{"time", "0", "1h", "", "How long a worker needs for a request, in the mean."},
-        core::Setting{"shape", "", "", "", "How these times are distributed; uniform: from nothing to twice the mean."},
+        core::Setting{"shape", "", "", "",
+                      "How these times are distributed; uniform: from nothing to twice the mean."},
         core::Setting{"slow_share", "0", "1", "", "Share of requests that take much longer,"},
         core::Setting{"slow_factor", "1", "1000", "times", "and how much longer these take."},
         core::Setting{"drop_late", "", "", "", "Drop queued requests whose deadline has passed."}};
-    core::LoadModel::Service service() const {
+    core::LoadModel::Service service_model() const {
       return {.workers = workers, .time = time, .slowdown = 1 + slow_share * (slow_factor - 1)};
     }
   };
 
-  struct Arrival {
+  struct SubmitResult {
     bool begins = false;         // At once.
     std::optional<Ticket> shed;  // Shed for lack of space: the new ticket or a less critical one.
   };
-  struct Next {
+  struct DispatchResult {
     std::optional<Ticket> begins;  // The ticket that gets the free worker.
     core::Duration waited{};       // That one.
     std::vector<Ticket> late;      // Tickets whose deadline passed while waiting.
@@ -59,26 +64,33 @@ class WorkerPool {
   };
 
   explicit WorkerPool(const Settings& settings) : settings_(settings), queue_(settings.queue) {}
-  // After adding workers, call begin_next until nothing starts. After removing workers, running work still finishes.
-  void set(const Settings& settings) { settings_ = settings, queue_.set(settings.queue); }
+  // After adding workers, call begin_next until nothing starts. After removing workers, running
+  // work still finishes.
+  void set(const Settings& settings) {
+    settings_ = settings;
+    queue_.set(settings.queue);
+  }
 
   // `until`: the deadline, if any.
-  Arrival arrive(core::Time now, Ticket ticket, std::optional<core::Time> until, resilience::Criticality criticality);
+  SubmitResult submit(core::Time now, Ticket ticket, std::optional<core::Time> until,
+                      resilience::Criticality criticality);
   // Frees a worker, which takes the next ticket.
-  Next release(core::Time now);
-  Next begin_next(core::Time now);
+  DispatchResult release(core::Time now);
+  DispatchResult begin_next(core::Time now);
 
   // Draws a service time.
   core::Duration draw(core::Rng& rng) const;
 
-  std::size_t busy() const { return busy_; }
-  std::size_t waiting() const { return queue_.size(); }
+  std::size_t busy_count() const { return busy_; }
+  std::size_t waiting_count() const { return queue_.size(); }
   // Total worker busy time. Dividing by `workers` and the elapsed time gives the utilization.
-  core::Duration worked(core::Time now) const { return worked_ + static_cast<core::Duration::rep>(busy_) * (now - since_); }
+  core::Duration busy_time(core::Time now) const {
+    return worked_ + static_cast<core::Duration::rep>(busy_) * (now - since_);
+  }
   friend bool operator==(const WorkerPool&, const WorkerPool&) = default;
 
  private:
-  void account(core::Time now);
+  void accumulate_busy_time(core::Time now);
 
   Settings settings_;
   std::size_t busy_ = 0;

@@ -6,19 +6,21 @@
 namespace serving {
 namespace {
 
-std::string number_of(const Request& request) { return std::to_string(request.operation); }
+std::string idempotency_key(const Request& request) { return std::to_string(request.operation); }
 
 }  // namespace
 
-std::optional<Reply> WriteDeduplicator::before(Step& step, const Request& request) {
-  using Told = resilience::IdempotencyKeys::Told;
+std::optional<Reply> WriteDeduplicator::begin_write(Step& step, const Request& request) {
+  using Told = resilience::IdempotencyKeys::BeginStatus;
   if (request.operation == 0) return std::nullopt;
-  const std::uint64_t body = core::fingerprint(
-      0, std::string(core::name_of(request.function)) + ' ' + request.key + ' ' + request.value + request.expected);
-  const auto begun = remembered_.begin(step.now, number_of(request), body);
+  const std::uint64_t body =
+      core::fingerprint(0, std::string(core::name_of(request.function)) + ' ' + request.key + ' ' +
+                               request.value + request.expected);
+  const auto begun = remembered_.begin(step.now, idempotency_key(request), body);
   if (begun.told == Told::replay) {
     step.count(resilience::kIdempotentReplays);
-    return core::decode<Reply>({reinterpret_cast<const std::uint8_t*>(begun.answer.data()), begun.answer.size()});
+    return core::decode<Reply>(
+        {reinterpret_cast<const std::uint8_t*>(begun.answer.data()), begun.answer.size()});
   }
   if (begun.told != Told::conflict) return std::nullopt;
   step.count(resilience::kIdempotencyConflicts);
@@ -27,14 +29,14 @@ std::optional<Reply> WriteDeduplicator::before(Step& step, const Request& reques
   return conflict;
 }
 
-void WriteDeduplicator::done(Step& step, const Request& request, const Reply& reply) {
+void WriteDeduplicator::finish_write(Step& step, const Request& request, const Reply& reply) {
   if (request.operation == 0) return;
   const core::Bytes answer = core::encode(reply);
-  remembered_.finish(step.now, number_of(request), {answer.begin(), answer.end()});
+  remembered_.finish(step.now, idempotency_key(request), {answer.begin(), answer.end()});
 }
 
-void WriteDeduplicator::abandoned(const Request& request) {
-  if (request.operation != 0) remembered_.abandon(number_of(request));
+void WriteDeduplicator::abandon_write(const Request& request) {
+  if (request.operation != 0) remembered_.abandon(idempotency_key(request));
 }
 
 }  // namespace serving

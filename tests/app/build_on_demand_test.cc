@@ -17,17 +17,21 @@ class BuildOnDemand : public testing::Test {
     fs::create_symlink(build_path("lib/libfaultline.so"), folder_ / "lib/libfaultline.so");
     for (const auto& entry : fs::directory_iterator(build_path("lib/families"))) {
       const std::string name = entry.path().filename();
-      if (name != "consensus.so" && name != "streams.so") fs::create_symlink(entry.path(), folder_ / ("lib/families/" + name));
+      if (name != "consensus.so" && name != "streams.so")
+        fs::create_symlink(entry.path(), folder_ / ("lib/families/" + name));
     }
     how_.time = std::chrono::minutes(2);
     how_.environment = {"LD_LIBRARY_PATH=" + folder_ / "lib"};
   }
 
   void use_builder(const std::string& script) {
-    const std::string command = folder_.file("build", "#!/bin/sh\ncd \"${0%/*}\"\necho $1 >>log\n" + script + "\n", true);
+    const std::string command =
+        folder_.file("build", "#!/bin/sh\ncd \"${0%/*}\"\necho $1 >>log\n" + script + "\n", true);
     how_.environment.push_back("FAULTLINE_BUILD=" + command);
   }
-  void use_working_builder() { use_builder("echo compiling\nln -s '" + build_path("lib/families") + "'/$1.so lib/families/"); }
+  void use_working_builder() {
+    use_builder("echo compiling\nln -s '" + build_path("lib/families") + "'/$1.so lib/families/");
+  }
   program::Ran run(const program::Words& words) const { return program::faultline(words, how_); }
   std::string builds() const { return program::text_of(folder_ / "log"); }
 

@@ -1,5 +1,5 @@
-// `faultline maelstrom-node` in a Maelstrom-like workbench: real processes, a network with loss, delay and partitions, and
-// clients whose history is checked.
+// `faultline maelstrom-node` in a Maelstrom-like workbench: real processes, a network with loss,
+// delay and partitions, and clients whose history is checked.
 #include <gtest/gtest.h>
 
 #include "labs/analysis/check/linearizability.h"
@@ -13,7 +13,9 @@ using workbench::Json;
 using workbench::Workbench;
 using namespace std::chrono_literals;
 
-int code(const Json& answer) { return answer.value("type", "") == "error" ? answer.value("code", -1) : -1; }
+int code(const Json& answer) {
+  return answer.value("type", "") == "error" ? answer.value("code", -1) : -1;
+}
 
 // Clients of the lin-kv workload, each with one outstanding operation, and their history.
 class Clients {
@@ -25,28 +27,33 @@ class Clients {
   std::size_t done() const { return done_; }
   std::size_t refused() const { return refused_; }
   std::size_t unknown() const { return unknown_; }
-  Verdict judge() const { return check::linearizable(history_, check::Model::kv); }
+  Verdict judge() const { return check::check_linearizable(history_, check::Model::kv); }
 
  private:
   void next(std::uint64_t process) {
     if (stopped_) return;
-    core::Invocation asked{++operations_, process, core::Function::get, std::to_string(chance_.below(keys_)), "", ""};
+    core::Invocation asked{
+        ++operations_, process, core::Function::get, std::to_string(chance_.below(keys_)), "", ""};
     Json body{{"type", "read"}, {"key", asked.key}};
     const std::uint64_t what = chance_.below(10);
     if (what < 4) {
       asked.function = core::Function::put;
       asked.value = std::to_string(operations_);
-      body["type"] = "write", body["value"] = operations_;
+      body["type"] = "write";
+      body["value"] = operations_;
     } else if (what < 6) {
       const std::uint64_t from = last_seen_[asked.key];
       asked.function = core::Function::cas;
       asked.expected = std::to_string(from);
       asked.value = std::to_string(operations_);
-      body["type"] = "cas", body["from"] = from, body["to"] = operations_;
+      body["type"] = "cas";
+      body["from"] = from;
+      body["to"] = operations_;
     }
     const auto& nodes = bench_.nodes();
     history_.begin(asked);
-    bench_.ask(nodes[chance_.below(nodes.size())], body, [this, asked](const Json& answer) { ended(asked, answer); });
+    bench_.ask(nodes[chance_.below(nodes.size())], body,
+               [this, asked](const Json& answer) { ended(asked, answer); });
   }
   void ended(const core::Invocation& asked, const Json& answer) {
     core::Completion completion{asked.id, core::Outcome::ok};
@@ -59,7 +66,8 @@ class Clients {
     }
     history_.end(completion);
     done_ += completion.outcome == core::Outcome::ok;
-    refused_ += error == 11, unknown_ += error == 0;
+    refused_ += error == 11;
+    unknown_ += error == 0;
     // A process whose operation has an unknown outcome is never used again.
     next(completion.outcome == core::Outcome::unknown ? ++processes_ : asked.process);
   }
@@ -73,9 +81,9 @@ class Clients {
   check::History history_;
 };
 
-std::set<std::string> all_but(const Workbench& bench, const std::string& one) {
+std::set<std::string> all_but(const Workbench& bench, const std::string& item) {
   std::set<std::string> others(bench.nodes().begin(), bench.nodes().end());
-  others.erase(one);
+  others.erase(item);
   return others;
 }
 
@@ -88,23 +96,35 @@ std::vector<std::set<std::string>> halves(const Workbench& bench, core::Rng& cha
 
 void expect_clean(Workbench& bench) {
   EXPECT_EQ(bench.bad_lines(), std::vector<std::string>{});
-  for (const auto& node : bench.nodes()) EXPECT_TRUE(bench.runs(node)) << node << " ended:\n" << bench.log(node);
+  for (const auto& node : bench.nodes())
+    EXPECT_TRUE(bench.runs(node)) << node << " ended:\n" << bench.log(node);
 }
 
 TEST(MaelstromNode, AnswersLinKvRequests) {
   Workbench bench(3, {"--mechanism", "raft"});
   const auto call = [&](const Json& body) { return bench.call(bench.nodes()[1], body); };
   ASSERT_EQ(call({{"type", "write"}, {"key", 1}, {"value", 7}})["type"], "write_ok");
-  EXPECT_EQ(bench.call("n3", {{"type", "read"}, {"key", 1}})["value"], 7) << "whichever node is asked";
+  EXPECT_EQ(bench.call("n3", {{"type", "read"}, {"key", 1}})["value"], 7)
+      << "whichever node is asked";
   EXPECT_EQ(code(call({{"type", "read"}, {"key", 2}})), 20);
-  EXPECT_EQ(code(call({{"type", "read"}, {"key", "1"}})), 20) << "a text is another key than a number";
-  EXPECT_EQ(call({{"type", "cas"}, {"key", 1}, {"from", 7}, {"to", {{"a", nullptr}}}})["type"], "cas_ok");
+  EXPECT_EQ(code(call({{"type", "read"}, {"key", "1"}})), 20)
+      << "a text is another key than a number";
+  EXPECT_EQ(call({{"type", "cas"}, {"key", 1}, {"from", 7}, {"to", {{"a", nullptr}}}})["type"],
+            "cas_ok");
   EXPECT_EQ(call({{"type", "read"}, {"key", 1}})["value"], Json({{"a", nullptr}}));
   EXPECT_EQ(code(call({{"type", "cas"}, {"key", 1}, {"from", 7}, {"to", 8}})), 22);
   EXPECT_EQ(code(call({{"type", "cas"}, {"key", 2}, {"from", 7}, {"to", 8}})), 20);
-  EXPECT_EQ(call({{"type", "cas"}, {"key", 2}, {"from", 7}, {"to", 8}, {"create_if_not_exists", true}})["type"], "cas_ok");
+  EXPECT_EQ(call({{"type", "cas"},
+                  {"key", 2},
+                  {"from", 7},
+                  {"to", 8},
+                  {"create_if_not_exists", true}})["type"],
+            "cas_ok");
   EXPECT_EQ(call({{"type", "read"}, {"key", 2}})["value"], 8);
-  EXPECT_EQ(code(call({{"type", "cas"}, {"key", 2}, {"from", 7}, {"to", 9}, {"create_if_not_exists", true}})), 22);
+  EXPECT_EQ(
+      code(call(
+          {{"type", "cas"}, {"key", 2}, {"from", 7}, {"to", 9}, {"create_if_not_exists", true}})),
+      22);
   EXPECT_EQ(code(call({{"type", "txn"}})), 10);
   EXPECT_EQ(code(call({{"type", "write"}, {"key", 1}})), 12);
   EXPECT_EQ(code(call({{"type", "write"}, {"key", 1}, {"value", std::string(70'000, 'x')}})), 12);
@@ -121,7 +141,8 @@ TEST(MaelstromNode, RaftIsLinearizableThroughPartitionsAndTheIsolationOfItsLeade
     const std::string leader = bench.leader();
     bench.partition({{leader}, all_but(bench, leader)});
     const std::size_t before = clients.done();
-    EXPECT_TRUE(bench.run_until([&] { return bench.leader() != leader && clients.done() > before + 5; }, 4s))
+    EXPECT_TRUE(bench.run_until(
+        [&] { return bench.leader() != leader && clients.done() > before + 5; }, 4s))
         << "the others choose another leader";
     bench.run_for(400ms);
     bench.heal();
@@ -133,11 +154,13 @@ TEST(MaelstromNode, RaftIsLinearizableThroughPartitionsAndTheIsolationOfItsLeade
   }
   bench.net = {};
   const std::size_t healed = clients.done();
-  EXPECT_TRUE(bench.run_until([&] { return clients.done() > healed + 500; }, 10s)) << "and goes on when all is well";
+  EXPECT_TRUE(bench.run_until([&] { return clients.done() > healed + 500; }, 10s))
+      << "and goes on when all is well";
   clients.stop();
   bench.run_for(3s);
-  std::printf("%zu done, %zu refused, %zu unknown; %zu leaders; %zu messages carried, %zu lost\n", clients.done(),
-              clients.refused(), clients.unknown(), bench.leaders().size(), bench.carried(), bench.lost());
+  std::printf("%zu done, %zu refused, %zu unknown; %zu leaders; %zu messages carried, %zu lost\n",
+              clients.done(), clients.refused(), clients.unknown(), bench.leaders().size(),
+              bench.carried(), bench.lost());
   EXPECT_GE(bench.leaders().size(), 2u);
   EXPECT_GT(bench.lost(), 100u);
   EXPECT_GT(clients.refused(), 0u) << "who cannot reach a majority says so";
@@ -155,7 +178,8 @@ TEST(MaelstromNode, WithoutSessionsALossyNetworkAppliesRetriesTwice) {
     EXPECT_GT(clients.done(), 30u);
     return clients.judge().answer;
   };
-  EXPECT_EQ(judged({"--mechanism", "raft", "--set", "raft.flaw.no_sessions=on"}, 6s), Verdict::Answer::broken);
+  EXPECT_EQ(judged({"--mechanism", "raft", "--set", "raft.flaw.no_sessions=on"}, 6s),
+            Verdict::Answer::broken);
   EXPECT_EQ(judged({"--mechanism", "raft"}, 6s), Verdict::Answer::kept);
 }
 
@@ -167,7 +191,8 @@ TEST(MaelstromNode, PaxosIsLinearizableThroughAPartition) {
     bench.partition({{node}, all_but(bench, node)});
     bench.run_for(500ms);
     bench.heal();
-    ASSERT_TRUE(bench.run_until([&, before = clients.done()] { return clients.done() > before + 30; }, 20s));
+    ASSERT_TRUE(bench.run_until(
+        [&, before = clients.done()] { return clients.done() > before + 30; }, 20s));
   }
   clients.stop();
   EXPECT_EQ(clients.judge().answer, Verdict::Answer::kept);
@@ -184,7 +209,8 @@ TEST(MaelstromNode, RaftAndPaxosCountAndGenerateIds) {
         ids.insert(bench.call(node, {{"type", "generate"}})["id"]);
       }
     EXPECT_EQ(ids.size(), 6u);
-    for (const std::string& node : bench.nodes()) EXPECT_EQ(bench.call(node, {{"type", "read"}})["value"], 9);
+    for (const std::string& node : bench.nodes())
+      EXPECT_EQ(bench.call(node, {{"type", "read"}})["value"], 9);
   }
 }
 
@@ -207,7 +233,8 @@ TEST(MaelstromNode, TenThousandIdsFromThreeNodesAreUniqueEvenIfANodeIsKilled) {
         ids.insert(answer["id"].dump());
         ++answered;
       });
-    ASSERT_TRUE(bench.run_until([&] { return answered == 1000u * (static_cast<std::size_t>(batch) + 1); }, 10s));
+    ASSERT_TRUE(bench.run_until(
+        [&] { return answered == 1000u * (static_cast<std::size_t>(batch) + 1); }, 10s));
     bench.restart(bench.nodes()[static_cast<std::size_t>(batch) % 3]);
   }
   EXPECT_EQ(ids.size(), 10'000u);
@@ -228,18 +255,21 @@ void expect_broadcast_through_a_partition(Workbench& bench) {
     if (i < 4) topology[bench.nodes()[i]].push_back(bench.nodes()[i + 1]);
   }
   for (const auto& node : bench.nodes())
-    ASSERT_EQ(bench.call(node, {{"type", "topology"}, {"topology", topology}})["type"], "topology_ok");
+    ASSERT_EQ(bench.call(node, {{"type", "topology"}, {"topology", topology}})["type"],
+              "topology_ok");
   bench.net = {10ms, 0.2};
   bench.partition({{"n1", "n2"}, {"n3", "n4", "n5"}});
   std::multiset<int> told;
   std::size_t acknowledged = 0;
   for (int value = 0; value < 200; ++value) {
     told.insert(value);
-    bench.ask(bench.nodes()[static_cast<std::size_t>(value) % 5], {{"type", "broadcast"}, {"message", value}},
+    bench.ask(bench.nodes()[static_cast<std::size_t>(value) % 5],
+              {{"type", "broadcast"}, {"message", value}},
               [&](const Json& answer) { acknowledged += answer["type"] == "broadcast_ok"; });
     bench.run_for(1ms);
   }
-  EXPECT_TRUE(bench.run_until([&] { return acknowledged == 200; }, 5s)) << "whoever is told takes it, alone or not";
+  EXPECT_TRUE(bench.run_until([&] { return acknowledged == 200; }, 5s))
+      << "whoever is told takes it, alone or not";
   bench.run_for(500ms);
   EXPECT_LT(read_all(bench, "n5").size(), 200u) << "nothing crosses a partition";
   EXPECT_TRUE(bench.run_until([&] { return bench.lost() > 50; }, 10s)) << "they go on trying";
@@ -257,10 +287,11 @@ TEST(MaelstromNode, AReliableBroadcastReachesEveryNodeOnceAfterThePartitionHeals
   expect_broadcast_through_a_partition(bench);
 }
 
-TEST(MaelstromNode, RumoursReachEveryNodeOnceAfterThePartitionHeals) {
+TEST(MaelstromNode, RumorsReachEveryNodeOnceAfterThePartitionHeals) {
   Workbench bench(5, {"--mechanism", "gossip"});
   expect_broadcast_through_a_partition(bench);
-  EXPECT_EQ(code(bench.call("n1", {{"type", "broadcast"}, {"message", std::string(300, 'x')}})), 12) << "too long for a rumour";
+  EXPECT_EQ(code(bench.call("n1", {{"type", "broadcast"}, {"message", std::string(300, 'x')}})), 12)
+      << "too long for a rumor";
 }
 
 TEST(MaelstromNode, AFloodReachesEveryNodeOnceAndThenStops) {
@@ -279,13 +310,17 @@ TEST(MaelstromNode, AFloodReachesEveryNodeOnceAndThenStops) {
 }
 
 TEST(MaelstromNode, ATotalOrderBroadcastOnPaxosDeliversInOneOrderEverywhere) {
-  Workbench bench(3, {"--mechanism", "broadcast", "--set", "broadcast.guarantee=total", "--set", "broadcast.agreement=paxos"});
+  Workbench bench(3, {"--mechanism", "broadcast", "--set", "broadcast.guarantee=total", "--set",
+                      "broadcast.agreement=paxos"});
   bench.net = {10ms, 0.05};
   for (std::size_t value = 0; value < 30; ++value)
-    bench.ask(bench.nodes()[value % 3], {{"type", "broadcast"}, {"message", value}}, [](const Json&) {});
-  for (const auto& node : bench.nodes()) ASSERT_TRUE(bench.run_until([&] { return read_all(bench, node).size() == 30; }, 30s));
+    bench.ask(bench.nodes()[value % 3], {{"type", "broadcast"}, {"message", value}},
+              [](const Json&) {});
+  for (const auto& node : bench.nodes())
+    ASSERT_TRUE(bench.run_until([&] { return read_all(bench, node).size() == 30; }, 30s));
   const Json order = bench.call("n1", {{"type", "read"}})["messages"];
-  for (const auto& node : bench.nodes()) EXPECT_EQ(bench.call(node, {{"type", "read"}})["messages"], order) << node;
+  for (const auto& node : bench.nodes())
+    EXPECT_EQ(bench.call(node, {{"type", "read"}})["messages"], order) << node;
   expect_clean(bench);
 }
 

@@ -25,7 +25,8 @@ std::array<int, 2> open_pipe() {
 
 }  // namespace
 
-Workbench::Workbench(std::size_t nodes, const program::Words& words) : words_{faultline_path(), "maelstrom-node"} {
+Workbench::Workbench(std::size_t nodes, const program::Words& words)
+    : words_{faultline_path(), "maelstrom-node"} {
   ::signal(SIGPIPE, SIG_IGN);
   words_.insert(words_.end(), words.begin(), words.end());
   for (std::size_t i = 1; i <= nodes; ++i) names_.push_back("n" + std::to_string(i));
@@ -45,18 +46,25 @@ void Workbench::start(const std::string& name) {
   const pid_t child = ::fork();
   if (child < 0) throw std::runtime_error("fork failed");
   if (child == 0) {
-    ::dup2(in[0], 0), ::dup2(out[1], 1), ::dup2(error[1], 2);
+    ::dup2(in[0], 0);
+    ::dup2(out[1], 1);
+    ::dup2(error[1], 2);
     ::execv(words[0], words.data());
     ::_exit(127);
   }
-  ::close(in[0]), ::close(out[1]), ::close(error[1]);
+  ::close(in[0]);
+  ::close(out[1]);
+  ::close(error[1]);
   ::fcntl(in[1], F_SETFL, O_NONBLOCK);
   Node& node = nodes_[name];
   node = {child, in[1], out[0], error[0], "", "", std::move(node.err)};
 }
 
 void Workbench::stop(Node& node) {
-  if (node.pid > 0) ::kill(node.pid, SIGKILL), ::waitpid(node.pid, nullptr, 0);
+  if (node.pid > 0) {
+    ::kill(node.pid, SIGKILL);
+    ::waitpid(node.pid, nullptr, 0);
+  }
   for (int* file : {&node.in, &node.out, &node.error})
     if (*file >= 0) ::close(std::exchange(*file, -1));
   node.pid = -1;
@@ -64,7 +72,8 @@ void Workbench::stop(Node& node) {
 
 void Workbench::init(const std::string& name) {
   const Json answer = call(name, {{"type", "init"}, {"node_id", name}, {"node_ids", names_}});
-  if (!answer.is_object() || answer["type"] != "init_ok") throw std::runtime_error(name + " did not begin: " + answer.dump());
+  if (!answer.is_object() || answer["type"] != "init_ok")
+    throw std::runtime_error(name + " did not begin: " + answer.dump());
 }
 
 void Workbench::restart(const std::string& node) {
@@ -78,7 +87,9 @@ bool Workbench::runs(const std::string& node) {
   return it.pid > 0 && ::waitpid(it.pid, nullptr, WNOHANG) == 0;
 }
 
-void Workbench::write_raw(const std::string& node, const std::string& bytes) { nodes_.at(node).pending += bytes; }
+void Workbench::write_raw(const std::string& node, const std::string& bytes) {
+  nodes_.at(node).pending += bytes;
+}
 
 void Workbench::ask(const std::string& node, Json body, Heard heard) {
   body["msg_id"] = ++asked_;
@@ -105,8 +116,9 @@ bool Workbench::run_until(const std::function<bool()>& done, Clock::duration lim
 }
 
 bool Workbench::connected(const std::string& a, const std::string& b) const {
-  return parts_.empty() ||
-         std::any_of(parts_.begin(), parts_.end(), [&](const auto& part) { return part.contains(a) && part.contains(b); });
+  return parts_.empty() || std::any_of(parts_.begin(), parts_.end(), [&](const auto& part) {
+           return part.contains(a) && part.contains(b);
+         });
 }
 
 void Workbench::turn(std::chrono::milliseconds patience) {
@@ -121,7 +133,8 @@ void Workbench::turn(std::chrono::milliseconds patience) {
       const ssize_t written = ::write(node.in, node.pending.data(), node.pending.size());
       if (written > 0) node.pending.erase(0, static_cast<std::size_t>(written));
     }
-    files.push_back({node.out, POLLIN, 0}), files.push_back({node.error, POLLIN, 0});
+    files.push_back({node.out, POLLIN, 0});
+    files.push_back({node.error, POLLIN, 0});
   }
   if (::poll(files.data(), files.size(), static_cast<int>(patience.count())) <= 0) return;
   auto file = files.begin();
@@ -146,8 +159,8 @@ void Workbench::take_lines(const std::string& name, Node& node) {
 
 void Workbench::route(const std::string& from, const std::string& line) {
   const Json message = Json::parse(line, nullptr, false);
-  const bool whole =
-      message.is_object() && message.value("src", "") == from && message.contains("dest") && message.contains("body");
+  const bool whole = message.is_object() && message.value("src", "") == from &&
+                     message.contains("dest") && message.contains("body");
   if (!whole) return bad_lines_.push_back(line);
   const std::string dest = message["dest"];
   const Json& body = message["body"];
@@ -158,7 +171,10 @@ void Workbench::route(const std::string& from, const std::string& line) {
     waiting_.erase(it);
     return heard(body);
   }
-  if (body.value("says", "") == "AppendEntries") leader_ = from, leaders_.insert(from);
+  if (body.value("says", "") == "AppendEntries") {
+    leader_ = from;
+    leaders_.insert(from);
+  }
   if (!connected(from, dest) || chance_.chance(net.loss)) {
     ++lost_;
     return;

@@ -1,5 +1,6 @@
-// A stand-in for Maelstrom: starts one process per node, routes their messages with delay, loss and partitions, and sends client
-// requests. It runs in real time on one thread: everything happens in run_until().
+// A stand-in for Maelstrom: starts one process per node, routes their messages with delay, loss and
+// partitions, and sends client requests. It runs in real time on one thread: everything happens in
+// run_until().
 #pragma once
 #include <chrono>
 #include <functional>
@@ -34,7 +35,8 @@ class Workbench {
   Workbench& operator=(const Workbench&) = delete;
 
   Net net;
-  // Only nodes in the same part can communicate; a node in no part is isolated. An empty list heals the partition.
+  // Only nodes in the same part can communicate; a node in no part is isolated. An empty list heals
+  // the partition.
   void partition(std::vector<std::set<std::string>> parts) { parts_ = std::move(parts); }
   void heal() { parts_.clear(); }
   // Kills the node's process and starts a new one.
@@ -43,7 +45,8 @@ class Workbench {
   void write_raw(const std::string& node, const std::string& bytes);
 
   using Heard = std::function<void(const Json& body)>;
-  // Sends a client request. `heard` is called at most once; replies are matched to requests by number.
+  // Sends a client request. `heard` is called at most once; replies are matched to requests by
+  // number.
   void ask(const std::string& node, Json body, Heard heard);
   // Returns false on timeout.
   bool run_until(const std::function<bool()>& done, Clock::duration limit);
@@ -74,7 +77,9 @@ class Workbench {
     Clock::time_point at;
     std::uint64_t number;  // Send order, to break ties.
     std::string dest, line;
-    bool operator>(const Delivery& other) const { return std::tie(at, number) > std::tie(other.at, other.number); }
+    bool operator>(const Delivery& other) const {
+      return std::tie(at, number) > std::tie(other.at, other.number);
+    }
   };
 
   void start(const std::string& name);

@@ -38,7 +38,8 @@ void sql(const std::string& path, const char* words) {
   sqlite3* db = nullptr;
   ASSERT_EQ(sqlite3_open(path.c_str(), &db), SQLITE_OK);
   char* why = nullptr;
-  EXPECT_EQ(sqlite3_exec(db, words, nullptr, nullptr, &why), SQLITE_OK) << (why != nullptr ? why : "");
+  EXPECT_EQ(sqlite3_exec(db, words, nullptr, nullptr, &why), SQLITE_OK)
+      << (why != nullptr ? why : "");
   sqlite3_close(db);
 }
 
@@ -50,14 +51,16 @@ void expect_one_line(const Ran& ran, int code, const std::string& part) {
 
 TEST(Record, ShowReportsARunsOriginAndTheSameNumbers) {
   const Folder folder;
-  const Ran ran = faultline({"run", kLab, "--seed", "9", "--set", "raft.pre_vote=off", "--record", folder / "a.run"});
+  const Ran ran = faultline(
+      {"run", kLab, "--seed", "9", "--set", "raft.pre_vote=off", "--record", folder / "a.run"});
   ASSERT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "recorded in " + folder / "a.run"));
   const Ran show = faultline({"show", folder / "a.run"});
   EXPECT_TRUE(has(show.out, "\nbegan 20")) << show.out;
   EXPECT_EQ(show.code, 0) << show.err;
-  EXPECT_TRUE(
-      std::regex_search(show.out, std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 9  raft.pre_vote=off\n")))
+  EXPECT_TRUE(std::regex_search(
+      show.out,
+      std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 9  raft.pre_vote=off\n")))
       << show.out;
   EXPECT_TRUE(has(show.out, "servers  raft       5  S1 S2 S3 S4 S5\n")) << show.out;
   EXPECT_TRUE(has(show.out, " s  crash leader\n")) << show.out;
@@ -81,18 +84,26 @@ TEST(Record, TheSameSeedGivesTheSameDigest) {
 TEST(Record, ASmallMemoryLimitRecordsTheSameRun) {
   const Folder folder;
   const auto digest = [&](const std::string& name, const char* memory) {
-    EXPECT_EQ(faultline({"run", kLab, "--for", "60s", "--memory", memory, "--record", folder / name}).code, 0);
+    EXPECT_EQ(
+        faultline({"run", kLab, "--for", "60s", "--memory", memory, "--record", folder / name})
+            .code,
+        0);
     return found(faultline({"show", folder / name}).out, "digest ([0-9a-f]{16})");
   };
   EXPECT_EQ(digest("small", "4MiB"), digest("large", "512MiB"));
-  expect_one_line(faultline({"run", kLab, "--memory", "1"}), 64, "--memory takes a size of at least 4MiB, not `1`");
+  expect_one_line(faultline({"run", kLab, "--memory", "1"}), 64,
+                  "--memory takes a size of at least 4MiB, not `1`");
 }
 
 TEST(Record, BothExportsAgreeWithShowInNumbers) {
   const Folder folder;
-  ASSERT_EQ(faultline({"run", kLab, "--seed", "2", "--set", "raft.heartbeat=40ms", "--record", folder / "a.run"}).code, 0);
+  ASSERT_EQ(faultline({"run", kLab, "--seed", "2", "--set", "raft.heartbeat=40ms", "--record",
+                       folder / "a.run"})
+                .code,
+            0);
   for (const char* format : {"csv", "json"}) {
-    const Ran ran = faultline({"export", folder / "a.run", "--format", format, "--out", folder / format});
+    const Ran ran =
+        faultline({"export", folder / "a.run", "--format", format, "--out", folder / format});
     EXPECT_EQ(ran.code, 0) << ran.err;
   }
   const std::string show = faultline({"show", folder / "a.run"}).out;
@@ -101,7 +112,8 @@ TEST(Record, BothExportsAgreeWithShowInNumbers) {
   ASSERT_GT(json_lines.size(), 1000u);
   EXPECT_EQ(csv.size(), json_lines.size());
   std::map<std::string, std::size_t> of_json, of_csv;
-  for (std::size_t i = 1; i < json_lines.size(); ++i) ++of_json[nlohmann::json::parse(json_lines[i])["kind"]];
+  for (std::size_t i = 1; i < json_lines.size(); ++i)
+    ++of_json[nlohmann::json::parse(json_lines[i])["kind"]];
   for (std::size_t i = 1; i < csv.size(); ++i) ++of_csv[found(csv[i], R"(^\d+,\d+,([a-z]+),)")];
   EXPECT_EQ(of_json, of_csv);
   for (const auto& [kind, count] : of_json) EXPECT_EQ(shown(show, kind), count) << kind;
@@ -109,20 +121,25 @@ TEST(Record, BothExportsAgreeWithShowInNumbers) {
 
 TEST(Record, AnExportShowsTimersLinksAndEnvironmentAsText) {
   const Folder folder;
-  std::ofstream(folder / "script")
-      << "wait 1s\ndelay 1 -> 2 20ms\nskew 2 +180ms\nflap 1 | 2 every 100ms for 200ms\nwait 1s\nmark end\n";
+  std::ofstream(folder / "script") << "wait 1s\ndelay 1 -> 2 20ms\nskew 2 +180ms\nflap 1 | 2 every "
+                                      "100ms for 200ms\nwait 1s\nmark end\n";
   faultline({"run", kLab, "--script", folder / "script", "--record", folder / "a.run"});
-  ASSERT_EQ(faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "json"}).code, 0);
+  ASSERT_EQ(
+      faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "json"}).code,
+      0);
   std::map<std::string, std::vector<nlohmann::json>> of_kind;
   for (const auto& line : program::lines_of(program::text_of(folder / "json")))
-    if (const auto event = nlohmann::json::parse(line); event.contains("kind")) of_kind[event["kind"]].push_back(event);
+    if (const auto event = nlohmann::json::parse(line); event.contains("kind"))
+      of_kind[event["kind"]].push_back(event);
   ASSERT_FALSE(of_kind["arm"].empty());
-  EXPECT_NE(found(of_kind["arm"][0]["body"], R"re(^(Armed\{key=\d+ due=\d+))re"), "") << of_kind["arm"][0];
+  EXPECT_NE(found(of_kind["arm"][0]["body"], R"re(^(TimerSetting\{key=\d+ due=\d+))re"), "")
+      << of_kind["arm"][0];
   EXPECT_NE(of_kind["arm"][0]["type"], "");
   ASSERT_GE(of_kind["link"].size(), 5u);
   EXPECT_TRUE(has(of_kind["link"][0]["body"], "LinkFaults{delay=20ms ")) << of_kind["link"][0];
-  ASSERT_EQ(of_kind["around"].size(), 1u);
-  EXPECT_TRUE(has(of_kind["around"][0]["body"], "NodeEnvironment{skew=180ms ")) << of_kind["around"][0];
+  ASSERT_EQ(of_kind["environment"].size(), 1u);
+  EXPECT_TRUE(has(of_kind["environment"][0]["body"], "NodeEnvironment{skew=180ms "))
+      << of_kind["environment"][0];
   std::string types;
   for (const auto& command : of_kind["command"]) types += std::string(command["type"]) + ",";
   EXPECT_EQ(types, ",,,flap,flap,flap,,");
@@ -130,7 +147,10 @@ TEST(Record, AnExportShowsTimersLinksAndEnvironmentAsText) {
 
 TEST(Record, AnExportHasEverythingNeededToReproduceTheRun) {
   const Folder folder;
-  ASSERT_EQ(faultline({"run", kLab, "--seed", "2", "--set", "raft.heartbeat=40ms", "--record", folder / "a.run"}).code, 0);
+  ASSERT_EQ(faultline({"run", kLab, "--seed", "2", "--set", "raft.heartbeat=40ms", "--record",
+                       folder / "a.run"})
+                .code,
+            0);
   for (const char* format : {"csv", "json"})
     faultline({"export", folder / "a.run", "--format", format, "--out", folder / format});
   const auto head = nlohmann::json::parse(program::lines_of(program::text_of(folder / "json"))[0]);
@@ -140,15 +160,19 @@ TEST(Record, AnExportHasEverythingNeededToReproduceTheRun) {
   EXPECT_EQ(head["settings"], nlohmann::json::array({"raft.heartbeat=40ms"}));
   EXPECT_TRUE(head["program"].get<std::string>().starts_with("faultline "));
   const std::string table = program::text_of(folder / "csv/run.csv");
-  for (const char* line : {"lab,raft-elections", "seed,2", "world,simulated", "setting,raft.heartbeat=40ms"})
+  for (const char* line :
+       {"lab,raft-elections", "seed,2", "world,simulated", "setting,raft.heartbeat=40ms"})
     EXPECT_TRUE(has(table, std::string("\n") + line + "\n")) << table;
   EXPECT_TRUE(has(table, "\nprogram,faultline ")) << table;
 }
 
 TEST(Record, ShowSaysHowToReproduceTheRun) {
   const Folder folder;
-  const auto digest_of = [](const std::string& show) { return found(show, "digest ([0-9a-f]{16})"); };
-  // One run of a built-in lab, and one of a lab that exists only in the file. The second broke a promise.
+  const auto digest_of = [](const std::string& show) {
+    return found(show, "digest ([0-9a-f]{16})");
+  };
+  // One run of a built-in lab, and one of a lab that exists only in the file. The second broke a
+  // promise.
   for (const std::string& lab : {kLab, source_path("tests/app/broken-promise.md")}) {
     const std::string first = folder / "first.run";
     faultline({"run", lab, "--seed", "6", "--set", "raft.heartbeat=40ms", "--record", first});
@@ -156,7 +180,8 @@ TEST(Record, ShowSaysHowToReproduceTheRun) {
     EXPECT_EQ(has(show, "\nviolation: Leader Completeness"), lab != kLab) << show;
     program::How how;
     how.folder = folder.path();
-    how.environment = {"PATH=" + std::filesystem::path(faultline_path()).parent_path().string() + ":" + ::getenv("PATH")};
+    how.environment = {"PATH=" + std::filesystem::path(faultline_path()).parent_path().string() +
+                       ":" + ::getenv("PATH")};
     if (const std::string words = found(show, "\nthe lab: (.*)\n"); !words.empty()) {
       EXPECT_NE(lab, kLab);
       EXPECT_EQ(program::run({"sh", "-c", words}, how).code, 0);
@@ -172,8 +197,9 @@ TEST(Record, AnExportReplacesNoDevicePipeOrFolder) {
   ASSERT_EQ(faultline({"run", kLab, "--record", folder / "a.run"}).code, 0);
   ASSERT_EQ(::mkfifo((folder / "pipe").c_str(), 0600), 0);
   for (const auto& target : {folder / "pipe", folder.path()})
-    expect_one_line(faultline({"export", folder / "a.run", "--format", "json", "--out", target, "--force"}), 73,
-                    "it is not a regular file");
+    expect_one_line(
+        faultline({"export", folder / "a.run", "--format", "json", "--out", target, "--force"}), 73,
+        "it is not a regular file");
   EXPECT_TRUE(std::filesystem::is_fifo(folder / "pipe"));
 }
 
@@ -184,7 +210,8 @@ TEST(Record, AFileWithBytesChangedAtRandomNeverCrashesAnything) {
   std::mt19937 random(7);
   for (int i = 0; i < 25; ++i) {
     std::string bytes = whole;
-    for (int n = 1 << (i % 6); n > 0; --n) bytes[random() % bytes.size()] = static_cast<char>(random());
+    for (int n = 1 << (i % 6); n > 0; --n)
+      bytes[random() % bytes.size()] = static_cast<char>(random());
     const std::string path = folder.file("changed", bytes);
     for (const Ran& ran : {faultline({"show", path}), faultline({"check", path})}) {
       EXPECT_TRUE(ran.code <= 2 || ran.code == 65) << i << " " << ran.code << ran.err;
@@ -197,10 +224,14 @@ TEST(Record, AnExportOverwritesAFileOnlyWhenForced) {
   const Folder folder;
   ASSERT_EQ(faultline({"run", kLab, "--record", folder / "a.run"}).code, 0);
   folder.file("out", "mine");
-  expect_one_line(faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "out"}), 73,
-                  "already exists; use --force to overwrite it");
+  expect_one_line(
+      faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "out"}), 73,
+      "already exists; use --force to overwrite it");
   EXPECT_EQ(program::text_of(folder / "out"), "mine");
-  EXPECT_EQ(faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "out", "--force"}).code, 0);
+  EXPECT_EQ(faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "out",
+                       "--force"})
+                .code,
+            0);
   EXPECT_TRUE(program::text_of(folder / "out").starts_with("{\"program\""));
 }
 
@@ -208,12 +239,15 @@ TEST(Record, AnUnwritablePathGivesAOneLineError) {
   const Folder folder;
   folder.file("there", "mine");
   expect_one_line(faultline({"run", kLab, "--record", "/proc/a.run"}), 73, "/proc/a.run");
-  expect_one_line(faultline({"run", kLab, "--record", folder / "no/a.run"}), 73, "No such file or directory");
-  expect_one_line(faultline({"run", kLab, "--world", "loopback", "--record", "/proc/a.run"}), 73, "/proc/a.run");
+  expect_one_line(faultline({"run", kLab, "--record", folder / "no/a.run"}), 73,
+                  "No such file or directory");
+  expect_one_line(faultline({"run", kLab, "--world", "loopback", "--record", "/proc/a.run"}), 73,
+                  "/proc/a.run");
   expect_one_line(faultline({"run", kLab, "--record", folder / "there"}), 73, "there");
   EXPECT_EQ(program::text_of(folder / "there"), "mine");
   ASSERT_EQ(faultline({"run", kLab, "--record", folder / "a.run"}).code, 0);
-  expect_one_line(faultline({"export", folder / "a.run", "--format", "json", "--out", "/proc/x"}), 73, "/proc/x");
+  expect_one_line(faultline({"export", folder / "a.run", "--format", "json", "--out", "/proc/x"}),
+                  73, "/proc/x");
 }
 
 TEST(Record, ARunThatWasKilledCanBeShownCheckedAndExported) {
@@ -248,7 +282,8 @@ TEST(Record, ADamagedRunFileGivesAOneLineError) {
   for (const auto& [name, bytes] : damaged) {
     const std::string path = folder.file(name, bytes);
     expect_one_line(faultline({"show", path}), 65, path);
-    expect_one_line(faultline({"export", path, "--format", "json", "--out", folder / "out"}), 65, path);
+    expect_one_line(faultline({"export", path, "--format", "json", "--out", folder / "out"}), 65,
+                    path);
     if (name != "text") expect_one_line(faultline({"check", path}), 65, path);
   }
   expect_one_line(faultline({"show", folder / "nowhere"}), 65, "No such file or directory");
@@ -257,16 +292,19 @@ TEST(Record, ADamagedRunFileGivesAOneLineError) {
 
 TEST(Record, UndecodableEventsGiveAOneLineErrorOrShowAsMalformed) {
   const Folder folder;
-  for (const char* change :
-       {"UPDATE events SET body = x'ff' WHERE kind = 10", "UPDATE events SET body = x'ff00ff' WHERE kind = 1",
-        "UPDATE events SET kind = 99 WHERE row = 100", "UPDATE events SET node = 4000 WHERE row = 100",
-        "UPDATE events SET body = NULL WHERE kind = 11", "UPDATE events SET body = x'ff' WHERE kind = 17"}) {
+  for (const char* change : {"UPDATE events SET body = x'ff' WHERE kind = 10",
+                             "UPDATE events SET body = x'ff00ff' WHERE kind = 1",
+                             "UPDATE events SET kind = 99 WHERE row = 100",
+                             "UPDATE events SET node = 4000 WHERE row = 100",
+                             "UPDATE events SET body = NULL WHERE kind = 11",
+                             "UPDATE events SET body = x'ff' WHERE kind = 17"}) {
     const std::string path = folder / "a.run";
     std::filesystem::remove(path);
     ASSERT_EQ(faultline({"run", kLab, "--record", path}).code, 0);
     sql(path, change);
     for (const Ran& ran :
-         {faultline({"show", path}), faultline({"export", path, "--format", "json", "--out", folder / "out", "--force"}),
+         {faultline({"show", path}),
+          faultline({"export", path, "--format", "json", "--out", folder / "out", "--force"}),
           faultline({"check", path})}) {
       EXPECT_TRUE(ran.code == 0 || ran.code == 65) << change << ran.code << ran.err;
       EXPECT_LE(program::lines_of(ran.err).size(), 1u) << ran.err;

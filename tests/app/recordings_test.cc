@@ -10,7 +10,9 @@
 namespace {
 
 struct RecordingOfLab : testing::TestWithParam<std::string> {
-  void SetUp() override { ASSERT_EQ(program::faultline({"run", GetParam(), "--record", run}).code, 0); }
+  void SetUp() override {
+    ASSERT_EQ(program::faultline({"run", GetParam(), "--record", run}).code, 0);
+  }
 
   const program::Folder folder;
   const std::string run = folder / "a.run";
@@ -25,7 +27,8 @@ TEST_P(RecordingOfLab, IsCheckedShownReplayedAndExported) {
   }
   for (const exports::Format& format : exports::formats()) {
     const std::string name(format.name);
-    const program::Ran ran = program::faultline({"export", run, "--format", name, "--out", folder / name});
+    const program::Ran ran =
+        program::faultline({"export", run, "--format", name, "--out", folder / name});
     // A run without clients has no history and no traces, and the export says so.
     const bool needs_operations = name == "edn" || name == "otlp";
     if (needs_operations && program::has(checked.out, "no client operations")) continue;

@@ -19,27 +19,33 @@ using program::Ran;
 const std::string kElections = "raft-elections";
 
 // A small lab with one step.
-std::string lab_text(const std::string& title, const std::string& until, const std::string& commands = "") {
+std::string lab_text(const std::string& title, const std::string& until,
+                     const std::string& commands = "") {
   return "# " + title +
-         "\n\n```lab\nlimit = \"2s\"\n```\n\n```system\n[link]\ndelay = \"4ms\"\n\n[[group]]\nname = "
+         "\n\n```lab\nlimit = \"2s\"\n```\n\n```system\n[link]\ndelay = \"4ms\"\n\n[[group]]\nname "
+         "= "
          "\"servers\"\n"
          "kind = \"raft\"\ncount = 3\n\n[[group]]\nname = \"clients\"\nkind = \"kv-client\"\nto = "
          "[\"servers\"]\n```\n\n## " +
-         title + "\n\n" + (commands.empty() ? "" : "```do\n" + commands + "```\n\n") + "```until\n" + until + "\n```\n";
+         title + "\n\n" + (commands.empty() ? "" : "```do\n" + commands + "```\n\n") +
+         "```until\n" + until + "\n```\n";
 }
 
 TEST(Run, PassesWhenEveryConditionWasMet) {
   const Ran ran = faultline({"run", kElections, "--seed", "3"});
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_EQ(ran.err, "");
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 3\n"))) << ran.out;
+  EXPECT_TRUE(std::regex_search(
+      ran.out, std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 3\n")))
+      << ran.out;
   EXPECT_EQ(program::lines_of(ran.out).back(), "passed");
   EXPECT_FALSE(has(ran.out, "not "));
 }
 
 TEST(Run, AlignsTheNumbersWithTheirHeadings) {
   const auto lines = program::lines_of(faultline({"run", kElections}).out);
-  const auto heading = std::find_if(lines.begin(), lines.end(), [](const auto& line) { return has(line, "ops ok"); });
+  const auto heading = std::find_if(lines.begin(), lines.end(),
+                                    [](const auto& line) { return has(line, "ops ok"); });
   ASSERT_NE(heading, lines.end());
   EXPECT_EQ(heading->size(), std::next(heading)->size());
 }
@@ -48,18 +54,22 @@ TEST(Run, SaysWhichConditionFailedAndHowToReproduceIt) {
   const Ran ran = faultline({"run", kElections, "--set", "raft.voters=1", "--seed", "5"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_TRUE(has(ran.out, "not done   22")) << ran.out;
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex(R"(\[ \]  count\(leader\) == 1 +now 0)"))) << ran.out;
+  EXPECT_TRUE(std::regex_search(ran.out, std::regex(R"(\[ \]  count\(leader\) == 1 +now 0)")))
+      << ran.out;
   EXPECT_TRUE(has(ran.out, "not begun            Bring it back")) << ran.out;
   EXPECT_TRUE(has(ran.out, "not passed: `Crash the leader` is not done\n")) << ran.out;
-  EXPECT_TRUE(has(ran.out, "\nagain: faultline run raft-elections --seed 5 --set raft.voters=1\n")) << ran.out;
+  EXPECT_TRUE(has(ran.out, "\nagain: faultline run raft-elections --seed 5 --set raft.voters=1\n"))
+      << ran.out;
 }
 
 TEST(Run, ItsLastLineIsTheCommandThatReproducesTheRun) {
   const Folder folder;
   const std::string script = folder.file("two words.txt", "wait 1s\ncrash 1 2 3\n");
-  const Ran first = faultline({"run", kElections, "--set", "raft.voters=1", "--script", script, "--for", "4s", "--watch-only"});
+  const Ran first = faultline({"run", kElections, "--set", "raft.voters=1", "--script", script,
+                               "--for", "4s", "--watch-only"});
   ASSERT_EQ(first.code, 1) << first.out;
-  const std::string command = program::lines_of(first.out).back().substr(std::string("again: faultline ").size());
+  const std::string command =
+      program::lines_of(first.out).back().substr(std::string("again: faultline ").size());
   const Ran again = program::run({"sh", "-c", faultline_path() + " " + command});
   EXPECT_EQ(again.out, first.out);
   EXPECT_EQ(again.code, first.code);
@@ -68,7 +78,8 @@ TEST(Run, ItsLastLineIsTheCommandThatReproducesTheRun) {
 TEST(Run, ABrokenInvariantIsReportedWithSeedLabAndVersion) {
   const Ran ran = faultline({"run", source_path("tests/app/broken-promise.md")});
   EXPECT_EQ(ran.code, 1) << ran.out;
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  lab broken-promise  simulated  seed [0-9]+\n")))
+  EXPECT_TRUE(std::regex_search(
+      ran.out, std::regex("^faultline [0-9.]+  lab broken-promise  simulated  seed [0-9]+\n")))
       << ran.out;
   EXPECT_TRUE(has(ran.out, "\nviolation: ")) << ran.out;
   EXPECT_TRUE(has(ran.out, "\nnot passed: an invariant was violated: ")) << ran.out;
@@ -88,7 +99,9 @@ TEST(Run, EndsAtTheRequestedTimeEvenIfAStepIsNotDone) {
 }
 
 TEST(Run, TheSameSeedIsTheSameRunAndAnotherSeedIsAnother) {
-  const auto out = [](const char* seed) { return faultline({"run", kElections, "--seed", seed}).out; };
+  const auto out = [](const char* seed) {
+    return faultline({"run", kElections, "--seed", seed}).out;
+  };
   const std::string four = out("4"), five = out("5");
   EXPECT_EQ(four, out("4"));
   EXPECT_NE(four.substr(four.find('\n')), five.substr(five.find('\n')));
@@ -97,7 +110,8 @@ TEST(Run, TheSameSeedIsTheSameRunAndAnotherSeedIsAnother) {
 TEST(Run, AScriptReplacesTheLabsCommands) {
   const Folder folder;
   const Ran ran =
-      faultline({"run", kElections, "--script", folder.file("s.txt", "# all\nwait 3s\ncrash leader\nwait 2s\nrestart all\n")});
+      faultline({"run", kElections, "--script",
+                 folder.file("s.txt", "# all\nwait 3s\ncrash leader\nwait 2s\nrestart all\n")});
   EXPECT_EQ(ran.code, 1) << ran.out;
   EXPECT_TRUE(has(ran.out, "[ ]  count(down) == 1")) << ran.out;
 }
@@ -117,8 +131,11 @@ TEST(Run, AWrongCommandInAScriptSaysTheLineAndWhatWasExpected) {
     EXPECT_EQ(program::lines_of(ran.err).size(), 1u) << ran.err;
     return ran.err;
   };
-  EXPECT_TRUE(has(refused("wait 1s\n\ncrsh leader\n"), "s.txt, line 3: unknown command `crsh`, did you mean `crash`?"));
-  EXPECT_TRUE(has(refused("skew leader 5\n"), "line 1: `skew leader 5`: expected a duration such as 20ms, not `5`; usage: skew"));
+  EXPECT_TRUE(has(refused("wait 1s\n\ncrsh leader\n"),
+                  "s.txt, line 3: unknown command `crsh`, did you mean `crash`?"));
+  EXPECT_TRUE(
+      has(refused("skew leader 5\n"),
+          "line 1: `skew leader 5`: expected a duration such as 20ms, not `5`; usage: skew"));
   EXPECT_TRUE(has(refused("at 2s crash 1\nat 1s crash 2\n"), "line 2: "));
 }
 
@@ -133,7 +150,8 @@ TEST(Run, AScriptThatCannotBeReadIsRefused) {
 
 TEST(Run, ACommandThatCannotBeDoneIsShownAsRefused) {
   const Folder folder;
-  const Ran ran = faultline({"run", folder.file("a.md", lab_text("Nobody", "count(leader) == 1", "crash S99\n"))});
+  const Ran ran = faultline(
+      {"run", folder.file("a.md", lab_text("Nobody", "count(leader) == 1", "crash S99\n"))});
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
   EXPECT_TRUE(has(ran.out, "refused: `S99` currently matches no node")) << ran.out;
 }
@@ -154,8 +172,9 @@ TEST(Run, WorksOverRealSocketsAndRoundsTimes) {
   EXPECT_TRUE(has(ran.out, "  loopback  seed ")) << ran.out;
   const auto lines = program::lines_of(ran.out);
   const std::regex numbers(R"(\s*\d+\.\d{3} s( +[\d,]+){7}( +(\d\.\d\d|\d\d\.\d|\d{3}) m?s){2})");
-  EXPECT_TRUE(std::any_of(lines.begin(), lines.end(), [&](const auto& line) { return std::regex_match(line, numbers); }))
-      << ran.out;
+  EXPECT_TRUE(std::any_of(lines.begin(), lines.end(), [&](const auto& line) {
+    return std::regex_match(line, numbers);
+  })) << ran.out;
 }
 
 TEST(Run, KeepsTheRequestedSpeed) {
@@ -172,7 +191,10 @@ TEST(Run, CtrlCIsTheNormalEndOfARunWithAGateway) {
   how.output_file = folder / "output";
   how.signal = SIGINT;
   how.when = [&] { return has(program::text_of(folder / "output"), " open at "); };
-  EXPECT_EQ(faultline({"run", "raft-log-replication", "--world", "loopback", "--gateway", "resp"}, how).code, 0);
+  EXPECT_EQ(
+      faultline({"run", "raft-log-replication", "--world", "loopback", "--gateway", "resp"}, how)
+          .code,
+      0);
   EXPECT_FALSE(has(program::text_of(folder / "output"), "not passed"));
 }
 
@@ -182,7 +204,8 @@ TEST(Run, CtrlCShowsHowFarItGot) {
   program::How how;
   how.signal = SIGINT;
   how.when = program::larger_than(path + "-wal", 50'000);
-  const Ran ran = faultline({"run", kElections, "--for", "100h", "--speed", "4", "--record", path}, how);
+  const Ran ran =
+      faultline({"run", kElections, "--for", "100h", "--speed", "4", "--record", path}, how);
   EXPECT_EQ(ran.code, 130);
   EXPECT_TRUE(has(ran.out, "not passed: it was stopped\n")) << ran.out;
   EXPECT_TRUE(has(ran.out, "recorded in ")) << ran.out;

@@ -34,25 +34,33 @@ std::string drawn(const Folder& folder, Words words) {
 TEST(Shot, ShowsTheRequestedTimeRangeAndHighlightsTheRequestedEvent) {
   const Folder folder;
   const std::string all = drawn(folder, {"--panel", "space-time"});
-  const std::string part = drawn(folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms"});
-  const std::string lit = drawn(folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms", "--event", "900"});
+  const std::string part =
+      drawn(folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms"});
+  const std::string lit = drawn(
+      folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms", "--event", "900"});
   EXPECT_NE(all, part);
   EXPECT_NE(part, lit);
-  EXPECT_EQ(part, drawn(folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms"})) << "the same each time";
+  EXPECT_EQ(part, drawn(folder, {"--panel", "space-time", "--from", "100ms", "--to", "200ms"}))
+      << "the same each time";
 }
 
 TEST(Shot, DialogsAreDrawnOverTheirRun) {
   const Folder folder;
   std::set<std::string> pictures{drawn(folder, {})};
   for (const std::string dialog : {"palette", "export", "what if", "chance", "preferences", "help"})
-    EXPECT_TRUE(pictures.insert(drawn(folder, {"--panel", dialog})).second) << dialog << " is not to be seen";
+    EXPECT_TRUE(pictures.insert(drawn(folder, {"--panel", dialog})).second)
+        << dialog << " is not to be seen";
 }
 
 TEST(Shot, ComparesTheRunsOfTwoFiles) {
   const Folder folder;
   for (const std::string seed : {"1", "2"})
-    ASSERT_EQ(faultline({"run", "raft-elections", "--seed", seed, "--record", folder / seed}, patient()).code, 0);
-  const Ran ran = faultline({"shot", "--compare", folder / "1", folder / "2", "--out", folder / "c.png"}, patient());
+    ASSERT_EQ(
+        faultline({"run", "raft-elections", "--seed", seed, "--record", folder / seed}, patient())
+            .code,
+        0);
+  const Ran ran = faultline(
+      {"shot", "--compare", folder / "1", folder / "2", "--out", folder / "c.png"}, patient());
   EXPECT_EQ(ran.code, 0) << ran.err;
   const Ran gallery = faultline({"shot", "--out", folder / "g.png"}, patient());
   EXPECT_EQ(gallery.code, 0) << gallery.err;
@@ -73,10 +81,15 @@ TEST(Shot, SaysWhatIsWrongWithTimesAndFiles) {
   refused({"--compare", "only-one.run"}, "--compare takes two or more run files, and no lab");
 }
 
-// `export --format png` draws a saved run: its diagram, or plots of the named metrics. It never overwrites a file.
+// `export --format png` draws a saved run: its diagram, or plots of the named metrics. It never
+// overwrites a file.
 TEST(Shot, ARunFileExportsToPng) {
   const Folder folder;
-  ASSERT_EQ(faultline({"run", "raft-elections", "--watch-only", "--for", "2s", "--record", folder / "a.run"}, patient()).code, 1);
+  ASSERT_EQ(faultline({"run", "raft-elections", "--watch-only", "--for", "2s", "--record",
+                       folder / "a.run"},
+                      patient())
+                .code,
+            1);
   const auto exported = [&](const std::string& name, Words more) {
     Words words{"export", folder / "a.run", "--format", "png", "--out", folder / name};
     words.insert(words.end(), more.begin(), more.end());
@@ -85,7 +98,8 @@ TEST(Shot, ARunFileExportsToPng) {
   ASSERT_EQ(exported("all.png", {}).code, 0);
   ASSERT_EQ(exported("part.png", {"--from", "500ms", "--to", "600ms"}).code, 0);
   ASSERT_EQ(exported("term.png", {"--metric", "consensus_term"}).code, 0);
-  const std::string all = program::text_of(folder / "all.png"), part = program::text_of(folder / "part.png"),
+  const std::string all = program::text_of(folder / "all.png"),
+                    part = program::text_of(folder / "part.png"),
                     term = program::text_of(folder / "term.png");
   for (const auto* bytes : {&all, &part, &term}) EXPECT_TRUE(bytes->starts_with("\x89PNG"));
   EXPECT_NE(all, part);

@@ -19,7 +19,8 @@ class AskARun : public testing::Test {
  protected:
   static void SetUpTestSuite() {
     folder_ = new Folder;
-    ASSERT_EQ(faultline({"run", "raft-losing-the-leader", "--seed", "5", "--record", path()}).code, 0);
+    ASSERT_EQ(faultline({"run", "raft-losing-the-leader", "--seed", "5", "--record", path()}).code,
+              0);
   }
   static void TearDownTestSuite() { delete folder_; }
   static std::string path() { return *folder_ / "a.run"; }
@@ -27,7 +28,8 @@ class AskARun : public testing::Test {
     words.insert(words.begin(), {"sql", path()});
     return faultline(words);
   }
-  static void expect_refused(const std::vector<std::string>& words, int code, const std::string& part) {
+  static void expect_refused(const std::vector<std::string>& words, int code,
+                             const std::string& part) {
     const Ran ran = sql(words);
     EXPECT_EQ(ran.code, code) << ran.out;
     EXPECT_EQ(program::lines_of(ran.err).size(), 1u) << ran.err;
@@ -39,9 +41,11 @@ class AskARun : public testing::Test {
 };
 
 TEST_F(AskARun, TheResultIsAnAlignedTable) {
-  const Ran ran = sql({"select name, kind, id * 1000 as number, null as empty from nodes order by id limit 2"});
+  const Ran ran =
+      sql({"select name, kind, id * 1000 as number, null as empty from nodes order by id limit 2"});
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_EQ(ran.out, "name  kind  number  empty\nS1    raft    1000      -\nS2    raft    2000      -\n");
+  EXPECT_EQ(ran.out,
+            "name  kind  number  empty\nS1    raft    1000      -\nS2    raft    2000      -\n");
   EXPECT_TRUE(has(sql({"select 1 where 0"}).out, "no rows"));
   const Ran many = sql({"select row from events"});
   EXPECT_EQ(program::lines_of(many.out).size(), 1002u);
@@ -60,7 +64,8 @@ TEST_F(AskARun, CsvAndJsonContainAllRowsInValidForm) {
   for (std::size_t i = 0; i < rows.size(); ++i) ASSERT_EQ(rows[i]["row"], i);
   EXPECT_EQ(rows[0]["bytes"], "00ff");
   EXPECT_EQ(sql({"select 1 where 0", "--json"}).out, "[]\n");
-  EXPECT_EQ(sql({"select '=1+1' as a, null as b, 'x\"y' as c", "--csv"}).out, "a,b,c\n'=1+1,,\"x\"\"y\"\n");
+  EXPECT_EQ(sql({"select '=1+1' as a, null as b, 'x\"y' as c", "--csv"}).out,
+            "a,b,c\n'=1+1,,\"x\"\"y\"\n");
   expect_refused({question, "--csv", "--json"}, 64, "cannot be combined");
 }
 
@@ -68,8 +73,9 @@ TEST_F(AskARun, HelpShowsTheViewsAndThreeExampleQueries) {
   for (const Ran& ran : {sql({}), sql({" "}), faultline({"sql", "--help"})}) {
     EXPECT_EQ(ran.code, 0) << ran.err;
     for (const char* part :
-         {"\n  events ", "\n  messages ", "\n  operations ", "\n  metrics ", "\n  commands ", "\n  nodes ", "latency_ns",
-          "What share of the messages was lost", "How long did clients wait", "Who was leader when?", "percentile(x, p)"})
+         {"\n  events ", "\n  messages ", "\n  operations ", "\n  metrics ", "\n  commands ",
+          "\n  nodes ", "latency_ns", "What share of the messages was lost",
+          "How long did clients wait", "Who was leader when?", "percentile(x, p)"})
       EXPECT_TRUE(has(ran.out, part)) << part;
   }
 }
@@ -97,10 +103,13 @@ TEST_F(AskARun, TheExampleQueriesWork) {
 
 TEST_F(AskARun, AnErrorIsOneLineWithItsPosition) {
   expect_refused({"select sendr from messages"}, 64,
-                 "at character 8, before `sendr from messages`: no such column: sendr, did you mean `sender`?");
+                 "at character 8, before `sendr from messages`: no such column: sendr, did you "
+                 "mean `sender`?");
   expect_refused({"delete from events"}, 64, "only SELECT is allowed");
-  expect_refused({"with recursive c(x) as (select 0 union all select x + 1 from c) select max(x) from c", "--seconds", "1"}, 64,
-                 "the query took longer than 1s");
+  expect_refused(
+      {"with recursive c(x) as (select 0 union all select x + 1 from c) select max(x) from c",
+       "--seconds", "1"},
+      64, "the query took longer than 1s");
   expect_refused({"select 1", "--seconds", "0"}, 64, "--seconds takes a positive integer");
   const Ran none = faultline({"sql", "/nonexistent", "select 1"});
   EXPECT_EQ(none.code, 65) << none.err;
@@ -109,7 +118,9 @@ TEST_F(AskARun, AnErrorIsOneLineWithItsPosition) {
 TEST_F(AskARun, AReplaySaysThatEveryEventIsTheSame) {
   const Ran ran = faultline({"replay", path()});
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
-  const auto rows = nlohmann::json::parse(sql({"select count(*) as n from events", "--json"}).out)[0]["n"].get<std::size_t>();
+  const auto rows =
+      nlohmann::json::parse(sql({"select count(*) as n from events", "--json"}).out)[0]["n"]
+          .get<std::size_t>();
   std::string digits = program::lines_of(ran.out).at(1);
   EXPECT_TRUE(digits.ends_with(" events, identical")) << ran.out;
   std::erase(digits, ',');
@@ -121,7 +132,8 @@ TEST_F(AskARun, AReplayShowsTheFirstDivergingEvent) {
   const Folder folder;
   const std::string changed = folder / "changed.run";
   program::run({"cp", path(), changed});
-  const auto first = record::Database(changed, record::Database::Mode::read).number("SELECT row FROM metrics LIMIT 1 OFFSET 50");
+  const auto first = record::Database(changed, record::Database::Mode::read)
+                         .number("SELECT row FROM metrics LIMIT 1 OFFSET 50");
   const std::string row = std::to_string(first);
   ASSERT_EQ(record::change(changed, "UPDATE events SET value = 41 WHERE row = " + row), "");
   const Ran ran = faultline({"replay", changed});
@@ -134,14 +146,21 @@ TEST_F(AskARun, AReplayShowsTheFirstDivergingEvent) {
 
 TEST_F(AskARun, APartialReplaySaysWhatIsNotCompared) {
   const Folder folder;
-  ASSERT_EQ(faultline({"run", "raft-elections", "--level", "outline", "--record", folder / "o.run"}).code, 0);
+  ASSERT_EQ(
+      faultline({"run", "raft-elections", "--level", "outline", "--record", folder / "o.run"}).code,
+      0);
   const Ran outline = faultline({"replay", folder / "o.run"});
   EXPECT_EQ(outline.code, 0) << outline.err;
-  EXPECT_TRUE(has(outline.out, "events, identical\nnot compared: messages, timers and writes, which its recording level omits\n"))
+  EXPECT_TRUE(has(outline.out,
+                  "events, identical\nnot compared: messages, timers and writes, which its "
+                  "recording level omits\n"))
       << outline.out;
   program::How how;  // Runs in real time, and is interrupted as soon as its file has data.
-  how.signal = SIGINT, how.when = program::larger_than(folder / "l.run-wal", 100'000);
-  ASSERT_TRUE(faultline({"run", "raft-elections", "--world", "loopback", "--record", folder / "l.run"}, how).in_time);
+  how.signal = SIGINT;
+  how.when = program::larger_than(folder / "l.run-wal", 100'000);
+  ASSERT_TRUE(
+      faultline({"run", "raft-elections", "--world", "loopback", "--record", folder / "l.run"}, how)
+          .in_time);
   const Ran loopback = faultline({"replay", folder / "l.run"});
   EXPECT_EQ(loopback.code, 2) << loopback.out;
   EXPECT_TRUE(has(loopback.err, "real time, which cannot be reproduced")) << loopback.err;

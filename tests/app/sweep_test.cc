@@ -1,4 +1,5 @@
-// `faultline sweep` and `faultline merge` as processes: killed and resumed, and given bad arguments.
+// `faultline sweep` and `faultline merge` as processes: killed and resumed, and given bad
+// arguments.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -21,7 +22,8 @@ using program::Words;
 constexpr const char* kTimeouts = "raft.election_timeout=150ms..155ms,150ms..300ms";
 
 Words sweeping(const std::string& folder, const std::string& seeds, const Words& more = {}) {
-  Words words{"sweep", "raft-elections", "--seeds", seeds, "--set", kTimeouts, "--record", folder, "--keep", "none"};
+  Words words{"sweep",   "raft-elections", "--seeds", seeds,    "--set",
+              kTimeouts, "--record",       folder,    "--keep", "none"};
   words.insert(words.end(), more.begin(), more.end());
   return words;
 }
@@ -49,7 +51,8 @@ TEST(SweepCommand, EveryResultMatchesFaultlineRun) {
   for (const auto& line : lines) {
     const auto result = nlohmann::json::parse(line);
     Words words{"run", "raft-elections", "--seed", std::to_string(result["seed"].get<int>())};
-    for (const auto& setting : result["settings"]) words.insert(words.end(), {"--set", setting.get<std::string>()});
+    for (const auto& setting : result["settings"])
+      words.insert(words.end(), {"--set", setting.get<std::string>()});
     const Ran ran = faultline(words);
     EXPECT_EQ(ran.code, result["passed"].get<bool>() ? 0 : 1) << line << ran.out;
     char length[32];
@@ -90,16 +93,23 @@ TEST(SweepCommand, ShardsAreJoinedAndWhatIsMissingIsNamed) {
   const Folder folder;
   ASSERT_EQ(faultline(sweeping(folder / "whole", "1..5")).code, 0);
   for (const char* part : {"1", "2"})
-    ASSERT_EQ(faultline(sweeping(folder / (std::string("part") + part), "1..5", {"--shard", std::string(part) + "/2"})).code, 0);
+    ASSERT_EQ(faultline(sweeping(folder / (std::string("part") + part), "1..5",
+                                 {"--shard", std::string(part) + "/2"}))
+                  .code,
+              0);
   const Ran half = faultline({"merge", folder / "part1", "--out", folder / "merged"});
   EXPECT_EQ(half.code, 2);
-  EXPECT_TRUE(has(half.err, "cell 1 raft.election_timeout=150ms..155ms is missing 2 of 5 runs")) << half.err;
-  EXPECT_TRUE(has(half.err, "cell 2 raft.election_timeout=150ms..300ms is missing 3 of 5 runs")) << half.err;
-  const Ran all = faultline({"merge", folder / "part1", folder / "part2", "--out", folder / "merged"});
+  EXPECT_TRUE(has(half.err, "cell 1 raft.election_timeout=150ms..155ms is missing 2 of 5 runs"))
+      << half.err;
+  EXPECT_TRUE(has(half.err, "cell 2 raft.election_timeout=150ms..300ms is missing 3 of 5 runs"))
+      << half.err;
+  const Ran all =
+      faultline({"merge", folder / "part1", folder / "part2", "--out", folder / "merged"});
   EXPECT_EQ(all.code, 0) << all.err;
   EXPECT_EQ(text_of(folder / "merged/results.jsonl"), text_of(folder / "whole/results.jsonl"));
   ASSERT_EQ(faultline(sweeping(folder / "other", "1..4")).code, 0);
-  const Ran other = faultline({"merge", folder / "part1", folder / "other", "--out", folder / "no"});
+  const Ran other =
+      faultline({"merge", folder / "part1", folder / "other", "--out", folder / "no"});
   EXPECT_EQ(other.code, 65);
   EXPECT_TRUE(has(other.err, "belongs to a different sweep")) << other.err;
   EXPECT_FALSE(std::filesystem::exists(folder / "no"));
@@ -107,7 +117,8 @@ TEST(SweepCommand, ShardsAreJoinedAndWhatIsMissingIsNamed) {
 
 TEST(SweepCommand, TheTableIsAvailableAsJson) {
   const Folder folder;
-  const Ran ran = faultline(sweeping(folder / "s", "1..4", {"--json", "--metric", "length,client_latency_ms"}));
+  const Ran ran =
+      faultline(sweeping(folder / "s", "1..4", {"--json", "--metric", "length,client_latency_ms"}));
   ASSERT_EQ(ran.code, 0) << ran.err;
   const auto table = nlohmann::json::parse(ran.out);
   ASSERT_EQ(table["cells"].size(), 2u);
@@ -125,7 +136,8 @@ TEST(SweepCommand, ErrorsAreReportedBeforeAnythingRuns) {
   expect_no_sweep(folder, {"--set", "raft.hartbeat=9ms"}, "did you mean `heartbeat`?");
   expect_no_sweep(folder, {"--set", "raft.heartbeat=20ms,99h"}, "between 1ms and 10s, not `99h`");
   expect_no_sweep(folder, {"--set", "raft.heartbeat"}, "KIND.SETTING=VALUE");
-  expect_no_sweep(folder, {"--set", "raft.heartbeat=20ms", "--set", "raft.heartbeat=30ms"}, "given twice");
+  expect_no_sweep(folder, {"--set", "raft.heartbeat=20ms", "--set", "raft.heartbeat=30ms"},
+                  "given twice");
   expect_no_sweep(folder, {"--seeds", "5..1"}, "--seeds takes A..B");
   expect_no_sweep(folder, {"--shard", "3/2"}, "such as 2/4, not `3/2`");
   expect_no_sweep(folder, {"--metric", "lenght"}, "did you mean `length`?");

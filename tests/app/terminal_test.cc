@@ -48,7 +48,8 @@ TEST(Terminal, SearchProgressIsShownOnATerminalButNotInAPipe) {
 }
 
 TEST(Terminal, WorksWithoutADisplay) {
-  // All these tests run without DISPLAY, and an invalid one works too. Only the window fails, with one line on what does work.
+  // All these tests run without DISPLAY, and an invalid one works too. Only the window fails, with
+  // one line on what does work.
   How how;
   how.environment = {"DISPLAY=:7777"};
   EXPECT_EQ(faultline({"labs"}, how).code, 0);
@@ -94,16 +95,20 @@ TEST(Terminal, AClosedStdoutDoesNotLeakOutputIntoAFile) {
   how.close_output = true;
   ASSERT_EQ(faultline({"run", kTerminalLab, "--record", folder / "a.run"}, how).code, 0);
   EXPECT_EQ(faultline({"show", folder / "a.run"}).code, 0);
-  ASSERT_EQ(faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "a.json"}, how).code, 0);
+  ASSERT_EQ(
+      faultline({"export", folder / "a.run", "--format", "json", "--out", folder / "a.json"}, how)
+          .code,
+      0);
   for (const auto& line : program::lines_of(program::text_of(folder / "a.json")))
     EXPECT_TRUE(nlohmann::json::accept(line)) << line;
 }
 
 TEST(Terminal, AHostileLabIsPrintedWithoutItsEscapes) {
   const Folder folder;
-  const std::string text = "# Evil " + kHostile +
-                           "\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\n```\n\n## Step " + kHostile +
-                           "\n\n```until\nheard /" + kHostile + "/\nelapsed < 0s\n```\n";
+  const std::string text =
+      "# Evil " + kHostile +
+      "\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\n```\n\n## Step " + kHostile +
+      "\n\n```until\nheard /" + kHostile + "/\nelapsed < 0s\n```\n";
   const std::string path = folder.file("evil" + kHostile.substr(0, 10) + ".md", text);
   const Ran ran = faultline({"run", path, "--record", folder / "a.run"});
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;

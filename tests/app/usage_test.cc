@@ -12,9 +12,10 @@ using program::has;
 using program::Ran;
 using program::Words;
 
-const Words kSubcommands{"run",   "labs",       "explain", "show",  "export",         "replay", "sql",     "check",  "desk",
-                         "fuzz",  "cache-sim",  "sweep",   "merge", "maelstrom-node", "whatif", "compare", "shrink", "decided",
-                         "among", "new-family", "open",    "shot"};
+const Words kSubcommands{"run",   "labs",           "explain", "show",    "export",    "replay",
+                         "sql",   "check",          "desk",    "fuzz",    "cache-sim", "sweep",
+                         "merge", "maelstrom-node", "whatif",  "compare", "shrink",    "bisect",
+                         "rank",  "new-family",     "open",    "shot"};
 
 // The line after `Example:`.
 std::string example(const std::string& help) {
@@ -62,7 +63,7 @@ TEST(Usage, EveryHelpFitsATerminalAndNamesNoInternalTypes) {
 TEST(Usage, AThemeFileThatCannotBeUsedIsRefusedWithItsLineAndName) {
   program::Folder folder;
   const std::string bad = folder.file("bad.toml", "base = \"dark\"\ngrond = \"#000000\"\n");
-  const std::string why = bad + ", line 2: unknown colour `grond`, did you mean `ground`?";
+  const std::string why = bad + ", line 2: unknown color `grond`, did you mean `ground`?";
   expect_refused({"--theme", bad}, why);
   expect_refused({"open", "raft-elections", "--theme", bad}, why);
   expect_refused({"shot", "raft-elections", "--theme", bad, "--out", folder / "a.png"}, why);
@@ -70,12 +71,14 @@ TEST(Usage, AThemeFileThatCannotBeUsedIsRefusedWithItsLineAndName) {
   expect_refused({"--theme", "lihgt"}, "did you mean `light`?");
 }
 
-// The examples run in the order a reader would try them: `run` records the file that `show`, `export` and `check` read.
+// The examples run in the order a reader would try them: `run` records the file that `show`,
+// `export` and `check` read.
 TEST(Usage, EveryHelpExampleWorksAsWritten) {
   program::Folder folder;
   folder.file("a.trace", "a\nb\na\n");
   // A run in which a promise breaks, for the commands that look for the cause.
-  ASSERT_EQ(faultline({"run", "split-brain-and-fencing", "--record", folder / "broken.run"}).code, 0);
+  ASSERT_EQ(faultline({"run", "split-brain-and-fencing", "--record", folder / "broken.run"}).code,
+            0);
   for (const auto& name : kSubcommands) {
     Words words = program::words_of(example(faultline({name, "--help"}).out));
     ASSERT_GE(words.size(), 2u) << name;
@@ -94,7 +97,8 @@ TEST(Usage, EveryHelpExampleWorksAsWritten) {
       EXPECT_EQ(ran.code, 69);
       continue;
     }
-    EXPECT_EQ(ran.code, name == "fuzz" ? 1 : 0) << ::testing::PrintToString(words) << ran.out << ran.err;
+    EXPECT_EQ(ran.code, name == "fuzz" ? 1 : 0)
+        << ::testing::PrintToString(words) << ran.out << ran.err;
     EXPECT_EQ(ran.err, "") << name;
   }
 }
@@ -108,7 +112,8 @@ TEST(Usage, ATypoSuggestsTheClosestMatch) {
   expect_refused({"run", "raft-elections", "--sed=4"}, "did you mean `--seed`?");
   expect_refused({"run", "raft-elections", "--world", "loopbak"}, "did you mean `loopback`?");
   expect_refused({"run", "raft-elections", "--level", "bodys"}, "did you mean `bodies`?");
-  expect_refused({"run", "raft-elections", "--set", "raft.hartbeat=9ms"}, "did you mean `heartbeat`?");
+  expect_refused({"run", "raft-elections", "--set", "raft.hartbeat=9ms"},
+                 "did you mean `heartbeat`?");
   expect_refused({"run", "raft-elections", "--set", "rft.heartbeat=9ms"}, "did you mean `raft`?");
   expect_refused({"check", "x", "--modle", "kv"}, "did you mean `--model`?");
   expect_refused({"check", "x", "--model", "registr"}, "did you mean `register`?");
@@ -119,29 +124,36 @@ TEST(Usage, ATypoSuggestsTheClosestMatch) {
 
 TEST(Usage, AWordWithNoCloseMatchListsAllChoices) {
   expect_refused({"xyzzy"},
-                 "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, cache-sim, sweep, merge, "
+                 "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, "
+                 "cache-sim, sweep, merge, "
                  "maelstrom-node, "
-                 "whatif, compare, shrink, decided, among, new-family, open and shot");
+                 "whatif, compare, shrink, bisect, rank, new-family, open and shot");
   expect_refused({"run", "zzzzzzzzzzzzzz"}, "`faultline labs` lists them");
   expect_refused({"fuzz", "zzzzzzzzzzz"}, "raft, paxos");
-  expect_refused({"check", "x", "--model", "zzzzzzzzzzz"}, "register, cas-register, kv, mutex and multi-register");
+  expect_refused({"check", "x", "--model", "zzzzzzzzzzz"},
+                 "register, cas-register, kv, mutex and multi-register");
   expect_refused({"fuzz", "raft", "--flaw", "zzzzzzz"}, "forget_vote");
   expect_refused({"export", "x", "--format", "toml2", "--out", "y"}, "csv, json, perfetto");
 }
 
 TEST(Usage, AWrongValueSaysWhatTheOptionTakes) {
   expect_refused({"run", "raft-elections", "--world", "moon"}, "simulated or loopback, not `moon`");
-  expect_refused({"run", "raft-elections", "--seed", "x"}, "--seed takes a non-negative integer, not `x`");
+  expect_refused({"run", "raft-elections", "--seed", "x"},
+                 "--seed takes a non-negative integer, not `x`");
   expect_refused({"run", "raft-elections", "--seed", "-1"}, "not `-1`");
-  expect_refused({"run", "raft-elections", "--seed", "99999999999999999999"}, "a non-negative integer");
-  expect_refused({"run", "raft-elections", "--for", "soon"}, "--for takes a duration such as 30s, not `soon`");
+  expect_refused({"run", "raft-elections", "--seed", "99999999999999999999"},
+                 "a non-negative integer");
+  expect_refused({"run", "raft-elections", "--for", "soon"},
+                 "--for takes a duration such as 30s, not `soon`");
   expect_refused({"run", "raft-elections", "--for", "-5s"}, "not `-5s`");
   expect_refused({"run", "raft-elections", "--speed", "0"}, "a number above 0");
-  expect_refused({"run", "raft-elections", "--set", "raft.heartbeat=99h"}, "between 1ms and 10s, not `99h`");
+  expect_refused({"run", "raft-elections", "--set", "raft.heartbeat=99h"},
+                 "between 1ms and 10s, not `99h`");
   expect_refused({"run", "raft-elections", "--set", "raft.heartbeat"}, "KIND.SETTING=VALUE");
   expect_refused({"fuzz", "raft", "--seeds", "5..1"}, "--seeds takes A..B");
   expect_refused({"fuzz", "raft", "--lie", "boldly"}, "--lie takes silent");
-  expect_refused({"run", "raft-elections", "--world", "loopback", "--speed", "2"}, "--speed applies only to simulated runs");
+  expect_refused({"run", "raft-elections", "--world", "loopback", "--speed", "2"},
+                 "--speed applies only to simulated runs");
 }
 
 TEST(Usage, AMissingOrExtraArgumentGivesAOneLineError) {
@@ -149,14 +161,16 @@ TEST(Usage, AMissingOrExtraArgumentGivesAOneLineError) {
   expect_refused({"show"}, "is required");
   expect_refused({"export", "x"}, "--out is required");
   expect_refused({"run", "raft-elections", "--seed"}, "--seed needs a value");
-  expect_refused({"run", "raft-elections", "--seed", "1", "--seed", "2"}, "--seed can only be given once");
+  expect_refused({"run", "raft-elections", "--seed", "1", "--seed", "2"},
+                 "--seed can only be given once");
   expect_refused({"labs", "all"}, "does not take `all`");
   expect_refused({"--seed", "3"}, "has no option `--seed`");
   expect_refused({"run", "two\nlines"}, "two lines");
 }
 
 TEST(Usage, ANewFamilyNeedsAnUnusedLowercaseName) {
-  for (const char* name : {"Ring", "my_ring", "../ring", "ring-", "2pc"}) expect_refused({"new-family", name}, "lowercase words");
+  for (const char* name : {"Ring", "my_ring", "../ring", "ring-", "2pc"})
+    expect_refused({"new-family", name}, "lowercase words");
   expect_refused({"new-family", "consensus"}, "already the name of a family");
   expect_refused({"new-family", "raft"}, "already the name of a kind");
   expect_refused({"new-family", "ntp"}, "already the name of a fuzz target");
@@ -173,7 +187,8 @@ TEST(Usage, ANewFamilyOverwritesNothing) {
 }
 
 TEST(Usage, ASettingBeforeTheLabLeavesTheLabAlone) {
-  const Ran ran = faultline({"run", "--set", "raft.pre_vote=off", "--set", "raft.heartbeat=40ms", "raft-elections"});
+  const Ran ran = faultline(
+      {"run", "--set", "raft.pre_vote=off", "--set", "raft.heartbeat=40ms", "raft-elections"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "raft.pre_vote=off  raft.heartbeat=40ms")) << ran.out;
 }
@@ -197,19 +212,25 @@ TEST(Usage, TheMapShowsEachLabOnceBelowWhatItBuildsOn) {
     Words rows;
     // The name has a column of its own, before the level. The last column names other labs.
     for (const auto& row : map)
-      if (const auto at = row.find("  " + lab + " "); at != row.npos && at < row.rfind(" min")) rows.push_back(row);
+      if (const auto at = row.find("  " + lab + " "); at != row.npos && at < row.rfind(" min"))
+        rows.push_back(row);
     return rows;
   };
   ASSERT_GT(list.size(), 40u);
   for (std::size_t i = 1; i < list.size(); ++i) {
     const auto rows = rows_of(list[i].substr(0, list[i].find(' ')));
     ASSERT_EQ(rows.size(), 1u) << list[i];
-    EXPECT_TRUE(has(rows[0], " beginner ") || has(rows[0], " intermediate ") || has(rows[0], " advanced ")) << rows[0];
+    EXPECT_TRUE(has(rows[0], " beginner ") || has(rows[0], " intermediate ") ||
+                has(rows[0], " advanced "))
+        << rows[0];
   }
-  const std::string first = rows_of("raft-elections")[0], second = rows_of("raft-losing-the-leader")[0];
+  const std::string first = rows_of("raft-elections")[0],
+                    second = rows_of("raft-losing-the-leader")[0];
   EXPECT_LT(ran.out.find(first), ran.out.find(second));
-  EXPECT_EQ(second.find_first_not_of(' '), first.find_first_not_of(' ') + 2) << "indented below what it builds on";
-  EXPECT_TRUE(has(rows_of("cap-choice")[0], "raft-losing-the-leader")) << "a lab of another family is named";
+  EXPECT_EQ(second.find_first_not_of(' '), first.find_first_not_of(' ') + 2)
+      << "indented below what it builds on";
+  EXPECT_TRUE(has(rows_of("cap-choice")[0], "raft-losing-the-leader"))
+      << "a lab of another family is named";
 }
 
 }  // namespace

@@ -13,21 +13,26 @@ using program::has;
 using program::Ran;
 
 std::string op(int process, const char* type, const char* f, const std::string& value) {
-  return "{:process " + std::to_string(process) + ", :type :" + type + ", :f :" + f + ", :value " + value + "}\n";
+  return "{:process " + std::to_string(process) + ", :type :" + type + ", :f :" + f + ", :value " +
+         value + "}\n";
 }
 
 std::string written_then_read(const char* read) {
-  return op(0, "invoke", "write", "1") + op(0, "ok", "write", "1") + op(1, "invoke", "read", "nil") + op(1, "ok", "read", read);
+  return op(0, "invoke", "write", "1") + op(0, "ok", "write", "1") +
+         op(1, "invoke", "read", "nil") + op(1, "ok", "read", read);
 }
 
 // Ten concurrent appends, and a read that sees one of their 3,628,800 orders.
 std::string hard_history() {
   const auto line = [](int process, const char* type, const char* f, const std::string& value) {
-    return "{:process " + std::to_string(process) + ", :type :" + type + ", :f :" + f + ", :key \"k\", :value " + value + "}\n";
+    return "{:process " + std::to_string(process) + ", :type :" + type + ", :f :" + f +
+           ", :key \"k\", :value " + value + "}\n";
   };
   std::string text, all;
-  for (int i = 0; i < 10; ++i)
-    text += line(i, "invoke", "append", "\"" + std::to_string(i) + "\""), all += std::to_string((i * 7 + 3) % 10);
+  for (int i = 0; i < 10; ++i) {
+    text += line(i, "invoke", "append", "\"" + std::to_string(i) + "\"");
+    all += std::to_string((i * 7 + 3) % 10);
+  }
   text += line(10, "invoke", "get", "nil") + line(10, "ok", "get", "\"" + all + "\"");
   for (int i = 0; i < 10; ++i) text += line(i, "ok", "append", "\"" + std::to_string(i) + "\"");
   return text;
@@ -35,7 +40,8 @@ std::string hard_history() {
 
 TEST(Check, PrintsLinearizableAndExitsWith0) {
   const Folder folder;
-  const Ran ran = faultline({"check", folder.file("h.edn", written_then_read("1")), "--model", "register"});
+  const Ran ran =
+      faultline({"check", folder.file("h.edn", written_then_read("1")), "--model", "register"});
   EXPECT_EQ(ran.code, 0);
   EXPECT_EQ(ran.out, "linearizable\n");
   EXPECT_EQ(ran.err, "");
@@ -43,14 +49,17 @@ TEST(Check, PrintsLinearizableAndExitsWith0) {
 
 TEST(Check, AHistoryOfMessagesIsCheckedForTheirPromisesByDefault) {
   const Folder folder;
-  const std::string sent = op(0, "invoke", "send", "[[:send 1 7]]") + op(0, "ok", "send", "[[:send 1 [0 7]]]") +
-                           op(0, "invoke", "send", "[[:send 1 8]]") + op(0, "ok", "send", "[[:send 1 [1 8]]]");
-  const std::string first = op(1, "invoke", "poll", "[[:poll]]") + op(1, "ok", "poll", "[[:poll {1 [[0 7]]}]]");
+  const std::string sent =
+      op(0, "invoke", "send", "[[:send 1 7]]") + op(0, "ok", "send", "[[:send 1 [0 7]]]") +
+      op(0, "invoke", "send", "[[:send 1 8]]") + op(0, "ok", "send", "[[:send 1 [1 8]]]");
+  const std::string first =
+      op(1, "invoke", "poll", "[[:poll]]") + op(1, "ok", "poll", "[[:poll {1 [[0 7]]}]]");
   const Ran behind = faultline({"check", folder.file("behind.edn", sent + first)});
   EXPECT_EQ(behind.code, 0);
   EXPECT_EQ(behind.out, "lossless\nduplicate-free\nordered\nphantom-free\n");
-  const Ran stale =
-      faultline({"check", folder.file("stale.edn", sent + first + "{:process :nemesis, :type :info, :f :quiet}\n")});
+  const Ran stale = faultline(
+      {"check",
+       folder.file("stale.edn", sent + first + "{:process :nemesis, :type :info, :f :quiet}\n")});
   EXPECT_EQ(stale.code, 1);
   EXPECT_TRUE(has(stale.out, "not caught-up\n  unseen: process 0 sent \"8\"")) << stale.out;
 }
@@ -58,7 +67,7 @@ TEST(Check, AHistoryOfMessagesIsCheckedForTheirPromisesByDefault) {
 TEST(Check, FindsTheMessagesThatARecordedRunSkipped) {
   const Folder folder;
   ASSERT_EQ(faultline({"run", "slow-consumer", "--record", folder / "a.run"}).code, 0);
-  const Ran ran = faultline({"check", folder / "a.run", "--promise", "lossless,duplicate-free"});
+  const Ran ran = faultline({"check", folder / "a.run", "--guarantee", "lossless,duplicate-free"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_TRUE(has(ran.out, "not lossless\n  lost-write: ")) << ran.out;
   EXPECT_TRUE(has(ran.out, "\nduplicate-free\n")) << ran.out;
@@ -77,13 +86,16 @@ std::string write_skew() {
 
 TEST(Check, ChecksTransactionsAgainstEveryIsolationLevel) {
   const Folder folder;
-  const Ran ran = faultline({"check", folder.file("h.edn", write_skew()), "--model", "list-append"});
+  const Ran ran =
+      faultline({"check", folder.file("h.edn", write_skew()), "--model", "list-append"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_TRUE(
-      ran.out.starts_with("not strict-serializable\nnot serializable\nsnapshot-isolation\nread-committed\nread-uncommitted\n"
+      ran.out.starts_with("not strict-serializable\nnot "
+                          "serializable\nsnapshot-isolation\nread-committed\nread-uncommitted\n"
                           "  write skew (G2-item): T1 did not see what T2 wrote to `"))
       << ran.out;
-  const Ran one = faultline({"check", folder / "h.edn", "--model", "list-append", "--promise", "snapshot-isolation"});
+  const Ran one = faultline(
+      {"check", folder / "h.edn", "--model", "list-append", "--guarantee", "snapshot-isolation"});
   EXPECT_EQ(one.code, 0);
   const Ran graph = faultline({"check", folder / "h.edn", "--model", "list-append", "--dot"});
   EXPECT_TRUE(graph.out.starts_with("digraph anomalies {")) << graph.out;
@@ -92,7 +104,8 @@ TEST(Check, ChecksTransactionsAgainstEveryIsolationLevel) {
 TEST(Check, NamesTheShortestOffendingPrefixAndExitsWith1) {
   const Folder folder;
   const Ran ran =
-      faultline({"check", folder.file("h.edn", written_then_read("2") + written_then_read("1")), "--model", "register"});
+      faultline({"check", folder.file("h.edn", written_then_read("2") + written_then_read("1")),
+                 "--model", "register"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_TRUE(ran.out.starts_with("not linearizable\n")) << ran.out;
   EXPECT_TRUE(has(ran.out, "The shortest offending prefix is the first 4 of 8 ")) << ran.out;
@@ -100,34 +113,38 @@ TEST(Check, NamesTheShortestOffendingPrefixAndExitsWith1) {
 
 // A process writes 1, then 2, and then reads the stale 1.
 std::string stale() {
-  return op(0, "invoke", "write", "1") + op(0, "ok", "write", "1") + op(0, "invoke", "write", "2") + op(0, "ok", "write", "2") +
-         op(0, "invoke", "read", "nil") + op(0, "ok", "read", "1");
+  return op(0, "invoke", "write", "1") + op(0, "ok", "write", "1") + op(0, "invoke", "write", "2") +
+         op(0, "ok", "write", "2") + op(0, "invoke", "read", "nil") + op(0, "ok", "read", "1");
 }
 
 TEST(Check, ChecksTheRequestedPromise) {
   const Folder folder;
-  const Ran own = faultline({"check", folder.file("h.edn", stale()), "--model", "register", "--promise", "read-your-writes"});
+  const Ran own = faultline({"check", folder.file("h.edn", stale()), "--model", "register",
+                             "--guarantee", "read-your-writes"});
   EXPECT_EQ(own.code, 1);
   EXPECT_EQ(own.out,
-            "not read-your-writes\nprocess 0 wrote \"1\", then wrote \"2\", then read -> \"1\": a process does not see its own "
+            "not read-your-writes\nprocess 0 wrote \"1\", then wrote \"2\", then read -> \"1\": a "
+            "process does not see its own "
             "write\n");
-  const Ran again = faultline({"check", folder / "h.edn", "--model", "register", "--promise", "monotonic-reads"});
+  const Ran again = faultline(
+      {"check", folder / "h.edn", "--model", "register", "--guarantee", "monotonic-reads"});
   EXPECT_EQ(again.code, 0);
   EXPECT_EQ(again.out, "monotonic-reads\n");
 }
 
 TEST(Check, ChecksSeveralPromisesStrongestFirstAndExitsWithTheWorstVerdict) {
   const Folder folder;
-  const Ran two =
-      faultline({"check", folder.file("h.edn", stale()), "--model", "register", "--promise", "monotonic-writes,causal"});
+  const Ran two = faultline({"check", folder.file("h.edn", stale()), "--model", "register",
+                             "--guarantee", "monotonic-writes,causal"});
   EXPECT_EQ(two.code, 1);
   EXPECT_TRUE(two.out.starts_with("not causal\n  process 0 wrote ")) << two.out;
   EXPECT_TRUE(two.out.ends_with("\nmonotonic-writes\n")) << two.out;
-  const Ran all =
-      faultline({"check", folder.file("good.edn", written_then_read("1")), "--model", "register", "--promise", "all"});
+  const Ran all = faultline({"check", folder.file("good.edn", written_then_read("1")), "--model",
+                             "register", "--guarantee", "all"});
   EXPECT_EQ(all.code, 2) << "one reader is no proof that all converge";
   EXPECT_TRUE(has(all.out,
-                  "linearizable\nsequential\ncausal\ncausal-memory\nweak-causal\nread-your-writes\nmonotonic-reads\nmonotonic-"
+                  "linearizable\nsequential\ncausal\ncausal-memory\nweak-causal\nread-your-"
+                  "writes\nmonotonic-reads\nmonotonic-"
                   "writes\nwrites-follow-reads\nconvergent: unknown\n"))
       << all.out;
 }
@@ -136,8 +153,8 @@ TEST(Check, ChecksSeveralPromisesStrongestFirstAndExitsWithTheWorstVerdict) {
 TEST(Check, JsonHasAVerdictForEachPromiseAndTheOperationsThatShowIt) {
   const Folder folder;
   const std::string path = folder.file("h.edn", stale());
-  const Ran ran =
-      faultline({"check", path, "--model", "register", "--promise", "monotonic-writes,read-your-writes,convergent", "--json"});
+  const Ran ran = faultline({"check", path, "--model", "register", "--guarantee",
+                             "monotonic-writes,read-your-writes,convergent", "--json"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_EQ(ran.out, R"({
   "format": 1,
@@ -146,9 +163,9 @@ TEST(Check, JsonHasAVerdictForEachPromiseAndTheOperationsThatShowIt) {
   "operations": 3,
   "events": 6,
   "answer": "broken",
-  "promises": [
+  "guarantees": [
     {
-      "promise": "read-your-writes",
+      "guarantee": "read-your-writes",
       "answer": "broken",
       "reason": "process 0 wrote \"1\", then wrote \"2\", then read -> \"1\": a process does not see its own write",
       "witness": [
@@ -188,11 +205,11 @@ TEST(Check, JsonHasAVerdictForEachPromiseAndTheOperationsThatShowIt) {
       ]
     },
     {
-      "promise": "monotonic-writes",
+      "guarantee": "monotonic-writes",
       "answer": "kept"
     },
     {
-      "promise": "convergent",
+      "guarantee": "convergent",
       "answer": "unknown",
       "reason": "no key was read by two processes after its last write"
     }
@@ -201,32 +218,35 @@ TEST(Check, JsonHasAVerdictForEachPromiseAndTheOperationsThatShowIt) {
 )");
   const Ran prefix = faultline({"check", path, "--model", "register", "--json"});
   EXPECT_TRUE(has(prefix.out, "\n      \"prefix\": 6,\n")) << prefix.out;
-  const Ran good = faultline({"check", folder.file("good.edn", written_then_read("1")), "--model", "register", "--json"});
+  const Ran good = faultline(
+      {"check", folder.file("good.edn", written_then_read("1")), "--model", "register", "--json"});
   EXPECT_EQ(good.code, 0);
   EXPECT_TRUE(has(good.out,
-                  "\"answer\": \"kept\",\n  \"promises\": [\n    {\n      \"promise\": \"linearizable\",\n      \"answer\": "
+                  "\"answer\": \"kept\",\n  \"guarantees\": [\n    {\n      \"guarantee\": "
+                  "\"linearizable\",\n      \"answer\": "
                   "\"kept\"\n    }\n  ]\n}\n"))
       << good.out;
 }
 
 TEST(Check, AnUnknownPromiseSuggestsTheClosestMatch) {
   const Folder folder;
-  const Ran ran = faultline({"check", folder.file("h.edn", stale()), "--promise", "casual"});
+  const Ran ran = faultline({"check", folder.file("h.edn", stale()), "--guarantee", "casual"});
   EXPECT_EQ(ran.code, 64);
-  EXPECT_EQ(ran.err, "faultline: unknown promise `casual`; did you mean `causal`?\n");
+  EXPECT_EQ(ran.err, "faultline: unknown guarantee `casual`; did you mean `causal`?\n");
 }
 
 TEST(Check, PrintsUnknownAndExitsWith2OnTimeout) {
   const Folder folder;
-  const Ran ran = faultline({"check", folder.file("h.edn", hard_history()), "--model", "kv", "--seconds", "0"});
+  const Ran ran =
+      faultline({"check", folder.file("h.edn", hard_history()), "--model", "kv", "--seconds", "0"});
   EXPECT_EQ(ran.code, 2) << ran.out;
   EXPECT_TRUE(ran.out.starts_with("unknown\n")) << ran.out;
 }
 
 TEST(Check, AnInvalidHistoryGivesOneLineAndExitsWith65) {
   const Folder folder;
-  for (const auto& path :
-       {folder.file("a", "hello\n"), folder.file("b", ""), folder.file("c", "{:process"), folder.path(), folder / "nowhere"}) {
+  for (const auto& path : {folder.file("a", "hello\n"), folder.file("b", ""),
+                           folder.file("c", "{:process"), folder.path(), folder / "nowhere"}) {
     const Ran ran = faultline({"check", path});
     EXPECT_EQ(ran.code, 65) << path;
     EXPECT_EQ(program::lines_of(ran.err).size(), 1u) << ran.err;
@@ -249,7 +269,9 @@ TEST(Check, ARunWithoutOperationsProvesNothing) {
 TEST(Fuzz, FindsNothingWithoutAFlawAndExitsWith0) {
   const Ran ran = faultline({"fuzz", "raft", "--seeds", "19..21"});
   EXPECT_EQ(ran.code, 0) << ran.out;
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds 19..21\n"))) << ran.out;
+  EXPECT_TRUE(
+      std::regex_search(ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds 19..21\n")))
+      << ran.out;
   EXPECT_EQ(program::lines_of(ran.out).back(), "no seed failed");
 }
 
@@ -268,11 +290,15 @@ TEST(Fuzz, AFlawIsFoundAndTheSavedLabReproducesIt) {
   words.push_back(folder / "found");
   const Ran ran = faultline(words);
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
-  EXPECT_TRUE(std::regex_search(
-      ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds " + seed + ".." + seed + "  flaw no_sessions\n")))
+  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds " + seed +
+                                                    ".." + seed + "  flaw no_sessions\n")))
       << ran.out;
-  EXPECT_TRUE(has(ran.out, "\nseed " + seed + ": an invariant is violated: No write is applied twice: ")) << ran.out;
-  EXPECT_TRUE(has(ran.out, "\nagain: faultline fuzz raft --seeds " + seed + " --flaw no_sessions\n")) << ran.out;
+  EXPECT_TRUE(
+      has(ran.out, "\nseed " + seed + ": an invariant is violated: No write is applied twice: "))
+      << ran.out;
+  EXPECT_TRUE(
+      has(ran.out, "\nagain: faultline fuzz raft --seeds " + seed + " --flaw no_sessions\n"))
+      << ran.out;
   EXPECT_EQ(program::lines_of(ran.out).back(), "1 of 1 seeds failed: " + seed);
   const Ran again = faultline({"run", folder / "found/fuzz-" + seed + ".md"});
   EXPECT_EQ(again.code, 1) << again.out << again.err;

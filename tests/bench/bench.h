@@ -1,4 +1,5 @@
-// The benchmarks: see tests/bench/run. Each figure has a baseline from the same run, so machine noise affects both.
+// The benchmarks: see tests/bench/run. Each figure has a baseline from the same run, so machine
+// noise affects both.
 #pragma once
 #include <string>
 #include <vector>

@@ -1,5 +1,5 @@
-// Requests per second on a Zipf(1.0) trace and bytes per object for each replacement policy, compared with the obvious LRU built
-// from std::unordered_map and std::list.
+// Requests per second on a Zipf(1.0) trace and bytes per object for each replacement policy,
+// compared with the obvious LRU built from std::unordered_map and std::list.
 #include <malloc.h>
 
 #include <ctime>
@@ -46,7 +46,8 @@ class PlainLru {
 
  private:
   std::list<std::pair<std::uint64_t, std::uint64_t>> order_;
-  std::unordered_map<std::uint64_t, std::list<std::pair<std::uint64_t, std::uint64_t>>::iterator> where_;
+  std::unordered_map<std::uint64_t, std::list<std::pair<std::uint64_t, std::uint64_t>>::iterator>
+      where_;
 };
 
 class Ours {
@@ -58,7 +59,8 @@ class Ours {
  private:
   static caching::CacheSettings settings(caching::Policy policy) {
     caching::CacheSettings s;
-    s.policy = policy, s.entries = kRoom;
+    s.policy = policy;
+    s.entries = kRoom;
     return s;
   }
   caching::Cache<std::uint64_t, std::uint64_t> cache_;
@@ -85,7 +87,8 @@ void round(const std::vector<std::uint64_t>& trace, Rounds& into, Under make) {
     if (cache.get(key)) ++hits;
     else cache.put(key);
   }
-  into.rates.push_back(static_cast<double>(trace.size()) * CLOCKS_PER_SEC / static_cast<double>(std::clock() - began));
+  into.rates.push_back(static_cast<double>(trace.size()) * CLOCKS_PER_SEC /
+                       static_cast<double>(std::clock() - began));
   into.bytes = static_cast<double>(allocated() - before) / kRoom;
   into.hit_rate = 100.0 * static_cast<double>(hits) / static_cast<double>(trace.size());
 }
@@ -99,7 +102,8 @@ std::vector<Figure> caches_bench() {
   Rounds plain, ours[kPolicies];
   for (int i = 0; i < kCacheRounds; ++i) {
     round(trace, plain, [] { return PlainLru(); });
-    for (std::size_t p = 0; p < kPolicies; ++p) round(trace, ours[p], [p] { return Ours(static_cast<Policy>(p)); });
+    for (std::size_t p = 0; p < kPolicies; ++p)
+      round(trace, ours[p], [p] { return Ours(static_cast<Policy>(p)); });
   }
   std::vector<Figure> figures;
   const auto say = [&](const std::string& who, const Rounds& rounds) {
@@ -112,8 +116,8 @@ std::vector<Figure> caches_bench() {
     const auto policy = static_cast<Policy>(p);
     say(core::text(policy), ours[p]);
     const bool promised = policy == Policy::s3_fifo || policy == Policy::sieve;
-    figures.push_back({core::text(policy) + " / unordered_map + list LRU", median(ours[p].rates) / median(plain.rates), "",
-                       promised ? ">= 1.5" : ""});
+    figures.push_back({core::text(policy) + " / unordered_map + list LRU",
+                       median(ours[p].rates) / median(plain.rates), "", promised ? ">= 1.5" : ""});
   }
   return figures;
 }

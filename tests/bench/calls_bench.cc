@@ -1,5 +1,5 @@
-// The per-call cost of breakers, rate limiters and balancers in nanoseconds, each compared with a minimal baseline from the same
-// run: an increment in the same loop, or a pick with std::mt19937.
+// The per-call cost of breakers, rate limiters and balancers in nanoseconds, each compared with a
+// minimal baseline from the same run: an increment in the same loop, or a pick with std::mt19937.
 #include <chrono>
 #include <random>
 
@@ -22,14 +22,18 @@ double nanoseconds(const Decide& decide) {
     const auto began = std::chrono::steady_clock::now();
     for (int i = 0; i < kStretch; ++i) {
       sum += decide(i);
-      asm volatile("" : "+r"(sum));  // Forces every decision to run, in order, including the bare increment.
+      // Forces every decision to run, in order, including the bare increment.
+      asm volatile("" : "+r"(sum));
     }
-    each.push_back(std::chrono::duration<double, std::nano>(std::chrono::steady_clock::now() - began).count() / kStretch);
+    each.push_back(
+        std::chrono::duration<double, std::nano>(std::chrono::steady_clock::now() - began).count() /
+        kStretch);
   }
   return median(each);
 }
 
-// Two million calls per second. Time continues across rounds, because a clock that jumped back would take a different code path.
+// Two million calls per second. Time continues across rounds, because a clock that jumped back
+// would take a different code path.
 struct Calls {
   std::int64_t made = 0;
   core::Time next() { return core::kStart + core::Duration(500) * ++made; }
@@ -43,9 +47,10 @@ void breaker_figures(std::vector<Figure>& figures) {
     settings.window = window;
     resilience::Breaker breaker(settings);
     Calls calls;
-    figures.push_back({"breaker, window by " + core::text(window) + ": permit and record", nanoseconds([&](int i) {
+    figures.push_back({"breaker, window by " + core::text(window) + ": permit and record",
+                       nanoseconds([&](int i) {
                          const core::Time now = calls.next();
-                         const auto pass = breaker.permit(now);
+                         const auto pass = breaker.try_acquire(now);
                          if (pass) breaker.record(now, *pass, i % 5 == 0, core::Duration(1000));
                          return std::uint64_t{pass.has_value()};
                        }),
@@ -54,24 +59,28 @@ void breaker_figures(std::vector<Figure>& figures) {
 }
 
 void limiter_figures(std::vector<Figure>& figures) {
-  for (std::size_t by = 0; by < names(resilience::LimitBy{}).size(); ++by) {
+  for (std::size_t by = 0; by < names(resilience::RateLimitAlgorithm{}).size(); ++by) {
     resilience::Limiter::Settings settings;
-    settings.by = static_cast<resilience::LimitBy>(by);
-    settings.limit = 1'000'000, settings.burst = 100;  // Half of the calls are refused.
+    settings.by = static_cast<resilience::RateLimitAlgorithm>(by);
+    settings.limit = 1'000'000;
+    settings.burst = 100;  // Half of the calls are refused.
     resilience::Limiter limiter(settings);
     Calls calls;
-    figures.push_back({"limiter, " + core::text(settings.by),
-                       nanoseconds([&](int) { return std::uint64_t{limiter.ask(calls.next()).allowed}; }), "ns", ""});
+    figures.push_back({"limiter, " + core::text(settings.by), nanoseconds([&](int) {
+                         return std::uint64_t{limiter.try_acquire(calls.next()).allowed};
+                       }),
+                       "ns", ""});
   }
   resilience::KeyedLimiter::Settings keys;
-  keys.per = resilience::LimitPer::user;
+  keys.per = resilience::LimitScope::user;
   resilience::KeyedLimiter keyed(keys, {});
   core::Rng rng(1);
   Calls calls;
-  figures.push_back({"per-user limiter, 10,000 users, token_bucket", nanoseconds([&](int) {
-                       return std::uint64_t{keyed.ask(calls.next(), {rng.below(10'000), 0}).allowed};
-                     }),
-                     "ns", ""});
+  figures.push_back(
+      {"per-user limiter, 10,000 users, token_bucket", nanoseconds([&](int) {
+         return std::uint64_t{keyed.try_acquire(calls.next(), {rng.below(10'000), 0}).allowed};
+       }),
+       "ns", ""});
 }
 
 void balancer_figures(std::vector<Figure>& figures) {
@@ -82,7 +91,7 @@ void balancer_figures(std::vector<Figure>& figures) {
     balancing::Balancer::Settings settings;
     settings.policy = static_cast<balancing::Policy>(policy);
     balancing::Balancer balancer(settings);
-    for (core::NodeId id = 1; id <= kBackends; ++id) balancer.join({id, 1.0 + id % 3});
+    for (core::NodeId id = 1; id <= kBackends; ++id) balancer.add_backend({id, 1.0 + id % 3});
     // A thousand requests stay open: each pick ends the one from a thousand picks earlier.
     std::vector<core::NodeId> open(1000, core::kNobody);
     core::Rng rng(1);
@@ -94,7 +103,8 @@ void balancer_figures(std::vector<Figure>& figures) {
       balancer.begin(slot);
       return std::uint64_t{slot};
     });
-    figures.push_back({"1,000 backends, " + core::text(settings.policy) + ": pick, begin, end", 1e9 / each, "picks/s", ""});
+    figures.push_back({"1,000 backends, " + core::text(settings.policy) + ": pick, begin, end",
+                       1e9 / each, "picks/s", ""});
   }
 }
 
@@ -102,7 +112,8 @@ void balancer_figures(std::vector<Figure>& figures) {
 
 std::vector<Figure> calls_bench() {
   std::vector<Figure> figures;
-  figures.push_back({"bare: an increment in the same loop", nanoseconds([](int) { return std::uint64_t{1}; }), "ns", ""});
+  figures.push_back({"bare: an increment in the same loop",
+                     nanoseconds([](int) { return std::uint64_t{1}; }), "ns", ""});
   breaker_figures(figures);
   limiter_figures(figures);
   balancer_figures(figures);

@@ -1,8 +1,9 @@
-// Checker throughput on generated histories, for each promise and for linearizability in the same run.
+// Checker throughput on generated histories, for each promise and for linearizability in the same
+// run.
 #include <chrono>
 #include <numeric>
 
-#include "labs/analysis/check/stores.h"
+#include "labs/analysis/check/reference_stores.h"
 #include "mechanisms/core/text.h"
 #include "tests/bench/bench.h"
 
@@ -13,17 +14,20 @@ Figure judged(const std::string& name, const check::History& history, check::Pro
   const auto began = std::chrono::steady_clock::now();
   check::Limits limits;
   limits.smallest = false;  // Measure the verdict, not the search for a minimal witness.
-  const auto verdict = check::judge(history, promise, check::Model::kv, limits);
-  const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  const auto verdict = check::check_promise(history, promise, check::Model::kv, limits);
+  const double seconds =
+      std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   const bool unknown = verdict.answer == check::Verdict::Answer::unknown;
-  return {name + ": " + (unknown ? core::text(promise) + " unknown" : check::answer_text(promise, verdict.answer)),
+  return {name + ": " +
+              (unknown ? core::text(promise) + " unknown"
+                       : check::format_answer(promise, verdict.answer)),
           static_cast<double>(history.operations().size()) / seconds, "operations/s", ""};
 }
 
-// A serializable history of ten clients. Each transaction makes three accesses to ten lists, and a list is replaced when it
-// reaches 50 elements.
+// A serializable history of ten clients. Each transaction makes three accesses to ten lists, and a
+// list is replaced when it reaches 50 elements.
 check::History transactions(std::size_t count) {
-  constexpr std::size_t kClients = 10, kKeys = 10, kLongest = 50;
+  constexpr std::size_t kClients = 10, kKeys = 10, kMax = 50;
   core::Rng rng(1);
   check::History history;
   std::vector<std::vector<std::string>> lists(kKeys);
@@ -37,14 +41,19 @@ check::History transactions(std::size_t count) {
     std::string asked = "[", answer = "[";
     for (int step = 0; step < 3; ++step) {
       const std::size_t key = rng.below(kKeys);
-      if (lists[key].size() == kLongest) lists[key].clear(), names[key] = name++;
+      if (lists[key].size() == kMax) {
+        lists[key].clear();
+        names[key] = name++;
+      }
       const std::string word = std::to_string(names[key]);
       if (rng.chance(0.5)) {
         lists[key].push_back(std::to_string(++value));
-        asked += "[:append " + word + " " + lists[key].back() + "]", answer += "[:append " + word + " " + lists[key].back() + "]";
+        asked += "[:append " + word + " " + lists[key].back() + "]";
+        answer += "[:append " + word + " " + lists[key].back() + "]";
         continue;
       }
-      asked += "[:r " + word + " nil]", answer += "[:r " + word + " [";
+      asked += "[:r " + word + " nil]";
+      answer += "[:r " + word + " [";
       for (const auto& element : lists[key]) answer += element + " ";
       answer += "]]";
     }
@@ -58,25 +67,32 @@ check::History transactions(std::size_t count) {
 
 std::vector<Figure> checker_bench() {
   std::vector<Figure> figures;
-  const std::pair<const char*, check::Shape> shapes[] = {
+  const std::pair<const char*, check::WorkloadShape> shapes[] = {
       {"kv, 10 clients x 10,000, 20 keys", {10, 10'000, 20, 0}},
       {"kv, 10 clients x 10,000, 20 keys, 0.1 % unknown", {10, 10'000, 20, 0.001}},
       {"kv, 10 clients x 10,000, 1 key", {10, 10'000, 1, 0}}};
   for (const auto& [name, shape] : shapes) {
     core::Rng rng(1);
-    const check::History good = check::generate(check::Model::kv, shape, rng), bad = check::spoil(good, rng);
-    for (const auto* history : {&good, &bad}) figures.push_back(judged(name, *history, check::Promise::linearizable));
+    const check::History good = check::generate_history(check::Model::kv, shape, rng),
+                         bad = check::corrupt_one_read(good, rng);
+    for (const auto* history : {&good, &bad})
+      figures.push_back(judged(name, *history, check::Promise::linearizable));
   }
-  // Use stores that are no stronger than their names, so that no promise holds merely because the history is linearizable.
-  for (const check::Store store : {check::Store::sequential, check::Store::causal, check::Store::eventual}) {
+  // Use stores that are no stronger than their names, so that no promise holds merely because the
+  // history is linearizable.
+  for (const check::StoreConsistency store :
+       {check::StoreConsistency::sequential, check::StoreConsistency::causal,
+        check::StoreConsistency::eventual}) {
     core::Rng rng(1);
-    const check::History history = check::generate(store, {10, 1'000, 20, 0}, rng);
-    for (const check::Promise promise : check::promises_of("all"))
-      figures.push_back(judged(core::text(store) + " store, 10 clients x 1,000, 20 keys", history, promise));
+    const check::History history = check::generate_history(store, {10, 1'000, 20, 0}, rng);
+    for (const check::Promise promise : check::promises_kept_by("all"))
+      figures.push_back(
+          judged(core::text(store) + " store, 10 clients x 1,000, 20 keys", history, promise));
   }
   const check::History history = transactions(100'000);
   figures.push_back(judged("100,000 transactions", history, check::Promise::strict_serializable));
-  figures.back().unit = "transactions/s", figures.back().goal = ">= 10000";
+  figures.back().unit = "transactions/s";
+  figures.back().goal = ">= 10000";
   return figures;
 }
 

@@ -1,4 +1,5 @@
-// A display for benchmarks that need one: the current display, or else an Xvfb started for the measurement.
+// A display for benchmarks that need one: the current display, or else an Xvfb started for the
+// measurement.
 #pragma once
 #include <sys/types.h>
 
@@ -21,7 +22,8 @@ class Display {
   std::string missing_;
 };
 
-// Milliseconds from starting `faultline` without arguments to the gallery's first frame; negative if no frame appeared.
+// Milliseconds from starting `faultline` without arguments to the gallery's first frame; negative
+// if no frame appeared.
 double opening_ms();
 
 }  // namespace bench

@@ -1,16 +1,16 @@
-// The cost of exporting ten million events, compared with writing the same number of bytes; and of opening the run file, compared
-// with reading its index.
+// The cost of exporting ten million events, compared with writing the same number of bytes; and of
+// opening the run file, compared with reading its index.
 #include <chrono>
 #include <filesystem>
 
-#include "app/window/platform/off_screen.h"
+#include "app/window/platform/headless_shell.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/timeline/timeline.h"
 #include "labs/engine/world/simulated.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/output/exports/exports.h"
-#include "labs/output/exports/output.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/scratch.h"
 
@@ -21,8 +21,8 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kWritten = 10'000'000;
 
-template <class Work>
-double took(const Work& work) {
+template <class JobStatus>
+double took(const JobStatus& work) {
   const auto began = std::chrono::steady_clock::now();
   work();
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
@@ -40,12 +40,16 @@ std::uintmax_t bytes_of(const std::string& path) {
 std::unique_ptr<record::Recording> long_run(const std::string& file) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"sessions", "50"}}});
+  system.groups.push_back(
+      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"sessions", "50"}}});
   system.link.delay = std::chrono::milliseconds(1);
   system.judge = false;
   world::SimulatedWorld world(system, 1);
   record::RunHeader header;
-  header.program = "faultline bench", header.lab = "bench", header.world = "simulated", header.seed = 1;
+  header.program = "faultline bench";
+  header.lab = "bench";
+  header.world = "simulated";
+  header.seed = 1;
   header.nodes = world.nodes();
   auto recording = std::make_unique<record::Recording>(header, std::size_t{8} << 30);
   record::RunStore store(*recording, file);
@@ -57,20 +61,22 @@ std::unique_ptr<record::Recording> long_run(const std::string& file) {
 
 void write_as(const record::Recording& run, const char* format, std::vector<Figure>& figures) {
   const Scratch folder;
-  exports::Request request;
-  request.format = exports::find_format(format), request.path = folder.path + "/out";
-  const double ours = took([&] { exports::write(run, request); });
+  exports::ExportRequest request;
+  request.format = exports::find_format(format);
+  request.path = folder.path + "/out";
+  const double ours = took([&] { exports::export_recording(run, request); });
   const auto bytes = bytes_of(request.path);
   const std::string block(1 << 20, 'x');
   // The same I/O path without any formatting.
   const double bare = took([&] {
-    exports::Output out(folder.path + "/bare", false, false);
+    exports::AtomicOutput out(folder.path + "/bare", false, false);
     for (std::uintmax_t written = 0; written < bytes; written += block.size()) out.write(block);
     out.finish();
   });
   const std::string name = format;
   figures.push_back({name + ", 10 M events", static_cast<double>(bytes) / ours / 1e6, "MB/s", ""});
-  figures.push_back({name + ", fwrite of the same size", static_cast<double>(bytes) / bare / 1e6, "MB/s", ""});
+  figures.push_back(
+      {name + ", fwrite of the same size", static_cast<double>(bytes) / bare / 1e6, "MB/s", ""});
   figures.push_back({name + " / fwrite", bare / ours, "", ">= 0.5"});
 }
 
@@ -81,9 +87,9 @@ void open_it(const std::string& file, std::vector<Figure>& figures) {
     timeline::Timeline line(*run);
     while (!line.catch_up(std::chrono::milliseconds(50))) {}
   });
-  window::OffScreen screen({});
+  window::HeadlessShell screen({});
   const double shown = took([&] {
-    screen.shell().want(window::OpenRun{file});
+    screen.shell().enqueue(window::OpenRun{file});
     while (screen.shell().player() == nullptr) screen.frame();
     screen.frame();
   });
@@ -94,7 +100,8 @@ void open_it(const std::string& file, std::vector<Figure>& figures) {
   figures.push_back({"reading its index", index, "s", ""});
   figures.push_back({"in the window: until first shown", shown, "s", ""});
   figures.push_back({"in the window: until fully loaded", shown + whole, "s", ""});
-  figures.push_back({"in the window / checking and reading the index", (shown + whole) / (opened + index), "", "<= 1.2"});
+  figures.push_back({"in the window / checking and reading the index",
+                     (shown + whole) / (opened + index), "", "<= 1.2"});
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Raft fuzzing throughput in seeds per core-second: with five servers under faults for ten simulated seconds, and with the
-// fuzzer's own random plans, which are mostly shorter. There is no comparable baseline.
+// Raft fuzzing throughput in seeds per core-second: with five servers under faults for ten
+// simulated seconds, and with the fuzzer's own random plans, which are mostly shorter. There is no
+// comparable baseline.
 #include <chrono>
 
 #include "labs/engine/catalog/fuzz_targets.h"
@@ -11,8 +12,8 @@ namespace {
 
 constexpr std::uint64_t kSeeds = 1000;
 
-check::Draw five_for_ten_seconds(core::Rng& rng, const std::vector<std::string>& flaws) {
-  check::Draw draw = catalog::find_fuzz_target("raft")->draw(rng, flaws);
+check::Scenario five_for_ten_seconds(core::Rng& rng, const std::vector<std::string>& flaws) {
+  check::Scenario draw = catalog::find_fuzz_target("raft")->draw(rng, flaws);
   draw.system.groups.front().count = 5;
   draw.safety = std::chrono::seconds(10);
   return draw;
@@ -23,14 +24,18 @@ void add(const std::string& of, const check::FuzzTarget& target, std::vector<Fig
   std::uint64_t failed = 0, events = 0;
   core::Duration simulated{};
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
-    const check::Run run = check::run_plan(check::make_plan(target, seed, {}));
-    failed += run.failure != check::Run::Failure::none;
-    simulated += run.ended, events += run.events;
+    const check::FuzzResult run = check::run_plan(check::make_plan(target, seed, {}));
+    failed += run.failure != check::FuzzResult::Failure::none;
+    simulated += run.ended;
+    events += run.events;
   }
-  const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  const double seconds =
+      std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   figures.push_back({"1,000 seeds" + of, seconds, "s", ""});
-  figures.push_back({"seeds per second" + of, static_cast<double>(kSeeds) / seconds, "seeds/core-second", ""});
-  figures.push_back({"simulated time" + of, std::chrono::duration<double>(simulated).count(), "s", ""});
+  figures.push_back(
+      {"seeds per second" + of, static_cast<double>(kSeeds) / seconds, "seeds/core-second", ""});
+  figures.push_back(
+      {"simulated time" + of, std::chrono::duration<double>(simulated).count(), "s", ""});
   figures.push_back({"events" + of, static_cast<double>(events) / seconds, "events/s", ""});
   figures.push_back({"failing seeds" + of, static_cast<double>(failed), "", "0"});
 }

@@ -1,5 +1,6 @@
-// The cost of a key-value cluster behind a gateway: fifty clients doing SET and GET over the Redis protocol like redis-benchmark,
-// and fifty doing HTTP GETs through Raft and through users and a service. The baseline is the same clients against a bare server.
+// The cost of a key-value cluster behind a gateway: fifty clients doing SET and GET over the Redis
+// protocol like redis-benchmark, and fifty doing HTTP GETs through Raft and through users and a
+// service. The baseline is the same clients against a bare server.
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 #include <asio/read.hpp>
@@ -23,7 +24,8 @@ namespace {
 world::System raft_behind_a_gateway(bool files) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {{"max_in_flight", "1"}}});
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back(
+      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}}});
   system.disk.files = files;
   system.judge = false;
   return system;
@@ -31,8 +33,10 @@ world::System raft_behind_a_gateway(bool files) {
 
 world::System one_service() {
   world::System system;
-  system.groups.push_back({"services", catalog::find_kind("service"), 1, {}, {{"time", "0"}, {"workers", "1000"}}});
-  system.groups.push_back({"users", catalog::find_kind("users"), 1, {"services"}, {{"active", "off"}}});
+  system.groups.push_back(
+      {"services", catalog::find_kind("service"), 1, {}, {{"time", "0"}, {"workers", "1000"}}});
+  system.groups.push_back(
+      {"users", catalog::find_kind("users"), 1, {"services"}, {{"active", "off"}}});
   system.disk.files = false;
   system.judge = false;  // Measure the gateway and the path, not the invariants.
   return system;
@@ -43,12 +47,14 @@ const std::string kSet = "*3\r\n$3\r\nSET\r\n$16\r\nkey:__rand_int__\r\n$3\r\nxx
 const std::string kGet = "*2\r\n$3\r\nGET\r\n$16\r\nkey:__rand_int__\r\n";
 constexpr std::size_t kSaid = 5, kFound = 9;  // +OK, and $3 xxx.
 const std::string kHttpGet = "GET /kv/key HTTP/1.1\r\nHost: localhost\r\n\r\n";
-const std::string kHttpPut = "PUT /kv/key HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n" + std::string(100, 'v');
+const std::string kHttpPut =
+    "PUT /kv/key HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n" +
+    std::string(100, 'v');
 
 // A running world with a gateway.
 struct Opened {
   Opened(const world::System& system, const char* protocol) : world(system, 1), gateways(world) {
-    port = port_of(gateways.open(gateways::parse_request(protocol)).addresses.at(0));
+    port = port_of(gateways.open(gateways::parse_open_request(protocol)).addresses.at(0));
     world.run_for(std::chrono::seconds(1));  // Elect a leader.
   }
   world::LoopbackWorld world;
@@ -68,7 +74,8 @@ std::string answered(world::LoopbackWorld& world, std::uint16_t port, const std:
     const std::size_t head = asio::read_until(socket, asio::dynamic_buffer(text), "\r\n\r\n");
     const auto length = text.find("Content-Length: ");
     const std::size_t whole = head + (length < head ? std::stoul(text.substr(length + 16)) : 0);
-    if (text.size() < whole) asio::read(socket, asio::dynamic_buffer(text), asio::transfer_exactly(whole - text.size()));
+    if (text.size() < whole)
+      asio::read(socket, asio::dynamic_buffer(text), asio::transfer_exactly(whole - text.size()));
     over = true;
   });
   while (!over) world.run_for(std::chrono::milliseconds(1));
@@ -78,8 +85,8 @@ std::string answered(world::LoopbackWorld& world, std::uint16_t port, const std:
 }
 
 // The bare server is measured before and after.
-void measure(Opened& opened, const std::string& what, const std::string& request, std::size_t answer, const char* goal,
-             std::vector<Figure>& figures) {
+void measure(Opened& opened, const std::string& what, const std::string& request,
+             std::size_t answer, const char* goal, std::vector<Figure>& figures) {
   const double before = crowd_beside(request, answer).rate;
   const Crowded served = crowd_at_gateway(opened.world, opened.port, request, answer);
   const double bare = (before + crowd_beside(request, answer).rate) / 2;
@@ -90,10 +97,12 @@ void measure(Opened& opened, const std::string& what, const std::string& request
   figures.push_back({what + " / bare", served.rate / bare, "", goal});
 }
 
-void measure_http(const world::System& system, const std::string& behind, std::vector<Figure>& figures) {
+void measure_http(const world::System& system, const std::string& behind,
+                  std::vector<Figure>& figures) {
   Opened opened(system, "http");
   answered(opened.world, opened.port, kHttpPut);
-  measure(opened, "HTTP GET through " + behind, kHttpGet, answered(opened.world, opened.port, kHttpGet).size(), "", figures);
+  measure(opened, "HTTP GET through " + behind, kHttpGet,
+          answered(opened.world, opened.port, kHttpGet).size(), "", figures);
 }
 
 }  // namespace
@@ -104,7 +113,8 @@ std::vector<Figure> gateways_bench() {
     Opened opened(raft_behind_a_gateway(files), "resp");
     const std::string disks = files ? ", synced files" : ", disks in memory";
     measure(opened, "RESP SET to Raft of 3" + disks, kSet, kSaid, files ? "" : ">= 0.1", figures);
-    measure(opened, "RESP GET from Raft of 3" + disks, kGet, kFound, files ? "" : ">= 0.1", figures);
+    measure(opened, "RESP GET from Raft of 3" + disks, kGet, kFound, files ? "" : ">= 0.1",
+            figures);
   }
   measure_http(raft_behind_a_gateway(false), "Raft of 3", figures);
   measure_http(one_service(), "users and a service", figures);

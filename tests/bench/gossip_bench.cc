@@ -24,10 +24,10 @@ double times_real_time(const char* kind, world::SettingValues settings, const ch
 }  // namespace
 
 std::vector<Figure> gossip_bench() {
-  return {
-      {"500 nodes, a rumour every second: simulated / real time", times_real_time("gossip", {}, "tell $ say news"), "", ">= 1"},
-      {"500 SWIM members, a crash every second: simulated / real time",
-       times_real_time("member", {{"detector", "swim"}}, "crash $"), "", ">= 1"}};
+  return {{"500 nodes, a rumor every second: simulated / real time",
+           times_real_time("gossip", {}, "send $ say news"), "", ">= 1"},
+          {"500 SWIM members, a crash every second: simulated / real time",
+           times_real_time("member", {{"detector", "swim"}}, "crash $"), "", ">= 1"}};
 }
 
 }  // namespace bench

@@ -1,11 +1,12 @@
-// Coordination service locks: handovers per second over real sockets, compared with the service's writes per second (a lock takes
-// two writes), and how long a lock stays unavailable after its holder dies.
+// Coordination service locks: handovers per second over real sockets, compared with the service's
+// writes per second (a lock takes two writes), and how long a lock stays unavailable after its
+// holder dies.
 #include <algorithm>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "tests/bench/bench.h"
 
 namespace bench {
@@ -15,9 +16,11 @@ using namespace std::chrono_literals;
 
 constexpr std::uint32_t kLockClients = 16;
 
-world::System locking(const char* clients, std::uint32_t count, const world::SettingValues& settings) {
+world::System locking(const char* clients, std::uint32_t count,
+                      const world::SettingValues& settings) {
   world::System system;
-  system.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {{"max_in_flight", "1"}}});
+  system.groups.push_back(
+      {"servers", catalog::find_kind("coordination"), 3, {}, {{"max_in_flight", "1"}}});
   system.groups.push_back({"workers", catalog::find_kind(clients), count, {"servers"}, settings});
   system.disk.files = false;
   return system;
@@ -26,42 +29,47 @@ world::System locking(const char* clients, std::uint32_t count, const world::Set
 // The counter's rate per second.
 double rate_of(const char* metric, const world::System& system) {
   world::LoopbackWorld world(system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   world.run_for(1s);
-  const double before = facts.total(metric);
+  const double before = facts.counter_total(metric);
   const core::Time began = world.now();
   world.run_for(2s);
-  const double rate = (facts.total(metric) - before) / std::chrono::duration<double>(world.now() - began).count();
-  world.stop_listening(&facts);
+  const double rate = (facts.counter_total(metric) - before) /
+                      std::chrono::duration<double>(world.now() - began).count();
+  world.remove_listener(&facts);
   return rate;
 }
 
 // Milliseconds from a holder's death until the next client has the lock.
 double takeover(const char* timeout, std::uint64_t seed) {
-  world::System system = locking("lock-client", 5, {{"hold", "1000h"}, {"session_timeout", timeout}});
+  world::System system =
+      locking("lock-client", 5, {{"hold", "1000h"}, {"session_timeout", timeout}});
   system.link.delay = 1ms;
   world::SimulatedWorld world(system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   world.run_for(3s + std::chrono::milliseconds(seed * 37));
-  const double before = facts.total("lock_acquired_total");
+  const double before = facts.counter_total("lock_acquired_total");
   world.apply("crash holder");
   const core::Time died = world.now();
-  while (facts.total("lock_acquired_total") <= before && world.now() < died + 1min) world.run_for(1ms);
-  return core::in_ms(world.now() - died);
+  while (facts.counter_total("lock_acquired_total") <= before && world.now() < died + 1min)
+    world.run_for(1ms);
+  return core::to_ms(world.now() - died);
 }
 
 }  // namespace
 
 std::vector<Figure> locks_bench() {
   std::vector<Figure> figures;
-  const double writes = rate_of("client_operations_total", locking("coordination-client", kLockClients, {{"reads", "0"}}));
+  const double writes = rate_of("client_operations_total",
+                                locking("coordination-client", kLockClients, {{"reads", "0"}}));
   const std::string clients = ", " + std::to_string(kLockClients) + " clients, memory disk";
   figures.push_back({"writes to a coordination service of 3" + clients, writes, "writes/s", ""});
   for (const char* locks : {"1", "100"}) {
-    const double rate =
-        rate_of("lock_acquired_total", locking("lock-client", kLockClients, {{"hold", "0s"}, {"think", "0s"}, {"locks", locks}}));
+    const double rate = rate_of(
+        "lock_acquired_total",
+        locking("lock-client", kLockClients, {{"hold", "0s"}, {"think", "0s"}, {"locks", locks}}));
     const std::string of = std::string(locks) + (locks[1] == 0 ? " lock" : " locks");
     figures.push_back({of + " contended" + clients, rate, "locks/s", ""});
     figures.push_back({of + ": two writes each / writes", 2 * rate / writes, "", ""});

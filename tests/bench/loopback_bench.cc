@@ -1,5 +1,6 @@
-// Raft throughput and latency over real sockets, compared with a bare 64-byte ping-pong using the same library. Also compares
-// Raft with Multi-Paxos under the same store, and with asynchronous single-leader replication.
+// Raft throughput and latency over real sockets, compared with a bare 64-byte ping-pong using the
+// same library. Also compares Raft with Multi-Paxos under the same store, and with asynchronous
+// single-leader replication.
 #include <array>
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
@@ -27,15 +28,17 @@ struct Player {
   Clock::time_point end;
 
   void receive() {
-    asio::async_read(socket, asio::buffer(ball), [this](const asio::error_code& failed, std::size_t) {
-      if (!failed && Clock::now() < end) hit();
-    });
+    asio::async_read(socket, asio::buffer(ball),
+                     [this](const asio::error_code& failed, std::size_t) {
+                       if (!failed && Clock::now() < end) hit();
+                     });
   }
   void hit() {
     ++hits;
-    asio::async_write(socket, asio::buffer(ball), [this](const asio::error_code& failed, std::size_t) {
-      if (!failed) receive();
-    });
+    asio::async_write(socket, asio::buffer(ball),
+                      [this](const asio::error_code& failed, std::size_t) {
+                        if (!failed) receive();
+                      });
   }
 };
 
@@ -44,15 +47,18 @@ struct Served {
 };
 
 // Servers of one kind with write-only clients.
-Served serve(const char* kind, const char* client, world::SettingValues settings, std::uint32_t clients, bool files,
-             std::size_t servers = 3) {
+Served serve(const char* kind, const char* client, world::SettingValues settings,
+             std::uint32_t clients, bool files, std::size_t servers = 3) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(kind), servers, {}, std::move(settings)});
   system.groups.push_back({"clients",
                            catalog::find_kind(client),
                            1,
                            {"servers"},
-                           {{"sessions", std::to_string(clients)}, {"reads", "0"}, {"value_bytes", "100"}, {"keys", "1000"}}});
+                           {{"sessions", std::to_string(clients)},
+                            {"reads", "0"},
+                            {"value_bytes", "100"},
+                            {"keys", "1000"}}});
   system.disk.files = files;
   system.judge = false;  // Measure the mechanism, not its invariants.
   world::LoopbackWorld world(system, 1);
@@ -62,16 +68,18 @@ Served serve(const char* kind, const char* client, world::SettingValues settings
   const auto began = world.now();
   world.run_for(kMeasured);
   const double seconds = std::chrono::duration<double>(world.now() - began).count();
-  return {static_cast<double>(meter.count()) / seconds, meter.percentile(0.5), meter.percentile(0.99)};
+  return {static_cast<double>(meter.count()) / seconds, meter.percentile(0.5),
+          meter.percentile(0.99)};
 }
 
-// One message in flight per follower, so that writes arriving meanwhile share the next one. Without network delay this costs
-// nothing and gives the largest batches.
+// One message in flight per follower, so that writes arriving meanwhile share the next one. Without
+// network delay this costs nothing and gives the largest batches.
 Served agreed(const char* protocol, std::uint32_t clients, bool files) {
   return serve(protocol, "kv-client", {{"max_in_flight", "1"}}, clients, files);
 }
 Served single_leader(std::uint32_t clients, bool files) {
-  return serve("replica", "replica-client", {{"mode", "async"}, {"max_in_flight", "1"}}, clients, files);
+  return serve("replica", "replica-client", {{"mode", "async"}, {"max_in_flight", "1"}}, clients,
+               files);
 }
 
 }  // namespace
@@ -83,12 +91,14 @@ double ping_pong_rate() {
   here.connect(acceptor.local_endpoint());
   acceptor.accept(there);
   for (auto* socket : {&here, &there}) socket->set_option(tcp::no_delay(true));
-  Player first{here, {}, 0, Clock::now() + kMeasured}, second{there, {}, 0, Clock::now() + kMeasured};
+  Player first{here, {}, 0, Clock::now() + kMeasured},
+      second{there, {}, 0, Clock::now() + kMeasured};
   second.receive();
   first.hit();
   const auto began = Clock::now();
   io.run_until(first.end);
-  return static_cast<double>(first.hits) / std::chrono::duration<double>(Clock::now() - began).count();
+  return static_cast<double>(first.hits) /
+         std::chrono::duration<double>(Clock::now() - began).count();
 }
 
 std::vector<Figure> agreement_bench() {
@@ -97,9 +107,12 @@ std::vector<Figure> agreement_bench() {
     const std::string of = clients == 1 ? ", 1 client" : ", 64 clients";
     const double raft = agreed("raft", clients, false).rate;
     figures.push_back({"Raft of 3" + of, raft, "writes/s", ""});
-    figures.push_back({"Multi-Paxos of 3 / Raft" + of, agreed("paxos", clients, false).rate / raft, "", ">= 0.9"});
+    figures.push_back({"Multi-Paxos of 3 / Raft" + of, agreed("paxos", clients, false).rate / raft,
+                       "", ">= 0.9"});
     figures.push_back(
-        {"PBFT of 4 / Raft" + of, serve("pbft", "pbft-client", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "", ""});
+        {"PBFT of 4 / Raft" + of,
+         serve("pbft", "pbft-client", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "",
+         ""});
   }
   return figures;
 }
@@ -109,8 +122,9 @@ std::vector<Figure> loopback_bench() {
   double before = ping_pong_rate();
   for (const bool files : {false, true})
     for (const std::uint32_t clients : {64u, 8u, 1u}) {
-      const std::string of =
-          ", " + std::to_string(clients) + (clients == 1 ? " client, " : " clients, ") + (files ? "synced files" : "memory disk");
+      const std::string of = ", " + std::to_string(clients) +
+                             (clients == 1 ? " client, " : " clients, ") +
+                             (files ? "synced files" : "memory disk");
       const Served measured = agreed("raft", clients, files);
       const double after = ping_pong_rate(), bare = (before + after) / 2;
       before = after;

@@ -1,4 +1,5 @@
-// `bench [NAME] [--json]`: runs the benchmarks in this folder, each with its baseline. tests/bench/run builds and starts it.
+// `bench [NAME] [--json]`: runs the benchmarks in this folder, each with its baseline.
+// tests/bench/run builds and starts it.
 #include <algorithm>
 #include <csignal>
 #include <iostream>
@@ -17,7 +18,8 @@ int refuse_argument(const std::string& argument) {
   std::vector<std::string> names;
   for (const bench::Bench& benchmark : bench::all()) names.push_back(benchmark.name);
   std::cerr << "bench: unexpected argument `" << argument << "`\n"
-            << "Usage: bench [NAME] [--json], where NAME is " << strings::join_list(names, "or") << "\n";
+            << "Usage: bench [NAME] [--json], where NAME is " << strings::join_list(names, "or")
+            << "\n";
   return cli::kUsage;
 }
 
@@ -34,11 +36,12 @@ void run_benchmarks(const std::string& name, bool as_json) {
                                  {"value", figure.value},
                                  {"unit", figure.unit},
                                  {"goal", figure.goal}});
-      rows.push_back({benchmark.name, figure.measure, strings::format_number(figure.value), figure.unit, figure.goal});
+      rows.push_back({benchmark.name, figure.measure, strings::format_number(figure.value),
+                      figure.unit, figure.goal});
     }
   }
   if (as_json) std::cout << json.dump(2) << "\n";
-  else std::cout << cli::table(rows);
+  else std::cout << cli::format_table(rows);
 }
 
 }  // namespace
@@ -49,7 +52,8 @@ int main(int argc, char** argv) {
   bool as_json = false;
   for (const std::string& argument : std::vector<std::string>(argv + 1, argv + argc)) {
     if (argument == "--json") as_json = true;
-    else if (name.empty() && std::ranges::count(bench::all(), argument, &bench::Bench::name) > 0) name = argument;
+    else if (name.empty() && std::ranges::count(bench::all(), argument, &bench::Bench::name) > 0)
+      name = argument;
     else return refuse_argument(argument);
   }
   run_benchmarks(name, as_json);

@@ -1,5 +1,6 @@
-// Messages through the gateways, compared with a bare Asio server, redis-server and mosquitto; and how long a broker takes to
-// recover its log. In the comparison, every server keeps one copy in memory, and there are no subscribers.
+// Messages through the gateways, compared with a bare Asio server, redis-server and mosquitto; and
+// how long a broker takes to recover its log. In the comparison, every server keeps one copy in
+// memory, and there are no subscribers.
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 #include <fstream>
@@ -15,14 +16,19 @@
 namespace bench {
 namespace {
 
-// Runs against redis-server or mosquitto on a free local port. Empty if it is not installed or did not start.
+// Runs against redis-server or mosquitto on a free local port. Empty if it is not installed or did
+// not start.
 std::optional<Crowded> produce_at_rival(const Producers& producers) {
   asio::io_context io;
-  const auto address = asio::ip::tcp::acceptor(io, {asio::ip::address_v4::loopback(), 0}).local_endpoint();
+  const auto address =
+      asio::ip::tcp::acceptor(io, {asio::ip::address_v4::loopback(), 0}).local_endpoint();
   const Scratch folder;
   const std::string port = std::to_string(address.port()), config = folder.path + "/config";
-  std::ofstream(config) << (producers.mqtt ? "listener " + port + " 127.0.0.1\nallow_anonymous true\nset_tcp_nodelay true\n"
-                                           : "port " + port + "\nbind 127.0.0.1\nsave \"\"\ndir \"" + folder.path + "\"\n");
+  std::ofstream(config) << (producers.mqtt
+                                ? "listener " + port +
+                                      " 127.0.0.1\nallow_anonymous true\nset_tcp_nodelay true\n"
+                                : "port " + port + "\nbind 127.0.0.1\nsave \"\"\ndir \"" +
+                                      folder.path + "\"\n");
   const struct Server {
     pid_t pid;
     ~Server() { end_program(pid, SIGKILL); }
@@ -42,7 +48,11 @@ world::System broker_system(bool mqtt, int partitions, bool files) {
   world::System system;
   if (mqtt)
     system.groups = {{"broker", find_kind("topic-broker"), 1, {}, {}},
-                     {"gateway", find_kind("topic-client"), 1, {"broker"}, {{"rate", "0"}, {"subscribe", "off"}}}};
+                     {"gateway",
+                      find_kind("topic-client"),
+                      1,
+                      {"broker"},
+                      {{"rate", "0"}, {"subscribe", "off"}}}};
   else
     system.groups = {{"broker", find_kind("broker"), 1, {}, {{"segment_bytes", "1MiB"}}},
                      {"controller",
@@ -59,8 +69,10 @@ world::System broker_system(bool mqtt, int partitions, bool files) {
 struct BrokerRun {
   explicit BrokerRun(bool mqtt, int partitions = 1, bool files = false)
       : world(broker_system(mqtt, partitions, files), 1), gateways(world) {
-    port = port_of(gateways.open(gateways::parse_request(mqtt ? "mqtt" : "resp")).addresses.at(0));
-    if (!mqtt) world.run_for(std::chrono::milliseconds(files ? 1500 : 700));  // The controller creates the partitions.
+    port = port_of(
+        gateways.open(gateways::parse_open_request(mqtt ? "mqtt" : "resp")).addresses.at(0));
+    // The controller creates the partitions.
+    if (!mqtt) world.run_for(std::chrono::milliseconds(files ? 1500 : 700));
   }
   Crowded produce(const Producers& producers) {
     return produce_at(port, producers, [this] { world.run_for(std::chrono::milliseconds(10)); });
@@ -71,7 +83,8 @@ struct BrokerRun {
 };
 
 void compare_brokers(Producers producers, std::vector<Figure>& figures) {
-  const std::string load = std::to_string(producers.count) + " x batches of " + std::to_string(producers.batch) + ": ";
+  const std::string load =
+      std::to_string(producers.count) + " x batches of " + std::to_string(producers.batch) + ": ";
   const auto report = [&](const std::string& what, const Crowded& result) {
     figures.push_back({load + what, result.rate, "messages/s", ""});
     figures.push_back({"p99", result.p99, "ms", ""});
@@ -80,7 +93,8 @@ void compare_brokers(Producers producers, std::vector<Figure>& figures) {
   report("bare Asio", produce_at_bare_server(producers));
   for (const bool mqtt : {false, true}) {
     producers.mqtt = mqtt;
-    const std::string ours = mqtt ? "MQTT to the topic broker" : "XADD to the log", rival = mqtt ? "mosquitto" : "redis-server";
+    const std::string ours = mqtt ? "MQTT to the topic broker" : "XADD to the log",
+                      rival = mqtt ? "mosquitto" : "redis-server";
     const double rate = report(ours, BrokerRun(mqtt).produce(producers));
     if (const auto theirs = produce_at_rival(producers))
       figures.push_back({load + ours + " / " + rival, rate / report(rival, *theirs), "", ">= 1"});
@@ -97,7 +111,8 @@ void measure_log_recovery(std::vector<Figure>& figures) {
   run.world.apply("restart all");
   run.produce({.messages = 1});
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  figures.push_back({"recovery of that log, until the next acknowledgement", took.count(), "s", "<= 10"});
+  figures.push_back(
+      {"recovery of that log, until the next acknowledgement", took.count(), "s", "<= 10"});
 }
 
 }  // namespace
@@ -109,7 +124,8 @@ std::vector<Figure> messaging_bench() {
   const double one = BrokerRun(false).produce({false, 8, 100}).rate;
   for (const int partitions : {2, 4})
     figures.push_back({std::to_string(partitions) + " partitions / 1, 8 x batches of 100",
-                       BrokerRun(false, partitions).produce({false, 8, 100}).rate / one, "", ">= 1"});
+                       BrokerRun(false, partitions).produce({false, 8, 100}).rate / one, "",
+                       ">= 1"});
   measure_log_recovery(figures);
   return figures;
 }

@@ -18,12 +18,15 @@ class Meter : public record::Listener {
     if (name == metric_) wanted_ = id;
   }
   void on_event(const record::Event& event, core::BytesView) override {
-    if (event.kind == record::EventKind::metric && event.type == wanted_) samples_.push_back(event.value);
+    if (event.kind == record::EventKind::metric && event.type == wanted_)
+      samples_.push_back(event.value);
   }
 
   std::size_t count() const { return samples_.size(); }
   double mean() const {
-    return samples_.empty() ? 0 : std::accumulate(samples_.begin(), samples_.end(), 0.0) / static_cast<double>(samples_.size());
+    return samples_.empty() ? 0
+                            : std::accumulate(samples_.begin(), samples_.end(), 0.0) /
+                                  static_cast<double>(samples_.size());
   }
   double percentile(double part) { return timeline::percentile(samples_, part); }
 

@@ -11,17 +11,22 @@
 
 namespace bench {
 
-// Starts a program from PATH with its output discarded. `keep` is passed to it as descriptor 3. Returns -1 on failure.
-inline pid_t start_program(std::vector<std::string> words, std::vector<std::string> environment, int keep = -1) {
+// Starts a program from PATH with its output discarded. `keep` is passed to it as descriptor 3.
+// Returns -1 on failure.
+inline pid_t start_program(std::vector<std::string> words, std::vector<std::string> environment,
+                           int keep = -1) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
-  for (const int out : {1, 2}) ::posix_spawn_file_actions_addopen(&files, out, "/dev/null", O_WRONLY, 0);
+  for (const int out : {1, 2})
+    ::posix_spawn_file_actions_addopen(&files, out, "/dev/null", O_WRONLY, 0);
   if (keep >= 0) ::posix_spawn_file_actions_adddup2(&files, keep, 3);
   std::vector<char*> raw, all;
   for (auto& word : words) raw.push_back(word.data());
-  for (auto& one : environment) all.push_back(one.data());  // The first definition of a name wins.
-  for (char** one = environ; *one != nullptr; ++one) all.push_back(*one);
-  raw.push_back(nullptr), all.push_back(nullptr);
+  // The first definition of a name wins.
+  for (auto& item : environment) all.push_back(item.data());
+  for (char** item = environ; *item != nullptr; ++item) all.push_back(*item);
+  raw.push_back(nullptr);
+  all.push_back(nullptr);
   pid_t pid = -1;
   if (::posix_spawnp(&pid, raw[0], &files, nullptr, raw.data(), all.data()) != 0) pid = -1;
   ::posix_spawn_file_actions_destroy(&files);

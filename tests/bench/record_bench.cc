@@ -1,4 +1,5 @@
-// Recording throughput in rows per second, compared with a bare loop over one prepared statement, and bytes per event on disk.
+// Recording throughput in rows per second, compared with a bare loop over one prepared statement,
+// and bytes per event on disk.
 #include <unistd.h>
 
 #include <chrono>
@@ -28,14 +29,16 @@ record::Event event(std::int64_t i) {
 
 double bare(const std::string& path, core::BytesView body) {
   record::Database db(path, record::Database::Mode::create);
-  db.run("PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;");
-  db.run(
-      "CREATE TABLE events(row INTEGER PRIMARY KEY, id INTEGER, t_ns INTEGER, kind INTEGER, node INTEGER, peer INTEGER,"
+  db.execute("PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;");
+  db.execute(
+      "CREATE TABLE events(row INTEGER PRIMARY KEY, id INTEGER, t_ns INTEGER, kind INTEGER, node "
+      "INTEGER, peer INTEGER,"
       "type INTEGER, ref INTEGER, value REAL, body BLOB, stamp INTEGER)");
-  record::Statement insert(db, "INSERT INTO events VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)");
+  record::Statement insert(
+      db, "INSERT INTO events VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)");
   const auto began = Clock::now();
   for (std::int64_t i = 0; i < kRows; ++i) {
-    if (i % 20'000 == 0) db.run(i == 0 ? "BEGIN" : "COMMIT; BEGIN");
+    if (i % 20'000 == 0) db.execute(i == 0 ? "BEGIN" : "COMMIT; BEGIN");
     const auto e = event(i);
     insert.bind(1, i)
         .bind(2, static_cast<std::int64_t>(e.id))
@@ -50,19 +53,21 @@ double bare(const std::string& path, core::BytesView body) {
         .bind(11, static_cast<std::int64_t>(e.stamp));
     insert.step();
   }
-  db.run("COMMIT");
+  db.execute("COMMIT");
   return static_cast<double>(kRows) / std::chrono::duration<double>(Clock::now() - began).count();
 }
 
 }  // namespace
 
 std::vector<Figure> record_bench() {
-  const std::string folder = std::filesystem::temp_directory_path() / ("faultline-bench-" + std::to_string(::getpid()));
+  const std::string folder =
+      std::filesystem::temp_directory_path() / ("faultline-bench-" + std::to_string(::getpid()));
   std::filesystem::create_directories(folder);
   const core::Bytes body(32, 7);
   const double bare_rate = bare(folder + "/bare", body);
   record::RunHeader header;
-  for (core::NodeId id = 1; id <= 5; ++id) header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
+  for (core::NodeId id = 1; id <= 5; ++id)
+    header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
   record::Recording recording(header);
   recording.on_name(1, "AppendEntries");
   const auto began = Clock::now();
@@ -71,8 +76,10 @@ std::vector<Figure> record_bench() {
     for (std::int64_t i = 0; i < kRows; ++i) recording.on_event(event(i), body);
     store.finish();
   }
-  const double ours = static_cast<double>(kRows) / std::chrono::duration<double>(Clock::now() - began).count();
-  const double bytes = static_cast<double>(std::filesystem::file_size(folder + "/ours")) / static_cast<double>(kRows);
+  const double ours =
+      static_cast<double>(kRows) / std::chrono::duration<double>(Clock::now() - began).count();
+  const double bytes = static_cast<double>(std::filesystem::file_size(folder + "/ours")) /
+                       static_cast<double>(kRows);
   std::filesystem::remove_all(folder);
   return {{"bare insert loop", bare_rate, "rows/s", ""},
           {"recording to a run file", ours, "rows/s", ""},

@@ -1,4 +1,5 @@
-// The serving path: whether its simulated queues match queueing theory, and what each hop costs over real sockets.
+// The serving path: whether its simulated queues match queueing theory, and what each hop costs
+// over real sockets.
 #include <chrono>
 #include <cmath>
 
@@ -12,22 +13,25 @@ namespace bench {
 namespace {
 
 constexpr double kServiceMs = 10;
-constexpr const char* kForEver = "10s";  // Over 100 times any wait at these loads, so no user gives up.
+// Over 100 times any wait at these loads, so no user gives up.
+constexpr const char* kForEver = "10s";
 
 // A request's mean time in a service with this many workers at this utilization.
 double stay_ms(std::uint32_t workers, double load, std::uint64_t requests) {
   world::System system;
   const double rate = load * workers * 1000 / kServiceMs;
-  system.groups.push_back({"servers",
-                           catalog::find_kind("service"),
-                           1,
-                           {},
-                           {{"workers", std::to_string(workers)}, {"time", "10ms"}, {"queue.length", "1000000"}}});
-  system.groups.push_back({"users",
-                           catalog::find_kind("users"),
-                           1,
-                           {"servers"},
-                           {{"rate", std::to_string(rate)}, {"patience", kForEver}, {"call.timeout", kForEver}}});
+  system.groups.push_back(
+      {"servers",
+       catalog::find_kind("service"),
+       1,
+       {},
+       {{"workers", std::to_string(workers)}, {"time", "10ms"}, {"queue.length", "1000000"}}});
+  system.groups.push_back(
+      {"users",
+       catalog::find_kind("users"),
+       1,
+       {"servers"},
+       {{"rate", std::to_string(rate)}, {"deadline", kForEver}, {"call.timeout", kForEver}}});
   system.judge = false;
   Meter stay("request_duration_ms");
   // Averaging four worlds reduces the effect of warm-up and improves the estimate.
@@ -39,12 +43,15 @@ double stay_ms(std::uint32_t workers, double load, std::uint64_t requests) {
   return stay.mean();
 }
 
-// Erlang C gives the share of requests that wait, and from it the M/M/c mean time in system (Kleinrock, Queueing Systems, volume
-// 1, 3.5).
+// Erlang C gives the share of requests that wait, and from it the M/M/c mean time in system
+// (Kleinrock, Queueing Systems, volume 1, 3.5).
 double theory_ms(double workers, double load) {
   const double offered = load * workers;
   double term = 1, sum = 1;
-  for (double k = 1; k < workers; ++k) term *= offered / k, sum += term;
+  for (double k = 1; k < workers; ++k) {
+    term *= offered / k;
+    sum += term;
+  }
   const double last = term * offered / workers / (1 - load);
   return kServiceMs + last / (sum + last) * kServiceMs / (workers * (1 - load));
 }
@@ -54,7 +61,8 @@ double theory_ms(double workers, double load) {
 using Groups = std::vector<world::Group>;
 const world::SettingValues kNoWork{{"workers", "1000"}, {"time", "0s"}, {"queue.length", "100000"}};
 
-world::Group group(const char* name, const char* kind, std::vector<std::string> to, world::SettingValues more = {}) {
+world::Group group(const char* name, const char* kind, std::vector<std::string> to,
+                   world::SettingValues more = {}) {
   world::SettingValues all = kNoWork;
   if (std::string_view(kind) == "users" || std::string_view(kind) == "placement") all.clear();
   all.insert(all.end(), more.begin(), more.end());
@@ -73,7 +81,7 @@ Trip trip(Groups behind, const char* first, const char* route) {
   system.groups.push_back(group("users", "users", {first},
                                 {{"rate", "0"},
                                  {"sessions", "64"},
-                                 {"patience", "10s"},
+                                 {"deadline", "10s"},
                                  {"keys.count", "1000"},
                                  {"mix.reads", "0.9"},
                                  {"value_bytes", "100"},
@@ -87,12 +95,15 @@ Trip trip(Groups behind, const char* first, const char* route) {
   const auto began = world.now();
   world.run_for(kLasts);
   const double seconds = std::chrono::duration<double>(world.now() - began).count();
-  return {static_cast<double>(meter.count()) / seconds, meter.percentile(0.5), meter.percentile(0.99)};
+  return {static_cast<double>(meter.count()) / seconds, meter.percentile(0.5),
+          meter.percentile(0.99)};
 }
 
 void measure_path(std::vector<Figure>& figures) {
-  const world::SettingValues by_table{{"store.route", "table"}, {"store.timeout", "5s"}, {"store.retry.attempts", "20"}};
-  const Groups shards{group("shards", "shard", {}), group("placement", "placement", {"shards"}, {{"active", "false"}})};
+  const world::SettingValues by_table{
+      {"store.route", "table"}, {"store.timeout", "5s"}, {"store.retry.attempts", "20"}};
+  const Groups shards{group("shards", "shard", {}),
+                      group("placement", "placement", {"shards"}, {{"active", "false"}})};
   const auto with = [](Groups groups, std::vector<world::Group> more) {
     groups.insert(groups.end(), more.begin(), more.end());
     return groups;
@@ -105,15 +116,16 @@ void measure_path(std::vector<Figure>& figures) {
   };
   const std::vector<Path> paths{
       {"users, shard", shards, "shards", "table"},
-      {"users, service, shard", with(shards, {group("services", "service", {"shards"}, by_table)}), "services", "balance"},
+      {"users, service, shard", with(shards, {group("services", "service", {"shards"}, by_table)}),
+       "services", "balance"},
       {"users, service, cache and shard",
-       with(shards,
-            {group("caches", "cache", {}, {{"entries", "10000"}}), group("services", "service", {"caches", "shards"}, by_table)}),
+       with(shards, {group("caches", "cache", {}, {{"entries", "10000"}}),
+                     group("services", "service", {"caches", "shards"}, by_table)}),
        "services", "balance"},
       {"users, proxy, service, cache and shard",
-       with(shards,
-            {group("caches", "cache", {}, {{"entries", "10000"}}), group("services", "service", {"caches", "shards"}, by_table),
-             group("proxies", "proxy", {"services"}, {{"call.timeout", "5s"}})}),
+       with(shards, {group("caches", "cache", {}, {{"entries", "10000"}}),
+                     group("services", "service", {"caches", "shards"}, by_table),
+                     group("proxies", "proxy", {"services"}, {{"call.timeout", "5s"}})}),
        "proxies", "balance"}};
   double before = ping_pong_rate();
   double last = 0;
@@ -125,8 +137,10 @@ void measure_path(std::vector<Figure>& figures) {
     figures.push_back({"p50", served.p50, "ms", ""});
     figures.push_back({"p99", served.p99, "ms", ""});
     if (last > 0) figures.push_back({"this hop adds to p99", served.p99 - last, "ms", ""});
-    figures.push_back({"requests / bare round trips", served.rate / ((before + after) / 2), "", ""});
-    before = after, last = served.p99;
+    figures.push_back(
+        {"requests / bare round trips", served.rate / ((before + after) / 2), "", ""});
+    before = after;
+    last = served.p99;
   }
 }
 
@@ -136,11 +150,13 @@ std::vector<Figure> serving_bench() {
   std::vector<Figure> figures;
   constexpr std::uint64_t kRequests = 1'000'000;
   for (const auto& [workers, load] : {std::pair{1u, 0.7}, std::pair{4u, 0.8}}) {
-    const std::string queue = "M/M/" + std::to_string(workers) + " at " + std::to_string(static_cast<int>(load * 100)) + " %";
+    const std::string queue = "M/M/" + std::to_string(workers) + " at " +
+                              std::to_string(static_cast<int>(load * 100)) + " %";
     const double measured = stay_ms(workers, load, kRequests), theory = theory_ms(workers, load);
     figures.push_back({queue + ", mean time in system over 1 M requests", measured, "ms", ""});
     figures.push_back({queue + ", theoretical", theory, "ms", ""});
-    figures.push_back({queue + ", error", 100 * std::fabs(measured - theory) / theory, "%", "<= 3"});
+    figures.push_back(
+        {queue + ", error", 100 * std::fabs(measured - theory) / theory, "%", "<= 3"});
   }
   measure_path(figures);
   return figures;

@@ -1,8 +1,8 @@
-// A stream job over real sockets and synced files, with more input than it can process: events per second with and without
-// checkpoints.
+// A stream job over real sockets and synced files, with more input than it can process: events per
+// second with and without checkpoints.
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "tests/bench/bench.h"
 
 namespace bench {
@@ -14,8 +14,16 @@ struct StreamRates {
 
 StreamRates run_stream_job(const char* checkpoint_every) {
   world::System system;
-  system.groups.push_back({"sources", catalog::find_kind("stream-source"), 2, {}, {{"rate", "10000000"}, {"keys", "1000"}}});
-  system.groups.push_back({"workers", catalog::find_kind("stream-worker"), 2, {"sources"}, {{"capacity", "100000000"}}});
+  system.groups.push_back({"sources",
+                           catalog::find_kind("stream-source"),
+                           2,
+                           {},
+                           {{"rate", "10000000"}, {"keys", "1000"}}});
+  system.groups.push_back({"workers",
+                           catalog::find_kind("stream-worker"),
+                           2,
+                           {"sources"},
+                           {{"capacity", "100000000"}}});
   const world::SettingValues job{{"checkpoint_every", checkpoint_every},
                                  {"size", "50ms"},
                                  {"tolerance", "0s"},
@@ -24,16 +32,20 @@ StreamRates run_stream_job(const char* checkpoint_every) {
                                  {"verify", "off"}};
   system.groups.push_back({"job", catalog::find_kind("stream-job"), 1, {"workers"}, job});
   world::LoopbackWorld world(system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
-  const auto totals = [&] { return StreamRates{facts.total("stream_events_total"), facts.total("stream_checkpoints_total")}; };
+  const auto totals = [&] {
+    return StreamRates{facts.counter_total("stream_events_total"),
+                       facts.counter_total("stream_checkpoints_total")};
+  };
   world.run_for(std::chrono::milliseconds(200));
   const StreamRates before = totals();
   const core::Time began = world.now();
   world.run_for(std::chrono::milliseconds(800));
   const double seconds = std::chrono::duration<double>(world.now() - began).count();
-  world.stop_listening(&facts);
-  return {(totals().events - before.events) / seconds, (totals().checkpoints - before.checkpoints) / seconds};
+  world.remove_listener(&facts);
+  return {(totals().events - before.events) / seconds,
+          (totals().checkpoints - before.checkpoints) / seconds};
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The speedup of a sweep from a second core: 200 seeds on two threads compared with one. The runs are interleaved and the median
-// ratio is reported, so machine noise affects both equally.
+// The speedup of a sweep from a second core: 200 seeds on two threads compared with one. The runs
+// are interleaved and the median ratio is reported, so machine noise affects both equally.
 #include <chrono>
 
 #include "app/version.h"
@@ -13,13 +13,14 @@ namespace {
 
 constexpr int kTurns = 3;
 
-double seconds_with(const sweep::Prepared& sweep, unsigned jobs) {
+double seconds_with(const sweep::PreparedSweep& sweep, unsigned jobs) {
   const Scratch scratch;
   const auto began = std::chrono::steady_clock::now();
-  sweep::Folder folder(scratch.path + "/sweep", sweep.grid, {});
+  sweep::ResultsFolder folder(scratch.path + "/sweep", sweep.grid, {});
   sweep::Options options;
-  options.jobs = jobs, options.keep = sweep::Keep::none;
-  sweep::do_all(sweep, folder, options);
+  options.jobs = jobs;
+  options.keep = sweep::KeepPolicy::none;
+  sweep::run_sweep(sweep, folder, options);
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
@@ -29,9 +30,10 @@ std::vector<Figure> sweep_bench() {
   const guide::Lab lab = catalog::load_lab("raft-elections");
   sweep::Grid grid;
   grid.program = app::program_version();
-  grid.lab = lab.name, grid.lab_text = lab.text;
+  grid.lab = lab.name;
+  grid.lab_text = lab.text;
   grid.last_seed = 200;
-  const sweep::Prepared prepared(grid, lab);
+  const sweep::PreparedSweep prepared(grid, lab);
   std::vector<double> one, two, ratio;
   for (int turn = 0; turn < kTurns; ++turn) {
     one.push_back(seconds_with(prepared, 1));

@@ -1,5 +1,6 @@
-// The timeline's indexing speed, compared with a bare loop that sums one column of the same chunks; and whether queries are as
-// fast on ten million events as on a small run, and as fast in the past as at the end.
+// The timeline's indexing speed, compared with a bare loop that sums one column of the same chunks;
+// and whether queries are as fast on ten million events as on a small run, and as fast in the past
+// as at the end.
 #include <algorithm>
 #include <chrono>
 #include <numeric>
@@ -20,7 +21,9 @@ constexpr std::size_t kLongRun = 10'000'000;
 constexpr core::NodeId kLanes = 5;
 enum Name : record::NameId { append = 1, reply, latency, election, follower };
 
-double seconds_since(Clock::time_point began) { return std::chrono::duration<double>(Clock::now() - began).count(); }
+double seconds_since(Clock::time_point began) {
+  return std::chrono::duration<double>(Clock::now() - began).count();
+}
 
 record::RunHeader header(const std::vector<record::NodeInfo>& nodes = {}) {
   record::RunHeader header;
@@ -30,30 +33,34 @@ record::RunHeader header(const std::vector<record::NodeInfo>& nodes = {}) {
   return header;
 }
 
-// A leader sends to four followers, each of which resets its timer and replies; one latency sample per round. `plain`: messages
-// only.
+// A leader sends to four followers, each of which resets its timer and replies; one latency sample
+// per round. `plain`: messages only.
 void report_rounds(record::Recording& recording, std::size_t events, bool plain) {
   std::uint64_t id = 0;
   std::int64_t now = 0;
   core::Rng rng(1);
-  const auto tell = [&](EventKind kind, core::NodeId node, core::NodeId peer, record::NameId type, std::uint64_t ref,
-                        double value = 0, core::BytesView body = {}) {
-    recording.on_event({core::Time(core::Duration(now += 997)), ++id, kind, node, peer, type, ref, value}, body);
+  const auto tell = [&](EventKind kind, core::NodeId node, core::NodeId peer, record::NameId type,
+                        std::uint64_t ref, double value = 0, core::BytesView body = {}) {
+    recording.on_event(
+        {core::Time(core::Duration(now += 997)), ++id, kind, node, peer, type, ref, value}, body);
     return id;
   };
   recording.on_event({core::Time{}, ++id, EventKind::restart, 1, 0, 0, 0, 0}, {});
   while (id < events) {
     const std::uint64_t first = id + 1;
-    for (core::NodeId peer = 2; peer <= kLanes; ++peer) tell(EventKind::send, 1, peer, append, first - 1);
+    for (core::NodeId peer = 2; peer <= kLanes; ++peer)
+      tell(EventKind::send, 1, peer, append, first - 1);
     for (core::NodeId peer = 2; peer <= kLanes; ++peer) {
       const auto got = tell(EventKind::deliver, peer, 1, append, first + peer - 2);
       if (!plain)
         tell(EventKind::arm, peer, 0, election, got, 0,
-             core::encode(record::Armed{0, core::Time(core::Duration(now + 150'000'000))}));
+             core::encode(record::TimerSetting{0, core::Time(core::Duration(now + 150'000'000))}));
       const auto sent = tell(EventKind::send, peer, 1, reply, got);
       const auto back = tell(EventKind::deliver, 1, peer, reply, sent);
-      if (!plain && peer == 3) tell(EventKind::metric, 1, 0, latency, back, rng.unit() * rng.unit() * 20e6);
-      if (!plain && peer == 4) tell(EventKind::show, peer, 0, follower, 0, static_cast<double>(id / 100'000));
+      if (!plain && peer == 3)
+        tell(EventKind::metric, 1, 0, latency, back, rng.uniform01() * rng.uniform01() * 20e6);
+      if (!plain && peer == 4)
+        tell(EventKind::show, peer, 0, follower, 0, static_cast<double>(id / 100'000));
     }
   }
 }
@@ -75,10 +82,10 @@ double read_rate(const record::Recording& recording, timeline::Timeline& timelin
   return static_cast<double>(recording.size()) / seconds_since(began);
 }
 
-// Microseconds per call, at the given quantile of several calls. For identical calls the fastest counts, since machine noise can
-// only slow them down.
-template <class Call>
-double micros(int calls, const Call& call, double part = 0.5) {
+// Microseconds per call, at the given quantile of several calls. For identical calls the fastest
+// counts, since machine noise can only slow them down.
+template <class CallIds>
+double micros(int calls, const CallIds& call, double part = 0.5) {
   std::vector<double> took;
   for (int i = 0; i < calls; ++i) {
     const auto began = Clock::now();
@@ -90,14 +97,16 @@ double micros(int calls, const Call& call, double part = 0.5) {
 }
 
 double columns_micros(std::size_t samples) {
-  timeline::Pyramid pyramid;
+  timeline::MinMaxPyramid pyramid;
   core::Rng rng(2);
   std::int64_t now = 0;
   for (std::size_t i = 0; i < samples; ++i)
-    pyramid.append(core::Time(core::Duration(now += static_cast<std::int64_t>(rng.below(2000)))), rng.unit());
-  std::vector<timeline::Column> out(1600);
+    pyramid.append(core::Time(core::Duration(now += static_cast<std::int64_t>(rng.below(2000)))),
+                   rng.uniform01());
+  std::vector<timeline::ColumnSummary> out(1600);
   return micros(
-      101, [&] { pyramid.columns(core::Time{}, core::Time(core::Duration(now)), out); }, 0);
+      101, [&] { pyramid.summarize_columns(core::Time{}, core::Time(core::Duration(now)), out); },
+      0);
 }
 
 void ask(const record::Recording& recording, std::vector<Figure>& figures) {
@@ -107,8 +116,12 @@ void ask(const record::Recording& recording, std::vector<Figure>& figures) {
   const core::Time end = timeline.end();
   const core::Duration all = end.time_since_epoch();
   const auto some = [&] { return core::Time(rng.between({}, all)); };
-  const auto picture = [&](core::Time at) { timeline.moment(at), timeline.flights(at); };
-  const double past = micros(501, [&] { picture(some()); }), now = micros(501, [&] { picture(end); });
+  const auto picture = [&](core::Time at) {
+    timeline.snapshot_at(at);
+    timeline.in_flight_at(at);
+  };
+  const double past = micros(501, [&] { picture(some()); }),
+               now = micros(501, [&] { picture(end); });
   figures.push_back({"moment and flights at any time of 10 M events", past, "us", ""});
   figures.push_back({"moment and flights at their end", now, "us", ""});
   figures.push_back({"any time / end", past / now, "", "<= 4"});
@@ -118,22 +131,28 @@ void ask(const record::Recording& recording, std::vector<Figure>& figures) {
                      micros(501,
                             [&] {
                               const auto at = some();
-                              timeline.flows(at, at + std::chrono::milliseconds(1));
+                              timeline.traffic_between(at, at + std::chrono::milliseconds(1));
                             }),
                      "us", ""});
-  figures.push_back({"flows of all", micros(51, [&] { timeline.flows(core::Time{}, end); }), "us", ""});
-  figures.push_back({"cone of an event", micros(501, [&] { timeline.cone(rng.below(timeline.rows())); }), "us", ""});
   figures.push_back(
-      {"activity of all in 800 parts", micros(51, [&] { timeline.activity(core::Time{}, end, 2, counts); }), "us", ""});
+      {"flows of all", micros(51, [&] { timeline.traffic_between(core::Time{}, end); }), "us", ""});
+  figures.push_back({"cone of an event",
+                     micros(501, [&] { timeline.causal_cone(rng.below(timeline.rows())); }), "us",
+                     ""});
+  figures.push_back({"activity of all in 800 parts",
+                     micros(51, [&] { timeline.event_counts(core::Time{}, end, 2, counts); }), "us",
+                     ""});
   figures.push_back({"activity of 100,000 events in 800 parts",
                      micros(51,
                             [&] {
                               const auto at = some();
-                              timeline.activity(at, at + all / 100, 2, counts);
+                              timeline.event_counts(at, at + all / 100, 2, counts);
                             }),
                      "us", ""});
-  figures.push_back({"percentile of all in 800 parts",
-                     micros(51, [&] { timeline.percentile(latency, 0, 0.99, core::Time{}, end, curve); }), "us", ""});
+  figures.push_back(
+      {"percentile of all in 800 parts",
+       micros(51, [&] { timeline.percentile(latency, 0, 0.99, core::Time{}, end, curve); }), "us",
+       ""});
 }
 
 double raft_bytes_per_event() {
@@ -147,7 +166,7 @@ double raft_bytes_per_event() {
   while (recording.size() < 1'000'000) world.run_for(std::chrono::seconds(1));
   timeline::Timeline timeline(recording);
   while (!timeline.catch_up(std::chrono::seconds(1))) {}
-  return static_cast<double>(timeline.memory()) / static_cast<double>(timeline.rows());
+  return static_cast<double>(timeline.memory_usage()) / static_cast<double>(timeline.rows());
 }
 
 }  // namespace
@@ -162,7 +181,7 @@ std::vector<Figure> timeline_bench() {
       timeline::Timeline timeline(recording);
       bare = std::max(bare, sum_of_a_column(recording));
       ours = std::max(ours, read_rate(recording, timeline));
-      bytes = static_cast<double>(timeline.memory()) / static_cast<double>(timeline.rows());
+      bytes = static_cast<double>(timeline.memory_usage()) / static_cast<double>(timeline.rows());
     }
     const std::string what = plain ? ", messages only" : ", messages, timers, metrics";
     figures.push_back({"bare sum of a column" + what, bare, "rows/s", ""});

@@ -1,11 +1,12 @@
-// The cost of transactions: Spanner with twelve ranges compared with one plain Raft group over real sockets, aborts under
-// contention, and commit wait. `bench checker` measures the isolation checker.
+// The cost of transactions: Spanner with twelve ranges compared with one plain Raft group over real
+// sockets, aborts under contention, and commit wait. `bench checker` measures the isolation
+// checker.
 #include <functional>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/cluster_client.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/partitioning/table.h"
 #include "tests/bench/bench.h"
 
@@ -17,22 +18,28 @@ using namespace std::chrono_literals;
 constexpr std::uint32_t kRanges = 12;
 using DrawOperation = std::function<clients::KvOperation(core::Rng&)>;
 
-world::System store_of(const char* kind, std::size_t nodes, world::SettingValues settings, const char* client) {
+world::System store_of(const char* kind, std::size_t nodes, world::SettingValues settings,
+                       const char* client) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(kind), nodes, {}, std::move(settings)});
-  system.groups.push_back({"clients", catalog::find_kind(client), 1, {"servers"}, {{"active", "off"}}});
-  system.disk.files = false, system.judge = false;
+  system.groups.push_back(
+      {"clients", catalog::find_kind(client), 1, {"servers"}, {{"active", "off"}}});
+  system.disk.files = false;
+  system.judge = false;
   return system;
 }
 
 // A loopback store with its leaders already elected.
 class LoadedStore {
  public:
-  explicit LoadedStore(const world::System& system) : world_(system, 1), cluster_(world_, 4) { world_.run_for(1500ms); }
+  explicit LoadedStore(const world::System& system) : world_(system, 1), cluster_(world_, 4) {
+    world_.run_for(1500ms);
+  }
 
   // Operations per second with closed-loop clients.
   double rate(std::uint32_t clients, DrawOperation draw) {
-    draw_ = std::move(draw), done_ = 0;
+    draw_ = std::move(draw);
+    done_ = 0;
     for (std::uint32_t i = 0; i < clients; ++i) ask();
     const core::Time began = world_.now();
     world_.run_for(700ms);
@@ -44,7 +51,7 @@ class LoadedStore {
 
  private:
   void ask() {
-    cluster_.ask(draw_(rng_), [this](const gateways::Answer& answer) {
+    cluster_.submit(draw_(rng_), [this](const gateways::OperationResult& answer) {
       if (answer.outcome == core::Outcome::ok) ++done_;
       if (draw_) ask();
     });
@@ -60,20 +67,28 @@ class LoadedStore {
 std::string any_account(core::Rng& rng) { return "a" + std::to_string(rng.below(10'000)); }
 
 DrawOperation transfers(bool within_a_range) {
-  return [=, table = partitioning::even_table(partitioning::Order::hash, kRanges, {1})](core::Rng& rng) {
-    const auto range_of = [&](const std::string& key) { return table.find(partitioning::point_of(table.order, key))->id; };
+  return [=, table = partitioning::even_table(partitioning::KeyOrder::hash, kRanges, {1})](
+             core::Rng& rng) {
+    const auto range_of = [&](const std::string& key) {
+      return table.find(partitioning::point_of(table.order, key))->id;
+    };
     const std::string from = any_account(rng);
     std::string to = from;
     while (to == from || (range_of(to) == range_of(from)) != within_a_range) to = any_account(rng);
-    return clients::KvOperation{core::Function::txn, "", "add " + from + " -1 add " + to + " 1", ""};
+    return clients::KvOperation{core::Function::txn, "", "add " + from + " -1 add " + to + " 1",
+                                ""};
   };
 }
 
-// Its client sends each transaction to the leader of its first key, as the plain store's client sends to the leader.
+// Its client sends each transaction to the leader of its first key, as the plain store's client
+// sends to the leader.
 world::System ranged_store() {
-  world::System system = store_of(
-      "spanner", 3, {{"ranges", std::to_string(kRanges)}, {"max_in_flight", "1"}, {"pause", "0s"}, {"clock_error", "0s"}},
-      "transaction-client");
+  world::System system = store_of("spanner", 3,
+                                  {{"ranges", std::to_string(kRanges)},
+                                   {"max_in_flight", "1"},
+                                   {"pause", "0s"},
+                                   {"clock_error", "0s"}},
+                                  "transaction-client");
   system.groups[1].settings.emplace_back("range_cache", "on");
   return system;
 }
@@ -84,41 +99,51 @@ void measure_throughput(std::vector<Figure>& figures) {
   };
   for (const std::uint32_t clients : {1u, 8u, 64u}) {
     const std::string of = ", " + std::to_string(clients) + (clients == 1 ? " client" : " clients");
-    const double plain = LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}}, "kv-client")).rate(clients, writes);
+    const double plain = LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}}, "kv-client"))
+                             .rate(clients, writes);
     LoadedStore spanner(ranged_store());
     figures.push_back({"plain Raft store" + of, plain, "writes/s", ""});
-    figures.push_back({"12 ranges, single-key writes / plain" + of, spanner.rate(clients, writes) / plain, "", ">= 0.8"});
-    figures.push_back({"transfers within a range / plain" + of, spanner.rate(clients, transfers(true)) / plain, "", ">= 0.7"});
-    figures.push_back({"transfers across two / plain" + of, spanner.rate(clients, transfers(false)) / plain, "", ">= 0.3"});
+    figures.push_back({"12 ranges, single-key writes / plain" + of,
+                       spanner.rate(clients, writes) / plain, "", ">= 0.8"});
+    figures.push_back({"transfers within a range / plain" + of,
+                       spanner.rate(clients, transfers(true)) / plain, "", ">= 0.7"});
+    figures.push_back({"transfers across two / plain" + of,
+                       spanner.rate(clients, transfers(false)) / plain, "", ">= 0.3"});
   }
 }
 
-// One transaction per millisecond reads two keys and writes the first. The given share of accesses goes to two hot keys.
+// One transaction per millisecond reads two keys and writes the first. The given share of accesses
+// goes to two hot keys.
 double abort_percent(const char* control, const char* isolation, double hot) {
   constexpr int kTransactions = 2000;
   world::SimulatedWorld world(
-      store_of("database", 1, {{"control", control}, {"isolation", isolation}, {"attempts", "1"}, {"accounts", "0"}},
-               "transaction-client"),
+      store_of(
+          "database", 1,
+          {{"control", control}, {"isolation", isolation}, {"attempts", "1"}, {"accounts", "0"}},
+          "transaction-client"),
       1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   core::Rng rng(1);
-  const auto key = [&] { return rng.chance(hot) ? "hot" + std::to_string(rng.below(2)) : any_account(rng); };
+  const auto key = [&] {
+    return rng.chance(hot) ? "hot" + std::to_string(rng.below(2)) : any_account(rng);
+  };
   for (int i = 0; i < kTransactions; ++i) {
     world.run_for(rng.exponential(1ms));
     const std::string first = key(), second = key();
-    world.apply("tell clients txn get " + first + " get " + second + " change " + first + " 1");
+    world.apply("send clients txn get " + first + " get " + second + " change " + first + " 1");
   }
   world.run_for(2s);
-  return 100 * facts.total("database_aborts_total") / kTransactions;
+  return 100 * facts.counter_total("database_aborts_total") / kTransactions;
 }
 
 double commit_wait(const char* clock_error) {
-  world::System system = store_of("spanner", 3, {{"clock_error", clock_error}}, "transaction-client");
+  world::System system =
+      store_of("spanner", 3, {{"clock_error", clock_error}}, "transaction-client");
   system.link.delay = 1ms;
   system.groups[1].settings.clear();
   world::SimulatedWorld world(system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   world.run_for(4s);
   return facts.percentile("spanner_commit_wait_ms", 0.5);
@@ -129,13 +154,17 @@ double commit_wait(const char* clock_error) {
 std::vector<Figure> transactions_bench() {
   std::vector<Figure> figures;
   measure_throughput(figures);
-  for (const auto& [control, level] :
-       {std::pair{"mvcc", "read-committed"}, {"mvcc", "snapshot"}, {"mvcc", "serializable"}, {"locking", "serializable"}})
+  for (const auto& [control, level] : {std::pair{"mvcc", "read-committed"},
+                                       {"mvcc", "snapshot"},
+                                       {"mvcc", "serializable"},
+                                       {"locking", "serializable"}})
     for (const int hot : {1, 10, 50})
-      figures.push_back({std::string("aborts, ") + control + ", " + level + ", " + std::to_string(hot) + " % hot",
-                         abort_percent(control, level, hot / 100.0), "%", ""});
+      figures.push_back(
+          {std::string("aborts, ") + control + ", " + level + ", " + std::to_string(hot) + " % hot",
+           abort_percent(control, level, hot / 100.0), "%", ""});
   for (const char* error : {"1ms", "4ms", "7ms", "50ms"})
-    figures.push_back({std::string("commit wait after 2 ms of replication, clock error ") + error, commit_wait(error), "ms", ""});
+    figures.push_back({std::string("commit wait after 2 ms of replication, clock error ") + error,
+                       commit_wait(error), "ms", ""});
   return figures;
 }
 

@@ -1,4 +1,5 @@
-// The simulated world's messages per second, compared with a bare binary heap that only orders the same traffic.
+// The simulated world's messages per second, compared with a bare binary heap that only orders the
+// same traffic.
 #include <algorithm>
 #include <chrono>
 #include <map>
@@ -25,7 +26,9 @@ struct Queued {
   std::uint64_t order;
   std::uint32_t from, to;
   char payload[64];
-  bool operator<(const Queued& other) const { return at != other.at ? at > other.at : order > other.order; }
+  bool operator<(const Queued& other) const {
+    return at != other.at ? at > other.at : order > other.order;
+  }
 };
 
 double bare_rate(std::uint32_t nodes) {
@@ -33,7 +36,11 @@ double bare_rate(std::uint32_t nodes) {
   std::priority_queue<Queued> queue;
   std::uint64_t order = 0;
   for (std::uint32_t i = 0; i < nodes; ++i)
-    queue.push({static_cast<std::int64_t>(rng.below(1'000'000)), ++order, i, static_cast<std::uint32_t>(rng.below(nodes)), {}});
+    queue.push({static_cast<std::int64_t>(rng.below(1'000'000)),
+                ++order,
+                i,
+                static_cast<std::uint32_t>(rng.below(nodes)),
+                {}});
   const auto began = Clock::now();
   for (std::uint64_t n = 0; n < kMessages; ++n) {
     Queued next = queue.top();
@@ -82,10 +89,13 @@ std::vector<Figure> world_bench() {
     figures.push_back({"bare heap" + of, rates.bare, "messages/s", ""});
     figures.push_back({"recording off" + of, rates.off, "messages/s", ""});
     figures.push_back({"recording on" + of, rates.on, "messages/s", ""});
-    figures.push_back({"recording off / bare" + of, rates.off / rates.bare, "", nodes == 50 ? ">= 0.2" : ""});
-    figures.push_back({"recording on / bare" + of, rates.on / rates.bare, "", nodes == 50 ? ">= 0.125" : ""});
+    figures.push_back(
+        {"recording off / bare" + of, rates.off / rates.bare, "", nodes == 50 ? ">= 0.2" : ""});
+    figures.push_back(
+        {"recording on / bare" + of, rates.on / rates.bare, "", nodes == 50 ? ">= 0.125" : ""});
   }
-  figures.push_back({"recording off at 500 nodes / at 50", best[500].off / best[50].off, "", ">= 0.6"});
+  figures.push_back(
+      {"recording off at 500 nodes / at 50", best[500].off / best[50].off, "", ">= 0.6"});
   return figures;
 }
 

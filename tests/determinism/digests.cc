@@ -1,4 +1,5 @@
-// Prints the fingerprint of many recorded runs: every lab, and seeds of the fault search. compare.sh
+// Prints the fingerprint of many recorded runs: every lab, and seeds of the fault search.
+// compare.sh
 // builds this with two compilers and compares what they print.
 #include <cstdio>
 
@@ -15,14 +16,15 @@ namespace {
 void print_lab(const catalog::LabFile& file, std::uint64_t seed) {
   const guide::Lab lab = catalog::load_lab(std::string(file.name));
   world::SimulatedWorld world(lab.system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording recording(header);
   world.listen(&recording);
   guide::run_lab(lab, world, facts, {});
-  std::printf("%s %d: %zu events, %016llx\n", std::string(file.name).c_str(), static_cast<int>(seed), recording.size(),
+  std::printf("%s %d: %zu events, %016llx\n", std::string(file.name).c_str(),
+              static_cast<int>(seed), recording.size(),
               static_cast<unsigned long long>(recording.digest()));
 }
 
@@ -33,8 +35,9 @@ int main() {
     for (std::uint64_t seed = 1; seed <= trials(1, 3); ++seed) print_lab(file, seed);
   for (const auto& target : catalog::fuzz_targets())
     for (std::uint64_t seed = 1; seed <= trials(5, 10); ++seed) {
-      const check::Run run = check::run_plan(check::make_plan(target, seed, {}));
+      const check::FuzzResult run = check::run_plan(check::make_plan(target, seed, {}));
       std::printf("fuzz %s %d: %llu events, %016llx\n", target.name.c_str(), static_cast<int>(seed),
-                  static_cast<unsigned long long>(run.events), static_cast<unsigned long long>(run.digest));
+                  static_cast<unsigned long long>(run.events),
+                  static_cast<unsigned long long>(run.digest));
     }
 }

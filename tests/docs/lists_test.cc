@@ -1,4 +1,5 @@
-// The manual's lists of labs and kinds are generated from the catalog: `FAULTLINE_REWRITE=1 tests/run GeneratedLists`.
+// The manual's lists of labs and kinds are generated from the catalog: `FAULTLINE_REWRITE=1
+// tests/run GeneratedLists`.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -40,32 +41,34 @@ std::string table_row(const std::vector<std::string>& cells) {
 }
 
 std::string labs_page() {
-  std::string page =
-      std::string(kNotice) +
-      "# Labs\n\nIn teaching order. Open one with `app/run open NAME`, or follow its link and read it as a page.\n";
+  std::string page = std::string(kNotice) +
+                     "# Labs\n\nIn teaching order. Open one with `app/run open NAME`, or follow "
+                     "its link and read it as a page.\n";
   for (const auto& [name, labs] : subjects()) {
-    page += "\n## " + strings::capitalize(name) + "\n\n| Lab | Name | What it shows | Level | Minutes |\n|---|---|---|---|--:|\n";
+    page += "\n## " + strings::capitalize(name) +
+            "\n\n| Lab | Name | What it shows | Level | Minutes |\n|---|---|---|---|--:|\n";
     for (const guide::Lab& lab : labs)
-      page += table_row({"[" + lab.title + "](../../labs/course/" + name + "/" + lab.name + ".md)", "`" + lab.name + "`",
-                         lab.summary, core::text(lab.level), std::to_string(lab.minutes)});
+      page += table_row({"[" + lab.title + "](../../labs/course/" + name + "/" + lab.name + ".md)",
+                         "`" + lab.name + "`", lab.summary, core::text(lab.level),
+                         std::to_string(lab.minutes)});
   }
   return page;
 }
 
 std::string kinds_page() {
-  std::string page =
-      std::string(kNotice) +
-      "# Kinds of nodes\n\nEach group of nodes in a [lab](writing-labs.md), and each box on the canvas, has one of these\n"
-      "kinds. A flaw is a known bug that you can [switch on](guarantees.md).\n";
-  std::optional<core::Purpose> purpose;
+  std::string page = std::string(kNotice) +
+                     "# Kinds of nodes\n\nEach group of nodes in a [lab](writing-labs.md), and "
+                     "each box on the canvas, has one of these\n"
+                     "kinds. A flaw is a known bug that you can [switch on](guarantees.md).\n";
+  std::optional<core::NodeCategory> purpose;
   for (const world::Kind* kind : catalog::kinds()) {
     const core::Descriptor& about = kind->descriptor;
     if (std::exchange(purpose, about.purpose) != about.purpose)
       page += "\n## " + strings::capitalize(core::text(about.purpose)) +
               "\n\n| Kind | On the canvas | What it is | As in | Flaws |\n|---|---|---|---|--:|\n";
     const auto flaws = std::ranges::count(kind->settings, true, &core::SettingInfo::flaw);
-    page += table_row(
-        {"`" + kind->name + "`", std::string(about.title), kind->help, std::string(about.products), std::to_string(flaws)});
+    page += table_row({"`" + kind->name + "`", std::string(about.title), kind->help,
+                       std::string(about.products), std::to_string(flaws)});
   }
   return page;
 }
@@ -83,7 +86,8 @@ TEST(GeneratedLists, OfKindsIsUpToDate) { expect_page("assets/docs/kinds.md", ki
 TEST(FrontPage, CountsTheLabsOfEachSubject) {
   const std::string readme = program::text_of(source_path("README.md"));
   for (const auto& [name, labs] : subjects()) {
-    const std::string cells = "(assets/docs/labs.md#" + name + ") | " + std::to_string(labs.size()) + " |";
+    const std::string cells =
+        "(assets/docs/labs.md#" + name + ") | " + std::to_string(labs.size()) + " |";
     EXPECT_TRUE(program::has(readme, cells)) << cells;
   }
   EXPECT_TRUE(program::has(readme, std::to_string(catalog::lab_files().size()) + " labs"));

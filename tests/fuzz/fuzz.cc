@@ -1,6 +1,7 @@
-// The libFuzzer target. It fuzzes the reader from tests/hostile that FUZZED_READER names, or lists the readers if that is unset.
-// An empty folder among the arguments is first seeded with the reader's valid and stored inputs. If KEEP_IN names a file, each
-// input tried is written to it (tests/hostile/kept.h). Called by tests/fuzz/run.
+// The libFuzzer target. It fuzzes the reader from tests/hostile that FUZZED_READER names, or lists
+// the readers if that is unset. An empty folder among the arguments is first seeded with the
+// reader's valid and stored inputs. If KEEP_IN names a file, each input tried is written to it
+// (tests/hostile/kept.h). Called by tests/fuzz/run.
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
@@ -37,7 +38,8 @@ extern "C" int LLVMFuzzerInitialize(int* count, char*** words) {
     if (!fs::is_directory(folder, none) || !fs::is_empty(folder, none)) continue;
     int number = 0;
     for (const auto& inputs : {reader().corpus(), hostile::kept(reader().name)})
-      for (const auto& input : inputs) std::ofstream(folder / std::to_string(++number), std::ios::binary) << input;
+      for (const auto& input : inputs)
+        std::ofstream(folder / std::to_string(++number), std::ios::binary) << input;
   }
   return 0;
 }
@@ -45,7 +47,8 @@ extern "C" int LLVMFuzzerInitialize(int* count, char*** words) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const std::string keep = environment("KEEP_IN");
   const std::string bytes(reinterpret_cast<const char*>(data), size);
-  if (!keep.empty() && !bytes.empty()) std::ofstream(keep, std::ios::app) << hostile::as_line(bytes) << "\n";
+  if (!keep.empty() && !bytes.empty())
+    std::ofstream(keep, std::ios::app) << hostile::as_line(bytes) << "\n";
   reader().read(bytes);
   return 0;
 }

@@ -16,7 +16,7 @@ endif()
 add_compile_options(-fmacro-prefix-map=${root}/=)
 
 set(OPTIMIZATION -O1 CACHE STRING "-O1 for long searches; -O0 compiles in half the time")
-add_compile_options(${OPTIMIZATION} -ffp-contract=off -fno-omit-frame-pointer -fno-sanitize-recover=all)
+add_compile_options(${OPTIMIZATION} -Werror=comma -ffp-contract=off -fno-omit-frame-pointer -fno-sanitize-recover=all)
 add_compile_definitions(_GLIBCXX_ASSERTIONS ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
 if(THREADS)
   add_compile_options(-fsanitize=thread)
@@ -64,16 +64,16 @@ units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/time/clock
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/partitioning/point.cc mechanisms/partitioning/policy.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
-      labs/text labs/engine/catalog/labs.cc labs/engine/catalog/metrics.cc
-      labs/output/exports/texts.cc labs/output/exports/metrics_text.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
+      labs/text labs/engine/catalog/labs.cc labs/engine/catalog/metric_traits.cc
+      labs/output/exports/value_format.cc labs/output/exports/metrics_writer.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)
 add_executable(sessions_test ${root}/tests/labs/engine/session/gateways_under_load_test.cc)
 target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_main)
 
 if(NOT THREADS)
-  units(readers labs/analysis/sql labs/analysis/sweep labs/engine/timeline/filter.cc labs/engine/timeline/filter_read.cc labs/engine/timeline/text_tree.cc labs/engine/catalog/body_text.cc
-        labs/output/exports/output.cc app/cli/trace.cc app/library/atomic_file.cc app/library/json_forms.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
+  units(readers labs/analysis/sql labs/analysis/sweep labs/engine/timeline/filter.cc labs/engine/timeline/filter_parser.cc labs/engine/timeline/text_tree.cc labs/engine/catalog/body_text.cc
+        labs/output/exports/atomic_output.cc app/cli/trace_reader.cc app/library/atomic_file.cc app/library/json_codec.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
   target_link_libraries(readers PUBLIC sessions)
   add_executable(hostile_test hostile_test.cc guard.cc mutate.cc)

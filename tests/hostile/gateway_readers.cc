@@ -4,10 +4,10 @@
 #include <functional>
 #include <stdexcept>
 
-#include "labs/gateways/http/http_words.h"
-#include "labs/gateways/memcached/memcached_words.h"
+#include "labs/gateways/http/http_codec.h"
+#include "labs/gateways/memcached/memcached_codec.h"
+#include "labs/gateways/resp/resp_codec.h"
 #include "labs/gateways/resp/resp_value.h"
-#include "labs/gateways/resp/resp_words.h"
 #include "mechanisms/core/text.h"
 #include "tests/labs/gateways/messaging_samples.h"
 
@@ -21,9 +21,10 @@ struct Heard {
   bool operator==(const Heard&) const = default;
 };
 
-// Feeds the bytes in pieces of this length. `take` sees all unconsumed bytes and returns how many it consumed; 0 if it needs
-// more.
-void hear(std::string_view all, std::size_t piece, const std::function<std::size_t(std::string_view)>& take) {
+// Feeds the bytes in pieces of this length. `take` sees all unconsumed bytes and returns how many
+// it consumed; 0 if it needs more.
+void hear(std::string_view all, std::size_t piece,
+          const std::function<std::size_t(std::string_view)>& take) {
   std::size_t come = 0, taken = 0;
   while (come < all.size()) {
     come = std::min(all.size(), come + piece);
@@ -37,10 +38,12 @@ void hear(std::string_view all, std::size_t piece, const std::function<std::size
 }
 
 // The result must not depend on how the bytes are split.
-std::string same_in_pieces(Heard (*read)(std::string_view all, std::size_t piece), const std::string& bytes) {
+std::string same_in_pieces(Heard (*read)(std::string_view all, std::size_t piece),
+                           const std::string& bytes) {
   const Heard whole = read(bytes, bytes.size());
   // Long inputs use longer pieces, to limit their number.
-  if (!(read(bytes, 1 + bytes.size() / 1000) == whole)) throw std::logic_error("in pieces it is read in another way");
+  if (!(read(bytes, 1 + bytes.size() / 1000) == whole))
+    throw std::logic_error("in pieces it is read in another way");
   return whole.refused;
 }
 
@@ -58,13 +61,13 @@ Heard read_resp(std::string_view all, std::size_t piece) {
     hear(all, piece, [&](std::string_view bytes) {
       const std::size_t taken = reader.read(bytes);
       if (taken == 0) return taken;
-      for (const std::string& word : reader.words()) {
+      for (const std::string& word : reader.arguments()) {
         // The value must round-trip through its stored form.
-        const auto found = gateways::unpacked(gateways::packed({word, {}}), 0).value;
+        const auto found = gateways::decode_value(gateways::encode_value({word, {}}), 0).value;
         if (!found || found->text != word) throw std::logic_error("the store keeps another value");
-        gateways::unpacked(word, 0);
+        gateways::decode_value(word, 0);
       }
-      heard.requests.push_back(core::text(reader.words()));
+      heard.requests.push_back(core::text(reader.arguments()));
       return taken;
     });
   } catch (const gateways::BadResp& bad) {
@@ -77,7 +80,8 @@ Heard read_resp(std::string_view all, std::size_t piece) {
 std::vector<std::string> memcached_conversations() {
   return {"set k 5 60 3\r\na\r\n\r\nget k other\r\ncas k 0 0 1 17\r\nv\r\ngats 100 k\r\n",
           "incr n 18446744073709551615 noreply\r\ndecr n 1\r\ntouch n -1\r\ndelete n 0\r\n",
-          "flush_all 10 noreply\r\nverbosity 1\r\nstats settings\r\nversion\r\nappend k 0 0 0\r\n\r\nquit\r\n"};
+          "flush_all 10 noreply\r\nverbosity 1\r\nstats settings\r\nversion\r\nappend k 0 0 "
+          "0\r\n\r\nquit\r\n"};
 }
 
 Heard read_memcached(std::string_view all, std::size_t piece) {
@@ -89,17 +93,20 @@ Heard read_memcached(std::string_view all, std::size_t piece) {
     if (over) return bytes.size();
     if (unread == 0) {
       try {
-        if (const auto request = gateways::read_memcached(bytes, taken)) {
-          const gateways::MemcachedItem item{request->flags, gateways::memcached_until(request->seconds, 1), 0, request->value};
-          if (gateways::read_stored(gateways::stored_text(item)).value != item.value)
+        if (const auto request = gateways::parse_memcached_request(bytes, taken)) {
+          const gateways::MemcachedItem item{
+              request->flags, gateways::expiry_deadline(request->seconds, 1), 0, request->value};
+          if (gateways::decode_item(gateways::encode_item(item)).value != item.value)
             throw std::logic_error("the store keeps another value");
-          gateways::read_stored(request->value);
-          heard.requests.push_back(core::text(request->verb) + core::text(request->keys) + core::text(request->value));
+          gateways::decode_item(request->value);
+          heard.requests.push_back(core::text(request->verb) + core::text(request->keys) +
+                                   core::text(request->value));
         }
         return taken;
       } catch (const gateways::BadMemcached& bad) {
         if (heard.refused.empty()) heard.refused = bad.what();
-        over = bad.ends, unread = bad.length;
+        over = bad.ends;
+        unread = bad.length;
       }
     }
     taken = std::min(unread, bytes.size());
@@ -110,11 +117,14 @@ Heard read_memcached(std::string_view all, std::size_t piece) {
 }
 
 std::vector<std::string> http_conversations() {
-  return {"GET /kv/a%20b?x HTTP/1.1\r\nHost: localhost:8080\r\nOrigin: http://127.0.0.1:8080\r\n\r\nHEAD / HTTP/1.0\r\n\r\n",
-          "PUT /kv/k HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 5\r\nExpect: 100-continue\r\n\r\nvalueDELETE "
-          "http://localhost/kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
-          "POST /kv/k HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: "
-          "chunked\r\n\r\n5;a=\"b\"\r\nvalue\r\na\r\n0123456789\r\n0\r\nTrailer: x\r\n\r\n"};
+  return {
+      "GET /kv/a%20b?x HTTP/1.1\r\nHost: localhost:8080\r\nOrigin: "
+      "http://127.0.0.1:8080\r\n\r\nHEAD / HTTP/1.0\r\n\r\n",
+      "PUT /kv/k HTTP/1.1\r\nHost: [::1]\r\nContent-Length: 5\r\nExpect: "
+      "100-continue\r\n\r\nvalueDELETE "
+      "http://localhost/kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
+      "POST /kv/k HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: "
+      "chunked\r\n\r\n5;a=\"b\"\r\nvalue\r\na\r\n0123456789\r\n0\r\nTrailer: x\r\n\r\n"};
 }
 
 Heard read_http(std::string_view all, std::size_t piece) {
@@ -125,14 +135,17 @@ Heard read_http(std::string_view all, std::size_t piece) {
       std::size_t taken = 0;
       if (const auto request = reader.read(bytes, taken)) {
         gateways::percent_decoded(request->path());
-        gateways::read_host(request->host);
-        heard.requests.push_back(core::text(std::vector{request->method, request->target, request->host, request->body}) +
+        gateways::parse_host_header(request->host);
+        heard.requests.push_back(core::text(std::vector{request->method, request->target,
+                                                        request->host, request->body}) +
                                  core::text(request->headers));
       }
-      reader.must_say_go_on();
+      reader.expects_continue();
       return taken;
     });
-  } catch (const gateways::BadHttp& bad) { heard.refused = bad.what(); }
+  } catch (const gateways::BadHttp& bad) {
+    heard.refused = bad.what();
+  }
   return heard;
 }
 
@@ -146,7 +159,9 @@ Heard read_binary(std::string_view all, std::size_t piece) {
       if (taken > 0) heard.requests.emplace_back(bytes.substr(0, taken));
       return taken;
     });
-  } catch (const gateways::BadWire& bad) { heard.refused = bad.what(); }
+  } catch (const gateways::BadWire& bad) {
+    heard.refused = bad.what();
+  }
   return heard;
 }
 constexpr auto read_kafka = read_binary<gateways::kafka::ApiRequest, gateways::kafka::read_request>;
@@ -155,11 +170,16 @@ constexpr auto read_mqtt = read_binary<gateways::mqtt::Packet, gateways::mqtt::r
 }  // namespace
 
 std::vector<Reader> gateway_readers() {
-  return {{"resp", resp_conversations, [](const std::string& bytes) { return same_in_pieces(read_resp, bytes); }},
-          {"kafka", samples::kafka_requests, [](const std::string& bytes) { return same_in_pieces(read_kafka, bytes); }},
-          {"mqtt", samples::mqtt_conversations, [](const std::string& bytes) { return same_in_pieces(read_mqtt, bytes); }},
-          {"memcached", memcached_conversations, [](const std::string& bytes) { return same_in_pieces(read_memcached, bytes); }},
-          {"http", http_conversations, [](const std::string& bytes) { return same_in_pieces(read_http, bytes); }}};
+  return {{"resp", resp_conversations,
+           [](const std::string& bytes) { return same_in_pieces(read_resp, bytes); }},
+          {"kafka", samples::kafka_requests,
+           [](const std::string& bytes) { return same_in_pieces(read_kafka, bytes); }},
+          {"mqtt", samples::mqtt_conversations,
+           [](const std::string& bytes) { return same_in_pieces(read_mqtt, bytes); }},
+          {"memcached", memcached_conversations,
+           [](const std::string& bytes) { return same_in_pieces(read_memcached, bytes); }},
+          {"http", http_conversations,
+           [](const std::string& bytes) { return same_in_pieces(read_http, bytes); }}};
 }
 
 }  // namespace hostile

@@ -1,4 +1,5 @@
-// The gateway protocols (labs/gateways) as readers of untrusted socket input, which arrives in pieces of any length.
+// The gateway protocols (labs/gateways) as readers of untrusted socket input, which arrives in
+// pieces of any length.
 #pragma once
 #include <vector>
 

@@ -20,10 +20,12 @@
 
 #ifdef HOSTILE_SANITIZED
 extern "C" void __sanitizer_set_death_callback(void (*callback)());
-// Replaces setrlimit(), because the sanitizer reserves most of the address space. An impossibly large allocation throws
-// bad_alloc, as usual.
+// Replaces setrlimit(), because the sanitizer reserves most of the address space. An impossibly
+// large allocation throws bad_alloc, as usual.
 extern "C" const char* __asan_default_options();
-const char* __asan_default_options() { return "hard_rss_limit_mb=1024:allocator_may_return_null=1:detect_leaks=1"; }
+const char* __asan_default_options() {
+  return "hard_rss_limit_mb=1024:allocator_may_return_null=1:detect_leaks=1";
+}
 #endif
 
 namespace hostile {
@@ -53,7 +55,8 @@ void write_bytes() {
 }
 
 void say(const char* what) {
-  for (const char* words : {"\nhostile: ", what, "; the input is kept as ", static_cast<const char*>(path), "\n"})
+  for (const char* words :
+       {"\nhostile: ", what, "; the input is kept as ", static_cast<const char*>(path), "\n"})
     if (::write(STDERR_FILENO, words, std::strlen(words)) < 0) return;
 }
 
@@ -89,10 +92,12 @@ void limit_memory() {
   // On top of the address space already in use.
   std::size_t pages = 0;
   std::ifstream("/proc/self/statm") >> pages;
-  const std::size_t most = pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) + (std::size_t{1} << 30);
+  const std::size_t most =
+      pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) + (std::size_t{1} << 30);
   const struct rlimit limit { most, most };
   ::setrlimit(RLIMIT_AS, &limit);
-  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) std::signal(signal, on_signal);
+  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT})
+    std::signal(signal, on_signal);
 #endif
   std::signal(SIGPROF, on_signal);
 }
@@ -101,7 +106,8 @@ Try::Try(const std::string& name, const std::string& input) {
   const char* folder = std::getenv("TMPDIR");
   const std::string whole = std::string(folder != nullptr ? folder : "/tmp") + "/" + name;
   std::strncpy(path, whole.c_str(), sizeof path - 1);
-  bytes = input.data(), size = input.size();
+  bytes = input.data();
+  size = input.size();
   set_alarm(kPatience);
 }
 

@@ -1,5 +1,5 @@
-// Guards one call of a reader. An input that crashes it, or takes more than a second of CPU time or 1 GiB, is saved to a file and
-// reported before the process exits.
+// Guards one call of a reader. An input that crashes it, or takes more than a second of CPU time or
+// 1 GiB, is saved to a file and reported before the process exits.
 #pragma once
 #include <string>
 

@@ -1,8 +1,11 @@
-// A reader must parse any input or reject it with a message, without crashing or taking a second or a gigabyte. Valid inputs are
-// mutated at random, and each mutant has a number. A failing one is reported and saved.
+// A reader must parse any input or reject it with a message, without crashing or taking a second or
+// a gigabyte. Valid inputs are mutated at random, and each mutant has a number. A failing one is
+// reported and saved.
 //
-//   FAULTLINE_MUTANTS=50000 build/tests/hostile_test          this many per reader
-//   FAULTLINE_MUTANTS=57..57 build/tests/hostile_test --gtest_filter=*filter      repeats one of them
+//   FAULTLINE_MUTANTS=50000 build/tests/hostile_test
+//       this many per reader
+//   FAULTLINE_MUTANTS=57..57 build/tests/hostile_test --gtest_filter=*filter
+//       repeats one of them
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -32,7 +35,8 @@ Range wanted() {
   const auto dots = text.find("..");
   const bool read = dots == std::string_view::npos
                         ? core::parse(text, range.last)
-                        : core::parse(text.substr(0, dots), range.first) && core::parse(text.substr(dots + 2), range.last);
+                        : core::parse(text.substr(0, dots), range.first) &&
+                              core::parse(text.substr(dots + 2), range.last);
   if (!read) throw std::runtime_error("FAULTLINE_MUTANTS is a number, or A..B");
   return range;
 }
@@ -42,9 +46,13 @@ std::string trouble(const Reader& reader, const std::string& bytes, bool& read) 
   try {
     const std::string refused = reader.read(bytes);
     read = refused.empty();
-    if (refused.size() > 1000) return "what it says is " + std::to_string(refused.size()) + " bytes long";
-    return refused.find('\n') == std::string::npos ? "" : "what it says is more than a line: " + refused;
-  } catch (const std::exception& error) { return std::string(typeid(error).name()) + ": " + error.what(); }
+    if (refused.size() > 1000)
+      return "what it says is " + std::to_string(refused.size()) + " bytes long";
+    return refused.find('\n') == std::string::npos ? ""
+                                                   : "what it says is more than a line: " + refused;
+  } catch (const std::exception& error) {
+    return std::string(typeid(error).name()) + ": " + error.what();
+  }
 }
 
 class HostileInput : public ::testing::TestWithParam<Reader> {
@@ -54,7 +62,8 @@ class HostileInput : public ::testing::TestWithParam<Reader> {
 };
 
 TEST_P(HostileInput, ValidInputsAreRead) {
-  for (const std::string& sound : reader().corpus()) EXPECT_EQ(reader().read(sound), "") << sound.substr(0, 200);
+  for (const std::string& sound : reader().corpus())
+    EXPECT_EQ(reader().read(sound), "") << sound.substr(0, 200);
 }
 
 TEST_P(HostileInput, StoredInputsAreReadOrRejected) {
@@ -77,19 +86,23 @@ TEST_P(HostileInput, MutantsAreReadOrRejectedWithinTimeAndMemoryLimits) {
     const Try watched(name, bytes);
     bool was_read = false;
     const std::string why = trouble(reader(), bytes, was_read);
-    EXPECT_EQ(why, "") << "mutant " << number << ", kept as " << Try::keep() << "; again: FAULTLINE_MUTANTS=" << number << ".."
-                       << number << " build/tests/hostile_test --gtest_filter=*" << reader().name;
-    read += was_read, ++tried;
+    EXPECT_EQ(why, "") << "mutant " << number << ", kept as " << Try::keep()
+                       << "; again: FAULTLINE_MUTANTS=" << number << ".." << number
+                       << " build/tests/hostile_test --gtest_filter=*" << reader().name;
+    read += was_read;
+    ++tried;
   }
   std::printf("%llu of %llu mutants could be read\n", static_cast<unsigned long long>(read),
               static_cast<unsigned long long>(tried));
   if (tried < 1000) return;
   EXPECT_GT(read, 0u) << "no change was harmless";
-  if (reader().name != "maelstrom") { EXPECT_LT(read, tried) << "no change did harm"; }
+  if (reader().name != "maelstrom") {
+    EXPECT_LT(read, tried) << "no change did harm";
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Readers, HostileInput, ::testing::ValuesIn(readers()),
-                         [](const auto& one) { return std::string(one.param.name); });
+                         [](const auto& reader) { return std::string(reader.param.name); });
 
 }  // namespace
 }  // namespace hostile

@@ -31,9 +31,10 @@ std::string from_line(std::string_view line) {
     const char what = line[++i];
     unsigned byte = 0;
     if (what == 'x' && i + 2 < line.size() &&
-        std::from_chars(line.data() + i + 1, line.data() + i + 3, byte, 16).ec == std::errc{})
-      bytes += static_cast<char>(byte), i += 2;
-    else bytes += what == 'n' ? '\n' : what == 'r' ? '\r' : what;
+        std::from_chars(line.data() + i + 1, line.data() + i + 3, byte, 16).ec == std::errc{}) {
+      bytes += static_cast<char>(byte);
+      i += 2;
+    } else bytes += what == 'n' ? '\n' : what == 'r' ? '\r' : what;
   }
   return bytes;
 }

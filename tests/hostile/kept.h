@@ -1,5 +1,6 @@
-// Inputs that once reached new code in a reader, or broke it. Every test run tries them, and they seed libFuzzer. They are stored
-// in `kept/READER.txt`, one per line, with C escapes; tests/fuzz/run adds to them.
+// Inputs that once reached new code in a reader, or broke it. Every test run tries them, and they
+// seed libFuzzer. They are stored in `kept/READER.txt`, one per line, with C escapes;
+// tests/fuzz/run adds to them.
 #pragma once
 #include <string>
 #include <string_view>

@@ -6,7 +6,7 @@
 namespace hostile {
 namespace {
 
-constexpr std::size_t kPage = 8192;         // Page size of a run file: see labs/engine/record/run_file.cc.
+constexpr std::size_t kPage = 8192;  // Page size of a run file: see labs/engine/record/run_file.cc.
 constexpr std::size_t kLargest = 1u << 20;  // Nothing is doubled beyond this.
 constexpr std::string_view kSqlite = "SQLite format 3";
 
@@ -17,14 +17,17 @@ class Mutator {
 
   std::string changed() {
     const bool database = text_.starts_with(kSqlite);
-    for (std::size_t changes = 1 + below(4); changes > 0; --changes) database&& below(2) == 0 ? change_page() : change();
+    for (std::size_t changes = 1 + below(4); changes > 0; --changes)
+      database&& below(2) == 0 ? change_page() : change();
     return std::move(text_);
   }
 
  private:
   std::size_t below(std::size_t end) { return static_cast<std::size_t>(chance_.below(end)); }
   // Mostly short, sometimes any length; within the text.
-  std::size_t length(std::size_t at) { return std::min(text_.size() - at, 1 + below(below(4) == 0 ? text_.size() + 1 : 32)); }
+  std::size_t length(std::size_t at) {
+    return std::min(text_.size() - at, 1 + below(below(4) == 0 ? text_.size() + 1 : 32));
+  }
   std::size_t place() { return below(text_.size() + 1); }
 
   void change() {
@@ -73,7 +76,8 @@ class Mutator {
   void repeat() {
     const std::size_t at = place();
     const std::string piece = text_.substr(at, length(at));
-    for (std::size_t times = below(20) == 0 ? 5000 : 1 + below(3); times > 0 && text_.size() + piece.size() < kLargest; --times)
+    for (std::size_t times = below(20) == 0 ? 5000 : 1 + below(3);
+         times > 0 && text_.size() + piece.size() < kLargest; --times)
       text_.insert(at, piece);
   }
   void swap() {
@@ -186,15 +190,17 @@ class Mutator {
                                                    "101%",
                                                    std::string(400, '9')};
     const auto digit = [](char c) { return c >= '0' && c <= '9'; };
-    const auto first = std::find_if(text_.begin() + static_cast<std::ptrdiff_t>(place()), text_.end(), digit);
+    const auto first =
+        std::find_if(text_.begin() + static_cast<std::ptrdiff_t>(place()), text_.end(), digit);
     if (first == text_.end()) return overwrite_number();
     const auto last = std::find_if_not(first, text_.end(), digit);
     if (below(4) == 0) return overwrite_number();
     text_.replace(first, last, kNumbers[below(kNumbers.size())]);
   }
   void overwrite_number() {
-    static constexpr std::uint8_t kBytes[][4] = {{0, 0, 0, 0},   {255, 255, 255, 255}, {127, 255, 255, 255},
-                                                 {128, 0, 0, 0}, {0, 0, 0, 1},         {0x81, 0x80, 0x80, 0}};
+    static constexpr std::uint8_t kBytes[][4] = {{0, 0, 0, 0},         {255, 255, 255, 255},
+                                                 {127, 255, 255, 255}, {128, 0, 0, 0},
+                                                 {0, 0, 0, 1},         {0x81, 0x80, 0x80, 0}};
     if (text_.size() < 4) return;
     std::memcpy(text_.data() + below(text_.size() - 3), kBytes[below(std::size(kBytes))], 4);
   }
@@ -243,7 +249,8 @@ class Mutator {
         text_.resize(page);
         break;
       case 3:
-        for (std::size_t bytes = 1 + below(4); bytes > 0; --bytes) text_[page + below(64)] = static_cast<char>(below(256));
+        for (std::size_t bytes = 1 + below(4); bytes > 0; --bytes)
+          text_[page + below(64)] = static_cast<char>(below(256));
         break;
       // The file header, except for its magic string.
       default:

@@ -1,5 +1,6 @@
-// Mutates valid inputs: flips bits; drops, duplicates and swaps pieces; makes numbers extreme; splices two inputs; and shuffles
-// database pages. The same number gives the same mutant on every machine.
+// Mutates valid inputs: flips bits; drops, duplicates and swaps pieces; makes numbers extreme;
+// splices two inputs; and shuffles database pages. The same number gives the same mutant on every
+// machine.
 #pragma once
 #include <string>
 #include <vector>

@@ -6,23 +6,23 @@
 #include <iterator>
 #include <sstream>
 
-#include "app/cli/trace.h"
+#include "app/cli/trace_reader.h"
 #include "app/library/atomic_file.h"
-#include "app/library/json_forms.h"
+#include "app/library/json_codec.h"
 #include "app/window/widgets/theme_file.h"
 #include "gateway_readers.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/check/read_history.h"
 #include "labs/analysis/sql/query.h"
-#include "labs/analysis/sweep/folder.h"
+#include "labs/analysis/sweep/results_folder.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/timeline/filter.h"
 #include "labs/engine/world/command.h"
-#include "labs/gateways/maelstrom/maelstrom_works.h"
-#include "labs/guide/facts.h"
+#include "labs/gateways/maelstrom/maelstrom_workloads.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/engine/record/made_run.h"
 #include "tests/support/paths.h"
@@ -44,11 +44,13 @@ const std::string& folder() {
   return one.path();
 }
 
-// Uses a new file each time, because some file systems flush immediately when a file is truncated and rewritten.
+// Uses a new file each time, because some file systems flush immediately when a file is truncated
+// and rewritten.
 std::string in_file(const std::string& name, std::string_view bytes) {
   const std::string path = folder() + "/" + name;
   fs::remove(path);
-  std::ofstream(path, std::ios::binary).write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  std::ofstream(path, std::ios::binary)
+      .write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   return path;
 }
 
@@ -61,10 +63,15 @@ void make_run(const std::string& path, std::uint64_t rows) {
   // Two client operations, so that the code that reads operations has some input.
   for (std::uint64_t i = 0; i < 2; ++i) {
     record::Event event = record::made_event(rows + 2 * i).event;
-    event.kind = record::EventKind::invoke, event.type = 1, event.ref = i + 1;
-    recording.on_event(event, core::encode(core::Invocation{i + 1, i, core::Function::put, "k", "v", ""}));
+    event.kind = record::EventKind::invoke;
+    event.type = 1;
+    event.ref = i + 1;
+    recording.on_event(event,
+                       core::encode(core::Invocation{i + 1, i, core::Function::put, "k", "v", ""}));
     event = record::made_event(rows + 2 * i + 1).event;
-    event.kind = record::EventKind::complete, event.type = 1, event.ref = i + 1;
+    event.kind = record::EventKind::complete;
+    event.type = 1;
+    event.ref = i + 1;
     recording.on_event(event, core::encode(core::Completion{i + 1, core::Outcome::ok, {}, {}, {}}));
   }
   store.finish();
@@ -79,22 +86,27 @@ std::vector<std::string> run_files() {
 std::string read_run(const std::string& bytes) {
   try {
     const std::string path = in_file("hostile", bytes);
-    record::read_brief(path);
+    record::read_run_summary(path);
     const auto run = record::open_run(path);
     run->digest();
-    guide::Facts facts(run->header().nodes);
+    guide::RunStats facts(run->header().nodes);
     run->replay_to(facts);
-    for (std::size_t row = 0; row < run->size(); row += 1 + run->size() / 50) record::line_text(*run, run->at(row).event);
-    run->visit(0, run->size(), [&](const record::Event& event, core::BytesView body) { catalog::body_text(*run, event, body); });
+    for (std::size_t row = 0; row < run->size(); row += 1 + run->size() / 50)
+      record::format_event_line(*run, run->at(row).event);
+    run->visit(0, run->size(), [&](const record::Event& event, core::BytesView body) {
+      catalog::body_text(*run, event, body);
+    });
     return "";
   } catch (const record::BadRun& bad) {
     return bad.what();
   } catch (const core::Malformed& bad) {  // Bodies are decoded on demand.
     return bad.what();
-  } catch (const check::BadHistory& bad) { return bad.what(); }
+  } catch (const check::BadHistory& bad) {
+    return bad.what();
+  }
 }
 
-guide::Kinds kinds() {
+guide::KindResolver kinds() {
   return {[](std::string_view name) { return catalog::find_kind(name); },
           [] {
             std::vector<std::string> names;
@@ -107,13 +119,15 @@ std::string read_lab(const std::string& text) {
   try {
     guide::read_lab("hostile", text, kinds());
     return "";
-  } catch (const guide::BadLab& bad) { return bad.what(); }
+  } catch (const guide::BadLab& bad) {
+    return bad.what();
+  }
 }
 
 // The catalog's labs whose node kinds are linked into this program: see sanitized/few_kinds.cc.
 std::vector<std::string> lab_files() {
   std::vector<std::string> all;
-  for (const auto& entry : fs::directory_iterator(source_path("labs/engine/catalog"))) {
+  for (const auto& entry : fs::recursive_directory_iterator(source_path("labs/course"))) {
     if (entry.path().extension() != ".md") continue;
     std::string text = bytes_in(entry.path().string());
     if (read_lab(text).empty()) all.push_back(std::move(text));
@@ -124,20 +138,27 @@ std::vector<std::string> lab_files() {
 
 std::vector<std::string> histories() {
   const std::string jepsen =
-      "{:process 0, :type :invoke, :f :write, :value 3, :index 0, :time 12}\n{:process 1, :type :invoke, :f :cas, :value [1 2]}\n"
-      "{:process 0, :type :ok, :f :write, :value 3}\n{:process :nemesis, :type :info, :f :start, :value [:cut {\"n1\" "
+      "{:process 0, :type :invoke, :f :write, :value 3, :index 0, :time 12}\n{:process 1, :type "
+      ":invoke, :f :cas, :value [1 2]}\n"
+      "{:process 0, :type :ok, :f :write, :value 3}\n{:process :nemesis, :type :info, :f :start, "
+      ":value [:cut {\"n1\" "
       "#{\"n2\"}}]}\n"
-      "{:process 1, :type :fail, :f :cas, :value [1 2]}\n{:process 2, :type :invoke, :f :read, :value nil}\n"
+      "{:process 1, :type :fail, :f :cas, :value [1 2]}\n{:process 2, :type :invoke, :f :read, "
+      ":value nil}\n"
       "{:process 2, :type :info, :f :read, :value :timed-out}\n";
   return {jepsen, "[" + jepsen + "]",
-          "; a remark\n#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value [1 7]}\n#_{:gone 1}\n"
+          "; a remark\n#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value [1 "
+          "7]}\n#_{:gone 1}\n"
           "#jepsen.history.Op{:process 0, :type :ok, :f :write, :value [1 7]}\n",
-          "{:process 0, :type :invoke, :f :put, :key \"a\", :value \"x \\\"y\\\"\"}\n{:process 0, :type :ok, :f :put, :key "
+          "{:process 0, :type :invoke, :f :put, :key \"a\", :value \"x \\\"y\\\"\"}\n{:process 0, "
+          ":type :ok, :f :put, :key "
           "\"a\", :value \"\"}\n"
-          "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil}\n{:process 0, :type :ok, :f :get, :key \"a\", :value "
+          "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil}\n{:process 0, :type :ok, "
+          ":f :get, :key \"a\", :value "
           "\"x\"}\n",
           "INFO  jepsen.util - 0\t:invoke\t:write\t3\nINFO  jepsen.util - 0\t:ok\t:write\t3\n"
-          "INFO  jepsen.util - 1\t:invoke\t:cas\t[3 4]\nINFO  jepsen.util - 1\t:info\t:cas\t:timed-out\n"};
+          "INFO  jepsen.util - 1\t:invoke\t:cas\t[3 4]\nINFO  jepsen.util - "
+          "1\t:info\t:cas\t:timed-out\n"};
 }
 
 std::string read_history(const std::string& text) {
@@ -146,14 +167,17 @@ std::string read_history(const std::string& text) {
     if (history.operations().empty()) return "";
     const core::Function function = history.operations().front().function;
     const bool by_key = function == core::Function::get || function == core::Function::put;
-    check::judge(history, check::Promise::linearizable, by_key ? check::Model::kv : check::Model::cas_register, {1000, 100ms});
+    check::check_promise(history, check::Promise::linearizable,
+                         by_key ? check::Model::kv : check::Model::cas_register, {1000, 100ms});
     return "";
-  } catch (const check::BadHistory& bad) { return bad.what(); }
+  } catch (const check::BadHistory& bad) {
+    return bad.what();
+  }
 }
 
 std::vector<std::string> traces() {
-  return {"a\nb\na\nc\n", "time,key,size\n1,a,100\n2,b,4096\n", "1.5,a\n2.5,b\n", "size,other,key\n7,x,a\r\n8,y,b\r\n",
-          "0,k1,10\n1,k2,20\n"};
+  return {"a\nb\na\nc\n", "time,key,size\n1,a,100\n2,b,4096\n", "1.5,a\n2.5,b\n",
+          "size,other,key\n7,x,a\r\n8,y,b\r\n", "0,k1,10\n1,k2,20\n"};
 }
 
 std::string read_trace(const std::string& text) {
@@ -163,19 +187,26 @@ std::string read_trace(const std::string& text) {
     cli::TraceRequest request;
     while (reader.next(request)) {}
     return "";
-  } catch (const cli::BadTrace& bad) { return bad.what(); }
+  } catch (const cli::TraceError& bad) {
+    return bad.what();
+  }
 }
 
 sweep::Grid made_grid() {
   sweep::Grid grid;
-  grid.program = "faultline of a test", grid.lab = "raft-elections";
+  grid.program = "faultline of a test";
+  grid.lab = "raft-elections";
   grid.lab_text = "# Short\n";
-  grid.first_seed = 3, grid.last_seed = 5;
-  grid.axes = {sweep::read_axis("raft.election_timeout=150ms..155ms,150ms..300ms"), sweep::read_axis("raft.pre_vote=on,off")};
+  grid.first_seed = 3;
+  grid.last_seed = 5;
+  grid.axes = {sweep::parse_axis("raft.election_timeout=150ms..155ms,150ms..300ms"),
+               sweep::parse_axis("raft.pre_vote=on,off")};
   return grid;
 }
 
-std::vector<std::string> grids() { return {sweep::grid_text(made_grid(), {}), sweep::grid_text(made_grid(), {2, 4})}; }
+std::vector<std::string> grids() {
+  return {sweep::grid_json(made_grid(), {}), sweep::grid_json(made_grid(), {2, 4})};
+}
 
 // Separates the two files of a folder; the grid comes first.
 constexpr std::string_view kBetween = "=====\n";
@@ -183,14 +214,16 @@ constexpr std::string_view kBetween = "=====\n";
 std::vector<std::string> sweeps() {
   const sweep::Grid grid = made_grid();
   std::vector<std::string> all = grids();
-  for (std::string& one : all) {
-    one += kBetween;
-    for (std::uint64_t run = 0; run < grid.runs(); run += 3) {
-      sweep::Outcome outcome;
-      outcome.run = run, outcome.length = 12s, outcome.digest = run * 77;
+  for (std::string& item : all) {
+    item += kBetween;
+    for (std::uint64_t run = 0; run < grid.run_count(); run += 3) {
+      sweep::RunOutcome outcome;
+      outcome.run = run;
+      outcome.length = 12s;
+      outcome.digest = run * 77;
       outcome.why_not = run == 3 ? "a promise \"broke\"" : "";
       outcome.figures = {{"operations ok", "", 104.5}, {"get p99", "ms", 1e9}};
-      one += sweep::line_of(grid, outcome);
+      item += sweep::format_result_line(grid, outcome);
     }
   }
   return all;
@@ -199,20 +232,27 @@ std::vector<std::string> sweeps() {
 std::string read_sweep(const std::string& text) {
   const auto between = text.find(kBetween);
   in_file("sweep.json", text.substr(0, between));
-  in_file("results.jsonl", between == std::string::npos ? "" : text.substr(between + kBetween.size()));
+  in_file("results.jsonl",
+          between == std::string::npos ? "" : text.substr(between + kBetween.size()));
   try {
-    const sweep::Stored stored = sweep::read_folder(folder());
-    sweep::missing(stored);
+    const sweep::SweepResults stored = sweep::read_sweep_results(folder());
+    sweep::find_missing_runs(stored);
     return "";
-  } catch (const sweep::BadSweep& bad) { return bad.what(); }
+  } catch (const sweep::BadSweep& bad) {
+    return bad.what();
+  }
 }
 
 std::vector<std::string> scripts() {
-  return {"at 1s crash leader\nat 2.5s restart S1\n# a remark\nat 3s partition 1 2 | 3 4 5\nat 4s heal\n",
-          "delay leader 20ms\nloss 1 <-> 2 5%\nwait 1s\npartition 1 -> 2 reset\nclog rest\npause followers\ndrift all +2%\njump "
-          "4 -1s\n"
-          "disk 3 torn\nmajority-ring\nflap 1 | 2 3 every 500ms for 5s\nset raft.heartbeat=20ms\nload 100\nmark quiet\n",
-          "at 1s skew 2 +180ms\nat 1500ms tell C1 put \"a key\" v\nat 2m swizzle-clog 1 2 3\nstop\n"};
+  return {
+      "at 1s crash leader\nat 2.5s restart S1\n# a remark\nat 3s partition 1 2 | 3 4 5\nat 4s "
+      "heal\n",
+      "delay leader 20ms\nloss 1 <-> 2 5%\nwait 1s\npartition 1 -> 2 reset\nclog rest\npause "
+      "followers\ndrift all +2%\njump "
+      "4 -1s\n"
+      "disk 3 torn\nmajority-ring\nflap 1 | 2 3 every 500ms for 5s\nset raft.heartbeat=20ms\nload "
+      "100\nmark quiet\n",
+      "at 1s skew 2 +180ms\nat 1500ms send C1 put \"a key\" v\nat 2m swizzle-clog 1 2 3\nstop\n"};
 }
 
 std::string read_script(const std::string& text) {
@@ -221,7 +261,9 @@ std::string read_script(const std::string& text) {
       if (!(world::parse_command(world::command_text(line.command)) == line.command))
         throw std::logic_error("a command is another one as text");
     return "";
-  } catch (const world::BadCommand& bad) { return bad.what(); }
+  } catch (const world::BadCommand& bad) {
+    return bad.what();
+  }
 }
 
 // The run that filters and queries are applied to.
@@ -237,13 +279,15 @@ const record::Recording& some_run() {
 std::vector<std::string> filters() {
   std::vector<std::string> all;
   for (const auto& example : timeline::filter_examples()) all.emplace_back(example.filter);
-  all.emplace_back("(node:S1 or -kind:drop,send) t>1us stamp<=100 \"two words\" /no.e [0-9]+/ value!=3 row>=7");
+  all.emplace_back(
+      "(node:S1 or -kind:drop,send) t>1us stamp<=100 \"two words\" /no.e [0-9]+/ value!=3 row>=7");
   return all;
 }
 
 std::string read_filter(const std::string& text) {
-  const auto compiled =
-      timeline::compile(text, some_run(), [](const record::Event&, core::BytesView body) { return record::text_of(body); });
+  const auto compiled = timeline::compile_filter(
+      text, some_run(),
+      [](const record::Event&, core::BytesView body) { return record::text_of(body); });
   if (const auto* bad = std::get_if<timeline::FilterError>(&compiled)) return bad->words;
   std::size_t row = 0;
   some_run().visit(0, some_run().size(), [&](const record::Event& event, core::BytesView body) {
@@ -254,34 +298,42 @@ std::string read_filter(const std::string& text) {
 
 std::vector<std::string> themes() {
   return {"base = \"dark\"\naccent = \"#56b4e9\"\nseries = [\"#56b4e9\", \"#ffc727\"]\n",
-          "base = \"high contrast\"\nground = \"#000000\"\ntext = \"#ffffff\"\n# a remark\nbad = \"#f00000\"\n"};
+          "base = \"high contrast\"\nground = \"#000000\"\ntext = \"#ffffff\"\n# a remark\nbad = "
+          "\"#f00000\"\n"};
 }
 
 std::string read_theme(const std::string& text) {
   try {
-    window::hard_to_see(window::read_theme(text, "hostile.toml"));
+    window::contrast_warnings(window::read_theme(text, "hostile.toml"));
     return "";
-  } catch (const window::BadTheme& bad) { return bad.what(); }
+  } catch (const window::ThemeError& bad) {
+    return bad.what();
+  }
 }
 
 // JSON that users edit by hand and newer versions write: preferences and lab progress.
 std::vector<std::string> preferences() {
   library::Preferences changed;
-  changed.scale = 1.5f, changed.plots = {{"raft-elections", {"raft_term", "a \"b\""}}},
+  changed.scale = 1.5f;
+  changed.plots = {{"raft-elections", {"raft_term", "a \"b\""}}};
   changed.last = {"/a.run", "A", core::Time(3s), "S1", "kind:drop"};
   library::LabProgress progress;
-  progress.steps_done = 2, progress.steps = 4, progress.answers = {{{0, 1}, 2}}, progress.when = 1'700'000'000;
-  return {library::json_of(library::Preferences{}).dump(1), library::json_of(changed).dump(), library::json_of(progress).dump()};
+  progress.steps_done = 2;
+  progress.steps = 4;
+  progress.answers = {{{0, 1}, 2}};
+  progress.when = 1'700'000'000;
+  return {library::encode_json(library::Preferences{}).dump(1),
+          library::encode_json(changed).dump(), library::encode_json(progress).dump()};
 }
 
 std::string read_preferences(const std::string& text) {
   const std::string path = in_file("preferences.json", text);
   library::SharedJson file(path);
   const nlohmann::json read = file.read();
-  const library::Preferences preferences = library::preferences_of(read);
-  const library::LabProgress progress = library::progress_of(read);
-  if (!(library::preferences_of(library::json_of(preferences)) == preferences) ||
-      !(library::progress_of(library::json_of(progress)) == progress))
+  const library::Preferences preferences = library::preferences_from_json(read);
+  const library::LabProgress progress = library::progress_from_json(read);
+  if (!(library::preferences_from_json(library::encode_json(preferences)) == preferences) ||
+      !(library::progress_from_json(library::encode_json(progress)) == progress))
     throw std::logic_error("what was read is another thing when it was written and read again");
   fs::remove(path + ".damaged-1");
   return file.said;
@@ -289,19 +341,21 @@ std::string read_preferences(const std::string& text) {
 
 std::vector<std::string> questions() {
   std::vector<std::string> all;
-  for (const auto& example : sql::examples()) all.emplace_back(example.sql);
+  for (const auto& example : sql::example_queries()) all.emplace_back(example.sql);
   all.emplace_back(
-      "with recursive c(x) as (select 1 union all select x+1 from c where x < 50) select sum(x), percentile(x, 99) from c");
+      "with recursive c(x) as (select 1 union all select x+1 from c where x < 50) select sum(x), "
+      "percentile(x, 99) from c");
   all.emplace_back(
-      "select kind, count(*), group_concat(node, ',') from events where t_ns between 10 and 4000 group by kind order by 2 desc "
+      "select kind, count(*), group_concat(node, ',') from events where t_ns between 10 and 4000 "
+      "group by kind order by 2 desc "
       "limit 5");
   return all;
 }
 
-class Hear : public sql::Answer {
+class Hear : public sql::ResultSink {
  public:
-  void columns(const std::vector<std::string>&) override {}
-  bool row(const std::vector<sql::Cell>&) override { return ++rows_ < 10'000; }
+  void on_columns(const std::vector<std::string>&) override {}
+  bool on_row(const std::vector<sql::Cell>&) override { return ++rows_ < 10'000; }
 
  private:
   std::size_t rows_ = 0;
@@ -310,9 +364,11 @@ class Hear : public sql::Answer {
 std::string read_question(const std::string& text) {
   try {
     Hear hear;
-    sql::ask(some_run(), text, {200ms, std::size_t{64} << 20}, hear);
+    sql::run_query(some_run(), text, {200ms, std::size_t{64} << 20}, hear);
     return "";
-  } catch (const sql::BadQuery& bad) { return bad.what(); }
+  } catch (const sql::BadQuery& bad) {
+    return bad.what();
+  }
 }
 
 std::vector<std::string> conversations() {
@@ -322,29 +378,33 @@ std::vector<std::string> conversations() {
   const auto said = [](const std::string& body, const char* src = "c1") {
     return R"({"src":")" + std::string(src) + R"(","dest":"n1","body":{)" + body + "}}\n";
   };
-  return {init + said(R"("type":"write","msg_id":2,"key":1,"value":[7,null,1.5e3])") +
-              said(R"("type":"read","msg_id":3,"key":"\u00fc")") +
-              said(R"("type":"cas","msg_id":4,"key":1,"from":7,"to":{"a":-1},"create_if_not_exists":true)") +
-              said(R"("type":"peer","says":"Accept","bytes":"0700")", "n2"),
-          init + said(R"("type":"topology","msg_id":2,"topology":{"n1":["n2"],"n2":["n1","n3"]})") +
-              said(R"("type":"broadcast","msg_id":3,"message":12)") +
-              said(R"("type":"peer","says":"Post","bytes":"020101000137")", "n2") +
-              said(R"("type":"peer","part":"order","says":"TimeoutNow","bytes":"01")", "n2") +
-              said(R"("type":"read","msg_id":4)"),
-          init + said(R"("type":"echo","msg_id":2,"echo":"please")") + said(R"("type":"generate","msg_id":3)")};
+  return {
+      init + said(R"("type":"write","msg_id":2,"key":1,"value":[7,null,1.5e3])") +
+          said(R"("type":"read","msg_id":3,"key":"\u00fc")") +
+          said(
+              R"("type":"cas","msg_id":4,"key":1,"from":7,"to":{"a":-1},"create_if_not_exists":true)") +
+          said(R"("type":"peer","says":"Accept","bytes":"0700")", "n2"),
+      init + said(R"("type":"topology","msg_id":2,"topology":{"n1":["n2"],"n2":["n1","n3"]})") +
+          said(R"("type":"broadcast","msg_id":3,"message":12)") +
+          said(R"("type":"peer","says":"Post","bytes":"020101000137")", "n2") +
+          said(R"("type":"peer","part":"order","says":"TimeoutNow","bytes":"01")", "n2") +
+          said(R"("type":"read","msg_id":4)"),
+      init + said(R"("type":"echo","msg_id":2,"echo":"please")") +
+          said(R"("type":"generate","msg_id":3)")};
 }
 
-// Sends lines to every kind of node, in two pieces. The input is never rejected as a whole: a bad line does not stop the next
-// from being read. Thousands of lines are expected to be slow.
+// Sends lines to every kind of node, in two pieces. The input is never rejected as a whole: a bad
+// line does not stop the next from being read. Thousands of lines are expected to be slow.
 std::string read_conversation(const std::string& all) {
   const std::string_view bytes = std::string_view(all).substr(0, 1u << 16);
   for (const auto& mechanism : gateways::maelstrom_mechanisms()) {
-    gateways::MaelstromNode node(gateways::maelstrom_work(mechanism, {}, kinds(), 5));
-    gateways::MaelstromOut out;
+    gateways::MaelstromNode node(gateways::make_workload_factory(mechanism, {}, kinds(), 5));
+    gateways::MaelstromOutput out;
     node.on_bytes(core::Time(1ms), bytes.substr(0, bytes.size() / 2), out);
     node.on_bytes(core::Time(2ms), bytes.substr(bytes.size() / 2), out);
     for (int second = 1; second < 5; ++second)
-      if (node.due() <= core::Time(second * 1s)) node.on_time(core::Time(second * 1s), out);
+      if (node.next_deadline() <= core::Time(second * 1s))
+        node.on_tick(core::Time(second * 1s), out);
   }
   return "";
 }

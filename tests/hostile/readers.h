@@ -1,5 +1,5 @@
-// The parsers of untrusted files and text, each with valid seed inputs. Used by the mutation tests (hostile_test.cc) and by
-// libFuzzer (tests/fuzz).
+// The parsers of untrusted files and text, each with valid seed inputs. Used by the mutation tests
+// (hostile_test.cc) and by libFuzzer (tests/fuzz).
 #pragma once
 #include <iosfwd>
 #include <string>
@@ -11,8 +11,8 @@ namespace hostile {
 struct Reader {
   std::string_view name;
   std::vector<std::string> (*corpus)();
-  // Parses the input and exercises the result. Returns an empty string on success, or the reader's documented error. Any other
-  // exception is a bug.
+  // Parses the input and exercises the result. Returns an empty string on success, or the reader's
+  // documented error. Any other exception is a bug.
   std::string (*read)(const std::string& bytes);
 };
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Hostile input under sanitizers. Usage: sanitized.sh SOURCE BUILD WHAT, where WHAT is
 #   readers    mutated inputs for each parser, then some seconds of libFuzzer on each, seeded with the stored
-#              inputs; checks for memory errors and undefined behaviour
+#              inputs; checks for memory errors and undefined behavior
 #   sessions   sessions that end while real clients connect, leave, stall and send garbage; also checks for data races
 set -euo pipefail
 source=$1 what=$3

@@ -21,9 +21,10 @@ class AnyNode {
     };
     std::vector<Write> writes;
     friend void write_down(const core::Effects& effects, Durable& disk) {
-      for (const auto& one : effects.writes)
-        disk.writes.push_back(
-            {std::string(effects.part_name(one.part)), one.type, {effects.view(one).begin(), effects.view(one).end()}});
+      for (const auto& item : effects.writes)
+        disk.writes.push_back({std::string(effects.part_name(item.part)),
+                               item.type,
+                               {effects.view(item).begin(), effects.view(item).end()}});
     }
     friend Durable reread(const Durable& disk) { return disk; }
   };
@@ -34,11 +35,13 @@ class AnyNode {
   template <class Of>
   static typename Of::Durable replay(const Durable& disk) {
     typename Of::Durable found;
-    for (const auto& write : disk.writes) EXPECT_TRUE(core::restore(found, write.part, write.type, write.bytes));
+    for (const auto& write : disk.writes)
+      EXPECT_TRUE(core::apply_durable_write(found, write.part, write.type, write.bytes));
     return found;
   }
   template <class Of>
-  static Of made(const core::Roster& roster, const typename Of::Settings& settings, const Durable& disk) {
+  static Of made(const core::Roster& roster, const typename Of::Settings& settings,
+                 const Durable& disk) {
     return Of(roster, settings, replay<Of>(disk));
   }
   template <class Of>
@@ -61,17 +64,20 @@ class AnyNode {
     std::string why = "takes no words";
     std::visit(
         [&](auto& node) {
-          if constexpr (requires { node.on_admin_command(step, words); }) why = node.on_admin_command(step, words);
+          if constexpr (requires { node.on_admin_command(step, words); })
+            why = node.on_admin_command(step, words);
         },
         any_);
     return why;
   }
-  friend bool deliver(AnyNode& node, core::Step& step, std::string_view part, core::NodeId from, core::TypeId type,
-                      core::BytesView bytes) {
-    return std::visit([&](auto& one) { return core::deliver(one, step, part, from, type, bytes); }, node.any_);
+  friend bool deliver(AnyNode& node, core::Step& step, std::string_view part, core::NodeId from,
+                      core::TypeId type, core::BytesView bytes) {
+    return std::visit(
+        [&](auto& item) { return core::deliver(item, step, part, from, type, bytes); }, node.any_);
   }
-  friend void ring(AnyNode& node, core::Step& step, std::string_view part, core::TypeId alarm, std::uint64_t key) {
-    std::visit([&](auto& one) { core::ring(one, step, part, alarm, key); }, node.any_);
+  friend void fire_timer(AnyNode& node, core::Step& step, std::string_view part,
+                         core::TypeId timer_kind, std::uint64_t key) {
+    std::visit([&](auto& item) { core::fire_timer(item, step, part, timer_kind, key); }, node.any_);
   }
 
  private:

@@ -20,8 +20,8 @@ Variant any(core::TypeId type, core::BytesView bytes) {
   return value;
 }
 template <class Variant>
-Variant any(const core::Effects& effects, const core::Effects::Said& one) {
-  return any<Variant>(one.type, effects.view(one));
+Variant any(const core::Effects& effects, const core::Effects::EncodedMessage& message) {
+  return any<Variant>(message.type, effects.view(message));
 }
 
 template <class Variant>
@@ -31,21 +31,23 @@ std::vector<Variant> writes(const core::Effects& effects) {
   return all;
 }
 
-template <class Alarm, class Change>
-Alarm alarm(const Change& change) {
-  return static_cast<Alarm>(change.alarm - core::type_id<Alarm>);
+template <class TimerKind, class Change>
+TimerKind timer_kind(const Change& change) {
+  return static_cast<TimerKind>(change.timer_kind - core::type_id<TimerKind>);
 }
 
 inline std::vector<core::Completion> completions(const core::Effects& effects) {
   std::vector<core::Completion> all;
-  for (const auto& one : effects.operations)
-    if (one.completed) all.push_back(core::decode<core::Completion>(effects.view(one.begin, one.end)));
+  for (const auto& operation : effects.operations)
+    if (operation.completed)
+      all.push_back(core::decode<core::Completion>(effects.view(operation.begin, operation.end)));
   return all;
 }
 inline std::vector<core::Invocation> invocations(const core::Effects& effects) {
   std::vector<core::Invocation> all;
-  for (const auto& one : effects.operations)
-    if (!one.completed) all.push_back(core::decode<core::Invocation>(effects.view(one.begin, one.end)));
+  for (const auto& operation : effects.operations)
+    if (!operation.completed)
+      all.push_back(core::decode<core::Invocation>(effects.view(operation.begin, operation.end)));
   return all;
 }
 
@@ -53,19 +55,21 @@ inline std::vector<core::Invocation> invocations(const core::Effects& effects) {
 template <class Durable>
 void write_down(const core::Effects& effects, Durable& disk) {
   for (const auto& write : effects.writes)
-    EXPECT_TRUE(core::restore(disk, effects.part_name(write.part), write.type, effects.view(write))) << write.name;
+    EXPECT_TRUE(core::apply_durable_write(disk, effects.part_name(write.part), write.type,
+                                          effects.view(write)))
+        << write.name;
 }
 
 template <class Durable, class Variant>
 void apply(Durable& disk, const Variant& write) {
-  std::visit([&](const auto& one) { disk.apply(one); }, write);
+  std::visit([&](const auto& item) { disk.apply(item); }, write);
 }
 
 // The writes that remain after a disk is compacted.
 template <class Variant, class Durable>
 std::vector<Variant> image(const Durable& disk) {
   core::Step fewest;
-  core::image(disk, fewest);
+  core::write_snapshot(disk, fewest);
   return writes<Variant>(fewest);
 }
 
@@ -73,7 +77,7 @@ std::vector<Variant> image(const Durable& disk) {
 template <class Durable>
 Durable reread(const Durable& disk) {
   core::Step fewest;
-  core::image(disk, fewest);
+  core::write_snapshot(disk, fewest);
   Durable found;
   write_down(fewest, found);
   return found;
@@ -82,7 +86,11 @@ Durable reread(const Durable& disk) {
 // Delivers a message of any of several types to a node, if the node handles that type.
 template <class Node, class Variant>
 void tell(Node& node, core::Step& step, core::NodeId from, const Variant& message) {
-  std::visit([&]<class M>(const M& m) { core::deliver(node, step, "", from, core::type_id<M>, core::encode(m)); }, message);
+  std::visit(
+      [&]<class M>(const M& m) {
+        core::deliver(node, step, "", from, core::type_id<M>, core::encode(m));
+      },
+      message);
 }
 
 }  // namespace said

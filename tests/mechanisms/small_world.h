@@ -1,6 +1,7 @@
-// The simulator of the mechanism tests. It hosts nodes, each with its own clock that may be skewed or drift, over links whose
-// delay can differ by direction. The test sees the true time. Messages and writes are serialized, and a crash keeps only what was
-// written. Time advances with run_for(), or the test delivers messages and fires timers by hand. Copying a world forks it.
+// The simulator of the mechanism tests. It hosts nodes, each with its own clock that may be skewed
+// or drift, over links whose delay can differ by direction. The test sees the true time. Messages
+// and writes are serialized, and a crash keeps only what was written. Time advances with run_for(),
+// or the test delivers messages and fires timers by hand. Copying a world forks it.
 #pragma once
 #include <algorithm>
 #include <cmath>
@@ -24,8 +25,9 @@ using namespace std::chrono_literals;
 struct Options {
   std::string_view name_prefix{};        // Of a group's nodes: with "B" they are B1, B2, ...
   std::string_view rng_stream = "node";  // Changing it gives every seed another run.
-  bool cut_on_arrival = false;           // A link drops a message if it is cut when the message arrives, not when it is sent.
-  bool stop_at_violation = false;        // No event runs by the clock once an invariant is broken.
+  // A link drops a message if it is cut when the message arrives, not when it is sent.
+  bool cut_on_arrival = false;
+  bool stop_at_violation = false;  // No event runs by the clock once an invariant is broken.
 };
 
 struct Clock {
@@ -64,7 +66,8 @@ class World : public core::GroundTruth {
  public:
   using Packet = small_world::Packet;
   using Durable = typename Node::Durable;
-  using TimerKey = std::tuple<std::string, core::TypeId, std::uint64_t>;  // The part that set it, its kind and its key.
+  // The part that set it, its kind and its key.
+  using TimerKey = std::tuple<std::string, core::TypeId, std::uint64_t>;
   static constexpr std::size_t kAll = std::numeric_limits<std::size_t>::max();
 
   struct Member {
@@ -87,7 +90,9 @@ class World : public core::GroundTruth {
   World& operator=(const World&) = default;
   virtual ~World() = default;
 
-  std::function<core::Duration(core::NodeId, core::NodeId)> delay = [](core::NodeId, core::NodeId) { return 1ms; };
+  std::function<core::Duration(core::NodeId, core::NodeId)> delay = [](core::NodeId, core::NodeId) {
+    return 1ms;
+  };
   // Called after each step; returns any invariant violation.
   std::function<std::string(core::NodeId)> judge;
   std::function<void(core::NodeId)> on_step;
@@ -108,7 +113,8 @@ class World : public core::GroundTruth {
   core::Time now() const override { return now_; }
   core::Time clock(core::NodeId id) const override { return member(id).clock.read(now_); }
   std::int64_t drift_ppm(core::NodeId id) const override { return member(id).clock.ppm; }
-  std::uint64_t times_set(core::NodeId) const override { return 0; }  // Invariants make no allowance for a clock that was set.
+  // Invariants make no allowance for a clock that was set.
+  std::uint64_t clock_change_count(core::NodeId) const override { return 0; }
   double sampled(core::NodeId id, const core::Metric& metric) const {
     const auto it = member(id).samples.find(metric.name);
     return it == member(id).samples.end() ? 0 : it->second;
@@ -119,7 +125,8 @@ class World : public core::GroundTruth {
     return sum;
   }
   bool noted(core::NodeId id, std::string_view part) const {
-    return std::ranges::any_of(member(id).notes, [&](const auto& note) { return note.find(part) != note.npos; });
+    return std::ranges::any_of(member(id).notes,
+                               [&](const auto& note) { return note.find(part) != note.npos; });
   }
   // How many messages of this type have arrived.
   template <class M>
@@ -141,7 +148,8 @@ class World : public core::GroundTruth {
 
   // --- Nodes.
 
-  void add(core::NodeId id, std::function<Node(Durable)> factory, std::uint64_t seed = 1, const Clock& first_clock = {}) {
+  void add(core::NodeId id, std::function<Node(Durable)> factory, std::uint64_t seed = 1,
+           const Clock& first_clock = {}) {
     Member& m = members_[id];
     m.clock = first_clock;
     m.make = std::move(factory);
@@ -162,9 +170,13 @@ class World : public core::GroundTruth {
     step(id, [](auto& node, auto& s) { node.start(s); });
   }
   // Sets the clock's offset from the true time, and its drift from now on.
-  void set_clock(core::NodeId id, core::Duration skew, std::int64_t ppm = 0) { member(id).clock = {now_, now_ + skew, ppm}; }
+  void set_clock(core::NodeId id, core::Duration skew, std::int64_t ppm = 0) {
+    member(id).clock = {now_, now_ + skew, ppm};
+  }
   // As if the clock had always run at this rate.
-  void set_clock_rate(core::NodeId id, double rate) { member(id).clock = {.ppm = std::llround((rate - 1) * 1e6)}; }
+  void set_clock_rate(core::NodeId id, double rate) {
+    member(id).clock = {.ppm = std::llround((rate - 1) * 1e6)};
+  }
   // Returns the reason for a refusal, or nothing.
   std::string tell(core::NodeId id, std::string_view words) {
     std::string refused;
@@ -193,7 +205,9 @@ class World : public core::GroundTruth {
   void send(core::NodeId from, core::NodeId to, const M& message) {
     transmit(packet(from, to, message));
   }
-  void post(const Packet& packet, core::Duration after) { net_[{now_ + after, ++posted_}] = packet; }
+  void post(const Packet& packet, core::Duration after) {
+    net_[{now_ + after, ++posted_}] = packet;
+  }
   void set_delay(core::Duration all_links) {
     delay = [all_links](core::NodeId, core::NodeId) { return all_links; };
   }
@@ -225,8 +239,8 @@ class World : public core::GroundTruth {
     const bool was_set = member(id).timers.erase(timer) == 1;
     CHECK(was_set);
     step(id, [&](auto& node, auto& s) {
-      using core::ring;
-      ring(node, s, std::get<0>(timer), std::get<1>(timer), std::get<2>(timer));
+      using core::fire_timer;
+      fire_timer(node, s, std::get<0>(timer), std::get<1>(timer), std::get<2>(timer));
     });
   }
   // Removes messages from the network, oldest first.
@@ -256,7 +270,8 @@ class World : public core::GroundTruth {
   }
 
  protected:
-  // A fixture that can be copied overrides these: a callback that captures `this` would refer to the original.
+  // A fixture that can be copied overrides these: a callback that captures `this` would refer to
+  // the original.
   virtual Node make(core::NodeId id, Durable disk) { return member(id).make(std::move(disk)); }
   virtual std::string check(core::NodeId stepped) { return judge ? judge(stepped) : ""; }
   virtual void transmit(const Packet& packet) { post(packet, delay(packet.from, packet.to)); }
@@ -270,7 +285,7 @@ class World : public core::GroundTruth {
     using said::write_down;
     write_down(s, m.disk);
     for (const auto& change : s.timers) {
-      const TimerKey key{std::string(s.part_name(change.part)), change.alarm, change.key};
+      const TimerKey key{std::string(s.part_name(change.part)), change.timer_kind, change.key};
       m.timers.erase(key);
       if (change.set) m.timers[key] = now_ + m.clock.wait(change.after);
     }
@@ -278,18 +293,24 @@ class World : public core::GroundTruth {
     for (const auto& note : s.notes) m.notes.push_back(note.text);
     for (const auto& sample : s.samples) {
       double& value = m.samples[sample.metric->name];
-      value = sample.metric->kind == core::Metric::Kind::counter ? value + sample.value : sample.value;
+      value =
+          sample.metric->kind == core::Metric::Kind::counter ? value + sample.value : sample.value;
     }
     for (const auto& sent : s.sends) {
       if (!options_.cut_on_arrival && cut_.contains({id, sent.to})) continue;
       const core::BytesView bytes = s.view(sent.message);
-      transmit({id, sent.to, std::string(s.part_name(sent.message.part)), sent.message.type, {bytes.begin(), bytes.end()}});
+      transmit({id,
+                sent.to,
+                std::string(s.part_name(sent.message.part)),
+                sent.message.type,
+                {bytes.begin(), bytes.end()}});
     }
     m.last_step = std::move(s);
     record_violation(id);
     if (on_step) on_step(id);
   }
-  // At the same time, messages come before timers. A timer that is due exactly at `end` waits for the next run.
+  // At the same time, messages come before timers. A timer that is due exactly at `end` waits for
+  // the next run.
   bool run_next(core::Time end) {
     const TimerKey* timer = nullptr;
     core::NodeId owner = core::kNobody;
@@ -341,14 +362,15 @@ class Group : public World<Node> {
  public:
   using Settings = typename Node::Settings;
 
-  Group(std::size_t count, const Settings& initial, std::uint64_t seed = 1, const Options& options = {})
+  Group(std::size_t count, const Settings& initial, std::uint64_t seed = 1,
+        const Options& options = {})
       : World<Node>(options), node_settings(initial) {
     std::vector<std::string> names;
     for (core::NodeId id = 1; id <= count; ++id) {
       ids.push_back(id);
       names.push_back(std::string(options.name_prefix) + std::to_string(id));
     }
-    if (!options.name_prefix.empty()) names_ = core::Names(names);
+    if (!options.name_prefix.empty()) names_ = core::NodeNames(names);
     for (const core::NodeId id : ids) this->add(id, nullptr, seed);
   }
 
@@ -357,7 +379,8 @@ class Group : public World<Node> {
   void set(const Settings& changed) {
     node_settings = changed;
     for (const core::NodeId id : ids)
-      if (this->up(id)) this->step(id, [&](Node& node, core::Step& s) { node.on_settings(s, changed); });
+      if (this->up(id))
+        this->step(id, [&](Node& node, core::Step& s) { node.on_settings(s, changed); });
   }
 
   std::vector<core::NodeId> ids;
@@ -374,12 +397,14 @@ class Group : public World<Node> {
   std::string check(core::NodeId stepped) override {
     std::vector<const Node*> all;
     for (const core::NodeId id : ids)
-      all.push_back(this->exists(id) && this->up(id) && !unchecked.contains(id) ? &this->node(id) : nullptr);
-    if constexpr (requires { invariants_.after(all, stepped - 1); }) return invariants_.after(all, stepped - 1);
+      all.push_back(this->exists(id) && this->up(id) && !unchecked.contains(id) ? &this->node(id)
+                                                                                : nullptr);
+    if constexpr (requires { invariants_.after(all, stepped - 1); })
+      return invariants_.after(all, stepped - 1);
     else return invariants_.after(all, stepped - 1, *this);
   }
 
-  core::Names names_;
+  core::NodeNames names_;
 };
 
 }  // namespace small_world

@@ -1,10 +1,11 @@
 // Runs the cases of GoogleTest programs on all cores, many to a process. tests/run calls it.
 //
-//   test_runner [--match REGEX] [--later REGEX] [--alone REGEX] [--jobs N] [--limit SECONDS] [--times FILE] PROGRAM..
+//   test_runner [--match REGEX] [--later REGEX] [--alone REGEX] [--jobs N] [--limit SECONDS]
+//               [--times FILE] PROGRAM..
 //
-// --match selects cases by their full names. Of those, --later leaves some to a slower tier, and --alone runs some last, one at
-// a time. --limit is the time that one case may take; those that run alone may build a project, and get twenty times as much.
-// --times writes how long each case took.
+// --match selects cases by their full names. Of those, --later leaves some to a slower tier, and
+// --alone runs some last, one at a time. --limit is the time that one case may take; those that run
+// alone may build a project, and get twenty times as much. --times writes how long each case took.
 #include <poll.h>
 
 #include <algorithm>
@@ -41,14 +42,16 @@ Options parse_options(const std::vector<std::string>& arguments) {
     else if (argument == "--alone") options.alone = any_of(arguments.at(++i));
     else if (argument == "--later") options.later = any_of(arguments.at(++i));
     else if (argument == "--jobs") options.jobs = std::max(1, std::stoi(arguments.at(++i)));
-    else if (argument == "--limit") options.case_limit = std::chrono::seconds(std::stoi(arguments.at(++i)));
+    else if (argument == "--limit")
+      options.case_limit = std::chrono::seconds(std::stoi(arguments.at(++i)));
     else if (argument == "--times") options.times_file = arguments.at(++i);
     else options.programs.push_back(argument);
   }
   return options;
 }
 
-// Batches are large enough that starting a process costs little, and small enough that the cores finish together.
+// Batches are large enough that starting a process costs little, and small enough that the cores
+// finish together.
 void add_batches(const Batch& all, std::size_t jobs, std::deque<Batch>& queue) {
   const std::size_t size = std::clamp<std::size_t>(all.cases.size() / (2 * jobs), 4, 100);
   for (std::size_t i = 0; i < all.cases.size(); ++i) {
@@ -59,18 +62,22 @@ void add_batches(const Batch& all, std::size_t jobs, std::deque<Batch>& queue) {
 
 void wait_for_output(const std::list<Worker>& workers) {
   std::vector<pollfd> pipes;
-  for (const Worker& worker : workers) pipes.push_back({.fd = worker.descriptor(), .events = POLLIN, .revents = 0});
+  for (const Worker& worker : workers)
+    pipes.push_back({.fd = worker.descriptor(), .events = POLLIN, .revents = 0});
   ::poll(pipes.data(), pipes.size(), 200);
 }
 
-void run_batches(std::deque<Batch> queue, std::size_t jobs, Clock::duration case_limit, Report& report) {
+void run_batches(std::deque<Batch> queue, std::size_t jobs, Clock::duration case_limit,
+                 Report& report) {
   std::list<Worker> workers;
   while (!queue.empty() || !workers.empty()) {
-    for (; workers.size() < jobs && !queue.empty(); queue.pop_front()) workers.emplace_back(queue.front(), case_limit);
+    for (; workers.size() < jobs && !queue.empty(); queue.pop_front())
+      workers.emplace_back(queue.front(), case_limit);
     wait_for_output(workers);
     for (Worker& worker : workers) {
       for (const Result& result : worker.poll()) report.add(result);
-      if (worker.exited() && !worker.remaining().cases.empty()) queue.push_front(worker.remaining());
+      if (worker.exited() && !worker.remaining().cases.empty())
+        queue.push_front(worker.remaining());
     }
     report.show_progress(workers.front().running_case());
     workers.remove_if([](const Worker& worker) { return worker.exited(); });
@@ -95,7 +102,9 @@ int run(const Options& options) {
     add_batches(together, options.jobs, parallel);
     add_batches(alone, 1, serial);
   }
-  if (total == 0) throw std::runtime_error(later > 0 ? "these tests need --system or --long" : "no test has such a name");
+  if (total == 0)
+    throw std::runtime_error(later > 0 ? "these tests need --system or --long"
+                                       : "no test has such a name");
 
   Report report(total);
   run_batches(std::move(parallel), options.jobs, options.case_limit, report);

@@ -13,7 +13,8 @@ namespace {
 
 std::string minutes_and_seconds(Clock::duration time) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
-  return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") + std::to_string(seconds % 60);
+  return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") +
+         std::to_string(seconds % 60);
 }
 
 // GoogleTest prints `FILE:LINE: Skipped`, and the reason on the next line.
@@ -21,12 +22,15 @@ std::string skip_reason(const std::string& output) {
   const std::string marker = ": Skipped\n";
   const std::size_t at = output.rfind(marker);
   std::string reason;
-  if (at != std::string::npos) std::getline(std::istringstream(output.substr(at + marker.size())), reason);
+  if (at != std::string::npos)
+    std::getline(std::istringstream(output.substr(at + marker.size())), reason);
   return reason.empty() ? "no reason given" : reason;
 }
 
 // `Labs/LabWalk.TheMouseAloneReachesTheEnd/the_herd` becomes `Labs/LabWalk.TheMouseAloneReachesTheEnd`.
-std::string without_parameter(const std::string& name) { return name.substr(0, name.find('/', name.find('.'))); }
+std::string without_parameter(const std::string& name) {
+  return name.substr(0, name.find('/', name.find('.')));
+}
 
 }  // namespace
 
@@ -45,8 +49,8 @@ void Report::add(const Result& result) {
 
 void Report::show_progress(const std::string& running_case) {
   const std::size_t done = times_.size();
-  std::string line =
-      std::to_string(done) + " of " + std::to_string(total_) + " tests, " + minutes_and_seconds(Clock::now() - start_);
+  std::string line = std::to_string(done) + " of " + std::to_string(total_) + " tests, " +
+                     minutes_and_seconds(Clock::now() - start_);
   if (!failed_.empty()) line += ", " + std::to_string(failed_.size()) + " failed";
   if (::isatty(STDERR_FILENO)) {
     line = (line + "  " + running_case).substr(0, 79);
@@ -65,7 +69,8 @@ void Report::clear_progress() {
 
 void Report::print_summary(std::size_t later) {
   clear_progress();
-  if (later > 0) std::cout << later << " left to a slower tier (--system, --long): see tests/tiers.txt\n";
+  if (later > 0)
+    std::cout << later << " left to a slower tier (--system, --long): see tests/tiers.txt\n";
   for (const auto& [reason, cases] : skipped_) {
     std::cout << cases.size() << " skipped: " << reason << "\n";
     std::set<std::string> tests;
@@ -81,7 +86,8 @@ void Report::print_summary(std::size_t later) {
 void Report::write_times(const std::string& path) const {
   std::ofstream out(path);
   out << std::fixed << std::setprecision(3);
-  for (const auto& [time, name] : times_) out << std::chrono::duration<double>(time).count() << " " << name << "\n";
+  for (const auto& [time, name] : times_)
+    out << std::chrono::duration<double>(time).count() << " " << name << "\n";
 }
 
 }  // namespace runner

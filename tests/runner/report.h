@@ -1,4 +1,5 @@
-// What a test run prints: a progress line, each failure in full, what was skipped and why, and `N passed, N failed`.
+// What a test run prints: a progress line, each failure in full, what was skipped and why, and
+// `N passed, N failed`.
 #pragma once
 #include <cstddef>
 #include <map>

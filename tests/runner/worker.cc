@@ -20,7 +20,8 @@ struct Process {
   int output;  // The read end of a pipe from its standard output and error.
 };
 
-// The child leads a process group, so that a timeout ends what it has started. It dies with the runner.
+// The child leads a process group, so that a timeout ends what it has started. It dies with the
+// runner.
 Process spawn(const std::string& program, const std::string& argument) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) throw std::runtime_error("cannot create a pipe");
@@ -29,7 +30,8 @@ Process spawn(const std::string& program, const std::string& argument) {
   if (pid == 0) {
     ::setpgid(0, 0);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::signal(SIGINT, SIG_DFL);  // A shell ignores it in background jobs, but tests send it to their children.
+    // A shell ignores it in background jobs, but tests send it to their children.
+    ::signal(SIGINT, SIG_DFL);
     ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
     ::dup2(ends[1], STDOUT_FILENO);
     ::dup2(ends[1], STDERR_FILENO);
@@ -45,14 +47,17 @@ Process spawn(const std::string& program, const std::string& argument) {
 std::string read_available(int descriptor) {
   std::string all;
   char buffer[65536];
-  for (ssize_t count = 0; (count = ::read(descriptor, buffer, sizeof buffer)) > 0;) all.append(buffer, count);
+  for (ssize_t count = 0; (count = ::read(descriptor, buffer, sizeof buffer)) > 0;)
+    all.append(buffer, count);
   return all;
 }
 
 // Empty for a normal exit.
 std::string exit_error(int status) {
-  if (WIFSIGNALED(status)) return std::string("The test program crashed: ") + ::strsignal(WTERMSIG(status)) + ".";
-  if (WEXITSTATUS(status) != 0) return "The test program exited with code " + std::to_string(WEXITSTATUS(status)) + ".";
+  if (WIFSIGNALED(status))
+    return std::string("The test program crashed: ") + ::strsignal(WTERMSIG(status)) + ".";
+  if (WEXITSTATUS(status) != 0)
+    return "The test program exited with code " + std::to_string(WEXITSTATUS(status)) + ".";
   return "";
 }
 
@@ -87,7 +92,8 @@ std::vector<Result> Worker::poll() {
     read_output();
     output_ += partial_line_;
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(case_limit_).count();
-    handle_exit(timed_out ? "The test was stopped after " + std::to_string(seconds) + " s." : exit_error(status));
+    handle_exit(timed_out ? "The test was stopped after " + std::to_string(seconds) + " s."
+                          : exit_error(status));
   }
   return std::exchange(ended_, {});
 }
@@ -95,7 +101,8 @@ std::vector<Result> Worker::poll() {
 void Worker::read_output() {
   partial_line_ += read_available(output_pipe_);
   std::size_t begin = 0;
-  for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos; begin = end + 1)
+  for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;
+       begin = end + 1)
     read_line(partial_line_.substr(begin, end - begin));
   partial_line_.erase(0, begin);
 }
@@ -103,8 +110,9 @@ void Worker::read_output() {
 // A marker may follow output that did not end its line.
 void Worker::read_line(const std::string& line) {
   if (running_) {
-    const std::pair<const char*, Outcome> markers[] = {
-        {"[       OK ] ", Outcome::passed}, {"[  FAILED  ] ", Outcome::failed}, {"[  SKIPPED ] ", Outcome::skipped}};
+    const std::pair<const char*, Outcome> markers[] = {{"[       OK ] ", Outcome::passed},
+                                                       {"[  FAILED  ] ", Outcome::failed},
+                                                       {"[  SKIPPED ] ", Outcome::skipped}};
     for (const auto& [marker, outcome] : markers) {
       const std::size_t at = line.find(marker + *running_);
       if (at == std::string::npos) continue;
@@ -113,7 +121,8 @@ void Worker::read_line(const std::string& line) {
     }
   } else {
     auto& cases = remaining_.cases;
-    const auto next = std::ranges::find_if(cases, [&](const auto& name) { return line.ends_with("[ RUN      ] " + name); });
+    const auto next = std::ranges::find_if(
+        cases, [&](const auto& name) { return line.ends_with("[ RUN      ] " + name); });
     if (next != cases.end()) {
       running_ = *next;
       cases.erase(next);
@@ -127,17 +136,22 @@ void Worker::read_line(const std::string& line) {
 }
 
 void Worker::end_case(Outcome outcome) {
-  if (output_.find(": Failure\n") != std::string::npos && outcome == Outcome::skipped) outcome = Outcome::failed;
+  if (output_.find(": Failure\n") != std::string::npos && outcome == Outcome::skipped)
+    outcome = Outcome::failed;
   any_failed_ = any_failed_ || outcome == Outcome::failed;
   const auto now = Clock::now();
-  ended_.push_back({.name = *running_, .outcome = outcome, .output = std::exchange(output_, ""), .time = now - since_});
+  ended_.push_back({.name = *running_,
+                    .outcome = outcome,
+                    .output = std::exchange(output_, ""),
+                    .time = now - since_});
   running_.reset();
   since_ = now;
 }
 
 void Worker::handle_exit(const std::string& error) {
   auto& cases = remaining_.cases;
-  // Without a culprit, blame the next case, so that a program that cannot start is not tried for ever.
+  // Without a culprit, blame the next case, so that a program that cannot start is not tried for
+  // ever.
   if (!running_ && !cases.empty()) {
     running_ = cases.front();
     cases.erase(cases.begin());
@@ -155,9 +169,12 @@ std::vector<std::string> list_cases(const std::string& program) {
   ::close(process.output);
   int status = 0;
   ::waitpid(process.pid, &status, 0);
-  if (status != 0) throw std::runtime_error("cannot list the tests of " + program + ":\n" + listing + exit_error(status));
+  if (status != 0)
+    throw std::runtime_error("cannot list the tests of " + program + ":\n" + listing +
+                             exit_error(status));
 
-  // A line with `Suite.` is followed by an indented line for each case. A comment may follow either.
+  // A line with `Suite.` is followed by an indented line for each case. A comment may follow
+  // either.
   std::vector<std::string> names;
   std::string suite;
   std::istringstream lines(listing);

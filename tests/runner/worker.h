@@ -1,5 +1,5 @@
-// One process of a GoogleTest program that runs a batch of cases. Its output says when each case begins and how it ends, so a
-// crash or a hang is blamed on the case that was running.
+// One process of a GoogleTest program that runs a batch of cases. Its output says when each case
+// begins and how it ends, so a crash or a hang is blamed on the case that was running.
 #pragma once
 #include <sys/types.h>
 
@@ -61,7 +61,8 @@ class Worker {
   std::vector<Result> ended_;
 };
 
-// The full names of the program's cases, such as `Labs/LabWalk.TheMouseAloneReachesTheEnd/the_herd`. Throws if it cannot run.
+// The full names of the program's cases, such as
+// `Labs/LabWalk.TheMouseAloneReachesTheEnd/the_herd`. Throws if it cannot run.
 std::vector<std::string> list_cases(const std::string& program);
 
 }  // namespace runner

@@ -8,8 +8,10 @@ namespace {
 
 using program::has;
 
-program::Ran run_cases(const std::string& names, const std::string& test_program = build_path("tests/sample_cases")) {
-  return program::run({build_path("tests/test_runner"), "--match", names, "--limit", "1", test_program});
+program::Ran run_cases(const std::string& names,
+                       const std::string& test_program = build_path("tests/sample_cases")) {
+  return program::run(
+      {build_path("tests/test_runner"), "--match", names, "--limit", "1", test_program});
 }
 
 std::string last_line(const program::Ran& ran) { return program::lines_of(ran.out).back(); }
@@ -30,7 +32,9 @@ TEST(TestRunner, SaysWhatWasSkippedAndWhy) {
   EXPECT_EQ(last_line(ran), "0 passed, 0 failed");
 }
 
-TEST(TestRunner, OneProcessRunsManyCases) { EXPECT_EQ(last_line(run_cases("Shared")), "2 passed, 0 failed"); }
+TEST(TestRunner, OneProcessRunsManyCases) {
+  EXPECT_EQ(last_line(run_cases("Shared")), "2 passed, 0 failed");
+}
 
 TEST(TestRunner, ACrashFailsItsCaseAndTheOthersStillRun) {
   const auto ran = run_cases("Crash");

@@ -1,5 +1,5 @@
-// The shell scripts that set up, build, run and test. They run in a small fake project, with package tools that only log their
-// arguments.
+// The shell scripts that set up, build, run and test. They run in a small fake project, with
+// package tools that only log their arguments.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -21,18 +21,20 @@ using program::Words;
 namespace fs = std::filesystem;
 const std::string kRoot = source_path();
 
-// A project with our scripts, two test programs and a system test (all with the cases of sample/cases.cc), and a `faultline` program that echoes its arguments.
-// Its libraries are copies of text files.
+// A project with our scripts, two test programs and a system test (all with the cases of
+// sample/cases.cc), and a `faultline` program that echoes its arguments. Its libraries are copies
+// of text files.
 class Scripts : public ::testing::Test {
  protected:
   Scripts() {
-    for (const char* script :
-         {"app/run", "app/build", "app/setup.sh", "tests/run", "tests/bench/run", "labs/families/family.cmake"})
+    for (const char* script : {"app/run", "app/build", "app/setup.sh", "tests/run",
+                               "tests/bench/run", "labs/families/family.cmake"})
       folder_.file(script, program::text_of(kRoot + "/" + script), true);
     folder_.file("CMakePresets.json",
                  R"({"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja",
       "binaryDir": "${sourceDir}/build"}]})");
-    folder_.file("CMakeLists.txt", "set(REAL " + build_path("tests") + ")\n" + R"(cmake_minimum_required(VERSION 3.25)
+    folder_.file("CMakeLists.txt",
+                 "set(REAL " + build_path("tests") + ")\n" + R"(cmake_minimum_required(VERSION 3.25)
       project(small LANGUAGES NONE)
       file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
       add_custom_target(faultline COMMAND cp ${CMAKE_SOURCE_DIR}/program faultline)
@@ -63,19 +65,24 @@ class Scripts : public ::testing::Test {
     tool("npm", "exit 0");
     tool("apt-get", "echo \"apt-get $*\" >>\"$LOG\"; [ ! -e \"$FAKE/no-network\" ]");
     tool("sudo",
-         "[ -e \"$FAKE/no-sudo\" ] && exit 1; [ \"$1\" = -n ] && shift; echo \"sudo $*\" >>\"$LOG\"; exec "
+         "[ -e \"$FAKE/no-sudo\" ] && exit 1; [ \"$1\" = -n ] && shift; echo \"sudo $*\" "
+         ">>\"$LOG\"; exec "
          "\"$@\"");
     as_user(1000);
   }
 
-  // The packages that dpkg-query knows, as a shell `case` pattern. Given several names, it prints a line for each known one.
+  // The packages that dpkg-query knows, as a shell `case` pattern. Given several names, it prints a
+  // line for each known one.
   void installed(const std::string& pattern) {
-    tool("dpkg-query", "status=0\nfor word; do case $word in -*) ;; " + pattern +
-                           ") echo \"$word installed\" ;; *) echo \"no packages found matching $word\" >&2; "
-                           "status=1 ;; esac; done\nexit $status");
+    tool("dpkg-query",
+         "status=0\nfor word; do case $word in -*) ;; " + pattern +
+             ") echo \"$word installed\" ;; *) echo \"no packages found matching $word\" >&2; "
+             "status=1 ;; esac; done\nexit $status");
   }
   void as_user(int id) { tool("id", "echo " + std::to_string(id)); }
-  void tool(const std::string& name, const std::string& body) { folder_.file("fake/" + name, "#!/bin/sh\n" + body + "\n", true); }
+  void tool(const std::string& name, const std::string& body) {
+    folder_.file("fake/" + name, "#!/bin/sh\n" + body + "\n", true);
+  }
   void trouble(const std::string& name) { folder_.file("fake/" + name, ""); }
 
   Ran script(const std::string& name, const Words& words = {}, const std::string& from = "") {
@@ -87,7 +94,8 @@ class Scripts : public ::testing::Test {
   }
   How with_tools() const {
     How how;
-    how.environment = {"PATH=" + folder_ / "fake" + ":" + ::getenv("PATH"), "FAKE=" + folder_ / "fake", "LOG=" + folder_ / "log",
+    how.environment = {"PATH=" + folder_ / "fake" + ":" + ::getenv("PATH"),
+                       "FAKE=" + folder_ / "fake", "LOG=" + folder_ / "log",
                        "DPKG_ROOT=" + folder_ / "fake"};
     return how;
   }
@@ -102,8 +110,12 @@ class Scripts : public ::testing::Test {
     return all;
   }
 
-  bool built(const std::string& program) const { return fs::exists(folder_ / ("build/tests/" + program)); }
-  std::string library(const std::string& name) const { return folder_ / ("build/lib/families/" + name + ".so"); }
+  bool built(const std::string& program) const {
+    return fs::exists(folder_ / ("build/tests/" + program));
+  }
+  std::string library(const std::string& name) const {
+    return folder_ / ("build/lib/families/" + name + ".so");
+  }
 
   Folder folder_;
 };
@@ -118,9 +130,9 @@ TEST_F(Scripts, TestsRunEndsWithHowManyPassedAndFailed) {
 }
 
 TEST_F(Scripts, TestsRunBuildsOnlyTheProgramsThatHaveTheName) {
-  const Ran one = script("tests/run", {"Good.First"});
-  EXPECT_EQ(one.code, 0) << one.out << one.err;
-  EXPECT_EQ(program::lines_of(one.out).back(), "1 passed, 0 failed") << one.out;
+  const Ran ran = script("tests/run", {"Good.First"});
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  EXPECT_EQ(program::lines_of(ran.out).back(), "1 passed, 0 failed") << ran.out;
   EXPECT_TRUE(built("labs_one_test"));
   EXPECT_FALSE(built("labs_two_test"));
   EXPECT_FALSE(fs::exists(folder_ / "build/faultline"));
@@ -154,9 +166,12 @@ TEST_F(Scripts, SystemTestsAndTheirPackagesComeOnlyWithTheOption) {
 }
 
 TEST_F(Scripts, ATestThatIsListedForATierRunsFromThatTierOn) {
-  const auto last_line = [&](const Words& words) { return program::lines_of(script("tests/run", words).out).back(); };
+  const auto last_line = [&](const Words& words) {
+    return program::lines_of(script("tests/run", words).out).back();
+  };
   EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First"}), "1 passed, 0 failed");
-  EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First", "--system"}), "1 passed, 1 failed") << "nothing has counted";
+  EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First", "--system"}), "1 passed, 1 failed")
+      << "nothing has counted";
   EXPECT_EQ(last_line({"tests/labs/two", "Shared|Good.First", "--long"}), "3 passed, 0 failed");
   EXPECT_TRUE(has(script("tests/run", {"Shared"}).err, "need --system or --long"));
 }
@@ -169,7 +184,8 @@ TEST_F(Scripts, AServerThatIsInstalledIsNeitherStartedNorLeftEnabled) {
   fs::create_directories(folder_ / "fake/etc/rc2.d");
   fs::create_symlink("/dev/null", wants + "/ssh.service");
   fs::create_symlink("/dev/null", folder_ / "fake/etc/rc2.d/S01ssh");
-  tool("apt-get", "ln -s /dev/null " + wants + "/new.service; ln -s /dev/null $FAKE/etc/rc2.d/S02new\n" +
+  tool("apt-get", "ln -s /dev/null " + wants +
+                      "/new.service; ln -s /dev/null $FAKE/etc/rc2.d/S02new\n" +
                       "[ -n \"$SYSTEMD_OFFLINE\" ] || echo started >>\"$LOG\"");
   tool("update-rc.d", "echo \"update-rc.d $*\" >>\"$LOG\"");
   EXPECT_EQ(script("app/run").code, 0);
@@ -183,7 +199,9 @@ TEST_F(Scripts, CompileJobsFollowCoresAndMemory) {
     tool("nproc", "echo " + std::to_string(cores));
     tool("awk", "echo " + std::to_string(megabytes));
     tool("cat", "echo max");
-    return program::run({"bash", "-c", ". " + folder_ / "app/setup.sh" + "; compile_jobs"}, with_tools()).out;
+    return program::run({"bash", "-c", ". " + folder_ / "app/setup.sh" + "; compile_jobs"},
+                        with_tools())
+        .out;
   };
   EXPECT_EQ(jobs(8, 64'000), "8\n");
   EXPECT_EQ(jobs(8, 4'000), "2\n");
@@ -224,7 +242,8 @@ TEST_F(Scripts, AppBuildBuildsTheNamedLibrariesOrAll) {
 TEST_F(Scripts, AppRunRemovesALibraryWhoseSourcesChanged) {
   ASSERT_EQ(script("app/build").code, 0);
   folder_.file("consensus", "second");
-  fs::last_write_time(library("consensus"), fs::last_write_time(folder_ / "consensus") - std::chrono::hours(1));
+  fs::last_write_time(library("consensus"),
+                      fs::last_write_time(folder_ / "consensus") - std::chrono::hours(1));
   EXPECT_EQ(script("app/run", {"labs"}).code, 0);
   EXPECT_FALSE(fs::exists(library("consensus")));
   EXPECT_TRUE(fs::exists(library("serving")));
@@ -234,7 +253,10 @@ TEST_F(Scripts, AppRunRemovesALibraryWhoseSourcesChanged) {
 
 TEST_F(Scripts, ASecondBuildWaitsForTheFirst) {
   // It fails if it runs twice at once.
-  folder_.file("slow", "#!/bin/sh\nmkdir busy || exit 1\nuntil [ -e finish ]; do sleep 0.02; done\nrmdir busy\n", true);
+  folder_.file(
+      "slow",
+      "#!/bin/sh\nmkdir busy || exit 1\nuntil [ -e finish ]; do sleep 0.02; done\nrmdir busy\n",
+      true);
   folder_.file("both", R"(#!/bin/sh
     app/build slow &
     first=$!
@@ -297,7 +319,8 @@ TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
 TEST_F(Scripts, APackageThatWasRemovedButNotPurgedIsMissing) {
   as_user(0);
   tool("dpkg-query",
-       "for word; do case $word in -*) ;; cmake) echo \"cmake config-files\" ;; *) echo \"$word installed\" "
+       "for word; do case $word in -*) ;; cmake) echo \"cmake config-files\" ;; *) echo \"$word "
+       "installed\" "
        ";; esac; done");
   EXPECT_EQ(script("app/run").code, 0);
   EXPECT_EQ(installs(), Words{"cmake"});
@@ -307,7 +330,8 @@ TEST_F(Scripts, SudoIsUsedUnlessRoot) {
   installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
   EXPECT_EQ(script("app/run").code, 0);
   EXPECT_EQ(installs(), Words{"nlohmann-json3-dev"});
-  EXPECT_TRUE(std::regex_search(asked(), std::regex("sudo .*apt-get .* nlohmann-json3-dev\n"))) << asked();
+  EXPECT_TRUE(std::regex_search(asked(), std::regex("sudo .*apt-get .* nlohmann-json3-dev\n")))
+      << asked();
 }
 
 TEST_F(Scripts, WithoutRightsThePackagesAreNamedAndNothingIsBuilt) {
@@ -332,13 +356,15 @@ TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
   EXPECT_FALSE(fs::exists(folder_ / "build"));
 }
 
-// A partial installation is worse than none, so the current one finishes and the next call continues from there.
+// A partial installation is worse than none, so the current one finishes and the next call
+// continues from there.
 TEST_F(Scripts, CtrlCWhilePackagesAreInstalledStopsAfterThem) {
   as_user(0);
   installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
   tool("apt-get", "touch \"$FAKE/begun\"; sleep 0.5; echo done >>\"$LOG\"");
   How how = with_tools();
-  how.signal = SIGINT, how.when = [this] { return fs::exists(folder_ / "fake/begun"); };
+  how.signal = SIGINT;
+  how.when = [this] { return fs::exists(folder_ / "fake/begun"); };
   const Ran ran = program::run({folder_ / "app/run", "labs"}, how);
   EXPECT_EQ(ran.code, 130) << ran.err;
   EXPECT_EQ(asked(), "done\n") << "it was ended";

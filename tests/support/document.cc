@@ -26,7 +26,8 @@ void add_links(const std::string& line, std::vector<std::string>& links) {
   bool in_code = false;
   for (std::size_t i = 0; i < line.size(); ++i) {
     if (line[i] == '`') in_code = !in_code;
-    if (!in_code && line.compare(i, 2, "](") == 0) links.push_back(line.substr(i + 2, line.find(')', i) - i - 2));
+    if (!in_code && line.compare(i, 2, "](") == 0)
+      links.push_back(line.substr(i + 2, line.find(')', i) - i - 2));
   }
 }
 
@@ -44,7 +45,8 @@ std::vector<Command> CodeBlock::commands() const {
     else if (!line.empty() && !line.starts_with('#')) all.push_back({.text = line});
   }
   for (Command& command : all)
-    if (const std::size_t at = command.text.find("exit ", command.text.find(" #")); at != std::string::npos)
+    if (const std::size_t at = command.text.find("exit ", command.text.find(" #"));
+        at != std::string::npos)
       command.exit_code = std::stoi(command.text.substr(at + 5));
   return all;
 }
@@ -52,7 +54,8 @@ std::vector<Command> CodeBlock::commands() const {
 std::vector<std::string> document_paths() {
   std::vector<std::string> paths{"README.md", "SECURITY.md"};
   for (const auto& entry : fs::directory_iterator(source_path("assets/docs")))
-    if (entry.path().extension() == ".md") paths.push_back("assets/docs/" + entry.path().filename().string());
+    if (entry.path().extension() == ".md")
+      paths.push_back("assets/docs/" + entry.path().filename().string());
   std::ranges::sort(paths);
   return paths;
 }

@@ -1,5 +1,6 @@
-// The project's Markdown documents, read so that tests can run their commands and follow their links. The words after the language
-// of a fenced block say what a test does with it: see "Documents" in assets/docs/contributing.md.
+// The project's Markdown documents, read so that tests can run their commands and follow their
+// links. The words after the language of a fenced block say what a test does with it: see
+// "Documents" in assets/docs/contributing.md.
 #pragma once
 #include <set>
 #include <string>
@@ -34,7 +35,8 @@ Document read_document(const std::string& path);
 // A name for a test of this document: `command_line`.
 std::string test_name(const std::string& path);
 
-// An empty folder in which a reader tries the commands of one document. Both `faultline` and `app/run` work there.
+// An empty folder in which a reader tries the commands of one document. Both `faultline` and
+// `app/run` work there.
 class ReaderShell {
  public:
   ReaderShell();

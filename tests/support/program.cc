@@ -34,9 +34,13 @@ struct Pipe {
   Pipe() {
     int ends[2];
     need(::pipe2(ends, O_CLOEXEC) == 0, "pipe2");
-    read = ends[0], write = ends[1];
+    read = ends[0];
+    write = ends[1];
   }
-  ~Pipe() { close_read(), close_write(); }
+  ~Pipe() {
+    close_read();
+    close_write();
+  }
   void close_read() { close(read); }
   void close_write() { close(write); }
   static void close(int& end) {
@@ -58,23 +62,27 @@ int open_terminal(std::string& name) {
 
 std::vector<std::string> environment_of(const How& how) {
   std::vector<std::string> all = how.environment;
-  for (const char* name : {"PATH", "HOME", "TMPDIR", "ASAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS"}) {
+  for (const char* name :
+       {"PATH", "HOME", "TMPDIR", "ASAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS"}) {
     bool given = false;
-    for (const auto& one : how.environment) given = given || one.starts_with(std::string(name) + "=");
-    if (const char* value = ::getenv(name); value != nullptr && !given) all.push_back(std::string(name) + "=" + value);
+    for (const auto& item : how.environment)
+      given = given || item.starts_with(std::string(name) + "=");
+    if (const char* value = ::getenv(name); value != nullptr && !given)
+      all.push_back(std::string(name) + "=" + value);
   }
   return all;
 }
 
 std::vector<char*> pointers(std::vector<std::string>& texts) {
   std::vector<char*> all;
-  for (auto& one : texts) all.push_back(one.data());
+  for (auto& text : texts) all.push_back(text.data());
   all.push_back(nullptr);
   return all;
 }
 
 // Runs between fork and exec, so it must not allocate.
-[[noreturn]] void become(char* const* words, char* const* environment, const How& how, int out, int err, const char* terminal) {
+[[noreturn]] void become(char* const* words, char* const* environment, const How& how, int out,
+                         int err, const char* terminal) {
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::signal(SIGPIPE, SIG_DFL);
@@ -106,7 +114,8 @@ bool has_exited(pid_t child) {
   return ::waitid(P_PID, child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
 }
 
-// Reads until both outputs close and the child has exited. Does not wait for pipes that a killed child's own children keep open.
+// Reads until both outputs close and the child has exited. Does not wait for pipes that a killed
+// child's own children keep open.
 void read_all(pid_t child, int out, int err, const How& how, Ran& ran) {
   const auto end = Clock::now() + how.time;
   bool signalled = how.signal == 0;
@@ -139,7 +148,8 @@ Ran run(const Words& words, const How& how) {
   if (child == 0)
     become(word_pointers.data(), environment_pointers.data(), how, out.write, err.write,
            terminal.empty() ? nullptr : terminal.c_str());
-  out.close_write(), err.close_write();
+  out.close_write();
+  err.close_write();
   Ran ran;
   // A terminal that no process has open reads as EOF, so keep it open until the child exits.
   if (master >= 0) {
@@ -156,7 +166,8 @@ Ran run(const Words& words, const How& how) {
       }
       if (::poll(&file, 1, 5) > 0) take(master, ran.out);
     }
-    ::close(keep), ::close(master);
+    ::close(keep);
+    ::close(master);
     ran.code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
     return ran;
   }
@@ -175,7 +186,8 @@ Ran faultline(const Words& words, const How& how) {
 
 std::string failing_seed() {
   for (int seed = 1; seed <= 40; ++seed)
-    if (faultline({"fuzz", "raft", "--seeds", std::to_string(seed), "--flaw", "no_sessions"}).code == 1)
+    if (faultline({"fuzz", "raft", "--seeds", std::to_string(seed), "--flaw", "no_sessions"})
+            .code == 1)
       return std::to_string(seed);
   throw std::runtime_error("forty seeds, and nothing was found");
 }
@@ -235,6 +247,8 @@ Words words_of(const std::string& line) {
   return words;
 }
 
-bool has(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
+bool has(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
 
 }  // namespace program

@@ -17,13 +17,14 @@ struct Ran {
 
 struct How {
   std::chrono::milliseconds time{20'000};
-  std::string folder;                    // Working directory; empty for the current one.
-  std::vector<std::string> environment;  // NAME=VALUE, besides PATH, HOME and TMPDIR. Never DISPLAY.
-  bool terminal = false;                 // Both outputs go to one terminal, captured in `out`.
-  bool close_output = false;             // It has no standard output at all.
-  bool nobody_reads = false;             // Its standard output is a pipe whose other end is closed.
-  std::string output_file;               // Its standard output goes here.
-  int signal = 0;                        // Sent when `when` first returns true.
+  std::string folder;  // Working directory; empty for the current one.
+  // NAME=VALUE, besides PATH, HOME and TMPDIR. Never DISPLAY.
+  std::vector<std::string> environment;
+  bool terminal = false;      // Both outputs go to one terminal, captured in `out`.
+  bool close_output = false;  // It has no standard output at all.
+  bool nobody_reads = false;  // Its standard output is a pipe whose other end is closed.
+  std::string output_file;    // Its standard output goes here.
+  int signal = 0;             // Sent when `when` first returns true.
   std::function<bool()> when;
 };
 
@@ -32,7 +33,8 @@ Ran run(const Words& words, const How& how = {});
 // Runs build/faultline with these arguments.
 Ran faultline(const Words& words, const How& how = {});
 
-// A seed for which `faultline fuzz raft --flaw no_sessions` finds a violation, as text. It changes when Raft's code does.
+// A seed for which `faultline fuzz raft --flaw no_sessions` finds a violation, as text. It changes
+// when Raft's code does.
 std::string failing_seed();
 
 // A temporary folder, removed with its contents.

@@ -17,7 +17,8 @@ inline bool long_run() { return tier() == Tier::long_run; }
 
 // How many seeds or rounds to try.
 template <class Count = std::uint64_t>
-Count trials(std::type_identity_t<Count> quick, std::type_identity_t<Count> system, std::type_identity_t<Count> in_a_long_run) {
+Count trials(std::type_identity_t<Count> quick, std::type_identity_t<Count> system,
+             std::type_identity_t<Count> in_a_long_run) {
   return long_run() ? in_a_long_run : tier() == Tier::system ? system : quick;
 }
 

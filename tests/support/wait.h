@@ -1,5 +1,5 @@
-// Waiting for another thread or process. What a test waits for normally takes well under a second, so a wait that does not end
-// is reported after seconds, not minutes.
+// Waiting for another thread or process. What a test waits for normally takes well under a second,
+// so a wait that does not end is reported after seconds, not minutes.
 #pragma once
 #include <chrono>
 #include <thread>

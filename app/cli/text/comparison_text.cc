@@ -2,10 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "app/cli/text/plain.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
-#include "labs/analysis/compare/origin.h"
+#include "app/cli/text/terminal_escape.h"
+#include "labs/analysis/compare/run_inputs.h"
 #include "labs/analysis/compare/table.h"
 #include "labs/text/format.h"
 
@@ -14,90 +14,100 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-using compare::Compared;
+using compare::RunComparison;
 using Table = std::vector<std::vector<std::string>>;
 
 // Increment when a field is removed or changes meaning. Adding fields is always allowed.
 constexpr int kComparisonFormat = 1;
 
 bool all_equal(const std::vector<std::string>& values) {
-  return std::all_of(values.begin(), values.end(), [&](const auto& value) { return value == values.front(); });
+  return std::all_of(values.begin(), values.end(),
+                     [&](const auto& value) { return value == values.front(); });
 }
 
-std::string runs_text(const Compared& compared) {
+std::string runs_text(const RunComparison& compared) {
   std::string out;
   for (std::size_t i = 0; i < compared.runs.size(); ++i) {
     const compare::Run& run = *compared.runs[i];
-    out += sign_of(i) + "  " + plain_line(run.name) + (i == compared.baseline ? ", the baseline" : "") + "\n";
-    out += "   " + (run.recording ? origin(run.recording->header()) : plain_line(run.trouble) + "\n");
+    out += run_letter(i) + "  " + escape_line(run.name) +
+           (i == compared.baseline ? ", the baseline" : "") + "\n";
+    out += "   " + (run.recording ? format_run_header(run.recording->header())
+                                  : escape_line(run.trouble) + "\n");
   }
   return out;
 }
 
-std::string origins_text(const Compared& compared, bool all) {
+std::string inputs_table_text(const RunComparison& compared, bool all) {
   Table rows{{"inputs"}};
-  for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(sign_of(i));
+  for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(run_letter(i));
   rows[0].emplace_back("");
-  for (const auto& origin : compare::origins_of(compared.runs)) {
+  for (const auto& origin : compare::compare_inputs(compared.runs)) {
     if (!all && all_equal(origin.values)) continue;
-    auto& row = rows.emplace_back(std::vector<std::string>{plain_line(origin.name)});
-    for (const auto& value : origin.values) row.push_back(value.empty() ? "-" : plain_line(value));
-    row.push_back(plain_line(origin.help));
+    auto& row = rows.emplace_back(std::vector<std::string>{escape_line(origin.name)});
+    for (const auto& value : origin.values) row.push_back(value.empty() ? "-" : escape_line(value));
+    row.push_back(escape_line(origin.help));
   }
-  return rows.size() == 1 ? "same lab, seed and settings\n" : table(rows);
+  return rows.size() == 1 ? "same lab, seed and settings\n" : format_table(rows);
 }
 
-std::string commands_text(const Compared& compared, bool all) {
+std::string commands_table_text(const RunComparison& compared, bool all) {
   Table rows{{"time"}};
-  for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(sign_of(i));
+  for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(run_letter(i));
   rows[0].emplace_back("command");
   std::size_t same = 0;
-  for (const auto& given : compare::commands_of(compared.runs)) {
-    const bool everywhere = std::all_of(given.in.begin(), given.in.end(), [](bool in) { return in; });
+  for (const auto& given : compare::compare_commands(compared.runs)) {
+    const bool everywhere =
+        std::all_of(given.in.begin(), given.in.end(), [](bool in) { return in; });
     if (everywhere) ++same;
     if (everywhere && !all) continue;
-    auto& row = rows.emplace_back(std::vector<std::string>{strings::format_seconds(given.at.time_since_epoch())});
+    auto& row = rows.emplace_back(
+        std::vector<std::string>{strings::format_seconds(given.at.time_since_epoch())});
     for (const bool in : given.in) row.emplace_back(in ? "x" : "");
-    row.push_back(plain_line(given.command));
+    row.push_back(escape_line(given.command));
   }
   if (rows.size() == 1)
-    return same == 0 ? "no commands were given\n" : "the same " + strings::format_integer(same) + " commands at the same times\n";
-  return table(rows);
+    return same == 0
+               ? "no commands were given\n"
+               : "the same " + strings::format_integer(same) + " commands at the same times\n";
+  return format_table(rows);
 }
 
-std::string partings_text(const Compared& compared) {
+std::string divergences_text(const RunComparison& compared) {
   std::string out;
   for (std::size_t i = 0; i < compared.parting.size(); ++i) {
     if (i == compared.baseline) continue;
-    const compare::Parting& parting = compared.parting[i];
-    const std::string both = sign_of(compared.baseline) + " and " + sign_of(i);
+    const compare::Divergence& parting = compared.parting[i];
+    const std::string both = run_letter(compared.baseline) + " and " + run_letter(i);
     if (!parting.why_not.empty()) {
       out += both + " cannot be compared event by event: " + parting.why_not + "\n";
     } else if (parting.row == timeline::kNone) {
       out += both + " never diverge: all events are identical\n";
     } else {
-      out += both + " diverge at " + strings::format_seconds(parting.at.time_since_epoch()) + ", after " +
-             strings::format_integer(parting.row) + " identical events\n";
-      out += "  " + sign_of(compared.baseline) + "  " + plain_line(parting.baseline) + "\n  " + sign_of(i) + "  " +
-             plain_line(parting.other) + "\n";
+      out += both + " diverge at " + strings::format_seconds(parting.at.time_since_epoch()) +
+             ", after " + strings::format_integer(parting.row) + " identical events\n";
+      out += "  " + run_letter(compared.baseline) + "  " + escape_line(parting.baseline) + "\n  " +
+             run_letter(i) + "  " + escape_line(parting.other) + "\n";
     }
   }
   return out;
 }
 
-const char* sense_word(const compare::Cell& cell) { return cell.sense > 0 ? "better" : cell.sense < 0 ? "worse" : ""; }
+const char* better_or_worse(const compare::Cell& cell) {
+  return cell.sense > 0 ? "better" : cell.sense < 0 ? "worse" : "";
+}
 
-std::string figures_text(const Compared& compared, compare::Of of, bool all) {
+std::string metrics_table_text(const RunComparison& compared, compare::RunPortion of, bool all) {
   auto figures = compare::figure_rows(compared, compared.baseline, of);
   const std::size_t count = figures.size();
-  if (!all) figures = compare::only_different(std::move(figures));
-  Table rows{{"metric", sign_of(compared.baseline)}};
+  if (!all) figures = compare::differing_rows(std::move(figures));
+  Table rows{{"metric", run_letter(compared.baseline)}};
   for (std::size_t i = 0; i < compared.runs.size(); ++i)
     if (i != compared.baseline)
-      for (const std::string& heading : {sign_of(i), std::string("difference"), std::string("percent"), std::string()})
+      for (const std::string& heading :
+           {run_letter(i), std::string("difference"), std::string("percent"), std::string()})
         rows[0].push_back(heading);
   for (const auto& figure : figures) {
-    auto& row = rows.emplace_back(std::vector<std::string>{plain_line(figure.name)});
+    auto& row = rows.emplace_back(std::vector<std::string>{escape_line(figure.name)});
     const compare::Cell& base = figure.cells[compared.baseline];
     row.push_back(base.text);
     for (std::size_t i = 0; i < figure.cells.size(); ++i) {
@@ -109,82 +119,99 @@ std::string figures_text(const Compared& compared, compare::Of of, bool all) {
       row.push_back(both ? (difference > 0 ? "+" : "") + compare::number_text(difference, "") : "");
       if (!both) row.emplace_back();
       else if (*base.value == 0) row.push_back("-");
-      else row.push_back(strings::format_change((*cell.value - *base.value) / std::abs(*base.value)));
-      row.emplace_back(sense_word(cell));
+      else
+        row.push_back(
+            strings::format_percent_change((*cell.value - *base.value) / std::abs(*base.value)));
+      row.emplace_back(better_or_worse(cell));
     }
   }
-  if (figures.empty()) return count == 0 ? "no metrics\n" : "all " + strings::format_integer(count) + " metrics are the same\n";
-  return table(rows);
+  if (figures.empty())
+    return count == 0 ? "no metrics\n"
+                      : "all " + strings::format_integer(count) + " metrics are the same\n";
+  return format_table(rows);
 }
 
-std::string moments_text(const Compared& compared) {
-  std::string out = "aligned by `" + plain_line(compared.alignment) + "`:";
+std::string alignment_text(const RunComparison& compared) {
+  std::string out = "aligned by `" + escape_line(compared.alignment) + "`:";
   for (std::size_t i = 0; i < compared.aligned.size(); ++i)
-    out += (i > 0 ? ", " : " ") + sign_of(i) +
-           (compared.aligned[i] ? " at " + strings::format_seconds(compared.aligned[i]->time_since_epoch()) : " never");
+    out += (i > 0 ? ", " : " ") + run_letter(i) +
+           (compared.aligned[i]
+                ? " at " + strings::format_seconds(compared.aligned[i]->time_since_epoch())
+                : " never");
   return out + "\n";
 }
 
-Json figures_json(const Compared& compared, compare::Of of) {
+Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
   Json all = Json::object();
   for (const auto& figure : compare::figure_rows(compared, compared.baseline, of)) {
-    Json one{{"values", Json::array()}, {"differences", Json::array()}, {"verdicts", Json::array()}};
+    Json json{
+        {"values", Json::array()}, {"differences", Json::array()}, {"verdicts", Json::array()}};
     const auto& base = figure.cells[compared.baseline].value;
     for (const auto& cell : figure.cells) {
-      one["values"].push_back(cell.value ? Json(*cell.value) : Json());
-      one["differences"].push_back(cell.value && base ? Json(*cell.value - *base) : Json());
-      one["verdicts"].push_back(!cell.value || !base ? "unknown"
-                                : !cell.differs      ? "same"
-                                : cell.sense == 0    ? "different"
-                                                     : sense_word(cell));
+      json["values"].push_back(cell.value ? Json(*cell.value) : Json());
+      json["differences"].push_back(cell.value && base ? Json(*cell.value - *base) : Json());
+      json["verdicts"].push_back(!cell.value || !base ? "unknown"
+                                 : !cell.differs      ? "same"
+                                 : cell.sense == 0    ? "different"
+                                                      : better_or_worse(cell));
     }
-    all[figure.name] = std::move(one);
+    all[figure.name] = std::move(json);
   }
   return all;
 }
 
 }  // namespace
 
-std::string sign_of(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
+std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
 
-std::string comparison_text(const Compared& compared, bool all) {
-  std::string out = runs_text(compared) + "\n" + origins_text(compared, all) + "\n" + commands_text(compared, all) + "\n" +
-                    partings_text(compared) + "\n";
+std::string comparison_text(const RunComparison& compared, bool all) {
+  std::string out = runs_text(compared) + "\n" + inputs_table_text(compared, all) + "\n" +
+                    commands_table_text(compared, all) + "\n" + divergences_text(compared) + "\n";
   // Runs that never diverge have no such point.
-  const bool halved = compared.alignment != compare::kAtStart && std::any_of(compared.aligned.begin(), compared.aligned.end(),
-                                                                             [](const auto& at) { return at.has_value(); });
-  if (compared.alignment != compare::kAtStart) out += moments_text(compared) + "\n";
-  if (!halved) return out + figures_text(compared, compare::Of::whole, all);
-  return out + "after that point\n" + figures_text(compared, compare::Of::after, all) + "\nbefore that point\n" +
-         figures_text(compared, compare::Of::before, all);
+  const bool halved = compared.alignment != compare::kAtStart &&
+                      std::any_of(compared.aligned.begin(), compared.aligned.end(),
+                                  [](const auto& at) { return at.has_value(); });
+  if (compared.alignment != compare::kAtStart) out += alignment_text(compared) + "\n";
+  if (!halved) return out + metrics_table_text(compared, compare::RunPortion::whole, all);
+  return out + "after that point\n" +
+         metrics_table_text(compared, compare::RunPortion::after, all) + "\nbefore that point\n" +
+         metrics_table_text(compared, compare::RunPortion::before, all);
 }
 
-Json comparison_json(const Compared& compared) {
-  const auto seconds_of = [](core::Time at) { return std::chrono::duration<double>(at.time_since_epoch()).count(); };
-  Json json{{"format", kComparisonFormat}, {"baseline", compared.baseline}, {"runs", Json::array()},
-            {"made_from", Json::object()}, {"commands", Json::array()},     {"partings", Json::array()}};
+Json comparison_json(const RunComparison& compared) {
+  const auto seconds_of = [](core::Time at) {
+    return std::chrono::duration<double>(at.time_since_epoch()).count();
+  };
+  Json json{{"format", kComparisonFormat}, {"baseline", compared.baseline},
+            {"runs", Json::array()},       {"made_from", Json::object()},
+            {"commands", Json::array()},   {"partings", Json::array()}};
   for (const auto& run : compared.runs) {
     json["runs"].push_back({{"name", run->name}, {"path", run->path}});
     if (!run->trouble.empty()) json["runs"].back()["trouble"] = run->trouble;
   }
-  for (const auto& origin : compare::origins_of(compared.runs)) json["made_from"][origin.name] = origin.values;
-  for (const auto& given : compare::commands_of(compared.runs))
-    json["commands"].push_back({{"at_s", seconds_of(given.at)}, {"command", given.command}, {"in", given.in}});
+  for (const auto& origin : compare::compare_inputs(compared.runs))
+    json["made_from"][origin.name] = origin.values;
+  for (const auto& given : compare::compare_commands(compared.runs))
+    json["commands"].push_back(
+        {{"at_s", seconds_of(given.at)}, {"command", given.command}, {"in", given.in}});
   for (const auto& parting : compared.parting) {
     Json one{{"part", parting.row != timeline::kNone}};
     if (!parting.why_not.empty()) one = {{"why_not", parting.why_not}};
     else if (parting.row != timeline::kNone)
-      one.update(
-          {{"row", parting.row}, {"at_s", seconds_of(parting.at)}, {"baseline", parting.baseline}, {"other", parting.other}});
+      one.update({{"row", parting.row},
+                  {"at_s", seconds_of(parting.at)},
+                  {"baseline", parting.baseline},
+                  {"other", parting.other}});
     json["partings"].push_back(std::move(one));
   }
   json["aligned_by"] = compared.alignment;
   json["aligned_at_s"] = Json::array();
-  for (const auto& at : compared.aligned) json["aligned_at_s"].push_back(at ? Json(seconds_of(*at)) : Json());
-  json["metrics"] = figures_json(compared, compare::Of::whole);
+  for (const auto& at : compared.aligned)
+    json["aligned_at_s"].push_back(at ? Json(seconds_of(*at)) : Json());
+  json["metrics"] = metrics_json(compared, compare::RunPortion::whole);
   if (compared.alignment != compare::kAtStart) {
-    json["metrics_before"] = figures_json(compared, compare::Of::before);
-    json["metrics_after"] = figures_json(compared, compare::Of::after);
+    json["metrics_before"] = metrics_json(compared, compare::RunPortion::before);
+    json["metrics_after"] = metrics_json(compared, compare::RunPortion::after);
   }
   return json;
 }

@@ -3,14 +3,14 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "labs/analysis/compare/compared.h"
+#include "labs/analysis/compare/run_comparison.h"
 
 namespace cli {
 
 // A, B, C, ...: a run's label in the tables.
-std::string sign_of(std::size_t run);
+std::string run_letter(std::size_t run);
 // The runs' inputs, commands, divergence points and metrics. `all`: include unchanged values.
-std::string comparison_text(const compare::Compared& compared, bool all);
-nlohmann::ordered_json comparison_json(const compare::Compared& compared);
+std::string comparison_text(const compare::RunComparison& compared, bool all);
+nlohmann::ordered_json comparison_json(const compare::RunComparison& compared);
 
 }  // namespace cli

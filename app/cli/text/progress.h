@@ -4,11 +4,13 @@
 
 namespace cli {
 
-// The callback takes the fraction done and always returns true. Empty if standard error is not a terminal.
-std::function<bool(double)> progress_line();
+// The callback takes the fraction done and always returns true. Empty if standard error is not a
+// terminal.
+std::function<bool(double)> make_progress_printer();
 
-// The same for work that is cancelled by an exception: throws Interrupted on Ctrl-C. See interruptible.h.
+// The same for work that is cancelled by an exception: throws Interrupted on Ctrl-C. See
+// interruptible.h.
 struct Interrupted {};
-std::function<void(double)> interruptible_line();
+std::function<void(double)> make_interruptible_progress_printer();
 
 }  // namespace cli

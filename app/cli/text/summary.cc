@@ -2,46 +2,54 @@
 
 #include <algorithm>
 
-#include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
+#include "app/cli/text/terminal_escape.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/format.h"
 
 namespace cli {
 
-std::string origin(const record::RunHeader& h) {
-  std::string out = h.program + "  lab " + h.lab + "  " + h.world + "  seed " + std::to_string(h.seed);
+std::string format_run_header(const record::RunHeader& h) {
+  std::string out =
+      h.program + "  lab " + h.lab + "  " + h.world + "  seed " + std::to_string(h.seed);
   for (const auto& setting : h.settings) out += "  " + setting;
-  return plain_line(out) + "\n";
+  return escape_line(out) + "\n";
 }
 
-std::string summary(const guide::Facts& facts, std::uint64_t events) {
+std::string format_summary(const guide::RunStats& facts, std::uint64_t events) {
   const auto part = [&](double p) {
-    const double ms = facts.percentile_after("client_latency_ms", p, 0);
-    return ms > 0 ? strings::format_duration(core::Duration(static_cast<std::int64_t>(ms * 1e6))) : std::string("-");
+    const double ms = facts.percentile_skipping_first("client_latency_ms", p, 0);
+    return ms > 0 ? strings::format_duration(core::Duration(static_cast<std::int64_t>(ms * 1e6)))
+                  : std::string("-");
   };
-  return table({{"time", "events", "messages", "dropped", "crashes", "ops ok", "failed", "unknown", "p50", "p99"},
-                {strings::format_seconds(facts.now().time_since_epoch()), strings::format_integer(events),
-                 strings::format_integer(facts.all_sent), strings::format_integer(facts.all_dropped),
-                 strings::format_integer(facts.crashes), strings::format_integer(facts.all_operations[0]),
-                 strings::format_integer(facts.all_operations[1]), strings::format_integer(facts.all_operations[2]), part(0.5),
-                 part(0.99)}});
+  return format_table(
+      {{"time", "events", "messages", "dropped", "crashes", "ops ok", "failed", "unknown", "p50",
+        "p99"},
+       {strings::format_seconds(facts.now().time_since_epoch()), strings::format_integer(events),
+        strings::format_integer(facts.all_sent), strings::format_integer(facts.all_dropped),
+        strings::format_integer(facts.crashes), strings::format_integer(facts.all_operations[0]),
+        strings::format_integer(facts.all_operations[1]),
+        strings::format_integer(facts.all_operations[2]), part(0.5), part(0.99)}});
 }
 
-std::string again(const std::string& lab, const record::RunHeader& h) {
-  std::string line = "again: faultline run " + shell_word(lab) + " --seed " + std::to_string(h.seed);
-  if (h.world != "simulated") line += " --world " + shell_word(h.world);
-  for (const auto& setting : h.settings) line += " --set " + shell_word(setting);
+std::string rerun_command(const std::string& lab, const record::RunHeader& h) {
+  std::string line =
+      "again: faultline run " + shell_quote(lab) + " --seed " + std::to_string(h.seed);
+  if (h.world != "simulated") line += " --world " + shell_quote(h.world);
+  for (const auto& setting : h.settings) line += " --set " + shell_quote(setting);
   return line;
 }
 
-bool in_catalog(const record::RunHeader& h) {
+bool is_catalog_lab(const record::RunHeader& h) {
   const auto& files = catalog::lab_files();
-  return std::any_of(files.begin(), files.end(), [&](const auto& file) { return file.name == h.lab && file.text == h.lab_text; });
+  return std::any_of(files.begin(), files.end(), [&](const auto& file) {
+    return file.name == h.lab && file.text == h.lab_text;
+  });
 }
 
-std::string shell_word(const std::string& word) {
-  constexpr const char* kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=,:%+@";
+std::string shell_quote(const std::string& word) {
+  constexpr const char* kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=,:%+@";
   if (!word.empty() && word.find_first_not_of(kPlain) == std::string::npos) return word;
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);

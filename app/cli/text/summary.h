@@ -1,21 +1,22 @@
-// Output shared by run, show and export: a run's origin, the command that reproduces it, and its totals.
+// Output shared by run, show and export: a run's origin, the command that reproduces it, and its
+// totals.
 #pragma once
 #include <string>
 
 #include "labs/engine/record/event.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace cli {
 
 // faultline 0.1.0  lab raft-elections  simulated  seed 1  raft.voters=1
-std::string origin(const record::RunHeader& header);
+std::string format_run_header(const record::RunHeader& header);
 // One table: time, events, messages, operations, latencies.
-std::string summary(const guide::Facts& facts, std::uint64_t events);
+std::string format_summary(const guide::RunStats& facts, std::uint64_t events);
 // again: faultline run raft-elections --seed 1 --set raft.voters=1
-std::string again(const std::string& lab, const record::RunHeader& header);
+std::string rerun_command(const std::string& lab, const record::RunHeader& header);
 // True if the lab is identical to a built-in one, so its name is enough to reproduce the run.
-bool in_catalog(const record::RunHeader& header);
+bool is_catalog_lab(const record::RunHeader& header);
 // Quotes a word for the shell if necessary.
-std::string shell_word(const std::string& word);
+std::string shell_quote(const std::string& word);
 
 }  // namespace cli

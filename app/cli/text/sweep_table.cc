@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "app/cli/text/plain.h"
 #include "app/cli/text/table.h"
+#include "app/cli/text/terminal_escape.h"
 #include "labs/text/format.h"
 
 namespace cli {
@@ -17,25 +17,32 @@ std::string sweep_table(const sweep::Grid& grid, const std::vector<sweep::CellSu
                         const std::vector<std::string>& figures) {
   std::vector<std::vector<std::string>> rows{{"cell"}};
   auto& heading = rows.front();
-  for (const auto& axis : grid.axes) heading.push_back(plain_line(axis.setting));
+  for (const auto& axis : grid.axes) heading.push_back(escape_line(axis.setting));
   for (const char* name : {"runs", "passed %", "95 % CI", "broken"}) heading.emplace_back(name);
   heading.insert(heading.end(), figures.begin(), figures.end());
   for (const auto& cell : cells) {
     auto& row = rows.emplace_back();
     row.push_back(std::to_string(cell.cell + 1));
-    for (const auto& setting : cell.settings) row.push_back(plain_line(setting.substr(setting.find('=') + 1)));
-    const sweep::Interval sure = sweep::wilson(cell.passed, cell.runs);
+    for (const auto& setting : cell.settings)
+      row.push_back(escape_line(setting.substr(setting.find('=') + 1)));
+    const sweep::ConfidenceInterval sure = sweep::wilson_interval(cell.passed, cell.runs);
     row.push_back(strings::format_integer(cell.runs));
-    row.push_back(cell.runs == 0 ? "-" : percent(static_cast<double>(cell.passed) / static_cast<double>(cell.runs)));
+    row.push_back(cell.runs == 0
+                      ? "-"
+                      : percent(static_cast<double>(cell.passed) / static_cast<double>(cell.runs)));
     row.push_back(cell.runs == 0 ? "-" : percent(sure.low) + ".." + percent(sure.high));
     row.push_back(strings::format_integer(cell.violated));
     for (const auto& figure : cell.figures)
-      row.push_back(figure ? strings::format_number(figure->median) + " (" + strings::format_number(figure->p10) + ".." +
+      row.push_back(figure ? strings::format_number(figure->median) + " (" +
+                                 strings::format_number(figure->p10) + ".." +
                                  strings::format_number(figure->p90) + ")"
                            : "-");
   }
-  std::string out = table(rows);
-  if (!figures.empty()) out += "\nMetrics: the median of each cell's runs, with the 10th and 90th percentiles in brackets.\n";
+  std::string out = format_table(rows);
+  if (!figures.empty())
+    out +=
+        "\nMetrics: the median of each cell's runs, with the 10th and 90th percentiles in "
+        "brackets.\n";
   return out;
 }
 
@@ -44,13 +51,16 @@ std::string sweep_json(const sweep::Grid& grid, const std::vector<sweep::CellSum
   using Json = nlohmann::ordered_json;
   Json json{{"program", grid.program}, {"lab", grid.lab}, {"cells", Json::array()}};
   for (const auto& cell : cells) {
-    const sweep::Interval sure = sweep::wilson(cell.passed, cell.runs);
-    Json one{{"cell", cell.cell + 1},  {"settings", cell.settings}, {"runs", cell.runs},       {"passed", cell.passed},
-             {"passed_low", sure.low}, {"passed_high", sure.high},  {"broken", cell.violated}, {"metrics", Json::object()}};
+    const sweep::ConfidenceInterval sure = sweep::wilson_interval(cell.passed, cell.runs);
+    Json one{{"cell", cell.cell + 1},   {"settings", cell.settings}, {"runs", cell.runs},
+             {"passed", cell.passed},   {"passed_low", sure.low},    {"passed_high", sure.high},
+             {"broken", cell.violated}, {"metrics", Json::object()}};
     for (std::size_t i = 0; i < figures.size(); ++i)
       if (const auto& figure = cell.figures[i])
-        one["metrics"][figures[i]] = {
-            {"runs", figure->runs}, {"median", figure->median}, {"p10", figure->p10}, {"p90", figure->p90}};
+        one["metrics"][figures[i]] = {{"runs", figure->runs},
+                                      {"median", figure->median},
+                                      {"p10", figure->p10},
+                                      {"p90", figure->p90}};
     json["cells"].push_back(std::move(one));
   }
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";

@@ -3,10 +3,11 @@
 #include <vector>
 
 #include "app/window/pages/gallery/emblem.h"
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
-void draw_emblem(ImDrawList& list, ImVec2 centre, float side, const std::vector<EmblemShape>& shapes);
+void draw_emblem(ImDrawList& list, ImVec2 center, float side,
+                 const std::vector<EmblemShape>& shapes);
 
 }  // namespace window

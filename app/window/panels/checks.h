@@ -1,4 +1,5 @@
-// Shows whether the promises hold: each node kind's invariants, and the guarantees for client operations.
+// Shows whether the promises hold: each node kind's invariants, and the guarantees for client
+// operations.
 #pragma once
 #include <bitset>
 #include <memory>
@@ -8,57 +9,63 @@
 
 #include "app/window/panels/check_job.h"
 #include "app/window/shell/view.h"
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
 // The state of one node kind's invariants at a given time.
-struct Promise {
-  enum class State : std::uint8_t { holds, broken, later, not_judged } state{};  // later: breaks after the current time.
-  std::string kind, groups;                                                      // "raft", "servers"
+struct InvariantRow {
+  // later: breaks after the current time.
+  enum class State : std::uint8_t { holds, broken, later, not_judged } state{};
+  std::string kind, groups;  // "raft", "servers"
   std::size_t nodes = 0;
   core::Time at{};                    // When it broke.
   std::size_t row = timeline::kNone;  // The event that broke it.
   std::string node, reason;           // Where and why.
 };
-std::vector<Promise> promise_rows(const View& view);
+std::vector<InvariantRow> invariant_rows(const RunView& view);
 
-struct Checks {
-  void draw(const View& view, Selection& selection, ActionQueue& actions);
-  // Advances the checks. Call every frame, even while the panel is hidden, because its tab shows the result.
-  void tend(const View& view);
-  // The mark next to the tab's name: a tick if everything was checked and holds, a cross after a violation, otherwise a ring.
-  void draw_state(const View& view, ImVec2 centre) const;
-  Colour state_colour(const View& view) const;
+struct ChecksPanel {
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
+  // Advances the checks. Call every frame, even while the panel is hidden, because its tab shows
+  // the result.
+  void poll_checks(const RunView& view);
+  // The mark next to the tab's name: a tick if everything was checked and holds, a cross after a
+  // violation, otherwise a ring.
+  void draw_tab_status_icon(const RunView& view, ImVec2 center) const;
+  Color tab_status_color(const RunView& view) const;
   // True while a check is running, so another frame is needed soon.
   bool busy() const { return task_ != nullptr || wanted_; }
 
  private:
-  void begin(const View& view);
-  void preselect(const View& view, std::size_t until);
-  void draw_promises(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_promise(const View& view, const Promise& promise, Selection& selection, ActionQueue& actions);
-  void draw_asking(const View& view, ActionQueue& actions);
-  void draw_reads(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_asked(const View& view);
-  void draw_judged(const View& view) const;
-  void draw_search(const View& view);
-  void draw_finding(const View& view, const Finding& finding, Selection& selection, ActionQueue& actions);
-  void draw_operation(const View& view, const Finding& finding, const Finding::Operation& operation, Selection& selection,
+  void begin(const RunView& view);
+  void preselect_guarantees(const RunView& view, std::size_t until);
+  void draw_invariants(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_invariant_row(const RunView& view, const InvariantRow& promise, Selection& selection,
+                          ActionQueue& actions);
+  void draw_diagnosis_tools(const RunView& view, ActionQueue& actions);
+  void draw_client_guarantees(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_guarantee_choices(const RunView& view);
+  void draw_checked_count(const RunView& view) const;
+  void draw_check_progress(const RunView& view);
+  void draw_result(const RunView& view, const CheckResult& finding, Selection& selection,
+                   ActionQueue& actions);
+  void draw_operation(const RunView& view, const CheckResult& finding,
+                      const CheckResult::Operation& operation, Selection& selection,
                       ActionQueue& actions);
   // Whether it was checked up to the present, or is being kept up to date.
-  bool is_kept(const View& view, const Finding* finding) const;
-  void take(std::vector<Finding> findings, core::Time now);
-  const Finding* finding_of(check::Promise promise) const;
+  bool is_result_current(const RunView& view, const CheckResult* finding) const;
+  void merge_results(std::vector<CheckResult> findings, core::Time now);
+  const CheckResult* result_for(check::Promise promise) const;
 
   OperationLog log_;
   std::uint64_t line_ = 0;  // The timeline that the log was read from; 0: none.
   std::unique_ptr<CheckTask> task_;
-  std::vector<Finding> findings_;
-  std::bitset<names(check::Promise{}).size()> asked_{1};  // Linearizable.
-  bool keep_chosen_ = false;                              // The user has changed `keep_`.
-  bool chosen_ = false;                                   // The user has changed `asked_`.
-  bool preselected_ = false;                              // From this run's first operation.
+  std::vector<CheckResult> findings_;
+  std::bitset<names(check::Promise{}).size()> open_calls_{1};  // Linearizable.
+  bool keep_chosen_ = false;                                   // The user has changed `keep_`.
+  bool chosen_ = false;       // The user has changed `open_calls_`.
+  bool preselected_ = false;  // From this run's first operation.
   bool all_offered_ = false;
   std::size_t window_ = 1;  // Index into kWindows in checks.cc.
   bool wanted_ = false, keep_ = false;

@@ -1,4 +1,5 @@
-// Asks for an export's format and location, writes it in the background, and shows the resulting path.
+// Asks for an export's format and location, writes it in the background, and shows the resulting
+// path.
 #pragma once
 #include <functional>
 #include <memory>
@@ -16,7 +17,8 @@ struct ExportDialog {
   struct Source {
     std::shared_ptr<const record::Recording> run;  // Null: open `path`.
     std::string path, name;
-    std::optional<std::pair<core::Time, core::Time>> shown, marked;  // The visible and the marked range.
+    // The visible and the marked range.
+    std::optional<std::pair<core::Time, core::Time>> shown, marked;
   };
   // `wake` requests a frame.
   void open(Source source, std::function<void()> wake);
@@ -26,10 +28,10 @@ struct ExportDialog {
   void draw(ActionQueue& actions);
 
  private:
-  void draw_questions();
-  void draw_answer(ActionQueue& actions);
+  void draw_form();
+  void draw_result(ActionQueue& actions);
   void begin(bool force);
-  std::string target() const;
+  std::string target_path() const;
 
   bool open_ = false;
   Source source_;

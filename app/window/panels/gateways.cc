@@ -11,27 +11,33 @@
 
 namespace window {
 
-void Gateways::draw(const View& view, ActionQueue& actions) {
+void GatewaysPanel::draw(const RunView& view, ActionQueue& actions) {
   if (!view.loopback || !view.status.live) return;
-  section("Gateways for real clients");
+  section_heading("Gateways for real clients");
   for (const auto& protocol : gateways::protocols()) {
     const auto& open = view.status.gateways;
     const auto it =
-        std::find_if(open.begin(), open.end(), [&](const gateways::Seen& one) { return one.protocol == protocol.name; });
+        std::find_if(open.begin(), open.end(), [&](const gateways::GatewayStatus& gateway_status) {
+          return gateway_status.protocol == protocol.name;
+        });
     bool on = it != open.end();
     ImGui::PushID(protocol.name.c_str());
     if (toggle(protocol.name, on, protocol.help)) {
-      if (on) actions.want(OpenGateway{protocol.name});
-      else actions.want(CloseGateway{protocol.name});
+      if (on) actions.enqueue(OpenGateway{protocol.name});
+      else actions.enqueue(CloseGateway{protocol.name});
     }
     if (it != open.end()) {
       for (const auto& address : it->addresses) {
-        if (quiet_button(address, "Copy the address")) actions.want(CopyText{address});
+        if (flat_button(address, "Copy the address")) actions.enqueue(CopyText{address});
       }
-      text((it->node.empty() ? "" : "to " + it->node + " \u00b7 ") + strings::format_count(it->clients, "client") + " \u00b7 " +
+      text((it->node.empty() ? "" : "to " + it->node + " \u00b7 ") +
+               strings::format_count(it->clients, "client") + " \u00b7 " +
                strings::format_count(static_cast<double>(it->asked)) + " ops" +
-               (it->cut_off > 0 ? " \u00b7 " + strings::format_count(static_cast<double>(it->cut_off)) + " dropped" : ""),
-           theme().faint, look().fonts.small);
+               (it->cut_off > 0
+                    ? " \u00b7 " + strings::format_count(static_cast<double>(it->cut_off)) +
+                          " dropped"
+                    : ""),
+           theme().faint, ui().fonts.small);
     }
     ImGui::PopID();
   }

@@ -1,13 +1,13 @@
-// Gateways for real clients in a loopback run: a switch and an address per protocol. All start closed, and they accept only local
-// connections.
+// Gateways for real clients in a loopback run: a switch and an address per protocol. All start
+// closed, and they accept only local connections.
 #pragma once
 #include "app/window/shell/view.h"
 
 namespace window {
 
-struct Gateways {
+struct GatewaysPanel {
   // Draws nothing for a simulated or finished run.
-  void draw(const View& view, ActionQueue& actions);
+  void draw(const RunView& view, ActionQueue& actions);
 };
 
 }  // namespace window

@@ -3,22 +3,22 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/platform/input.h"
+#include "app/window/platform/input_queue.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {
 
-struct Line {
+struct ShortcutRow {
   std::string words, keys;
 };
-struct Group {
+struct ShortcutGroup {
   std::string title;
-  std::vector<Line> lines;
+  std::vector<ShortcutRow> lines;
 };
 
-std::vector<Group> groups() {
-  std::vector<Group> all;
+std::vector<ShortcutGroup> shortcut_groups() {
+  std::vector<ShortcutGroup> all;
   for (const auto& action : all_actions()) {
     if (action.keys.empty()) continue;
     if (all.empty() || all.back().title != action.group) all.push_back({action.group, {}});
@@ -44,49 +44,55 @@ std::vector<Group> groups() {
   return all;
 }
 
-float height(const Group& group) { return px(34) + px(26) * static_cast<float>(group.lines.size()) + px(14); }
+float group_height(const ShortcutGroup& group) {
+  return px(34) + px(26) * static_cast<float>(group.lines.size()) + px(14);
+}
 
 }  // namespace
 
-void Help::draw() {
+void HelpDialog::draw() {
   if (!open) return;
-  const auto all = groups();
+  const auto all = shortcut_groups();
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
   const float column = px(390);
   const bool two = screen.x > column * 2 + px(120);
   float whole = 0;
-  for (const auto& group : all) whole += height(group);
+  for (const auto& group : all) whole += group_height(group);
   const float tall = std::min(screen.y - px(80), (two ? whole / 2 + px(60) : whole) + px(110));
   const ImVec2 size{two ? column * 2 + px(72) : column + px(48), tall};
-  ImGui::SetNextWindowPos({std::floor((screen.x - size.x) / 2), std::floor((screen.y - size.y) / 2)});
+  ImGui::SetNextWindowPos(
+      {std::floor((screen.x - size.x) / 2), std::floor((screen.y - size.y) / 2)});
   ImGui::SetNextWindowSize(size);
   ImGui::SetNextWindowFocus();
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(24, 20));
   ImGui::PushStyleColor(ImGuiCol_Border, theme().strong_line);
-  ImGui::Begin(
-      "help", nullptr,
-      ImGuiWindowFlags_NoTitleBar | ImGuiWindowFlags_NoResize | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings);
+  ImGui::Begin("help", nullptr,
+               ImGuiWindowFlags_NoTitleBar | ImGuiWindowFlags_NoResize | ImGuiWindowFlags_NoMove |
+                   ImGuiWindowFlags_NoSavedSettings);
   ImGui::PopStyleColor();
   ImGui::PopStyleVar();
-  text("Keys and mouse", theme().text, look().fonts.title);
+  text("Keys and mouse", theme().text, ui().fonts.title);
   gap(14);
   const ImVec2 top = ImGui::GetCursorPos();
   ImVec2 at = top;
   bool second = false;
   float lowest = 0;
   for (const auto& group : all) {
-    if (two && !second && at.y - top.y + height(group) / 2 > whole / 2) second = true, at = {top.x + column + px(24), top.y};
+    if (two && !second && at.y - top.y + group_height(group) / 2 > whole / 2) {
+      second = true;
+      at = {top.x + column + px(24), top.y};
+    }
     ImGui::SetCursorPos(at);
-    section(group.title);
+    section_heading(group.title);
     float y = at.y + px(26);
     for (const auto& line : group.lines) {
       ImGui::SetCursorPos({at.x, y});
       text(line.words, theme().muted);
-      ImGui::SetCursorPos({at.x + column - text_size(line.keys, look().fonts.mono).x, y});
-      text(line.keys, theme().text, look().fonts.mono);
+      ImGui::SetCursorPos({at.x + column - text_size(line.keys, ui().fonts.mono).x, y});
+      text(line.keys, theme().text, ui().fonts.mono);
       y += px(26);
     }
-    at.y += height(group);
+    at.y += group_height(group);
     lowest = std::max(lowest, at.y);
   }
   ImGui::SetCursorPos({top.x, lowest});

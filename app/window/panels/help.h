@@ -1,10 +1,11 @@
-// The `?` sheet: keyboard shortcuts, generated from the action list, and mouse controls for the stage.
+// The `?` sheet: keyboard shortcuts, generated from the action list, and mouse controls for the
+// stage.
 #pragma once
-#include "app/window/shell/actions.h"
+#include "app/window/shell/action_list.h"
 
 namespace window {
 
-struct Help {
+struct HelpDialog {
   bool open = false;
   void draw();
 };

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "app/window/shell/view.h"
-#include "app/window/widgets/look.h"
-#include "labs/analysis/requests/key.h"
+#include "app/window/widgets/ui_context.h"
+#include "labs/analysis/requests/key_history.h"
 #include "labs/output/charts/axis.h"
 
 namespace window {
@@ -15,25 +15,28 @@ namespace window {
 class KeyHistoryView {
  public:
   // Fills the rest of the current region with the last ten seconds before the current time.
-  void draw(const View& view, const std::string& key, Selection& selection);
+  void draw(const RunView& view, const std::string& key, Selection& selection);
 
  private:
-  std::span<const requests::KeyUse> seen() const;  // Within the visible range.
-  void draw_copy(const View& view, core::NodeId node, const std::vector<requests::KeptValue>& values, Selection& selection);
-  void draw_value(const View& view, const std::string& node, const requests::KeptValue& kept, const charts::Stretch& held,
-                  core::Time clear, float y, Selection& selection);
-  void draw_proposal(const View& view, const std::string& node, const requests::KeptValue& kept, core::Time end, float y,
+  std::span<const requests::KeyAccess> visible_accesses() const;  // Within the visible range.
+  void draw_replica_lane(const RunView& view, core::NodeId node,
+                         const std::vector<requests::ReplicaValue>& values, Selection& selection);
+  void draw_value(const RunView& view, const std::string& node, const requests::ReplicaValue& kept,
+                  const charts::TimeRange& held, core::Time clear, float y, Selection& selection);
+  void draw_proposal(const RunView& view, const std::string& node,
+                     const requests::ReplicaValue& kept, core::Time end, float y,
                      Selection& selection);
-  void draw_client(const View& view, core::NodeId client, Selection& selection);
-  void draw_faults(const View& view, float top, float bottom) const;
-  void draw_origin() const;
-  std::string label_of(const View& view, const requests::KeptValue& kept) const;
+  void draw_client_lane(const RunView& view, core::NodeId client, Selection& selection);
+  void draw_faults(const RunView& view, float top, float bottom) const;
+  void draw_write_to_replica_lines() const;
+  std::string label_of(const RunView& view, const requests::ReplicaValue& kept) const;
   float x_of(core::Time at) const;
 
   std::optional<requests::KeyHistory> history_;
   std::uint64_t line_ = 0;
   core::Time from_{}, to_{};
-  // In this frame: where copies and client writes were drawn, by index into the uses, and the write under the mouse.
+  // In this frame: where copies and client writes were drawn, by index into the uses, and the write
+  // under the mouse.
   std::multimap<std::size_t, ImVec2> copies_at_;
   std::map<std::size_t, ImVec2> writes_at_;
   std::size_t hovered_ = timeline::kNone;

@@ -3,13 +3,13 @@
 #include <string>
 #include <vector>
 
-#include "app/window/panels/palette.h"
+#include "app/window/panels/command_palette.h"
 
 namespace window {
 
 // True if the text starts with /, ~ or a dot.
 bool looks_like_path(std::string_view typed);
 // Matching files that can be opened, and folders; at most 200.
-std::vector<Found> find_files(const std::string& typed);
+std::vector<PaletteEntry> find_files(const std::string& typed);
 
 }  // namespace window

@@ -11,7 +11,7 @@ struct PreferencesDialog {
   void draw(library::Preferences& present, ActionQueue& actions);
 
  private:
-  void draw_limits(library::Preferences& present, ActionQueue& actions);
+  void draw_disk_limits(library::Preferences& present, ActionQueue& actions);
 
   double scale_ = 1;  // Pending while the slider is held; rescaling mid-drag would move the slider.
   bool sliding_ = false;

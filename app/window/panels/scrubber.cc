@@ -14,84 +14,103 @@ namespace window {
 namespace {
 
 constexpr float kName = 58, kBar = 4.5f, kMarkReach = 5, kBranch = 16;
-constexpr std::size_t kMostBranches = 5;  // The top bar lists all of them.
+constexpr std::size_t kMaxBranches = 5;  // The top bar lists all of them.
 
 }  // namespace
 
-void Scrubber::draw(const View& view, Selection& selection, ActionQueue& actions) {
+void Scrubber::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
   if (view.line.rows() == 0) return empty("Nothing has happened yet.");
-  go_along(view, selection);
+  follow_playhead(view, selection);
   faults_.read(view.line);
   const ImVec2 at = ImGui::GetCursorScreenPos(), room = ImGui::GetContentRegionAvail();
   const bool named = room.x > px(320);
-  const Area strip{std::floor(at.x + (named ? px(kName) : 0)), std::floor(at.y + px(4)), std::floor(at.x + room.x),
-                   std::floor(at.y + std::min(px(30), std::max(px(16), room.y - branches_height(view))))};
+  const Area strip{
+      std::floor(at.x + (named ? px(kName) : 0)), std::floor(at.y + px(4)),
+      std::floor(at.x + room.x),
+      std::floor(at.y + std::min(px(30), std::max(px(16), room.y - branches_height(view))))};
   if (named)
-    draw_text(*ImGui::GetWindowDrawList(), {at.x - px(7), (strip.top + strip.bottom - look().fonts.small->FontSize) / 2},
-              "whole run", theme().faint, look().fonts.small);
+    draw_text(*ImGui::GetWindowDrawList(),
+              {at.x - px(7), (strip.top + strip.bottom - ui().fonts.small->FontSize) / 2},
+              "whole run", theme().faint, ui().fonts.small);
   core::Time end = view.end;
-  for (const BranchName& branch : view.branches) end = std::max(end, branch.end);
-  const core::Duration length = strip_length(end, view.status.live);
-  TimeAxis time{{core::kStart, core::kStart + length}, strip.left, std::max(strip.left + 8, strip.right)};
-  if (grip_ != Grip::none) time.shown = pressed_time_.shown;
+  for (const BranchInfo& branch : view.branches) end = std::max(end, branch.end);
+  const core::Duration length = strip_duration(end, view.status.live);
+  TimeAxis time{
+      {core::kStart, core::kStart + length}, strip.left, std::max(strip.left + 8, strip.right)};
+  if (grip_ != DragHandle::none) time.shown = pressed_time_.shown;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled({strip.left, strip.top}, {strip.right, strip.bottom}, theme().sunken, px(4));
-  list.AddRect({strip.left - 1, strip.top - 1}, {strip.right + 1, strip.bottom + 1}, theme().line, px(4));
+  list.AddRect({strip.left - 1, strip.top - 1}, {strip.right + 1, strip.bottom + 1}, theme().line,
+               px(4));
   handle_input(view, selection, actions, time, strip);
-  probe("strip", {strip.left, strip.top}, {strip.right, strip.bottom});
-  list.PushClipRect({strip.left - px(3), strip.top - px(3)}, {strip.right + px(3), strip.bottom + px(3)}, true);
-  draw_bars(view, time, strip);
-  draw_gaps(view, time, strip);
+  add_test_probe("strip", {strip.left, strip.top}, {strip.right, strip.bottom});
+  list.PushClipRect({strip.left - px(3), strip.top - px(3)},
+                    {strip.right + px(3), strip.bottom + px(3)}, true);
+  draw_activity_bars(view, time, strip);
+  draw_recording_gaps(view, time, strip);
   draw_marks(view, time, strip);
-  draw_frame(view, selection, time, strip);
-  draw_flags(view, time, strip);
+  draw_visible_range(view, selection, time, strip);
+  draw_bookmarks(view, time, strip);
   list.PopClipRect();
   if (view.branches.size() > 1) draw_branches(view, time, strip, actions);
 }
 
-float Scrubber::branches_height(const View& view) {
-  return view.branches.size() < 2 ? 0 : px(kBranch) * static_cast<float>(std::min(view.branches.size(), kMostBranches));
+float Scrubber::branches_height(const RunView& view) {
+  return view.branches.size() < 2
+             ? 0
+             : px(kBranch) * static_cast<float>(std::min(view.branches.size(), kMaxBranches));
 }
 
-// Each branch runs from its fork to its end. The current one is highlighted; a click switches to another.
-void Scrubber::draw_branches(const View& view, const TimeAxis& time, const Area& strip, ActionQueue& actions) {
+// Each branch runs from its fork to its end. The current one is highlighted; a click switches to
+// another.
+void Scrubber::draw_branches(const RunView& view, const TimeAxis& time, const Area& strip,
+                             ActionQueue& actions) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const std::size_t count = view.branches.size(), shown = std::min(count, kMostBranches);
+  const std::size_t count = view.branches.size(), shown = std::min(count, kMaxBranches);
   const std::size_t first = std::min(view.branch - std::min(view.branch, shown - 1), count - shown);
   const auto y_of = [&](std::size_t branch) {
-    return std::floor(strip.bottom + px(4) + px(kBranch) * (static_cast<float>(branch - first) + 0.5f)) + 0.5f;
+    return std::floor(strip.bottom + px(4) +
+                      px(kBranch) * (static_cast<float>(branch - first) + 0.5f)) +
+           0.5f;
   };
   for (std::size_t i = first; i < first + shown; ++i) {
-    const BranchName& one = view.branches[i];
-    const float y = y_of(i), left = std::floor(time.x(one.forked_at)), right = std::max(left + px(3), time.x(one.end));
+    const BranchInfo& branch_info = view.branches[i];
+    const float y = y_of(i), left = std::floor(time.x(branch_info.forked_at)),
+                right = std::max(left + px(3), time.x(branch_info.end));
     const ImVec2 least{strip.left, y - px(kBranch) / 2}, greatest{strip.right, y + px(kBranch) / 2};
     ImGui::SetCursorScreenPos(least);
     const std::string id = "##branch" + std::to_string(i);
-    if (hit_area(id.c_str(), {greatest.x - least.x, greatest.y - least.y}) && i != view.branch) actions.want(SwitchBranch{i});
+    if (invisible_button(id.c_str(), {greatest.x - least.x, greatest.y - least.y}) &&
+        i != view.branch)
+      actions.enqueue(SwitchBranch{i});
     const bool seen = i == view.branch, hovered = ImGui::IsItemHovered();
-    tooltip(one.name + ", up to " + strings::format_time(one.end) + (seen ? ": currently shown" : ". Click to show it."));
-    const Colour ink = seen ? theme().accent : hovered ? theme().text : theme().muted;
-    if (one.parent != i && one.parent >= first && one.parent < first + shown)
-      list.AddLine({left + 0.5f, y_of(one.parent)}, {left + 0.5f, y}, ink, px(1.2f));
+    tooltip(branch_info.name + ", up to " + strings::format_time(branch_info.end) +
+            (seen ? ": currently shown" : ". Click to show it."));
+    const Color ink = seen ? theme().accent : hovered ? theme().text : theme().muted;
+    if (branch_info.parent != i && branch_info.parent >= first &&
+        branch_info.parent < first + shown)
+      list.AddLine({left + 0.5f, y_of(branch_info.parent)}, {left + 0.5f, y}, ink, px(1.2f));
     list.AddLine({left, y}, {right, y}, ink, px(seen ? 3 : 2));
-    if (one.parent != i) list.AddCircleFilled({left + 0.5f, y}, px(3), ink, 12);
-    const float words = text_size(one.name, look().fonts.small).x, above = look().fonts.small->FontSize / 2 + 1;
+    if (branch_info.parent != i) list.AddCircleFilled({left + 0.5f, y}, px(3), ink, 12);
+    const float words = text_size(branch_info.name, ui().fonts.small).x,
+                above = ui().fonts.small->FontSize / 2 + 1;
     const bool behind = right + px(8) + words < strip.right;
     if (behind || left - px(8) - words > strip.left)
-      draw_text(list, {behind ? right + px(8) : left - px(8), y - above}, one.name, seen ? theme().text : ink, look().fonts.small,
-                behind ? 0.0f : 1.0f);
-    probe("branch:" + one.name, least, greatest);
+      draw_text(list, {behind ? right + px(8) : left - px(8), y - above}, branch_info.name,
+                seen ? theme().text : ink, ui().fonts.small, behind ? 0.0f : 1.0f);
+    add_test_probe("branch:" + branch_info.name, least, greatest);
   }
 }
 
-void Scrubber::draw_bars(const View& view, const TimeAxis& time, const Area& strip) {
+void Scrubber::draw_activity_bars(const RunView& view, const TimeAxis& time, const Area& strip) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const auto count = static_cast<std::size_t>(std::max(1.0f, (strip.right - strip.left) / px(kBar)));
+  const auto count =
+      static_cast<std::size_t>(std::max(1.0f, (strip.right - strip.left) / px(kBar)));
   const auto& bars = activity_.bars(view.line, time.shown.length(), count);
   const std::uint32_t most = std::max(1u, *std::max_element(bars.begin(), bars.end()));
-  const float width = (strip.right - strip.left) / static_cast<float>(count), low = strip.bottom - px(2),
-              high = strip.top + px(3);
-  const Colour past = faded(theme().accent, 0.5f), future = faded(theme().accent, 0.25f);
+  const float width = (strip.right - strip.left) / static_cast<float>(count),
+              low = strip.bottom - px(2), high = strip.top + px(3);
+  const Color past = faded(theme().accent, 0.5f), future = faded(theme().accent, 0.25f);
   const float now = time.x(view.at);
   for (std::size_t i = 0; i < bars.size(); ++i) {
     if (bars[i] == 0) continue;
@@ -99,143 +118,181 @@ void Scrubber::draw_bars(const View& view, const TimeAxis& time, const Area& str
     const float part = std::sqrt(static_cast<float>(bars[i]) / static_cast<float>(most));
     const float x = std::floor(strip.left + static_cast<float>(i) * width);
     list.AddRectFilled({x, std::min(low - 1, std::floor(low - (low - high) * part))},
-                       {x + std::max(1.0f, std::floor(width * 0.65f)), low}, x > now ? future : past);
+                       {x + std::max(1.0f, std::floor(width * 0.65f)), low},
+                       x > now ? future : past);
   }
 }
 
-void Scrubber::draw_marks(const View& view, const TimeAxis& time, const Area& strip) {
+void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area& strip) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const auto bands = faults_.bands(view.line, time, view.end);
   const float mouse = ImGui::GetIO().MousePos.x;
   DrawListPainter painter(list);
   charts::paint_bands(painter, bands, time, view.end, strip, 0.10f);
-  bool said = grip_ != Grip::none || !hovered_ || flag_ != timeline::kNone;
-  for (const MarkGlyph& glyph : mark_glyphs(view.line.marks(), time, px(4))) {
+  bool said = grip_ != DragHandle::none || !hovered_ || flag_ != timeline::kNone;
+  for (const MarkGlyph& glyph : merge_marks_into_glyphs(view.line.marks(), time, px(4))) {
     using Kind = timeline::Mark::Kind;
     const float x = std::floor(glyph.x);
     // Violations and failures span the full height, commands half of it.
     const bool bad = glyph.kind == Kind::violation || glyph.kind == Kind::crash;
-    list.AddRectFilled({x, strip.top}, {x + std::max(1.0f, px(1.5f)), bad ? strip.bottom : (strip.top + strip.bottom) / 2},
-                       charts::mark_colour(theme(), glyph.kind));
-    paint_mark(list, glyph.kind, {x + px(0.75f), strip.top + px(5)}, px(3));
-    probe("tick:" + std::string(glyph.kind == Kind::command   ? "command"
-                                : glyph.kind == Kind::crash   ? "crash"
-                                : glyph.kind == Kind::restart ? "restart"
-                                                              : "violation"),
-          {x - px(3), strip.top}, {x + px(3), strip.bottom});
-    if (!said && std::abs(mouse - x) < px(4)) tooltip(glyph_text(view.line, glyph)), said = true;
+    list.AddRectFilled(
+        {x, strip.top},
+        {x + std::max(1.0f, px(1.5f)), bad ? strip.bottom : (strip.top + strip.bottom) / 2},
+        charts::mark_color(theme(), glyph.kind));
+    paint_event_marker(list, glyph.kind, {x + px(0.75f), strip.top + px(5)}, px(3));
+    add_test_probe("tick:" + std::string(glyph.kind == Kind::command   ? "command"
+                                         : glyph.kind == Kind::crash   ? "crash"
+                                         : glyph.kind == Kind::restart ? "restart"
+                                                                       : "violation"),
+                   {x - px(3), strip.top}, {x + px(3), strip.bottom});
+    if (!said && std::abs(mouse - x) < px(4)) {
+      tooltip(glyph_text(view.line, glyph));
+      said = true;
+    }
   }
   for (const record::Gap& gap : view.run.gaps())
-    if (!said && mouse >= time.x(gap.from) - px(2) && mouse < time.x(gap.to) + px(2)) tooltip(record::gap_text(gap)), said = true;
-  for (const Band& band : bands)
-    if (!said && mouse >= time.x(band.from) && mouse < time.x(std::min(band.to, view.end)))
-      tooltip(band_text(band, view.end) + wall_below(view.run, band.from)), said = true;
-  if (!said) tooltip(strings::format_time(time.at(mouse)) + wall_below(view.run, time.at(mouse)));
+    if (!said && mouse >= time.x(gap.from) - px(2) && mouse < time.x(gap.to) + px(2)) {
+      tooltip(record::gap_text(gap));
+      said = true;
+    }
+  for (const FaultBand& band : bands)
+    if (!said && mouse >= time.x(band.from) && mouse < time.x(std::min(band.to, view.end))) {
+      tooltip(band_text(band, view.end) + wall_time_tooltip(view.run, band.from));
+      said = true;
+    }
+  if (!said)
+    tooltip(strings::format_time(time.at(mouse)) + wall_time_tooltip(view.run, time.at(mouse)));
 }
 
 // Marks gaps in the recording, so that they are not mistaken for quiet periods.
-void Scrubber::draw_gaps(const View& view, const TimeAxis& time, const Area& strip) {
+void Scrubber::draw_recording_gaps(const RunView& view, const TimeAxis& time, const Area& strip) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float step = px(5);
   for (const record::Gap& gap : view.run.gaps()) {
-    const float left = std::floor(time.x(gap.from)), right = std::max(left + px(3), std::floor(time.x(gap.to)));
+    const float left = std::floor(time.x(gap.from)),
+                right = std::max(left + px(3), std::floor(time.x(gap.to)));
     list.AddRectFilled({left, strip.top}, {right, strip.bottom}, theme().sunken);
     list.PushClipRect({left, strip.top}, {right, strip.bottom}, true);
     for (float x = left - (strip.bottom - strip.top); x < right; x += step)
-      list.AddLine({x, strip.bottom}, {x + strip.bottom - strip.top, strip.top}, faded(theme().warn, 0.5f), px(1));
+      list.AddLine({x, strip.bottom}, {x + strip.bottom - strip.top, strip.top},
+                   faded(theme().warn, 0.5f), px(1));
     list.PopClipRect();
-    probe("gap", {left, strip.top}, {right, strip.bottom});
+    add_test_probe("gap", {left, strip.top}, {right, strip.bottom});
   }
 }
 
-void Scrubber::draw_flags(const View& view, const TimeAxis& time, const Area& strip) {
+void Scrubber::draw_bookmarks(const RunView& view, const TimeAxis& time, const Area& strip) {
   const auto all = view.run.bookmarks();
   for (std::size_t i = 0; i < all->size(); ++i) {
     const ImVec2 at{std::floor(time.x((*all)[i].at)), strip.top - px(2)};
-    paint_flag(*ImGui::GetWindowDrawList(), at, (*all)[i].opens);
-    probe("flag:" + std::to_string(i), at, {at.x + px(7), at.y + px(14)});
+    paint_bookmark_flag(*ImGui::GetWindowDrawList(), at, (*all)[i].opens);
+    add_test_probe("flag:" + std::to_string(i), at, {at.x + px(7), at.y + px(14)});
   }
-  if (flag_ < all->size()) tooltip(bookmark_text((*all)[flag_]) + wall_below(view.run, (*all)[flag_].at));
+  if (flag_ < all->size())
+    tooltip(bookmark_text((*all)[flag_]) + wall_time_tooltip(view.run, (*all)[flag_].at));
 }
 
-void Scrubber::draw_frame(const View& view, const Selection& selection, const TimeAxis& time, const Area& strip) {
+void Scrubber::draw_visible_range(const RunView& view, const Selection& selection,
+                                  const TimeAxis& time, const Area& strip) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   if (selection.range)
     list.AddRectFilled({std::max(strip.left, time.x(selection.range->first)), strip.bottom - px(3)},
-                       {std::min(strip.right, time.x(selection.range->second)), strip.bottom}, theme().accent);
-  const float left = between(time.x(selection.from), strip.left, strip.right),
-              right = between(time.x(selection.to), strip.left, strip.right);
+                       {std::min(strip.right, time.x(selection.range->second)), strip.bottom},
+                       theme().accent);
+  const float left = safe_clamp(time.x(selection.from), strip.left, strip.right),
+              right = safe_clamp(time.x(selection.to), strip.left, strip.right);
   const float wide = std::max(right, left + px(4));
-  list.AddRectFilled({left, strip.top - px(1)}, {wide, strip.bottom + px(1)}, faded(theme().text, 0.07f), px(4));
-  list.AddRect({left, strip.top - px(1)}, {wide, strip.bottom + px(1)}, faded(theme().text, 0.85f), px(4), 0,
-               std::max(1.0f, px(1.2f)));
+  list.AddRectFilled({left, strip.top - px(1)}, {wide, strip.bottom + px(1)},
+                     faded(theme().text, 0.07f), px(4));
+  list.AddRect({left, strip.top - px(1)}, {wide, strip.bottom + px(1)}, faded(theme().text, 0.85f),
+               px(4), 0, std::max(1.0f, px(1.2f)));
   for (const float x : {left, wide}) {
     const float middle = (strip.top + strip.bottom) / 2;
-    list.AddRectFilled({x - px(1.5f), middle - px(5)}, {x + px(1.5f), middle + px(5)}, theme().text, px(1.5f));
+    list.AddRectFilled({x - px(1.5f), middle - px(5)}, {x + px(1.5f), middle + px(5)}, theme().text,
+                       px(1.5f));
   }
-  probe("frame", {left, strip.top}, {wide, strip.bottom});
+  add_test_probe("frame", {left, strip.top}, {wide, strip.bottom});
   const float x = std::floor(time.x(view.at));
-  list.AddRectFilled({x, strip.top - px(3)}, {x + std::max(1.0f, std::round(px(1.5f))), strip.bottom + px(3)}, theme().text);
-  list.AddTriangleFilled({x - px(4), strip.top - px(3)}, {x + px(5), strip.top - px(3)}, {x + px(0.5f), strip.top + px(3)},
-                         theme().text);
-  probe("scrub:moment", {x - px(2), strip.top}, {x + px(3), strip.bottom});
+  list.AddRectFilled({x, strip.top - px(3)},
+                     {x + std::max(1.0f, std::round(px(1.5f))), strip.bottom + px(3)},
+                     theme().text);
+  list.AddTriangleFilled({x - px(4), strip.top - px(3)}, {x + px(5), strip.top - px(3)},
+                         {x + px(0.5f), strip.top + px(3)}, theme().text);
+  add_test_probe("scrub:moment", {x - px(2), strip.top}, {x + px(3), strip.bottom});
 }
 
-void Scrubber::handle_input(const View& view, Selection& selection, ActionQueue& actions, const TimeAxis& time,
-                            const Area& strip) {
+void Scrubber::handle_input(const RunView& view, Selection& selection, ActionQueue& actions,
+                            const TimeAxis& time, const Area& strip) {
   const ImGuiIO& io = ImGui::GetIO();
   ImGui::SetCursorScreenPos({strip.left, strip.top - px(3)});
-  hit_area("strip", {strip.right - strip.left, strip.bottom - strip.top + px(6)});
+  invisible_button("strip", {strip.right - strip.left, strip.bottom - strip.top + px(6)});
   hovered_ = ImGui::IsItemHovered();
   const auto kept = view.run.bookmarks();
   flag_ = timeline::kNone;
-  for (std::size_t i = 0; i < kept->size() && hovered_ && grip_ == Grip::none; ++i) {
+  for (std::size_t i = 0; i < kept->size() && hovered_ && grip_ == DragHandle::none; ++i) {
     const float x = time.x((*kept)[i].at);
-    if (io.MousePos.x >= x - px(2) && io.MousePos.x <= x + px(8) && io.MousePos.y < strip.top + px(12)) flag_ = i;
+    if (io.MousePos.x >= x - px(2) && io.MousePos.x <= x + px(8) &&
+        io.MousePos.y < strip.top + px(12))
+      flag_ = i;
   }
   // Clicking a flag seeks to its exact time.
-  if (flag_ != timeline::kNone && ImGui::IsItemActivated()) return actions.want(Seek{(*kept)[flag_].at});
+  if (flag_ != timeline::kNone && ImGui::IsItemActivated())
+    return actions.enqueue(Seek{(*kept)[flag_].at});
   const float frame_left = time.x(selection.from), frame_right = time.x(selection.to);
-  const Grip here = grip_at(io.MousePos.x, frame_left, frame_right, time.x(view.at), strip.left, strip.right, px(kMarkReach));
-  const Grip shape = grip_ != Grip::none ? grip_ : hovered_ ? here : Grip::none;
-  if (shape == Grip::left_edge || shape == Grip::right_edge) ImGui::SetMouseCursor(ImGuiMouseCursor_ResizeEW);
+  const DragHandle here = drag_handle_at(io.MousePos.x, frame_left, frame_right, time.x(view.at),
+                                         strip.left, strip.right, px(kMarkReach));
+  const DragHandle shape = grip_ != DragHandle::none ? grip_ : hovered_ ? here : DragHandle::none;
+  if (shape == DragHandle::left_edge || shape == DragHandle::right_edge)
+    ImGui::SetMouseCursor(ImGuiMouseCursor_ResizeEW);
   if (ImGui::IsItemActivated()) {
-    grip_ = here, moved_ = false, pressed_x_ = io.MousePos.x, pressed_on_ = {selection.from, selection.to}, pressed_time_ = time;
+    grip_ = here;
+    moved_ = false;
+    pressed_x_ = io.MousePos.x;
+    pressed_on_ = {selection.from, selection.to};
+    pressed_time_ = time;
     sought_ = core::Time::min();
   }
   if (hovered_ && ImGui::IsMouseDoubleClicked(0)) {
-    const Stretch all = whole(view.end);
-    selection.from = all.from, selection.to = all.to, selection.follow = false;
-    grip_ = Grip::none;
+    const TimeRange all = full_range(view.end);
+    selection.from = all.from;
+    selection.to = all.to;
+    selection.follow = false;
+    grip_ = DragHandle::none;
   }
-  if (hovered_) use_time_wheel(view, selection, time.at(io.MousePos.x), false);
-  if (grip_ != Grip::none && ImGui::IsItemActive()) drag(view, selection, actions, pressed_time_);
+  if (hovered_) handle_time_wheel(view, selection, time.at(io.MousePos.x), false);
+  if (grip_ != DragHandle::none && ImGui::IsItemActive())
+    on_drag(view, selection, actions, pressed_time_);
   if (ImGui::IsItemDeactivated()) {
     // A click inside the frame without dragging seeks there, as everywhere else.
-    if (grip_ == Grip::window && !moved_) actions.want(Seek{std::clamp(time.at(io.MousePos.x), core::kStart, view.end)});
-    grip_ = Grip::none;
+    if (grip_ == DragHandle::window && !moved_)
+      actions.enqueue(Seek{std::clamp(time.at(io.MousePos.x), core::kStart, view.end)});
+    grip_ = DragHandle::none;
   }
 }
 
-void Scrubber::drag(const View& view, Selection& selection, ActionQueue& actions, const TimeAxis& time) {
+void Scrubber::on_drag(const RunView& view, Selection& selection, ActionQueue& actions,
+                       const TimeAxis& time) {
   const float x = ImGui::GetIO().MousePos.x;
   moved_ = moved_ || std::abs(x - pressed_x_) > px(3);
-  const core::Duration by = time.of(x - pressed_x_);
-  const core::Duration least = std::max(time.of(px(6)), core::Duration(10));
-  if (grip_ == Grip::scrub) {
+  const core::Duration by = time.duration_of(x - pressed_x_);
+  const core::Duration least = std::max(time.duration_of(px(6)), core::Duration(10));
+  if (grip_ == DragHandle::scrub) {
     const core::Time to = std::clamp(time.at(x), core::kStart, std::max(core::kStart, view.end));
-    if (to != sought_) actions.want(Seek{to});
+    if (to != sought_) actions.enqueue(Seek{to});
     sought_ = to;
     return;
   }
   if (!moved_) return;
   selection.follow = false;
-  if (grip_ == Grip::window) {
-    const Stretch now = panned(pressed_on_, by, view.end);
-    selection.from = now.from, selection.to = now.to;
+  if (grip_ == DragHandle::window) {
+    const TimeRange now = panned(pressed_on_, by, view.end);
+    selection.from = now.from;
+    selection.to = now.to;
   }
-  if (grip_ == Grip::left_edge) selection.from = std::max(core::kStart, std::min(pressed_on_.from + by, selection.to - least));
-  if (grip_ == Grip::right_edge) selection.to = std::max(pressed_on_.to + by, selection.from + least);
+  if (grip_ == DragHandle::left_edge)
+    selection.from = std::max(core::kStart, std::min(pressed_on_.from + by, selection.to - least));
+  if (grip_ == DragHandle::right_edge)
+    selection.to = std::max(pressed_on_.to + by, selection.from + least);
 }
 
 }  // namespace window

@@ -8,14 +8,16 @@
 
 namespace window {
 
-// The strip's length: the run's length or, while the run grows, the next round length, so that the strip does not creep.
-core::Duration strip_length(core::Time end, bool grows);
+// The strip's length: the run's length or, while the run grows, the next round length, so that the
+// strip does not creep.
+core::Duration strip_duration(core::Time end, bool grows);
 
 // Caches counts, so that only unfinished bars are recounted, even in a run of ten million events.
-class Activity {
+class ActivityHistogram {
  public:
   // Divides [kStart, kStart + length) into the given number of bars.
-  const std::vector<std::uint32_t>& bars(const timeline::Timeline& line, core::Duration length, std::size_t count);
+  const std::vector<std::uint32_t>& bars(const timeline::Timeline& line, core::Duration length,
+                                         std::size_t count);
   std::uint64_t counted() const { return counted_; }  // Bars counted so far, for tests.
 
  private:
@@ -27,9 +29,11 @@ class Activity {
 };
 
 // What a drag grabs.
-enum class Grip : std::uint8_t { none, scrub, window, left_edge, right_edge };
-// `frame_*`: the visible range on the strip; `moment`: the time line. The line takes priority over the edges, and the edges over
-// the frame. A frame that fills the strip cannot move, so dragging inside it scrubs.
-Grip grip_at(float x, float frame_left, float frame_right, float moment, float left, float right, float reach);
+enum class DragHandle : std::uint8_t { none, scrub, window, left_edge, right_edge };
+// `frame_*`: the visible range on the strip; `moment`: the time line. The line takes priority over
+// the edges, and the edges over the frame. A frame that fills the strip cannot move, so dragging
+// inside it scrubs.
+DragHandle drag_handle_at(float x, float frame_left, float frame_right, float moment, float left,
+                          float right, float reach);
 
 }  // namespace window

@@ -17,8 +17,8 @@ namespace {
 
 Picture decode_png(const unsigned char* begin, const unsigned char* end) {
   Picture picture;
-  unsigned char* const pixels =
-      stbi_load_from_memory(begin, static_cast<int>(end - begin), &picture.width, &picture.height, nullptr, 4);
+  unsigned char* const pixels = stbi_load_from_memory(begin, static_cast<int>(end - begin),
+                                                      &picture.width, &picture.height, nullptr, 4);
   picture.rgba.assign(pixels, pixels + picture.width * picture.height * 4);
   stbi_image_free(pixels);
   return picture;

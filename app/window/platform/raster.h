@@ -1,5 +1,5 @@
-// A software renderer for ImGui draw data. It needs no driver or display and produces the same pixels on every machine. Used by
-// `faultline shot`, for saving plots as images, and by tests.
+// A software renderer for ImGui draw data. It needs no driver or display and produces the same
+// pixels on every machine. Used by `faultline shot`, for saving plots as images, and by tests.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -19,7 +19,7 @@ Picture rasterize(const ImDrawData& data, ImU32 ground);
 // Crops the picture, clamping to its bounds.
 Picture cropped(const Picture& picture, int x, int y, int width, int height);
 // Encodes the picture as PNG.
-std::string png_of(const Picture& picture);
+std::string encode_png(const Picture& picture);
 // Returns false if the file cannot be written.
 bool write_png(const Picture& picture, const std::string& path);
 

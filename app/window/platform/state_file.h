@@ -1,10 +1,11 @@
-// For tests that drive the real window with real keyboard and mouse input. After each frame the window writes its state and
-// widget positions to a file, so tests can wait for a condition instead of sleeping, and find widgets by name.
+// For tests that drive the real window with real keyboard and mouse input. After each frame the
+// window writes its state and widget positions to a file, so tests can wait for a condition instead
+// of sleeping, and find widgets by name.
 #pragma once
 #include <string>
 #include <vector>
 
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
@@ -14,9 +15,10 @@ class StateFile {
  public:
   // An empty path disables it.
   explicit StateFile(std::string path) : path_(std::move(path)) {}
-  bool wanted() const { return !path_.empty(); }
-  // Replaced atomically, so readers always see a complete frame. One fact or probe per line; see the .cc file.
-  void write(Shell& shell, const std::vector<Probe>& probes);
+  bool enabled() const { return !path_.empty(); }
+  // Replaced atomically, so readers always see a complete frame. One fact or probe per line; see
+  // the .cc file.
+  void write(Shell& shell, const std::vector<TestProbe>& probes);
 
  private:
   std::string path_, last_;

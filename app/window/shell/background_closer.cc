@@ -6,7 +6,8 @@
 
 namespace window {
 
-// glibc gives each thread its own arena and keeps freed memory there, and every run has its own threads. Two arenas are enough.
+// glibc gives each thread its own arena and keeps freed memory there, and every run has its own
+// threads. Two arenas are enough.
 BackgroundCloser::BackgroundCloser() { ::mallopt(M_ARENA_MAX, 2); }
 
 BackgroundCloser::~BackgroundCloser() {
@@ -18,21 +19,21 @@ BackgroundCloser::~BackgroundCloser() {
   if (thread_.joinable()) thread_.join();
 }
 
-void BackgroundCloser::leave(std::shared_ptr<void> what, std::string path) {
+void BackgroundCloser::close_later(std::shared_ptr<void> what, std::string path) {
   {
     const std::lock_guard lock(mutex_);
     waiting_.push_back({std::move(what), std::move(path)});
   }
   called_.notify_all();
-  if (!thread_.joinable()) thread_ = std::thread([this] { work_off(); });
+  if (!thread_.joinable()) thread_ = std::thread([this] { run_worker(); });
 }
 
-void BackgroundCloser::work_off() {
+void BackgroundCloser::run_worker() {
   std::unique_lock lock(mutex_);
   for (;;) {
     called_.wait(lock, [&] { return over_ || !waiting_.empty(); });
     if (waiting_.empty()) return;
-    Last last = std::move(waiting_.front());
+    PendingClose last = std::move(waiting_.front());
     waiting_.pop_front();
     working_ = true;
     lock.unlock();
@@ -40,19 +41,19 @@ void BackgroundCloser::work_off() {
     ::malloc_trim(0);
     lock.lock();
     working_ = false;
-    if (!last.path.empty()) gone_.push_back(std::move(last.path));
+    if (!last.path.empty()) closed_paths_.push_back(std::move(last.path));
     called_.notify_all();
   }
 }
 
-std::vector<std::string> BackgroundCloser::gone() {
+std::vector<std::string> BackgroundCloser::take_closed_paths() {
   const std::lock_guard lock(mutex_);
-  return std::exchange(gone_, {});
+  return std::exchange(closed_paths_, {});
 }
 
 bool BackgroundCloser::busy() const {
   const std::lock_guard lock(mutex_);
-  return working_ || !waiting_.empty() || !gone_.empty();
+  return working_ || !waiting_.empty() || !closed_paths_.empty();
 }
 
 void BackgroundCloser::wait() {

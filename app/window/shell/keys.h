@@ -1,5 +1,6 @@
-// Key handling that works with any supported Dear ImGui version. 1.86 (Debian 12) uses the backend's key codes; 1.87 and later
-// (Debian 13 has 1.90) accept only ImGuiKey. Only this file deals with the difference.
+// Key handling that works with any supported Dear ImGui version. 1.86 (Debian 12) uses the
+// backend's key codes; 1.87 and later (Debian 13 has 1.90) accept only ImGuiKey. Only this file
+// deals with the difference.
 #pragma once
 #include <array>
 #include <cstddef>
@@ -91,17 +92,20 @@ enum Key : int {
 };
 constexpr int kKeyCount = kRightSuper + 1;
 
-struct KeyPair {
+struct KeyMapping {
   Key key;
   ImGuiKey imgui;
 };
 // The keys that Dear ImGui itself needs, for example to move a text cursor.
 inline constexpr std::array kEditingKeys{
-    KeyPair{kTab, ImGuiKey_Tab},           KeyPair{kLeft, ImGuiKey_LeftArrow}, KeyPair{kRight, ImGuiKey_RightArrow},
-    KeyPair{kUp, ImGuiKey_UpArrow},        KeyPair{kDown, ImGuiKey_DownArrow}, KeyPair{kPageUp, ImGuiKey_PageUp},
-    KeyPair{kPageDown, ImGuiKey_PageDown}, KeyPair{kHome, ImGuiKey_Home},      KeyPair{kEnd, ImGuiKey_End},
-    KeyPair{kInsert, ImGuiKey_Insert},     KeyPair{kDelete, ImGuiKey_Delete},  KeyPair{kBackspace, ImGuiKey_Backspace},
-    KeyPair{kSpace, ImGuiKey_Space},       KeyPair{kEnter, ImGuiKey_Enter},    KeyPair{kEscape, ImGuiKey_Escape}};
+    KeyMapping{kTab, ImGuiKey_Tab},           KeyMapping{kLeft, ImGuiKey_LeftArrow},
+    KeyMapping{kRight, ImGuiKey_RightArrow},  KeyMapping{kUp, ImGuiKey_UpArrow},
+    KeyMapping{kDown, ImGuiKey_DownArrow},    KeyMapping{kPageUp, ImGuiKey_PageUp},
+    KeyMapping{kPageDown, ImGuiKey_PageDown}, KeyMapping{kHome, ImGuiKey_Home},
+    KeyMapping{kEnd, ImGuiKey_End},           KeyMapping{kInsert, ImGuiKey_Insert},
+    KeyMapping{kDelete, ImGuiKey_Delete},     KeyMapping{kBackspace, ImGuiKey_Backspace},
+    KeyMapping{kSpace, ImGuiKey_Space},       KeyMapping{kEnter, ImGuiKey_Enter},
+    KeyMapping{kEscape, ImGuiKey_Escape}};
 
 #if IMGUI_VERSION_NUM < 18700
 
@@ -112,8 +116,8 @@ inline void set_up_keys() {
   int* const map = ImGui::GetIO().KeyMap;
   for (const auto& [key, imgui] : kEditingKeys) map[imgui] = key;
   map[ImGuiKey_KeyPadEnter] = kKeypadEnter;
-  constexpr KeyPair kShortcuts[] = {{kA, ImGuiKey_A}, {kC, ImGuiKey_C}, {kV, ImGuiKey_V},
-                                    {kX, ImGuiKey_X}, {kY, ImGuiKey_Y}, {kZ, ImGuiKey_Z}};
+  constexpr KeyMapping kShortcuts[] = {{kA, ImGuiKey_A}, {kC, ImGuiKey_C}, {kV, ImGuiKey_V},
+                                       {kX, ImGuiKey_X}, {kY, ImGuiKey_Y}, {kZ, ImGuiKey_Z}};
   for (const auto& [key, imgui] : kShortcuts) map[imgui] = key;
 }
 
@@ -121,17 +125,22 @@ inline void set_key(int key, bool down) { ImGui::GetIO().KeysDown[key] = down; }
 
 inline void set_modifiers(bool ctrl, bool shift, bool alt, bool super) {
   ImGuiIO& io = ImGui::GetIO();
-  io.KeyCtrl = ctrl, io.KeyShift = shift, io.KeyAlt = alt, io.KeySuper = super;
+  io.KeyCtrl = ctrl;
+  io.KeyShift = shift;
+  io.KeyAlt = alt;
+  io.KeySuper = super;
 }
 
 // How long ImGui's i-th key has been down, in seconds; negative while it is up.
-inline float& held_for(std::size_t i) { return ImGui::GetIO().KeysDownDuration[i]; }
+inline float& key_down_duration(std::size_t i) { return ImGui::GetIO().KeysDownDuration[i]; }
 inline constexpr std::size_t kHeldCount = IM_ARRAYSIZE(ImGuiIO::KeysDownDuration);
 
 #else
 
 constexpr ImGuiKey imgui_key(int key) {
-  const auto counted = [key](ImGuiKey first, int from) { return static_cast<ImGuiKey>(first + (key - from)); };
+  const auto counted = [key](ImGuiKey first, int from) {
+    return static_cast<ImGuiKey>(first + (key - from));
+  };
   if (key >= kA && key <= kZ) return counted(ImGuiKey_A, kA);
   if (key >= k0 && key <= k9) return counted(ImGuiKey_0, k0);
   if (key >= kF1 && key <= kF12) return counted(ImGuiKey_F1, kF1);
@@ -177,16 +186,19 @@ constexpr ImGuiKey imgui_key(int key) {
 inline void set_up_keys() { ImGui::GetIO().ConfigInputTrickleEventQueue = false; }
 
 inline void set_key(int key, bool down) {
-  if (const ImGuiKey known = imgui_key(key); known != ImGuiKey_None) ImGui::GetIO().AddKeyEvent(known, down);
+  if (const ImGuiKey known = imgui_key(key); known != ImGuiKey_None)
+    ImGui::GetIO().AddKeyEvent(known, down);
 }
 
 inline void set_modifiers(bool ctrl, bool shift, bool alt, bool super) {
   ImGuiIO& io = ImGui::GetIO();
-  io.AddKeyEvent(ImGuiMod_Ctrl, ctrl), io.AddKeyEvent(ImGuiMod_Shift, shift);
-  io.AddKeyEvent(ImGuiMod_Alt, alt), io.AddKeyEvent(ImGuiMod_Super, super);
+  io.AddKeyEvent(ImGuiMod_Ctrl, ctrl);
+  io.AddKeyEvent(ImGuiMod_Shift, shift);
+  io.AddKeyEvent(ImGuiMod_Alt, alt);
+  io.AddKeyEvent(ImGuiMod_Super, super);
 }
 
-inline float& held_for(std::size_t i) { return ImGui::GetIO().KeysData[i].DownDuration; }
+inline float& key_down_duration(std::size_t i) { return ImGui::GetIO().KeysData[i].DownDuration; }
 inline constexpr std::size_t kHeldCount = ImGuiKey_KeysData_SIZE;
 
 #endif

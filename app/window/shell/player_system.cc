@@ -1,5 +1,6 @@
-// Changes to a running system's nodes and connections. A world cannot make them while it runs, so the changed system is run from
-// the start with the same commands. The replaced run is kept for Undo.
+// Changes to a running system's nodes and connections. A world cannot make them while it runs, so
+// the changed system is run from the start with the same commands. The replaced run is kept for
+// Undo.
 #include "app/window/shell/player.h"
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/labs.h"
@@ -9,7 +10,7 @@
 namespace window {
 
 void Player::set_node_count(const SetNodeCount& wanted, ActionQueue& answers) {
-  session::Origin changed = now().session->origin();
+  session::SessionConfig changed = now().session->config();
   const auto assign = [&](const std::string& group, std::size_t count) {
     changed.settings.push_back(group + ".count=" + std::to_string(count));
   };
@@ -18,45 +19,54 @@ void Player::set_node_count(const SetNodeCount& wanted, ActionQueue& answers) {
   const auto& nodes = now().session->recording().header().nodes;
   for (const world::Group& other : changed.lab.system.groups)
     if (other.name != wanted.group && other.kind->name == wanted.group)
-      assign(other.name, static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(),
-                                                                [&](const auto& node) { return node.group == other.name; })));
-  change_system(std::move(changed), strings::format_count(wanted.count, "node") + " in " + wanted.group, answers);
+      assign(other.name, static_cast<std::size_t>(std::count_if(
+                             nodes.begin(), nodes.end(),
+                             [&](const auto& node) { return node.group == other.name; })));
+  change_system(std::move(changed),
+                strings::format_count(wanted.count, "node") + " in " + wanted.group, answers);
 }
 
 void Player::replace_system(const ReplaceSystem& wanted, ActionQueue& answers) {
-  session::Origin changed = now().session->origin();
+  session::SessionConfig changed = now().session->config();
   try {
-    changed.lab = guide::read_lab(wanted.lab_name, wanted.lab_text, catalog::all_kinds());
-  } catch (const guide::BadLab& bad) { return answers.want(Say{bad.what(), true}); }
-  changed.seed = changed.lab.seed, changed.settings.clear();
+    changed.lab = guide::read_lab(wanted.lab_name, wanted.lab_text, catalog::kind_resolver());
+  } catch (const guide::BadLab& bad) {
+    return answers.enqueue(ShowToast{bad.what(), true});
+  }
+  changed.seed = changed.lab.seed;
+  changed.settings.clear();
   change_system(std::move(changed), "the changed system", answers);
 }
 
-void Player::change_system(session::Origin changed, const std::string& words, ActionQueue& answers) {
-  if (changed.challenge) return answers.want(Say{"The system cannot be changed during a challenge.", true});
+void Player::change_system(session::SessionConfig changed, const std::string& words,
+                           ActionQueue& answers) {
+  if (changed.challenge)
+    return answers.enqueue(ShowToast{"The system cannot be changed during a challenge.", true});
   const bool restarts = changed.loopback;
   const core::Time at = live_ ? end_of(now()) : at_;
   const std::string path = make_path_ ? make_path_(changed.lab.name) : "";
-  changed.path = path, changed.first_step = 0;
+  changed.path = path;
+  changed.first_step = 0;
   std::unique_ptr<session::Session> session;
   try {
     guide::apply_settings(changed.lab.system, changed.settings);
-    session = restarts ? std::make_unique<session::Session>(std::move(changed)) : now().session->rerun(std::move(changed), at);
+    session = restarts ? std::make_unique<session::Session>(std::move(changed))
+                       : now().session->rerun_with_config(std::move(changed), at);
   } catch (const std::exception& why) {
-    closer_.leave(nullptr, path);
-    return answers.want(Say{"Cannot run with " + words + ": " + why.what(), true});
+    closer_.close_later(nullptr, path);
+    return answers.enqueue(ShowToast{"Cannot run with " + words + ": " + why.what(), true});
   }
-  forget_undone(now());
-  Run replaced = exchange({std::move(session), nullptr, SystemChange{words, {}}});
-  refusals_said_ = 0;
+  clear_redo_stack(now());
+  Run replaced = swap_run({std::move(session), nullptr, SystemChange{words, {}}});
+  rejections_reported_ = 0;
   if (restarts) {
-    let_go(std::move(replaced));
-    return answers.want(Say{"Restarted with " + words + ". The previous run is kept."});
+    close_in_background(std::move(replaced));
+    return answers.enqueue(ShowToast{"Restarted with " + words + ". The previous run is kept."});
   }
   now().before.push_back(std::move(replaced));
   now().catch_up_to = at;
-  answers.want(
-      Say{"Restarted with " + words + " and replayed your commands up to " + strings::format_time(at) + ". Undo goes back."});
+  answers.enqueue(ShowToast{"Restarted with " + words + " and replayed your commands up to " +
+                            strings::format_time(at) + ". Undo goes back."});
 }
 
 // False: a command has been given since the last change, or there was no change.
@@ -65,10 +75,11 @@ bool Player::undo_system_change(ActionQueue& answers) {
   if (branch.before.empty()) return false;
   const SystemChange& change = *branch.before.back().change;
   const session::Status status = branch.session->status();
-  if (change.commands && (status.rebuilding < 1 || status.own_commands > *change.commands)) return false;
-  answers.want(Say{"Undone: " + change.words + "."});
+  if (change.commands && (status.rebuilding < 1 || status.own_commands > *change.commands))
+    return false;
+  answers.enqueue(ShowToast{"Undone: " + change.words + "."});
   const core::Time end = end_of(branch);
-  branch.undone.push_back(exchange(std::move(branch.before.back())));
+  branch.undone.push_back(swap_run(std::move(branch.before.back())));
   branch.before.pop_back();
   branch.session->run_until(end);
   branch.catch_up_to = end;

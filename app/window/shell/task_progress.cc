@@ -5,12 +5,12 @@
 namespace window {
 
 void draw_task_progress(library::Task& task, double elapsed) {
-  muted(std::to_string(static_cast<int>(task.progress() * 100)) + " % \u00b7 for " + std::to_string(static_cast<int>(elapsed)) +
-        " s");
+  muted_text(std::to_string(static_cast<int>(task.progress() * 100)) + " % \u00b7 for " +
+             std::to_string(static_cast<int>(elapsed)) + " s");
   gap(10);
-  progress(task.progress(), ImGui::GetContentRegionAvail().x);
+  progress_bar(task.progress(), ImGui::GetContentRegionAvail().x);
   gap(14);
-  ButtonLook how;
+  ButtonStyle how;
   how.enabled = !task.cancelled();
   if (button("Cancel", how)) task.cancel();
 }

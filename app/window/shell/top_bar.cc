@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "app/window/shell/recording_sign.h"
+#include "app/window/shell/recording_indicator.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
 
@@ -14,57 +14,69 @@ namespace {
 
 using session::Session;
 
-constexpr float kTop = 8;                      // The top offset of the bar's content.
-constexpr float kRoomy = 1340;                 // From this width, everything has text labels.
-constexpr float kCompact = 1000, kTiny = 820;  // Below these widths, icons replace text, and then the name is hidden.
-constexpr double kFastest = 128;               // The slider's end; above 100 means as fast as possible.
+constexpr float kTop = 8;       // The top offset of the bar's content.
+constexpr float kRoomy = 1340;  // From this width, everything has text labels.
+// Below these widths, icons replace text, and then the name is hidden.
+constexpr float kCompact = 1000, kTiny = 820;
+constexpr double kFastest = 128;  // The slider's end; above 100 means as fast as possible.
 
 std::string speed_text(double speed) {
   if (speed == 0) return "max";
   return strings::format_general(speed, speed < 1 ? 2 : 3) + "\u00d7";
 }
 
-void draw_steps(const View& view, ActionQueue& actions) {
-  if (icon_button(Icon::undo, "Undo", {.enabled = view.can_undo}, "Undo your last command  Ctrl+Z")) actions.want(Undo{});
+void draw_step_buttons(const RunView& view, ActionQueue& actions) {
+  if (icon_button(Icon::undo, "Undo", {.enabled = view.can_undo}, "Undo your last command  Ctrl+Z"))
+    actions.enqueue(Undo{});
   ImGui::SameLine(0, px(2));
-  if (icon_button(Icon::redo, "Redo", {.enabled = view.can_redo}, "Redo  Ctrl+Shift+Z")) actions.want(Redo{});
+  if (icon_button(Icon::redo, "Redo", {.enabled = view.can_redo}, "Redo  Ctrl+Shift+Z"))
+    actions.enqueue(Redo{});
   ImGui::SameLine(0, px(14));
-  if (icon_button(Icon::step_back, "Step back", {}, "Previous event  ,")) actions.want(StepBack{Session::Unit::event});
+  if (icon_button(Icon::step_back, "Step back", {}, "Previous event  ,"))
+    actions.enqueue(StepBack{Session::StepUnit::event});
   ImGui::SameLine(0, px(4));
-  if (icon_button(view.playing ? Icon::pause : Icon::play, view.playing ? "Pause" : "Play", {.primary = true, .width = px(38)},
+  if (icon_button(view.playing ? Icon::pause : Icon::play, view.playing ? "Pause" : "Play",
+                  {.primary = true, .width = px(38)},
                   view.playing ? "Pause  Space" : "Play  Space"))
-    actions.want(Play{!view.playing});
+    actions.enqueue(Play{!view.playing});
   ImGui::SameLine(0, px(4));
-  if (icon_button(Icon::step_forward, "Step", {}, "Next event  .")) actions.want(StepForward{Session::Unit::event});
+  if (icon_button(Icon::step_forward, "Step", {}, "Next event  ."))
+    actions.enqueue(StepForward{Session::StepUnit::event});
   ImGui::SameLine(0, px(2));
   if (icon_button(Icon::message_forward, "Step message", {}, "Next message  Shift+."))
-    actions.want(StepForward{Session::Unit::message});
+    actions.enqueue(StepForward{Session::StepUnit::message});
 }
 
 // A logarithmic slider from 0.1x to as fast as possible.
-void draw_speed(const View& view, ActionQueue& actions) {
+void draw_speed_slider(const RunView& view, ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float label = px(44), width = px(92), y = at.y + ImGui::GetFrameHeight() / 2;
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  draw_text(list, {at.x + label - px(8), at.y + ImGui::GetStyle().FramePadding.y}, speed_text(view.speed), theme().text,
-            look().fonts.mono, 1);
+  draw_text(list, {at.x + label - px(8), at.y + ImGui::GetStyle().FramePadding.y},
+            speed_text(view.speed), theme().text, ui().fonts.mono, 1);
   ImGui::SetCursorScreenPos({at.x + label, at.y});
-  hit_area("speed", {width, ImGui::GetFrameHeight()});
+  invisible_button("speed", {width, ImGui::GetFrameHeight()});
   const bool held = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
   const double low = std::log(0.1), high = std::log(kFastest);
   if (held) {
-    const double part = std::clamp(static_cast<double>((ImGui::GetIO().MousePos.x - at.x - label) / width), 0.0, 1.0);
+    const double part = std::clamp(
+        static_cast<double>((ImGui::GetIO().MousePos.x - at.x - label) / width), 0.0, 1.0);
     double speed = std::exp(low + part * (high - low));
     if (speed > 100) speed = 0;
     else if (std::abs(std::log(speed)) < 0.18) speed = 1;  // Snap to real time.
-    else speed = speed < 1 ? std::round(speed * 20) / 20 : speed < 10 ? std::round(speed * 2) / 2 : std::round(speed);
-    if (speed != view.speed) actions.want(SetSpeed{speed});
+    else
+      speed = speed < 1    ? std::round(speed * 20) / 20
+              : speed < 10 ? std::round(speed * 2) / 2
+                           : std::round(speed);
+    if (speed != view.speed) actions.enqueue(SetSpeed{speed});
   }
   const double now = view.speed == 0 ? 1 : (std::log(view.speed) - low) / (high - low);
   const float x = at.x + label + width * static_cast<float>(std::clamp(now, 0.0, 1.0));
-  list.AddRectFilled({at.x + label, y - px(1.5f)}, {at.x + label + width, y + px(1.5f)}, theme().raised, px(2));
+  list.AddRectFilled({at.x + label, y - px(1.5f)}, {at.x + label + width, y + px(1.5f)},
+                     theme().raised, px(2));
   list.AddCircleFilled({x, y}, px(6), held || hovered ? theme().accent : theme().text);
-  probe("slider:speed", {at.x + label, at.y}, {at.x + label + width, at.y + ImGui::GetFrameHeight()});
+  add_test_probe("slider:speed", {at.x + label, at.y},
+                 {at.x + label + width, at.y + ImGui::GetFrameHeight()});
   std::string words = "Speed: 0.1 to 100 times real time; at the right end, as fast as possible";
   if (view.status.speed > 0)
     words += ". Now " + strings::format_general(view.status.speed, 3) + " times, " +
@@ -72,7 +84,7 @@ void draw_speed(const View& view, ActionQueue& actions) {
   tooltip(words);
 }
 
-void draw_branches(const View& view, ActionQueue& actions) {
+void draw_branch_menu(const RunView& view, ActionQueue& actions) {
   const std::string& name = view.branches[view.branch].name;
   if (view.branches.size() > 1) {
     if (button(name, {}, "The branches of this run")) ImGui::OpenPopup("branches");
@@ -80,16 +92,18 @@ void draw_branches(const View& view, ActionQueue& actions) {
   }
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 12));
   if (ImGui::BeginPopup("branches")) {
-    section("branches");
+    section_heading("branches");
     for (std::size_t i = 0; i < view.branches.size(); ++i) {
       ImGui::PushID(static_cast<int>(i));
-      if (radio(view.branches[i].name, i == view.branch)) actions.want(SwitchBranch{i});
+      if (radio(view.branches[i].name, i == view.branch)) actions.enqueue(SwitchBranch{i});
       if (i != view.branch) {
         bool over = view.branches[i].laid_over;
         ImGui::SameLine(px(190));
-        if (check_box("compare", over, "Shows it in the plots, dashed")) actions.want(LayOver{i, over});
+        if (check_box("compare", over, "Shows it in the plots, dashed"))
+          actions.enqueue(OverlayBranch{i, over});
         ImGui::SameLine(px(310));
-        if (icon_button(Icon::close, "Close " + view.branches[i].name)) actions.want(CloseBranch{i});
+        if (icon_button(Icon::close, "Close " + view.branches[i].name))
+          actions.enqueue(CloseBranch{i});
       }
       ImGui::PopID();
     }
@@ -98,86 +112,102 @@ void draw_branches(const View& view, ActionQueue& actions) {
   ImGui::PopStyleVar();
 }
 
-// A button with an icon that `draw` draws around its centre.
+// A button with an icon that `draw` draws around its center.
 template <class Draw>
-bool sign_button(const std::string& name, const std::string& tip, const Draw& draw) {
+bool glyph_button(const std::string& name, const std::string& tip, const Draw& draw) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float side = ImGui::GetFrameHeight();
-  const bool pressed = hit_area(name.c_str(), {side, side});
+  const bool pressed = invisible_button(name.c_str(), {side, side});
   const bool hovered = ImGui::IsItemHovered();
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  if (hovered) list.AddRectFilled(at, {at.x + side, at.y + side}, theme().hovered, ImGui::GetStyle().FrameRounding);
+  if (hovered)
+    list.AddRectFilled(at, {at.x + side, at.y + side}, theme().hovered,
+                       ImGui::GetStyle().FrameRounding);
   draw(list, ImVec2(at.x + side / 2, at.y + side / 2), hovered ? theme().text : theme().muted);
-  probe("button:" + name, at, {at.x + side, at.y + side});
+  add_test_probe("button:" + name, at, {at.x + side, at.y + side});
   tooltip(tip);
   return pressed;
 }
 
 // Three sliders.
-void draw_sliders(ImDrawList& list, ImVec2 c, Colour colour) {
-  for (const auto& [y, knob] : {std::pair{-5.0f, 3.0f}, std::pair{0.0f, -3.0f}, std::pair{5.0f, 1.0f}}) {
-    list.AddLine({c.x - px(7), c.y + px(y)}, {c.x + px(7), c.y + px(y)}, colour, px(1.3f));
-    list.AddCircleFilled({c.x + px(knob), c.y + px(y)}, px(2.4f), colour, 10);
+void draw_sliders_icon(ImDrawList& list, ImVec2 c, Color color) {
+  for (const auto& [y, knob] :
+       {std::pair{-5.0f, 3.0f}, std::pair{0.0f, -3.0f}, std::pair{5.0f, 1.0f}}) {
+    list.AddLine({c.x - px(7), c.y + px(y)}, {c.x + px(7), c.y + px(y)}, color, px(1.3f));
+    list.AddCircleFilled({c.x + px(knob), c.y + px(y)}, px(2.4f), color, 10);
   }
 }
 
 // The widths of help and preferences at the right end, and of the search field next to them.
-float corner_width() { return ImGui::GetWindowWidth() < px(kTiny) ? px(16) : 2 * ImGui::GetFrameHeight() + px(2 + 6 + 12); }
-float find_width() { return ImGui::GetWindowWidth() < px(kRoomy) ? ImGui::GetFrameHeight() : px(132); }
+float corner_buttons_width() {
+  return ImGui::GetWindowWidth() < px(kTiny) ? px(16)
+                                             : 2 * ImGui::GetFrameHeight() + px(2 + 6 + 12);
+}
+float search_field_width() {
+  return ImGui::GetWindowWidth() < px(kRoomy) ? ImGui::GetFrameHeight() : px(132);
+}
 
 }  // namespace
 
-float tools_width() { return corner_width() + find_width(); }
+float search_and_buttons_width() { return corner_buttons_width() + search_field_width(); }
 
-void draw_corner(ActionQueue& actions) {
+void draw_help_and_preferences_buttons(ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
   if (width < px(kTiny)) return;
-  ImGui::SetCursorPos({width - corner_width() + px(6), px(kTop)});
-  const auto question_mark = [](ImDrawList& list, ImVec2 c, Colour colour) {
-    list.AddCircle(c, px(8.5f), colour, 0, px(1.3f));
-    draw_text(list, {c.x + px(0.5f), c.y - look().fonts.small->FontSize / 2}, "?", colour, look().fonts.small, 0.5f);
+  ImGui::SetCursorPos({width - corner_buttons_width() + px(6), px(kTop)});
+  const auto question_mark = [](ImDrawList& list, ImVec2 c, Color color) {
+    list.AddCircle(c, px(8.5f), color, 0, px(1.3f));
+    draw_text(list, {c.x + px(0.5f), c.y - ui().fonts.small->FontSize / 2}, "?", color,
+              ui().fonts.small, 0.5f);
   };
-  if (sign_button("Help", "Help: keys and mouse  ?", question_mark)) actions.want(Ask{"help"});
+  if (glyph_button("Help", "Help: keys and mouse  ?", question_mark))
+    actions.enqueue(OpenDialog{"help"});
   ImGui::SameLine(0, px(2));
-  if (sign_button("Preferences", "Preferences  Ctrl+,", draw_sliders)) actions.want(Ask{"preferences"});
+  if (glyph_button("Preferences", "Preferences  Ctrl+,", draw_sliders_icon))
+    actions.enqueue(OpenDialog{"preferences"});
 }
 
-void draw_name() {
+void draw_program_name() {
   const bool tiny = ImGui::GetWindowWidth() < px(kTiny);
-  if (!tiny) draw_text(*ImGui::GetWindowDrawList(), {px(20), px(14)}, "Faultline", theme().text, look().fonts.strong);
+  if (!tiny)
+    draw_text(*ImGui::GetWindowDrawList(), {px(20), px(14)}, "Faultline", theme().text,
+              ui().fonts.strong);
   ImGui::SetCursorPos(px(tiny ? 12 : 120, kTop));
 }
 
-void draw_find(ActionQueue& actions) {
+void draw_search_field(ActionQueue& actions) {
   const std::string tip = "Find labs, commands, nodes, metrics and settings  Ctrl+K";
-  const float width = find_width();
-  ImGui::SetCursorPos({ImGui::GetWindowWidth() - corner_width() - width, px(kTop)});
+  const float width = search_field_width();
+  ImGui::SetCursorPos({ImGui::GetWindowWidth() - corner_buttons_width() - width, px(kTop)});
   if (ImGui::GetWindowWidth() < px(kRoomy)) {
-    if (icon_button(Icon::search, "Find", {}, tip)) actions.want(Ask{"palette"});
+    if (icon_button(Icon::search, "Find", {}, tip)) actions.enqueue(OpenDialog{"palette"});
     return;
   }
   const ImVec2 at = ImGui::GetCursorScreenPos();
-  if (hit_area("find", {width, ImGui::GetFrameHeight()})) actions.want(Ask{"palette"});
+  if (invisible_button("find", {width, ImGui::GetFrameHeight()}))
+    actions.enqueue(OpenDialog{"palette"});
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const bool hovered = ImGui::IsItemHovered();
-  list.AddRect(at, {at.x + width, at.y + ImGui::GetFrameHeight()}, hovered ? theme().strong_line : theme().raised, px(5));
+  list.AddRect(at, {at.x + width, at.y + ImGui::GetFrameHeight()},
+               hovered ? theme().strong_line : theme().raised, px(5));
   const float y = at.y + ImGui::GetStyle().FramePadding.y;
   draw_text(list, {at.x + px(12), y}, "Find\u2026", theme().faint);
-  draw_text(list, {at.x + width - px(12), y + px(1)}, "Ctrl K", theme().faint, look().fonts.small, 1);
-  probe("button:Find", at, {at.x + width, at.y + ImGui::GetFrameHeight()});
+  draw_text(list, {at.x + width - px(12), y + px(1)}, "Ctrl K", theme().faint, ui().fonts.small, 1);
+  add_test_probe("button:Find", at, {at.x + width, at.y + ImGui::GetFrameHeight()});
   tooltip(tip);
 }
 
-void draw_transport(const View& view, const Selection&, ActionQueue& actions) {
+void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
   const bool roomy = width >= px(kRoomy), narrow = width < px(1080), compact = width < px(kCompact);
   if (narrow) ImGui::SameLine(0, px(18));  // Right after the place tabs.
-  ImGui::SetCursorPos({narrow ? ImGui::GetCursorPosX() : std::floor(width * (roomy ? 0.36f : 0.28f)), px(kTop)});
-  draw_steps(view, actions);
+  ImGui::SetCursorPos(
+      {narrow ? ImGui::GetCursorPosX() : std::floor(width * (roomy ? 0.36f : 0.28f)), px(kTop)});
+  draw_step_buttons(view, actions);
   if (!narrow) {
     ImGui::SameLine(0, px(8));
     ImGui::SetCursorPosY(px(kTop));
-    draw_speed(view, actions);
+    draw_speed_slider(view, actions);
     ImGui::SameLine(0, px(18));
   } else {
     ImGui::SameLine(0, px(12));
@@ -186,41 +216,46 @@ void draw_transport(const View& view, const Selection&, ActionQueue& actions) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float y = at.y + ImGui::GetStyle().FramePadding.y;
-  draw_text(list, {at.x, y}, strings::format_time(view.at), view.live ? theme().text : theme().warn, look().fonts.mono);
-  const float time_width = text_size("00:00.000", look().fonts.mono).x;
+  draw_text(list, {at.x, y}, strings::format_time(view.at), view.live ? theme().text : theme().warn,
+            ui().fonts.mono);
+  const float time_width = text_size("00:00.000", ui().fonts.mono).x;
   ImGui::Dummy({time_width, ImGui::GetFrameHeight()});
-  tooltip(view.live ? "The current time of the run"
-                    : "You are looking at the past. The run is at " + strings::format_time(view.end));
+  tooltip(view.live
+              ? "The current time of the run"
+              : "You are looking at the past. The run is at " + strings::format_time(view.end));
   if (!view.live) {
     ImGui::SameLine(0, px(4));
-    if (icon_button(Icon::live, "Back to now", {}, "Back to now  End")) actions.want(GoLive{});
+    if (icon_button(Icon::live, "Back to now", {}, "Back to now  End")) actions.enqueue(GoLive{});
   }
   ImGui::SameLine(0, px(14));
   const float behind_time = ImGui::GetCursorPosX();
   // From the right: search, recording status, fork, branches.
-  float right = width - corner_width() - find_width() - px(roomy ? 18 : 6);
-  if (const RecordingSign sign = recording_sign(view.status); !sign.label.empty()) {
+  float right = width - corner_buttons_width() - search_field_width() - px(roomy ? 18 : 6);
+  if (const RecordingIndicator sign = recording_indicator(view.status); !sign.label.empty()) {
     const bool brief = width < px(view.branches.size() > 1 ? 1340 : 1240);
-    right -= recording_sign_width(brief);
+    right -= recording_indicator_width(brief);
     ImGui::SetCursorPos({right, px(kTop)});
-    draw_recording_sign(sign, brief);
+    draw_recording_indicator(sign, brief);
     right -= px(18);
   }
   const float fork = compact ? ImGui::GetFrameHeight() : text_size("Fork here").x + px(26);
-  const std::string fork_tip = "Starts a branch at " + strings::format_time(view.at) + ". The plots show both.  Ctrl+Shift+F";
+  const std::string fork_tip = "Starts a branch at " + strings::format_time(view.at) +
+                               ". The plots show both.  Ctrl+Shift+F";
   right -= fork;
   ImGui::SetCursorPos({right, px(kTop)});
-  const ButtonLook how{.enabled = !view.loopback, .width = fork};
-  if (compact ? icon_button(Icon::fork, "Fork here", how, fork_tip) : button("Fork here", how, fork_tip))
-    actions.want(Fork{view.at});
+  const ButtonStyle how{.enabled = !view.loopback, .width = fork};
+  if (compact ? icon_button(Icon::fork, "Fork here", how, fork_tip)
+              : button("Fork here", how, fork_tip))
+    actions.enqueue(Fork{view.at});
   if (view.branches.size() > 1) {
     right -= text_size(view.branches[view.branch].name).x + px(26) + px(12);
     ImGui::SetCursorPos({right, px(kTop)});
-    draw_branches(view, actions);
+    draw_branch_menu(view, actions);
   }
   // The world's type goes in between, if there is room.
-  const std::string world = (view.status.live ? view.loopback ? "loopback" : "simulated" : "recorded") +
-                            std::string(" \u00b7 seed ") + std::to_string(view.seed);
+  const std::string world =
+      (view.status.live ? view.loopback ? "loopback" : "simulated" : "recorded") +
+      std::string(" \u00b7 seed ") + std::to_string(view.seed);
   if (!roomy || behind_time + text_size(world).x + px(14) > right) return;
   draw_text(list, {ImGui::GetWindowPos().x + behind_time, y}, world, theme().muted);
 }

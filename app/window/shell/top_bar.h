@@ -4,14 +4,16 @@
 
 namespace window {
 
+inline constexpr float kTopBarHeight = 44;
+
 // Draws the program's name if it fits, and leaves the cursor where the place tabs start.
-void draw_name();
+void draw_program_name();
 // Drawn right after the place tabs.
-void draw_transport(const View& view, const Selection& selection, ActionQueue& actions);
+void draw_playback_controls(const RunView& view, const Selection& selection, ActionQueue& actions);
 // The search field on the right, or just its icon, that opens the palette.
-void draw_find(ActionQueue& actions);
+void draw_search_field(ActionQueue& actions);
 // Help and preferences, at the right end.
-void draw_corner(ActionQueue& actions);
-float tools_width();  // Of both.
+void draw_help_and_preferences_buttons(ActionQueue& actions);
+float search_and_buttons_width();  // Of both.
 
 }  // namespace window

@@ -2,13 +2,13 @@
 
 namespace window {
 
-void ActionQueue::want(UiAction action) { all_.push_back(std::move(action)); }
+void ActionQueue::enqueue(UiAction action) { all_.push_back(std::move(action)); }
 
-void ActionQueue::give(std::string command) { want(Give{std::move(command)}); }
+void ActionQueue::issue_command(std::string command) { enqueue(IssueCommand{std::move(command)}); }
 
-void ActionQueue::give(std::vector<std::string> of_one_gesture) {
-  if (of_one_gesture.size() == 1) give(std::move(of_one_gesture.front()));
-  else if (!of_one_gesture.empty()) want(GiveTogether{std::move(of_one_gesture)});
+void ActionQueue::issue_command(std::vector<std::string> of_one_gesture) {
+  if (of_one_gesture.size() == 1) issue_command(std::move(of_one_gesture.front()));
+  else if (!of_one_gesture.empty()) enqueue(IssueCommands{std::move(of_one_gesture)});
 }
 
 std::vector<UiAction> ActionQueue::take() { return std::exchange(all_, {}); }

@@ -7,21 +7,21 @@
 
 #include "labs/analysis/compare/what_if.h"
 #include "labs/engine/session/session.h"
-#include "labs/output/charts/cases.h"
+#include "labs/output/charts/overloaded.h"
 
 namespace window {
-using charts::Cases;
-enum class Place : std::uint8_t { labs, workbench, runs };
+using charts::Overloaded;
+enum class Page : std::uint8_t { labs, workbench, runs };
 
 // --- User actions. `Give` changes the world; the others change only the view.
-struct Give {
+struct IssueCommand {
   std::string command;
 };  // A command in its text form: `partition S1 | S2 S3`.
-struct GiveTogether {
+struct IssueCommands {
   std::vector<std::string> commands;
 };  // Commands from one gesture, undone together.
-// Nodes and connections cannot change while a world runs, so these two re-run the changed system with the user's commands up to
-// the current time. A loopback run restarts.
+// Nodes and connections cannot change while a world runs, so these two re-run the changed system
+// with the user's commands up to the current time. A loopback run restarts.
 struct SetNodeCount {
   std::string group;
   std::size_t count = 1;
@@ -38,10 +38,10 @@ struct SetSpeed {
   double times = 1;
 };  // 0: as fast as possible.
 struct StepForward {
-  session::Session::Unit unit{};
+  session::Session::StepUnit unit{};
 };
 struct StepBack {
-  session::Session::Unit unit{};
+  session::Session::StepUnit unit{};
 };
 struct Seek {
   core::Time to{};
@@ -66,38 +66,38 @@ struct OpenGateway {
 struct CloseGateway {
   std::string protocol;
 };
-struct LayOver {
+struct OverlayBranch {
   std::size_t branch = 0;
   bool on = true;
 };  // In the plots.
 struct StopAtViolation {
   bool on = true;
 };
-struct SlowDown {
+struct SetSlowMotion {
   bool on = true;
 };  // Automatically, at decisive moments.
-struct LimitRunFiles {
+struct SetRunFileSizeLimit {
   std::uint64_t bytes = 0;
 };  // 0: no limit.
 struct GuideNext {};
-struct GuideBegin {
+struct GuideJumpToStep {
   std::size_t step = 0;
 };  // Jumps to this step, keeping the current state.
-struct GuideRestart {
+struct GuideRestartStep {
   std::size_t step = 0;
-};                  // Starts a branch where the step began.
-struct GuideDo {};  // Do it for me.
-struct NameBug {
+};                         // Starts a branch where the step began.
+struct GuideSolveStep {};  // Do it for me.
+struct GuessBug {
   std::size_t bug = 0;
 };  // The answer to a find-the-bug challenge.
-struct Answered {
+struct RecordAnswer {
   std::size_t step = 0, ask = 0, choice = 0;
   std::size_t sure = 0;  // 0: a guess, 1: fairly, 2: certain.
 };                       // A prediction, saved in the user's progress.
-struct HintUsed {
+struct RecordHint {
   std::size_t step = 0;
 };
-struct Reviewed {  // A wrong prediction was asked again.
+struct RecordReview {  // A wrong prediction was asked again.
   std::string lab;
   std::size_t step = 0, ask = 0;
   bool right = false;
@@ -113,25 +113,25 @@ struct OpenLab {  // A name or a path.
   std::vector<std::string> settings;
   std::size_t step = 0;  // The starting step; earlier steps run immediately.
 };
-struct TryChallenge {
+struct StartChallenge {
   std::size_t which = 0;
 };  // Starts a challenge of the open lab in a new run.
 struct OpenRun {
   std::string path;
 };
-struct Continue {};  // Restores the view from the last session.
+struct ResumeLastRun {};  // Restores the view from the last session.
 struct DeleteLab {
   std::string path;
 };  // Moves one of the user's labs to the trash.
 struct RestoreLab {
   std::string path;
-};                     // Restores it from the trash.
-struct ReportSeen {};  // Dismisses the crash report.
+};                             // Restores it from the trash.
+struct DismissCrashReport {};  // Dismisses the crash report.
 // --- Actions on the library's runs, identified by path.
 struct RenameRun {
   std::string path, name;
 };
-struct NoteRun {
+struct SetRunNote {
   std::string path, note;
 };
 struct TagRun {
@@ -150,35 +150,35 @@ struct ExportRun {
 struct CompareRuns {
   std::vector<std::string> paths;
 };
-struct MakeOther {
+struct RunWhatIf {
   compare::WhatIf what;
 };                    // Re-runs the current run with one change, and compares the two.
 struct ShrinkRun {};  // Reduces the current run's commands to those that cause its violation.
 struct ImportRuns {
   std::vector<std::string> paths;
 };  // Copies external files into the library.
-struct Reopen {
+struct RestartLab {
   bool loopback = false;
 };  // Restarts the same lab.
-struct GoTo {
-  Place place{};
+struct GoToPage {
+  Page place{};
 };
-struct Show {
+struct ShowPanel {
   std::string panel;
 };  // Brings a tab to the front: "events", "inspector", ...
-struct Ask {
+struct OpenDialog {
   std::string dialog;
 };  // Opens a dialog: "palette", "help", "preferences", "export", "chance", "what if", "new".
-struct Say {
+struct ShowToast {
   std::string text;
   bool bad = false;
 };  // Briefly shows a message at the bottom.
 struct CopyText {
   std::string text;
 };
-struct CopyCommands {};  // Copies the user's commands as a script.
-struct FindEvents {};    // Focuses the filter field.
-struct NextResult {
+struct CopyCommands {};      // Copies the user's commands as a script.
+struct FocusEventFilter {};  // Focuses the filter field.
+struct NextMatch {
   bool forward = true;
 };  // The next filter match, starting at the selected event.
 struct ZoomTime {
@@ -195,8 +195,9 @@ struct SelectNode {
 struct AddPlot {
   std::string metric;
 };
-// Saves part of the screen as an image named after its content. Coordinates are pixels in the next frame.
-struct SavePicture {
+// Saves part of the screen as an image named after its content. Coordinates are pixels in the next
+// frame.
+struct SaveScreenshot {
   std::string name;
   float left = 0, top = 0, right = 0, bottom = 0;
 };
@@ -206,38 +207,44 @@ struct SetScale {
 struct SetTheme {
   std::string name;
 };  // A name, or the path of a theme file.
-struct FullScreen {};
+struct ToggleFullScreen {};
 struct Quit {};
 
 // Actions on the current run.
 using RunAction =
-    std::variant<Give, GiveTogether, SetNodeCount, ReplaceSystem, Undo, Redo, Play, SetSpeed, StepForward, StepBack, Seek, GoLive,
-                 Fork, SwitchBranch, CloseBranch, AddBookmark, SetBookmarks, OpenGateway, CloseGateway, LayOver, StopAtViolation,
-                 SlowDown, LimitRunFiles, GuideNext, GuideBegin, GuideRestart, GuideDo, NameBug>;
+    std::variant<IssueCommand, IssueCommands, SetNodeCount, ReplaceSystem, Undo, Redo, Play,
+                 SetSpeed, StepForward, StepBack, Seek, GoLive, Fork, SwitchBranch, CloseBranch,
+                 AddBookmark, SetBookmarks, OpenGateway, CloseGateway, OverlayBranch,
+                 StopAtViolation, SetSlowMotion, SetRunFileSizeLimit, GuideNext, GuideJumpToStep,
+                 GuideRestartStep, GuideSolveStep, GuessBug>;
 // Actions on the library.
-using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, NoteRun, TagRun, DeleteRuns, RestoreRuns, ImportRuns>;
+using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, SetRunNote, TagRun, DeleteRuns,
+                                   RestoreRuns, ImportRuns>;
 // Actions on the window itself.
-using WindowAction = std::variant<Answered, HintUsed, Reviewed, SkipLab, OpenLab, TryChallenge, OpenRun, Continue, ReportSeen,
-                                  ExportRun, CompareRuns, MakeOther, ShrinkRun, Reopen, GoTo, Show, Ask, Say, CopyText,
-                                  CopyCommands, FindEvents, NextResult, SavePicture, ZoomTime, PanTime, FitTime, ClearSelection,
-                                  SelectNode, AddPlot, SetScale, SetTheme, FullScreen, Quit>;
+using WindowAction =
+    std::variant<RecordAnswer, RecordHint, RecordReview, SkipLab, OpenLab, StartChallenge, OpenRun,
+                 ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns, RunWhatIf, ShrinkRun,
+                 RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast, CopyText, CopyCommands,
+                 FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime, PanTime, FitTime,
+                 ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen, Quit>;
 
 template <class... Groups>
-struct Joined;
+struct VariantConcat;
 template <class... A, class... B, class... C>
-struct Joined<std::variant<A...>, std::variant<B...>, std::variant<C...>> {
+struct VariantConcat<std::variant<A...>, std::variant<B...>, std::variant<C...>> {
   using Type = std::variant<A..., B..., C...>;
 };
-// Any action. Player::act() and Shell::act() handle each type explicitly, so a missing one is a compile error.
-using UiAction = Joined<RunAction, LibraryAction, WindowAction>::Type;
+// Any action. Player::act() and Shell::act() handle each type explicitly, so a missing one is a
+// compile error.
+using UiAction = VariantConcat<RunAction, LibraryAction, WindowAction>::Type;
 
 // Actions run in order after the frame.
 class ActionQueue {
  public:
   // Not inline: moving a variant with this many types takes seconds to compile.
-  void want(UiAction action);
-  void give(std::string command);
-  void give(std::vector<std::string> of_one_gesture);
+  void enqueue(UiAction action);
+  void issue_command(std::string command);
+  void issue_command(std::vector<std::string> of_one_gesture);
   std::vector<UiAction> take();
   const std::vector<UiAction>& all() const { return all_; }
 

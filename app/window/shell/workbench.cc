@@ -3,137 +3,179 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/shell/slow_chip.h"
+#include "app/window/shell/slow_motion_chip.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {
 
 const std::vector<std::string> kTabs{"Space-time", "Requests", "Events", "Checks"};
-const std::vector<std::string> kKeptTabs{"Bookmarks", "Ask"};
+const std::vector<std::string> kKeptTabs{"Bookmarks", "SQL"};
 // Tabs for the right column's panels when the window is too narrow for that column.
 const std::vector<std::string> kMoreTabs{"Plots", "Inspector"};
-enum Tab : std::size_t { kSpaceTime, kRequests, kEvents, kChecks, kBookmarks, kAsk, kPlots, kInspector, kNoTab = 99 };
+enum Tab : std::size_t {
+  kSpaceTime,
+  kRequests,
+  kEvents,
+  kChecks,
+  kBookmarks,
+  kAsk,
+  kPlots,
+  kInspector,
+  kNoTab = 99
+};
 constexpr float kNarrow = 960;  // Below this width, three columns do not fit.
 constexpr float kBoth = 720;    // Below this height, plots do not fit above the inspector.
-constexpr float kLow = 480;     // Below this height, the cluster becomes a tab; half of it would be useless.
-constexpr float kLeastLeft = 240, kLeastRight = 220, kLeastStage = 400;
+// Below this height, the cluster becomes a tab; half of it would be useless.
+constexpr float kLow = 480;
+constexpr float kMinLeft = 240, kMinRight = 220, kMinStage = 400;
 
 // Begins a child region with its own background. Returns false if it is not visible.
-bool begin_region(const char* id, ImVec2 at, ImVec2 size, Colour ground, ImVec2 padding, bool scrolls = false) {
+bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
+                  bool scrolls = false) {
   ImGui::SetCursorScreenPos(at);
   ImGui::PushStyleColor(ImGuiCol_ChildBg, ground);
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, padding);
-  const bool visible = ImGui::BeginChild(id, size, false,
-                                         ImGuiWindowFlags_AlwaysUseWindowPadding |
-                                             (scrolls ? 0 : ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse));
+  const bool visible = ImGui::BeginChild(
+      id, size, false,
+      ImGuiWindowFlags_AlwaysUseWindowPadding |
+          (scrolls ? 0 : ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse));
   ImGui::PopStyleVar();
   ImGui::PopStyleColor();
   return visible;
 }
 
 // In place of a panel that could tell the answer to an open prediction.
-void draw_waiting(const std::string& what) { window::empty(what + " shown after your prediction. Lock it in, or skip it."); }
-
-// A draggable splitter between two regions. `part`: the region's fraction of the whole.
-void edge(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole, float sign, float& part) {
-  const float grip = px(6);
-  ImGui::SetCursorScreenPos(upright ? ImVec2(at.x - grip / 2, at.y) : ImVec2(at.x, at.y - grip / 2));
-  hit_area(id, upright ? ImVec2(grip, size.y) : ImVec2(size.x, grip));
-  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
-  if (active || hovered) ImGui::SetMouseCursor(upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
-  if (active)
-    part = std::clamp(part + sign * (upright ? ImGui::GetIO().MouseDelta.x : ImGui::GetIO().MouseDelta.y) / whole, 0.12f, 0.6f);
-  const ImVec2 end = upright ? ImVec2(at.x, at.y + size.y) : ImVec2(at.x + size.x, at.y);
-  ImGui::GetWindowDrawList()->AddLine(at, end, active || hovered ? theme().accent : theme().line, active ? px(2) : 1);
+void draw_spoiler_placeholder(const std::string& what) {
+  window::empty(what + " shown after your prediction. Lock it in, or skip it.");
 }
 
-// The side columns' widths as dragged, reduced if the stage needs the space. The right column shrinks first.
-struct Columns {
+// A draggable splitter between two regions. `part`: the region's fraction of the whole.
+void draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole, float sign,
+                   float& part) {
+  const float grip = px(6);
+  ImGui::SetCursorScreenPos(upright ? ImVec2(at.x - grip / 2, at.y)
+                                    : ImVec2(at.x, at.y - grip / 2));
+  invisible_button(id, upright ? ImVec2(grip, size.y) : ImVec2(size.x, grip));
+  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
+  if (active || hovered)
+    ImGui::SetMouseCursor(upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
+  if (active)
+    part = std::clamp(
+        part + sign * (upright ? ImGui::GetIO().MouseDelta.x : ImGui::GetIO().MouseDelta.y) / whole,
+        0.12f, 0.6f);
+  const ImVec2 end = upright ? ImVec2(at.x, at.y + size.y) : ImVec2(at.x + size.x, at.y);
+  ImGui::GetWindowDrawList()->AddLine(at, end, active || hovered ? theme().accent : theme().line,
+                                      active ? px(2) : 1);
+}
+
+// The side columns' widths as dragged, reduced if the stage needs the space. The right column
+// shrinks first.
+struct ColumnWidths {
   float left = 0, right = 0;
 };
-Columns columns_of(float width, const library::Preferences& preferences, bool narrow) {
-  Columns columns{std::max(px(kLeastLeft), width * preferences.left),
-                  narrow ? 0 : std::max(px(kLeastRight), width * preferences.right)};
-  const auto too_wide = [&] { return std::max(0.0f, columns.left + columns.right + px(kLeastStage) - width); };
-  if (!narrow) columns.right = std::max(px(kLeastRight), columns.right - too_wide());
-  columns.left = std::max(px(kLeastLeft), columns.left - too_wide());
+ColumnWidths column_widths(float width, const library::Preferences& preferences, bool narrow) {
+  ColumnWidths columns{std::max(px(kMinLeft), width * preferences.left),
+                       narrow ? 0 : std::max(px(kMinRight), width * preferences.right)};
+  const auto too_wide = [&] {
+    return std::max(0.0f, columns.left + columns.right + px(kMinStage) - width);
+  };
+  if (!narrow) columns.right = std::max(px(kMinRight), columns.right - too_wide());
+  columns.left = std::max(px(kMinLeft), columns.left - too_wide());
   return {std::floor(columns.left), std::floor(columns.right)};
 }
 
 }  // namespace
 
-void Workbench::draw(const View& view, const library::LabProgress& progress, library::Preferences& preferences,
-                     Selection& selection, ActionQueue& actions) {
+void Workbench::draw(const RunView& view, const library::LabProgress& progress,
+                     library::Preferences& preferences, Selection& selection,
+                     ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
-  if (!only_.empty()) return draw_only(view, progress, selection, actions);
-  Veil veil = guide.veil(view, progress);
-  topology.veiled = veiled_ = veil.on, plots.veiled = std::move(veil.metrics);
+  if (!only_.empty()) return draw_single_panel(view, progress, selection, actions);
+  SpoilerMask veil = guide.spoiler_mask(view, progress);
+  topology.veiled = veiled_ = veil.on;
+  plots.veiled = std::move(veil.metrics);
   narrow_ = size.x < px(kNarrow);
-  const auto [left, right] = columns_of(size.x, preferences, narrow_);
+  const auto [left, right] = column_widths(size.x, preferences, narrow_);
   low_ = narrow_ && size.y < px(kLow);
   const float strip = px(46) + Scrubber::branches_height(view);
-  const float wanted = std::floor(std::clamp(size.y * preferences.bottom, std::min(px(212), size.y * 0.5f), size.y * 0.6f));
+  const float wanted = std::floor(
+      std::clamp(size.y * preferences.bottom, std::min(px(212), size.y * 0.5f), size.y * 0.6f));
   const float bottom = low_ ? size.y - strip : wanted;
   const float top = size.y - bottom - strip;
 
-  if (begin_region("left", at, {left, size.y}, theme().ground, {0, 0})) draw_left(view, progress, selection, actions);
+  if (begin_region("left", at, {left, size.y}, theme().ground, {0, 0}))
+    draw_left(view, progress, selection, actions);
   ImGui::EndChild();
-  if (!low_) draw_topology(view, selection, actions, {at.x + left, at.y}, {size.x - left - right, top});
+  if (!low_)
+    draw_topology(view, selection, actions, {at.x + left, at.y}, {size.x - left - right, top});
   if (!narrow_) {
     if (begin_region("right", {at.x + size.x - right, at.y}, {right, top}, theme().ground, {0, 0}))
       draw_right(view, selection, actions);
     ImGui::EndChild();
   }
-  if (begin_region("bottom", {at.x + left, at.y + top}, {size.x - left, bottom}, theme().ground, {0, 0}))
+  if (begin_region("bottom", {at.x + left, at.y + top}, {size.x - left, bottom}, theme().ground,
+                   {0, 0}))
     draw_bottom(view, selection, actions);
   ImGui::EndChild();
-  if (begin_region("scrubber", {at.x + left, at.y + size.y - strip}, {size.x - left, strip}, theme().ground, px(20, 6)))
+  if (begin_region("scrubber", {at.x + left, at.y + size.y - strip}, {size.x - left, strip},
+                   theme().ground, px(20, 6)))
     scrubber.draw(view, selection, actions);
   ImGui::EndChild();
-  edge("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1, preferences.left);
-  if (!narrow_) edge("right edge", {at.x + size.x - right, at.y}, {0, top}, true, size.x, -1, preferences.right);
-  if (!low_) edge("bottom edge", {at.x + left, at.y + top}, {size.x - left, 0}, false, size.y, -1, preferences.bottom);
+  draw_splitter("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1, preferences.left);
+  if (!narrow_)
+    draw_splitter("right edge", {at.x + size.x - right, at.y}, {0, top}, true, size.x, -1,
+                  preferences.right);
+  if (!low_)
+    draw_splitter("bottom edge", {at.x + left, at.y + top}, {size.x - left, 0}, false, size.y, -1,
+                  preferences.bottom);
 }
 
-void Workbench::draw_left(const View& view, const library::LabProgress& progress, Selection& selection, ActionQueue& actions) {
+void Workbench::draw_left(const RunView& view, const library::LabProgress& progress,
+                          Selection& selection, ActionQueue& actions) {
   guide.draw(view, progress, selection, actions, [&] {
     gateways.draw(view, actions);
-    if (button("Edit system", {}, "Open this system on the canvas  Ctrl+Shift+E")) actions.want(Ask{"edit"});
+    if (button("Edit system", {}, "Open this system on the canvas  Ctrl+Shift+E"))
+      actions.enqueue(OpenDialog{"edit"});
     gap(12);
     settings.draw(view, selection, actions);
   });
 }
 
-void Workbench::draw_topology(const View& view, Selection& selection, ActionQueue& actions, ImVec2 at, ImVec2 size) {
-  if (begin_region("topology", at, size, theme().sunken, {0, 0})) topology.draw(view, selection, actions);
-  draw_slow_chip(view, veiled_, actions);
+void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQueue& actions,
+                              ImVec2 at, ImVec2 size) {
+  if (begin_region("topology", at, size, theme().sunken, {0, 0}))
+    topology.draw(view, selection, actions);
+  draw_slow_motion_chip(view, veiled_, actions);
   ImGui::EndChild();
   legend.draw(view, at, size);
 }
 
-void Workbench::draw_plots(const View& view, Selection& selection, ActionQueue& actions, ImVec2 at, ImVec2 size) {
+void Workbench::draw_plots(const RunView& view, Selection& selection, ActionQueue& actions,
+                           ImVec2 at, ImVec2 size) {
   if (begin_region("plots", at, size, theme().ground, {0, 0})) plots.draw(view, selection, actions);
   ImGui::EndChild();
 }
 
-void Workbench::draw_inspector(const View& view, Selection& selection, ActionQueue& actions, ImVec2 at, ImVec2 size) {
+void Workbench::draw_inspector(const RunView& view, Selection& selection, ActionQueue& actions,
+                               ImVec2 at, ImVec2 size) {
   if (begin_region("inspector", at, size, theme().ground, px(18, 12), true)) {
-    if (veiled_) draw_waiting("The inspector is");
+    if (veiled_) draw_spoiler_placeholder("The inspector is");
     else inspector.draw(view, selection, actions);
   }
   ImGui::EndChild();
 }
 
-// The plots, with the inspector below them if something is selected. If both do not fit, each new selection brings the inspector
-// to the front, and the plots are one click away.
-void Workbench::draw_right(const View& view, Selection& selection, ActionQueue& actions) {
-  const Picked picked{selection.node, selection.link_from, selection.link_to, selection.row};
+// The plots, with the inspector below them if something is selected. If both do not fit, each new
+// selection brings the inspector to the front, and the plots are one click away.
+void Workbench::draw_right(const RunView& view, Selection& selection, ActionQueue& actions) {
+  const InspectorSubject picked{selection.node, selection.link_from, selection.link_to,
+                                selection.row};
   // A right click should open the menu, not replace the plots with the inspector.
   const bool new_pick = picked != picked_ && !ImGui::IsMouseReleased(1);
   picked_ = picked;
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
-  if (picked == Picked{}) {
+  if (picked == InspectorSubject{}) {
     right_tab_ = 0;
     return draw_plots(view, selection, actions, at, size);
   }
@@ -141,82 +183,105 @@ void Workbench::draw_right(const View& view, Selection& selection, ActionQueue& 
     const float below = std::floor(size.y * 0.5f);
     draw_plots(view, selection, actions, at, {size.x, size.y - below});
     draw_inspector(view, selection, actions, {at.x, at.y + size.y - below}, {size.x, below});
-    ImGui::GetWindowDrawList()->AddLine({at.x, at.y + size.y - below}, {at.x + size.x, at.y + size.y - below}, theme().line);
+    ImGui::GetWindowDrawList()->AddLine({at.x, at.y + size.y - below},
+                                        {at.x + size.x, at.y + size.y - below}, theme().line);
     return;
   }
   if (new_pick) right_tab_ = 1;
   ImGui::SetCursorScreenPos({at.x + px(12), at.y + px(8)});
-  choice("right tabs", kMoreTabs, right_tab_);
+  segmented_control("right tabs", kMoreTabs, right_tab_);
   const float head = px(44);
-  if (right_tab_ == 0) draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+  if (right_tab_ == 0)
+    draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
   else draw_inspector(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
 }
 
 // The first tab, in short windows only. Returns true if it is in front.
 bool Workbench::draw_cluster_tab() {
   if (!low_) return false;
-  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(px(5), ImGui::GetStyle().FramePadding.y));  // Until all tabs are drawn.
+  // Until all tabs are drawn.
+  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(px(5), ImGui::GetStyle().FramePadding.y));
   std::size_t chosen = cluster_ ? 0 : std::size_t{kNoTab};
-  if (choice("cluster", {"Cluster"}, chosen)) cluster_ = true;
+  if (segmented_control("cluster", {"Cluster"}, chosen)) cluster_ = true;
   ImGui::SameLine(0, px(4));
   return cluster_;
 }
 
-void Workbench::draw_bottom(const View& view, Selection& selection, ActionQueue& actions) {
+void Workbench::draw_bottom(const RunView& view, Selection& selection, ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
   ImGui::SetCursorScreenPos({at.x + px(12), at.y + px(8)});
-  // When the window widens, the right column's panels move back there, and the first tab comes to the front.
+  // When the window widens, the right column's panels move back there, and the first tab comes to
+  // the front.
   if (!narrow_ && tab_ >= kPlots) tab_ = kSpaceTime;
   const bool cluster = draw_cluster_tab();
   std::size_t tab = cluster ? std::size_t{kNoTab} : tab_;
   // With the cluster's tab, not all tabs may fit. Requests is then reached by its shortcut.
   if (low_ && size.x < px(520)) {
-    std::size_t few = tab == kSpaceTime ? 0 : tab == kEvents ? 1 : tab == kChecks ? 2 : std::size_t{kNoTab};
-    if (choice("tabs", {kTabs[kSpaceTime], kTabs[kEvents], kTabs[kChecks]}, few))
-      tab = tab_ = few == 0 ? std::size_t{kSpaceTime} : few + 1, cluster_ = false;
-  } else if (choice("tabs", kTabs, tab)) {
-    tab_ = tab, cluster_ = false;
+    std::size_t few = tab == kSpaceTime ? 0
+                      : tab == kEvents  ? 1
+                      : tab == kChecks  ? 2
+                                        : std::size_t{kNoTab};
+    if (segmented_control("tabs", {kTabs[kSpaceTime], kTabs[kEvents], kTabs[kChecks]}, few)) {
+      tab = tab_ = few == 0 ? std::size_t{kSpaceTime} : few + 1;
+      cluster_ = false;
+    }
+  } else if (segmented_control("tabs", kTabs, tab)) {
+    tab_ = tab;
+    cluster_ = false;
   }
   // A mark after the last tab shows whether the promises hold, even while that tab is hidden.
   const ImVec2 last_least = ImGui::GetItemRectMin(), last_greatest = ImGui::GetItemRectMax();
-  if (tab != kChecks || veiled_) checks.tend(view);
-  if (!veiled_) checks.draw_state(view, {last_greatest.x + px(8), (last_least.y + last_greatest.y) / 2});
+  if (tab != kChecks || veiled_) checks.poll_checks(view);
+  if (!veiled_)
+    checks.draw_tab_status_icon(view,
+                                {last_greatest.x + px(8), (last_least.y + last_greatest.y) / 2});
   ImGui::SameLine(0, px(low_ ? 20 : 28));
   std::size_t kept = tab - kBookmarks;  // Out of range for earlier tabs.
   // A narrow window cannot fit all tabs, so these are reached by their shortcuts.
   const bool kept_in_front = kept < kKeptTabs.size();
   if (!narrow_ || kept_in_front) {
-    if (choice("kept tabs", kKeptTabs, kept)) tab_ = kBookmarks + kept, cluster_ = false;
+    if (segmented_control("kept tabs", kKeptTabs, kept)) {
+      tab_ = kBookmarks + kept;
+      cluster_ = false;
+    }
   }
   if (narrow_ && !kept_in_front) {
     std::size_t more = tab - kPlots;
     ImGui::SameLine(0, px(low_ ? 20 : 4));
-    if (choice("more tabs", kMoreTabs, more)) tab_ = kPlots + more, cluster_ = false;
+    if (segmented_control("more tabs", kMoreTabs, more)) {
+      tab_ = kPlots + more;
+      cluster_ = false;
+    }
   }
   if (low_) ImGui::PopStyleVar();
   const float head = px(44);
-  if (cluster) return draw_topology(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+  if (cluster)
+    return draw_topology(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
   if (begin_region("tab", {at.x, at.y + head}, {size.x, size.y - head}, theme().ground, {0, 0})) {
     if (tab_ != kRequests) selection.way.clear();
     if (tab_ == kSpaceTime) space_time.draw(view, selection, actions);
-    const bool waits = veiled_ && (tab_ == kRequests || tab_ == kEvents || tab_ == kChecks || tab_ == kAsk);
-    if (waits) draw_waiting("This tab is");
+    const bool waits =
+        veiled_ && (tab_ == kRequests || tab_ == kEvents || tab_ == kChecks || tab_ == kAsk);
+    if (waits) draw_spoiler_placeholder("This tab is");
     if (tab_ == kRequests && !waits) requests.draw(view, selection, actions);
     if (tab_ == kEvents && !waits) events.draw(view, selection, actions);
     if (tab_ == kChecks && !waits) checks.draw(view, selection, actions);
     if (tab_ == kBookmarks) bookmarks.draw(view, actions);
     if (tab_ == kAsk && !waits) questions.draw(view, actions);
-    if (tab_ == kPlots) draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
-    if (tab_ == kInspector) draw_inspector(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+    if (tab_ == kPlots)
+      draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+    if (tab_ == kInspector)
+      draw_inspector(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
   }
   ImGui::EndChild();
 }
 
-void Workbench::draw_only(const View& view, const library::LabProgress& progress, Selection& selection, ActionQueue& actions) {
+void Workbench::draw_single_panel(const RunView& view, const library::LabProgress& progress,
+                                  Selection& selection, ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
   const bool padded = only_ == "settings" || only_ == "inspector" || only_ == "scrubber";
-  if (begin_region("only", at, size, only_ == "topology" ? theme().sunken : theme().ground, padded ? px(20, 18) : ImVec2(0, 0),
-                   padded)) {
+  if (begin_region("only", at, size, only_ == "topology" ? theme().sunken : theme().ground,
+                   padded ? px(20, 18) : ImVec2(0, 0), padded)) {
     if (only_ == "topology") topology.draw(view, selection, actions);
     else if (only_ == "plots") plots.draw(view, selection, actions);
     else if (only_ == "space-time") space_time.draw(view, selection, actions);
@@ -227,30 +292,37 @@ void Workbench::draw_only(const View& view, const library::LabProgress& progress
     else if (only_ == "settings") settings.draw(view, selection, actions);
     else if (only_ == "checks") checks.draw(view, selection, actions);
     else if (only_ == "bookmarks") bookmarks.draw(view, actions);
-    else if (only_ == "ask") questions.draw(view, actions);
+    else if (only_ == "sql") questions.draw(view, actions);
     else if (only_ == "scrubber") scrubber.draw(view, selection, actions);
     else empty("There is no panel with that name.");
   }
   ImGui::EndChild();
 }
 
-bool Workbench::show(const std::string& panel) {
+bool Workbench::show_panel(const std::string& panel) {
   cluster_ = panel == "topology";
   if (cluster_) return true;
-  if (panel == "legend") return legend.open(), cluster_ = true;
+  if (panel == "legend") {
+    legend.open();
+    return cluster_ = true;
+  }
   if (panel == "space-time") tab_ = kSpaceTime;
   else if (panel == "requests") tab_ = kRequests;
   else if (panel == "events") tab_ = kEvents;
   else if (panel == "checks") tab_ = kChecks;
   else if (panel == "bookmarks") tab_ = kBookmarks;
-  else if (panel == "ask") tab_ = kAsk;
-  else if (panel == "plots") right_tab_ = 0, tab_ = narrow_ ? std::size_t{kPlots} : tab_;
-  else if (panel == "inspector") right_tab_ = 1, tab_ = narrow_ ? std::size_t{kInspector} : tab_;
-  else return false;
+  else if (panel == "sql") tab_ = kAsk;
+  else if (panel == "plots") {
+    right_tab_ = 0;
+    tab_ = narrow_ ? std::size_t{kPlots} : tab_;
+  } else if (panel == "inspector") {
+    right_tab_ = 1;
+    tab_ = narrow_ ? std::size_t{kInspector} : tab_;
+  } else return false;
   return true;
 }
 
-void Workbench::forget() {
+void Workbench::clear_state() {
   topology = {};
   legend = {};
   plots = {};

@@ -9,11 +9,11 @@
 #include "app/window/panels/guide/guide.h"
 #include "app/window/panels/inspector/inspector.h"
 #include "app/window/panels/plots/plots.h"
-#include "app/window/panels/questions.h"
 #include "app/window/panels/requests.h"
 #include "app/window/panels/scrubber.h"
 #include "app/window/panels/settings/settings.h"
 #include "app/window/panels/space_time/space_time.h"
+#include "app/window/panels/sql_panel.h"
 #include "app/window/panels/topology/legend.h"
 #include "app/window/panels/topology/topology.h"
 
@@ -22,54 +22,54 @@ namespace window {
 class Workbench {
  public:
   // Fills the rest of the current ImGui window. `progress`: the lab's progress.
-  void draw(const View& view, const library::LabProgress& progress, library::Preferences& preferences, Selection& selection,
-            ActionQueue& actions);
+  void draw(const RunView& view, const library::LabProgress& progress,
+            library::Preferences& preferences, Selection& selection, ActionQueue& actions);
   // Brings a panel to the front by name. Returns false if there is no such panel.
-  bool show(const std::string& panel);
+  bool show_panel(const std::string& panel);
   // Shows only this panel, at full size; empty: all panels. For screenshots.
-  void only(std::string panel) { only_ = std::move(panel); }
-  void forget();  // Clears the panels' state when switching to another run.
-  bool veiled() const { return veiled_; }
+  void show_only_panel(std::string panel) { only_ = std::move(panel); }
+  void clear_state();  // Clears the panels' state when switching to another run.
+  bool hides_spoilers() const { return veiled_; }
 
   Topology topology;
   StageLegend legend;
-  Plots plots;
-  SpaceTime space_time;
-  Events events;
+  PlotsPanel plots;
+  SpaceTimePanel space_time;
+  EventsPanel events;
   Inspector inspector;
-  Guide guide;
-  Gateways gateways;
-  Settings settings;
-  Checks checks;
-  Bookmarks bookmarks;
-  Questions questions;
+  GuidePanel guide;
+  GatewaysPanel gateways;
+  SettingsPanel settings;
+  ChecksPanel checks;
+  BookmarksPanel bookmarks;
+  SqlPanel questions;
   RequestsPanel requests;
   Scrubber scrubber;
 
  private:
-  void draw_left(const View&, const library::LabProgress&, Selection&, ActionQueue&);
-  void draw_right(const View&, Selection&, ActionQueue&);
-  void draw_topology(const View&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_left(const RunView&, const library::LabProgress&, Selection&, ActionQueue&);
+  void draw_right(const RunView&, Selection&, ActionQueue&);
+  void draw_topology(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
   bool draw_cluster_tab();
-  void draw_plots(const View&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_inspector(const View&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_bottom(const View&, Selection&, ActionQueue&);
-  void draw_only(const View&, const library::LabProgress&, Selection&, ActionQueue&);
+  void draw_plots(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_inspector(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_bottom(const RunView&, Selection&, ActionQueue&);
+  void draw_single_panel(const RunView&, const library::LabProgress&, Selection&, ActionQueue&);
 
   // The inspector's subject.
-  struct Picked {
+  struct InspectorSubject {
     core::NodeId node = core::kNobody, from = core::kNobody, to = core::kNobody;
     std::size_t row = timeline::kNone;
-    bool operator==(const Picked&) const = default;
+    bool operator==(const InspectorSubject&) const = default;
   };
 
   std::size_t tab_ = 0;        // The bottom tab, indexing `kTabs` and the tabs after them.
   std::size_t right_tab_ = 0;  // The right tab, if only one fits: plots or inspector.
   bool narrow_ = false;        // No room for the right column.
-  bool low_ = false;           // No room for the cluster above the tabs, so it becomes the first tab.
-  bool cluster_ = true;        // That tab is in front.
-  bool veiled_ = false;        // A prediction is open.
-  Picked picked_;              // In the previous frame.
+  bool low_ = false;         // No room for the cluster above the tabs, so it becomes the first tab.
+  bool cluster_ = true;      // That tab is in front.
+  bool veiled_ = false;      // A prediction is open.
+  InspectorSubject picked_;  // In the previous frame.
   std::string only_;
 };
 

@@ -1,25 +1,27 @@
 // Paints charts into an ImGui draw list, with the current look.
 #pragma once
 #include "app/window/widgets/charts.h"
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 #include "labs/output/charts/painter.h"
 
 namespace window {
 
 class DrawListPainter final : public charts::Painter {
  public:
-  explicit DrawListPainter(ImDrawList& list) : Painter(*look().theme, look().scale, false), list_(list) {}
+  explicit DrawListPainter(ImDrawList& list)
+      : Painter(*ui().theme, ui().scale, false), list_(list) {}
 
-  void line(Corner from, Corner to, Colour colour, float width, Dash dash = {}) override;
+  void line(Vertex from, Vertex to, Color color, float width, DashPattern dash = {}) override;
   void segments(std::span<const charts::Segment> batch) override;
-  void dotted_vertical(float x, float top, float bottom, Colour colour) override;
-  void polyline(const Polyline& shape, Colour colour, float width) override;
-  void ribbon(const Ribbon& shape, Colour colour) override;
-  void rect(const charts::Area& area, Colour colour, float rounding) override;
-  void polygon(std::initializer_list<Corner> convex, Colour colour) override;
-  void circle(Corner centre, float radius, Colour colour, int sides, float outline) override;
-  void text(Corner at, std::string_view content, Colour colour, charts::Font font, float align) override;
-  Corner measure(std::string_view content, charts::Font font) const override;
+  void dotted_vertical_line(float x, float top, float bottom, Color color) override;
+  void polyline(const Polyline& shape, Color color, float width) override;
+  void fill_ribbon(const Ribbon& shape, Color color) override;
+  void rect(const charts::Area& area, Color color, float rounding) override;
+  void polygon(std::initializer_list<Vertex> convex, Color color) override;
+  void circle(Vertex center, float radius, Color color, int sides, float outline) override;
+  void text(Vertex at, std::string_view content, Color color, charts::Font font,
+            float align) override;
+  Vertex measure_text(std::string_view content, charts::Font font) const override;
   void push_clip(const charts::Area& area) override {
     list_.PushClipRect({area.left, area.top}, {area.right, area.bottom}, true);
   }

@@ -4,7 +4,7 @@
 
 namespace window {
 
-using charts::Colour;
+using charts::Color;
 using charts::contrast;
 using charts::dark_theme;
 using charts::faded;

@@ -5,34 +5,38 @@
 #include <vector>
 
 #include "app/window/widgets/charts.h"
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
 // --- Text. Never treated as a format string, because names and notes come from untrusted files.
-void text(std::string_view words);  // In the current font and the `text` colour.
-void text(std::string_view words, Colour colour, ImFont* font = nullptr);
-void muted(std::string_view words);                                                 // Explains.
-void section(std::string_view words);                                               // A heading in SMALL CAPITALS.
-void paragraph(std::string_view words, Colour colour = 0, ImFont* font = nullptr);  // Wraps at the region's edge.
+void text(std::string_view words);  // In the current font and the `text` color.
+void text(std::string_view words, Color color, ImFont* font = nullptr);
+void muted_text(std::string_view words);       // Explains.
+void section_heading(std::string_view words);  // A heading in SMALL CAPITALS.
+// Wraps at the region's edge.
+void paragraph(std::string_view words, Color color = 0, ImFont* font = nullptr);
 // Truncates with an ellipsis to fit `width`; the tooltip shows the full text.
-void fitted(std::string_view words, float width, Colour colour = 0, ImFont* font = nullptr);
-std::string shortened(std::string_view words, float width, ImFont* font = nullptr);  // The truncated text, for draw lists.
-// A panel's empty-state message, centred and muted.
+void fitted_text(std::string_view words, float width, Color color = 0, ImFont* font = nullptr);
+// The truncated text, for draw lists.
+std::string ellipsize_to_width(std::string_view words, float width, ImFont* font = nullptr);
+// A panel's empty-state message, centered and muted.
 void empty(std::string_view words);
 ImVec2 text_size(std::string_view words, ImFont* font = nullptr);
-// Draws text directly into a draw list, bypassing layout. `align` 0: starts at `at`, 0.5: centred on it, 1: ends at it.
-void draw_text(ImDrawList& list, ImVec2 at, std::string_view words, Colour colour, ImFont* font = nullptr, float align = 0);
+// Draws text directly into a draw list, bypassing layout. `align` 0: starts at `at`, 0.5: centered
+// on it, 1: ends at it.
+void draw_text(ImDrawList& list, ImVec2 at, std::string_view words, Color color,
+               ImFont* font = nullptr, float align = 0);
 
 // --- Buttons. They return true when pressed.
-struct ButtonLook {
+struct ButtonStyle {
   bool primary = false;   // The main next action.
   bool selected = false;  // Selected in a row of choices.
   bool enabled = true;
   bool danger = false;
   float width = 0;  // 0: fit the label.
 };
-bool button(std::string_view words, const ButtonLook& how = {}, std::string_view tooltip = {});
+bool button(std::string_view words, const ButtonStyle& how = {}, std::string_view tooltip = {});
 enum class Icon {
   play,
   pause,
@@ -51,35 +55,41 @@ enum class Icon {
   more,
   fork
 };
-// Wraps ImGui's InvisibleButton, which rejects a size of zero. That can occur when the window is too small.
-bool hit_area(const char* id, ImVec2 size, ImGuiButtonFlags flags = 0);
-bool icon_button(Icon icon, std::string_view name, const ButtonLook& how = {}, std::string_view tooltip = {});
-void draw_icon(ImDrawList& list, Icon icon, ImVec2 centre, float size, Colour colour);
+// Wraps ImGui's InvisibleButton, which rejects a size of zero. That can occur when the window is
+// too small.
+bool invisible_button(const char* id, ImVec2 size, ImGuiButtonFlags flags = 0);
+bool icon_button(Icon icon, std::string_view name, const ButtonStyle& how = {},
+                 std::string_view tooltip = {});
+void draw_icon(ImDrawList& list, Icon icon, ImVec2 center, float size, Color color);
 // A row of options with one selected, such as tabs. Returns true when the selection changes.
-bool choice(std::string_view id, const std::vector<std::string>& words, std::size_t& chosen);
+bool segmented_control(std::string_view id, const std::vector<std::string>& words,
+                       std::size_t& chosen);
 bool check_box(std::string_view words, bool& on, std::string_view tooltip = {});
 bool radio(std::string_view words, bool on, bool enabled = true);
 
 // --- Sliders and fields.
-// A thin full-width bar with one or two knobs. `parts`: the knob positions from 0 to 1, updated by dragging. Returns true while a
-// knob is held.
-bool track(std::string_view label, float (&parts)[2], int knobs, std::string_view tooltip = {});
-// A label on the left, the value in monospace on the right, and a one-knob track below. Returns true while dragged; sets
-// `released` on release after a change.
-bool slider(std::string_view label, double& value, double least, double greatest, std::string_view shown, bool logarithmic,
-            bool& released, std::string_view tooltip = {});
-bool field(std::string_view id, std::string& value, std::string_view hint, float width = 0, bool wrong = false);
+// A thin full-width bar with one or two knobs. `parts`: the knob positions from 0 to 1, updated by
+// dragging. Returns true while a knob is held.
+bool slider_track(std::string_view label, float (&parts)[2], int knobs,
+                  std::string_view tooltip = {});
+// A label on the left, the value in monospace on the right, and a one-knob track below. Returns
+// true while dragged; sets `released` on release after a change.
+bool slider(std::string_view label, double& value, double least, double greatest,
+            std::string_view shown, bool logarithmic, bool& released,
+            std::string_view tooltip = {});
+bool text_field(std::string_view id, std::string& value, std::string_view hint, float width = 0,
+                bool wrong = false);
 
 // --- Small widgets.
-void chip(std::string_view words, Colour colour);  // Text in a rounded frame.
-void progress(double part, float width, Colour colour = 0);
+void chip(std::string_view words, Color color);  // Text in a rounded frame.
+void progress_bar(double part, float width, Color color = 0);
 // Truncates text to what a tooltip can hold; overflowing a draw list aborts the program.
-std::string beginning(std::string_view words);
+std::string truncate_for_tooltip(std::string_view words);
 void tooltip(std::string_view words);  // Shown when the last item is hovered.
 void divider();
 void gap(float height = 8);
 // The current region's bounds in screen pixels.
-ImVec2 region_least();
-ImVec2 region_greatest();
+ImVec2 region_min();
+ImVec2 region_max();
 
 }  // namespace window

@@ -9,11 +9,11 @@ namespace catalog {
 namespace {
 
 constexpr double kForEver = 1e12;    // Seconds.
-constexpr double kMostTimes = 1e6;   // The largest load multiplier considered.
+constexpr double kMaxTimes = 1e6;    // The largest load multiplier considered.
 constexpr double kUnlimited = 1e15;  // Entries.
 
 using core::LoadModel;
-using CacheWrite = LoadModel::CacheWrite;
+using CacheWritePolicy = LoadModel::CacheWrite;
 using Forwarding = LoadModel::Forwarding;
 
 double seconds(core::Duration length) { return static_cast<double>(length.count()) / 1e9; }
@@ -21,15 +21,16 @@ double seconds(core::Duration length) { return static_cast<double>(length.count(
 // --- Keys, and the share of their reads that a cache serves.
 
 // A number of keys, each of which gets this share of all requests.
-struct KeyClass {
+struct KeyPopularityClass {
   double keys = 1, part = 0;
 };
 
-std::vector<KeyClass> keys_of(const LoadModel::KeyDistribution& distribution) {
+std::vector<KeyPopularityClass> key_popularity_classes(
+    const LoadModel::KeyDistribution& distribution) {
   const double count = std::max(1.0, static_cast<double>(distribution.count));
   const double hot = static_cast<double>(distribution.hot);
   const double hot_share = distribution.hot_share;
-  std::vector<KeyClass> classes;
+  std::vector<KeyPopularityClass> classes;
   double all = 0;
   // The most popular keys get a class each; the rest are grouped with similar ones.
   for (double rank = 1; rank <= count;) {
@@ -38,20 +39,21 @@ std::vector<KeyClass> keys_of(const LoadModel::KeyDistribution& distribution) {
     all += keys * classes.back().part;
     rank += keys;
   }
-  for (auto& one : classes) one.part *= (1 - hot_share) / all;
+  for (auto& item : classes) item.part *= (1 - hot_share) / all;
   if (hot_share > 0) classes.push_back({hot, hot_share / hot});
   return classes;
 }
 
 // How long an unused key stays cached when not all keys fit.
-double stays_for(const std::vector<KeyClass>& keys, double reads, double entries) {
+double cache_residence_time(const std::vector<KeyPopularityClass>& keys, double reads,
+                            double entries) {
   double count = 0;
-  for (const auto& one : keys) count += one.keys;
+  for (const auto& key : keys) count += key.keys;
   if (count <= entries) return kForEver;
   double low = 0, high = 1;
   const auto kept = [&](double time) {
     double sum = 0;
-    for (const auto& one : keys) sum -= one.keys * std::expm1(-one.part * reads * time);
+    for (const auto& key : keys) sum -= key.keys * std::expm1(-key.part * reads * time);
     return sum;
   };
   while (kept(high) < entries && high < kForEver) high *= 2;
@@ -60,100 +62,108 @@ double stays_for(const std::vector<KeyClass>& keys, double reads, double entries
 }
 
 // `drops`: writes per second that evict the key from the cache.
-double hit_rate(const std::vector<KeyClass>& keys, double reads, double drops, double ttl, double entries) {
+double estimate_hit_rate(const std::vector<KeyPopularityClass>& keys, double reads, double drops,
+                         double ttl, double entries) {
   if (reads <= 0) return 0;
-  const double stays = stays_for(keys, reads, entries);
+  const double stays = cache_residence_time(keys, reads, entries);
   double hits = 0;
-  for (const auto& one : keys) {
-    const double asked = one.part * reads, dropped = one.part * drops;
+  for (const auto& key : keys) {
+    const double asked = key.part * reads, dropped = key.part * drops;
     const double lives = dropped > 0 ? -std::expm1(-dropped * ttl) / dropped : ttl;
-    hits += one.keys * one.part * std::min(asked * lives / (1 + asked * lives), -std::expm1(-asked * stays));
+    hits += key.keys * key.part *
+            std::min(asked * lives / (1 + asked * lives), -std::expm1(-asked * stays));
   }
   return std::min(1.0, hits);
 }
 
 // --- How requests flow through the system.
 
-struct Stream {  // Requests per second.
+struct RequestRate {  // Requests per second.
   double reads = 0, writes = 0;
-  const std::vector<KeyClass>* keys = nullptr;
+  const std::vector<KeyPopularityClass>* keys = nullptr;
   std::optional<double> hits{};
 
   double all() const { return reads + writes; }
-  void add(const Stream& other, double part = 1) {
+  void add(const RequestRate& other, double part = 1) {
     // When streams merge, the larger one's keys are used.
     if (keys == nullptr || other.all() * part > all()) keys = other.keys;
-    reads += other.reads * part, writes += other.writes * part;
+    reads += other.reads * part;
+    writes += other.writes * part;
   }
 };
 
-class Model {
+class CapacityModel {
  public:
-  explicit Model(const world::System& system);
+  explicit CapacityModel(const world::System& system);
 
   // The load that reaches each group when the users' load is multiplied by `times`.
-  std::vector<Stream> flow(double times) const;
+  std::vector<RequestRate> propagate_load(double times) const;
   double capacity(std::size_t group) const { return members_[group].capacity; }
-  bool asks(std::size_t group) const { return members_[group].load.source.has_value(); }
-  double offered() const { return offered_; }
-  bool own_pace() const { return own_pace_; }
+  bool generates_load(std::size_t group) const { return members_[group].load.source.has_value(); }
+  double offered_rate() const { return offered_; }
+  bool is_closed_loop() const { return closed_loop_; }
 
  private:
-  struct Member {
+  struct GroupModel {
     LoadModel load;
     double nodes = 1;
     std::vector<std::size_t> to{};
     double capacity = 0;
     double rate = 0;  // Of users.
-    std::vector<KeyClass> keys{};
+    std::vector<KeyPopularityClass> keys{};
   };
-  void find_order();
-  double rate_of(const Member& users) const;
-  double capacity_of(const Member& member, const world::LinkShape& link) const;
-  double waiting_capacity_of(std::size_t store, const world::LinkShape& link) const;
-  void pass_on(const Member& from, Stream& stream, std::vector<Stream>& all) const;
-  void pass_beside(const Member& from, const Stream& stream, std::vector<Stream>& all) const;
+  void sort_topologically();
+  double request_rate(const GroupModel& users) const;
+  double capacity_of(const GroupModel& member, const world::LinkConfig& link) const;
+  double closed_loop_capacity(std::size_t store, const world::LinkConfig& link) const;
+  void forward_load(const GroupModel& from, RequestRate& stream,
+                    std::vector<RequestRate>& all) const;
+  void forward_cache_aside(const GroupModel& from, const RequestRate& stream,
+                           std::vector<RequestRate>& all) const;
 
-  std::vector<Member> members_;
+  std::vector<GroupModel> members_;
   std::vector<std::size_t> order_;  // Callers first.
   double offered_ = 0;
-  bool own_pace_ = false;
+  bool closed_loop_ = false;
 };
 
-Model::Model(const world::System& system) {
+CapacityModel::CapacityModel(const world::System& system) {
   for (const auto& group : system.groups) {
-    Member& one = members_.emplace_back(Member{.load = group.kind->load_model(group.settings, group.count)});
-    one.nodes = static_cast<double>(group.count);
+    GroupModel& group_model = members_.emplace_back(
+        GroupModel{.load = group.kind->load_model(group.settings, group.count)});
+    group_model.nodes = static_cast<double>(group.count);
     for (const auto& to : group.to)
       for (std::size_t i = 0; i < system.groups.size(); ++i)
-        if (system.groups[i].name == to) one.to.push_back(i);
-    if (one.load.source) one.keys = keys_of(one.load.source->keys);
+        if (system.groups[i].name == to) group_model.to.push_back(i);
+    if (group_model.load.source)
+      group_model.keys = key_popularity_classes(group_model.load.source->keys);
   }
   const auto assign_rates = [&] {
     offered_ = 0;
     for (auto& member : members_) {
-      member.rate = rate_of(member);
+      member.rate = request_rate(member);
       offered_ += member.rate;
     }
   };
   assign_rates();
-  // Closed-loop users count only if all users are closed-loop; each session then counts as one request per second.
+  // Closed-loop users count only if all users are closed-loop; each session then counts as one
+  // request per second.
   if (offered_ <= 0) {
-    own_pace_ = true;
+    closed_loop_ = true;
     assign_rates();
-    own_pace_ = offered_ > 0;
+    closed_loop_ = offered_ > 0;
   }
   for (std::size_t i = 0; i < members_.size(); ++i) {
     members_[i].capacity = capacity_of(members_[i], system.link);
-    if (members_[i].capacity <= 0) members_[i].capacity = waiting_capacity_of(i, system.link);
+    if (members_[i].capacity <= 0) members_[i].capacity = closed_loop_capacity(i, system.link);
   }
-  find_order();
+  sort_topologically();
 }
 
-double Model::rate_of(const Member& users) const {
+double CapacityModel::request_rate(const GroupModel& users) const {
   const auto& source = users.load.source;
   if (!source || !source->active) return 0;
-  if (own_pace_) return source->peak_rate > 0 ? 0 : users.nodes * source->sessions;
+  if (closed_loop_) return source->peak_rate > 0 ? 0 : users.nodes * source->sessions;
   return users.nodes * source->peak_rate;
 }
 
@@ -161,25 +171,29 @@ double mean_service_time(const LoadModel& load) {
   return load.service ? seconds(load.service->time) * load.service->slowdown : 0;
 }
 
-double mean_delay(const world::LinkShape& link) { return seconds(link.delay + link.jitter / 2); }
+double mean_delay(const world::LinkConfig& link) { return seconds(link.delay + link.jitter / 2); }
 
-double Model::capacity_of(const Member& member, const world::LinkShape& link) const {
+double CapacityModel::capacity_of(const GroupModel& member, const world::LinkConfig& link) const {
   const auto& service = member.load.service;
   if (!service) return 0;
   double takes = mean_service_time(member.load);
-  if (service->blocks && !member.to.empty()) takes += 2 * mean_delay(link) + mean_service_time(members_[member.to.back()].load);
-  const double nodes = service->leaders ? std::min(member.nodes, static_cast<double>(*service->leaders)) : member.nodes;
+  if (service->blocks && !member.to.empty())
+    takes += 2 * mean_delay(link) + mean_service_time(members_[member.to.back()].load);
+  const double nodes = service->leaders
+                           ? std::min(member.nodes, static_cast<double>(*service->leaders))
+                           : member.nodes;
   return takes > 0 ? nodes * service->workers / takes : 0;
 }
 
 // Little's law: throughput is the number of sessions divided by the time each waits for a response.
-double Model::waiting_capacity_of(std::size_t store, const world::LinkShape& link) const {
+double CapacityModel::closed_loop_capacity(std::size_t store, const world::LinkConfig& link) const {
   const auto& replication = members_[store].load.replication;
   if (!replication) return 0;
   double sessions = 0, reads = 0, rests = 0;
-  for (const Member& client : members_) {
+  for (const GroupModel& client : members_) {
     const auto& source = client.load.source;
-    if (!source || std::find(client.to.begin(), client.to.end(), store) == client.to.end()) continue;
+    if (!source || std::find(client.to.begin(), client.to.end(), store) == client.to.end())
+      continue;
     const double more = client.nodes * source->sessions;
     sessions += more;
     reads += more * source->read_share;
@@ -188,18 +202,22 @@ double Model::waiting_capacity_of(std::size_t store, const world::LinkShape& lin
   if (sessions <= 0) return 0;
   const double read_share = reads / sessions;
   const double write_share = 1 - read_share;
-  const double waits = (read_share * replication->read_delays + write_share * replication->write_delays) * mean_delay(link);
+  const double waits =
+      (read_share * replication->read_delays + write_share * replication->write_delays) *
+      mean_delay(link);
   if (waits <= 0) return 0;
   const double most = sessions / (waits + rests / sessions);
-  return replication->max_write_rate > 0 && write_share > 0 ? std::min(most, replication->max_write_rate / write_share) : most;
+  return replication->max_write_rate > 0 && write_share > 0
+             ? std::min(most, replication->max_write_rate / write_share)
+             : most;
 }
 
 // If groups call each other in a cycle, an arbitrary one comes first.
-void Model::find_order() {
+void CapacityModel::sort_topologically() {
   std::vector<std::size_t> callers(members_.size());
   std::vector<bool> done(members_.size());
-  for (const auto& one : members_)
-    for (const std::size_t to : one.to) ++callers[to];
+  for (const auto& member : members_)
+    for (const std::size_t to : member.to) ++callers[to];
   while (order_.size() < members_.size()) {
     std::size_t next = members_.size();
     for (std::size_t i = 0; i < members_.size(); ++i)
@@ -211,37 +229,44 @@ void Model::find_order() {
 }
 
 // The hit rate of the cache in `load`, on each of `caches` nodes.
-double hits_of(const LoadModel& load, double caches, const Stream& stream, CacheWrite on_write, bool by_key) {
+double cache_hit_rate(const LoadModel& load, double caches, const RequestRate& stream,
+                      CacheWritePolicy on_write, bool by_key) {
   if (stream.keys == nullptr) return 0;
   const LoadModel::Cache cache = load.cache.value_or(LoadModel::Cache{});
   // With routing by key, a value is cached once; otherwise each cache keeps its own copy.
   const double copies = by_key ? 1 : caches;
-  const double drops = on_write == CacheWrite::invalidate ? stream.writes : 0;
-  const double entries = cache.entries > 0 ? static_cast<double>(cache.entries) * caches / copies : kUnlimited;
-  return hit_rate(*stream.keys, stream.reads / copies, drops / copies, cache.ttl ? seconds(*cache.ttl) : kForEver, entries);
+  const double drops = on_write == CacheWritePolicy::invalidate ? stream.writes : 0;
+  const double entries =
+      cache.entries > 0 ? static_cast<double>(cache.entries) * caches / copies : kUnlimited;
+  return estimate_hit_rate(*stream.keys, stream.reads / copies, drops / copies,
+                           cache.ttl ? seconds(*cache.ttl) : kForEver, entries);
 }
 
 // Cache-aside: a service tries the cache first, and the store on a miss.
-void Model::pass_beside(const Member& from, const Stream& stream, std::vector<Stream>& all) const {
+void CapacityModel::forward_cache_aside(const GroupModel& from, const RequestRate& stream,
+                                        std::vector<RequestRate>& all) const {
   const std::size_t cache = from.to.front(), store = from.to.back();
-  const double told = from.load.cache_write == CacheWrite::keep ? 0 : stream.writes;
-  const double hits =
-      hits_of(members_[cache].load, members_[cache].nodes, stream, from.load.cache_write, from.load.routes_by_key);
+  const double told = from.load.cache_write == CacheWritePolicy::keep ? 0 : stream.writes;
+  const double hits = cache_hit_rate(members_[cache].load, members_[cache].nodes, stream,
+                                     from.load.cache_write, from.load.routes_by_key);
   const double misses = stream.reads * (1 - hits);
   all[cache].add({stream.reads, told + misses, stream.keys});  // Misses are written to the cache.
   all[cache].hits = hits;
   all[store].add({misses, stream.writes, stream.keys});
 }
 
-void Model::pass_on(const Member& from, Stream& stream, std::vector<Stream>& all) const {
+void CapacityModel::forward_load(const GroupModel& from, RequestRate& stream,
+                                 std::vector<RequestRate>& all) const {
   if (from.to.empty() || stream.all() <= 0) return;
   const LoadModel& load = from.load;
   if (load.forwarding == Forwarding::none) return;
-  if (load.forwarding == Forwarding::cache_aside && from.to.size() > 1) return pass_beside(from, stream, all);
-  Stream behind = stream;
+  if (load.forwarding == Forwarding::cache_aside && from.to.size() > 1)
+    return forward_cache_aside(from, stream, all);
+  RequestRate behind = stream;
   if (load.forwarding == Forwarding::misses) {
     // Clients do not share their caches.
-    const double hits = hits_of(load, load.source ? 1 : from.nodes, stream, load.cache_write, /*by_key=*/true);
+    const double hits = cache_hit_rate(load, load.source ? 1 : from.nodes, stream, load.cache_write,
+                                       /*by_key=*/true);
     if (!load.source) stream.hits = hits;
     behind.reads *= 1 - hits;
   }
@@ -250,49 +275,56 @@ void Model::pass_on(const Member& from, Stream& stream, std::vector<Stream>& all
   for (const std::size_t to : from.to) all[to].add(behind, members_[to].nodes / nodes);
 }
 
-std::vector<Stream> Model::flow(double times) const {
-  std::vector<Stream> all(members_.size());
+std::vector<RequestRate> CapacityModel::propagate_load(double times) const {
+  std::vector<RequestRate> all(members_.size());
   for (const std::size_t i : order_) {
-    const Member& one = members_[i];
-    if (const auto& source = one.load.source) {
-      const double rate = times * one.rate;
-      all[i] = {.reads = rate * source->read_share, .writes = rate * (1 - source->read_share), .keys = &one.keys};
+    const GroupModel& group_model = members_[i];
+    if (const auto& source = group_model.load.source) {
+      const double rate = times * group_model.rate;
+      all[i] = {.reads = rate * source->read_share,
+                .writes = rate * (1 - source->read_share),
+                .keys = &group_model.keys};
     }
-    pass_on(one, all[i], all);
+    forward_load(group_model, all[i], all);
   }
   return all;
 }
 
-struct Fullest {
+struct Bottleneck {
   std::size_t group = 0;
   double part = 0;  // As a share of its capacity.
 };
-Fullest fullest(const Model& model, double times) {
-  Fullest most;
-  const auto flow = model.flow(times);
+Bottleneck find_bottleneck(const CapacityModel& model, double times) {
+  Bottleneck most;
+  const auto flow = model.propagate_load(times);
   for (std::size_t i = 0; i < flow.size(); ++i)
-    if (model.capacity(i) > 0 && flow[i].all() / model.capacity(i) > most.part) most = {i, flow[i].all() / model.capacity(i)};
+    if (model.capacity(i) > 0 && flow[i].all() / model.capacity(i) > most.part)
+      most = {i, flow[i].all() / model.capacity(i)};
   return most;
 }
 
 }  // namespace
 
 Capacity estimate_capacity(const world::System& system) {
-  const Model model(system);
+  const CapacityModel model(system);
   Capacity result;
-  result.own_pace = model.own_pace();
-  result.offered = model.own_pace() ? 0 : model.offered();
-  const auto now = model.flow(1);
+  result.own_pace = model.is_closed_loop();
+  result.offered = model.is_closed_loop() ? 0 : model.offered_rate();
+  const auto now = model.propagate_load(1);
   for (std::size_t i = 0; i < now.size(); ++i) {
-    const double offered = model.own_pace() ? 0 : now[i].all();
-    result.groups.push_back({model.asks(i), offered, model.capacity(i), now[i].hits});
+    const double offered = model.is_closed_loop() ? 0 : now[i].all();
+    result.groups.push_back({model.generates_load(i), offered, model.capacity(i), now[i].hits});
   }
   double low = 0, high = 1;
-  while (high < kMostTimes && fullest(model, high).part < 1) low = high, high *= 2;
-  if (high >= kMostTimes) return result;
-  for (int i = 0; i < 30; ++i) (fullest(model, (low + high) / 2).part < 1 ? low : high) = (low + high) / 2;
-  result.first = fullest(model, high).group;
-  result.holds = high * model.offered();
+  while (high < kMaxTimes && find_bottleneck(model, high).part < 1) {
+    low = high;
+    high *= 2;
+  }
+  if (high >= kMaxTimes) return result;
+  for (int i = 0; i < 30; ++i)
+    (find_bottleneck(model, (low + high) / 2).part < 1 ? low : high) = (low + high) / 2;
+  result.first = find_bottleneck(model, high).group;
+  result.holds = high * model.offered_rate();
   return result;
 }
 

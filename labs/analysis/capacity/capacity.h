@@ -1,11 +1,14 @@
-// Estimates how much load a system can take from its groups' load models (mechanisms/core/load_model.h): the request rate reaching each group against its workers'
-// capacity, and which group saturates first. The estimate uses means, so queueing, retries and key skew will hurt before the
-// limit is reached. Based on Little's law and the utilization law (Lazowska et al., Quantitative System Performance, 1984). A
-// store whose nodes have no workers (Raft, Paxos, replicas, Dynamo) is limited by its clients, since each session waits for its
+// Estimates how much load a system can take from its groups' load models
+// (mechanisms/core/load_model.h): the request rate reaching each group against its workers'
+// capacity, and which group saturates first. The estimate uses means, so queueing, retries and key
+// skew will hurt before the limit is reached. Based on Little's law and the utilization law
+// (Lazowska et al., Quantitative System Performance, 1984). A store whose nodes have no workers
+// (Raft, Paxos, replicas, Dynamo) is limited by its clients, since each session waits for its
 // response.
 //
-// A cache's hit rate follows from the request rate of each key: Che, Tung, Wang, Hierarchical Web Caching Systems (2002) for
-// evictions, and Jung, Berger, Balakrishnan, Modeling TTL-based Internet Caches (2003) for expiry.
+// A cache's hit rate follows from the request rate of each key: Che, Tung, Wang, Hierarchical Web
+// Caching Systems (2002) for evictions, and Jung, Berger, Balakrishnan, Modeling TTL-based Internet
+// Caches (2003) for expiry.
 #pragma once
 #include <cstddef>
 #include <optional>
@@ -25,8 +28,8 @@ struct GroupLoad {
 struct Capacity {
   std::vector<GroupLoad> groups;  // In the same order as the system's groups.
   double offered = 0;             // Requests per second from all users together.
-  // Users wait for each response before sending again, so they cannot overload the system, and their rate is not known in
-  // advance.
+  // Users wait for each response before sending again, so they cannot overload the system, and
+  // their rate is not known in advance.
   bool own_pace = false;
   std::optional<std::size_t> first;  // The group that saturates first, if known.
   double holds = 0;                  // The total request rate at which it saturates.

@@ -8,59 +8,77 @@ namespace check {
 namespace {
 
 // `w1` must precede `w2`, because it is in the causal past of this read, which returned `w2`.
-struct Conflict {
+struct ForcedWriteOrder {
   std::uint32_t w1 = 0, w2 = 0, reader = 0;
 };
 
-class Causality {
+class CausalChecker {
  public:
-  Causality(const Sessions& sessions, Causal strength, const Limits& limits, Work& work)
+  CausalChecker(const Sessions& sessions, CausalModel strength, const Limits& limits,
+                TimeBudget& work)
       : all_(sessions), strength_(strength), work_(work) {
-    const std::size_t bytes =
-        all_.accesses.size() * all_.sessions.size() * sizeof(std::uint32_t) * (strength == Causal::memory ? 2 : 1);
+    const std::size_t bytes = all_.accesses.size() * all_.sessions.size() * sizeof(std::uint32_t) *
+                              (strength == CausalModel::memory ? 2 : 1);
     if (bytes > limits.bytes)
-      gave_up_ = "the causal order of this many sessions needs more than " + std::to_string(limits.bytes >> 20) + " MiB";
+      gave_up_ = "the causal order of this many sessions needs more than " +
+                 std::to_string(limits.bytes >> 20) + " MiB";
   }
 
   CausalFinding run() {
     if (!all_.unwritten.empty()) {
       const auto& u = all_.unwritten.front();
-      return {{u.operation}, u.failed ? "the only write of that value definitely failed" : "that value was never written", ""};
+      return {{u.operation},
+              u.failed ? "the only write of that value definitely failed"
+                       : "that value was never written",
+              ""};
     }
     if (!gave_up_.empty()) return {{}, "", gave_up_};
-    const auto order = sorted({});
+    const auto order = topological_order({});
     if (order.size() < counted_)
-      return {operations_of(circle(order, {})), "an effect precedes its cause: the causal order has a cycle", ""};
-    find_past(order, {});
-    find_writers();
-    CausalFinding finding = look_at_reads();
-    if (!finding.operations.empty() || !finding.gave_up.empty() || strength_ == Causal::weak) return finding;
-    return strength_ == Causal::memory ? look_at_sessions() : look_for_circle();
+      return {operations_of(find_cycle(order, {})),
+              "an effect precedes its cause: the causal order has a cycle", ""};
+    compute_causal_past(order, {});
+    index_writes_by_key();
+    CausalFinding finding = check_reads();
+    if (!finding.operations.empty() || !finding.gave_up.empty() || strength_ == CausalModel::weak)
+      return finding;
+    return strength_ == CausalModel::memory ? check_causal_memory() : check_conflict_cycle();
   }
 
  private:
-  const Access& at(std::uint32_t a) const { return all_.accesses[a]; }
-  std::uint32_t& past(std::uint32_t a, std::uint32_t session) { return past_[a * all_.sessions.size() + session]; }
+  const Access& access_at(std::uint32_t a) const { return all_.accesses[a]; }
+  std::uint32_t& vector_clock_entry(std::uint32_t a, std::uint32_t session) {
+    return past_[a * all_.sessions.size() + session];
+  }
   // Whether a is in the causal past of b.
-  bool before(std::uint32_t a, std::uint32_t b) { return at(a).place < past(b, at(a).session); }
+  bool happens_before(std::uint32_t a, std::uint32_t b) {
+    return access_at(a).place < vector_clock_entry(b, access_at(a).session);
+  }
 
   template <class Visit>
-  void causes(std::uint32_t a, const Visit& visit) const {
-    if (at(a).place > 0) visit(all_.sessions[at(a).session][at(a).place - 1]);
-    for (const std::uint32_t w : at(a).seen)
+  void for_each_cause(std::uint32_t a, const Visit& visit) const {
+    if (access_at(a).place > 0) visit(all_.sessions[access_at(a).session][access_at(a).place - 1]);
+    for (const std::uint32_t w : access_at(a).seen)
       if (w != Access::kInitial) visit(w);
   }
 
-  // A topological order of the causal edges plus `more`. Accesses on a cycle, or after one, are omitted.
-  std::vector<std::uint32_t> sorted(const std::vector<Conflict>& more) {
+  // A topological order of the causal edges plus `more`. Accesses on a cycle, or after one, are
+  // omitted.
+  std::vector<std::uint32_t> topological_order(const std::vector<ForcedWriteOrder>& more) {
     const std::size_t n = all_.accesses.size();
     std::vector<std::vector<std::uint32_t>> out(n);
     std::vector<std::uint32_t> in(n), order;
-    const auto edge = [&](std::uint32_t from, std::uint32_t to) { out[from].push_back(to), ++in[to]; };
+    const auto edge = [&](std::uint32_t from, std::uint32_t to) {
+      out[from].push_back(to);
+      ++in[to];
+    };
     counted_ = 0;
     for (const auto& session : all_.sessions)
-      for (const std::uint32_t a : session) causes(a, [&](std::uint32_t c) { edge(c, a); }), ++counted_;
-    for (const Conflict& c : more) edge(c.w1, c.w2);
+      for (const std::uint32_t a : session) {
+        for_each_cause(a, [&](std::uint32_t c) { edge(c, a); });
+        ++counted_;
+      }
+    for (const ForcedWriteOrder& c : more) edge(c.w1, c.w2);
     for (const auto& session : all_.sessions)
       for (const std::uint32_t a : session)
         if (in[a] == 0) order.push_back(a);
@@ -71,54 +89,61 @@ class Causality {
   }
 
   // `order` must be topologically sorted by the causal edges and `more`.
-  void find_past(const std::vector<std::uint32_t>& order, const std::vector<Conflict>& more) {
+  void compute_causal_past(const std::vector<std::uint32_t>& order,
+                           const std::vector<ForcedWriteOrder>& more) {
     past_.assign(all_.accesses.size() * all_.sessions.size(), 0);
     std::multimap<std::uint32_t, std::uint32_t> forced;
-    for (const Conflict& c : more) forced.emplace(c.w2, c.w1);
+    for (const ForcedWriteOrder& c : more) forced.emplace(c.w2, c.w1);
     for (const std::uint32_t a : order) {
       const auto follow = [&](std::uint32_t c) {
-        for (std::uint32_t s = 0; s < all_.sessions.size(); ++s) past(a, s) = std::max(past(a, s), past(c, s));
-        past(a, at(c).session) = std::max(past(a, at(c).session), at(c).place + 1);
+        for (std::uint32_t s = 0; s < all_.sessions.size(); ++s)
+          vector_clock_entry(a, s) = std::max(vector_clock_entry(a, s), vector_clock_entry(c, s));
+        vector_clock_entry(a, access_at(c).session) =
+            std::max(vector_clock_entry(a, access_at(c).session), access_at(c).place + 1);
       };
-      causes(a, follow);
+      for_each_cause(a, follow);
       for (auto [it, end] = forced.equal_range(a); it != end; ++it) follow(it->second);
     }
   }
 
   // By key and session, in session order.
-  void find_writers() {
+  void index_writes_by_key() {
     writers_.resize(all_.writes.size());
     for (const auto& session : all_.sessions)
       for (const std::uint32_t a : session)
-        if (at(a).writes) writers_[at(a).key][at(a).session].push_back(a);
+        if (access_at(a).writes) writers_[access_at(a).key][access_at(a).session].push_back(a);
   }
-  // Calls visit(w) with each session's last write to the key of `a` that precedes `a`. Stops if visit returns false.
+  // Calls visit(w) with each session's last write to the key of `a` that precedes `a`. Stops if
+  // visit returns false.
   template <class Visit>
-  void last_writes_before(std::uint32_t a, const Visit& visit) {
-    for (const auto& [s, of_session] : writers_[at(a).key]) {
+  void for_each_last_write_before(std::uint32_t a, const Visit& visit) {
+    for (const auto& [s, of_session] : writers_[access_at(a).key]) {
       const auto later =
-          std::partition_point(of_session.begin(), of_session.end(), [&](std::uint32_t w) { return before(w, a); });
+          std::partition_point(of_session.begin(), of_session.end(),
+                               [&](std::uint32_t w) { return happens_before(w, a); });
       if (later != of_session.begin() && !visit(*(later - 1))) return;
     }
   }
 
   // Keeps the finding with the fewest operations, among the first few.
-  void keep(CausalFinding finding, CausalFinding& best) {
-    if (best.operations.empty() || finding.operations.size() < best.operations.size()) best = std::move(finding);
+  void keep_smallest_finding(CausalFinding finding, CausalFinding& best) {
+    if (best.operations.empty() || finding.operations.size() < best.operations.size())
+      best = std::move(finding);
     ++found_;
   }
   static constexpr std::size_t kFound = 1000;
 
-  CausalFinding look_at_reads() {
+  CausalFinding check_reads() {
     CausalFinding best;
     for (const auto& session : all_.sessions)
       for (const std::uint32_t a : session) {
-        if (at(a).seen.empty()) continue;
-        work_.done(all_.sessions.size());
-        if (work_.over()) return best.operations.empty() ? CausalFinding{{}, "", "time limit reached"} : best;
-        last_writes_before(a, [&](std::uint32_t w) {
-          CausalFinding finding = compare(a, w);
-          if (!finding.operations.empty()) keep(std::move(finding), best);
+        if (access_at(a).seen.empty()) continue;
+        work_.count_steps(all_.sessions.size());
+        if (work_.expired())
+          return best.operations.empty() ? CausalFinding{{}, "", "time limit reached"} : best;
+        for_each_last_write_before(a, [&](std::uint32_t w) {
+          CausalFinding finding = check_read_against(a, w);
+          if (!finding.operations.empty()) keep_smallest_finding(std::move(finding), best);
           return found_ <= kFound;
         });
         if (found_ > kFound) return best;
@@ -127,83 +152,92 @@ class Causality {
   }
 
   // Compares a read's result with `w`, a session's last write in the read's past.
-  CausalFinding compare(std::uint32_t reader, std::uint32_t w) {
-    const auto& seen = at(reader).seen;
+  CausalFinding check_read_against(std::uint32_t reader, std::uint32_t w) {
+    const auto& seen = access_at(reader).seen;
     if (seen.size() == 1 && seen[0] == Access::kInitial)
-      return {with_path({}, w, reader), "it read nothing, although a write causally precedes it", ""};
+      return {with_causal_path({}, w, reader),
+              "it read nothing, although a write causally precedes it", ""};
     for (const std::uint32_t s : seen)
-      if (s != Access::kInitial && s != w && before(s, w))
-        return {with_path(path(s, w), w, reader), "the value it read had been overwritten by a write that causally precedes it",
-                ""};
+      if (s != Access::kInitial && s != w && happens_before(s, w))
+        return {with_causal_path(causal_path(s, w), w, reader),
+                "the value it read had been overwritten by a write that causally precedes it", ""};
     if (seen.size() == 1 && seen[0] != w) conflicts_.push_back({w, seen[0], reader});
     return {};
   }
 
-  CausalFinding look_for_circle() {
+  CausalFinding check_conflict_cycle() {
     static const char* const kWhy =
-        "no single order of the writes fits: a write that a process has seen must precede the value it reads instead";
-    const auto smaller = [](const Conflict& a, const Conflict& b) { return a.w1 != b.w1 ? a.w1 < b.w1 : a.w2 < b.w2; };
+        "no single order of the writes fits: a write that a process has seen must precede the "
+        "value it reads instead";
+    const auto smaller = [](const ForcedWriteOrder& a, const ForcedWriteOrder& b) {
+      return a.w1 != b.w1 ? a.w1 < b.w1 : a.w2 < b.w2;
+    };
     std::stable_sort(conflicts_.begin(), conflicts_.end(), smaller);
-    conflicts_.erase(
-        std::unique(conflicts_.begin(), conflicts_.end(), [&](const auto& a, const auto& b) { return !smaller(a, b); }),
-        conflicts_.end());
+    conflicts_.erase(std::unique(conflicts_.begin(), conflicts_.end(),
+                                 [&](const auto& a, const auto& b) { return !smaller(a, b); }),
+                     conflicts_.end());
     CausalFinding best;
-    for (const Conflict& c : conflicts_) {
+    for (const ForcedWriteOrder& c : conflicts_) {
       if (found_ > kFound) break;
-      const auto back = std::lower_bound(conflicts_.begin(), conflicts_.end(), Conflict{c.w2, c.w1, 0}, smaller);
+      const auto back = std::lower_bound(conflicts_.begin(), conflicts_.end(),
+                                         ForcedWriteOrder{c.w2, c.w1, 0}, smaller);
       if (back != conflicts_.end() && back->w1 == c.w2 && back->w2 == c.w1)
-        keep({operations_of(explained({c, *back})), kWhy, ""}, best);
+        keep_smallest_finding({operations_of(explain_conflicts({c, *back})), kWhy, ""}, best);
     }
     if (!best.operations.empty()) return best;
-    const auto order = sorted(conflicts_);
+    const auto order = topological_order(conflicts_);
     if (order.size() == counted_) return {};
-    return {operations_of(circle(order, conflicts_)), kWhy, ""};
+    return {operations_of(find_cycle(order, conflicts_)), kWhy, ""};
   }
 
-  // Causal memory: checks each session on its own, ignoring the results of other sessions' reads. The constraints of a session's
-  // last operation include those of all earlier ones.
-  CausalFinding look_at_sessions() {
+  // Causal memory: checks each session on its own, ignoring the results of other sessions' reads.
+  // The constraints of a session's last operation include those of all earlier ones.
+  CausalFinding check_causal_memory() {
     const std::vector<std::uint32_t> causal = past_;
     for (const auto& session : all_.sessions) {
-      std::vector<Conflict> forced;
+      std::vector<ForcedWriteOrder> forced;
       for (bool grew = true; grew;) {
         const std::size_t known = forced.size();
         for (const std::uint32_t a : session) {
-          if (at(a).seen.size() != 1) continue;
-          work_.done(all_.sessions.size());
-          CausalFinding finding = force(a, forced);
+          if (access_at(a).seen.size() != 1) continue;
+          work_.count_steps(all_.sessions.size());
+          CausalFinding finding = add_forced_order(a, forced);
           if (!finding.operations.empty()) return finding;
         }
         grew = forced.size() > known;
         if (!grew) break;
-        const auto order = sorted(forced);
-        if (order.size() < counted_) return {all_before(session.back(), forced), kOneProcess, ""};
-        work_.done(past_.size());
-        if (work_.over()) return {{}, "", "time limit reached"};
-        find_past(order, forced);
+        const auto order = topological_order(forced);
+        if (order.size() < counted_)
+          return {all_dependencies(session.back(), forced), kOneProcess, ""};
+        work_.count_steps(past_.size());
+        if (work_.expired()) return {{}, "", "time limit reached"};
+        compute_causal_past(order, forced);
       }
       if (!forced.empty()) past_ = causal;
     }
     return {};
   }
-  static constexpr const char* kOneProcess = "no order of the writes fits the reads of even this one process";
+  static constexpr const char* kOneProcess =
+      "no order of the writes fits the reads of even this one process";
 
   // A read forces the writes that precede it to come before the write that it returned.
-  CausalFinding force(std::uint32_t reader, std::vector<Conflict>& forced) {
-    const std::uint32_t seen = at(reader).seen[0];
+  CausalFinding add_forced_order(std::uint32_t reader, std::vector<ForcedWriteOrder>& forced) {
+    const std::uint32_t seen = access_at(reader).seen[0];
     CausalFinding found;
-    last_writes_before(reader, [&](std::uint32_t w) {
+    for_each_last_write_before(reader, [&](std::uint32_t w) {
       if (seen == Access::kInitial)
-        found = {all_before(reader, forced), "it read nothing, although its earlier reads imply that a write had taken effect",
+        found = {all_dependencies(reader, forced),
+                 "it read nothing, although its earlier reads imply that a write had taken effect",
                  ""};
-      else if (w != seen && !before(w, seen)) forced.push_back({w, seen, reader});
+      else if (w != seen && !happens_before(w, seen)) forced.push_back({w, seen, reader});
       return found.operations.empty();
     });
     return found;
   }
 
   // Everything that `last` depends on: more than necessary, but invalid on its own.
-  std::vector<std::size_t> all_before(std::uint32_t last, const std::vector<Conflict>& forced) {
+  std::vector<std::size_t> all_dependencies(std::uint32_t last,
+                                            const std::vector<ForcedWriteOrder>& forced) {
     std::set<std::uint32_t> all{last};
     std::vector<std::uint32_t> left{last};
     while (!left.empty()) {
@@ -212,19 +246,23 @@ class Causality {
       const auto follow = [&](std::uint32_t c) {
         if (all.insert(c).second) left.push_back(c);
       };
-      causes(a, follow);
-      for (const Conflict& c : forced)
-        if (c.w2 == a) follow(c.w1), follow(c.reader);
+      for_each_cause(a, follow);
+      for (const ForcedWriteOrder& c : forced)
+        if (c.w2 == a) {
+          follow(c.w1);
+          follow(c.reader);
+        }
     }
     return operations_of({all.begin(), all.end()});
   }
 
   // Finds a cycle by walking backwards from an access that could not be sorted.
-  std::vector<std::uint32_t> circle(const std::vector<std::uint32_t>& order, const std::vector<Conflict>& more) {
+  std::vector<std::uint32_t> find_cycle(const std::vector<std::uint32_t>& order,
+                                        const std::vector<ForcedWriteOrder>& more) {
     std::vector<bool> placed(all_.accesses.size());
     for (const std::uint32_t a : order) placed[a] = true;
-    std::map<std::uint32_t, const Conflict*> forced;
-    for (const Conflict& c : more)
+    std::map<std::uint32_t, const ForcedWriteOrder*> forced;
+    for (const ForcedWriteOrder& c : more)
       if (!placed[c.w1]) forced.emplace(c.w2, &c);
     std::uint32_t a = 0;
     for (const auto& session : all_.sessions)
@@ -232,57 +270,63 @@ class Causality {
         if (!placed[b]) a = b;
     std::vector<std::uint32_t> way;
     std::map<std::uint32_t, std::size_t> when;
-    std::vector<const Conflict*> by;
+    std::vector<const ForcedWriteOrder*> by;
     while (when.emplace(a, way.size()).second) {
       way.push_back(a);
       std::uint32_t next = Access::kInitial;
-      causes(a, [&](std::uint32_t c) {
+      for_each_cause(a, [&](std::uint32_t c) {
         if (!placed[c]) next = c;
       });
       by.push_back(next == Access::kInitial ? forced.at(a) : nullptr);
       a = next == Access::kInitial ? by.back()->w1 : next;
     }
-    return around(way, by, when.at(a));
+    return cycle_accesses(way, by, when.at(a));
   }
 
   // Of a run within one session, only the first and the last count.
-  std::vector<std::uint32_t> around(const std::vector<std::uint32_t>& way, const std::vector<const Conflict*>& by,
-                                    std::size_t begin) {
+  std::vector<std::uint32_t> cycle_accesses(const std::vector<std::uint32_t>& way,
+                                            const std::vector<const ForcedWriteOrder*>& by,
+                                            std::size_t begin) {
     std::set<std::uint32_t> all;
     for (std::size_t i = begin; i < way.size(); ++i) {
       const auto same = [&](std::size_t j, std::size_t k) {
-        return by[j] == nullptr && at(way[j]).session == at(way[k]).session && at(way[k]).place < at(way[j]).place;
+        return by[j] == nullptr && access_at(way[j]).session == access_at(way[k]).session &&
+               access_at(way[k]).place < access_at(way[j]).place;
       };
-      const std::size_t last = i == begin ? way.size() - 1 : i - 1, next = i + 1 == way.size() ? begin : i + 1;
+      const std::size_t last = i == begin ? way.size() - 1 : i - 1,
+                        next = i + 1 == way.size() ? begin : i + 1;
       if (same(last, i) && same(i, next)) continue;
       all.insert(way[i]);
       if (by[i] == nullptr) continue;
-      for (const std::uint32_t a : explained({*by[i]})) all.insert(a);
+      for (const std::uint32_t a : explain_conflicts({*by[i]})) all.insert(a);
     }
     return {all.begin(), all.end()};
   }
 
-  std::vector<std::uint32_t> explained(const std::vector<Conflict>& conflicts) {
+  std::vector<std::uint32_t> explain_conflicts(const std::vector<ForcedWriteOrder>& conflicts) {
     std::set<std::uint32_t> all;
-    for (const Conflict& c : conflicts) {
-      all.insert(c.w2), all.insert(c.reader);
-      for (const std::uint32_t a : path(c.w1, c.reader)) all.insert(a);
+    for (const ForcedWriteOrder& c : conflicts) {
+      all.insert(c.w2);
+      all.insert(c.reader);
+      for (const std::uint32_t a : causal_path(c.w1, c.reader)) all.insert(a);
     }
     return {all.begin(), all.end()};
   }
 
   // Why `from` is in the causal past of `to`: both, and what was written and read between them.
-  std::vector<std::uint32_t> path(std::uint32_t from, std::uint32_t to) {
+  std::vector<std::uint32_t> causal_path(std::uint32_t from, std::uint32_t to) {
     std::vector<std::uint32_t> all{from, to};
-    while (to != from && at(to).session != at(from).session) {
+    while (to != from && access_at(to).session != access_at(from).session) {
       // The first access in the session that depends on it has read it, directly or transitively.
-      const auto& session = all_.sessions[at(to).session];
-      const auto first = std::partition_point(session.begin(), session.begin() + at(to).place,
-                                              [&](std::uint32_t a) { return !before(from, a); });
+      const auto& session = all_.sessions[access_at(to).session];
+      const auto first =
+          std::partition_point(session.begin(), session.begin() + access_at(to).place,
+                               [&](std::uint32_t a) { return !happens_before(from, a); });
       const std::uint32_t reader = *first;
-      const auto& seen = at(reader).seen;
-      const auto w = std::find_if(seen.begin(), seen.end(),
-                                  [&](std::uint32_t s) { return s == from || (s != Access::kInitial && before(from, s)); });
+      const auto& seen = access_at(reader).seen;
+      const auto w = std::find_if(seen.begin(), seen.end(), [&](std::uint32_t s) {
+        return s == from || (s != Access::kInitial && happens_before(from, s));
+      });
       all.push_back(reader);
       all.push_back(*w);
       to = *w;
@@ -290,34 +334,37 @@ class Causality {
     return all;
   }
 
-  std::vector<std::size_t> with_path(std::vector<std::uint32_t> all, std::uint32_t from, std::uint32_t to) {
-    for (const std::uint32_t a : path(from, to)) all.push_back(a);
-    for (const std::uint32_t w : at(to).seen)
+  std::vector<std::size_t> with_causal_path(std::vector<std::uint32_t> all, std::uint32_t from,
+                                            std::uint32_t to) {
+    for (const std::uint32_t a : causal_path(from, to)) all.push_back(a);
+    for (const std::uint32_t w : access_at(to).seen)
       if (w != Access::kInitial) all.push_back(w);
     return operations_of(all);
   }
 
   std::vector<std::size_t> operations_of(const std::vector<std::uint32_t>& accesses) const {
     std::set<std::size_t> operations;
-    for (const std::uint32_t a : accesses) operations.insert(at(a).operation);
+    for (const std::uint32_t a : accesses) operations.insert(access_at(a).operation);
     return {operations.begin(), operations.end()};
   }
 
   const Sessions& all_;
-  const Causal strength_;
-  Work& work_;
+  const CausalModel strength_;
+  TimeBudget& work_;
   std::string gave_up_;
-  std::size_t found_ = 0;            // Bad patterns so far.
-  std::size_t counted_ = 0;          // Accesses that are in a session.
-  std::vector<std::uint32_t> past_;  // Per access and session: how many of the session's accesses precede it.
+  std::size_t found_ = 0;    // Bad patterns so far.
+  std::size_t counted_ = 0;  // Accesses that are in a session.
+  // Per access and session: how many of the session's accesses precede it.
+  std::vector<std::uint32_t> past_;
   std::vector<std::map<std::uint32_t, std::vector<std::uint32_t>>> writers_;
-  std::vector<Conflict> conflicts_;
+  std::vector<ForcedWriteOrder> conflicts_;
 };
 
 }  // namespace
 
-CausalFinding bad_pattern(const Sessions& sessions, Causal strength, const Limits& limits, Work& work) {
-  return Causality(sessions, strength, limits, work).run();
+CausalFinding find_bad_pattern(const Sessions& sessions, CausalModel strength, const Limits& limits,
+                               TimeBudget& work) {
+  return CausalChecker(sessions, strength, limits, work).run();
 }
 
 }  // namespace check

@@ -10,9 +10,11 @@ constexpr std::size_t kMaxValues = 100'000;  // In one map.
 
 }  // namespace
 
-void bad_line(std::uint64_t line, const std::string& why) { throw BadHistory("line " + std::to_string(line) + ": " + why); }
+void throw_bad_line(std::uint64_t line, const std::string& why) {
+  throw BadHistory("line " + std::to_string(line) + ": " + why);
+}
 
-std::string shown(std::string_view word) {
+std::string quote_for_error(std::string_view word) {
   std::string out = "`";
   for (const char c : word.substr(0, 40)) out += c >= ' ' && c <= '~' ? c : '?';
   return out + (word.size() > 40 ? "..`" : "`");
@@ -40,39 +42,40 @@ std::string text(const Edn& value) {
       break;
   }
   std::string all;
-  for (const Edn& one : value.items) all += (all.empty() ? "" : " ") + text(one);
+  for (const Edn& edn : value.items) all += (all.empty() ? "" : " ") + text(edn);
   return value.kind == Edn::Kind::list ? "[" + all + "]" : "{" + all + "}";
 }
 
-Edn EdnReader::value(std::size_t depth) {
+Edn EdnReader::read_value(std::size_t depth) {
   if (depth > kMaxDepth) fail("nested too deeply");
   if (++values_ > kMaxValues) fail("more than 100,000 values in one map");
-  skip_blank();
+  skip_whitespace();
   if (in_.empty()) fail("unexpected end of input");
   const char c = in_.front();
-  if (c == '{' || c == '[' || c == '(') return list(c, depth, c == '{' ? Edn::Kind::map : Edn::Kind::list);
-  if (c == '"') return quoted();
+  if (c == '{' || c == '[' || c == '(')
+    return read_list(c, depth, c == '{' ? Edn::Kind::map : Edn::Kind::list);
+  if (c == '"') return read_string();
   if (c == '^') {  // Metadata of the value that follows.
     in_.remove_prefix(1);
-    value(depth + 1);
-    return value(depth + 1);
+    read_value(depth + 1);
+    return read_value(depth + 1);
   }
   if (c == '#') {
     in_.remove_prefix(1);
-    if (peek() == '{') return list('{', depth, Edn::Kind::list);  // A set.
+    if (peek() == '{') return read_list('{', depth, Edn::Kind::list);  // A set.
     // A tag, such as #jepsen.history.Op{..}: only what it tags matters.
     while (!in_.empty() && !is_delimiter(in_.front())) in_.remove_prefix(1);
-    return value(depth + 1);
+    return read_value(depth + 1);
   }
-  return word();
+  return read_word();
 }
 
 bool EdnReader::is_delimiter(char c) {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '{' || c == '}' || c == '[' || c == ']' ||
-         c == '(' || c == ')' || c == '"';
+  return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '{' || c == '}' ||
+         c == '[' || c == ']' || c == '(' || c == ')' || c == '"';
 }
 
-void EdnReader::skip_blank() {
+void EdnReader::skip_whitespace() {
   while (!in_.empty()) {
     const char c = in_.front();
     if (c == ';') {
@@ -83,7 +86,7 @@ void EdnReader::skip_blank() {
     if (in_.starts_with("#_") && !discarding_) {  // Discards the value that follows.
       in_.remove_prefix(2);
       discarding_ = true;
-      value(1);
+      read_value(1);
       discarding_ = false;
       continue;
     }
@@ -92,27 +95,27 @@ void EdnReader::skip_blank() {
   }
 }
 
-Edn EdnReader::list(char open, std::size_t depth, Edn::Kind kind) {
+Edn EdnReader::read_list(char open, std::size_t depth, Edn::Kind kind) {
   const char close = open == '{' ? '}' : open == '[' ? ']' : ')';
   const std::uint64_t begins = line_;
   Edn v;
   v.kind = kind;
   in_.remove_prefix(1);
-  while (!take(close)) {
-    if (in_.empty()) bad_line(begins, "`" + std::string(1, open) + "` is not closed");
-    v.items.push_back(value(depth + 1));
+  while (!consume(close)) {
+    if (in_.empty()) throw_bad_line(begins, "`" + std::string(1, open) + "` is not closed");
+    v.items.push_back(read_value(depth + 1));
   }
   if (v.kind == Edn::Kind::map && v.items.size() % 2 != 0) fail("a map has a key without a value");
   return v;
 }
 
-Edn EdnReader::quoted() {
+Edn EdnReader::read_string() {
   Edn v;
   v.kind = Edn::Kind::text;
   const std::uint64_t begins = line_;
   in_.remove_prefix(1);
   for (;;) {
-    if (in_.empty()) bad_line(begins, "a string is not closed");
+    if (in_.empty()) throw_bad_line(begins, "a string is not closed");
     char c = in_.front();
     in_.remove_prefix(1);
     if (c == '"') return v;
@@ -127,10 +130,11 @@ Edn EdnReader::quoted() {
   }
 }
 
-Edn EdnReader::word() {
-  std::size_t n = in_.front() == '\\' && in_.size() > 1 ? 2 : 0;  // A character literal, such as \{.
+Edn EdnReader::read_word() {
+  // A character literal, such as \{.
+  std::size_t n = in_.front() == '\\' && in_.size() > 1 ? 2 : 0;
   while (n < in_.size() && !is_delimiter(in_[n])) ++n;
-  if (n == 0) fail(shown(in_.substr(0, 1)) + " is not expected here");
+  if (n == 0) fail(quote_for_error(in_.substr(0, 1)) + " is not expected here");
   Edn v;
   v.text = in_.substr(0, n);
   in_.remove_prefix(n);

@@ -1,4 +1,5 @@
-// The subset of EDN that histories use. The input is untrusted: depth and size are bounded, and errors include the line number.
+// The subset of EDN that histories use. The input is untrusted: depth and size are bounded, and
+// errors include the line number.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -8,9 +9,9 @@
 namespace check {
 
 // Throws BadHistory.
-[[noreturn]] void bad_line(std::uint64_t line, const std::string& why);
+[[noreturn]] void throw_bad_line(std::uint64_t line, const std::string& why);
 // Quotes a word from the file for an error message: short, and always on one line.
-std::string shown(std::string_view word);
+std::string quote_for_error(std::string_view word);
 
 struct Edn {
   enum class Kind { nil, word, number, text, keyword, list, map };
@@ -34,32 +35,32 @@ class EdnReader {
   explicit EdnReader(std::string_view in, std::uint64_t line = 1) : in_(in), line_(line) {}
 
   bool at_end() {
-    skip_blank();
+    skip_whitespace();
     return in_.empty();
   }
   // Reads one top-level value: a map of the history.
-  Edn whole() {
+  Edn read_top_level() {
     values_ = 0;
-    return value();
+    return read_value();
   }
   char peek() const { return in_.empty() ? '\0' : in_.front(); }
-  bool take(char c) {
-    skip_blank();
+  bool consume(char c) {
+    skip_whitespace();
     if (peek() != c) return false;
     in_.remove_prefix(1);
     return true;
   }
   std::uint64_t line() const { return line_; }
-  [[noreturn]] void fail(const std::string& why) const { bad_line(line_, why); }
+  [[noreturn]] void fail(const std::string& why) const { throw_bad_line(line_, why); }
 
-  Edn value(std::size_t depth = 0);
+  Edn read_value(std::size_t depth = 0);
 
  private:
   static bool is_delimiter(char c);
-  void skip_blank();
-  Edn list(char open, std::size_t depth, Edn::Kind kind);
-  Edn quoted();
-  Edn word();
+  void skip_whitespace();
+  Edn read_list(char open, std::size_t depth, Edn::Kind kind);
+  Edn read_string();
+  Edn read_word();
 
   std::string_view in_;
   std::uint64_t line_;

@@ -5,15 +5,22 @@
 namespace check {
 
 void History::begin(const core::Invocation& i, std::uint64_t line) {
-  if (const auto open = busy_.find(i.process); has_gaps && open != busy_.end()) open_.erase(open->second), busy_.erase(open);
+  if (const auto open = busy_.find(i.process); has_gaps && open != busy_.end()) {
+    open_.erase(open->second);
+    busy_.erase(open);
+  }
   if (!busy_.emplace(i.process, i.id).second)
-    throw BadHistory("process " + std::to_string(i.process) + " begins an operation while another is open");
-  if (!open_.emplace(i.id, operations_.size()).second) throw BadHistory("operation " + std::to_string(i.id) + " begins twice");
+    throw BadHistory("process " + std::to_string(i.process) +
+                     " begins an operation while another is open");
+  if (!open_.emplace(i.id, operations_.size()).second)
+    throw BadHistory("operation " + std::to_string(i.id) + " begins twice");
   Operation operation;
-  operation.id = i.id, operation.process = i.process;
+  operation.id = i.id;
+  operation.process = i.process;
   operation.function = i.function;
   operation.key = i.key;
-  operation.value = i.value, operation.expected = i.expected;
+  operation.value = i.value;
+  operation.expected = i.expected;
   operation.call = ++position_;
   operation.line = line;
   operations_.push_back(std::move(operation));
@@ -22,7 +29,8 @@ void History::begin(const core::Invocation& i, std::uint64_t line) {
 void History::end(const core::Completion& c, bool result_known) {
   const auto it = open_.find(c.id);
   if (it == open_.end() && has_gaps) return;
-  if (it == open_.end()) throw BadHistory("operation " + std::to_string(c.id) + " ends but never began");
+  if (it == open_.end())
+    throw BadHistory("operation " + std::to_string(c.id) + " ends but never began");
   Operation& operation = operations_[it->second];
   operation.outcome = c.outcome;
   // A failure's value is the reason why it was refused, so it says nothing about the key.
@@ -38,7 +46,7 @@ void History::end(const core::Completion& c, bool result_known) {
   open_.erase(it);
 }
 
-History History::until(std::uint64_t position) const {
+History History::prefix_until(std::uint64_t position) const {
   History cut;
   cut.empty_is_absent = empty_is_absent;
   cut.position_ = position;
@@ -58,7 +66,7 @@ History History::until(std::uint64_t position) const {
   return cut;
 }
 
-std::string words(const Operation& o) {
+std::string format_operation(const Operation& o) {
   std::string all = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
   const bool compares = !o.expected.empty() && o.function != core::Function::poll;
   if (compares) all += " from " + core::text(o.expected);
@@ -73,9 +81,10 @@ std::string words(const Operation& o) {
   return all + " by process " + std::to_string(o.process);
 }
 
-bool says_quiet(std::string_view command) {
+bool is_quiet_mark(std::string_view command) {
   constexpr std::string_view kMark = "mark quiet";
-  return command.starts_with(kMark) && (command.size() == kMark.size() || command[kMark.size()] == ' ');
+  return command.starts_with(kMark) &&
+         (command.size() == kMark.size() || command[kMark.size()] == ' ');
 }
 
 bool is_read(const Operation& o) { return core::is_read(o.function); }

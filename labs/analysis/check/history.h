@@ -1,5 +1,5 @@
-// What clients saw: their operations, and the order in which these began and ended. Built from a recording or read from a file,
-// and checked by promise.h.
+// What clients saw: their operations, and the order in which these began and ended. Built from a
+// recording or read from a file, and checked by promise.h.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -27,18 +27,23 @@ struct Operation {
   core::Outcome outcome = core::Outcome::unknown;
   std::optional<std::string> result;  // What a read returned; none: absent.
   std::vector<std::string> siblings;  // Other values returned with it.
-  std::string version;                // The system's version of the value read or written, as in core::Completion.
-  // false: the value was not reported. An ok read may then have read anything, and a failed cas, create or delete simply did not
-  // happen. Otherwise such a failure is an observation: the expected value was not there.
+  // The system's version of the value read or written, as in core::Completion.
+  std::string version;
+  // false: the value was not reported. An ok read may then have read anything, and a failed cas,
+  // create or delete simply did not happen. Otherwise such a failure is an observation: the
+  // expected value was not there.
   bool result_known = true;
   std::uint64_t call = 0;      // Position among all beginnings and ends, from 1.
   std::uint64_t line = 0;      // Its line in the source file; 0: not from a file.
   std::uint64_t end = kNever;  // kNever: unknown; it may take effect at any later time, or never.
 };
 
-// The value that an operation requires before it writes: none for a create, and no holder for an acquire.
-inline std::optional<std::string> asked_for(const Operation& o) {
-  return o.function == core::Function::create || o.function == core::Function::acquire ? std::nullopt : std::optional(o.expected);
+// The value that an operation requires before it writes: none for a create, and no holder for an
+// acquire.
+inline std::optional<std::string> precondition_value(const Operation& o) {
+  return o.function == core::Function::create || o.function == core::Function::acquire
+             ? std::nullopt
+             : std::optional(o.expected);
 }
 
 class History {
@@ -47,15 +52,16 @@ class History {
   void end(const core::Completion& completion, bool result_known = true);
   // Some histories report absent values as empty ones.
   bool empty_is_absent = false;
-  // Some histories are incomplete and only good for counting; an end without a beginning is ignored.
+  // Some histories are incomplete and only good for counting; an end without a beginning is
+  // ignored.
   bool has_gaps = false;
 
   // Declares that writes have stopped, and that every write has had time to propagate.
-  void quiet() { quiet_ = position_; }
-  std::optional<std::uint64_t> quiet_since() const { return quiet_; }
+  void mark_quiescent() { quiet_ = position_; }
+  std::optional<std::uint64_t> quiescent_since() const { return quiet_; }
 
   // The history as of the nth beginning or end. Operations that had not ended by then are unknown.
-  History until(std::uint64_t position) const;
+  History prefix_until(std::uint64_t position) const;
 
   const std::vector<Operation>& operations() const { return operations_; }
   std::uint64_t events() const { return position_; }
@@ -69,10 +75,10 @@ class History {
 };
 
 // A one-line description: `get k1 -> "v3" by process 5`.
-std::string words(const Operation& operation);
+std::string format_operation(const Operation& operation);
 // Whether the operation is read-only.
 bool is_read(const Operation& operation);
 // Whether this command is `mark quiet`, possibly followed by more words.
-bool says_quiet(std::string_view command);
+bool is_quiet_mark(std::string_view command);
 
 }  // namespace check

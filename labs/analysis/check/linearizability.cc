@@ -6,38 +6,41 @@
 #include <set>
 #include <tuple>
 
-#include "labs/analysis/check/object.h"
+#include "labs/analysis/check/object_model.h"
 #include "mechanisms/core/text.h"
 
 namespace check {
 namespace {
 
-using Clock = Work::Clock;
+using Clock = TimeBudget::Clock;
 
-// Which open operations have taken effect, by slot. With more concurrent clients on one key than slots, the result is unknown.
+// Which open operations have taken effect, by slot. With more concurrent clients on one key than
+// slots, the result is unknown.
 constexpr std::size_t kSlots = 256;
-struct Done {
+struct LinearizedSet {
   std::array<std::uint64_t, kSlots / 64> bits{};
   bool has(std::size_t slot) const { return bits[slot / 64] >> (slot % 64) & 1; }
   void add(std::size_t slot) { bits[slot / 64] |= std::uint64_t{1} << (slot % 64); }
   void remove(std::size_t slot) { bits[slot / 64] &= ~(std::uint64_t{1} << (slot % 64)); }
-  auto operator<=>(const Done&) const = default;
+  auto operator<=>(const LinearizedSet&) const = default;
 };
 
 // One possible explanation of the history so far.
 struct Configuration {
   State state = kAbsent;
   State written = kAbsent;  // The actual written value when `state` is kUnseen, for messages.
-  Done done;
-  std::vector<std::uint32_t> used;  // How many unknown operations of each sort have taken effect; the rest: 0.
+  LinearizedSet done;
+  // How many unknown operations of each sort have taken effect; the rest: 0.
+  std::vector<std::uint32_t> used;
 };
 
 // Searches one key.
-class Search {
+class KeySearch {
  public:
-  // `width`: how many configurations are followed per state. Any that reaches the end is a proof; if none does, one that was
-  // dropped (see narrowed()) might have.
-  Search(Values& values, const std::vector<Action>& actions, const Limits& limits, Work& work, std::size_t width)
+  // `width`: how many configurations are followed per state. Any that reaches the end is a proof;
+  // if none does, one that was dropped (see was_pruned()) might have.
+  KeySearch(ValueTable& values, const std::vector<Action>& actions, const Limits& limits,
+            TimeBudget& work, std::size_t width)
       : values_(values), actions_(actions), limits_(limits), work_(work), width_(width) {}
 
   // The first end that cannot be explained, or null. Stops at `until`, where another key failed.
@@ -46,27 +49,29 @@ class Search {
     std::vector<const Action*> ends;
     for (const Action& a : actions_)
       if (!a.forever) ends.push_back(&a);
-    std::sort(ends.begin(), ends.end(), [](const Action* a, const Action* b) { return a->end < b->end; });
+    std::sort(ends.begin(), ends.end(),
+              [](const Action* a, const Action* b) { return a->end < b->end; });
     std::size_t next_call = 0;
     for (const Action* ending : ends) {
       if (ending->end >= until) return nullptr;
-      while (next_call < actions_.size() && actions_[next_call].call < ending->end) open(actions_[next_call++]);
-      worked(1);
-      if (gave_up_ || !close(*ending)) return gave_up_ ? nullptr : ending;
+      while (next_call < actions_.size() && actions_[next_call].call < ending->end)
+        on_invoke(actions_[next_call++]);
+      count_steps(1);
+      if (gave_up_ || !on_return(*ending)) return gave_up_ ? nullptr : ending;
     }
     return nullptr;
   }
 
   bool gave_up() const { return gave_up_; }
-  bool narrowed() const { return narrowed_; }
-  const std::string& why() const { return why_; }
+  bool was_pruned() const { return narrowed_; }
+  const std::string& give_up_reason() const { return why_; }
   // The states that were possible before the end that failed.
-  std::vector<State> possible() const {
+  std::vector<State> possible_states() const {
     std::set<State> states;
     for (const auto& c : configurations_) states.insert(c.state == kUnseen ? c.written : c.state);
     return {states.begin(), states.end()};
   }
-  const std::vector<const Action*>& open_now() const { return open_; }
+  const std::vector<const Action*>& open_actions() const { return open_; }
 
  private:
   void give_up(std::string why) {
@@ -74,27 +79,28 @@ class Search {
     gave_up_ = true;
   }
 
-  void worked(std::size_t steps) {
-    work_.done(steps);
-    if (work_.over()) give_up("time limit reached");
+  void count_steps(std::size_t steps) {
+    work_.count_steps(steps);
+    if (work_.expired()) give_up("time limit reached");
   }
 
-  // The memory for one configuration: in `kept_`, and in the waiting or ready list.
-  static std::size_t bytes_of(const Configuration& c) {
+  // The memory for one configuration: in `visited_`, and in the waiting or ready list.
+  static std::size_t configuration_bytes(const Configuration& c) {
     constexpr std::size_t kNode = 192;  // A map node, including allocator overhead.
     return kNode + sizeof(Configuration) + 2 * sizeof(std::uint32_t) * c.used.size();
   }
 
-  void forget_kept() {
-    kept_.clear();
+  void clear_visited() {
+    visited_.clear();
     count_ = 0;
     bytes_ = 0;
   }
 
-  void open(const Action& a) {
+  void on_invoke(const Action& a) {
     if (a.forever) {
       // Identical operations are interchangeable.
-      const auto [it, fresh] = sorts_.emplace(std::tuple{a.kind, a.value, a.expected}, unknown_.size());
+      const auto [it, fresh] =
+          sorts_.emplace(std::tuple{a.kind, a.value, a.expected}, unknown_.size());
       if (fresh) unknown_.push_back({&a, 0});
       ++unknown_[it->second].begun;
       return;
@@ -105,46 +111,50 @@ class Search {
     if (slot == slots_.size()) slots_.push_back(nullptr);
     slots_[slot] = &a;
     open_.push_back(&a);
-    if (a.reads())
-      for (auto& c : configurations_) take_reads(c);
+    if (a.is_read_only())
+      for (auto& c : configurations_) linearize_reads(c);
   }
 
-  // A read that matches the state can be linearized at once: it changes nothing, so no order is lost. The exception is the first
-  // read of one of several registers, which reveals its initial value.
-  void take_reads(Configuration& c) {
+  // A read that matches the state can be linearized at once: it changes nothing, so no order is
+  // lost. The exception is the first read of one of several registers, which reveals its initial
+  // value.
+  void linearize_reads(Configuration& c) {
     for (std::size_t slot = 0; slot < slots_.size(); ++slot)
-      if (slots_[slot] != nullptr && slots_[slot]->reads() && !c.done.has(slot)) {
+      if (slots_[slot] != nullptr && slots_[slot]->is_read_only() && !c.done.has(slot)) {
         State state = c.state;
-        if (act(values_, *slots_[slot], state) && state == c.state) c.done.add(slot);
+        if (apply_action(values_, *slots_[slot], state) && state == c.state) c.done.add(slot);
       }
   }
 
   // `ending` must have taken effect by now. Tries every order of other operations before it.
-  bool close(const Action& ending) {
-    const auto slot = static_cast<std::size_t>(std::find(slots_.begin(), slots_.end(), &ending) - slots_.begin());
+  bool on_return(const Action& ending) {
+    const auto slot =
+        static_cast<std::size_t>(std::find(slots_.begin(), slots_.end(), &ending) - slots_.begin());
     std::vector<Configuration> ready;
-    // A narrow search uses unknown operations only if it finds no way without them, since they can still happen later.
+    // A narrow search uses unknown operations only if it finds no way without them, since they can
+    // still happen later.
     for (bool unknown : {false, true}) {
       if (!unknown && width_ == limits_.configurations) continue;
       if (!ready.empty()) break;
-      forget_kept();
+      clear_visited();
       std::vector<Configuration> todo = configurations_;
       while (!todo.empty() && !gave_up_) {
         Configuration c = std::move(todo.back());
         todo.pop_back();
         if (c.done.has(slot)) ready.push_back(std::move(c));
-        else expand(c, todo, unknown);
+        else expand_configuration(c, todo, unknown);
       }
     }
     if (gave_up_) return true;
-    // Merge configurations that differ only in the ended operation, or where one dominates the other.
-    forget_kept();
+    // Merge configurations that differ only in the ended operation, or where one dominates the
+    // other.
+    clear_visited();
     std::vector<Configuration> next;
-    held_ = 0;
+    configuration_bytes_ = 0;
     for (auto& c : ready) {
       c.done.remove(slot);
-      if (keep(c)) {
-        held_ += bytes_of(c);
+      if (insert_if_undominated(c)) {
+        configuration_bytes_ += configuration_bytes(c);
         next.push_back(std::move(c));
       }
       if (gave_up_) return true;
@@ -156,18 +166,19 @@ class Search {
     return true;
   }
 
-  void expand(const Configuration& c, std::vector<Configuration>& todo, bool unknown) {
+  void expand_configuration(const Configuration& c, std::vector<Configuration>& todo,
+                            bool unknown) {
     for (std::size_t slot = 0; slot < slots_.size(); ++slot) {
       if (slots_[slot] == nullptr || c.done.has(slot)) continue;
       State state = c.state;
-      if (!act_counted(*slots_[slot], state)) continue;
+      if (!apply_metered(*slots_[slot], state)) continue;
       if (gave_up_) return;
       Configuration next = c;
       next.state = state;
-      next.written = written_by(*slots_[slot], c);
+      next.written = state_written_by(*slots_[slot], c);
       next.done.add(slot);
-      take_reads(next);
-      if (keep(next)) todo.push_back(std::move(next));
+      linearize_reads(next);
+      if (insert_if_undominated(next)) todo.push_back(std::move(next));
     }
     if (!unknown) narrowed_ = narrowed_ || !unknown_.empty();
     for (std::size_t u = 0; unknown && u < unknown_.size(); ++u) {
@@ -175,45 +186,47 @@ class Search {
       if (u < c.used.size() && c.used[u] == unknown_[u].begun) continue;
       State state = c.state;
       // An operation that changes nothing is better saved for later.
-      if (!act_counted(action, state) || state == c.state) continue;
+      if (!apply_metered(action, state) || state == c.state) continue;
       if (gave_up_) return;
       Configuration next = c;
       next.state = state;
-      next.written = written_by(action, c);
+      next.written = state_written_by(action, c);
       if (next.used.size() <= u) next.used.resize(u + 1);
       ++next.used[u];
-      take_reads(next);
-      if (keep(next)) todo.push_back(std::move(next));
+      linearize_reads(next);
+      if (insert_if_undominated(next)) todo.push_back(std::move(next));
     }
   }
 
   // An append may create a long string.
-  bool act_counted(const Action& a, State& state) {
+  bool apply_metered(const Action& a, State& state) {
     const std::size_t before = values_.bytes();
-    const bool can = act(values_, a, state);
-    worked(1 + (a.kind == Action::Kind::append ? values_.text(state).size() : 0) / 64 + (values_.bytes() - before) / 64);
+    const bool can = apply_action(values_, a, state);
+    count_steps(1 + (a.kind == Action::Kind::append ? values_.text(state).size() : 0) / 64 +
+                (values_.bytes() - before) / 64);
     return can;
   }
 
-  static bool uses_no_more(const std::vector<std::uint32_t>& a, const std::vector<std::uint32_t>& b) {
+  static bool all_counts_at_most(const std::vector<std::uint32_t>& a,
+                                 const std::vector<std::uint32_t>& b) {
     for (std::size_t u = 0; u < a.size(); ++u)
       if (a[u] > (u < b.size() ? b[u] : 0)) return false;
     return true;
   }
 
-  static State written_by(const Action& a, const Configuration& before) {
-    if (a.reads()) return before.written;
+  static State state_written_by(const Action& a, const Configuration& before) {
+    if (a.is_read_only()) return before.written;
     return a.kind == Action::Kind::put || a.kind == Action::Kind::cas ? a.value : kUnseen;
   }
 
-  // Keeps it unless a dominating configuration is known: the same state, the same operations done, and no additional unknown
-  // operations used.
-  bool keep(const Configuration& c) {
-    auto& same = kept_[{c.state, c.done}];
-    worked(4 + same.size() * (1 + c.used.size() / 16));
+  // Keeps it unless a dominating configuration is known: the same state, the same operations done,
+  // and no additional unknown operations used.
+  bool insert_if_undominated(const Configuration& c) {
+    auto& same = visited_[{c.state, c.done}];
+    count_steps(4 + same.size() * (1 + c.used.size() / 16));
     for (const auto& used : same)
-      if (uses_no_more(used, c.used)) return false;
-    std::erase_if(same, [&](const auto& used) { return uses_no_more(c.used, used); });
+      if (all_counts_at_most(used, c.used)) return false;
+    std::erase_if(same, [&](const auto& used) { return all_counts_at_most(c.used, used); });
     if (same.size() >= width_) {
       narrowed_ = true;
       return false;
@@ -221,36 +234,37 @@ class Search {
     same.push_back(c.used);
     if (++count_ > limits_.configurations)
       give_up("more than " + std::to_string(limits_.configurations) + " configurations to explore");
-    bytes_ += bytes_of(c);
-    if (bytes_ + held_ + values_.bytes() > limits_.bytes)
+    bytes_ += configuration_bytes(c);
+    if (bytes_ + configuration_bytes_ + values_.bytes() > limits_.bytes)
       give_up("the search needs more than " + std::to_string(limits_.bytes >> 20) + " MiB");
     return true;
   }
 
-  Values& values_;
+  ValueTable& values_;
   const std::vector<Action>& actions_;
   const Limits& limits_;
-  Work& work_;
+  TimeBudget& work_;
   const std::size_t width_;
   bool narrowed_ = false;
   std::vector<Configuration> configurations_;
   std::vector<const Action*> slots_;  // Open operations; null: a free slot.
   std::vector<const Action*> open_;   // The same, in start order.
-  struct Sort {
+  struct UnknownOpClass {
     const Action* action;
     std::uint32_t begun;  // How many may take effect.
   };
-  std::vector<Sort> unknown_;
+  std::vector<UnknownOpClass> unknown_;
   std::map<std::tuple<Action::Kind, State, State>, std::size_t> sorts_;
-  std::map<std::pair<State, Done>, std::vector<std::vector<std::uint32_t>>> kept_;
+  std::map<std::pair<State, LinearizedSet>, std::vector<std::vector<std::uint32_t>>> visited_;
   std::size_t count_ = 0;
-  std::size_t bytes_ = 0;  // Approximate size of what was kept since forget_kept(),
-  std::size_t held_ = 0;   // and of `configurations_`.
+  std::size_t bytes_ = 0;                // Approximate size of what was kept since clear_visited(),
+  std::size_t configuration_bytes_ = 0;  // and of `configurations_`.
   bool gave_up_ = false;
   std::string why_;
 };
 
-std::string list_of_states(const Values& values, const std::vector<State>& states, const char* absent) {
+std::string format_states(const ValueTable& values, const std::vector<State>& states,
+                          const char* absent) {
   std::string all;
   constexpr std::size_t kShown = 5;
   for (std::size_t i = 0; i < std::min(states.size(), kShown); ++i)
@@ -261,92 +275,107 @@ std::string list_of_states(const Values& values, const std::vector<State>& state
   return all;
 }
 
-Verdict offence(const History& history, Model model, const Values& values, const Search& search, const Action& ending) {
+Verdict make_violation(const History& history, Model model, const ValueTable& values,
+                       const KeySearch& search, const Action& ending) {
   Verdict verdict;
   verdict.answer = Verdict::Answer::broken;
   verdict.prefix = ending.end;
   verdict.operation = ending.operation;
-  verdict.reason = words(history.operations()[ending.operation]) + " cannot be linearized: before it ended, " +
-                   (model == Model::mutex ? "the lock" : "the value") + " could only be " +
-                   list_of_states(values, search.possible(), model == Model::mutex ? "free" : "nothing");
+  verdict.reason =
+      format_operation(history.operations()[ending.operation]) +
+      " cannot be linearized: before it ended, " +
+      (model == Model::mutex ? "the lock" : "the value") + " could only be " +
+      format_states(values, search.possible_states(), model == Model::mutex ? "free" : "nothing");
   std::string others;
-  for (const Action* a : search.open_now()) {
+  for (const Action* a : search.open_actions()) {
     verdict.relevant.push_back(a->operation);
-    if (a != &ending) others += (others.empty() ? "" : "; ") + words(history.operations()[a->operation]);
+    if (a != &ending)
+      others += (others.empty() ? "" : "; ") + format_operation(history.operations()[a->operation]);
   }
   if (!others.empty()) verdict.reason += ". Concurrent with it: " + others;
   return verdict;
 }
 
 // Checks every key, or stops at the earliest violation.
-Verdict judge(const History& history, Model model, const Limits& limits, Clock::time_point deadline) {
-  Values values;
-  Work work(deadline, limits.stop);
+Verdict check_all_keys(const History& history, Model model, const Limits& limits,
+                       Clock::time_point deadline) {
+  ValueTable values;
+  TimeBudget work(deadline, limits.stop);
   Verdict worst, given_up;
   const auto by_key = actions_by_key(history, model, values, work);
   if (values.bytes() > limits.bytes) {
     given_up.answer = Verdict::Answer::unknown;
-    given_up.reason = "gave up: the values alone need more than " + std::to_string(limits.bytes >> 20) + " MiB";
+    given_up.reason =
+        "gave up: the values alone need more than " + std::to_string(limits.bytes >> 20) + " MiB";
     return given_up;
   }
   std::uint64_t until = Operation::kNever;
   for (const auto& [key, actions] : by_key) {
-    if (work.over()) {
+    if (work.expired()) {
       if (given_up.reason.empty())
-        given_up.reason = "gave up before key " + core::text(key.substr(0, 40)) + ": time limit reached";
+        given_up.reason =
+            "gave up before key " + core::text(key.substr(0, 40)) + ": time limit reached";
       given_up.answer = Verdict::Answer::unknown;
       break;
     }
-    const std::vector<State> seen = seen_values(actions);
-    values.see_only(seen, all_values_matter(actions));
-    work.done(values.count() / 16 + seen.size());
-    // Most histories are linearizable, and a narrow search shows that quickly, however many outcomes are unknown.
+    const std::vector<State> seen = observed_values(actions);
+    values.set_observed(seen, unobserved_values_matter(actions));
+    work.count_steps(values.count() / 16 + seen.size());
+    // Most histories are linearizable, and a narrow search shows that quickly, however many
+    // outcomes are unknown.
     constexpr std::size_t kNarrow = 4;
-    std::optional<Search> search;
+    std::optional<KeySearch> search;
     search.emplace(values, actions, limits, work, kNarrow);
     const Action* ending = search->run(until);
-    if (search->narrowed() && (ending != nullptr || search->gave_up()) && !work.over()) {
+    if (search->was_pruned() && (ending != nullptr || search->gave_up()) && !work.expired()) {
       search.emplace(values, actions, limits, work, limits.configurations);
       ending = search->run(until);
     }
     if (search->gave_up()) {
       given_up.answer = Verdict::Answer::unknown;
-      given_up.reason = "gave up on key " + core::text(key.substr(0, 40)) + ": " + search->why();
+      given_up.reason =
+          "gave up on key " + core::text(key.substr(0, 40)) + ": " + search->give_up_reason();
     } else if (ending != nullptr) {
       until = ending->end;
-      worst = offence(history, model, values, *search, *ending);
+      worst = make_violation(history, model, values, *search, *ending);
     }
   }
   return worst.answer == Verdict::Answer::broken ? worst : given_up;
 }
 
-// Whether an operation that failed later was open at that point, when it could still have taken effect.
-bool knows_the_future(const History& history, std::uint64_t position) {
-  return std::any_of(history.operations().begin(), history.operations().end(), [&](const Operation& o) {
-    return o.outcome == core::Outcome::failed && o.call < position && o.end > position && o.end != Operation::kNever;
-  });
+// Whether an operation that failed later was open at that point, when it could still have taken
+// effect.
+bool has_later_failure(const History& history, std::uint64_t position) {
+  return std::any_of(history.operations().begin(), history.operations().end(),
+                     [&](const Operation& o) {
+                       return o.outcome == core::Outcome::failed && o.call < position &&
+                              o.end > position && o.end != Operation::kNever;
+                     });
 }
 
 }  // namespace
 
-Verdict linearizable(const History& history, Model model, const Limits& limits) {
+Verdict check_linearizable(const History& history, Model model, const Limits& limits) {
   const auto deadline = Clock::now() + limits.time;
-  Verdict verdict = judge(history, model, limits, deadline);
-  if (verdict.answer != Verdict::Answer::broken || !knows_the_future(history, verdict.prefix)) return verdict;
-  // The search used knowledge of later events, so the shortest prefix that is invalid on its own may be longer. Any extension of
-  // an invalid prefix is invalid, so binary search finds it.
+  Verdict verdict = check_all_keys(history, model, limits, deadline);
+  if (verdict.answer != Verdict::Answer::broken || !has_later_failure(history, verdict.prefix))
+    return verdict;
+  // The search used knowledge of later events, so the shortest prefix that is invalid on its own
+  // may be longer. Any extension of an invalid prefix is invalid, so binary search finds it.
   std::uint64_t low = verdict.prefix, high = history.events();
   while (low < high) {
     const std::uint64_t middle = low + (high - low) / 2;
-    const auto answer = judge(history.until(middle), model, limits, deadline).answer;
+    const auto answer =
+        check_all_keys(history.prefix_until(middle), model, limits, deadline).answer;
     if (answer == Verdict::Answer::unknown) return verdict;
     if (answer == Verdict::Answer::kept) low = middle + 1;
     else high = middle;
   }
-  verdict = judge(history.until(low), model, limits, deadline);
+  verdict = check_all_keys(history.prefix_until(low), model, limits, deadline);
   if (verdict.prefix == low) return verdict;
   for (const Operation& o : history.operations())
-    if (o.end == low) verdict.reason += ". The violation is certain from the end of " + words(o);
+    if (o.end == low)
+      verdict.reason += ". The violation is certain from the end of " + format_operation(o);
   verdict.prefix = low;
   return verdict;
 }

@@ -7,7 +7,7 @@
 #include "labs/analysis/check/convergence.h"
 #include "labs/analysis/check/isolation/isolation.h"
 #include "labs/analysis/check/messages/messages.h"
-#include "labs/analysis/check/object.h"
+#include "labs/analysis/check/object_model.h"
 #include "labs/analysis/check/sequential.h"
 #include "labs/analysis/check/session_guarantees.h"
 #include "labs/analysis/check/witness.h"
@@ -20,17 +20,17 @@ namespace {
 using Answer = Verdict::Answer;
 
 // A checker's finding, before the witness is minimized.
-struct Found {
+struct Finding {
   Answer answer = Answer::kept;
   std::vector<std::size_t> operations;  // The operations that break it, possibly with extras.
   std::string why;                      // What is wrong with them, or why the result is unknown.
-  Verdict told;                         // From linearizable(): the operation, and the shortest prefix.
+  Verdict told;  // From check_linearizable(): the operation, and the shortest prefix.
 };
 
 // Minimizing checks a part many times. Stop after this many operations in total.
 constexpr std::size_t kOperationsJudged = 300'000;
 
-std::string conclusion(Promise guarantee) {
+std::string violation_summary(Promise guarantee) {
   switch (guarantee) {
     case Promise::read_your_writes:
       return "a process does not see its own write";
@@ -50,20 +50,23 @@ class PromiseChecker {
         promise_(promise),
         model_(model),
         limits_(limits),
-        work_(Work::Clock::now() + limits.time, limits.stop) {}
+        work_(TimeBudget::Clock::now() + limits.time, limits.stop) {}
 
   Verdict run() {
-    if (promise_ != Promise::linearizable && !single_reads_and_writes()) {
+    if (promise_ != Promise::linearizable && !has_only_simple_operations()) {
       Verdict verdict;
       verdict.answer = Answer::unknown;
       verdict.reason =
-          "this promise covers only single reads and writes: for locks, counters, sets and transactions, check linearizable";
+          "this guarantee covers only single reads and writes: for locks, counters, sets and "
+          "transactions, check linearizable";
       return verdict;
     }
-    Found found = find(history_);
-    // Even if reads cannot be matched to writes, a linearizable history keeps every promise about reads.
-    if (found.answer == Answer::unknown && promise_ > Promise::sequential && promise_ < Promise::convergent &&
-        no_siblings(history_) && linearizable(history_, model_, limits_).answer == Answer::kept)
+    Finding found = find(history_);
+    // Even if reads cannot be matched to writes, a linearizable history keeps every promise about
+    // reads.
+    if (found.answer == Answer::unknown && promise_ > Promise::sequential &&
+        promise_ < Promise::convergent && has_no_siblings(history_) &&
+        check_linearizable(history_, model_, limits_).answer == Answer::kept)
       found = {};
     Verdict verdict;
     verdict.answer = found.answer;
@@ -73,39 +76,43 @@ class PromiseChecker {
   }
 
  private:
-  bool single_reads_and_writes() const {
-    return model_ != Model::mutex && model_ != Model::multi_register && !is_rich(history_, model_);
+  bool has_only_simple_operations() const {
+    return model_ != Model::mutex && model_ != Model::multi_register &&
+           !has_complex_operations(history_, model_);
   }
 
-  Found find(const History& history) {
+  Finding find(const History& history) {
     switch (promise_) {
       case Promise::linearizable:
-        return one_copy(history);
+        return check_linearizability(history);
       case Promise::sequential:
-        return sequential(history);
+        return check_sequential(history);
       case Promise::causal:
-        return causal(history, Causal::convergent);
+        return check_causal(history, CausalModel::convergent);
       case Promise::causal_memory:
-        return causal(history, Causal::memory);
+        return check_causal(history, CausalModel::memory);
       case Promise::weak_causal:
-        return causal(history, Causal::weak);
+        return check_causal(history, CausalModel::weak);
       case Promise::convergent: {
-        const Convergence c = convergence(history, model_);
+        const ConvergenceResult c = check_convergence(history, model_);
         return {
-            c.answer, c.operations, c.answer == Answer::broken ? "writes have stopped, but reads still disagree" : c.reason, {}};
+            c.answer,
+            c.operations,
+            c.answer == Answer::broken ? "writes have stopped, but reads still disagree" : c.reason,
+            {}};
       }
       default:
-        return guarantee(history);
+        return check_session_guarantee(history);
     }
   }
 
-  static bool no_siblings(const History& history) {
+  static bool has_no_siblings(const History& history) {
     return std::all_of(history.operations().begin(), history.operations().end(),
                        [](const Operation& o) { return o.siblings.empty(); });
   }
 
   // A single sequential copy never holds two values.
-  static Found siblings(const History& history) {
+  static Finding find_sibling_read(const History& history) {
     for (std::size_t i = 0; i < history.operations().size(); ++i) {
       const Operation& o = history.operations()[i];
       if (o.outcome == core::Outcome::ok && o.siblings.size() + o.result.has_value() > 1)
@@ -114,98 +121,110 @@ class PromiseChecker {
     return {};
   }
 
-  Found one_copy(const History& history) {
-    if (Found found = siblings(history); found.answer == Answer::broken) return found;
-    const Verdict verdict = linearizable(history, model_, limits_);
-    Found found{verdict.answer, {}, verdict.reason, verdict};
+  Finding check_linearizability(const History& history) {
+    if (Finding found = find_sibling_read(history); found.answer == Answer::broken) return found;
+    const Verdict verdict = check_linearizable(history, model_, limits_);
+    Finding found{verdict.answer, {}, verdict.reason, verdict};
     if (verdict.answer != Answer::broken) return found;
     // Linearizability is local, so other keys are irrelevant.
     const auto& all = history.operations();
     for (std::size_t i = 0; i < all.size(); ++i)
-      if (all[i].key == all[verdict.operation].key && all[i].call < verdict.prefix) found.operations.push_back(i);
+      if (all[i].key == all[verdict.operation].key && all[i].call < verdict.prefix)
+        found.operations.push_back(i);
     return found;
   }
 
-  Found sequential(const History& history) {
-    if (Found found = siblings(history); found.answer == Answer::broken) return found;
+  Finding check_sequential(const History& history) {
+    if (Finding found = find_sibling_read(history); found.answer == Answer::broken) return found;
     Limits some = limits_;
     some.time = limits_.time / 4;
-    if (linearizable(history, model_, some).answer == Answer::kept) return {};
-    if (Found found = causal(history, Causal::convergent); found.answer == Answer::broken) return found;
-    const Verdict verdict = search_one_order(history, model_, limits_, work_);
-    Found found{verdict.answer, {}, verdict.reason, {}};
+    if (check_linearizable(history, model_, some).answer == Answer::kept) return {};
+    if (Finding found = check_causal(history, CausalModel::convergent);
+        found.answer == Answer::broken)
+      return found;
+    const Verdict verdict = find_sequential_order(history, model_, limits_, work_);
+    Finding found{verdict.answer, {}, verdict.reason, {}};
     if (verdict.answer != Answer::broken) return found;
-    found.why = "no order of these operations explains all results and preserves each process's order";
+    found.why =
+        "no order of these operations explains all results and preserves each process's order";
     for (std::size_t i = 0; i < history.operations().size(); ++i) found.operations.push_back(i);
     return found;
   }
 
-  Found causal(const History& history, Causal strength) {
+  Finding check_causal(const History& history, CausalModel strength) {
     const Sessions sessions(history, model_);
-    const CausalFinding finding = bad_pattern(sessions, strength, limits_, work_);
+    const CausalFinding finding = find_bad_pattern(sessions, strength, limits_, work_);
     if (!finding.operations.empty()) return {Answer::broken, finding.operations, finding.why, {}};
     if (!finding.gave_up.empty()) return {Answer::unknown, {}, "gave up: " + finding.gave_up, {}};
     const std::string& why = sessions.unclear.empty() ? sessions.joined : sessions.unclear;
     return {why.empty() ? Answer::kept : Answer::unknown, {}, why, {}};
   }
 
-  Found guarantee(const History& history) {
+  Finding check_session_guarantee(const History& history) {
     const Sessions sessions(history, model_);
-    const auto operations = breaks_guarantee(sessions, promise_);
-    if (!operations.empty()) return {Answer::broken, operations, conclusion(promise_), {}};
+    const auto operations = find_guarantee_violation(sessions, promise_);
+    if (!operations.empty()) return {Answer::broken, operations, violation_summary(promise_), {}};
     if (!sessions.unwritten.empty()) {
       const auto& u = sessions.unwritten.front();
-      return {Answer::unknown,
-              {},
-              "cannot determine which write " + words(history.operations()[u.operation]) +
-                  " saw: " + (u.failed ? "the only write of that value failed" : "that value was never written"),
-              {}};
+      return {
+          Answer::unknown,
+          {},
+          "cannot determine which write " + format_operation(history.operations()[u.operation]) +
+              " saw: " +
+              (u.failed ? "the only write of that value failed" : "that value was never written"),
+          {}};
     }
     return {sessions.unclear.empty() ? Answer::kept : Answer::unknown, {}, sessions.unclear, {}};
   }
 
-  void explain(const Found& found, Verdict& verdict) {
-    const bool has_parts = single_reads_and_writes();  // Whether witness.h can extract parts.
-    if (promise_ == Promise::linearizable && !(limits_.smallest && has_parts) && found.told.prefix > 0) {
+  void explain(const Finding& found, Verdict& verdict) {
+    const bool has_parts = has_only_simple_operations();  // Whether witness.h can extract parts.
+    if (promise_ == Promise::linearizable && !(limits_.smallest && has_parts) &&
+        found.told.prefix > 0) {
       verdict = found.told;
       return;
     }
     std::size_t judged = 0;
-    const auto over = [&] { return judged > kOperationsJudged || work_.over(); };
+    const auto over = [&] { return judged > kOperationsJudged || work_.expired(); };
     const auto breaks = [&](const History& some) {
       judged += some.operations().size() + 1;
-      work_.done(1);
+      work_.count_steps(1);
       return find(some).answer == Answer::broken;
     };
-    // Try the operations found, then all on their keys (a value read may have been written much later), then everything.
-    Part part = part_with(found.operations, false);
-    if (!breaks(part.history)) part = part_with(found.operations, true);
-    if (!breaks(part.history)) part = whole();
-    if (limits_.smallest) part = beginning(std::move(part), breaks);
-    if (limits_.smallest) part = smallest(std::move(part), model_, breaks, over);
-    const Found last = find(part.history);
+    // Try the operations found, then all on their keys (a value read may have been written much
+    // later), then everything.
+    Subhistory part = subhistory_with(found.operations, false);
+    if (!breaks(part.history)) part = subhistory_with(found.operations, true);
+    if (!breaks(part.history)) part = full_history();
+    if (limits_.smallest) part = shortest_failing_prefix(std::move(part), breaks);
+    if (limits_.smallest) part = minimize_witness(std::move(part), model_, breaks, over);
+    const Finding last = find(part.history);
     verdict.relevant = part.operations;
     verdict.operation = part.operations.back();
     verdict.prefix = found.told.prefix;
     for (const std::size_t i : part.operations) {
       const Operation& o = history_.operations()[i];
-      if (found.told.prefix == 0) verdict.prefix = std::max(verdict.prefix, o.end == Operation::kNever ? o.call : o.end);
-      if (is_read(o) && o.call >= history_.operations()[verdict.operation].call) verdict.operation = i;
+      if (found.told.prefix == 0)
+        verdict.prefix = std::max(verdict.prefix, o.end == Operation::kNever ? o.call : o.end);
+      if (is_read(o) && o.call >= history_.operations()[verdict.operation].call)
+        verdict.operation = i;
     }
     constexpr std::size_t kTold = 12;
     const std::string why = last.answer == Answer::broken ? last.why : found.why;
-    verdict.reason = part.operations.size() > kTold ? std::to_string(part.operations.size()) + " operations together: " + why
-                                                    : story(part.history) + ": " + why;
+    verdict.reason = part.operations.size() > kTold
+                         ? std::to_string(part.operations.size()) + " operations together: " + why
+                         : describe_history(part.history) + ": " + why;
   }
 
-  // A long history usually shows a violation early. Finds the shortest prefix that breaks the promise, within a factor of two.
+  // A long history usually shows a violation early. Finds the shortest prefix that breaks the
+  // promise, within a factor of two.
   template <class Breaks>
-  Part beginning(Part part, const Breaks& breaks) const {
+  Subhistory shortest_failing_prefix(Subhistory part, const Breaks& breaks) const {
     constexpr std::size_t kShort = 64;
     for (std::size_t length = kShort; length < part.operations.size(); length *= 2) {
       std::vector<bool> kept(part.operations.size());
       std::fill(kept.begin(), kept.begin() + static_cast<std::ptrdiff_t>(length), true);
-      Part some = part_of(part.history, model_, kept);
+      Subhistory some = make_subhistory(part.history, model_, kept);
       if (!breaks(some.history)) continue;
       for (std::size_t& i : some.operations) i = part.operations[i];
       return some;
@@ -213,17 +232,20 @@ class PromiseChecker {
     return part;
   }
 
-  Part part_with(const std::vector<std::size_t>& operations, bool their_keys) const {
+  Subhistory subhistory_with(const std::vector<std::size_t>& operations, bool their_keys) const {
     const auto& all = history_.operations();
     std::vector<bool> kept(all.size());
     std::set<std::string> keys;
-    for (const std::size_t i : operations) kept[i] = true, keys.insert(all[i].key);
+    for (const std::size_t i : operations) {
+      kept[i] = true;
+      keys.insert(all[i].key);
+    }
     for (std::size_t i = 0; their_keys && i < all.size(); ++i) kept[i] = keys.count(all[i].key) > 0;
-    return part_of(history_, model_, kept);
+    return make_subhistory(history_, model_, kept);
   }
 
-  Part whole() const {
-    Part part{history_, {}};
+  Subhistory full_history() const {
+    Subhistory part{history_, {}};
     for (std::size_t i = 0; i < history_.operations().size(); ++i) part.operations.push_back(i);
     return part;
   }
@@ -232,20 +254,22 @@ class PromiseChecker {
   const Promise promise_;
   const Model model_;
   const Limits& limits_;
-  Work work_;
+  TimeBudget work_;
 };
 
 }  // namespace
 
-Verdict judge(const History& history, Promise promise, Model model, const Limits& limits) {
-  if (is_isolation_level(promise)) return isolation::verdict_of(history, isolation::report_of(history), promise);
+Verdict check_promise(const History& history, Promise promise, Model model, const Limits& limits) {
+  if (is_isolation_level(promise))
+    return isolation::verdict_for_level(history, isolation::check_isolation(history), promise);
   if (is_transactional(model))
-    return {Verdict::Answer::unknown,
-            "this model supports only isolation levels: " + core::text(Promise::serializable) + ", ..",
-            0,
-            0,
-            {}};
-  if (is_of_messages(promise) || has_messages(history)) {
+    return {
+        Verdict::Answer::unknown,
+        "this model supports only isolation levels: " + core::text(Promise::serializable) + ", ..",
+        0,
+        0,
+        {}};
+  if (is_message_promise(promise) || has_messages(history)) {
     const MessageFinding found = check_messages(history, promise);
     Verdict verdict{found.answer, found.reason, 0, 0, found.operations};
     if (found.operations.empty()) return verdict;
@@ -257,20 +281,25 @@ Verdict judge(const History& history, Promise promise, Model model, const Limits
   return PromiseChecker(history, promise, model, limits).run();
 }
 
-std::string_view meaning(Promise promise) {
+std::string_view describe_promise(Promise promise) {
   switch (promise) {
     case Promise::linearizable:
-      return "Every operation appears to take effect atomically on a single copy, between its start and its end.";
+      return "Every operation appears to take effect atomically on a single copy, between its "
+             "start and its end.";
     case Promise::sequential:
-      return "A single order of all operations explains every result and preserves each process's order. Real time is ignored.";
+      return "A single order of all operations explains every result and preserves each process's "
+             "order. Real time is ignored.";
     case Promise::causal:
-      return "No process sees an effect without its cause, and all agree on the order of conflicting writes (causal "
+      return "No process sees an effect without its cause, and all agree on the order of "
+             "conflicting writes (causal "
              "convergence).";
     case Promise::causal_memory:
-      return "No process sees an effect without its cause. Each process sees the writes in one order, but two processes may "
+      return "No process sees an effect without its cause. Each process sees the writes in one "
+             "order, but two processes may "
              "disagree.";
     case Promise::weak_causal:
-      return "No process sees an effect without its cause. The order of two conflicting writes may change from read to read.";
+      return "No process sees an effect without its cause. The order of two conflicting writes may "
+             "change from read to read.";
     case Promise::read_your_writes:
       return "After a write, the same process never reads an older value.";
     case Promise::monotonic_reads:
@@ -280,57 +309,67 @@ std::string_view meaning(Promise promise) {
     case Promise::writes_follow_reads:
       return "A process's writes are ordered after the values it has read.";
     case Promise::convergent:
-      return "Once writes stop and have had time to propagate (mark quiet), all reads return the same value.";
+      return "Once writes stop and have had time to propagate (mark quiet), all reads return the "
+             "same value.";
     case Promise::strict_serializable:
-      return "The transactions could have run one at a time, each at some point between its start and its end.";
+      return "The transactions could have run one at a time, each at some point between its start "
+             "and its end.";
     case Promise::serializable:
       return "The transactions could have run one at a time, in some order. Real time is ignored.";
     case Promise::snapshot_isolation:
-      return "Each transaction reads from a snapshot. If two concurrent transactions write the same key, only one commits.";
+      return "Each transaction reads from a snapshot. If two concurrent transactions write the "
+             "same key, only one commits.";
     case Promise::read_committed:
       return "No transaction reads uncommitted data.";
     case Promise::read_uncommitted:
       return "Transactions that write the same keys do so in the same order everywhere.";
     case Promise::lossless:
-      return "Messages: no consumer group skips a message that counts as sent.";
+      return "Messages: no consumer group skips an acknowledged message.";
     case Promise::duplicate_free:
       return "Messages: no consumer group processes a message twice.";
     case Promise::ordered:
-      return "Messages: an offset always refers to the same message, and sends and polls follow log order.";
+      return "Messages: an offset always refers to the same message, and sends and polls follow "
+             "log order.";
     case Promise::phantom_free:
-      return "Messages: no consumer receives a message that was never sent, or whose send was reported as failed.";
+      return "Messages: no consumer receives a message that was never sent, or whose send was "
+             "reported as failed.";
     case Promise::caught_up:
-      return "Messages: after a quiet period (mark quiet), every group has received everything that was sent.";
+      return "Messages: after a quiet period (mark quiet), every group has received everything "
+             "that was sent.";
   }
   return "";
 }
 
 namespace {
 
-std::string_view group_of(Promise promise) {
-  return is_isolation_level(promise) ? "isolation" : is_of_messages(promise) ? "messages" : "all";
+std::string_view promise_category(Promise promise) {
+  return is_isolation_level(promise)   ? "isolation"
+         : is_message_promise(promise) ? "messages"
+                                       : "all";
 }
 
 }  // namespace
 
-std::vector<Promise> promises_of(std::string_view text) {
+std::vector<Promise> promises_kept_by(std::string_view text) {
   std::vector<Promise> all;
   std::vector<std::string> known{"all", "isolation", "messages"};
   for (const auto name : names(Promise{})) known.emplace_back(name);
   for (std::string_view rest = text;;) {
     const auto comma = rest.find(',');
     const std::string_view word = rest.substr(0, comma);
-    Promise one{};
+    Promise promise{};
     if (word == "all" || word == "isolation" || word == "messages") {
       for (std::size_t i = 0; i < names(Promise{}).size(); ++i)
-        if (const auto each = static_cast<Promise>(i); group_of(each) == word) all.push_back(each);
-    } else if (core::parse(word, one)) {
-      all.push_back(one);
+        if (const auto each = static_cast<Promise>(i); promise_category(each) == word)
+          all.push_back(each);
+    } else if (core::parse(word, promise)) {
+      all.push_back(promise);
     } else {
-      const std::string near = core::nearest(std::string(word), known);
+      const std::string near = core::closest_match(std::string(word), known);
       const std::string list = strings::join(known, ", ");
-      throw UnknownPromise("unknown promise `" + std::string(word) + "`; " +
-                           (near.empty() ? "expected one of " + list : "did you mean `" + near + "`?"));
+      throw UnknownPromise(
+          "unknown guarantee `" + std::string(word) + "`; " +
+          (near.empty() ? "expected one of " + list : "did you mean `" + near + "`?"));
     }
     if (comma == std::string_view::npos) break;
     rest.remove_prefix(comma + 1);
@@ -341,12 +380,13 @@ std::vector<Promise> promises_of(std::string_view text) {
   return all;
 }
 
-std::vector<Promise> promises_for(const History& history) {
-  if (has_messages(history)) return promises_of("messages");
-  return promises_of(is_transactional(model_of(history).value_or(Model::kv)) ? "isolation" : "all");
+std::vector<Promise> applicable_promises(const History& history) {
+  if (has_messages(history)) return promises_kept_by("messages");
+  return promises_kept_by(is_transactional(find_model(history).value_or(Model::kv)) ? "isolation"
+                                                                                    : "all");
 }
 
-std::string answer_text(Promise promise, Verdict::Answer answer) {
+std::string format_answer(Promise promise, Verdict::Answer answer) {
   if (answer == Answer::unknown) return "unknown";
   return (answer == Answer::broken ? "not " : "") + core::text(promise);
 }

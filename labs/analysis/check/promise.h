@@ -1,4 +1,5 @@
-// The consistency promises: their names, and a single entry point that checks a history against any of them.
+// The consistency promises: their names, and a single entry point that checks a history against any
+// of them.
 #pragma once
 #include <array>
 #include <string>
@@ -8,12 +9,14 @@
 
 namespace check {
 
-// From strongest to weakest. Linearizable implies sequential, which implies both causal and causal memory. Neither of those two
-// implies the other, and each implies weakly causal. Causal implies the four session guarantees. Convergence concerns the state
-// after writes stop, and nothing above implies it.
+// From strongest to weakest. Linearizable implies sequential, which implies both causal and causal
+// memory. Neither of those two implies the other, and each implies weakly causal. Causal implies
+// the four session guarantees. Convergence concerns the state after writes stop, and nothing above
+// implies it.
 //
-// Next come the isolation levels, which apply to transactions (isolation/isolation.h); each implies those below it. Last are the
-// promises about sent and polled messages (messages/messages.h); none implies another.
+// Next come the isolation levels, which apply to transactions (isolation/isolation.h); each implies
+// those below it. Last are the promises about sent and polled messages (messages/messages.h); none
+// implies another.
 enum class Promise : std::uint8_t {
   linearizable,
   sequential,
@@ -61,23 +64,24 @@ constexpr auto names(Promise) {
 constexpr bool is_isolation_level(Promise promise) {
   return promise >= Promise::strict_serializable && promise <= Promise::read_uncommitted;
 }
-constexpr bool is_of_messages(Promise promise) { return promise >= Promise::lossless; }
+constexpr bool is_message_promise(Promise promise) { return promise >= Promise::lossless; }
 
 // What it means, in a sentence.
-std::string_view meaning(Promise promise);
-// `causal`, `sequential,causal`, `all` (for single operations), `isolation` (all levels) or `messages`. Throws UnknownPromise,
-// which suggests the closest match.
-std::vector<Promise> promises_of(std::string_view names);
+std::string_view describe_promise(Promise promise);
+// `causal`, `sequential,causal`, `all` (for single operations), `isolation` (all levels) or
+// `messages`. Throws UnknownPromise, which suggests the closest match.
+std::vector<Promise> promises_kept_by(std::string_view names);
 // All promises that apply to this history's operations.
-std::vector<Promise> promises_for(const History& history);
+std::vector<Promise> applicable_promises(const History& history);
 struct UnknownPromise : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 // Throws BadHistory if the model does not support an operation.
-Verdict judge(const History& history, Promise promise, Model model, const Limits& limits = {});
+Verdict check_promise(const History& history, Promise promise, Model model,
+                      const Limits& limits = {});
 
 // `causal`, `not causal`, `unknown`.
-std::string answer_text(Promise promise, Verdict::Answer answer);
+std::string format_answer(Promise promise, Verdict::Answer answer);
 
 }  // namespace check

@@ -9,44 +9,52 @@ namespace check {
 namespace {
 
 // A constraint on the order of a key's writes: `from` before `to`, because of certain operations.
-struct Demand {
+struct OrderConstraint {
   std::uint32_t from = 0, to = 0;       // Writes; Access::kInitial.
   std::uint32_t first = 0, second = 0;  // The session did these, one after the other.
-  bool given = false;                   // Comes from the system's versions or from session order, not from the guarantee.
+  // Comes from the system's versions or from session order, not from the guarantee.
+  bool given = false;
 };
 
 // The constraints on one key, and the search for a cycle among them.
-class Order {
+class WriteOrderGraph {
  public:
-  Order(const Sessions& sessions, std::uint32_t key, Promise guarantee) : all_(sessions), key_(key), guarantee_(guarantee) {}
+  WriteOrderGraph(const Sessions& sessions, std::uint32_t key, Promise guarantee)
+      : all_(sessions), key_(key), guarantee_(guarantee) {}
 
   // Adds one session's accesses to this key, in session order.
   void add_session(const std::vector<std::uint32_t>& accesses) {
     // Only the last of each: earlier ones are already constrained.
     std::optional<std::uint32_t> reader, writer, unversioned;
-    std::vector<std::uint32_t> written;                               // All its writes, if their order is not given.
-    std::optional<std::uint32_t> newest;                              // Its write with the highest version.
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> unanswered;  // What it saw since its last write, and by which read.
+    std::vector<std::uint32_t> written;   // All its writes, if their order is not given.
+    std::optional<std::uint32_t> newest;  // Its write with the highest version.
+    // What it saw since its last write, and by which read.
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> unanswered;
     for (const std::uint32_t a : accesses) {
       const Access& access = all_.accesses[a];
       if (!access.seen.empty()) {
-        if (guarantee_ == Promise::read_your_writes && writer && !appended()) demand_any({*writer}, access.seen, *writer, a);
-        if (guarantee_ == Promise::read_your_writes && appended())
-          for (const std::uint32_t w : written) demand_any({w}, access.seen, w, a);
-        if (guarantee_ == Promise::read_your_writes && newest && newest != writer) demand_any({*newest}, access.seen, *newest, a);
-        if (guarantee_ == Promise::monotonic_reads && reader) demand_any(all_.accesses[*reader].seen, access.seen, *reader, a);
+        if (guarantee_ == Promise::read_your_writes && writer && !is_append_key())
+          constrain_to_any({*writer}, access.seen, *writer, a);
+        if (guarantee_ == Promise::read_your_writes && is_append_key())
+          for (const std::uint32_t w : written) constrain_to_any({w}, access.seen, w, a);
+        if (guarantee_ == Promise::read_your_writes && newest && newest != writer)
+          constrain_to_any({*newest}, access.seen, *newest, a);
+        if (guarantee_ == Promise::monotonic_reads && reader)
+          constrain_to_any(all_.accesses[*reader].seen, access.seen, *reader, a);
         reader = a;
         for (const std::uint32_t w : access.seen)
           if (unanswered.empty() || unanswered.back().first != w) unanswered.emplace_back(w, a);
       }
       if (!access.writes) continue;
       for (const std::uint32_t w : access.seen)
-        if (w != Access::kInitial && given(w, a)) demands_.push_back({w, a, a, a, true});
-      if (guarantee_ == Promise::writes_follow_reads) answer(unanswered, a);
-      if (guarantee_ == Promise::monotonic_writes && writer) demand(*writer, a, *writer, a);
-      if (!access.version.empty() && (!newest || earlier(all_.accesses[*newest].version, access.version))) newest = a;
-      if (appended()) written.push_back(a);
-      if (access.version.empty() && !appended()) {
+        if (w != Access::kInitial && is_known_order(w, a)) demands_.push_back({w, a, a, a, true});
+      if (guarantee_ == Promise::writes_follow_reads) order_after_reads(unanswered, a);
+      if (guarantee_ == Promise::monotonic_writes && writer) add_constraint(*writer, a, *writer, a);
+      if (!access.version.empty() &&
+          (!newest || version_precedes(all_.accesses[*newest].version, access.version)))
+        newest = a;
+      if (is_append_key()) written.push_back(a);
+      if (access.version.empty() && !is_append_key()) {
         if (unversioned) demands_.push_back({*unversioned, a, *unversioned, a, true});
         unversioned = a;
       }
@@ -54,30 +62,38 @@ class Order {
     }
   }
 
-  void add_runs() {
+  void add_append_runs() {
     for (const auto& run : all_.runs) {
       if (run.empty() || all_.accesses[run.back()].key != key_) continue;
       for (std::size_t i = 1; i < run.size(); ++i)
-        if (run[i - 1] != Access::kInitial) demands_.push_back({run[i - 1], run[i], run[i - 1], run[i], true});
+        if (run[i - 1] != Access::kInitial)
+          demands_.push_back({run[i - 1], run[i], run[i - 1], run[i], true});
     }
   }
 
-  void add_versions() {
+  void add_version_constraints() {
     std::vector<std::uint32_t> told;
     for (const std::uint32_t w : all_.writes[key_])
       if (!all_.accesses[w].version.empty()) told.push_back(w);
-    const auto version = [&](std::uint32_t w) -> const Version& { return all_.accesses[w].version; };
+    const auto version = [&](std::uint32_t w) -> const Version& {
+      return all_.accesses[w].version;
+    };
     // Only versions of the same form can be compared.
     std::stable_sort(told.begin(), told.end(), [&](std::uint32_t a, std::uint32_t b) {
-      return version(a).size() != version(b).size() ? version(a).size() < version(b).size() : version(a) < version(b);
+      return version(a).size() != version(b).size() ? version(a).size() < version(b).size()
+                                                    : version(a) < version(b);
     });
     const auto give = [&](std::uint32_t from, std::uint32_t to) {
-      if (earlier(version(from), version(to))) demands_.push_back({from, to, from, to, true});
+      if (version_precedes(version(from), version(to)))
+        demands_.push_back({from, to, from, to, true});
     };
-    // Writes may share a version. Each precedes the first write with the next version, and follows the first with the previous
-    // one.
+    // Writes may share a version. Each precedes the first write with the next version, and follows
+    // the first with the previous one.
     for (std::size_t i = 0, group = 0, before = 0; i < told.size(); ++i) {
-      if (version(told[i]) != version(told[group])) before = group, group = i;
+      if (version(told[i]) != version(told[group])) {
+        before = group;
+        group = i;
+      }
       if (group == 0) continue;
       give(told[before], told[i]);
       if (i == group)
@@ -86,105 +102,123 @@ class Order {
   }
 
   // The accesses of a short cycle; empty if some order satisfies all constraints.
-  std::vector<std::uint32_t> circle() {
-    if (impossible_) return accesses_of({*impossible_});
-    for (const Demand& d : demands_)
-      if (!d.given && given(d.to, d.from)) return accesses_of({d});
-    std::map<std::pair<std::uint32_t, std::uint32_t>, const Demand*> known;
-    for (const Demand& d : demands_) {
+  std::vector<std::uint32_t> find_short_cycle() {
+    if (impossible_) return accesses_in_cycle({*impossible_});
+    for (const OrderConstraint& d : demands_)
+      if (!d.given && is_known_order(d.to, d.from)) return accesses_in_cycle({d});
+    std::map<std::pair<std::uint32_t, std::uint32_t>, const OrderConstraint*> known;
+    for (const OrderConstraint& d : demands_) {
       if (d.given) continue;
       known.emplace(std::pair{d.from, d.to}, &d);
-      if (const auto back = known.find({d.to, d.from}); back != known.end()) return accesses_of({d, *back->second});
+      if (const auto back = known.find({d.to, d.from}); back != known.end())
+        return accesses_in_cycle({d, *back->second});
     }
-    return accesses_of(long_circle());
+    return accesses_in_cycle(find_any_cycle());
   }
 
  private:
-  bool appended() const { return all_.appended[key_]; }
-  bool same_run(std::uint32_t a, std::uint32_t b) const {
+  bool is_append_key() const { return all_.appended[key_]; }
+  bool in_same_append_run(std::uint32_t a, std::uint32_t b) const {
     return all_.accesses[a].run != Access::kNoRun && all_.accesses[a].run == all_.accesses[b].run;
   }
 
-  void demand(std::uint32_t from, std::uint32_t to, std::uint32_t first, std::uint32_t second) {
+  void add_constraint(std::uint32_t from, std::uint32_t to, std::uint32_t first,
+                      std::uint32_t second) {
     if (from == to || from == Access::kInitial) return;
     // Nothing comes between two writes of a run, so all of one run precedes all of the other.
     const std::uint32_t before = all_.accesses[from].run, after = all_.accesses[to].run;
-    if (!same_run(from, to) && before != Access::kNoRun) from = all_.runs[before].back();
-    if (!same_run(from, to) && after != Access::kNoRun) to = all_.runs[after].front();
+    if (!in_same_append_run(from, to) && before != Access::kNoRun) from = all_.runs[before].back();
+    if (!in_same_append_run(from, to) && after != Access::kNoRun) to = all_.runs[after].front();
     demands_.push_back({from, to, first, second, false});
     if (to == Access::kInitial && !impossible_) impossible_ = demands_.back();
   }
 
-  // A read of a run shows every write from the run's start to its last write. Any other write comes before or after all of those.
-  void demand_shown(std::uint32_t w, std::uint32_t first, std::uint32_t reader) {
+  // A read of a run shows every write from the run's start to its last write. Any other write comes
+  // before or after all of those.
+  void order_before_append_run(std::uint32_t w, std::uint32_t first, std::uint32_t reader) {
     const Access& read = all_.accesses[reader];
     const auto& run = all_.runs[read.seen_run];
-    const bool shown = all_.accesses[w].run == read.seen_run && all_.accesses[w].rank <= read.seen_rank;
+    const bool shown =
+        all_.accesses[w].run == read.seen_run && all_.accesses[w].rank <= read.seen_rank;
     if (shown) return;
-    if (all_.accesses[w].run != read.seen_run) return demand(w, run[read.seen_rank], first, reader);
+    if (all_.accesses[w].run != read.seen_run)
+      return add_constraint(w, run[read.seen_rank], first, reader);
     demands_.push_back({w, run[read.seen_rank], first, reader, false});
   }
 
-  // The write `a` follows everything its session had read. What precedes its last write precedes this one transitively, but the
-  // system may have ordered that write elsewhere, so the highest version is kept.
-  void answer(std::vector<std::pair<std::uint32_t, std::uint32_t>>& unanswered, std::uint32_t a) {
+  // The write `a` follows everything its session had read. What precedes its last write precedes
+  // this one transitively, but the system may have ordered that write elsewhere, so the highest
+  // version is kept.
+  void order_after_reads(std::vector<std::pair<std::uint32_t, std::uint32_t>>& unanswered,
+                         std::uint32_t a) {
     std::optional<std::pair<std::uint32_t, std::uint32_t>> greatest;
     for (const auto& [seen, reader] : unanswered) {
-      demand(seen, a, reader, a);
+      add_constraint(seen, a, reader, a);
       if (seen == Access::kInitial || all_.accesses[seen].version.empty()) continue;
-      if (!greatest || earlier(all_.accesses[greatest->first].version, all_.accesses[seen].version)) greatest = {seen, reader};
+      if (!greatest ||
+          version_precedes(all_.accesses[greatest->first].version, all_.accesses[seen].version))
+        greatest = {seen, reader};
     }
-    if (appended()) return keep_latest(unanswered);
+    if (is_append_key()) return keep_latest_per_append_run(unanswered);
     unanswered.clear();
     if (greatest) unanswered.push_back(*greatest);
   }
 
   // Within a run, the last write shown follows all the others.
-  void keep_latest(std::vector<std::pair<std::uint32_t, std::uint32_t>>& unanswered) const {
+  void keep_latest_per_append_run(
+      std::vector<std::pair<std::uint32_t, std::uint32_t>>& unanswered) const {
     std::map<std::uint32_t, std::pair<std::uint32_t, std::uint32_t>> latest;
-    for (const auto& one : unanswered) {
-      if (one.first == Access::kInitial) continue;
-      const auto [it, fresh] = latest.emplace(all_.accesses[one.first].run, one);
-      if (!fresh && all_.accesses[it->second.first].rank < all_.accesses[one.first].rank) it->second = one;
+    for (const auto& entry : unanswered) {
+      if (entry.first == Access::kInitial) continue;
+      const auto [it, fresh] = latest.emplace(all_.accesses[entry.first].run, entry);
+      if (!fresh && all_.accesses[it->second.first].rank < all_.accesses[entry.first].rank)
+        it->second = entry;
     }
     unanswered.clear();
     for (const auto& [run, one] : latest) unanswered.push_back(one);
   }
 
   // Each of `older` is at or before one of `seen`; if there are several, it is unknown which.
-  void demand_any(const std::vector<std::uint32_t>& older, const std::vector<std::uint32_t>& seen, std::uint32_t first,
-                  std::uint32_t second) {
+  void constrain_to_any(const std::vector<std::uint32_t>& older,
+                        const std::vector<std::uint32_t>& seen, std::uint32_t first,
+                        std::uint32_t second) {
     for (const std::uint32_t w : older) {
       if (w == Access::kInitial || std::find(seen.begin(), seen.end(), w) != seen.end()) continue;
       if (all_.accesses[second].seen_run != Access::kNoRun) {
-        demand_shown(w, first, second);
+        order_before_append_run(w, first, second);
         continue;
       }
       if (seen.size() == 1) {
         demands_.push_back({w, seen[0], first, second, false});
         if (seen[0] == Access::kInitial && !impossible_) impossible_ = demands_.back();
-      } else if (!impossible_ &&
-                 std::all_of(seen.begin(), seen.end(), [&](std::uint32_t s) { return s == Access::kInitial || given(s, w); })) {
-        impossible_ = Demand{w, seen[0], first, second, false};
+      } else if (!impossible_ && std::all_of(seen.begin(), seen.end(), [&](std::uint32_t s) {
+                   return s == Access::kInitial || is_known_order(s, w);
+                 })) {
+        impossible_ = OrderConstraint{w, seen[0], first, second, false};
       }
     }
   }
 
   // Whether that order is given, independently of the guarantee.
-  bool given(std::uint32_t from, std::uint32_t to) const {
+  bool is_known_order(std::uint32_t from, std::uint32_t to) const {
     if (from == Access::kInitial || to == Access::kInitial) return false;
     const Access &a = all_.accesses[from], &b = all_.accesses[to];
-    if (same_run(from, to)) return a.rank < b.rank;
-    if (!a.version.empty() && !b.version.empty()) return earlier(a.version, b.version);
+    if (in_same_append_run(from, to)) return a.rank < b.rank;
+    if (!a.version.empty() && !b.version.empty()) return version_precedes(a.version, b.version);
     if (std::find(b.seen.begin(), b.seen.end(), from) != b.seen.end()) return true;
-    return !appended() && a.version.empty() && b.version.empty() && a.session == b.session && a.place < b.place;
+    return !is_append_key() && a.version.empty() && b.version.empty() && a.session == b.session &&
+           a.place < b.place;
   }
 
   // Removes everything that is on no cycle, and follows a cycle through the rest.
-  std::vector<Demand> long_circle() const {
-    std::map<std::uint32_t, std::vector<const Demand*>> out;
+  std::vector<OrderConstraint> find_any_cycle() const {
+    std::map<std::uint32_t, std::vector<const OrderConstraint*>> out;
     std::map<std::uint32_t, std::size_t> in;
-    for (const Demand& d : demands_) out[d.from].push_back(&d), ++in[d.to], in.emplace(d.from, 0);
+    for (const OrderConstraint& d : demands_) {
+      out[d.from].push_back(&d);
+      ++in[d.to];
+      in.emplace(d.from, 0);
+    }
     std::vector<std::uint32_t> free;
     for (const auto& [w, count] : in)
       if (count == 0) free.push_back(w);
@@ -192,23 +226,24 @@ class Order {
       const std::uint32_t w = free.back();
       free.pop_back();
       in.erase(w);
-      for (const Demand* d : out[w])
+      for (const OrderConstraint* d : out[w])
         if (--in[d->to] == 0) free.push_back(d->to);
     }
     if (in.empty()) return {};
     // Every remaining write has a remaining predecessor, so walking backwards finds a cycle.
-    std::map<std::uint32_t, const Demand*> before;
-    for (const Demand& d : demands_)
+    std::map<std::uint32_t, const OrderConstraint*> before;
+    for (const OrderConstraint& d : demands_)
       if (in.count(d.from) > 0 && in.count(d.to) > 0) before.emplace(d.to, &d);
     std::set<std::uint32_t> passed;
     std::uint32_t at = in.begin()->first;
     while (passed.insert(at).second) at = before[at]->from;
-    std::vector<Demand> circle;
+    std::vector<OrderConstraint> circle;
     const std::uint32_t begin = at;
     do {
-      const Demand& d = *before[at];
+      const OrderConstraint& d = *before[at];
       // A chain of given constraints can often be collapsed into one.
-      if (d.given && !circle.empty() && circle.back().given && given(d.from, circle.back().to))
+      if (d.given && !circle.empty() && circle.back().given &&
+          is_known_order(d.from, circle.back().to))
         circle.back().from = circle.back().first = d.from;
       else circle.push_back(d);
       at = d.from;
@@ -217,9 +252,9 @@ class Order {
   }
 
   // Everything that a cycle depends on: the sessions' accesses, and the writes that they saw.
-  std::vector<std::uint32_t> accesses_of(const std::vector<Demand>& circle) const {
+  std::vector<std::uint32_t> accesses_in_cycle(const std::vector<OrderConstraint>& circle) const {
     std::set<std::uint32_t> all;
-    for (const Demand& d : circle)
+    for (const OrderConstraint& d : circle)
       for (const std::uint32_t a : {d.from, d.to, d.first, d.second})
         if (a != Access::kInitial) all.insert(a);
     for (const std::uint32_t a : std::set<std::uint32_t>(all))
@@ -231,13 +266,14 @@ class Order {
   const Sessions& all_;
   const std::uint32_t key_;
   const Promise guarantee_;
-  std::vector<Demand> demands_;
-  std::optional<Demand> impossible_;  // A constraint that no order can satisfy.
+  std::vector<OrderConstraint> demands_;
+  std::optional<OrderConstraint> impossible_;  // A constraint that no order can satisfy.
 };
 
 // Siblings that should be ordered: a session wrote both, or wrote one after reading the other.
-std::vector<std::size_t> siblings_break(const Sessions& all, Promise guarantee) {
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> first_read;  // Session and write -> the read.
+std::vector<std::size_t> find_sibling_violation(const Sessions& all, Promise guarantee) {
+  // Session and write -> the read.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> first_read;
   if (guarantee == Promise::writes_follow_reads && !all.told_apart.empty())
     for (std::uint32_t s = 0; s < all.sessions.size(); ++s)
       for (const std::uint32_t a : all.sessions[s])
@@ -258,7 +294,8 @@ std::vector<std::size_t> siblings_break(const Sessions& all, Promise guarantee) 
     for (const auto& [written, seen] : {std::pair{one, other}, std::pair{other, one}}) {
       const Access& write = all.accesses[written];
       const auto it = first_read.find({write.session, seen});
-      if (it != first_read.end() && all.accesses[it->second].place < write.place) return found({it->second});
+      if (it != first_read.end() && all.accesses[it->second].place < write.place)
+        return found({it->second});
     }
   }
   return {};
@@ -266,17 +303,18 @@ std::vector<std::size_t> siblings_break(const Sessions& all, Promise guarantee) 
 
 }  // namespace
 
-std::vector<std::size_t> breaks_guarantee(const Sessions& all, Promise guarantee) {
-  std::map<std::uint32_t, std::map<std::uint32_t, std::vector<std::uint32_t>>> keys;  // Key -> session -> what it did.
+std::vector<std::size_t> find_guarantee_violation(const Sessions& all, Promise guarantee) {
+  // Key -> session -> what it did.
+  std::map<std::uint32_t, std::map<std::uint32_t, std::vector<std::uint32_t>>> keys;
   for (std::uint32_t s = 0; s < all.sessions.size(); ++s)
     for (const std::uint32_t a : all.sessions[s]) keys[all.accesses[a].key][s].push_back(a);
-  std::vector<std::size_t> best = siblings_break(all, guarantee);
+  std::vector<std::size_t> best = find_sibling_violation(all, guarantee);
   for (const auto& [key, of_key] : keys) {
-    Order order(all, key, guarantee);
+    WriteOrderGraph order(all, key, guarantee);
     for (const auto& [session, accesses] : of_key) order.add_session(accesses);
-    order.add_versions();
-    order.add_runs();
-    const auto circle = order.circle();
+    order.add_version_constraints();
+    order.add_append_runs();
+    const auto circle = order.find_short_cycle();
     if (circle.empty() || (!best.empty() && best.size() <= circle.size())) continue;
     best.clear();
     for (const std::uint32_t a : circle) best.push_back(all.accesses[a].operation);

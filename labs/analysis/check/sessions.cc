@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
-#include "labs/analysis/check/appended.h"
-#include "labs/analysis/check/object.h"
+#include "labs/analysis/check/append_decomposition.h"
+#include "labs/analysis/check/object_model.h"
 #include "mechanisms/core/text.h"
 
 namespace check {
 
-Version read_version(const std::string& text) {
+Version parse_version(const std::string& text) {
   Version version;
   const char* at = text.data();
   const char* const end = at + text.size();
@@ -25,7 +25,9 @@ Version read_version(const std::string& text) {
   return version;
 }
 
-bool earlier(const Version& a, const Version& b) { return !a.empty() && a.size() == b.size() && a < b; }
+bool version_precedes(const Version& a, const Version& b) {
+  return !a.empty() && a.size() == b.size() && a < b;
+}
 
 namespace {
 
@@ -33,43 +35,50 @@ using Kind = Action::Kind;
 
 // All writes to one key, by value.
 struct WrittenValues {
-  Writers by_value;
-  Writers appended;                   // If there are any, a read's result comes from many writes.
+  WritesByValue by_value;
+  WritesByValue appended;             // If there are any, a read's result comes from many writes.
   std::vector<std::uint32_t> absent;  // Deletes, which leave no value.
   std::map<std::string, std::size_t> failed;
   std::map<std::uint32_t, std::uint32_t> runs;  // By the write that began it.
 };
 
-class Matching {
+class ReadMatcher {
  public:
-  Matching(const History& history, Model model, Sessions& out) : history_(history), model_(model), out_(out) {}
+  ReadMatcher(const History& history, Model model, Sessions& out)
+      : history_(history), model_(model), out_(out) {}
 
   void run() {
     for (std::size_t i = 0; i < history_.operations().size(); ++i) add(i);
     written_.resize(keys_.size());
     out_.writes.resize(keys_.size());
-    for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) enter_write(a);
+    for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) index_write(a);
     for (const auto& [operation, key] : failed_) {
       const Operation& o = history_.operations()[operation];
       ++written_[key].failed[o.value];
     }
-    for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) match(a);
-    for (const WrittenValues& written : written_) out_.appended.push_back(!written.appended.empty());
-    report_versions();
-    leave_out_unseen();
+    for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) match_read(a);
+    for (const WrittenValues& written : written_)
+      out_.appended.push_back(!written.appended.empty());
+    infer_write_versions();
+    prune_unobserved_writes();
   }
 
  private:
-  const Operation& of(std::uint32_t access) const { return history_.operations()[out_.accesses[access].operation]; }
-  bool nothing(const std::string& value) const { return value.empty() && (history_.empty_is_absent || model_ != Model::kv); }
+  const Operation& operation_of(std::uint32_t access) const {
+    return history_.operations()[out_.accesses[access].operation];
+  }
+  bool is_absent(const std::string& value) const {
+    return value.empty() && (history_.empty_is_absent || model_ != Model::kv);
+  }
 
   void add(std::size_t operation) {
     const Operation& o = history_.operations()[operation];
-    const Kind kind = kind_of(o, model_);
+    const Kind kind = action_kind(o, model_);
     const auto [key, fresh] = keys_.emplace(o.key, static_cast<std::uint32_t>(keys_.size()));
     if (kind == Kind::get && (o.outcome != core::Outcome::ok || !o.result_known)) return;
     if (kind == Kind::not_del && !o.result_known) return;
-    if (kind == Kind::not_cas || (o.outcome == core::Outcome::failed && kind != Kind::get && kind != Kind::not_del)) {
+    if (kind == Kind::not_cas ||
+        (o.outcome == core::Outcome::failed && kind != Kind::get && kind != Kind::not_del)) {
       failed_.emplace_back(operation, key->second);
       return;
     }
@@ -77,105 +86,123 @@ class Matching {
     access.operation = operation;
     access.key = key->second;
     access.writes = kind != Kind::get && kind != Kind::not_del;
-    // An operation with an unknown end may take effect at any later time, so nothing of its process is ordered after it.
-    const auto [session, first] = sessions_.emplace(o.process, static_cast<std::uint32_t>(out_.sessions.size()));
+    // An operation with an unknown end may take effect at any later time, so nothing of its process
+    // is ordered after it.
+    const auto [session, first] =
+        sessions_.emplace(o.process, static_cast<std::uint32_t>(out_.sessions.size()));
     if (first) out_.sessions.emplace_back();
     access.session = session->second;
     if (o.end == Operation::kNever) sessions_.erase(session);
     access.place = static_cast<std::uint32_t>(out_.sessions[access.session].size());
     out_.sessions[access.session].push_back(static_cast<std::uint32_t>(out_.accesses.size()));
-    if (access.writes) access.version = read_version(o.version);
+    if (access.writes) access.version = parse_version(o.version);
     out_.accesses.push_back(std::move(access));
   }
 
-  void enter_write(std::uint32_t a) {
+  void index_write(std::uint32_t a) {
     const Access& access = out_.accesses[a];
     if (!access.writes) return;
     out_.writes[access.key].push_back(a);
     WrittenValues& written = written_[access.key];
-    const Kind kind = kind_of(of(a), model_);
-    if (kind == Kind::append) written.appended[of(a).value].push_back(a);
-    else if (kind == Kind::del || nothing(of(a).value)) written.absent.push_back(a);
-    else written.by_value[of(a).value].push_back(a);
+    const Kind kind = action_kind(operation_of(a), model_);
+    if (kind == Kind::append) written.appended[operation_of(a).value].push_back(a);
+    else if (kind == Kind::del || is_absent(operation_of(a).value)) written.absent.push_back(a);
+    else written.by_value[operation_of(a).value].push_back(a);
   }
 
-  void unclear(const std::string& why) {
+  void mark_ambiguous(const std::string& why) {
     if (out_.unclear.empty()) out_.unclear = why;
   }
 
   // Adds the write that produced this value; returns false if that is ambiguous.
-  bool find(std::uint32_t a, const std::optional<std::string>& value, std::vector<std::uint32_t>& seen) {
+  bool find(std::uint32_t a, const std::optional<std::string>& value,
+            std::vector<std::uint32_t>& seen) {
     const WrittenValues& written = written_[out_.accesses[a].key];
-    const bool absent = !value || nothing(*value);
+    const bool absent = !value || is_absent(*value);
     if (absent && written.absent.empty()) {
       seen.push_back(Access::kInitial);
       return true;
     }
-    const std::string what = "which write " + words(of(a)) + " saw: ";
-    if (!written.appended.empty() && !absent) return find_run(a, *value, what, seen);
+    const std::string what = "which write " + format_operation(operation_of(a)) + " saw: ";
+    if (!written.appended.empty() && !absent) return match_append_run(a, *value, what, seen);
     static const std::vector<std::uint32_t> kNone;
     const auto it = absent ? written.by_value.end() : written.by_value.find(*value);
-    const std::vector<std::uint32_t>& writers = absent ? written.absent : it == written.by_value.end() ? kNone : it->second;
+    const std::vector<std::uint32_t>& writers = absent                         ? written.absent
+                                                : it == written.by_value.end() ? kNone
+                                                                               : it->second;
     if (writers.size() == 1 && !absent) {
       seen.push_back(writers[0]);
       return true;
     }
     if (writers.empty()) {
-      out_.unwritten.push_back({out_.accesses[a].operation, *value, written.failed.count(*value) > 0});
+      out_.unwritten.push_back(
+          {out_.accesses[a].operation, *value, written.failed.count(*value) > 0});
       return false;
     }
     for (const std::uint32_t w : writers)
-      if (!of(w).version.empty() && of(w).version == of(a).version) {
+      if (!operation_of(w).version.empty() && operation_of(w).version == operation_of(a).version) {
         seen.push_back(w);
         return true;
       }
-    unclear("cannot determine " + what + (absent ? "the key was deleted" : "the same value was written more than once") +
-            ", and no version identifies the write");
+    mark_ambiguous("cannot determine " + what +
+                   (absent ? "the key was deleted" : "the same value was written more than once") +
+                   ", and no version identifies the write");
     return false;
   }
 
   // The same for a value that was appended to.
-  bool find_run(std::uint32_t a, const std::string& text, const std::string& what, std::vector<std::uint32_t>& seen) {
+  bool match_append_run(std::uint32_t a, const std::string& text, const std::string& what,
+                        std::vector<std::uint32_t>& seen) {
     Access& reader = out_.accesses[a];
     WrittenValues& written = written_[reader.key];
-    const TakenApart found = take_apart(text, written.by_value, written.appended, budget_);
-    if (found.how == TakenApart::How::unwritten) {
+    const Decomposition found = decompose_value(text, written.by_value, written.appended, budget_);
+    if (found.how == Decomposition::Certainty::unwritten) {
       out_.unwritten.push_back({reader.operation, text, written.failed.count(text) > 0});
       return false;
     }
-    if (found.how == TakenApart::How::unclear || !of(a).siblings.empty()) {
-      unclear("cannot determine " + what + "several sequences of appends could produce the value, or it is too long to analyze");
+    if (found.how == Decomposition::Certainty::unclear || !operation_of(a).siblings.empty()) {
+      mark_ambiguous(
+          "cannot determine " + what +
+          "several sequences of appends could produce the value, or it is too long to analyze");
       return false;
     }
-    if (found.writes.front() == TakenApart::kNothing && !written.absent.empty()) {
-      unclear("cannot determine " + what + "the append was to an empty value, and the key was deleted");
+    if (found.writes.front() == Decomposition::kNothing && !written.absent.empty()) {
+      mark_ambiguous("cannot determine " + what +
+                     "the append was to an empty value, and the key was deleted");
       return false;
     }
-    if (!enter_run(reader, written, found.writes)) {
-      unclear("cannot determine " + what + "other reads, or their versions, show the same appends in a different order");
+    if (!record_append_run(reader, written, found.writes)) {
+      mark_ambiguous("cannot determine " + what +
+                     "other reads, or their versions, show the same appends in a different order");
       return false;
     }
     if (out_.joined.empty())
-      out_.joined = "not checked whether " + words(of(a)) + " includes every write that it should: the value was appended to";
+      out_.joined = "not checked whether " + format_operation(operation_of(a)) +
+                    " includes every write that it should: the value was appended to";
     seen.push_back(found.writes.back());
     return true;
   }
 
   // Whether it is consistent with what others have read.
-  bool enter_run(Access& reader, WrittenValues& written, const std::vector<std::uint32_t>& writes) {
-    const auto [it, fresh] = written.runs.emplace(writes.front(), static_cast<std::uint32_t>(out_.runs.size()));
+  bool record_append_run(Access& reader, WrittenValues& written,
+                         const std::vector<std::uint32_t>& writes) {
+    const auto [it, fresh] =
+        written.runs.emplace(writes.front(), static_cast<std::uint32_t>(out_.runs.size()));
     if (fresh) out_.runs.emplace_back();
     auto& known = out_.runs[it->second];
-    if (!std::equal(writes.begin(), writes.begin() + static_cast<std::ptrdiff_t>(std::min(writes.size(), known.size())),
-                    known.begin()))
+    if (!std::equal(
+            writes.begin(),
+            writes.begin() + static_cast<std::ptrdiff_t>(std::min(writes.size(), known.size())),
+            known.begin()))
       return false;
     for (std::size_t i = known.size(); i < writes.size(); ++i)
-      if (writes[i] != Access::kInitial && out_.accesses[writes[i]].run != Access::kNoRun) return false;
+      if (writes[i] != Access::kInitial && out_.accesses[writes[i]].run != Access::kNoRun)
+        return false;
     // A write that a failover discarded and its client repeated has two positions.
     Version latest;
     for (const std::uint32_t w : writes) {
       if (w == Access::kInitial || out_.accesses[w].version.empty()) continue;
-      if (earlier(out_.accesses[w].version, latest)) return false;
+      if (version_precedes(out_.accesses[w].version, latest)) return false;
       latest = out_.accesses[w].version;
     }
     for (std::size_t i = known.size(); i < writes.size(); ++i) {
@@ -189,13 +216,14 @@ class Matching {
     return true;
   }
 
-  void match(std::uint32_t a) {
-    const Operation& o = of(a);
-    const Kind kind = kind_of(o, model_);
+  void match_read(std::uint32_t a) {
+    const Operation& o = operation_of(a);
+    const Kind kind = action_kind(o, model_);
     std::vector<std::uint32_t> seen;
     bool clear = true;
     if (kind == Kind::not_del) clear = find(a, std::nullopt, seen);
-    if (kind == Kind::cas && o.outcome == core::Outcome::ok) clear = find(a, asked_for(o), seen) && seen[0] != a;
+    if (kind == Kind::cas && o.outcome == core::Outcome::ok)
+      clear = find(a, precondition_value(o), seen) && seen[0] != a;
     if (kind == Kind::get) {
       if (o.result || o.siblings.empty()) clear = find(a, o.result, seen);
       for (const auto& sibling : o.siblings) clear = find(a, sibling, seen) && clear;
@@ -203,22 +231,23 @@ class Matching {
     std::sort(seen.begin(), seen.end());
     seen.erase(std::unique(seen.begin(), seen.end()), seen.end());
     for (std::size_t i = 0; i < seen.size(); ++i)
-      for (std::size_t j = i + 1; j < seen.size(); ++j) out_.told_apart.push_back({seen[i], seen[j], a});
+      for (std::size_t j = i + 1; j < seen.size(); ++j)
+        out_.told_apart.push_back({seen[i], seen[j], a});
     if (clear) out_.accesses[a].seen = std::move(seen);
   }
 
   // A write with an unknown outcome takes its version from a read that saw it.
-  void report_versions() {
+  void infer_write_versions() {
     for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) {
       const Access& access = out_.accesses[a];
       if (access.writes || access.seen.size() != 1 || access.seen[0] == Access::kInitial) continue;
       Access& write = out_.accesses[access.seen[0]];
-      if (write.version.empty()) write.version = read_version(of(a).version);
+      if (write.version.empty()) write.version = parse_version(operation_of(a).version);
     }
   }
 
   // A write with an unknown outcome that was never read need not have happened.
-  void leave_out_unseen() {
+  void prune_unobserved_writes() {
     std::vector<bool> was_seen(out_.accesses.size());
     for (const Access& access : out_.accesses)
       for (const std::uint32_t w : access.seen)
@@ -227,11 +256,16 @@ class Matching {
       for (const std::uint32_t w : run)
         if (w != Access::kInitial) was_seen[w] = true;
     for (auto& of_key : out_.writes)
-      std::erase_if(of_key, [&](std::uint32_t w) { return of(w).outcome == core::Outcome::unknown && !was_seen[w]; });
+      std::erase_if(of_key, [&](std::uint32_t w) {
+        return operation_of(w).outcome == core::Outcome::unknown && !was_seen[w];
+      });
     for (auto& session : out_.sessions)
-      std::erase_if(session, [&](std::uint32_t a) { return of(a).outcome == core::Outcome::unknown && !was_seen[a]; });
+      std::erase_if(session, [&](std::uint32_t a) {
+        return operation_of(a).outcome == core::Outcome::unknown && !was_seen[a];
+      });
     for (auto& session : out_.sessions)
-      for (std::uint32_t place = 0; place < session.size(); ++place) out_.accesses[session[place]].place = place;
+      for (std::uint32_t place = 0; place < session.size(); ++place)
+        out_.accesses[session[place]].place = place;
   }
 
   const History& history_;
@@ -246,6 +280,8 @@ class Matching {
 
 }  // namespace
 
-Sessions::Sessions(const History& history, Model model) { Matching(history, model, *this).run(); }
+Sessions::Sessions(const History& history, Model model) {
+  ReadMatcher(history, model, *this).run();
+}
 
 }  // namespace check

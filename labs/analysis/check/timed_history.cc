@@ -12,9 +12,11 @@ History TimedHistory::with_reads_earlier(core::Duration by) const {
     if (core::is_read(entry.invocation.function)) entry.at -= by;
   }
   // Simultaneous entries keep their order, but a read moved to that time may go before them.
-  std::stable_sort(moved.begin(), moved.end(), [](const Entry& a, const Entry& b) { return a.at < b.at; });
+  std::stable_sort(moved.begin(), moved.end(),
+                   [](const Entry& a, const Entry& b) { return a.at < b.at; });
   History history;
-  for (const Entry& entry : moved) entry.ends ? history.end(entry.completion) : history.begin(entry.invocation);
+  for (const Entry& entry : moved)
+    entry.ends ? history.end(entry.completion) : history.begin(entry.invocation);
   return history;
 }
 

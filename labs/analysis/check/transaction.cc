@@ -10,7 +10,7 @@ namespace check {
 namespace {
 
 // Quoted only where ambiguous: different registers must never have the same text.
-std::string plainly(const std::string& value) {
+std::string quote_if_needed(const std::string& value) {
   if (value.empty()) return "nothing";
   const bool plain = std::all_of(value.begin(), value.end(), [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-';
@@ -20,20 +20,23 @@ std::string plainly(const std::string& value) {
 
 }  // namespace
 
-Transaction read_transaction(std::string_view edn, std::uint64_t line) {
-  const auto refuse = [&] { bad_line(line, "expected a transaction such as [[:read :x nil] [:write :y 2]]"); };
+Transaction parse_transaction(std::string_view edn, std::uint64_t line) {
+  const auto refuse = [&] {
+    throw_bad_line(line, "expected a transaction such as [[:read :x nil] [:write :y 2]]");
+  };
   EdnReader in(edn, line);
-  const Edn all = in.value();
+  const Edn all = in.read_value();
   if (all.kind != Edn::Kind::list) refuse();
   Transaction transaction;
-  for (const Edn& one : all.items) {
-    if (one.kind != Edn::Kind::list || one.items.size() != 3) refuse();
-    const std::string& what = one.items[0].text;
+  for (const Edn& item : all.items) {
+    if (item.kind != Edn::Kind::list || item.items.size() != 3) refuse();
+    const std::string& what = item.items[0].text;
     const bool reads = what == "read" || what == "r", writes = what == "write" || what == "w";
     if (!reads && !writes) refuse();
-    for (const Edn& scalar : {one.items[1], one.items[2]})
+    for (const Edn& scalar : {item.items[1], item.items[2]})
       if (scalar.kind == Edn::Kind::list || scalar.kind == Edn::Kind::map) refuse();
-    transaction.push_back({one.items[1].text, one.items[2].text, writes ? RegisterStep::Does::write : RegisterStep::Does::read});
+    transaction.push_back({item.items[1].text, item.items[2].text,
+                           writes ? RegisterStep::Op::write : RegisterStep::Op::read});
   }
   return transaction;
 }
@@ -47,15 +50,16 @@ std::string text(const Transaction& transaction) {
   for (const RegisterStep& step : transaction)
     all.items.push_back({Edn::Kind::list,
                          "",
-                         {word(Edn::Kind::keyword, std::string(core::name_of(step.does))), word(Edn::Kind::text, step.name),
-                          word(Edn::Kind::text, step.value)}});
+                         {word(Edn::Kind::keyword, std::string(core::name_of(step.does))),
+                          word(Edn::Kind::text, step.name), word(Edn::Kind::text, step.value)}});
   return text(all);
 }
 
 bool execute(const Transaction& transaction, Registers& registers, bool begin_nil) {
-  using Does = RegisterStep::Does;
+  using Does = RegisterStep::Op;
   for (const RegisterStep& step : transaction) {
-    std::string& held = registers.emplace(step.name, !begin_nil && !step.writes() ? step.value : "").first->second;
+    std::string& held =
+        registers.emplace(step.name, !begin_nil && !step.writes() ? step.value : "").first->second;
     switch (step.does) {
       case Does::read:
         if (held != step.value) return false;
@@ -70,13 +74,13 @@ bool execute(const Transaction& transaction, Registers& registers, bool begin_ni
         held += step.value;
         break;
       case Does::add: {
-        const auto sum = clients::sum(held.empty() ? "0" : held, step.value);
+        const auto sum = clients::add_counters(held.empty() ? "0" : held, step.value);
         if (!sum) return false;
         held = *sum;
         break;
       }
       case Does::insert:
-        held = clients::with_word(held, step.value);
+        held = clients::add_to_set(held, step.value);
         break;
     }
   }
@@ -85,7 +89,8 @@ bool execute(const Transaction& transaction, Registers& registers, bool begin_ni
 
 std::string text(const Registers& registers) {
   std::string all;
-  for (const auto& [name, value] : registers) all += (all.empty() ? "" : ", ") + plainly(name) + " = " + plainly(value);
+  for (const auto& [name, value] : registers)
+    all += (all.empty() ? "" : ", ") + quote_if_needed(name) + " = " + quote_if_needed(value);
   return all;
 }
 

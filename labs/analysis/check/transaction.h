@@ -1,5 +1,6 @@
-// Transactions that read and write several registers at once, in Jepsen's format: [[:read :x 1] [:write :y 2]]. Single-key
-// operations in the same history can be expressed as such transactions too.
+// Transactions that read and write several registers at once, in Jepsen's format: [[:read :x 1]
+// [:write :y 2]]. Single-key operations in the same history can be expressed as such transactions
+// too.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace check {
 
 struct RegisterStep {
-  enum class Does : std::uint8_t {
+  enum class Op : std::uint8_t {
     read,    // It holds `value`.
     differ,  // It holds another value.
     write,
@@ -21,19 +22,19 @@ struct RegisterStep {
   };
   std::string name;
   std::string value;  // Empty: nil.
-  Does does = Does::read;
-  bool writes() const { return does != Does::read && does != Does::differ; }
+  Op does = Op::read;
+  bool writes() const { return does != Op::read && does != Op::differ; }
 };
-constexpr auto names(RegisterStep::Does) {
+constexpr auto names(RegisterStep::Op) {
   return std::array<std::string_view, 6>{"read", "differ", "write", "append", "add", "insert"};
 }
 using Transaction = std::vector<RegisterStep>;
 // `line` is its line in the file. Throws BadHistory if it is not a transaction.
-Transaction read_transaction(std::string_view edn, std::uint64_t line);
+Transaction parse_transaction(std::string_view edn, std::uint64_t line);
 std::string text(const Transaction& transaction);
 
-// The registers' contents. Jepsen's histories do not give initial values, so a register is absent here until its first read
-// reveals one. A store's keys start as nil (`begin_nil`).
+// The registers' contents. Jepsen's histories do not give initial values, so a register is absent
+// here until its first read reveals one. A store's keys start as nil (`begin_nil`).
 using Registers = std::map<std::string, std::string>;
 // Executes the transaction if its reads match; returns whether they did.
 bool execute(const Transaction& transaction, Registers& registers, bool begin_nil);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "labs/analysis/check/object.h"
+#include "labs/analysis/check/object_model.h"
 #include "mechanisms/core/text.h"
 
 namespace check {
@@ -12,62 +12,67 @@ namespace {
 using Kind = Action::Kind;
 
 // Which operations of one key can stay.
-class Staying {
+class KeyOperationPruner {
  public:
-  Staying(const History& whole, Model model, const std::vector<std::size_t>& of_key, std::vector<bool>& kept)
+  KeyOperationPruner(const History& whole, Model model, const std::vector<std::size_t>& of_key,
+                     std::vector<bool>& kept)
       : whole_(whole), model_(model), of_key_(of_key), kept_(kept) {}
 
   void run(std::vector<bool>& only_writes) {
-    look_at_gone();
-    if (!gone_) return;
+    collect_removed_values();
+    if (!removed_) return;
     // A successful delete depends on everything before it.
     for (const std::size_t i : of_key_)
       if (kind(i) == Kind::del) kept_[i] = false;
-    look_at_gone();
+    collect_removed_values();
     for (const std::size_t i : of_key_) {
-      if (!kept_[i] || !rests(i)) continue;
+      if (!kept_[i] || !depends_on_removed(i)) continue;
       if (kind(i) == Kind::cas) only_writes[i] = true;
       else kept_[i] = false;
     }
   }
 
  private:
-  Kind kind(std::size_t i) const { return kind_of(whole_.operations()[i], model_); }
-  bool nothing(const std::string& value) const { return value.empty() && (whole_.empty_is_absent || model_ != Model::kv); }
+  Kind kind(std::size_t i) const { return action_kind(whole_.operations()[i], model_); }
+  bool is_absent(const std::string& value) const {
+    return value.empty() && (whole_.empty_is_absent || model_ != Model::kv);
+  }
 
   // Collects the values that the removed writes may have left.
-  void look_at_gone() {
-    gone_ = nothing_gone_ = started_over_ = appended_ = false;
-    values_gone_.clear(), appends_gone_.clear();
+  void collect_removed_values() {
+    removed_ = delete_removed_ = started_over_ = appended_ = false;
+    removed_values_.clear();
+    removed_appends_.clear();
     for (const std::size_t i : of_key_) {
       const Operation& o = whole_.operations()[i];
       const Kind k = kind(i);
       appended_ = appended_ || k == Kind::append;
       const bool writes = k == Kind::put || k == Kind::append || k == Kind::cas || k == Kind::del;
       if (kept_[i] || !writes || o.outcome == core::Outcome::failed) continue;
-      gone_ = true;
+      removed_ = true;
       started_over_ = started_over_ || k != Kind::append;
-      if (k == Kind::append) appends_gone_.insert(o.value);
-      else if (k == Kind::del || nothing(o.value)) nothing_gone_ = true;
-      else values_gone_.insert(o.value);
+      if (k == Kind::append) removed_appends_.insert(o.value);
+      else if (k == Kind::del || is_absent(o.value)) delete_removed_ = true;
+      else removed_values_.insert(o.value);
     }
   }
 
   // Whether this operation may have read the value of a removed write.
-  bool rests(std::size_t i) const {
+  bool depends_on_removed(std::size_t i) const {
     const Operation& o = whole_.operations()[i];
     switch (kind(i)) {
       case Kind::not_cas:
       case Kind::del:
         return true;
       case Kind::not_del:
-        return left(std::nullopt);
+        return was_value_removed(std::nullopt);
       case Kind::cas:
-        return left(asked_for(o));
+        return was_value_removed(precondition_value(o));
       case Kind::get:
         if (o.outcome != core::Outcome::ok) return false;
-        return ((o.result || o.siblings.empty()) && left(o.result)) ||
-               std::any_of(o.siblings.begin(), o.siblings.end(), [&](const auto& sibling) { return left(sibling); });
+        return ((o.result || o.siblings.empty()) && was_value_removed(o.result)) ||
+               std::any_of(o.siblings.begin(), o.siblings.end(),
+                           [&](const auto& sibling) { return was_value_removed(sibling); });
       case Kind::put:
       case Kind::append:
       case Kind::add:
@@ -77,46 +82,50 @@ class Staying {
     }
     return false;
   }
-  bool left(const std::optional<std::string>& value) const {
-    const bool absent = !value || nothing(*value);
-    if (!appended_) return absent ? nothing_gone_ : values_gone_.count(*value) > 0;
+  bool was_value_removed(const std::optional<std::string>& value) const {
+    const bool absent = !value || is_absent(*value);
+    if (!appended_) return absent ? delete_removed_ : removed_values_.count(*value) > 0;
     // An appended value comes from many writes, and anything may have preceded its last reset.
-    return started_over_ || (!absent && std::any_of(appends_gone_.begin(), appends_gone_.end(), [&](const std::string& part) {
-             return value->find(part) != std::string::npos;
-           }));
+    return started_over_ ||
+           (!absent && std::any_of(removed_appends_.begin(), removed_appends_.end(),
+                                   [&](const std::string& part) {
+                                     return value->find(part) != std::string::npos;
+                                   }));
   }
 
   const History& whole_;
   const Model model_;
   const std::vector<std::size_t>& of_key_;
   std::vector<bool>& kept_;
-  bool gone_ = false, nothing_gone_ = false, started_over_ = false, appended_ = false;
-  std::set<std::string> values_gone_, appends_gone_;
+  bool removed_ = false, delete_removed_ = false, started_over_ = false, appended_ = false;
+  std::set<std::string> removed_values_, removed_appends_;
 };
 
-Part without(const Part& part, Model model, std::size_t begin, std::size_t end) {
+Subhistory without_range(const Subhistory& part, Model model, std::size_t begin, std::size_t end) {
   std::vector<bool> kept(part.operations.size(), true);
-  std::fill(kept.begin() + static_cast<std::ptrdiff_t>(begin), kept.begin() + static_cast<std::ptrdiff_t>(end), false);
-  Part smaller = part_of(part.history, model, kept);
+  std::fill(kept.begin() + static_cast<std::ptrdiff_t>(begin),
+            kept.begin() + static_cast<std::ptrdiff_t>(end), false);
+  Subhistory smaller = make_subhistory(part.history, model, kept);
   for (std::size_t& i : smaller.operations) i = part.operations[i];
   return smaller;
 }
 
 }  // namespace
 
-Part part_of(const History& whole, Model model, const std::vector<bool>& wanted) {
+Subhistory make_subhistory(const History& whole, Model model, const std::vector<bool>& wanted) {
   const auto& all = whole.operations();
   std::vector<bool> kept = wanted, only_writes(all.size());
   std::map<std::string, std::vector<std::size_t>> keys;
   for (std::size_t i = 0; i < all.size(); ++i) keys[all[i].key].push_back(i);
-  for (const auto& [key, of_key] : keys) Staying(whole, model, of_key, kept).run(only_writes);
+  for (const auto& [key, of_key] : keys)
+    KeyOperationPruner(whole, model, of_key, kept).run(only_writes);
 
   struct Moment {
     std::uint64_t position;
     std::size_t operation;
     bool begins;
   };
-  Part part;
+  Subhistory part;
   part.history.empty_is_absent = whole.empty_is_absent;
   std::vector<Moment> moments;
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -125,17 +134,23 @@ Part part_of(const History& whole, Model model, const std::vector<bool>& wanted)
     moments.push_back({all[i].call, i, true});
     if (all[i].end != Operation::kNever) moments.push_back({all[i].end, i, false});
   }
-  std::sort(moments.begin(), moments.end(), [](const Moment& a, const Moment& b) { return a.position < b.position; });
+  std::sort(moments.begin(), moments.end(),
+            [](const Moment& a, const Moment& b) { return a.position < b.position; });
   for (const Moment& m : moments) {
     const Operation& o = all[m.operation];
-    if (whole.quiet_since() && !part.history.quiet_since() && m.position > *whole.quiet_since()) part.history.quiet();
+    if (whole.quiescent_since() && !part.history.quiescent_since() &&
+        m.position > *whole.quiescent_since())
+      part.history.mark_quiescent();
     if (m.begins) {
       const core::Function function = !only_writes[m.operation] ? o.function
                                       : model == Model::kv      ? core::Function::put
                                                                 : core::Function::write;
-      part.history.begin({m.operation, o.process, function, o.key, o.value, only_writes[m.operation] ? "" : o.expected}, o.line);
+      part.history.begin({m.operation, o.process, function, o.key, o.value,
+                          only_writes[m.operation] ? "" : o.expected},
+                         o.line);
       // It stays open, whatever its process does later.
-      if (o.end == Operation::kNever) part.history.end({m.operation, core::Outcome::unknown, {}, {}, o.version});
+      if (o.end == Operation::kNever)
+        part.history.end({m.operation, core::Outcome::unknown, {}, {}, o.version});
     } else {
       part.history.end({m.operation, o.outcome, o.result, o.siblings, o.version}, o.result_known);
     }
@@ -143,20 +158,26 @@ Part part_of(const History& whole, Model model, const std::vector<bool>& wanted)
   return part;
 }
 
-Part smallest(Part part, Model model, const std::function<bool(const History&)>& breaks, const std::function<bool()>& over) {
-  for (std::size_t chunk = std::max<std::size_t>(1, part.operations.size() / 2);; chunk = (chunk + 1) / 2) {
+Subhistory minimize_witness(Subhistory part, Model model,
+                            const std::function<bool(const History&)>& breaks,
+                            const std::function<bool()>& over) {
+  for (std::size_t chunk = std::max<std::size_t>(1, part.operations.size() / 2);;
+       chunk = (chunk + 1) / 2) {
     bool smaller = false;
     for (std::size_t end = part.operations.size(); end > 0 && !over();) {
       const std::size_t begin = end > chunk ? end - chunk : 0;
-      Part rest = without(part, model, begin, end);
-      if (breaks(rest.history)) part = std::move(rest), smaller = true;
+      Subhistory rest = without_range(part, model, begin, end);
+      if (breaks(rest.history)) {
+        part = std::move(rest);
+        smaller = true;
+      }
       end = std::min(begin, part.operations.size());
     }
     if (over() || (chunk == 1 && !smaller)) return part;
   }
 }
 
-std::string story(const History& history) {
+std::string describe_history(const History& history) {
   std::vector<std::uint64_t> processes;
   std::map<std::uint64_t, std::string> told;
   for (const Operation& o : history.operations()) {
@@ -166,20 +187,28 @@ std::string story(const History& history) {
     const std::string key = o.key.empty() ? "" : " " + o.key;
     const auto value = [](const std::string& v) { return core::text(v); };
     if (is_read(o)) {
-      text += "read" + key + " -> " + (o.result ? value(*o.result) : o.siblings.empty() ? "nothing" : "");
-      for (std::size_t i = 0; i < o.siblings.size(); ++i) text += (i > 0 || o.result ? " and " : "") + value(o.siblings[i]);
+      text += "read" + key + " -> " +
+              (o.result             ? value(*o.result)
+               : o.siblings.empty() ? "nothing"
+                                    : "");
+      for (std::size_t i = 0; i < o.siblings.size(); ++i)
+        text += (i > 0 || o.result ? " and " : "") + value(o.siblings[i]);
     } else if (core::is_overwrite(o.function)) {
       text += "wrote" + key + (key.empty() ? " " : " = ") + value(o.value);
     } else if (o.function == core::Function::append) {
       text += "appended " + value(o.value) + " to" + key;
     } else if (o.function == core::Function::create) {
-      text += o.outcome == core::Outcome::failed ? "found" + key + " to exist" : "made" + key + " = " + value(o.value);
+      text += o.outcome == core::Outcome::failed ? "found" + key + " to exist"
+                                                 : "made" + key + " = " + value(o.value);
     } else if (o.function == core::Function::cas) {
       text += o.outcome == core::Outcome::failed
-                  ? (o.result_known ? "found" + key + " not to be " : "did not change" + key + " from ") + value(o.expected)
+                  ? (o.result_known ? "found" + key + " not to be "
+                                    : "did not change" + key + " from ") +
+                        value(o.expected)
                   : "changed" + key + " from " + value(o.expected) + " to " + value(o.value);
     } else {
-      text += o.outcome == core::Outcome::failed ? "found nothing to delete at" + key : "deleted" + key;
+      text +=
+          o.outcome == core::Outcome::failed ? "found nothing to delete at" + key : "deleted" + key;
     }
     if (!o.version.empty()) text += " (version " + o.version + ")";
     if (o.outcome == core::Outcome::unknown) text += " (no response)";

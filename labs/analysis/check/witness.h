@@ -1,8 +1,9 @@
 // A small set of operations that demonstrates a violation on its own, and its description.
 //
-// A part of a history can be checked on its own if nothing in it depends on what was removed: a read is removed along with any
-// write that it may have seen, and such a cas becomes a plain write. Any order that explains the whole then also explains the
-// part, so if the part breaks a promise, so does the whole.
+// A part of a history can be checked on its own if nothing in it depends on what was removed: a
+// read is removed along with any write that it may have seen, and such a cas becomes a plain write.
+// Any order that explains the whole then also explains the part, so if the part breaks a promise,
+// so does the whole.
 #pragma once
 #include <functional>
 #include <string>
@@ -13,18 +14,21 @@
 
 namespace check {
 
-struct Part {
+struct Subhistory {
   History history;
   std::vector<std::size_t> operations;  // Their indexes in the whole history, in start order.
 };
 // `kept` has one flag per operation of the whole. More may be removed than requested.
-Part part_of(const History& whole, Model model, const std::vector<bool>& kept);
+Subhistory make_subhistory(const History& whole, Model model, const std::vector<bool>& kept);
 
-// Removes operations from a part that breaks a promise, as long as the rest still breaks it. The result is minimal, unless `over`
-// reported that time ran out.
-Part smallest(Part part, Model model, const std::function<bool(const History&)>& breaks, const std::function<bool()>& over);
+// Removes operations from a part that breaks a promise, as long as the rest still breaks it. The
+// result is minimal, unless `over` reported that time ran out.
+Subhistory minimize_witness(Subhistory part, Model model,
+                            const std::function<bool(const History&)>& breaks,
+                            const std::function<bool()>& over);
 
-// What each process did, in its order: `process 3 wrote k1 = "a", then read k1 -> nothing; process 4 ..`.
-std::string story(const History& history);
+// What each process did, in its order: `process 3 wrote k1 = "a", then read k1 -> nothing; process
+// 4 ..`.
+std::string describe_history(const History& history);
 
 }  // namespace check

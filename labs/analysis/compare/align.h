@@ -1,5 +1,6 @@
-// Runs are overlaid at one point in each: its start, or the first event that matches. A few events have their own names; all
-// others are selected with an event filter (labs/engine/timeline/filter.h).
+// Runs are overlaid at one point in each: its start, or the first event that matches. A few events
+// have their own names; all others are selected with an event filter
+// (labs/engine/timeline/filter.h).
 #pragma once
 #include <optional>
 #include <stdexcept>
@@ -18,11 +19,15 @@ struct BadAlignment : std::runtime_error {
 };
 
 inline constexpr std::string_view kAtStart = "start";
-inline constexpr std::string_view kAtParting = "parting";  // Where each run diverges from the baseline; resolved by the caller.
+// Where each run diverges from the baseline; resolved by the caller.
+inline constexpr std::string_view kAtParting = "parting";
 // `start`, `parting`, `first command`, `first partition`, `leader elected`.
-const std::vector<std::string_view>& alignments();
+const std::vector<std::string_view>& alignment_names();
 
-// When the event happens in this run; nullopt if it never does, or `words` is empty. Throws BadAlignment.
-std::optional<core::Time> moment_of(const std::string& words, const timeline::Timeline& line, const Progress& progress);
+// When the event happens in this run; nullopt if it never does, or `words` is empty. Throws
+// BadAlignment.
+std::optional<core::Time> find_alignment_time(const std::string& words,
+                                              const timeline::Timeline& line,
+                                              const Progress& progress);
 
 }  // namespace compare

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <map>
 
-#include "labs/engine/catalog/metrics.h"
+#include "labs/engine/catalog/metric_traits.h"
 #include "labs/guide/figures.h"
 #include "mechanisms/core/step.h"
 
@@ -12,44 +12,56 @@ namespace {
 
 constexpr std::size_t kSlice = 4096;  // Rows between progress reports.
 
-// For a timing, the mean of its samples. For a gauge, the time-weighted mean at each node, averaged over the nodes.
-class Means : public record::Listener {
+// For a timing, the mean of its samples. For a gauge, the time-weighted mean at each node, averaged
+// over the nodes.
+class MetricMeans : public record::Listener {
  public:
   void on_name(record::NameId id, std::string_view name) override {
     if (metrics_.size() <= id) metrics_.resize(id + 1);
     metrics_[id].name = name;
     metrics_[id].timing = catalog::is_timing(name);
     metrics_[id].counter = catalog::is_counter(name);
-    metrics_[id].of_part = core::in_part(name);
+    metrics_[id].of_part = core::is_part_name(name);
   }
   void on_event(const record::Event& e, core::BytesView) override {
     if (e.kind != record::EventKind::metric || std::isnan(e.value)) return;
     Metric& metric = metrics_[e.type];
     if (metric.counter || metric.of_part) return;
     if (metric.timing) {
-      metric.sum += e.value, ++metric.samples;
+      metric.sum += e.value;
+      ++metric.samples;
       return;
     }
     Gauge& gauge = metric.nodes[e.node];
-    gauge.pass(e.at);
-    gauge.value = e.value, gauge.known = true;
+    gauge.advance_to(e.at);
+    gauge.value = e.value;
+    gauge.known = true;
   }
   // Discards everything measured so far.
   void begin(core::Time now) {
     for (Metric& metric : metrics_) {
-      metric.sum = 0, metric.samples = 0;
-      for (auto& [node, gauge] : metric.nodes) gauge.area = 0, gauge.time = 0, gauge.since = now;
+      metric.sum = 0;
+      metric.samples = 0;
+      for (auto& [node, gauge] : metric.nodes) {
+        gauge.area = 0;
+        gauge.time = 0;
+        gauge.since = now;
+      }
     }
   }
-  void add_to(std::vector<Figure>& all, core::Time now) {
+  void append_figures(std::vector<Figure>& all, core::Time now) {
     std::map<std::string, Figure> by_name;
     for (Metric& metric : metrics_) {
       if (metric.samples > 0)
-        by_name[metric.name] = {metric.name + " mean", "ms", metric.sum / static_cast<double>(metric.samples)};
+        by_name[metric.name] = {metric.name + " mean", "ms",
+                                metric.sum / static_cast<double>(metric.samples)};
       double sum = 0, nodes = 0;
       for (auto& [node, gauge] : metric.nodes) {
-        gauge.pass(now);
-        if (gauge.time > 0) sum += gauge.area / gauge.time, nodes += 1;
+        gauge.advance_to(now);
+        if (gauge.time > 0) {
+          sum += gauge.area / gauge.time;
+          nodes += 1;
+        }
       }
       if (nodes > 0) by_name[metric.name] = {"mean(" + metric.name + ")", "", sum / nodes};
     }
@@ -61,9 +73,12 @@ class Means : public record::Listener {
     double value = 0, area = 0, time = 0;
     bool known = false;
     core::Time since{};
-    void pass(core::Time now) {
+    void advance_to(core::Time now) {
       const double seconds = std::chrono::duration<double>(now - since).count();
-      if (known) area += value * seconds, time += seconds;
+      if (known) {
+        area += value * seconds;
+        time += seconds;
+      }
       since = now;
     }
   };
@@ -77,53 +92,62 @@ class Means : public record::Listener {
   std::vector<Metric> metrics_;  // By name id.
 };
 
-struct Readers {
-  explicit Readers(const record::Recording& read) : run(read), facts(read.header().nodes), before(read.header().nodes) {
-    for (record::NameId id = 1; id < run.names(); ++id) facts.on_name(id, run.name(id)), means.on_name(id, run.name(id));
-    if (!run.gaps().empty()) facts.allow_gaps(), before.allow_gaps();
+struct FigureAccumulator {
+  explicit FigureAccumulator(const record::Recording& read)
+      : run(read), facts(read.header().nodes), before(read.header().nodes) {
+    for (record::NameId id = 1; id < run.names(); ++id) {
+      facts.on_name(id, run.name(id));
+      means.on_name(id, run.name(id));
+    }
+    if (!run.gaps().empty()) {
+      facts.allow_gaps();
+      before.allow_gaps();
+    }
   }
   void read(std::size_t begin, std::size_t end, const Progress& progress) {
     for (std::size_t row = begin; row < end; row += kSlice) {
-      run.visit(row, std::min(end, row + kSlice), [&](const record::Event& event, core::BytesView body) {
-        facts.on_event(event, body);
-        means.on_event(event, body);
-      });
+      run.visit(row, std::min(end, row + kSlice),
+                [&](const record::Event& event, core::BytesView body) {
+                  facts.on_event(event, body);
+                  means.on_event(event, body);
+                });
       progress(static_cast<double>(row) / static_cast<double>(run.size()));
     }
   }
   // The figures for what was read since the last call.
-  std::vector<Figure> take(core::Time now) {
+  std::vector<Figure> take_figures(core::Time now) {
     facts.at(now);
     std::vector<Figure> all;
-    for (const auto& some : {guide::figures_of(facts, before), guide::gauges_of(facts)})
+    for (const auto& some : {guide::figures_of(facts, before), guide::final_gauge_figures(facts)})
       for (const auto& figure : some) all.push_back({figure.name, figure.unit, figure.value});
-    means.add_to(all, now);
+    means.append_figures(all, now);
     before = facts;
     means.begin(now);
     return all;
   }
 
   const record::Recording& run;
-  guide::Facts facts, before;
-  Means means;
+  guide::RunStats facts, before;
+  MetricMeans means;
 };
 
 }  // namespace
 
 std::vector<Figure> figures_of(const record::Recording& run, const Progress& progress) {
-  Readers readers(run);
+  FigureAccumulator readers(run);
   readers.read(0, run.size(), progress);
-  return readers.take(run.end());
+  return readers.take_figures(run.end());
 }
 
-Halves halves_of(const record::Recording& run, core::Time moment, const Progress& progress) {
-  Readers readers(run);
+SplitFigures split_figures_at(const record::Recording& run, core::Time moment,
+                              const Progress& progress) {
+  FigureAccumulator readers(run);
   const std::size_t row = run.first_at_or_after(moment);
   readers.read(0, row, progress);
-  Halves halves;
-  halves.before = readers.take(moment);
+  SplitFigures halves;
+  halves.before = readers.take_figures(moment);
   readers.read(row, run.size(), progress);
-  halves.after = readers.take(run.end());
+  halves.after = readers.take_figures(run.end());
   return halves;
 }
 

@@ -1,5 +1,6 @@
-// A recorded run's figures, by name: those that a sweep keeps for each run (labs/guide/figures.h), plus the means of timings and
-// gauges, which need the whole recording. Computed for the whole run, or for the parts before and after a given time.
+// A recorded run's figures, by name: those that a sweep keeps for each run (labs/guide/figures.h),
+// plus the means of timings and gauges, which need the whole recording. Computed for the whole run,
+// or for the parts before and after a given time.
 #pragma once
 #include <functional>
 #include <optional>
@@ -10,7 +11,8 @@
 
 namespace compare {
 
-// Called periodically with the fraction done. It may throw to cancel the work; the exception propagates.
+// Called periodically with the fraction done. It may throw to cancel the work; the exception
+// propagates.
 using Progress = std::function<void(double)>;
 
 struct Figure {
@@ -20,10 +22,12 @@ struct Figure {
 
 std::vector<Figure> figures_of(const record::Recording& run, const Progress& progress);
 
-// Events before the given time count towards the first half; events at or after it, towards the second.
-struct Halves {
+// Events before the given time count towards the first half; events at or after it, towards the
+// second.
+struct SplitFigures {
   std::vector<Figure> before, after;
 };
-Halves halves_of(const record::Recording& run, core::Time moment, const Progress& progress);
+SplitFigures split_figures_at(const record::Recording& run, core::Time moment,
+                              const Progress& progress);
 
 }  // namespace compare

@@ -11,7 +11,7 @@
 
 namespace compare {
 
-struct Given {
+struct TimedCommand {
   core::Time at{};
   std::string command;
 };
@@ -22,15 +22,16 @@ struct Run {
   std::shared_ptr<const record::Recording> recording;
   std::unique_ptr<timeline::Timeline> line;
   std::vector<Figure> figures;  // For the whole run.
-  std::vector<Given> commands;
+  std::vector<TimedCommand> commands;
 };
 
-// File errors are reported in `trouble`. `cancelled`: see record::open_run. `open`: the recording if it is already open, or null
-// to read it from the path.
-std::shared_ptr<Run> read_run(const std::string& path, const std::string& name, const std::atomic<bool>* cancelled,
-                              const Progress& progress, std::shared_ptr<const record::Recording> open = nullptr);
+// File errors are reported in `trouble`. `cancelled`: see record::open_run. `open`: the recording
+// if it is already open, or null to read it from the path.
+std::shared_ptr<Run> read_run(const std::string& path, const std::string& name,
+                              const std::atomic<bool>* cancelled, const Progress& progress,
+                              std::shared_ptr<const record::Recording> open = nullptr);
 // For a recording that is already open. Throws record::BadRun.
-std::shared_ptr<Run> run_of(std::shared_ptr<const record::Recording> recording, const std::string& name,
-                            const Progress& progress);
+std::shared_ptr<Run> run_from_recording(std::shared_ptr<const record::Recording> recording,
+                                        const std::string& name, const Progress& progress);
 
 }  // namespace compare

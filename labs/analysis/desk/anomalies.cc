@@ -7,16 +7,18 @@ namespace {
 
 using State = TransactionResult::State;
 
-std::string prevented_by(const Result& result) {
+std::string describe_abort(const ScriptResult& result) {
   for (std::size_t i = 0; i < result.transactions.size(); ++i)
-    if (result.transactions[i].state == State::aborted && !result.transactions[i].why.ends_with("rolled back"))
-      return name_of(i) + " aborts";
+    if (result.transactions[i].state == State::aborted &&
+        !result.transactions[i].why.ends_with("rolled back"))
+      return transaction_name(i) + " aborts";
   return "";
 }
 
-std::string waits(const Script& script, const Result& result) {
+std::string describe_waits(const Script& script, const ScriptResult& result) {
   for (std::size_t i = 0; i < result.steps.size(); ++i)
-    if (!result.steps[i].waited_for.empty()) return name_of(script.steps[i].who) + " waits";
+    if (!result.steps[i].waited_for.empty())
+      return transaction_name(script.steps[i].who) + " waits";
   return "";
 }
 
@@ -27,7 +29,8 @@ const std::vector<Anomaly>& anomalies() {
       {"G0",
        "Dirty write",
        "Two transactions write the same two keys, and one key ends up with the value of each.",
-       "given x 10 y 20\nT1 put x 11\nT2 put x 12\nT2 put y 22\nT1 put y 21\nT1 commit\nT2 commit\nT3 get x\nT3 get y\nT3 "
+       "given x 10 y 20\nT1 put x 11\nT2 put x 12\nT2 put y 22\nT1 put y 21\nT1 commit\nT2 "
+       "commit\nT3 get x\nT3 get y\nT3 "
        "commit\n",
        {{7, "12"}, {8, "21"}}},
       {"G1a",
@@ -48,7 +51,8 @@ const std::vector<Anomaly>& anomalies() {
       {"OTV",
        "Vanishing transaction",
        "T3 sees that T2 has replaced what T1 wrote to x, and still reads T1's value of y.",
-       "given x 10 y 20\nT1 put x 11\nT1 put y 19\nT2 put x 12\nT1 commit\nT3 get x\nT3 get y\nT2 put y 18\nT2 commit\nT3 "
+       "given x 10 y 20\nT1 put x 11\nT1 put y 19\nT2 put x 12\nT1 commit\nT3 get x\nT3 get y\nT2 "
+       "put y 18\nT2 commit\nT3 "
        "commit\n",
        {{5, "12"}, {6, "19"}}},
       {"PMP",
@@ -69,7 +73,8 @@ const std::vector<Anomaly>& anomalies() {
       {"G2-item",
        "Write skew",
        "Both read x and y, and each changes one of them. Neither sees the other's change.",
-       "given x 1 y 1\nT1 get x\nT1 get y\nT2 get x\nT2 get y\nT1 put x 0\nT2 put y 0\nT1 commit\nT2 commit\n",
+       "given x 1 y 1\nT1 get x\nT1 get y\nT2 get x\nT2 get y\nT1 put x 0\nT2 put y 0\nT1 "
+       "commit\nT2 commit\n",
        {{2, "1"}, {3, "1"}}},
       {"G2",
        "Write skew with phantoms",
@@ -82,24 +87,26 @@ const std::vector<Anomaly>& anomalies() {
 
 const Anomaly* find_anomaly(std::string_view name) {
   const auto& all = anomalies();
-  const auto it = std::find_if(all.begin(), all.end(), [&](const Anomaly& one) { return one.name == name; });
+  const auto it = std::find_if(all.begin(), all.end(),
+                               [&](const Anomaly& anomaly) { return anomaly.name == name; });
   return it == all.end() ? nullptr : &*it;
 }
 
-bool happened(const Anomaly& anomaly, const Script& script, const Result& result) {
-  return std::all_of(anomaly.signs.begin(), anomaly.signs.end(), [&](const Anomaly::Sign& sign) {
-    const Step& step = script.steps.at(sign.step - 1);
-    return result.transactions.at(step.who).state == State::committed &&
-           found_text(step, result.steps.at(sign.step - 1)) == sign.found;
-  });
+bool anomaly_occurred(const Anomaly& anomaly, const Script& script, const ScriptResult& result) {
+  return std::all_of(
+      anomaly.signs.begin(), anomaly.signs.end(), [&](const Anomaly::Evidence& sign) {
+        const Step& step = script.steps.at(sign.step - 1);
+        return result.transactions.at(step.who).state == State::committed &&
+               format_read_values(step, result.steps.at(sign.step - 1)) == sign.found;
+      });
 }
 
-Cell cell(const Anomaly& anomaly, const Level& level) {
-  const Script script = read_script(anomaly.script);
-  const Result result = run(script, level);
-  if (happened(anomaly, script, result)) return {true, ""};
-  const std::string aborts = prevented_by(result);
-  return {false, aborts.empty() ? waits(script, result) : aborts};
+AnomalyOutcome try_anomaly(const Anomaly& anomaly, const IsolationLevel& level) {
+  const Script script = parse_script(anomaly.script);
+  const ScriptResult result = run_script(script, level);
+  if (anomaly_occurred(anomaly, script, result)) return {true, ""};
+  const std::string aborts = describe_abort(result);
+  return {false, aborts.empty() ? describe_waits(script, result) : aborts};
 }
 
 }  // namespace desk

@@ -1,11 +1,11 @@
-// The ten anomalies that distinguish isolation levels (those tested by Kleppmann's Hermitage). Each has a script that provokes
-// it, and the reads that prove it happened.
+// The ten anomalies that distinguish isolation levels (those tested by Kleppmann's Hermitage). Each
+// has a script that provokes it, and the reads that prove it happened.
 #pragma once
 #include <array>
 #include <string>
 #include <vector>
 
-#include "labs/analysis/desk/run.h"
+#include "labs/analysis/desk/run_script.h"
 
 namespace desk {
 
@@ -14,22 +14,22 @@ struct Anomaly {
   std::string_view help;
   std::string_view script;
   // A step, from 1, that shows the anomaly if it reads this and its transaction commits.
-  struct Sign {
+  struct Evidence {
     std::size_t step;
     std::string_view found;
   };
-  std::vector<Sign> signs;
+  std::vector<Evidence> signs;
 };
 
 const std::vector<Anomaly>& anomalies();
 const Anomaly* find_anomaly(std::string_view name);  // Null if not found.
-bool happened(const Anomaly& anomaly, const Script& script, const Result& result);
+bool anomaly_occurred(const Anomaly& anomaly, const Script& script, const ScriptResult& result);
 
-struct Cell {
+struct AnomalyOutcome {
   bool happened = false;
   std::string prevented_by;  // `T2 aborts`, `T2 waits`; empty: only the values read differ.
 };
 // Actually runs the script.
-Cell cell(const Anomaly& anomaly, const Level& level);
+AnomalyOutcome try_anomaly(const Anomaly& anomaly, const IsolationLevel& level);
 
 }  // namespace desk

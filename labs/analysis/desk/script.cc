@@ -8,58 +8,66 @@
 namespace desk {
 namespace {
 
-constexpr const char* kSteps = "get K, scan PREFIX, put K V, add K N, change K N (after get K), require N, commit or rollback";
+constexpr const char* kSteps =
+    "get K, scan PREFIX, put K V, add K N, change K N (after get K), require N, commit or rollback";
 
-std::string joined(const std::vector<std::string>& words, std::size_t from) {
+std::string join_from(const std::vector<std::string>& words, std::size_t from) {
   std::string all;
   for (std::size_t i = from; i < words.size(); ++i) all += (i > from ? " " : "") + words[i];
   return all;
 }
 
 // Parses `T2`; returns false if it is not a transaction name.
-bool read_name(const std::string& word, std::size_t& who) {
+bool parse_transaction_name(const std::string& word, std::size_t& who) {
   std::uint64_t number = 0;
-  if (word.size() < 2 || word[0] != 'T' || !core::parse(std::string_view(word).substr(1), number)) return false;
+  if (word.size() < 2 || word[0] != 'T' || !core::parse(std::string_view(word).substr(1), number))
+    return false;
   who = static_cast<std::size_t>(number - 1);
-  return number >= 1 && number <= kMostTransactions;
+  return number >= 1 && number <= kMaxTransactions;
 }
 
 }  // namespace
 
-std::size_t Script::transactions() const {
+std::size_t Script::transaction_count() const {
   std::size_t count = 0;
   for (const Step& step : steps) count = std::max(count, step.who + 1);
   return count;
 }
 
-std::string trouble_with_step(const std::string& words) {
+std::string step_syntax_error(const std::string& words) {
   if (words == "commit") return "";
   // `change` needs a preceding `get`, which may be an earlier step.
   const auto split = core::split_words(words);
-  const std::string before = split.size() == 3 && split[0] == "change" ? "get " + split[1] + " " : "";
-  const auto accesses = transactions::read_accesses(before + words);
+  const std::string before =
+      split.size() == 3 && split[0] == "change" ? "get " + split[1] + " " : "";
+  const auto accesses = transactions::parse_accesses(before + words);
   const bool one = accesses.size() == (before.empty() ? 1u : 2u);
-  using transactions::Does;
-  if (one && accesses.back().does != Does::at && accesses.back().does != Does::list && accesses.back().does != Does::append)
+  using transactions::Op;
+  if (one && accesses.back().does != Op::at && accesses.back().does != Op::list &&
+      accesses.back().does != Op::append)
     return "";
   return "`" + words + "` is not a step. Expected " + kSteps;
 }
 
-void check(const Script& script) {
+void validate_script(const Script& script) {
   if (script.steps.empty()) throw BadScript("there are no steps");
-  if (script.steps.size() > kMostSteps) throw BadScript("more than " + std::to_string(kMostSteps) + " steps");
-  std::vector<std::string> read(kMostTransactions);
+  if (script.steps.size() > kMaxSteps)
+    throw BadScript("more than " + std::to_string(kMaxSteps) + " steps");
+  std::vector<std::string> read(kMaxTransactions);
   for (const Step& step : script.steps) {
-    if (step.who >= kMostTransactions) throw BadScript("more than " + std::to_string(kMostTransactions) + " transactions");
-    if (const std::string trouble = trouble_with_step(step.words); !trouble.empty()) throw BadScript(trouble);
+    if (step.who >= kMaxTransactions)
+      throw BadScript("more than " + std::to_string(kMaxTransactions) + " transactions");
+    if (const std::string trouble = step_syntax_error(step.words); !trouble.empty())
+      throw BadScript(trouble);
     const auto words = core::split_words(step.words);
     if (words[0] == "get") read[step.who] += " " + words[1] + " ";
     if (words[0] == "change" && read[step.who].find(" " + words[1] + " ") == std::string::npos)
-      throw BadScript(name_of(step.who) + " changes " + words[1] + " before it has read it: add `get " + words[1] + "`");
+      throw BadScript(transaction_name(step.who) + " changes " + words[1] +
+                      " before it has read it: add `get " + words[1] + "`");
   }
 }
 
-Script read_script(std::string_view text) {
+Script parse_script(std::string_view text) {
   Script script;
   std::size_t line = 0;
   while (!text.empty()) {
@@ -68,32 +76,38 @@ Script read_script(std::string_view text) {
     text.remove_prefix(std::min(end + 1, text.size()));
     ++line;
     if (words.empty() || words[0][0] == '#') continue;
-    const auto bad = [&](const std::string& why) { return BadScript("line " + std::to_string(line) + ": " + why); };
+    const auto bad = [&](const std::string& why) {
+      return BadScript("line " + std::to_string(line) + ": " + why);
+    };
     if (words[0] == "given") {
       if (words.size() % 2 == 0) throw bad("expected `given KEY VALUE ..`");
       for (std::size_t i = 1; i < words.size(); i += 2) {
-        if (const auto put = transactions::read_accesses("put " + words[i] + " " + words[i + 1]); put.size() != 1)
+        if (const auto put = transactions::parse_accesses("put " + words[i] + " " + words[i + 1]);
+            put.size() != 1)
           throw bad("a key or value contains characters that are not allowed");
         script.given.emplace_back(words[i], words[i + 1]);
       }
       continue;
     }
     Step step;
-    if (!read_name(words[0], step.who))
-      throw bad("expected T1 to " + name_of(kMostTransactions - 1) + " or `given`, not `" + words[0] + "`");
-    step.words = joined(words, 1);
-    if (const std::string trouble = trouble_with_step(step.words); !trouble.empty()) throw bad(trouble);
+    if (!parse_transaction_name(words[0], step.who))
+      throw bad("expected T1 to " + transaction_name(kMaxTransactions - 1) + " or `given`, not `" +
+                words[0] + "`");
+    step.words = join_from(words, 1);
+    if (const std::string trouble = step_syntax_error(step.words); !trouble.empty())
+      throw bad(trouble);
     script.steps.push_back(std::move(step));
   }
-  check(script);
+  validate_script(script);
   return script;
 }
 
 std::string text_of(const Script& script) {
   std::string all;
-  for (const auto& [key, value] : script.given) all += (all.empty() ? "given " : " ") + key + " " + value;
+  for (const auto& [key, value] : script.given)
+    all += (all.empty() ? "given " : " ") + key + " " + value;
   if (!all.empty()) all += "\n";
-  for (const Step& step : script.steps) all += name_of(step.who) + " " + step.words + "\n";
+  for (const Step& step : script.steps) all += transaction_name(step.who) + " " + step.words + "\n";
   return all;
 }
 

@@ -1,4 +1,5 @@
-// Hand-written, interleaved transactions. Each line is one step, and each step runs at its own time:
+// Hand-written, interleaved transactions. Each line is one step, and each step runs at its own
+// time:
 //
 //   given x 10 y 20
 //   T1 get x
@@ -7,7 +8,8 @@
 //   T1 get x
 //   T1 commit
 //
-// `given` sets the initial values. The steps are those of mechanisms/interfaces/store/access.h, plus `commit`.
+// `given` sets the initial values. The steps are those of mechanisms/interfaces/store/access.h,
+// plus `commit`.
 #pragma once
 #include <stdexcept>
 #include <string>
@@ -20,7 +22,7 @@ struct BadScript : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-constexpr std::size_t kMostTransactions = 4, kMostSteps = 40;
+constexpr std::size_t kMaxTransactions = 4, kMaxSteps = 40;
 
 struct Step {
   std::size_t who = 0;  // 0 is T1.
@@ -30,17 +32,17 @@ struct Step {
 struct Script {
   std::vector<std::pair<std::string, std::string>> given;
   std::vector<Step> steps;
-  std::size_t transactions() const;
+  std::size_t transaction_count() const;
   friend bool operator==(const Script&, const Script&) = default;
 };
 
 // Throw BadScript, with the line and what was expected.
-Script read_script(std::string_view text);
-void check(const Script& script);
+Script parse_script(std::string_view text);
+void validate_script(const Script& script);
 // Why this text is not a valid step; empty if it is.
-std::string trouble_with_step(const std::string& words);
+std::string step_syntax_error(const std::string& words);
 
 std::string text_of(const Script& script);
-inline std::string name_of(std::size_t who) { return "T" + std::to_string(who + 1); }
+inline std::string transaction_name(std::size_t who) { return "T" + std::to_string(who + 1); }
 
 }  // namespace desk

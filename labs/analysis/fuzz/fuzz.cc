@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "labs/analysis/check/shortest.h"
+#include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/check/timed_history.h"
-#include "labs/analysis/fuzz/attack.h"
+#include "labs/analysis/fuzz/fault_injector.h"
 #include "labs/engine/record/event.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/codec.h"
@@ -15,14 +15,16 @@ namespace {
 
 using record::EventKind;
 
-// After healing: how often to check whether a client was served, and how long to continue once one was.
+// After healing: how often to check whether a client was served, and how long to continue once one
+// was.
 constexpr int kSlices = 50;
 constexpr int kServedSlices = 5;
 // The waits between checks for `caught-up` double up to this one: 25 s in all.
-constexpr core::Duration kFirstDrainWait = std::chrono::milliseconds(100), kLastDrainWait = kFirstDrainWait * 128;
+constexpr core::Duration kFirstDrainWait = std::chrono::milliseconds(100),
+                         kLastDrainWait = kFirstDrainWait * 128;
 
 // Collects what the verdict needs: the client history, violations, and a fingerprint of all events.
-class Witness : public record::Listener {
+class FuzzObserver : public record::Listener {
  public:
   History history;
   TimedHistory timed;  // The same with times, if the draw bounds read staleness.
@@ -31,30 +33,41 @@ class Witness : public record::Listener {
   core::Time violated_at{};
   bool healed = false;  // From here on, served clients are counted.
 
-  explicit Witness(const Draw& draw) : draw_(draw) {}
-  bool served() const {
+  explicit FuzzObserver(const Scenario& draw) : draw_(draw) {}
+  bool clients_served() const {
     return draw_.unserved.empty() ? served_after_ > 0
-                                  : std::none_of(unserved_.begin(), unserved_.end(), [](const auto& one) { return one.second; });
+                                  : std::none_of(unserved_.begin(), unserved_.end(),
+                                                 [](const auto& entry) { return entry.second; });
   }
 
   void on_name(record::NameId id, std::string_view name) override {
-    if (std::find(draw_.unserved.begin(), draw_.unserved.end(), name) != draw_.unserved.end()) roles_.push_back(id);
+    if (std::find(draw_.unserved.begin(), draw_.unserved.end(), name) != draw_.unserved.end())
+      roles_.push_back(id);
   }
   void on_event(const record::Event& e, core::BytesView body) override {
-    mix(static_cast<std::uint64_t>(e.at.time_since_epoch().count()));
-    mix(e.id ^ e.ref << 20 ^ static_cast<std::uint64_t>(e.kind) << 56);
-    mix(static_cast<std::uint64_t>(e.node) << 32 | e.peer);
+    update_digest(static_cast<std::uint64_t>(e.at.time_since_epoch().count()));
+    update_digest(e.id ^ e.ref << 20 ^ static_cast<std::uint64_t>(e.kind) << 56);
+    update_digest(static_cast<std::uint64_t>(e.node) << 32 | e.peer);
     for (const auto byte : body) digest = (digest ^ byte) * 0x100000001b3ULL;
-    if (e.kind == EventKind::violation && violation.empty()) violation.assign(body.begin(), body.end()), violated_at = e.at;
+    if (e.kind == EventKind::violation && violation.empty()) {
+      violation.assign(body.begin(), body.end());
+      violated_at = e.at;
+    }
     if (e.kind == EventKind::command) ++commands;
-    if (e.kind == EventKind::command && says_quiet({reinterpret_cast<const char*>(body.data()), body.size()})) history.quiet();
+    if (e.kind == EventKind::command &&
+        is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
+      history.mark_quiescent();
     if (e.kind == EventKind::invoke) begin(e.at, core::decode<core::Invocation>(body));
     if (e.kind == EventKind::complete) complete(e.at, core::decode<core::Completion>(body));
-    if (e.kind == EventKind::show) unserved_[e.node] = std::find(roles_.begin(), roles_.end(), e.type) != roles_.end();
+    if (e.kind == EventKind::show)
+      unserved_[e.node] = std::find(roles_.begin(), roles_.end(), e.type) != roles_.end();
   }
 
  private:
-  void mix(std::uint64_t x) { digest = (digest ^ x) * 0xff51afd7ed558ccdULL, digest ^= digest >> 32; }
+  void update_digest(std::uint64_t x) {
+    digest = (digest ^ x) * 0xff51afd7ed558ccdULL;
+    digest ^= digest >> 32;
+  }
   void begin(core::Time at, const core::Invocation& invocation) {
     history.begin(invocation);
     if (draw_.oldest > core::Duration{}) timed.begin(at, invocation);
@@ -66,7 +79,7 @@ class Witness : public record::Listener {
     if (healed && completion.outcome == core::Outcome::ok) ++served_after_;
   }
 
-  const Draw& draw_;
+  const Scenario& draw_;
   std::uint64_t served_after_ = 0;         // Operations.
   std::vector<record::NameId> roles_;      // The draw's roles that have been seen.
   std::map<core::NodeId, bool> unserved_;  // Which nodes have one of these roles.
@@ -90,7 +103,7 @@ constexpr const char* kHealing[] = {"stop",
                                     "resume all",
                                     "restart all"};
 
-std::vector<std::string> healing_of(const Draw& draw) {
+std::vector<std::string> healing_commands(const Scenario& draw) {
   std::vector<std::string> all(std::begin(kHealing), std::end(kHealing));
   if (draw.clocks_never_jump) std::erase(all, "skew all off");
   return all;
@@ -98,18 +111,20 @@ std::vector<std::string> healing_of(const Draw& draw) {
 
 }  // namespace
 
-Plan make_plan(const FuzzTarget& target, std::uint64_t seed, const std::vector<std::string>& flaws, world::Lie lie) {
+FuzzPlan make_plan(const FuzzTarget& target, std::uint64_t seed,
+                   const std::vector<std::string>& flaws, world::ByzantineMode lie) {
   core::Rng rng(core::derive_seed(seed, "fuzz"));
-  Plan plan{seed, target.model, target.draw(rng, flaws), {}};
-  if (lie != world::Lie::off) {
+  FuzzPlan plan{seed, target.model, target.draw(rng, flaws), {}};
+  if (lie != world::ByzantineMode::off) {
     const std::uint64_t liar = 1 + rng.below(plan.draw.system.groups.front().count);
     plan.draw.begin.push_back("lie " + std::to_string(liar) + " " + core::text(lie));
   }
   // An exploration takes as long as ten seeds.
   const bool explores = plan.draw.ahead != nullptr && core::derive_seed(seed, "explore") % 4 == 0;
-  Attack attack = explores ? explore(plan.draw, seed, rng) : Attack(plan.draw, seed, rng);
-  if (!attack.world().violated()) {
-    attack.draw_faults(rng, plan.draw.safety);
+  FaultInjector attack =
+      explores ? explore_states(plan.draw, seed, rng) : FaultInjector(plan.draw, seed, rng);
+  if (!attack.world().has_violation()) {
+    attack.schedule_faults(rng, plan.draw.safety);
     while (attack.step(rng, plan.draw.safety)) {}
   }
   plan.script = attack.script();
@@ -118,38 +133,45 @@ Plan make_plan(const FuzzTarget& target, std::uint64_t seed, const std::vector<s
 
 namespace {
 
-std::vector<Promise> promises_checked(const Plan& plan, const Run& run) {
+std::vector<Promise> promises_to_check(const FuzzPlan& plan, const FuzzResult& run) {
   std::vector<Promise> all = plan.draw.promises;
   if (run.drain_began) all.push_back(Promise::caught_up);
   return all;
 }
 
-void drain(const Plan& plan, world::SimulatedWorld& world, const Witness& witness) {
-  for (const std::string& command : plan.draw.drain) apply_if_possible(world, world::parse_command(command));
+void drain_backlog(const FuzzPlan& plan, world::SimulatedWorld& world,
+                   const FuzzObserver& witness) {
+  for (const std::string& command : plan.draw.drain)
+    apply_if_possible(world, world::parse_command(command));
   apply_if_possible(world, world::parse_command("mark quiet"));
-  for (core::Duration wait = kFirstDrainWait; wait <= kLastDrainWait && witness.violation.empty(); wait *= 2) {
+  for (core::Duration wait = kFirstDrainWait; wait <= kLastDrainWait && witness.violation.empty();
+       wait *= 2) {
     world.run_for(wait);
-    if (judge(witness.history, Promise::caught_up, plan.model).answer == Verdict::Answer::kept) return;
+    if (check_promise(witness.history, Promise::caught_up, plan.model).answer ==
+        Verdict::Answer::kept)
+      return;
   }
 }
 
 // Whether a promise is broken; `run` gets which one and why.
-bool check_promises(const Plan& plan, const Witness& witness, Run& run) {
+bool check_promises(const FuzzPlan& plan, const FuzzObserver& witness, FuzzResult& run) {
   Limits limits{200'000, std::chrono::seconds(5)};
   limits.smallest = false;  // Shrinking checks a plan a thousand times.
-  const auto broken = [&](const History& history, Promise promise, Run::Failure failure) {
-    const Verdict verdict = judge(history, promise, plan.model, limits);
-    if (verdict.answer == Verdict::Answer::unknown) run.undecided = core::text(promise) + ": " + verdict.reason;
+  const auto broken = [&](const History& history, Promise promise, FuzzResult::Failure failure) {
+    const Verdict verdict = check_promise(history, promise, plan.model, limits);
+    if (verdict.answer == Verdict::Answer::unknown)
+      run.undecided = core::text(promise) + ": " + verdict.reason;
     if (verdict.answer != Verdict::Answer::broken) return false;
     run.failure = failure;
     run.promise = promise;
     run.reason = verdict.reason;
     return true;
   };
-  for (const Promise promise : promises_checked(plan, run))
-    if (broken(witness.history, promise, Run::Failure::promise)) return true;
+  for (const Promise promise : promises_to_check(plan, run))
+    if (broken(witness.history, promise, FuzzResult::Failure::promise)) return true;
   if (plan.draw.oldest <= core::Duration{} ||
-      !broken(witness.timed.with_reads_earlier(plan.draw.oldest), Promise::linearizable, Run::Failure::too_old))
+      !broken(witness.timed.with_reads_earlier(plan.draw.oldest), Promise::linearizable,
+              FuzzResult::Failure::too_old))
     return false;
   run.reason = "a read is older than " + core::text(plan.draw.oldest) + ": " + run.reason;
   return true;
@@ -157,9 +179,9 @@ bool check_promises(const Plan& plan, const Witness& witness, Run& run) {
 
 }  // namespace
 
-Run run_plan(const Plan& plan) {
+FuzzResult run_plan(const FuzzPlan& plan) {
   world::SimulatedWorld world(plan.draw.system, plan.seed);
-  Witness witness(plan.draw);
+  FuzzObserver witness(plan.draw);
   world.listen(&witness);
   for (const auto& [at, command] : plan.script) {
     world.run_until(core::kStart + at);
@@ -168,44 +190,51 @@ Run run_plan(const Plan& plan) {
   }
   if (witness.violation.empty()) world.run_until(core::kStart + plan.draw.safety);
   if (witness.violation.empty()) {
-    for (const auto& command : healing_of(plan.draw)) apply_if_possible(world, world::parse_command(command));
+    for (const auto& command : healing_commands(plan.draw))
+      apply_if_possible(world, world::parse_command(command));
     witness.healed = true;
   }
-  // Lost data is seen only by later requests, so keep running for a while after the first one is served.
+  // Lost data is seen only by later requests, so keep running for a while after the first one is
+  // served.
   const core::Duration slice = plan.draw.converge / kSlices;
-  for (int slices = 0, served = 0; slices < kSlices && served < kServedSlices && witness.violation.empty(); ++slices) {
+  for (int slices = 0, served = 0;
+       slices < kSlices && served < kServedSlices && witness.violation.empty(); ++slices) {
     world.run_for(slice);
-    served += witness.served();
+    served += witness.clients_served();
   }
 
-  Run run;
-  const bool alive = witness.served();
+  FuzzResult run;
+  const bool alive = witness.clients_served();
   if (alive && witness.violation.empty() && !plan.draw.drain.empty()) {
     run.drain_began = world.now() - core::kStart;
-    drain(plan, world, witness);
+    drain_backlog(plan, world, witness);
   }
-  run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart) : witness.violated_at - core::kStart;
+  run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart)
+                                        : witness.violated_at - core::kStart;
   run.events = world.events();
-  run.operations = witness.operations, run.commands = witness.commands, run.digest = witness.digest;
+  run.operations = witness.operations;
+  run.commands = witness.commands;
+  run.digest = witness.digest;
   if (!witness.violation.empty()) {
-    run.failure = Run::Failure::violation;
+    run.failure = FuzzResult::Failure::violation;
     run.reason = witness.violation;
     return run;
   }
   if (check_promises(plan, witness, run)) return run;
   if (!alive) {
-    run.failure = Run::Failure::not_alive;
+    run.failure = FuzzResult::Failure::not_alive;
     std::string still;
-    for (const auto& role : plan.draw.unserved) still += (still.empty() ? " a node was still " : " or ") + role;
-    run.reason =
-        "everything was healed, and for " + core::text(plan.draw.converge) + (still.empty() ? " no client was served" : still);
+    for (const auto& role : plan.draw.unserved)
+      still += (still.empty() ? " a node was still " : " or ") + role;
+    run.reason = "everything was healed, and for " + core::text(plan.draw.converge) +
+                 (still.empty() ? " no client was served" : still);
   }
   return run;
 }
 
-Run run_again(const Plan& plan, Run first) {
+FuzzResult check_determinism(const FuzzPlan& plan, FuzzResult first) {
   if (run_plan(plan).digest == first.digest) return first;
-  first.failure = Run::Failure::not_deterministic;
+  first.failure = FuzzResult::Failure::not_deterministic;
   first.reason = "two runs with the same seed produced different events";
   return first;
 }
@@ -213,71 +242,74 @@ Run run_again(const Plan& plan, Run first) {
 namespace {
 
 // Shrinks a plan as long as it fails the same way, within a limited number of attempts.
-class Shrinking {
+class Shrinker {
  public:
-  Shrinking(Plan plan, const Run& failed) : best_(std::move(plan)), failure_(failed.failure), promise_(failed.promise) {}
+  Shrinker(FuzzPlan plan, const FuzzResult& failed)
+      : best_(std::move(plan)), failure_(failed.failure), promise_(failed.promise) {}
 
-  Plan run() {
-    end_early();
+  FuzzPlan run() {
+    truncate_plan();
     drop_commands();
     drop_clients();
     round_times();
-    end_early();
+    truncate_plan();
     return std::move(best_);
   }
 
  private:
-  bool try_out(Plan candidate) {
+  bool try_candidate(FuzzPlan candidate) {
     if (tries_ == 0) return false;
     --tries_;
-    const Run run = run_plan(candidate);
+    const FuzzResult run = run_plan(candidate);
     if (run.failure != failure_ || run.promise != promise_) return false;
     best_ = std::move(candidate);
     ended_ = run.ended;
     return true;
   }
 
-  static bool is_dead_without_faults(Plan plan) {
+  static bool stalls_without_faults(FuzzPlan plan) {
     plan.script.clear();
-    return run_plan(plan).failure == Run::Failure::not_alive;
+    return run_plan(plan).failure == FuzzResult::Failure::not_alive;
   }
 
   // Nothing after a violation is needed. The cause of a broken promise may be much earlier.
-  void end_early() {
+  void truncate_plan() {
     const auto cut_at = [&](core::Duration end) {
-      Plan candidate = best_;
+      FuzzPlan candidate = best_;
       candidate.draw.safety = end;
       std::erase_if(candidate.script, [&](const auto& line) { return line.first >= end; });
-      return try_out(std::move(candidate));
+      return try_candidate(std::move(candidate));
     };
-    if (failure_ == Run::Failure::violation) {
-      if (try_out(best_) && ended_ < best_.draw.safety)
+    if (failure_ == FuzzResult::Failure::violation) {
+      if (try_candidate(best_) && ended_ < best_.draw.safety)
         cut_at(std::chrono::ceil<std::chrono::milliseconds>(ended_ + core::Duration(1)));
       return;
     }
     for (int part = 1; part <= 7; ++part)
-      if (cut_at(std::chrono::floor<std::chrono::milliseconds>(best_.draw.safety * part / 8))) part = 0;
+      if (cut_at(std::chrono::floor<std::chrono::milliseconds>(best_.draw.safety * part / 8)))
+        part = 0;
   }
 
   void drop_commands() {
     const auto all = best_.script;
-    shortest(all.size(), [&](const std::vector<std::size_t>& kept) {
-      Plan candidate = best_;
+    delta_debug(all.size(), [&](const std::vector<std::size_t>& kept) {
+      FuzzPlan candidate = best_;
       candidate.script.clear();
       for (const std::size_t i : kept) candidate.script.push_back(all[i]);
-      return try_out(std::move(candidate));
+      return try_candidate(std::move(candidate));
     });
   }
 
-  // Drops clients and other separate groups. For a liveness failure, groups needed for progress must stay, or the rest would fail
-  // even without faults.
+  // Drops clients and other separate groups. For a liveness failure, groups needed for progress
+  // must stay, or the rest would fail even without faults.
   void drop_clients() {
-    const bool by_faults = failure_ == Run::Failure::not_alive && !is_dead_without_faults(best_);
-    const auto try_smaller = [&](const Plan& candidate) {
-      return !(by_faults && is_dead_without_faults(candidate)) && try_out(candidate);
+    const bool by_faults =
+        failure_ == FuzzResult::Failure::not_alive && !stalls_without_faults(best_);
+    const auto try_smaller = [&](const FuzzPlan& candidate) {
+      return !(by_faults && stalls_without_faults(candidate)) && try_candidate(candidate);
     };
     for (std::size_t i = best_.draw.system.groups.size(); i-- > 1;) {
-      Plan candidate = best_;
+      FuzzPlan candidate = best_;
       auto& groups = candidate.draw.system.groups;
       // A group that others call is part of the system under test.
       const bool called = std::any_of(groups.begin(), groups.end(), [&](const auto& group) {
@@ -285,9 +317,11 @@ class Shrinking {
       });
       if (groups.size() > 2 && !called) {
         groups.erase(groups.begin() + static_cast<std::ptrdiff_t>(i));
-        if (world::misfit(candidate.draw.system, {}).empty()) try_smaller(candidate);  // Else its lab would be refused.
+        // Else its lab would be refused.
+        if (world::connection_error(candidate.draw.system, {}).empty()) try_smaller(candidate);
       }
-      for (candidate = best_; i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].count > 1;
+      for (candidate = best_;
+           i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].count > 1;
            candidate = best_) {
         --candidate.draw.system.groups[i].count;
         if (!try_smaller(candidate)) break;
@@ -297,13 +331,14 @@ class Shrinking {
 
   // Rounds times to readable values.
   void round_times() {
-    Plan candidate = best_;
-    for (auto& [at, command] : candidate.script) at = std::chrono::round<std::chrono::milliseconds>(at);
-    try_out(std::move(candidate));
+    FuzzPlan candidate = best_;
+    for (auto& [at, command] : candidate.script)
+      at = std::chrono::round<std::chrono::milliseconds>(at);
+    try_candidate(std::move(candidate));
   }
 
-  Plan best_;
-  const Run::Failure failure_;
+  FuzzPlan best_;
+  const FuzzResult::Failure failure_;
   const Promise promise_;
   core::Duration ended_{};
   int tries_ = 1000;
@@ -311,38 +346,47 @@ class Shrinking {
 
 }  // namespace
 
-Plan shrink(const Plan& plan, const Run& failed) { return Shrinking(plan, failed).run(); }
+FuzzPlan shrink(const FuzzPlan& plan, const FuzzResult& failed) {
+  return Shrinker(plan, failed).run();
+}
 
-std::string plan_text(const Plan& plan, const Run& run) {
-  const bool before_healing = run.failure == Run::Failure::violation && run.ended <= plan.draw.safety;
+std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
+  const bool before_healing =
+      run.failure == FuzzResult::Failure::violation && run.ended <= plan.draw.safety;
   const core::Duration limit =
-      std::max({plan.draw.safety, plan.draw.converge, run.ended - plan.draw.safety}) + std::chrono::seconds(1);
+      std::max({plan.draw.safety, plan.draw.converge, run.ended - plan.draw.safety}) +
+      std::chrono::seconds(1);
   std::string kept = "no violation\n";
-  for (const Promise promise : promises_checked(plan, run)) kept += core::text(promise) + "\n";
-  std::string out = "# Fuzz, seed " + std::to_string(plan.seed) + "\n\nFound by search: " + failure_text(run) + ". " +
-                    run.reason + "\n\n```lab\nfamily = \"found\"\nseed = " + std::to_string(plan.seed) + "\nlimit = \"" +
-                    core::text(limit) + "\"\n```\n\n```system\n" + guide::write_system(plan.draw.system) +
-                    "```\n\n## What breaks it\n\n```do\n";
-  for (const auto& [at, command] : plan.script) out += "at " + core::text(at) + " " + world::command_text(command) + "\n";
-  // The mark ends the step at exactly this time, so that later commands happen when they did in the search.
-  out += "at " + core::text(plan.draw.safety) + " mark " + (before_healing ? "the end" : "everything heals") + "\n";
+  for (const Promise promise : promises_to_check(plan, run)) kept += core::text(promise) + "\n";
+  std::string out =
+      "# Fuzz, seed " + std::to_string(plan.seed) + "\n\nFound by search: " + failure_text(run) +
+      ". " + run.reason + "\n\n```lab\nfamily = \"found\"\nseed = " + std::to_string(plan.seed) +
+      "\nlimit = \"" + core::text(limit) + "\"\n```\n\n```system\n" +
+      guide::format_system_toml(plan.draw.system) + "```\n\n## What breaks it\n\n```do\n";
+  for (const auto& [at, command] : plan.script)
+    out += "at " + core::text(at) + " " + world::command_text(command) + "\n";
+  // The mark ends the step at exactly this time, so that later commands happen when they did in the
+  // search.
+  out += "at " + core::text(plan.draw.safety) + " mark " +
+         (before_healing ? "the end" : "everything heals") + "\n";
   // `elapsed` counts from the first command.
   const core::Duration first = plan.script.empty() ? plan.draw.safety : plan.script.front().first;
   out += "```\n\n```until\nelapsed >= " + core::text(plan.draw.safety - first) + "\n";
   if (before_healing) return out + kept + "```\n";
   out += "```\n\n## What must work again\n\n```do\n";
-  for (const auto& command : healing_of(plan.draw)) out += command + "\n";
+  for (const auto& command : healing_commands(plan.draw)) out += command + "\n";
   if (run.drain_began) {
     out += "wait " + core::text(*run.drain_began - plan.draw.safety) + "\n";
     for (const std::string& command : plan.draw.drain) out += command + "\n";
     out += "mark quiet\n";
   }
   out += "```\n\n```until\n";
-  if (run.failure == Run::Failure::not_alive) {
+  if (run.failure == FuzzResult::Failure::not_alive) {
     if (plan.draw.unserved.empty()) out += "ops ok > 0\n";
     // As in run_plan(), a moment without the role is not a recovery.
     const std::string hold = core::text(plan.draw.converge / kSlices * kServedSlices);
-    for (const auto& role : plan.draw.unserved) out += "count(" + role + ") == 0 for " + hold + "\n";
+    for (const auto& role : plan.draw.unserved)
+      out += "count(" + role + ") == 0 for " + hold + "\n";
     out += "elapsed <= " + core::text(plan.draw.converge) + "\n";
   } else {
     out += "elapsed >= " + core::text(run.ended - plan.draw.safety) + "\n";
@@ -350,19 +394,19 @@ std::string plan_text(const Plan& plan, const Run& run) {
   return out + kept + "```\n";
 }
 
-std::string failure_text(const Run& run) {
+std::string failure_text(const FuzzResult& run) {
   switch (run.failure) {
-    case Run::Failure::none:
+    case FuzzResult::Failure::none:
       return "no failure";
-    case Run::Failure::violation:
+    case FuzzResult::Failure::violation:
       return "an invariant is violated";
-    case Run::Failure::promise:
+    case FuzzResult::Failure::promise:
       return "the history is not " + core::text(run.promise);
-    case Run::Failure::too_old:
+    case FuzzResult::Failure::too_old:
       return "a read was too stale";
-    case Run::Failure::not_alive:
+    case FuzzResult::Failure::not_alive:
       return "the system does not recover";
-    case Run::Failure::not_deterministic:
+    case FuzzResult::Failure::not_deterministic:
       return "two runs of the same seed differ";
   }
   return "";

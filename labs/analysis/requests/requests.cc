@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "labs/analysis/requests/queues.h"
+#include "labs/analysis/requests/focus.h"
+#include "labs/analysis/requests/queue_waits.h"
 #include "labs/analysis/requests/relays.h"
-#include "labs/analysis/requests/subject.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/timeline/text_tree.h"
@@ -18,7 +18,7 @@ namespace requests {
 
 using record::EventKind;
 
-bool Requests::read(const record::Recording& run, std::size_t rows, std::size_t at_most) {
+bool RequestIndex::read(const record::Recording& run, std::size_t rows, std::size_t at_most) {
   const std::size_t begin = read_, end = std::min({rows, run.size(), read_ + at_most});
   std::size_t row = begin;
   run.visit(begin, end, [&](const record::Event& e, core::BytesView) {
@@ -30,7 +30,8 @@ bool Requests::read(const record::Recording& run, std::size_t rows, std::size_t 
       const auto it = open_.find(e.ref);
       if (it == open_.end()) return;
       Request& one = all_[it->second];
-      one.end = here, one.took = e.at - one.at;
+      one.end = here;
+      one.took = e.at - one.at;
       core::parse(run.name(e.type), one.outcome);
       open_.erase(it);
     }
@@ -41,61 +42,73 @@ bool Requests::read(const record::Recording& run, std::size_t rows, std::size_t 
 
 namespace {
 
-// At any time, the request is at its deepest point: a node that has been called and has not replied yet.
-const Hop* where(const Trace& trace, core::Time at) {
+// At any time, the request is at its deepest point: a node that has been called and has not replied
+// yet.
+const Hop* active_hop_at(const Trace& trace, core::Time at) {
   const Hop* found = nullptr;
   for (const Hop& hop : trace.hops) {
     if (!hop.message.empty() && hop.depth > 0) continue;
-    if (hop.arrived <= at && at < std::min(hop.replied, hop.ended) && (found == nullptr || hop.depth >= found->depth))
+    if (hop.arrived <= at && at < std::min(hop.replied, hop.ended) &&
+        (found == nullptr || hop.depth >= found->depth))
       found = &hop;
   }
   return found;
 }
 
-// What a request is doing at this time, outside of a queue. `there`: see where().
-std::string activity(const Trace& trace, const Hop* there, core::Time at, const core::Names& names) {
+// What a request is doing at this time, outside of a queue. `there`: see active_hop_at().
+std::string activity_at(const Trace& trace, const Hop* there, core::Time at,
+                        const core::NodeNames& names) {
   const core::NodeId node = there == nullptr ? trace.client : there->to;
   for (const Hop& hop : trace.hops) {
     if (at < hop.asked - hop.held || at >= hop.ended) continue;
     const bool own_call = hop.from == node && hop.message.empty();
     if (at < hop.asked && own_call) return "backing off";
-    const bool in_vain = own_call && (hop.end == Hop::End::silent || hop.end == Hop::End::lost);
+    const bool in_vain =
+        own_call && (hop.end == Hop::HopOutcome::silent || hop.end == Hop::HopOutcome::lost);
     if (at >= hop.asked && (hop.awaited || in_vain)) return "waiting for " + names.of(hop.to);
   }
   return there == nullptr ? "in the network" : "at " + names.of(node);
 }
 
 template <class Key>
-std::vector<std::pair<Key, core::Duration>> largest_first(const std::map<Key, core::Duration>& times) {
+std::vector<std::pair<Key, core::Duration>> sort_by_duration(
+    const std::map<Key, core::Duration>& times) {
   std::vector<std::pair<Key, core::Duration>> all(times.begin(), times.end());
-  std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+  std::stable_sort(all.begin(), all.end(),
+                   [](const auto& a, const auto& b) { return a.second > b.second; });
   return all;
 }
 
-std::string say(const Trace& trace, const std::map<std::string, core::Duration>& activities, const core::Names& names) {
+std::string format_breakdown(const Trace& trace,
+                             const std::map<std::string, core::Duration>& activities,
+                             const core::NodeNames& names) {
   std::string words = strings::format_duration(trace.request.took);
   std::size_t said = 0;
-  for (const auto& [what, time] : largest_first(activities)) {
+  for (const auto& [what, time] : sort_by_duration(activities)) {
     const auto whole = std::max<core::Duration::rep>(1, trace.request.took.count());
-    const auto percent = static_cast<int>(100 * static_cast<double>(time.count()) / static_cast<double>(whole));
+    const auto percent =
+        static_cast<int>(100 * static_cast<double>(time.count()) / static_cast<double>(whole));
     if (said == 3 || percent < 1) break;
     words += (said++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + what;
   }
   const Hop* last = nullptr;
   for (const Hop& hop : trace.hops)
-    if (hop.end == Hop::End::processed && (last == nullptr || hop.ended > last->ended)) last = &hop;
+    if (hop.end == Hop::HopOutcome::processed && (last == nullptr || hop.ended > last->ended))
+      last = &hop;
   if (last != nullptr)
-    words += "; " + names.of(last->to) + " processed it after " + strings::format_duration(last->ended - trace.request.at);
+    words += "; " + names.of(last->to) + " processed it after " +
+             strings::format_duration(last->ended - trace.request.at);
   return words;
 }
 
 // Sets the shares and the sentence.
-void account_for_time(Trace& trace, const core::Names& names) {
+void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
   const core::Time end = trace.request.at + trace.request.took;
   std::vector<core::Time> moments{trace.request.at, end};
   for (const Hop& hop : trace.hops)
-    for (const core::Time at : {hop.asked - hop.held, hop.asked, hop.arrived,
-                                hop.arrived == kNever ? kNever : hop.arrived + hop.waited, hop.replied, hop.ended})
+    for (const core::Time at :
+         {hop.asked - hop.held, hop.asked, hop.arrived,
+          hop.arrived == kNever ? kNever : hop.arrived + hop.waited, hop.replied, hop.ended})
       if (at > trace.request.at && at < end) moments.push_back(at);
   std::sort(moments.begin(), moments.end());
   std::map<core::NodeId, core::Duration> all;
@@ -103,46 +116,53 @@ void account_for_time(Trace& trace, const core::Names& names) {
   for (std::size_t i = 1; i < moments.size(); ++i) {
     const core::Duration time = moments[i] - moments[i - 1];
     if (time == core::Duration{}) continue;
-    const Hop* const hop = where(trace, moments[i - 1]);
+    const Hop* const hop = active_hop_at(trace, moments[i - 1]);
     const bool queued = hop != nullptr && moments[i - 1] < hop->arrived + hop->waited;
     all[hop == nullptr ? core::kNobody : hop->to] += time;
-    activities[queued ? "in the queue of " + names.of(hop->to) : activity(trace, hop, moments[i - 1], names)] += time;
+    activities[queued ? "in the queue of " + names.of(hop->to)
+                      : activity_at(trace, hop, moments[i - 1], names)] += time;
   }
-  trace.shares = largest_first(all);
-  trace.sentence = say(trace, activities, names);
+  trace.shares = sort_by_duration(all);
+  trace.sentence = format_breakdown(trace, activities, names);
 }
 
 }  // namespace
 
 // --- Tracing while a run is read.
 
-std::optional<Trace> Follower::see(std::size_t row, const record::Event& e, core::BytesView body) {
+std::optional<Trace> RequestTracer::process_event(std::size_t row, const record::Event& e,
+                                                  core::BytesView body) {
   if (e.kind == EventKind::invoke) begin(row, e, body);
   if (e.kind == EventKind::complete && open_.count(e.ref) != 0) {
-    Trace ended = close(e.ref, e.at);
+    Trace ended = finish_trace(e.ref, e.at);
     ended.request.end = row;
     core::parse(line_.recording().name(e.type), ended.request.outcome);
     return ended;
   }
-  if (e.kind == EventKind::arm && !open_.empty()) arm(e, body);
+  if (e.kind == EventKind::arm && !open_.empty()) on_timer_set(e, body);
   if (e.kind == EventKind::send && !open_.empty())
-    if (const auto call = call_of(line_.recording(), e, body)) call->answer ? answer(row, e, *call) : question(row, e, *call);
+    if (const auto call = decode_call_ids(line_.recording(), e, body))
+      call->answer ? on_reply(row, e, *call) : on_call(row, e, *call);
   return {};
 }
 
-std::optional<Trace> Follower::cut_off(std::uint64_t operation, core::Time at) {
+std::optional<Trace> RequestTracer::partial_trace(std::uint64_t operation, core::Time at) {
   if (open_.count(operation) == 0) return {};
-  return close(operation, at);
+  return finish_trace(operation, at);
 }
 
-void Follower::begin(std::size_t row, const record::Event& e, core::BytesView body) {
+void RequestTracer::begin(std::size_t row, const record::Event& e, core::BytesView body) {
   // In a damaged file two may have the same id; the first one is kept.
   if ((only_ && *only_ != e.ref) || open_.count(e.ref) != 0) return;
   Trace trace;
-  trace.request.row = row, trace.request.at = e.at, trace.client = e.node;
+  trace.request.row = row;
+  trace.request.at = e.at;
+  trace.client = e.node;
   try {
     trace.asked = core::decode<core::Invocation>(body);
-  } catch (const core::Malformed&) { return; }
+  } catch (const core::Malformed&) {
+    return;
+  }
   if (trace.asked.function == core::Function::send && !carriers_) {
     if (only_ && value_.empty()) value_ = trace.asked.value.substr(0, trace.asked.value.find(' '));
     carriers_.emplace(line_, row, value_);
@@ -151,59 +171,69 @@ void Follower::begin(std::size_t row, const record::Event& e, core::BytesView bo
 }
 
 // When a message arrived; kNever if it was lost or is still in flight.
-core::Time Follower::arrival(std::size_t send) const {
-  const std::size_t end = line_.end_of(send);
+core::Time RequestTracer::arrival_time(std::size_t send) const {
+  const std::size_t end = line_.delivery_or_drop_row(send);
   if (end >= line_.rows()) return kNever;
   const auto event = line_.recording().at(end).event;
   return event.kind == EventKind::deliver ? event.at : kNever;
 }
 
-// Whether both are attempts by the same node at nodes of the same group. Filling a cache is no second attempt to read it.
-bool Follower::alike(const Hop& a, const Hop& b) const {
-  const record::NodeInfo *const one = line_.recording().node(a.to), *const other = line_.recording().node(b.to);
-  return a.from == b.from && one != nullptr && other != nullptr && one->group == other->group && a.note == b.note;
+// Whether both are attempts by the same node at nodes of the same group. Filling a cache is no
+// second attempt to read it.
+bool RequestTracer::same_target_group(const Hop& a, const Hop& b) const {
+  const record::NodeInfo *const node_info = line_.recording().node(a.to), *const other =
+                                                                              line_.recording()
+                                                                                  .node(b.to);
+  return a.from == b.from && node_info != nullptr && other != nullptr &&
+         node_info->group == other->group && a.note == b.note;
 }
 
-std::optional<record::Event> Follower::timer_behind(const record::Event& question) const {
+std::optional<record::Event> RequestTracer::triggering_timer(const record::Event& question) const {
   const std::size_t cause = line_.row_of(question.ref);
   if (cause >= line_.rows()) return {};
   const auto event = line_.recording().at(cause).event;
   return event.kind == EventKind::timer ? std::optional(event) : std::nullopt;
 }
 
-bool Follower::is_retry_timer(record::NameId type) {
+bool RequestTracer::is_retry_timer(record::NameId type) {
   if (type >= retry_names_.size()) retry_names_.resize(line_.recording().names());
   if (type >= retry_names_.size()) return false;
   if (!retry_names_[type]) {
     const std::string timer = line_.recording().name(type);
-    retry_names_[type] = std::ranges::any_of(line_.recording().header().nodes, [&](const record::NodeInfo& node) {
-      const world::Kind* const kind = catalog::find_kind(node.kind);
-      return kind != nullptr && kind->is_retry_timer(timer);
-    });
+    retry_names_[type] =
+        std::ranges::any_of(line_.recording().header().nodes, [&](const record::NodeInfo& node) {
+          const world::Kind* const kind = catalog::find_kind(node.kind);
+          return kind != nullptr && kind->is_retry_timer(timer);
+        });
   }
   return *retry_names_[type];
 }
 
-void Follower::arm(const record::Event& e, core::BytesView body) {
+void RequestTracer::on_timer_set(const record::Event& e, core::BytesView body) {
   if (!is_retry_timer(e.type)) return;
   try {
-    if (const core::Time due = core::decode<record::Armed>(body).due; due != core::kStart) retry_timers_[{e.node, due}] = e.at;
+    if (const core::Time due = core::decode<record::TimerSetting>(body).due; due != core::kStart)
+      retry_timers_[{e.node, due}] = e.at;
   } catch (const core::Malformed&) {}
 }
 
-// A back-off lasts from when its timer was set. A caller without such a timer pauses from a refusal until its timeout.
-core::Duration Follower::back_off(const record::Event& timer, const Hop& previous, core::Time asked) {
+// A back-off lasts from when its timer was set. A caller without such a timer pauses from a refusal
+// until its timeout.
+core::Duration RequestTracer::backoff_duration(const record::Event& timer, const Hop& previous,
+                                               core::Time asked) {
   core::Time since = previous.ended;
   auto set = retry_timers_.upper_bound({timer.node, timer.at});
-  if (is_retry_timer(timer.type) && set != retry_timers_.begin() && (--set)->first.first == timer.node) {
+  if (is_retry_timer(timer.type) && set != retry_timers_.begin() &&
+      (--set)->first.first == timer.node) {
     since = set->second;
     retry_timers_.erase(retry_timers_.lower_bound({timer.node, core::Time::min()}), set);
   }
   return asked - std::clamp(since, std::min(previous.asked, asked), asked);
 }
 
-// Whether the step that sent the reply counted a hit. A step's metrics are recorded shortly before its messages.
-bool Follower::is_hit(const Hop& hop) const {
+// Whether the step that sent the reply counted a hit. A step's metrics are recorded shortly before
+// its messages.
+bool RequestTracer::is_cache_hit(const Hop& hop) const {
   const record::Recording& run = line_.recording();
   const std::uint64_t step = run.at(hop.reply).event.ref;
   for (std::size_t row = hop.reply; row-- > 0;) {
@@ -214,69 +244,96 @@ bool Follower::is_hit(const Hop& hop) const {
   return false;
 }
 
-void Follower::note_cache_results(Trace& trace) const {
+void RequestTracer::note_cache_results(Trace& trace) const {
   for (Hop& hop : trace.hops) {
     const record::NodeInfo* const node = line_.recording().node(hop.to);
     const auto* const kind = node == nullptr ? nullptr : catalog::find_kind(node->kind);
-    if (kind == nullptr || std::ranges::count(kind->metrics, caching::kHits.name, &core::Metric::name) == 0) continue;
-    if (hop.end != Hop::End::answered || !hop.note.empty()) continue;
-    if (hop.function == core::Function::get) hop.note = is_hit(hop) ? "hit" : "miss";
+    if (kind == nullptr ||
+        std::ranges::count(kind->metrics, caching::kHits.name, &core::Metric::name) == 0)
+      continue;
+    if (hop.end != Hop::HopOutcome::answered || !hop.note.empty()) continue;
+    if (hop.function == core::Function::get) hop.note = is_cache_hit(hop) ? "hit" : "miss";
   }
 }
 
 // Of two parallel attempts, the first reply counts.
-void Follower::end_overtaken(std::vector<Hop>& hops) {
+void RequestTracer::mark_overtaken_hops(std::vector<Hop>& hops) {
   for (std::size_t i = 0; i < hops.size(); ++i) {
     if (hops[i].beside == timeline::kNone) continue;
     Hop &first = hops[hops[i].beside], &second = hops[i];
-    Hop& winner =
-        second.end == Hop::End::answered && (first.end != Hop::End::answered || second.ended < first.ended) ? second : first;
+    Hop& winner = second.end == Hop::HopOutcome::answered &&
+                          (first.end != Hop::HopOutcome::answered || second.ended < first.ended)
+                      ? second
+                      : first;
     Hop& loser = &winner == &first ? second : first;
-    if (winner.end != Hop::End::answered || loser.ended < winner.ended) continue;
-    loser.ended = winner.ended, loser.end = Hop::End::overtaken;
+    if (winner.end != Hop::HopOutcome::answered || loser.ended < winner.ended) continue;
+    loser.ended = winner.ended;
+    loser.end = Hop::HopOutcome::overtaken;
   }
 }
 
-void Follower::question(std::size_t row, const record::Event& e, const core::Call& call) {
+void RequestTracer::on_call(std::size_t row, const record::Event& e, const core::CallIds& call) {
   const auto found = open_.find(call.operation);
   if (found == open_.end()) return;
   auto& hops = found->second.hops;
   Hop hop;
-  hop.from = e.node, hop.to = e.peer, hop.row = row, hop.number = call.number, hop.asked = e.at;
-  hop.arrived = arrival(row), hop.replied = hop.ended = kNever;
-  hop.end = hop.arrived == kNever ? Hop::End::lost : Hop::End::silent;
-  const auto first = std::find_if(hops.begin(), hops.end(), [&](const Hop& earlier) { return alike(earlier, hop); });
+  hop.from = e.node;
+  hop.to = e.peer;
+  hop.row = row;
+  hop.number = call.number;
+  hop.asked = e.at;
+  hop.arrived = arrival_time(row);
+  hop.replied = hop.ended = kNever;
+  hop.end = hop.arrived == kNever ? Hop::HopOutcome::lost : Hop::HopOutcome::silent;
+  const auto first = std::find_if(hops.begin(), hops.end(), [&](const Hop& earlier) {
+    return same_target_group(earlier, hop);
+  });
   hop.function = call.function;
-  if (first != hops.end() && hop.function && hop.function != first->function) hop.note = core::name_of(*hop.function);
+  if (first != hops.end() && hop.function && hop.function != first->function)
+    hop.note = core::name_of(*hop.function);
   std::size_t previous = timeline::kNone;
   for (std::size_t i = 0; i < hops.size(); ++i) {
-    if (alike(hops[i], hop)) ++hop.attempt, previous = i;
-    if (hops[i].to == hop.from && hops[i].arrived <= e.at) hop.parent = i, hop.depth = hops[i].depth + 1;
+    if (same_target_group(hops[i], hop)) {
+      ++hop.attempt;
+      previous = i;
+    }
+    if (hops[i].to == hop.from && hops[i].arrived <= e.at) {
+      hop.parent = i;
+      hop.depth = hops[i].depth + 1;
+    }
   }
-  if (const auto timer = previous == timeline::kNone ? std::nullopt : timer_behind(e)) {
+  if (const auto timer = previous == timeline::kNone ? std::nullopt : triggering_timer(e)) {
     if (line_.recording().name(timer->type).ends_with("hedge")) hop.beside = previous;
-    else if (hops[previous].parent == hop.parent) hop.held = back_off(*timer, hops[previous], e.at);
+    else if (hops[previous].parent == hop.parent)
+      hop.held = backoff_duration(*timer, hops[previous], e.at);
   }
   unanswered_[{e.node, call.number, e.peer}] = {call.operation, hops.size()};
   hops.push_back(hop);
 }
 
-void Follower::answer(std::size_t row, const record::Event& e, const core::Call& call) {
+void RequestTracer::on_reply(std::size_t row, const record::Event& e, const core::CallIds& call) {
   auto asked = unanswered_.find({e.peer, call.number, e.node});
-  // A node that the call was forwarded to may reply instead. The callee's own reply takes precedence, if there is one.
+  // A node that the call was forwarded to may reply instead. The callee's own reply takes
+  // precedence, if there is one.
   const bool own = asked != unanswered_.end();
   if (!own) asked = unanswered_.lower_bound({e.peer, call.number, core::kNobody});
-  if (asked == unanswered_.end() || std::get<0>(asked->first) != e.peer || std::get<1>(asked->first) != call.number) return;
+  if (asked == unanswered_.end() || std::get<0>(asked->first) != e.peer ||
+      std::get<1>(asked->first) != call.number)
+    return;
   Hop& hop = open_.at(asked->second.first).hops[asked->second.second];
   if (own) unanswered_.erase(asked);
   else if (hop.reply != timeline::kNone || hop.arrived > e.at) return;
-  hop.reply = row, hop.replied = e.at, hop.ended = arrival(row);
-  const bool failed = e.value == static_cast<double>(core::Traffic::failed);
-  hop.end = hop.ended == kNever ? Hop::End::lost : failed ? Hop::End::refused : Hop::End::answered;
+  hop.reply = row;
+  hop.replied = e.at;
+  hop.ended = arrival_time(row);
+  const bool failed = e.value == static_cast<double>(core::TrafficClass::failed);
+  hop.end = hop.ended == kNever ? Hop::HopOutcome::lost
+            : failed            ? Hop::HopOutcome::refused
+                                : Hop::HopOutcome::answered;
 }
 
 // No wait outlasts the request. A retry abandons the previous attempt, whatever its later result.
-Trace Follower::close(std::uint64_t operation, core::Time end) {
+Trace RequestTracer::finish_trace(std::uint64_t operation, core::Time end) {
   const auto found = open_.find(operation);
   Trace trace = std::move(found->second);
   open_.erase(found);
@@ -287,43 +344,50 @@ Trace Follower::close(std::uint64_t operation, core::Time end) {
     hop.ended = std::min(hop.ended, end);
     for (std::size_t j = i + 1; j < trace.hops.size(); ++j) {
       const Hop& next = trace.hops[j];
-      if (!alike(hop, next) || next.beside == i || next.asked - next.held >= hop.ended) continue;
+      if (!same_target_group(hop, next) || next.beside == i || next.asked - next.held >= hop.ended)
+        continue;
       hop.ended = next.asked - next.held;
-      if (hop.end != Hop::End::lost) hop.end = Hop::End::silent;
+      if (hop.end != Hop::HopOutcome::lost) hop.end = Hop::HopOutcome::silent;
     }
   }
-  end_overtaken(trace.hops);
+  mark_overtaken_hops(trace.hops);
   note_cache_results(trace);
   const bool sends = trace.asked.function == core::Function::send;
-  const Carried carried = sends ? carriers_->take(operation, trace.request.row + kTracedRows) : Carried{};
-  add_relays(line_, trace, sends ? &carried : nullptr);
+  const MessageRoute carried =
+      sends ? carriers_->take_route(operation, trace.request.row + kTracedRows) : MessageRoute{};
+  add_relay_hops(line_, trace, sends ? &carried : nullptr);
   trace.until = end;
   for (const Hop& hop : trace.hops) trace.until = std::max(trace.until, hop.ended);
-  account_for_time(trace, line_.recording().node_names());
+  compute_time_breakdown(trace, line_.recording().node_names());
   return trace;
 }
 
-Trace follow(const timeline::Timeline& line, const Request& request) {
+Trace trace_request(const timeline::Timeline& line, const Request& request) {
   const record::Recording& run = line.recording();
-  Origin origin;
+  PollOrigin origin;
   core::Function function{};
-  if (core::parse(run.name(run.at(request.row).event.type), function) && function == core::Function::poll)
+  if (core::parse(run.name(run.at(request.row).event.type), function) &&
+      function == core::Function::poll)
     origin = origin_of_poll(line, request.row, request.end, kTracedRows);
   const bool own = origin.row == timeline::kNone;
   const std::size_t first = own ? request.row : origin.row;
   const std::uint64_t operation = run.at(first).event.ref;
   const std::size_t stop = std::min(first + kTracedRows, line.rows());
-  Follower follower(line, operation, origin.value);
+  RequestTracer follower(line, operation, origin.value);
   std::optional<Trace> trace;
   constexpr std::size_t kPiece = 512;
   for (std::size_t row = first; row < stop && !trace;)
     run.visit(row, std::min(stop, row + kPiece), [&](const record::Event& e, core::BytesView body) {
-      if (auto ended = follower.see(row++, e, body)) trace = std::move(ended);
+      if (auto ended = follower.process_event(row++, e, body)) trace = std::move(ended);
     });
-  if (!trace) trace = follower.cut_off(operation, own && request.end != timeline::kNone ? request.at + request.took : line.end());
-  if (!trace) return Trace{request, run.at(request.row).event.node, {}, {}, request.at + request.took, {}, {}};
-  find_waits(line, *trace);
-  account_for_time(*trace, run.node_names());
+  if (!trace)
+    trace = follower.partial_trace(
+        operation, own && request.end != timeline::kNone ? request.at + request.took : line.end());
+  if (!trace)
+    return Trace{request, run.at(request.row).event.node, {}, {}, request.at + request.took, {},
+                 {}};
+  find_queue_waits(line, *trace);
+  compute_time_breakdown(*trace, run.node_names());
   return std::move(*trace);
 }
 

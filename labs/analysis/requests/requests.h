@@ -1,4 +1,5 @@
-// Client requests and their paths through the nodes, derived from the recording of either kind of world.
+// Client requests and their paths through the nodes, derived from the recording of either kind of
+// world.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -9,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "labs/analysis/requests/carriers.h"
+#include "labs/analysis/requests/message_tracker.h"
 #include "labs/engine/timeline/timeline.h"
 #include "mechanisms/core/operation.h"
 
@@ -24,7 +25,7 @@ struct Request {
 };
 
 // All requests of a run, updated as it grows.
-class Requests {
+class RequestIndex {
  public:
   // Reads up to the given number of further rows; false: there are more.
   bool read(const record::Recording& run, std::size_t rows, std::size_t at_most = 200'000);
@@ -37,10 +38,10 @@ class Requests {
   std::size_t read_ = 0;
 };
 
-// A message from one node to another on behalf of a request, and its reply. It is either a call, which names the request, or a
-// relay, which is found by its causes or its contents (relays.h).
+// A message from one node to another on behalf of a request, and its reply. It is either a call,
+// which names the request, or a relay, which is found by its causes or its contents (relays.h).
 struct Hop {
-  enum class End : unsigned char {
+  enum class HopOutcome : unsigned char {
     answered,
     refused,    // The reply reported a failure.
     silent,     // No reply arrived before the request ended.
@@ -51,22 +52,26 @@ struct Hop {
     failed,     // or failed to.
   };
   core::NodeId from{}, to{};
-  std::size_t row = 0;                   // The call's row.
-  std::uint64_t number = 0;              // Identifies the reply.
-  std::size_t parent = timeline::kNone;  // The hop that brought the request to `from`; kNone: `from` is the client.
-  std::size_t depth = 0;                 // 0: the client's own.
-  std::uint32_t attempt = 1;             // The attempt number of `from`, at this node or others in its group.
+  std::size_t row = 0;       // The call's row.
+  std::uint64_t number = 0;  // Identifies the reply.
+  // The hop that brought the request to `from`; kNone: `from` is the client.
+  std::size_t parent = timeline::kNone;
+  std::size_t depth = 0;      // 0: the client's own.
+  std::uint32_t attempt = 1;  // The attempt number of `from`, at this node or others in its group.
   std::size_t beside = timeline::kNone;  // For a hedge: the slow hop that it duplicates.
   core::Time asked{}, arrived{};         // `arrived` is kNever if it never did.
-  core::Time replied{}, ended{};         // When the reply was sent, and when `from` received it or stopped waiting.
-  core::Duration waited{};               // The part of the time at `to` spent in its queue.
+  // When the reply was sent, and when `from` received it or stopped waiting.
+  core::Time replied{}, ended{};
+  core::Duration waited{};  // The part of the time at `to` spent in its queue.
   std::optional<core::Function> function{};
-  End end = End::silent;
+  HopOutcome end = HopOutcome::silent;
   std::size_t reply = timeline::kNone;  // The reply's row.
   std::string message{};                // A relay's message type; empty for a call.
-  std::string note{};                   // "hit" or "miss" at a cache; or the function, if it is not that of an earlier call.
-  core::Duration held{};                // Before `asked`: a retry's back-off, or how long `from` stored a relayed message.
-  bool awaited = false;                 // A relay that a call's reply had to wait for.
+  // "hit" or "miss" at a cache; or the function, if it is not that of an earlier call.
+  std::string note{};
+  // Before `asked`: a retry's back-off, or how long `from` stored a relayed message.
+  core::Duration held{};
+  bool awaited = false;  // A relay that a call's reply had to wait for.
 };
 inline constexpr core::Time kNever = core::Time::max();
 
@@ -74,55 +79,64 @@ struct Trace {
   Request request;
   core::NodeId client{};
   core::Invocation asked;
-  std::vector<Hop> hops;  // The calls in the order in which they began, then the relays. Parents come before children.
-  core::Time until{};     // When the last hop ended. Relays may outlast the request.
+  // The calls in the order in which they began, then the relays. Parents come before children.
+  std::vector<Hop> hops;
+  core::Time until{};  // When the last hop ended. Relays may outlast the request.
   // Time spent per node, largest first; kNobody: the network, and the client's own waiting.
   std::vector<std::pair<core::NodeId, core::Duration>> shares;
   std::string sentence;  // "1.52 s: 61 % in the queue of S2, 18 % at S2, 12 % backing off"
 };
 
-// Traces requests while a run is read. The cost per request is proportional to its messages, however many are concurrent.
-class Follower {
+// Traces requests while a run is read. The cost per request is proportional to its messages,
+// however many are concurrent.
+class RequestTracer {
  public:
-  // `only`: trace just the request with this operation id; `value`: if it is a `send`, the one of its values to follow.
-  explicit Follower(const timeline::Timeline& line, std::optional<std::uint64_t> only = {}, std::string value = "")
+  // `only`: trace just the request with this operation id; `value`: if it is a `send`, the one of
+  // its values to follow.
+  explicit RequestTracer(const timeline::Timeline& line, std::optional<std::uint64_t> only = {},
+                         std::string value = "")
       : line_(line), only_(only), value_(std::move(value)) {}
   // Call for every event, in order. Returns a request's trace when it ends.
-  std::optional<Trace> see(std::size_t row, const record::Event& e, core::BytesView body);
+  std::optional<Trace> process_event(std::size_t row, const record::Event& e, core::BytesView body);
   // The trace of a request that has not ended by then.
-  std::optional<Trace> cut_off(std::uint64_t operation, core::Time at);
+  std::optional<Trace> partial_trace(std::uint64_t operation, core::Time at);
 
  private:
-  using Asked = std::tuple<core::NodeId, std::uint64_t, core::NodeId>;  // Caller, call number and callee.
+  // Caller, call number and callee.
+  using CallKey = std::tuple<core::NodeId, std::uint64_t, core::NodeId>;
 
   void begin(std::size_t row, const record::Event& e, core::BytesView body);
-  void question(std::size_t row, const record::Event& e, const core::Call& call);
-  void answer(std::size_t row, const record::Event& e, const core::Call& call);
-  void arm(const record::Event& e, core::BytesView body);
-  bool alike(const Hop& a, const Hop& b) const;
-  std::optional<record::Event> timer_behind(const record::Event& question) const;
-  core::Duration back_off(const record::Event& timer, const Hop& previous, core::Time asked);
+  void on_call(std::size_t row, const record::Event& e, const core::CallIds& call);
+  void on_reply(std::size_t row, const record::Event& e, const core::CallIds& call);
+  void on_timer_set(const record::Event& e, core::BytesView body);
+  bool same_target_group(const Hop& a, const Hop& b) const;
+  std::optional<record::Event> triggering_timer(const record::Event& question) const;
+  core::Duration backoff_duration(const record::Event& timer, const Hop& previous,
+                                  core::Time asked);
   bool is_retry_timer(record::NameId type);
-  bool is_hit(const Hop& hop) const;
+  bool is_cache_hit(const Hop& hop) const;
   void note_cache_results(Trace& trace) const;
-  static void end_overtaken(std::vector<Hop>& hops);
-  core::Time arrival(std::size_t send) const;
-  Trace close(std::uint64_t operation, core::Time end);
+  static void mark_overtaken_hops(std::vector<Hop>& hops);
+  core::Time arrival_time(std::size_t send) const;
+  Trace finish_trace(std::uint64_t operation, core::Time end);
 
   const timeline::Timeline& line_;
   std::optional<std::uint64_t> only_;
   std::string value_;
-  std::optional<Carriers> carriers_;                                        // From the first `send` on.
-  std::map<std::pair<core::NodeId, core::Time>, core::Time> retry_timers_;  // When each was set, by node and due time.
-  std::vector<std::optional<bool>> retry_names_;                            // By name id.
-  std::unordered_map<std::uint64_t, Trace> open_;                           // By operation.
-  std::map<Asked, std::pair<std::uint64_t, std::size_t>> unanswered_;       // The operation, and which of its hops.
+  std::optional<MessageTracker> carriers_;  // From the first `send` on.
+  // When each was set, by node and due time.
+  std::map<std::pair<core::NodeId, core::Time>, core::Time> retry_timers_;
+  std::vector<std::optional<bool>> retry_names_;   // By name id.
+  std::unordered_map<std::uint64_t, Trace> open_;  // By operation.
+  // The operation, and which of its hops.
+  std::map<CallKey, std::pair<std::uint64_t, std::size_t>> unanswered_;
 };
 
 // How many rows after a request's start are searched for its messages.
 inline constexpr std::size_t kTracedRows = 400'000;
 
-// One request, with the time that it waited in queues. For a `poll`, this is the trace of the `send` that it is the end of.
-Trace follow(const timeline::Timeline& line, const Request& request);
+// One request, with the time that it waited in queues. For a `poll`, this is the trace of the
+// `send` that it is the end of.
+Trace trace_request(const timeline::Timeline& line, const Request& request);
 
 }  // namespace requests

@@ -18,34 +18,38 @@ using record::Recording;
 
 constexpr std::size_t kNone = static_cast<std::size_t>(-1);
 
-std::int64_t ns(core::Time time) { return time.time_since_epoch().count(); }
-Cell whole(std::uint64_t number) { return static_cast<std::int64_t>(number); }
-Cell words(core::BytesView bytes) { return std::string(bytes.begin(), bytes.end()); }
+std::int64_t to_nanos(core::Time time) { return time.time_since_epoch().count(); }
+Cell integer_cell(std::uint64_t number) { return static_cast<std::int64_t>(number); }
+Cell text_cell(core::BytesView bytes) { return std::string(bytes.begin(), bytes.end()); }
 
 // Reads a recording's events in sequence, without a lookup for each.
-class Reader {
+class EventReader {
  public:
-  explicit Reader(const Recording& recording) : recording_(recording) {}
+  explicit EventReader(const Recording& recording) : recording_(recording) {}
   const Recording& recording() const { return recording_; }
   Event event(std::size_t row) { return find(row).event(row - chunk_->first_row); }
   core::BytesView body(std::size_t row) { return find(row).body_of(row - chunk_->first_row); }
-  Cell node(core::NodeId id) const {
+  Cell node_name_cell(core::NodeId id) const {
     const auto* info = recording_.node(id);
     return info != nullptr ? Cell(info->name) : Cell();
   }
   Cell name(record::NameId id) const { return recording_.name(id); }
-  std::string text(std::size_t row) { return catalog::body_text(recording_, event(row), body(row)); }
+  std::string text(std::size_t row) {
+    return catalog::body_text(recording_, event(row), body(row));
+  }
 
  private:
   const record::Chunk& find(std::size_t row) {
-    if (!chunk_ || row < chunk_->first_row || row >= chunk_->first_row + record::kChunkRows) chunk_ = recording_.chunk_of(row);
+    if (!chunk_ || row < chunk_->first_row || row >= chunk_->first_row + record::kChunkRows)
+      chunk_ = recording_.chunk_of(row);
     return *chunk_;
   }
   const Recording& recording_;
   std::shared_ptr<const record::Chunk> chunk_;
 };
 
-// A message from its send to its end: its first delivery, or else its first drop (as in timeline::Flights).
+// A message from its send to its end: its first delivery, or else its first drop (as in
+// timeline::Flights).
 struct Message {
   std::size_t row;
   std::size_t ended = kNone;
@@ -57,25 +61,26 @@ struct Operation {
 };
 
 // The recording's rows by category, found in one pass.
-struct Found {
+struct RowIndex {
   std::vector<Message> messages;
   std::vector<Operation> operations;
   std::vector<std::size_t> metrics, commands, notes;
 
-  explicit Found(const Recording& recording) {
+  explicit RowIndex(const Recording& recording) {
     std::vector<std::uint64_t> sends;                     // The messages' event ids, ascending.
     std::unordered_map<std::uint64_t, std::size_t> open;  // Operations by their number.
     std::size_t row = 0;
     recording.visit(0, recording.size(), [&](const Event& event, core::BytesView) {
       switch (event.kind) {
         case EventKind::send:
-          messages.push_back({row}), sends.push_back(event.id);
+          messages.push_back({row});
+          sends.push_back(event.id);
           break;
         case EventKind::deliver:
-          end_message(sends, event.ref, row, false);
+          record_delivery_or_drop(sends, event.ref, row, false);
           break;
         case EventKind::drop:
-          end_message(sends, event.ref, row, true);
+          record_delivery_or_drop(sends, event.ref, row, true);
           break;
         case EventKind::invoke:
           open[event.ref] = operations.size();
@@ -107,53 +112,55 @@ struct Found {
   }
 
  private:
-  void end_message(const std::vector<std::uint64_t>& sends, std::uint64_t send, std::size_t row, bool dropped) {
+  void record_delivery_or_drop(const std::vector<std::uint64_t>& sends, std::uint64_t send,
+                               std::size_t row, bool dropped) {
     const auto at = std::lower_bound(sends.begin(), sends.end(), send);
     if (at == sends.end() || *at != send) return;
     Message& message = messages[static_cast<std::size_t>(at - sends.begin())];
     if (message.ended != kNone && (dropped || !message.lost)) return;
-    message.ended = row, message.lost = dropped;
+    message.ended = row;
+    message.lost = dropped;
   }
 };
 
 // Computed on first use, and shared.
-class Lists {
+class LazyRowIndex {
  public:
-  explicit Lists(const Recording& recording) : recording_(recording) {}
-  const Found& get() {
-    if (!found_) found_ = std::make_unique<Found>(recording_);
+  explicit LazyRowIndex(const Recording& recording) : recording_(recording) {}
+  const RowIndex& get() {
+    if (!found_) found_ = std::make_unique<RowIndex>(recording_);
     return *found_;
   }
 
  private:
   const Recording& recording_;
-  std::unique_ptr<Found> found_;
+  std::unique_ptr<RowIndex> found_;
 };
 
-class Events : public Rows {
+class EventRows : public RowSource {
  public:
-  explicit Events(const Recording& recording) : reader_(recording) {}
+  explicit EventRows(const Recording& recording) : reader_(recording) {}
   std::size_t count() override { return reader_.recording().size(); }
-  bool rises(int column) const override { return column <= 2; }
+  bool is_sorted_by(int column) const override { return column <= 2; }
   Cell cell(std::size_t row, int column) override {
     const Event e = reader_.event(row);
     switch (column) {
       case 0:
-        return whole(row);
+        return integer_cell(row);
       case 1:
-        return whole(e.id);
+        return integer_cell(e.id);
       case 2:
-        return ns(e.at);
+        return to_nanos(e.at);
       case 3:
         return std::string(core::name_of(e.kind));
       case 4:
-        return reader_.node(e.node);
+        return reader_.node_name_cell(e.node);
       case 5:
-        return reader_.node(e.peer);
+        return reader_.node_name_cell(e.peer);
       case 6:
         return e.type == 0 ? Cell() : reader_.name(e.type);
       case 7:
-        return e.ref == 0 ? Cell() : whole(e.ref);
+        return e.ref == 0 ? Cell() : integer_cell(e.ref);
       case 8:
         return e.value;
       case 9:
@@ -161,41 +168,43 @@ class Events : public Rows {
       case 10:
         return core::Bytes(reader_.body(row).begin(), reader_.body(row).end());
       default:
-        return whole(e.stamp);
+        return integer_cell(e.stamp);
     }
   }
 
  private:
-  Reader reader_;
+  EventReader reader_;
 };
 
-class Messages : public Rows {
+class MessageRows : public RowSource {
  public:
-  Messages(const Recording& recording, std::shared_ptr<Lists> lists)
+  MessageRows(const Recording& recording, std::shared_ptr<LazyRowIndex> lists)
       : reader_(recording), ends_(recording), lists_(std::move(lists)) {}
   std::size_t count() override { return lists_->get().messages.size(); }
-  bool rises(int column) const override { return column == 0 || column == 4; }
+  bool is_sorted_by(int column) const override { return column == 0 || column == 4; }
   Cell cell(std::size_t row, int column) override {
     const Message& message = lists_->get().messages[row];
     const bool ended = message.ended != kNone;
     const Event sent = reader_.event(message.row);
     switch (column) {
       case 0:
-        return whole(sent.id);
+        return integer_cell(sent.id);
       case 1:
         return reader_.name(sent.type);
       case 2:
-        return reader_.node(sent.node);
+        return reader_.node_name_cell(sent.node);
       case 3:
-        return reader_.node(sent.peer);
+        return reader_.node_name_cell(sent.peer);
       case 4:
-        return ns(sent.at);
+        return to_nanos(sent.at);
       case 5:
         return std::string(!ended ? "under way" : message.lost ? "lost" : "delivered");
       case 6:
-        return ended ? Cell(ns(ends_.event(message.ended).at)) : Cell();
+        return ended ? Cell(to_nanos(ends_.event(message.ended).at)) : Cell();
       case 7:
-        return ended && !message.lost ? Cell(ns(ends_.event(message.ended).at) - ns(sent.at)) : Cell();
+        return ended && !message.lost
+                   ? Cell(to_nanos(ends_.event(message.ended).at) - to_nanos(sent.at))
+                   : Cell();
       case 8:
         return ended && message.lost ? ends_.name(ends_.event(message.ended).type) : Cell();
       default:
@@ -204,40 +213,42 @@ class Messages : public Rows {
   }
 
  private:
-  Reader reader_, ends_;  // A message's end is far from its send.
-  std::shared_ptr<Lists> lists_;
+  EventReader reader_, ends_;  // A message's end is far from its send.
+  std::shared_ptr<LazyRowIndex> lists_;
 };
 
-class Operations : public Rows {
+class OperationRows : public RowSource {
  public:
-  Operations(const Recording& recording, std::shared_ptr<Lists> lists)
+  OperationRows(const Recording& recording, std::shared_ptr<LazyRowIndex> lists)
       : reader_(recording), ends_(recording), lists_(std::move(lists)) {}
   std::size_t count() override { return lists_->get().operations.size(); }
-  bool rises(int column) const override { return column == 7; }
+  bool is_sorted_by(int column) const override { return column == 7; }
   Cell cell(std::size_t row, int column) override {
     const Operation& operation = lists_->get().operations[row];
     const bool ended = operation.ended != kNone;
     switch (column) {
       case 0:
-        return whole(reader_.event(operation.row).ref);
+        return integer_cell(reader_.event(operation.row).ref);
       case 1:
-        return whole(called(row).process);
+        return integer_cell(invocation_at(row).process);
       case 2:
-        return reader_.node(reader_.event(operation.row).node);
+        return reader_.node_name_cell(reader_.event(operation.row).node);
       case 3:
-        return core::text(called(row).function);
+        return core::text(invocation_at(row).function);
       case 4:
-        return called(row).key;
+        return invocation_at(row).key;
       case 5:
-        return called(row).value;
+        return invocation_at(row).value;
       case 6:
-        return called(row).expected;
+        return invocation_at(row).expected;
       case 7:
-        return ns(reader_.event(operation.row).at);
+        return to_nanos(reader_.event(operation.row).at);
       case 8:
-        return ended ? Cell(ns(ends_.event(operation.ended).at)) : Cell();
+        return ended ? Cell(to_nanos(ends_.event(operation.ended).at)) : Cell();
       case 9:
-        return ended ? Cell(ns(ends_.event(operation.ended).at) - ns(reader_.event(operation.row).at)) : Cell();
+        return ended ? Cell(to_nanos(ends_.event(operation.ended).at) -
+                            to_nanos(reader_.event(operation.row).at))
+                     : Cell();
       case 10:
         return ended ? ends_.name(ends_.event(operation.ended).type) : Cell();
       default:
@@ -246,7 +257,7 @@ class Operations : public Rows {
   }
 
  private:
-  const core::Invocation& called(std::size_t row) {
+  const core::Invocation& invocation_at(std::size_t row) {
     if (decoded_ != row) {
       called_ = decode<core::Invocation>(reader_, lists_->get().operations[row].row);
       decoded_ = row;
@@ -258,64 +269,67 @@ class Operations : public Rows {
     return completion.value ? Cell(*completion.value) : Cell();
   }
   template <class Body>
-  static Body decode(Reader& reader, std::size_t row) {
+  static Body decode(EventReader& reader, std::size_t row) {
     try {
       return core::decode<Body>(reader.body(row));
-    } catch (const core::Malformed& bad) { throw record::BadRun("event " + std::to_string(row) + " is damaged: " + bad.what()); }
+    } catch (const core::Malformed& bad) {
+      throw record::BadRun("event " + std::to_string(row) + " is damaged: " + bad.what());
+    }
   }
 
-  Reader reader_, ends_;
-  std::shared_ptr<Lists> lists_;
+  EventReader reader_, ends_;
+  std::shared_ptr<LazyRowIndex> lists_;
   core::Invocation called_;
   std::size_t decoded_ = kNone;  // The row that `called_` belongs to.
 };
 
 // Rows of one kind of event; the first two columns are the row and the time.
-class Sort : public Rows {
+class EventKindRows : public RowSource {
  public:
-  using List = std::vector<std::size_t> Found::*;
-  using Rest = Cell (*)(Reader&, std::size_t row, int column);
-  Sort(const Recording& recording, std::shared_ptr<Lists> lists, List list, Rest rest)
+  using RowListMember = std::vector<std::size_t> RowIndex::*;
+  using CellGetter = Cell (*)(EventReader&, std::size_t row, int column);
+  EventKindRows(const Recording& recording, std::shared_ptr<LazyRowIndex> lists, RowListMember list,
+                CellGetter rest)
       : reader_(recording), lists_(std::move(lists)), list_(list), rest_(rest) {}
   std::size_t count() override { return (lists_->get().*list_).size(); }
-  bool rises(int column) const override { return column <= 1; }
+  bool is_sorted_by(int column) const override { return column <= 1; }
   Cell cell(std::size_t row, int column) override {
     const std::size_t at = (lists_->get().*list_)[row];
-    if (column == 0) return whole(at);
-    return column == 1 ? Cell(ns(reader_.event(at).at)) : rest_(reader_, at, column);
+    if (column == 0) return integer_cell(at);
+    return column == 1 ? Cell(to_nanos(reader_.event(at).at)) : rest_(reader_, at, column);
   }
 
  private:
-  Reader reader_;
-  std::shared_ptr<Lists> lists_;
-  List list_;
-  Rest rest_;
+  EventReader reader_;
+  std::shared_ptr<LazyRowIndex> lists_;
+  RowListMember list_;
+  CellGetter rest_;
 };
 
-Cell of_metric(Reader& reader, std::size_t row, int column) {
+Cell metric_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
-  if (column == 2) return reader.node(e.node);
+  if (column == 2) return reader.node_name_cell(e.node);
   return column == 3 ? reader.name(e.type) : Cell(e.value);
 }
-Cell of_command(Reader& reader, std::size_t row, int column) {
+Cell command_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
-  if (column == 2) return words(reader.body(row));
+  if (column == 2) return text_cell(reader.body(row));
   return e.type == 0 ? Cell() : reader.name(e.type);
 }
-Cell of_note(Reader& reader, std::size_t row, int column) {
+Cell note_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
-  if (column == 2) return reader.node(e.node);
-  return column == 3 ? Cell(std::string(core::name_of(e.kind))) : words(reader.body(row));
+  if (column == 2) return reader.node_name_cell(e.node);
+  return column == 3 ? Cell(std::string(core::name_of(e.kind))) : text_cell(reader.body(row));
 }
 
-class Nodes : public Rows {
+class NodeRows : public RowSource {
  public:
-  explicit Nodes(const Recording& recording) : recording_(recording) {}
+  explicit NodeRows(const Recording& recording) : recording_(recording) {}
   std::size_t count() override { return recording_.header().nodes.size(); }
-  bool rises(int column) const override { return column == 0; }
+  bool is_sorted_by(int column) const override { return column == 0; }
   Cell cell(std::size_t row, int column) override {
     const auto& node = recording_.header().nodes[row];
-    if (column == 0) return whole(node.id);
+    if (column == 0) return integer_cell(node.id);
     return column == 1 ? node.name : column == 2 ? node.kind : node.group;
   }
 
@@ -332,7 +346,9 @@ const std::vector<View>& views() {
        {{"row", "INTEGER", "numbered from 0, without gaps"},
         {"id", "INTEGER", "the event's id, which other events refer to"},
         {"t_ns", "INTEGER", "time in nanoseconds since the start"},
-        {"kind", "TEXT", "send, deliver, drop, timer, persist, note, metric, show, fact, invoke, complete, crash, .."},
+        {"kind", "TEXT",
+         "send, deliver, drop, timer, persist, note, metric, show, fact, invoke, complete, crash, "
+         ".."},
         {"node", "TEXT", "where it happened; NULL: not at a node"},
         {"peer", "TEXT", "the other end of a message or link"},
         {"type", "TEXT", "name of the message, timer or metric; for show, the role"},
@@ -379,9 +395,10 @@ const std::vector<View>& views() {
        {{"row", "INTEGER", "row in events"},
         {"t_ns", "INTEGER", "when"},
         {"command", "TEXT", "as it was given"},
-        {"because", "TEXT", "the command that triggered it: flap, stop, ..; NULL: given directly"}}},
+        {"because", "TEXT",
+         "the command that triggered it: flap, stop, ..; NULL: given directly"}}},
       {"notes",
-       "log messages, crashes, broken promises",
+       "log messages, crashes, broken guarantees",
        {{"row", "INTEGER", "row in events"},
         {"t_ns", "INTEGER", "when"},
         {"node", "TEXT", "who"},
@@ -397,16 +414,17 @@ const std::vector<View>& views() {
   return all;
 }
 
-std::vector<std::unique_ptr<Rows>> rows_of(const Recording& recording) {
-  auto lists = std::make_shared<Lists>(recording);
-  std::vector<std::unique_ptr<Rows>> all;
-  all.push_back(std::make_unique<Events>(recording));
-  all.push_back(std::make_unique<Messages>(recording, lists));
-  all.push_back(std::make_unique<Operations>(recording, lists));
-  all.push_back(std::make_unique<Sort>(recording, lists, &Found::metrics, of_metric));
-  all.push_back(std::make_unique<Sort>(recording, lists, &Found::commands, of_command));
-  all.push_back(std::make_unique<Sort>(recording, lists, &Found::notes, of_note));
-  all.push_back(std::make_unique<Nodes>(recording));
+std::vector<std::unique_ptr<RowSource>> make_row_sources(const Recording& recording) {
+  auto lists = std::make_shared<LazyRowIndex>(recording);
+  std::vector<std::unique_ptr<RowSource>> all;
+  all.push_back(std::make_unique<EventRows>(recording));
+  all.push_back(std::make_unique<MessageRows>(recording, lists));
+  all.push_back(std::make_unique<OperationRows>(recording, lists));
+  all.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::metrics, metric_cell));
+  all.push_back(
+      std::make_unique<EventKindRows>(recording, lists, &RowIndex::commands, command_cell));
+  all.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::notes, note_cell));
+  all.push_back(std::make_unique<NodeRows>(recording));
   return all;
 }
 

@@ -1,5 +1,6 @@
-// A run as SQL sees it: a few views with the columns that queries need, each computed on demand from the recording. The run file
-// itself is never exposed to SQL, so only validated events from an untrusted file get through.
+// A run as SQL sees it: a few views with the columns that queries need, each computed on demand
+// from the recording. The run file itself is never exposed to SQL, so only validated events from an
+// untrusted file get through.
 #pragma once
 #include <memory>
 #include <string>
@@ -29,17 +30,18 @@ const std::vector<View>& views();
 using Cell = std::variant<std::monostate, std::int64_t, double, std::string, core::Bytes>;
 
 // The rows of one view of one recording, counted from 0.
-class Rows {
+class RowSource {
  public:
-  virtual ~Rows() = default;
+  virtual ~RowSource() = default;
   virtual std::size_t count() = 0;
   // `column` indexes the view's columns. Throws BadRun if the file is damaged there.
   virtual Cell cell(std::size_t row, int column) = 0;
   // Whether this column is a non-decreasing integer, so that rows can be found by binary search.
-  virtual bool rises(int column) const = 0;
+  virtual bool is_sorted_by(int column) const = 0;
 };
 
-// One for each of views(), in that order. Shared data is read once, on first use. The recording must outlive them.
-std::vector<std::unique_ptr<Rows>> rows_of(const record::Recording& recording);
+// One for each of views(), in that order. Shared data is read once, on first use. The recording
+// must outlive them.
+std::vector<std::unique_ptr<RowSource>> make_row_sources(const record::Recording& recording);
 
 }  // namespace sql

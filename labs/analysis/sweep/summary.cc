@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/engine/catalog/metrics.h"
+#include "labs/engine/catalog/metric_traits.h"
 #include "labs/engine/timeline/percentile.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -11,16 +11,17 @@
 namespace sweep {
 namespace {
 
-// The most figures shown by default, so that the table fits a screen. Others can be requested by name.
-constexpr std::size_t kMostByDefault = 4;
+// The most figures shown by default, so that the table fits a screen. Others can be requested by
+// name.
+constexpr std::size_t kMaxByDefault = 4;
 
-void add_once(std::vector<std::string>& all, const std::string& name) {
+void add_unique(std::vector<std::string>& all, const std::string& name) {
   if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(name);
 }
 
 }  // namespace
 
-Interval wilson(std::uint64_t hits, std::uint64_t all) {
+ConfidenceInterval wilson_interval(std::uint64_t hits, std::uint64_t all) {
   if (all == 0) return {};
   constexpr double z = 1.959963984540054;  // 97.5 % of a normal distribution lie below it.
   const double n = static_cast<double>(all), p = static_cast<double>(hits) / n;
@@ -33,51 +34,57 @@ void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<doub
   if (catalog::is_counter(figure)) values.resize(runs, 0);
 }
 
-std::vector<CellSummary> summarize(const Grid& grid, const std::map<std::uint64_t, std::string>& lines,
+std::vector<CellSummary> summarize(const Grid& grid,
+                                   const std::map<std::uint64_t, std::string>& lines,
                                    const std::vector<std::string>& figures) {
   std::vector<CellSummary> all;
   auto line = lines.begin();
-  for (std::uint64_t cell = 0; cell < grid.cells(); ++cell) {
-    CellSummary one{cell, grid.settings_of(cell), 0, 0, 0, {}};
+  for (std::uint64_t cell = 0; cell < grid.cell_count(); ++cell) {
+    CellSummary cell_summary{cell, grid.settings_of(cell), 0, 0, 0, {}};
     std::vector<std::vector<double>> values(figures.size());
     for (; line != lines.end() && grid.cell_of(line->first) == cell; ++line) {
-      const Outcome outcome = read_line(grid, line->second);
-      ++one.runs;
-      one.passed += outcome.passed() ? 1 : 0;
-      one.violated += outcome.violated ? 1 : 0;
+      const RunOutcome outcome = parse_result_line(grid, line->second);
+      ++cell_summary.runs;
+      cell_summary.passed += outcome.passed() ? 1 : 0;
+      cell_summary.violated += outcome.violated ? 1 : 0;
       for (std::size_t i = 0; i < figures.size(); ++i)
         for (const auto& figure : outcome.figures)
           if (figure.name == figures[i]) values[i].push_back(figure.value);
     }
-    for (std::size_t i = 0; i < figures.size(); ++i) add_zero_counts(figures[i], one.runs, values[i]);
+    for (std::size_t i = 0; i < figures.size(); ++i)
+      add_zero_counts(figures[i], cell_summary.runs, values[i]);
     for (auto& of_figure : values) {
-      if (of_figure.empty()) one.figures.emplace_back();
+      if (of_figure.empty()) cell_summary.figures.emplace_back();
       else
-        one.figures.push_back(Spread{of_figure.size(), timeline::percentile(of_figure, 0.5), timeline::percentile(of_figure, 0.1),
-                                     timeline::percentile(of_figure, 0.9)});
+        cell_summary.figures.push_back(
+            Spread{of_figure.size(), timeline::percentile(of_figure, 0.5),
+                   timeline::percentile(of_figure, 0.1), timeline::percentile(of_figure, 0.9)});
     }
-    all.push_back(std::move(one));
+    all.push_back(std::move(cell_summary));
   }
   return all;
 }
 
-std::vector<std::string> wanted_figures(const std::string& list, const guide::Lab& lab) {
+std::vector<std::string> select_figures(const std::string& list, const guide::Lab& lab) {
   std::vector<std::string> all;
   if (list.empty()) {
-    all = guide::checked_figures(lab);
+    all = guide::figures_in_conditions(lab);
     if (all.empty()) all = {"length", "operations ok"};
-    if (all.size() > kMostByDefault) all.resize(kMostByDefault);
+    if (all.size() > kMaxByDefault) all.resize(kMaxByDefault);
     return all;
   }
   const std::vector<std::string> known = guide::figure_names(lab);
   for (const std::string& word : strings::split<std::string>(list, ',')) {
     bool found = false;
     for (const auto& name : known)
-      if (name == word || guide::metric_of(name) == word) add_once(all, name), found = true;
+      if (name == word || guide::metric_of(name) == word) {
+        add_unique(all, name);
+        found = true;
+      }
     if (found) continue;
     std::vector<std::string> near_ones = known;
     for (const auto& name : known) near_ones.push_back(guide::metric_of(name));
-    const std::string near = core::nearest(word, near_ones);
+    const std::string near = core::closest_match(word, near_ones);
     throw BadSweep("no run of `" + lab.name + "` has a metric `" + word + "`" +
                    (near.empty() ? "" : ", did you mean `" + near + "`?"));
   }

@@ -15,50 +15,56 @@ namespace sweep {
 namespace {
 
 // What the threads of a sweep share.
-class Crew {
+class SweepExecutor {
  public:
-  Crew(const Prepared& sweep, Folder& folder, const Options& options) : sweep_(sweep), folder_(folder), options_(options) {
-    progress_ = {folder.done(), folder.wanted(), 0};
-    for (std::uint64_t run = folder.shard().part - 1; run < sweep.grid.runs(); run += folder.shard().of)
+  SweepExecutor(const PreparedSweep& sweep, ResultsFolder& folder, const Options& options)
+      : sweep_(sweep), folder_(folder), options_(options) {
+    progress_ = {folder.finished_run_count(), folder.total_runs(), 0};
+    for (std::uint64_t run = folder.shard().part - 1; run < sweep.grid.run_count();
+         run += folder.shard().of)
       if (!folder.has(run)) todo_.push_back(run);
   }
 
-  bool work_off() {
+  bool run_all() {
     std::vector<std::thread> threads;
-    for (unsigned i = 0; i < options_.jobs && i < todo_.size(); ++i) threads.emplace_back([this] { work(); });
+    for (unsigned i = 0; i < options_.jobs && i < todo_.size(); ++i)
+      threads.emplace_back([this] { worker_loop(); });
     for (auto& thread : threads) thread.join();
-    if (trouble_) std::rethrow_exception(trouble_);
+    if (error_) std::rethrow_exception(error_);
     return progress_.done == progress_.wanted;
   }
 
  private:
-  bool go_on() const { return !ended_.load(std::memory_order_relaxed) && options_.go_on(); }
+  bool should_continue() const {
+    return !ended_.load(std::memory_order_relaxed) && options_.go_on();
+  }
 
-  void work() {
+  void worker_loop() {
     for (;;) {
       const std::size_t next = next_++;
-      if (next >= todo_.size() || !go_on()) return;
+      if (next >= todo_.size() || !should_continue()) return;
       try {
-        if (!do_one(todo_[next])) return;
+        if (!run_one(todo_[next])) return;
       } catch (...) {
-        give_up(todo_[next]);
+        record_internal_error(todo_[next]);
         return;
       }
     }
   }
 
-  bool do_one(std::uint64_t run) {
-    Outcome outcome;
-    const auto go_on_too = [this] { return go_on(); };
-    const std::string kept = options_.keep == Keep::all ? begin_file(run) : "";
-    if (!do_run(sweep_, run, kept, go_on_too, outcome)) return drop(kept);
-    if (!kept.empty()) finish_file(kept, run);
-    if (options_.keep == Keep::failed && !outcome.passed()) {
-      const std::string again = begin_file(run);
-      Outcome same;
-      if (!do_run(sweep_, run, again, go_on_too, same)) return drop(again);
-      if (same.digest != outcome.digest) throw std::runtime_error("it had a different result when it was run again");
-      finish_file(again, run);
+  bool run_one(std::uint64_t run) {
+    RunOutcome outcome;
+    const auto go_on_too = [this] { return should_continue(); };
+    const std::string kept = options_.keep == KeepPolicy::all ? prepare_partial_file(run) : "";
+    if (!execute_run(sweep_, run, kept, go_on_too, outcome)) return discard_file(kept);
+    if (!kept.empty()) rename_partial_file(kept, run);
+    if (options_.keep == KeepPolicy::failed && !outcome.passed()) {
+      const std::string again = prepare_partial_file(run);
+      RunOutcome same;
+      if (!execute_run(sweep_, run, again, go_on_too, same)) return discard_file(again);
+      if (same.digest != outcome.digest)
+        throw std::runtime_error("it had a different result when it was run again");
+      rename_partial_file(again, run);
     }
     // Write the file first: a finished run with a missing file would never get one.
     folder_.append(outcome);
@@ -70,50 +76,54 @@ class Crew {
   }
 
   // A run file gets its final name once it is complete.
-  std::string begin_file(std::uint64_t run) {
+  std::string prepare_partial_file(std::uint64_t run) {
     const std::string folder = folder_.path() + "/runs";
     if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST)
       throw record::StoreError("cannot create " + folder + ": " + std::strerror(errno));
     return folder_.run_file(run) + ".part";
   }
-  void finish_file(const std::string& path, std::uint64_t run) const {
+  void rename_partial_file(const std::string& path, std::uint64_t run) const {
     if (::rename(path.c_str(), folder_.run_file(run).c_str()) != 0)
-      throw record::StoreError("cannot write " + folder_.run_file(run) + ": " + std::strerror(errno));
+      throw record::StoreError("cannot write " + folder_.run_file(run) + ": " +
+                               std::strerror(errno));
   }
-  static bool drop(const std::string& path) {
+  static bool discard_file(const std::string& path) {
     if (path.empty()) return false;
     for (const char* beside : {"", "-wal", "-shm", "-journal"}) ::unlink((path + beside).c_str());
     return false;
   }
 
   // Keep the first error, since later ones usually follow from it.
-  void give_up(std::uint64_t run) {
+  void record_internal_error(std::uint64_t run) {
     const std::lock_guard lock(mutex_);
     ended_ = true;
-    if (trouble_) return;
+    if (error_) return;
     try {
       throw;
-    } catch (const record::StoreError&) { trouble_ = std::current_exception(); } catch (const std::exception& error) {
-      trouble_ = std::make_exception_ptr(std::runtime_error("cell " + std::to_string(sweep_.grid.cell_of(run) + 1) + ", seed " +
-                                                            std::to_string(sweep_.grid.seed_of(run)) + ": " + error.what()));
+    } catch (const record::StoreError&) {
+      error_ = std::current_exception();
+    } catch (const std::exception& error) {
+      error_ = std::make_exception_ptr(
+          std::runtime_error("cell " + std::to_string(sweep_.grid.cell_of(run) + 1) + ", seed " +
+                             std::to_string(sweep_.grid.seed_of(run)) + ": " + error.what()));
     }
   }
 
-  const Prepared& sweep_;
-  Folder& folder_;
+  const PreparedSweep& sweep_;
+  ResultsFolder& folder_;
   const Options& options_;
   std::vector<std::uint64_t> todo_;
   std::atomic<std::size_t> next_{0};
   std::atomic<bool> ended_{false};
   std::mutex mutex_;  // Guards both below.
   Progress progress_;
-  std::exception_ptr trouble_;
+  std::exception_ptr error_;
 };
 
 }  // namespace
 
-bool do_all(const Prepared& sweep, Folder& folder, const Options& options) {
-  const bool all = Crew(sweep, folder, options).work_off();
+bool run_sweep(const PreparedSweep& sweep, ResultsFolder& folder, const Options& options) {
+  const bool all = SweepExecutor(sweep, folder, options).run_all();
   if (all) folder.finish();
   return all;
 }

@@ -19,8 +19,10 @@ const world::Kind* kind_of(const record::Recording& recording, core::NodeId id) 
   return node != nullptr ? find_kind(node->kind) : nullptr;
 }
 
-// Try the intended receiver's kind first; a message that went to the wrong node may be known to another kind.
-std::optional<std::string> message_text(const record::Recording& recording, const record::Event& sent, std::string_view type,
+// Try the intended receiver's kind first; a message that went to the wrong node may be known to
+// another kind.
+std::optional<std::string> message_text(const record::Recording& recording,
+                                        const record::Event& sent, std::string_view type,
                                         core::BytesView body) {
   if (const auto* kind = kind_of(recording, sent.peer))
     if (auto text = kind->message_text(type, body, recording.node_names())) return text;
@@ -29,37 +31,44 @@ std::optional<std::string> message_text(const record::Recording& recording, cons
   return std::nullopt;
 }
 
-std::optional<std::string> coded_text(const record::Recording& recording, const record::Event& e, core::BytesView body) {
+std::optional<std::string> decoded_body_text(const record::Recording& recording,
+                                             const record::Event& e, core::BytesView body) {
   const std::string type = recording.name(e.type);
   if (e.kind == Kind::send) return message_text(recording, e, type, body);
   const auto* kind = kind_of(recording, e.node);
   if (kind == nullptr) return std::nullopt;
   const std::string part = e.kind == Kind::part ? type.substr(0, type.rfind(core::kInside)) : "";
-  if (e.kind == Kind::persist) return kind->write_text(type, body, recording.node_names());
+  if (e.kind == Kind::persist) return kind->disk_write_text(type, body, recording.node_names());
   return kind->insides_text(part, body, recording.node_names());
 }
 
 }  // namespace
 
-std::string body_text(const record::Recording& recording, const record::Event& e, core::BytesView body) {
+std::string body_text(const record::Recording& recording, const record::Event& e,
+                      core::BytesView body) {
   try {
     if (e.kind == Kind::invoke) return core::text(core::decode<core::Invocation>(body));
     if (e.kind == Kind::complete) return core::text(core::decode<core::Completion>(body));
     if (e.kind == Kind::fact) return core::text(core::decode<core::KeyFact>(body));
-    if (e.kind == Kind::arm) return core::text(core::decode<record::Armed>(body));
+    if (e.kind == Kind::arm) return core::text(core::decode<record::TimerSetting>(body));
     if (e.kind == Kind::link) return core::text(core::decode<world::LinkFaults>(body));
     if (e.kind == Kind::environment) return core::text(core::decode<world::NodeEnvironment>(body));
-  } catch (const core::Malformed& bad) { return std::string("malformed: ") + bad.what(); }
-  const bool coded = e.kind == Kind::send || e.kind == Kind::persist || e.kind == Kind::show || e.kind == Kind::part;
+  } catch (const core::Malformed& bad) {
+    return std::string("malformed: ") + bad.what();
+  }
+  const bool coded = e.kind == Kind::send || e.kind == Kind::persist || e.kind == Kind::show ||
+                     e.kind == Kind::part;
   if (!coded) return {body.begin(), body.end()};
   // A recording of a lower level keeps no bodies of messages and writes.
-  if (body.empty() && recording.header().level != record::Level::bodies) return "";
-  return coded_text(recording, e, body).value_or(core::text(core::Bytes(body.begin(), body.end())));
+  if (body.empty() && recording.header().level != record::DetailLevel::bodies) return "";
+  return decoded_body_text(recording, e, body)
+      .value_or(core::text(core::Bytes(body.begin(), body.end())));
 }
 
-std::string event_text(const record::Recording& recording, const record::Event& e, core::BytesView body) {
+std::string event_text(const record::Recording& recording, const record::Event& e,
+                       core::BytesView body) {
   const std::string text = body_text(recording, e, body);
-  return record::line_text(recording, e) + (text.empty() ? "" : "  " + text);
+  return record::format_event_line(recording, e) + (text.empty() ? "" : "  " + text);
 }
 
 }  // namespace catalog

@@ -8,13 +8,16 @@
 namespace catalog {
 
 // Only the event's own body; a delivery has none.
-std::string body_text(const record::Recording& recording, const record::Event& event, core::BytesView body);
+std::string body_text(const record::Recording& recording, const record::Event& event,
+                      core::BytesView body);
 // The event as one line: time, node, kind and body.
-std::string event_text(const record::Recording& recording, const record::Event& event, core::BytesView body);
+std::string event_text(const record::Recording& recording, const record::Event& event,
+                       core::BytesView body);
 
 // For a delivery or a drop: the message that was sent.
-std::string said_text(const timeline::Timeline& line, const record::Event& event, core::BytesView body);
+std::string sent_message_text(const timeline::Timeline& line, const record::Event& event,
+                              core::BytesView body);
 // The same for filters. The timeline must outlive it.
-timeline::Decode decoder(const timeline::Timeline& line);
+timeline::BodyDecoder body_decoder(const timeline::Timeline& line);
 
 }  // namespace catalog

@@ -9,7 +9,7 @@ extern "C" [[gnu::visibility("default")]] void faultline_kinds(catalog::KindList
 namespace catalog {
 
 template <class Insides>
-core::Picture large_picture(core::BytesView bytes) {
+core::Picture decode_detailed_picture(core::BytesView bytes) {
   return world::detail::picture_of(core::decode<Insides>(bytes), true);
 }
 
@@ -17,9 +17,11 @@ template <class Node>
 void add(KindList& kinds, const core::Descriptor& descriptor) {
   kinds.push_back({.kind = new world::KindOf<Node>(descriptor)});
   if constexpr (core::MadeOfParts<Node>)
-    world::detail::each_kind<Node>("", [&]<class Part>(const std::string& prefix, std::type_identity<Part>) {
-      kinds.back().parts.push_back({.prefix = prefix, .picture = large_picture<typename Part::Insides>});
-    });
+    world::detail::for_each_kind<Node>(
+        "", [&]<class Part>(const std::string& prefix, std::type_identity<Part>) {
+          kinds.back().parts.push_back(
+              {.prefix = prefix, .picture = decode_detailed_picture<typename Part::Insides>});
+        });
 }
 
 }  // namespace catalog

@@ -3,7 +3,7 @@
 #include <map>
 #include <mutex>
 
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/libraries.h"
 
 namespace catalog {
@@ -25,7 +25,8 @@ const std::vector<check::FuzzTarget>& targets_of(const Library& family) {
 
 std::vector<std::string> fuzz_target_names() {
   std::vector<std::string> names;
-  for (const Library& family : libraries()) names.insert(names.end(), family.fuzz_targets.begin(), family.fuzz_targets.end());
+  for (const Library& family : libraries())
+    names.insert(names.end(), family.fuzz_targets.begin(), family.fuzz_targets.end());
   return names;
 }
 
@@ -42,7 +43,8 @@ const std::vector<check::FuzzTarget>& fuzz_targets() {
   static const auto all = [] {
     std::vector<check::FuzzTarget> targets;
     for (const Library& family : libraries())
-      if (!family.fuzz_targets.empty()) std::ranges::copy(targets_of(family), std::back_inserter(targets));
+      if (!family.fuzz_targets.empty())
+        std::ranges::copy(targets_of(family), std::back_inserter(targets));
     return targets;
   }();
   return all;

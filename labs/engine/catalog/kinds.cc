@@ -12,38 +12,40 @@
 namespace catalog {
 namespace {
 
-// Never changed or freed once it is published, so that readers need no lock. There is one for each time that families were added.
-struct Snapshot {
-  const Snapshot* previous = nullptr;
+// Never changed or freed once it is published, so that readers need no lock. There is one for each
+// time that families were added.
+struct KindRegistry {
+  const KindRegistry* previous = nullptr;
   std::map<std::string, KindList> families{};
   std::vector<const world::Kind*> kinds{};
   std::unordered_map<std::string_view, const core::Metric*> metrics{};
 };
-std::atomic<const Snapshot*> latest{nullptr};
+std::atomic<const KindRegistry*> latest{nullptr};
 
-void build_indexes(Snapshot& snapshot) {
+void build_indexes(KindRegistry& snapshot) {
   for (const Library& family : libraries())
     if (const auto loaded = snapshot.families.find(family.name); loaded != snapshot.families.end())
       for (const ListedKind& listed : loaded->second) snapshot.kinds.push_back(listed.kind);
-  std::ranges::stable_sort(snapshot.kinds, {},
-                           [](const world::Kind* kind) { return std::pair(kind->descriptor.purpose, !kind->descriptor.common); });
+  std::ranges::stable_sort(snapshot.kinds, {}, [](const world::Kind* kind) {
+    return std::pair(kind->descriptor.purpose, !kind->descriptor.common);
+  });
   for (const world::Kind* kind : snapshot.kinds)
     for (const core::Metric* metric : kind->metrics) snapshot.metrics.emplace(metric->name, metric);
 }
 
-const Snapshot& current() {
+const KindRegistry& current_registry() {
   if (latest.load(std::memory_order_acquire) == nullptr) load_new_families();
   return *latest.load(std::memory_order_acquire);
 }
 
-const world::Kind* find_loaded(std::string_view name) {
+const world::Kind* find_loaded_kind(std::string_view name) {
   for (const world::Kind* kind : kinds())
     if (kind->name == name) return kind;
   return nullptr;
 }
 
 // `range 7 / paxos` -> `range / paxos / `
-std::string prefix_of_part(std::string_view part) {
+std::string unnumbered_part_prefix(std::string_view part) {
   std::string prefix;
   for (const char c : part)
     if (c < '0' || c > '9') prefix += c;
@@ -56,31 +58,32 @@ std::string prefix_of_part(std::string_view part) {
 bool load_new_families() {
   static std::mutex mutex;
   const std::lock_guard lock(mutex);
-  Snapshot next{.previous = latest.load()};
+  KindRegistry next{.previous = latest.load()};
   if (next.previous != nullptr) next.families = next.previous->families;
   for (const Library& family : libraries())
     if (!family.kinds.empty() && !next.families.contains(family.name) && is_ready(family.name))
       entry_point<void(KindList&)>(family.name, "faultline_kinds")(next.families[family.name]);
-  if (next.previous != nullptr && next.families.size() == next.previous->families.size()) return false;
+  if (next.previous != nullptr && next.families.size() == next.previous->families.size())
+    return false;
   build_indexes(next);
-  latest.store(new Snapshot(std::move(next)), std::memory_order_release);
+  latest.store(new KindRegistry(std::move(next)), std::memory_order_release);
   return true;
 }
 
-const std::vector<const world::Kind*>& kinds() { return current().kinds; }
+const std::vector<const world::Kind*>& kinds() { return current_registry().kinds; }
 
 const world::Kind* find_kind(std::string_view name) {
-  if (const world::Kind* const kind = find_loaded(name)) return kind;
+  if (const world::Kind* const kind = find_loaded_kind(name)) return kind;
   const Library* const family = family_of(name);
-  if (family == nullptr || !make_ready(family->name)) return nullptr;
+  if (family == nullptr || !ensure_built(family->name)) return nullptr;
   load_new_families();
-  return find_loaded(name);
+  return find_loaded_kind(name);
 }
 
 const world::Kind* require_kind(std::string_view name) {
   const world::Kind* const kind = find_kind(name);
   const Library* const family = kind == nullptr ? family_of(name) : nullptr;
-  if (family != nullptr) throw NotReady(why_not_ready(family->name));
+  if (family != nullptr) throw LibraryNotReady(why_not_ready(family->name));
   return kind;
 }
 
@@ -88,27 +91,31 @@ std::vector<std::string> missing_families(const std::vector<std::string>& kind_n
   std::vector<std::string> missing;
   for (const std::string& name : kind_names) {
     const Library* const family = family_of(name);
-    if (family != nullptr && std::ranges::count(missing, family->name) == 0 && !is_ready(family->name))
+    if (family != nullptr && std::ranges::count(missing, family->name) == 0 &&
+        !is_ready(family->name))
       missing.push_back(family->name);
   }
   return missing;
 }
 
 bool all_families_ready() {
-  return std::ranges::all_of(libraries(), [](const Library& family) { return family.kinds.empty() || is_ready(family.name); });
+  return std::ranges::all_of(libraries(), [](const Library& family) {
+    return family.kinds.empty() || is_ready(family.name);
+  });
 }
 
 const core::Metric* find_metric(std::string_view name) {
-  if (const auto part = name.rfind(core::kInside); part != name.npos) name.remove_prefix(part + core::kInside.size());
-  const auto& metrics = current().metrics;
+  if (const auto part = name.rfind(core::kInside); part != name.npos)
+    name.remove_prefix(part + core::kInside.size());
+  const auto& metrics = current_registry().metrics;
   const auto found = metrics.find(name);
   return found == metrics.end() ? nullptr : found->second;
 }
 
 core::Picture part_picture(const world::Kind& kind, std::string_view part, core::BytesView bytes) {
-  const std::string prefix = prefix_of_part(part);
+  const std::string prefix = unnumbered_part_prefix(part);
   try {
-    for (const auto& [name, family] : current().families)
+    for (const auto& [name, family] : current_registry().families)
       for (const ListedKind& listed : family)
         for (const ListedKind::Part& candidate : listed.parts)
           if (listed.kind == &kind && candidate.prefix == prefix) return candidate.picture(bytes);

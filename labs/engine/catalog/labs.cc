@@ -11,25 +11,28 @@
 namespace catalog {
 
 const std::vector<guide::Term>& glossary() {
-  static const std::vector<guide::Term> all = guide::read_glossary(glossary_page());
+  static const std::vector<guide::Term> all = guide::parse_glossary(glossary_markdown());
   return all;
 }
 
-std::string title_of(std::string_view name) {
+std::string lab_title(std::string_view name) {
   for (const LabFile& file : lab_files())
-    if (file.name == name && file.text.starts_with("# ")) return std::string(file.text.substr(2, file.text.find('\n') - 2));
+    if (file.name == name && file.text.starts_with("# "))
+      return std::string(file.text.substr(2, file.text.find('\n') - 2));
   return {};
 }
 
-guide::Kinds all_kinds() {
+guide::KindResolver kind_resolver() {
   const auto find = [](std::string_view name) {
     const world::Kind* const kind = find_kind(name);
-    if (kind == nullptr && family_of(name) != nullptr) throw guide::BadLab(why_not_ready(family_of(name)->name));
+    if (kind == nullptr && family_of(name) != nullptr)
+      throw guide::BadLab(why_not_ready(family_of(name)->name));
     return kind;
   };
   const auto names = [] {
     std::vector<std::string> all;
-    for (const Library& family : libraries()) all.insert(all.end(), family.kinds.begin(), family.kinds.end());
+    for (const Library& family : libraries())
+      all.insert(all.end(), family.kinds.begin(), family.kinds.end());
     return all;
   };
   return {find, names, [] { return kinds(); }};
@@ -54,20 +57,26 @@ auto find_and_read_lab(const std::string& name_or_path, const Read& read) {
     const std::string text{std::istreambuf_iterator<char>(in), {}};
     try {
       return read(fs::path(name_or_path).stem().string(), text);
-    } catch (const guide::BadLab& bad) { throw guide::BadLab(name_or_path + ", " + bad.what()); }
+    } catch (const guide::BadLab& bad) {
+      throw guide::BadLab(name_or_path + ", " + bad.what());
+    }
   }
-  const std::string near = core::nearest(name_or_path, names);
-  throw guide::BadLab("there is no lab `" + name_or_path + "`" +
-                      (near.empty() ? "; `faultline labs` lists them" : ", did you mean `" + near + "`?"));
+  const std::string near = core::closest_match(name_or_path, names);
+  throw guide::BadLab(
+      "there is no lab `" + name_or_path + "`" +
+      (near.empty() ? "; `faultline labs` lists them" : ", did you mean `" + near + "`?"));
 }
 
 }  // namespace
 
 guide::Lab load_lab(const std::string& name_or_path) {
-  return find_and_read_lab(
-      name_or_path, [](std::string name, std::string_view text) { return guide::read_lab(std::move(name), text, all_kinds()); });
+  return find_and_read_lab(name_or_path, [](std::string name, std::string_view text) {
+    return guide::read_lab(std::move(name), text, kind_resolver());
+  });
 }
 
-guide::LabOutline load_outline(const std::string& name_or_path) { return find_and_read_lab(name_or_path, guide::read_outline); }
+guide::LabOutline load_outline(const std::string& name_or_path) {
+  return find_and_read_lab(name_or_path, guide::read_outline);
+}
 
 }  // namespace catalog

@@ -1,4 +1,5 @@
-// The built-in labs: the Markdown files of labs/course, embedded in the program so that it works wherever it is installed.
+// The built-in labs: the Markdown files of labs/course, embedded in the program so that it works
+// wherever it is installed.
 #pragma once
 #include <string_view>
 #include <vector>
@@ -11,17 +12,18 @@ namespace catalog {
 struct LabFile {
   std::string_view name, text;
 };
-const std::vector<LabFile>& lab_files();  // In teaching order. Generated at build time: see embed.cmake.
+// In teaching order. Generated at build time: see embed.cmake.
+const std::vector<LabFile>& lab_files();
 
-std::string_view glossary_page();  // glossary.md, likewise.
+std::string_view glossary_markdown();  // glossary.md, likewise.
 const std::vector<guide::Term>& glossary();
 
-guide::Kinds all_kinds();
+guide::KindResolver kind_resolver();
 // By name or file path. Throws guide::BadLab, which suggests the closest match.
 guide::Lab load_lab(const std::string& name_or_path);
 // The same without its system, so it needs no family.
 guide::LabOutline load_outline(const std::string& name_or_path);
 // The title of a built-in lab, without parsing all of it; empty if there is no such lab.
-std::string title_of(std::string_view name);
+std::string lab_title(std::string_view name);
 
 }  // namespace catalog

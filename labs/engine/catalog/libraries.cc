@@ -21,7 +21,7 @@ struct Loader {
   std::map<std::string, void*, std::less<>> handles;
   std::map<std::string, std::string, std::less<>> errors;
   std::mutex builder_mutex;  // Held while the builder runs.
-  Builder builder;
+  BuildCallback builder;
 };
 Loader& loader() {
   static Loader& only = *new Loader;
@@ -34,9 +34,11 @@ std::vector<Library> libraries_in(const fs::path& folder) {
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(folder, ignored)) {
     if (entry.path().extension() != ".txt") continue;
-    Library library{.name = entry.path().stem(), .path = fs::path(entry.path()).replace_extension(".so")};
+    Library library{.name = entry.path().stem(),
+                    .path = fs::path(entry.path()).replace_extension(".so")};
     std::ifstream list(entry.path());
-    for (std::string sort, name; list >> sort >> name;) (sort == "kind" ? library.kinds : library.fuzz_targets).push_back(name);
+    for (std::string sort, name; list >> sort >> name;)
+      (sort == "kind" ? library.kinds : library.fuzz_targets).push_back(name);
     all.push_back(std::move(library));
   }
   std::ranges::sort(all, {}, &Library::name);
@@ -46,7 +48,8 @@ std::vector<Library> libraries_in(const fs::path& folder) {
 // Null if it is not built, or cannot be loaded.
 void* load(std::string_view name) {
   const std::lock_guard lock(loader().mutex);
-  if (const auto known = loader().handles.find(name); known != loader().handles.end()) return known->second;
+  if (const auto known = loader().handles.find(name); known != loader().handles.end())
+    return known->second;
   const auto library = std::ranges::find(libraries(), name, &Library::name);
   std::error_code ignored;
   if (library == libraries().end() || !fs::exists(library->path, ignored)) return nullptr;
@@ -58,19 +61,20 @@ void* load(std::string_view name) {
 
 }  // namespace
 
-std::string engine_folder() {
+std::string engine_library_folder() {
   Dl_info engine{};
-  ::dladdr(reinterpret_cast<void*>(&engine_folder), &engine);
+  ::dladdr(reinterpret_cast<void*>(&engine_library_folder), &engine);
   return fs::absolute(engine.dli_fname).parent_path().lexically_normal();
 }
 
 const std::vector<Library>& libraries() {
   static const auto all = [] {
-    std::vector<Library> found = libraries_in(fs::path(engine_folder()) / "families");
+    std::vector<Library> found = libraries_in(fs::path(engine_library_folder()) / "families");
     const char* const more = std::getenv("FAULTLINE_FAMILIES");
     std::istringstream folders(more == nullptr ? "" : more);
     for (std::string folder; std::getline(folders, folder, ':');)
-      if (!folder.empty()) std::ranges::move(libraries_in(fs::absolute(folder)), std::back_inserter(found));
+      if (!folder.empty())
+        std::ranges::move(libraries_in(fs::absolute(folder)), std::back_inserter(found));
     return found;
   }();
   return all;
@@ -84,7 +88,7 @@ const Library* family_of(std::string_view kind) {
 
 bool is_ready(std::string_view library) { return load(library) != nullptr; }
 
-bool make_ready(std::string_view library) {
+bool ensure_built(std::string_view library) {
   if (is_ready(library)) return true;
   const std::lock_guard building(loader().builder_mutex);
   if (!loader().builder) return false;
@@ -97,19 +101,22 @@ bool make_ready(std::string_view library) {
 
 std::string why_not_ready(std::string_view library) {
   const std::lock_guard lock(loader().mutex);
-  if (const auto error = loader().errors.find(library); error != loader().errors.end()) return error->second;
-  return "the library `" + std::string(library) + "` is not built; start Faultline with app/run, which builds it";
+  if (const auto error = loader().errors.find(library); error != loader().errors.end())
+    return error->second;
+  return "the library `" + std::string(library) +
+         "` is not built; start Faultline with app/run, which builds it";
 }
 
-void set_builder(Builder builder) {
+void set_builder(BuildCallback builder) {
   const std::lock_guard lock(loader().builder_mutex);
   loader().builder = std::move(builder);
 }
 
 void* find_symbol(std::string_view library, const char* symbol) {
-  if (!make_ready(library)) throw NotReady(why_not_ready(library));
+  if (!ensure_built(library)) throw LibraryNotReady(why_not_ready(library));
   void* const address = ::dlsym(load(library), symbol);
-  if (address == nullptr) throw NotReady("the library `" + std::string(library) + "` does not define " + symbol);
+  if (address == nullptr)
+    throw LibraryNotReady("the library `" + std::string(library) + "` does not define " + symbol);
   return address;
 }
 

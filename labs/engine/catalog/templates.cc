@@ -4,6 +4,8 @@
 
 namespace catalog {
 
-world::System system_of(const Template& one) { return guide::read_system(one.system, all_kinds()); }
+world::System system_of(const Template& item) {
+  return guide::parse_system_toml(item.system, kind_resolver());
+}
 
 }  // namespace catalog

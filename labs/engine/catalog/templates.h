@@ -11,7 +11,8 @@ struct Template {
   std::string_view title, help;
   std::string_view system;  // In lab file syntax.
 };
-const std::vector<Template>& templates();  // In the order of their file names. Generated at build time: see embed.cmake.
-world::System system_of(const Template& one);
+// In the order of their file names. Generated at build time: see embed.cmake.
+const std::vector<Template>& templates();
+world::System system_of(const Template& item);
 
 }  // namespace catalog

@@ -1,5 +1,6 @@
-// Bookmarks: user notes attached to points in a run. They are not part of the events or the digest, so they can be edited after
-// the run ends. They are stored in the run file, so its recipient sees what its author saw.
+// Bookmarks: user notes attached to points in a run. They are not part of the events or the digest,
+// so they can be edited after the run ends. They are stored in the run file, so its recipient sees
+// what its author saw.
 #pragma once
 #include <string>
 #include <vector>
@@ -18,19 +19,19 @@ struct Bookmark {
 };
 using Bookmarks = std::vector<Bookmark>;  // By time.
 
-inline constexpr std::size_t kMostBookmarks = 1000, kMostBookmarkBytes = 4096;
+inline constexpr std::size_t kMaxBookmarks = 1000, kMaxBookmarkBytes = 4096;
 // The key in `meta`. Absent if there are no bookmarks.
 inline constexpr const char* kBookmarksKey = "bookmarks";
 
 // Sorts them, keeps at most one opening bookmark, and enforces the count and length limits.
-Bookmarks in_order(Bookmarks all);
+Bookmarks normalize_bookmarks(Bookmarks all);
 
 // The file encoding. Decoding throws BadRun.
-core::Bytes bookmarks_bytes(const Bookmarks& all);
-Bookmarks read_bookmarks(core::BytesView bytes);
+core::Bytes encode_bookmarks(const Bookmarks& all);
+Bookmarks decode_bookmarks(core::BytesView bytes);
 
-// Saves into a finished run file. The file is treated as untrusted, and stays valid if the process is killed meanwhile. Throws
-// BadRun, or StoreError if it cannot be written.
-void keep_bookmarks(const std::string& path, const Bookmarks& all);
+// Saves into a finished run file. The file is treated as untrusted, and stays valid if the process
+// is killed meanwhile. Throws BadRun, or StoreError if it cannot be written.
+void save_bookmarks(const std::string& path, const Bookmarks& all);
 
 }  // namespace record

@@ -1,5 +1,5 @@
-// A piece of a recording: the columns of up to kChunkRows events, and their bodies. Written by one thread, read by many
-// while it grows: a reader sees only rows below `published`.
+// A piece of a recording: the columns of up to kChunkRows events, and their bodies. Written by one
+// thread, read by many while it grows: a reader sees only rows below `published`.
 #pragma once
 #include <array>
 #include <atomic>
@@ -15,10 +15,11 @@ namespace record {
 
 inline constexpr std::size_t kChunkRows = 1 << 14;
 
-// Bodies are stored in blocks that never move, so that a reader can hold a view while the writer continues.
+// Bodies are stored in blocks that never move, so that a reader can hold a view while the writer
+// continues.
 class Arena {
  public:
-  const std::uint8_t* keep(core::BytesView bytes) {
+  const std::uint8_t* store_copy(core::BytesView bytes) {
     if (bytes.empty()) return nullptr;
     if (bytes.size() > left_) {
       const std::size_t size = bytes.size() > kBlock ? bytes.size() : kBlock;
@@ -43,8 +44,9 @@ class Arena {
   std::size_t bytes_ = 0;
 };
 
-// Normalizes NaN and negative zero as a file does, so that a run is identical in memory and after loading.
-inline double plain_value(double v) {
+// Normalizes NaN and negative zero as a file does, so that a run is identical in memory and after
+// loading.
+inline double canonical_double(double v) {
   if (std::isnan(v)) return std::numeric_limits<double>::quiet_NaN();
   return v == 0 ? 0.0 : v;
 }
@@ -67,16 +69,29 @@ struct Chunk {
   void append(const Event& e, core::BytesView bytes) {
     const std::uint32_t i = published.load(std::memory_order_relaxed);
     at[i] = e.at.time_since_epoch().count();
-    id[i] = e.id, kind[i] = e.kind, node[i] = e.node, peer[i] = e.peer, type[i] = e.type, ref[i] = e.ref;
-    value[i] = plain_value(e.value);
+    id[i] = e.id;
+    kind[i] = e.kind;
+    node[i] = e.node;
+    peer[i] = e.peer;
+    type[i] = e.type;
+    ref[i] = e.ref;
+    value[i] = canonical_double(e.value);
     stamp[i] = e.stamp;
-    body[i] = arena.keep(bytes);
+    body[i] = arena.store_copy(bytes);
     body_size[i] = static_cast<std::uint32_t>(bytes.size());
     published.store(i + 1, std::memory_order_release);
   }
   std::size_t rows() const { return published.load(std::memory_order_acquire); }
   Event event(std::size_t i) const {
-    return {core::Time(core::Duration(at[i])), id[i], kind[i], node[i], peer[i], type[i], ref[i], value[i], stamp[i]};
+    return {core::Time(core::Duration(at[i])),
+            id[i],
+            kind[i],
+            node[i],
+            peer[i],
+            type[i],
+            ref[i],
+            value[i],
+            stamp[i]};
   }
   core::BytesView body_of(std::size_t i) const { return {body[i], body_size[i]}; }
   std::size_t bytes() const { return sizeof(Chunk) + arena.bytes(); }

@@ -1,5 +1,5 @@
-// Everything that happens in a world is an Event. A run is the ordered list of them; every view, check and export reads
-// that list and nothing else.
+// Everything that happens in a world is an Event. A run is the ordered list of them; every view,
+// check and export reads that list and nothing else.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -14,48 +14,61 @@
 namespace record {
 
 enum class EventKind : std::uint8_t {
-  command,  // A user or script gave a command. body: its text. type: empty, or the command that triggered it: "flap", "stop", ...
-  send,     // node -> peer. type: the message's name. ref: the event that began the step. body: the message. value: a
-            // core::Traffic.
+  // A user or script gave a command. body: its text. type: empty, or the command that triggered it:
+  // "flap", "stop", ...
+  command,
+  // node -> peer. type: the message's name. ref: the event that began the step. body: the message.
+  // value: a core::Traffic.
+  send,
   deliver,  // node <- peer. type: the message's name. ref: the send. body: none, it is the send's.
   drop,     // A message was dropped. node: where; peer: the other end. type: why. ref: the send.
   timer,    // A timer fired at node. type: the timer's name. value: its key.
-  persist,  // node wrote durably. type: the write's name. ref: the event that began the step. body: the write.
-  note,     // node logged a message. ref: the event that began the step. body: text.
-  refuse,   // node refused something, with a reason. Fields as for note.
-  metric,   // type: the metric's name. value: total of a counter, value of a gauge, one timing.
-  show,     // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
-  invoke,   // A client operation began at node. ref: the operation's id. type: its function. body: core::Invocation.
-  complete,     // It ended. ref: the operation's id. type: the outcome. body: core::Completion.
-  crash,        // node stopped and lost its memory. body: why.
-  restart,      // node restarted from its disk. Also the first start.
-  pause,        // node was paused.
-  resume,       // node goes on.
-  violation,    // An invariant was violated. type: the node kind. node: whose step revealed it. body: the reason.
-  arm,          // node set a timer, or cancelled it. type: the timer's name. ref: the event that began the step. body:
-                // record::Armed.
+  // node wrote durably. type: the write's name. ref: the event that began the step. body: the
+  // write.
+  persist,
+  note,    // node logged a message. ref: the event that began the step. body: text.
+  refuse,  // node refused something, with a reason. Fields as for note.
+  metric,  // type: the metric's name. value: total of a counter, value of a gauge, one timing.
+  show,    // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
+  // A client operation began at node. ref: the operation's id. type: its function. body:
+  // core::Invocation.
+  invoke,
+  complete,  // It ended. ref: the operation's id. type: the outcome. body: core::Completion.
+  crash,     // node stopped and lost its memory. body: why.
+  restart,   // node restarted from its disk. Also the first start.
+  pause,     // node was paused.
+  resume,    // node goes on.
+  // An invariant was violated. type: the node kind. node: whose step revealed it. body: the reason.
+  violation,
+  // node set a timer, or cancelled it. type: the timer's name. ref: the event that began the step.
+  // body: record::Armed.
+  arm,
   link,         // The faults on the link node -> peer changed. body: world::LinkFaults.
   environment,  // The faults of node's clock, disk or speed changed. body: world::NodeEnvironment.
-  part,     // A part's displayed state changed. type: its name and role, `range 7 / leader`. value: its epoch. body: its Shown.
+  // A part's displayed state changed. type: its name and role, `range 7 / leader`. value: its
+  // epoch. body: its Shown.
+  part,
   setting,  // A setting of node was changed. type: its name. body: its value, as text.
-  fact,     // node's copy of a key changed. type: the part. ref: the event that began the step. value: the log index. body:
-            // core::KeyFact.
+  // node's copy of a key changed. type: the part. ref: the event that began the step. value: the
+  // log index. body: core::KeyFact.
+  fact,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 23>{"command",   "send", "deliver", "drop",     "timer", "persist", "note",  "refuse",
-                                          "metric",    "show", "invoke",  "complete", "crash", "restart", "pause", "resume",
-                                          "violation", "arm",  "link",    "around",   "part",  "setting", "fact"};
+  return std::array<std::string_view, 23>{
+      "command",   "send", "deliver", "drop",        "timer", "persist", "note",  "refuse",
+      "metric",    "show", "invoke",  "complete",    "crash", "restart", "pause", "resume",
+      "violation", "arm",  "link",    "environment", "part",  "setting", "fact"};
 }
 
 // A timer as its host sees it, in world time.
-struct Armed {
+struct TimerSetting {
   std::uint64_t key{};
   core::Time due{};  // kStart: it is cancelled.
-  FIELDS(Armed, key, due)
+  FIELDS(TimerSetting, key, due)
 };
 
-// An interned string (a message or metric name, a reason), stored once and then referred to by id. 0 is the empty string. Ids are
-// assigned in order of first use.
+// An interned string (a message or metric name, a reason), stored once and then referred to by id.
+// 0 is the empty string. Ids are assigned in order of first use.
 using NameId = std::uint32_t;
 
 struct Event {
@@ -67,12 +80,14 @@ struct Event {
   NameId type{};
   std::uint64_t ref{};  // The id of the event that caused this one, or of the operation; 0: none.
   double value{};
-  // The Lamport timestamp: greater than that of every earlier event at its node, and of the message or command that caused it.
+  // The Lamport timestamp: greater than that of every earlier event at its node, and of the message
+  // or command that caused it.
   std::uint64_t stamp{};
   FIELDS(Event, at, id, kind, node, peer, type, ref, value, stamp)
 };
 
-// Receives events, for example a recording, a checker or a progress line. Listening never affects the world.
+// Receives events, for example a recording, a checker or a progress line. Listening never affects
+// the world.
 class Listener {
  public:
   virtual ~Listener() = default;
@@ -83,12 +98,16 @@ class Listener {
 };
 
 // How much of a run is kept.
-enum class Level : std::uint8_t {
+enum class DetailLevel : std::uint8_t {
   bodies,  // Everything, with the bodies of messages and writes.
   events,  // Everything, but send and persist events have no body.
-  outline,  // No send, deliver, timer, arm, persist or fact: only metrics, notes, commands, operations, displayed state and faults.
+  // No send, deliver, timer, arm, persist or fact: only metrics, notes, commands, operations,
+  // displayed state and faults.
+  outline,
 };
-constexpr auto names(Level) { return std::array<std::string_view, 3>{"bodies", "events", "outline"}; }
+constexpr auto names(DetailLevel) {
+  return std::array<std::string_view, 3>{"bodies", "events", "outline"};
+}
 
 struct NodeInfo {
   core::NodeId id{};
@@ -106,7 +125,7 @@ struct RunHeader {
   std::string world;     // "simulated" or "loopback"
   std::uint64_t seed{};
   std::vector<std::string> settings;  // name=value overrides of the lab file.
-  Level level{};
+  DetailLevel level{};
   std::vector<NodeInfo> nodes;
   FIELDS(RunHeader, program, lab, lab_text, world, seed, settings, level, nodes)
 };

@@ -1,5 +1,5 @@
-// Detects external changes to a run file and its log during writing. SQLite does not recheck their names, and does not notice a
-// truncated log.
+// Detects external changes to a run file and its log during writing. SQLite does not recheck their
+// names, and does not notice a truncated log.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -21,9 +21,9 @@ class FileGuard {
   FileGuard(const FileGuard&) = delete;
   FileGuard& operator=(const FileGuard&) = delete;
 
-  State look();
-  std::string path() const;               // Where it is now.
-  void log_emptied() { log_bytes_ = 0; }  // Called by the writer.
+  State check_state();
+  std::string path() const;                // Where it is now.
+  void on_wal_reset() { log_bytes_ = 0; }  // Called by the writer.
 
  private:
   int file_, log_;

@@ -15,7 +15,9 @@ struct Fingerprint::State {
 
 Fingerprint::Fingerprint() : state_(std::make_unique<State>()) { XXH3_64bits_reset(&state_->xxh); }
 Fingerprint::~Fingerprint() = default;
-void Fingerprint::add(const void* bytes, std::size_t size) { XXH3_64bits_update(&state_->xxh, bytes, size); }
+void Fingerprint::add(const void* bytes, std::size_t size) {
+  XXH3_64bits_update(&state_->xxh, bytes, size);
+}
 std::uint64_t Fingerprint::value() const { return XXH3_64bits_digest(&state_->xxh); }
 
 }  // namespace record

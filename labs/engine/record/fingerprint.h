@@ -1,4 +1,5 @@
-// Fingerprints of bytes, using XXH3: fast, and the same on every machine. They detect accidents, not forgeries.
+// Fingerprints of bytes, using XXH3: fast, and the same on every machine. They detect accidents,
+// not forgeries.
 #pragma once
 #include <cstddef>
 #include <cstdint>

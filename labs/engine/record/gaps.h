@@ -1,6 +1,6 @@
-// Parts of a run that its recording does not hold in full, because there was no space or they were evicted for newer events.
-// Commands and faults are kept even there, so a simulated run can still be forked and replayed from the start. A run file lists
-// its gaps in `meta`, one per line.
+// Parts of a run that its recording does not hold in full, because there was no space or they were
+// evicted for newer events. Commands and faults are kept even there, so a simulated run can still
+// be forked and replayed from the start. A run file lists its gaps in `meta`, one per line.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -26,14 +26,16 @@ struct Gap {
   Cause cause{};
   bool operator==(const Gap&) const = default;
 };
-constexpr auto names(Gap::Cause) { return std::array<std::string_view, 4>{"disk", "limit", "damage", "size"}; }
+constexpr auto names(Gap::Cause) {
+  return std::array<std::string_view, 4>{"disk", "limit", "damage", "size"};
+}
 
 using Gaps = std::vector<Gap>;  // In the order of the run; they do not overlap.
 
 inline constexpr const char* kGapsKey = "gaps";
 
 // Whether events of this kind are kept even in a gap.
-bool kept_in_gaps(EventKind kind);
+bool is_kept_in_gaps(EventKind kind);
 
 // Merges it with overlapping or adjacent gaps.
 void add_gap(Gaps& gaps, Gap gap);
@@ -41,7 +43,7 @@ void add_gap(Gaps& gaps, Gap gap);
 // "212000 events from 12.3s to 14.9s are missing: the disk was full"
 std::string gap_text(const Gap& gap);
 
-std::string gaps_lines(const Gaps& gaps);
-Gaps read_gaps(const std::string& lines);  // Throws BadRun.
+std::string serialize_gaps(const Gaps& gaps);
+Gaps parse_gaps(const std::string& lines);  // Throws BadRun.
 
 }  // namespace record

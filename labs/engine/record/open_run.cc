@@ -22,7 +22,8 @@ constexpr std::size_t kMaxHeader = 8u << 20;
 constexpr std::int64_t kMaxFile = std::int64_t{1} << 38;
 
 // Allows only reading our own tables.
-int authorize(void*, int action, const char* first, const char*, const char* database, const char* view) {
+int authorize(void*, int action, const char* first, const char*, const char* database,
+              const char* view) {
   if (view != nullptr) return SQLITE_DENY;
   if (action == SQLITE_SELECT || action == SQLITE_FUNCTION) return SQLITE_OK;
   // A count reads no column, and then SQLite names no database.
@@ -37,26 +38,32 @@ struct Deadline {
   std::chrono::steady_clock::time_point at;
   const std::atomic<bool>* cancelled = nullptr;
 };
-int over(void* given) {
+int deadline_expired(void* given) {
   const auto& deadline = *static_cast<Deadline*>(given);
   if (deadline.cancelled != nullptr && *deadline.cancelled) return 1;
   return std::chrono::steady_clock::now() > deadline.at ? 1 : 0;
 }
 
 // Called on the plain connection, before anything of the file is interpreted.
-void harden(Database& db) {
+void harden_connection(Database& db) {
   sqlite3* const raw = db.get();
   sqlite3_db_config(raw, SQLITE_DBCONFIG_DEFENSIVE, 1, nullptr);
   sqlite3_db_config(raw, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, nullptr);
   sqlite3_db_config(raw, SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr);
   sqlite3_db_config(raw, SQLITE_DBCONFIG_ENABLE_VIEW, 0, nullptr);
-  const std::pair<int, int> limits[] = {
-      {SQLITE_LIMIT_LENGTH, 64 << 20},    {SQLITE_LIMIT_SQL_LENGTH, 100'000}, {SQLITE_LIMIT_COLUMN, 100},
-      {SQLITE_LIMIT_EXPR_DEPTH, 20},      {SQLITE_LIMIT_COMPOUND_SELECT, 3},  {SQLITE_LIMIT_VDBE_OP, 25'000},
-      {SQLITE_LIMIT_FUNCTION_ARG, 8},     {SQLITE_LIMIT_ATTACHED, 0},         {SQLITE_LIMIT_LIKE_PATTERN_LENGTH, 50},
-      {SQLITE_LIMIT_VARIABLE_NUMBER, 20}, {SQLITE_LIMIT_TRIGGER_DEPTH, 1}};
+  const std::pair<int, int> limits[] = {{SQLITE_LIMIT_LENGTH, 64 << 20},
+                                        {SQLITE_LIMIT_SQL_LENGTH, 100'000},
+                                        {SQLITE_LIMIT_COLUMN, 100},
+                                        {SQLITE_LIMIT_EXPR_DEPTH, 20},
+                                        {SQLITE_LIMIT_COMPOUND_SELECT, 3},
+                                        {SQLITE_LIMIT_VDBE_OP, 25'000},
+                                        {SQLITE_LIMIT_FUNCTION_ARG, 8},
+                                        {SQLITE_LIMIT_ATTACHED, 0},
+                                        {SQLITE_LIMIT_LIKE_PATTERN_LENGTH, 50},
+                                        {SQLITE_LIMIT_VARIABLE_NUMBER, 20},
+                                        {SQLITE_LIMIT_TRIGGER_DEPTH, 1}};
   for (const auto& [limit, value] : limits) sqlite3_limit(raw, limit, value);
-  db.run("PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;");
+  db.execute("PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;");
 }
 
 // The schema must match ours exactly, with no extra table, view or trigger.
@@ -88,7 +95,7 @@ RunHeader read_header(Database& db) {
   return header;
 }
 
-std::optional<WallTime> read_began(Database& db) {
+std::optional<WallTime> read_start_time(Database& db) {
   Statement select(db, "SELECT value FROM meta WHERE key = ?1");
   if (!select.bind(1, std::string(kBeganKey)).step()) return std::nullopt;
   // Bounded, so that a run time can be added to it.
@@ -102,10 +109,10 @@ bool is_unfinished(Database& db) {
   return select.bind(1, std::string(kUnfinishedKey)).step();
 }
 
-Bookmarks bookmarks_in(Database& db) {
+Bookmarks load_bookmarks(Database& db) {
   Statement select(db, "SELECT value FROM meta WHERE key = ?1");
   if (!select.bind(1, std::string(kBookmarksKey)).step()) return {};
-  return read_bookmarks(select.blob(0));
+  return decode_bookmarks(select.blob(0));
 }
 
 std::vector<std::string> read_names(Database& db) {
@@ -121,20 +128,21 @@ std::vector<std::string> read_names(Database& db) {
 }
 
 // The first bytes of a log, which change when its writer restarts it.
-std::string head_of(const std::string& path) {
+std::string read_wal_header(const std::string& path) {
   std::string head(32, '\0');
-  std::ifstream(path, std::ios::binary).read(head.data(), static_cast<std::streamsize>(head.size()));
+  std::ifstream(path, std::ios::binary)
+      .read(head.data(), static_cast<std::streamsize>(head.size()));
   return head;
 }
 
-std::unique_ptr<Database> open_plain(const std::string& path) {
+std::unique_ptr<Database> open_in_place(const std::string& path) {
   auto db = std::make_unique<Database>(path, Database::Mode::foreign);
-  harden(*db);
+  harden_connection(*db);
   return db;
 }
 
-// An unfinished file has a log next to it. Both are copied to a private folder and merged there, so an untrusted file's side
-// files are never touched. The copy is unlinked once it is open.
+// An unfinished file has a log next to it. Both are copied to a private folder and merged there, so
+// an untrusted file's side files are never touched. The copy is unlinked once it is open.
 std::unique_ptr<Database> open_copy(const std::string& path) {
   struct Scratch {
     std::string folder = make_scratch_folder();
@@ -145,20 +153,24 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
   } scratch;
   const std::string copy = scratch.folder + "/run", log = path + "-wal";
   std::error_code error;
-  if (fs::space(scratch.folder, error).available < fs::file_size(path, error) + fs::file_size(log, error) + kMaxHeader)
-    throw BadRun("there is not enough space for a private copy in " + fs::path(scratch.folder).parent_path().string());
-  // If the run is still going, its log may restart between the two copies, leaving them inconsistent.
+  if (fs::space(scratch.folder, error).available <
+      fs::file_size(path, error) + fs::file_size(log, error) + kMaxHeader)
+    throw BadRun("there is not enough space for a private copy in " +
+                 fs::path(scratch.folder).parent_path().string());
+  // If the run is still going, its log may restart between the two copies, leaving them
+  // inconsistent.
   for (int attempt = 0; attempt < 20; ++attempt) {
-    const std::string before = head_of(log);
+    const std::string before = read_wal_header(log);
     fs::copy_file(path, copy, fs::copy_options::overwrite_existing, error);
     if (!error) fs::copy_file(log, copy + "-wal", fs::copy_options::overwrite_existing, error);
     // The writer has finished meanwhile: it has merged the log into the file, and removed it.
-    if (error == std::errc::no_such_file_or_directory) return open_plain(path);
+    if (error == std::errc::no_such_file_or_directory) return open_in_place(path);
     if (error) throw BadRun("it cannot be copied: " + error.message());
-    if (head_of(log) != before) continue;
-    ::chmod(copy.c_str(), 0600), ::chmod((copy + "-wal").c_str(), 0600);
+    if (read_wal_header(log) != before) continue;
+    ::chmod(copy.c_str(), 0600);
+    ::chmod((copy + "-wal").c_str(), 0600);
     auto db = std::make_unique<Database>(copy, Database::Mode::write);
-    harden(*db);
+    harden_connection(*db);
     db->number("PRAGMA schema_version");  // Opens the log, too.
     return db;
   }
@@ -166,28 +178,29 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
 }
 
 // Checks that it is a run file of this format.
-void check_form(Database& db) {
+void check_format(Database& db) {
   if (db.number("PRAGMA application_id") != kApplicationId) throw BadRun("it is not a run file");
   const std::int64_t version = db.number("PRAGMA user_version");
   if (version != kFormatVersion)
-    throw BadRun("another version of Faultline recorded it: it has format " + std::to_string(version) +
-                 ", and this program reads only format " + std::to_string(kFormatVersion));
+    throw BadRun("another version of Faultline recorded it: it has format " +
+                 std::to_string(version) + ", and this program reads only format " +
+                 std::to_string(kFormatVersion));
   // SQLite's check keeps a bit for each page that the file claims to have.
   if (db.number("PRAGMA page_size") < 4096) throw BadRun("its pages are too small");
   check_schema(db);
 }
 
 // SQLite's own integrity check, before anything in the file is trusted.
-void check_pages(Database& db) {
+void check_integrity(Database& db) {
   Statement check(db, "PRAGMA quick_check(1)");
   if (!check.step() || check.text(0) != "ok") throw BadRun("it is damaged");
 }
 
-Gaps gaps_in(Database& db) {
+Gaps load_gaps(Database& db) {
   Statement select(db, "SELECT value FROM meta WHERE key = ?1");
   if (!select.bind(1, std::string(kGapsKey)).step()) return {};
   if (!select.is_text(0)) throw BadRun("its list of gaps is not a string");
-  return read_gaps(select.text(0));
+  return parse_gaps(select.text(0));
 }
 
 // For a file with gaps: its row count, and the number of each chunk's last row.
@@ -207,32 +220,36 @@ std::pair<std::int64_t, std::vector<std::int64_t>> count_rows_between_gaps(Datab
 std::int64_t count_rows(Database& db) {
   const std::int64_t rows = db.number("SELECT count(*) FROM events");
   if (rows == 0) return 0;
-  if (rows > kMaxRows || db.number("SELECT max(row) FROM events") != rows - 1 || db.number("SELECT min(row) FROM events") != 0)
+  if (rows > kMaxRows || db.number("SELECT max(row) FROM events") != rows - 1 ||
+      db.number("SELECT min(row) FROM events") != 0)
     throw BadRun("its events are not numbered from 0");
   return rows;
 }
 
 // The time of each chunk's first event. `ends`: see RunFileChunks::expect.
-std::vector<core::Time> read_first_times(Database& db, std::int64_t rows, const std::vector<std::int64_t>& ends) {
+std::vector<core::Time> read_chunk_start_times(Database& db, std::int64_t rows,
+                                               const std::vector<std::int64_t>& ends) {
   std::vector<core::Time> times;
   Statement first(db, "SELECT t_ns FROM events WHERE row >= ?1 ORDER BY row LIMIT 1");
   for (std::int64_t row = 0; row < rows; row += kChunkRows) {
     first.reset();
     const std::size_t chunk = times.size();
-    if (!first.bind(1, ends.empty() || chunk == 0 ? row : ends[chunk - 1] + 1).step()) throw BadRun("an event is missing");
+    if (!first.bind(1, ends.empty() || chunk == 0 ? row : ends[chunk - 1] + 1).step())
+      throw BadRun("an event is missing");
     const core::Time time{core::Duration(first.integer(0))};
-    if (!first.is_integer(0) || (!times.empty() && time < times.back())) throw BadRun("its events are not in order");
+    if (!first.is_integer(0) || (!times.empty() && time < times.back()))
+      throw BadRun("its events are not in order");
     times.push_back(time);
   }
   return times;
 }
 
 // An opened file: hardened, not yet trusted, and with a time limit based on its size.
-struct Found {
+struct UntrustedFile {
   std::unique_ptr<Database> db;
   Deadline deadline;
 
-  Found(const std::string& given, const std::atomic<bool>* cancelled) {
+  UntrustedFile(const std::string& given, const std::atomic<bool>* cancelled) {
     // A symlink's log is next to its target.
     std::error_code error;
     const std::string path = fs::canonical(given, error).string();
@@ -242,55 +259,61 @@ struct Found {
     if (!S_ISREG(info.st_mode)) throw BadRun("it is not a regular file");
     if (info.st_size > kMaxFile) throw BadRun("it is too large");
     struct stat log {};
-    const bool unfinished = ::stat((path + "-wal").c_str(), &log) == 0 && S_ISREG(log.st_mode) && log.st_size > 0;
-    db = unfinished ? open_copy(path) : open_plain(path);
-    // A disk reads more than 50 MB per second. A sparse file gets no extra time for its apparent size.
+    const bool unfinished =
+        ::stat((path + "-wal").c_str(), &log) == 0 && S_ISREG(log.st_mode) && log.st_size > 0;
+    db = unfinished ? open_copy(path) : open_in_place(path);
+    // A disk reads more than 50 MB per second. A sparse file gets no extra time for its apparent
+    // size.
     const auto patience = std::chrono::seconds(20 + (info.st_blocks + log.st_blocks) / 100'000);
     deadline = {std::chrono::steady_clock::now() + patience, cancelled};
-    sqlite3_progress_handler(db->get(), 10'000, over, &deadline);
+    sqlite3_progress_handler(db->get(), 10'000, deadline_expired, &deadline);
   }
-  Found(const Found&) = delete;
-  Found& operator=(const Found&) = delete;
+  UntrustedFile(const UntrustedFile&) = delete;
+  UntrustedFile& operator=(const UntrustedFile&) = delete;
   // Validation is done: from now on, the file is read on demand.
-  std::unique_ptr<Database> take() {
+  std::unique_ptr<Database> release_database() {
     sqlite3_progress_handler(db->get(), 0, nullptr, nullptr);
     return std::move(db);
   }
 };
 
-std::shared_ptr<const Recording> open_checked(const std::string& given, const std::atomic<bool>* cancelled) {
-  Found found(given, cancelled);
+std::shared_ptr<const Recording> open_checked(const std::string& given,
+                                              const std::atomic<bool>* cancelled) {
+  UntrustedFile found(given, cancelled);
   Database& db = *found.db;
-  check_form(db);
-  check_pages(db);
+  check_format(db);
+  check_integrity(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
   RunHeader header = read_header(db);
-  const auto began = read_began(db);
-  Bookmarks bookmarks = bookmarks_in(db);
+  const auto began = read_start_time(db);
+  Bookmarks bookmarks = load_bookmarks(db);
   std::vector<std::string> names = read_names(db);
-  const Gaps gaps = gaps_in(db);
-  auto [rows, ends] = gaps.empty() ? std::pair{count_rows(db), std::vector<std::int64_t>()} : count_rows_between_gaps(db);
-  std::vector<core::Time> first_times = read_first_times(db, rows, ends);
-  auto source = std::make_unique<RunFileChunks>(found.take(), header.nodes.size());
-  source->expect(static_cast<std::size_t>(rows), names.size(), std::move(ends));
+  const Gaps gaps = load_gaps(db);
+  auto [rows, ends] = gaps.empty() ? std::pair{count_rows(db), std::vector<std::int64_t>()}
+                                   : count_rows_between_gaps(db);
+  std::vector<core::Time> first_times = read_chunk_start_times(db, rows, ends);
+  auto source = std::make_unique<RunFileChunks>(found.release_database(), header.nodes.size());
+  source->set_bounds(static_cast<std::size_t>(rows), names.size(), std::move(ends));
   const std::size_t chunks = first_times.size();
-  auto recording = std::make_shared<Recording>(std::move(header), std::move(names), static_cast<std::size_t>(rows),
-                                               std::move(first_times), std::make_unique<ReadAhead>(std::move(source), chunks));
-  if (began) recording->began(*began);
+  auto recording = std::make_shared<Recording>(
+      std::move(header), std::move(names), static_cast<std::size_t>(rows), std::move(first_times),
+      std::make_unique<ReadAhead>(std::move(source), chunks));
+  if (began) recording->wall_start(*began);
   recording->set_bookmarks(std::move(bookmarks));
   for (const Gap& gap : gaps) recording->add_gap(gap);
   return recording;
 }
 
-Brief brief_checked(const std::string& given) {
-  Found found(given, nullptr);
+RunSummary read_summary_checked(const std::string& given) {
+  UntrustedFile found(given, nullptr);
   Database& db = *found.db;
-  check_form(db);
+  check_format(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
-  Brief brief{read_header(db), 0, {}, read_began(db), is_unfinished(db)};
+  RunSummary brief{read_header(db), 0, {}, read_start_time(db), is_unfinished(db)};
   Statement last(db, "SELECT row, t_ns FROM events ORDER BY row DESC LIMIT 1");
   if (!last.step()) return brief;
-  if (last.integer(0) < 0 || last.integer(0) > kMaxRows || !last.is_integer(1) || last.integer(1) < 0)
+  if (last.integer(0) < 0 || last.integer(0) > kMaxRows || !last.is_integer(1) ||
+      last.integer(1) < 0)
     throw BadRun("its last event is damaged");
   brief.events = static_cast<std::size_t>(last.integer(0)) + 1;
   brief.end = core::Time(core::Duration(last.integer(1)));
@@ -299,12 +322,16 @@ Brief brief_checked(const std::string& given) {
 
 // Reports any error as one line that starts with the file's path.
 template <class Read>
-auto in_words(const std::string& path, const Read& read) {
+auto with_error_context(const std::string& path, const Read& read) {
   try {
     return read();
-  } catch (const BadRun& bad) { throw BadRun(path + " cannot be opened: " + bad.what()); } catch (const core::Malformed& bad) {
+  } catch (const BadRun& bad) {
+    throw BadRun(path + " cannot be opened: " + bad.what());
+  } catch (const core::Malformed& bad) {
     throw BadRun(path + " cannot be opened: its header is damaged: " + bad.what());
-  } catch (const StoreError& error) { throw BadRun(path + " cannot be opened: " + error.what()); } catch (const std::bad_alloc&) {
+  } catch (const StoreError& error) {
+    throw BadRun(path + " cannot be opened: " + error.what());
+  } catch (const std::bad_alloc&) {
     throw BadRun(path + " cannot be opened: out of memory");
   }
 }
@@ -319,33 +346,35 @@ bool is_run_file(const std::string& path) {
   return std::string_view(magic, sizeof magic) == kMagic;
 }
 
-std::shared_ptr<const Recording> open_run(const std::string& path, const std::atomic<bool>* cancelled) {
-  return in_words(path, [&] { return open_checked(path, cancelled); });
+std::shared_ptr<const Recording> open_run(const std::string& path,
+                                          const std::atomic<bool>* cancelled) {
+  return with_error_context(path, [&] { return open_checked(path, cancelled); });
 }
 
-void keep_bookmarks(const std::string& path, const Bookmarks& all) {
-  in_words(path, [&] {
+void save_bookmarks(const std::string& path, const Bookmarks& all) {
+  with_error_context(path, [&] {
     std::error_code error;
     const std::string real = fs::canonical(path, error).string();
     if (error) throw BadRun(error.message());
     Database db(real, Database::Mode::write);
-    harden(db);
-    check_form(db);
-    // Use a log during the change, so that a reader can recover the file whatever happens to the writer.
-    db.run("PRAGMA journal_mode = WAL");
+    harden_connection(db);
+    check_format(db);
+    // Use a log during the change, so that a reader can recover the file whatever happens to the
+    // writer.
+    db.execute("PRAGMA journal_mode = WAL");
     {
-      const core::Bytes bytes = bookmarks_bytes(in_order(all));
+      const core::Bytes bytes = encode_bookmarks(normalize_bookmarks(all));
       Statement put(db, "INSERT OR REPLACE INTO meta VALUES(?1, ?2)");
       put.bind(1, std::string(kBookmarksKey)).bind(2, core::BytesView(bytes)).step();
     }
-    db.run("PRAGMA wal_checkpoint(TRUNCATE)");
-    db.run("PRAGMA journal_mode = DELETE");
+    db.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    db.execute("PRAGMA journal_mode = DELETE");
     return 0;
   });
 }
 
-Brief read_brief(const std::string& path) {
-  return in_words(path, [&] { return brief_checked(path); });
+RunSummary read_run_summary(const std::string& path) {
+  return with_error_context(path, [&] { return read_summary_checked(path); });
 }
 
 }  // namespace record

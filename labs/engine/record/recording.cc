@@ -12,16 +12,17 @@ namespace {
 
 // The most reloaded chunks that are kept.
 constexpr std::size_t kLoadedChunks = 16;
-// How often, in events, the writer checks whether it is too far ahead of the run file. Divides kChunkRows.
+// How often, in events, the writer checks whether it is too far ahead of the run file. Divides
+// kChunkRows.
 constexpr std::size_t kRowsPerLook = 4096;
 
 // Once the bodies of a chunk take this much, it has room only for small ones.
 constexpr std::size_t kChunkBodies = 32u << 20, kSmallBody = 2048;
 
-core::Names names_of(const std::vector<NodeInfo>& nodes) {
+core::NodeNames names_of(const std::vector<NodeInfo>& nodes) {
   std::vector<std::string> all;
   for (const NodeInfo& node : nodes) all.push_back(node.name);
-  return core::Names(std::move(all));
+  return core::NodeNames(std::move(all));
 }
 
 }  // namespace
@@ -29,8 +30,9 @@ core::Names names_of(const std::vector<NodeInfo>& nodes) {
 Recording::Recording(RunHeader header, std::size_t memory_budget)
     : header_(std::move(header)), node_names_(names_of(header_.nodes)), budget_(memory_budget) {}
 
-Recording::Recording(RunHeader header, std::vector<std::string> names, std::size_t rows, std::vector<core::Time> first_times,
-                     std::unique_ptr<ChunkSource> source, std::size_t memory_budget)
+Recording::Recording(RunHeader header, std::vector<std::string> names, std::size_t rows,
+                     std::vector<core::Time> first_times, std::unique_ptr<ChunkSource> source,
+                     std::size_t memory_budget)
     : header_(std::move(header)),
       node_names_(names_of(header_.nodes)),
       budget_(memory_budget),
@@ -42,14 +44,15 @@ Recording::Recording(RunHeader header, std::vector<std::string> names, std::size
       stored_(rows),
       oldest_(chunks_.size()) {}
 
-bool Recording::keeps(EventKind kind) const {
-  if (header_.level != Level::outline) return true;
-  return kind != EventKind::send && kind != EventKind::deliver && kind != EventKind::timer && kind != EventKind::arm &&
-         kind != EventKind::persist && kind != EventKind::fact;
+bool Recording::records_kind(EventKind kind) const {
+  if (header_.level != DetailLevel::outline) return true;
+  return kind != EventKind::send && kind != EventKind::deliver && kind != EventKind::timer &&
+         kind != EventKind::arm && kind != EventKind::persist && kind != EventKind::fact;
 }
 
-bool Recording::keeps_body(EventKind kind) const {
-  return header_.level == Level::bodies || (kind != EventKind::send && kind != EventKind::persist);
+bool Recording::records_body(EventKind kind) const {
+  return header_.level == DetailLevel::bodies ||
+         (kind != EventKind::send && kind != EventKind::persist);
 }
 
 void Recording::on_name(NameId id, std::string_view name) {
@@ -59,11 +62,12 @@ void Recording::on_name(NameId id, std::string_view name) {
 }
 
 void Recording::on_event(const Event& event, core::BytesView body) {
-  if (!keeps(event.kind)) return;
-  if (!keeps_body(event.kind)) body = {};
+  if (!records_kind(event.kind)) return;
+  if (!records_body(event.kind)) body = {};
   if (size() % kRowsPerLook == 0) wait_for_room();
   close_full_chunk();
-  if ((!writing_ || losing_) && !has_room() && !kept_in_gaps(event.kind)) return lose(event);
+  if ((!writing_ || losing_) && !has_room() && !is_kept_in_gaps(event.kind))
+    return record_lost_event(event);
   if (!writing_) add_chunk();
   if (is_too_large(event, body)) {
     if (event.kind != EventKind::send && event.kind != EventKind::persist)
@@ -74,10 +78,11 @@ void Recording::on_event(const Event& event, core::BytesView body) {
   rows_.fetch_add(1, std::memory_order_release);
 }
 
-// Only whole chunks leave the memory, so real clients must not be able to make one as large as they like.
+// Only whole chunks leave the memory, so real clients must not be able to make one as large as they
+// like.
 bool Recording::is_too_large(const Event& event, core::BytesView body) const {
-  return body.size() > kSmallBody && writing_->arena.bytes() > kChunkBodies && header_.world == "loopback" &&
-         !kept_in_gaps(event.kind);
+  return body.size() > kSmallBody && writing_->arena.bytes() > kChunkBodies &&
+         header_.world == "loopback" && !is_kept_in_gaps(event.kind);
 }
 
 std::shared_ptr<const Bookmarks> Recording::bookmarks() const {
@@ -86,7 +91,7 @@ std::shared_ptr<const Bookmarks> Recording::bookmarks() const {
 }
 
 void Recording::set_bookmarks(Bookmarks all) const {
-  auto ordered = std::make_shared<const Bookmarks>(in_order(std::move(all)));
+  auto ordered = std::make_shared<const Bookmarks>(normalize_bookmarks(std::move(all)));
   const std::lock_guard lock(mutex_);
   bookmarks_ = std::move(ordered);
 }
@@ -112,7 +117,7 @@ bool Recording::has_room() {
     std::exchange(on_full, nullptr)();
     lock.lock();
   }
-  drop_oldest();
+  evict_oldest();
   if (full() && storing_stopped_) return false;
   if (losing_) record::add_gap(gaps_, *std::exchange(losing_, std::nullopt));
   return true;
@@ -127,10 +132,11 @@ void Recording::add_chunk() {
   writing_ = std::move(chunk);
 }
 
-void Recording::lose(const Event& event) {
+void Recording::record_lost_event(const Event& event) {
   const std::lock_guard lock(mutex_);
   if (!losing_) losing_ = Gap{event.id, event.id, event.at, event.at, 0, Gap::Cause::disk};
-  losing_->last = event.id, losing_->to = event.at;
+  losing_->last = event.id;
+  losing_->to = event.at;
   ++losing_->events;
   ++lost_;
 }
@@ -147,8 +153,9 @@ void Recording::add_gap(const Gap& gap) {
   record::add_gap(gaps_, gap);
 }
 
-void Recording::drop_oldest() {
-  while (in_memory_ > budget_ - budget_ / 4 && source_ && oldest_ + 1 < chunks_.size() && (oldest_ + 1) * kChunkRows <= stored_) {
+void Recording::evict_oldest() {
+  while (in_memory_ > budget_ - budget_ / 4 && source_ && oldest_ + 1 < chunks_.size() &&
+         (oldest_ + 1) * kChunkRows <= stored_) {
     if (chunks_[oldest_]) {
       in_memory_ -= chunks_[oldest_]->bytes();
       first_times_[oldest_] = core::Time(core::Duration(chunks_[oldest_]->at[0]));
@@ -158,7 +165,7 @@ void Recording::drop_oldest() {
   }
 }
 
-void Recording::stored(std::size_t rows) {
+void Recording::set_stored_rows(std::size_t rows) {
   {
     const std::lock_guard lock(mutex_);
     stored_ = rows;
@@ -166,7 +173,7 @@ void Recording::stored(std::size_t rows) {
   room_.notify_all();
 }
 
-void Recording::attach(std::shared_ptr<ChunkSource> source) {
+void Recording::attach_chunk_source(std::shared_ptr<ChunkSource> source) {
   const std::lock_guard lock(mutex_);
   source_ = std::move(source);
 }
@@ -208,11 +215,11 @@ std::shared_ptr<const Chunk> Recording::chunk_of(std::size_t row) const {
   auto chunk = source->load(index);
   const std::lock_guard lock(mutex_);
   if (chunks_[index]) return chunks_[index];
-  keep_loaded(index, chunk);
+  cache_chunk(index, chunk);
   return chunk;
 }
 
-void Recording::keep_loaded(std::size_t index, std::shared_ptr<const Chunk> chunk) const {
+void Recording::cache_chunk(std::size_t index, std::shared_ptr<const Chunk> chunk) const {
   loaded_bytes_ += chunk->bytes();
   chunks_[index] = std::move(chunk);
   loaded_.push_back(index);
@@ -242,7 +249,8 @@ std::size_t Recording::first_at_or_after(core::Time time) const {
     core::Time first;
     {
       const std::lock_guard lock(mutex_);
-      first = chunks_[middle] ? core::Time(core::Duration(chunks_[middle]->at[0])) : first_times_[middle];
+      first = chunks_[middle] ? core::Time(core::Duration(chunks_[middle]->at[0]))
+                              : first_times_[middle];
     }
     (first < time ? low : high) = middle;
   }
@@ -269,7 +277,8 @@ const NodeInfo* Recording::node(core::NodeId id) const {
 
 void Recording::replay_to(Listener& listener) const {
   for (NameId id = 1; id < names(); ++id) listener.on_name(id, name(id));
-  visit(0, size(), [&](const Event& event, core::BytesView body) { listener.on_event(event, body); });
+  visit(0, size(),
+        [&](const Event& event, core::BytesView body) { listener.on_event(event, body); });
 }
 
 std::uint64_t Recording::digest() const {
@@ -289,7 +298,7 @@ std::uint64_t Recording::digest() const {
   return all.value();
 }
 
-std::size_t Recording::memory() const {
+std::size_t Recording::memory_usage() const {
   const std::lock_guard lock(mutex_);
   std::size_t bytes = writing_ ? writing_->bytes() : 0;
   for (const auto& chunk : chunks_)
@@ -297,17 +306,18 @@ std::size_t Recording::memory() const {
   return bytes;
 }
 
-std::size_t Recording::first_in_memory() const {
+std::size_t Recording::first_row_in_memory() const {
   const std::lock_guard lock(mutex_);
   return std::min(oldest_ * kChunkRows, size());
 }
 
-std::string line_text(const Recording& recording, const Event& e) {
+std::string format_event_line(const Recording& recording, const Event& e) {
   const auto node = [&](core::NodeId id) {
     const NodeInfo* info = recording.node(id);
     return info ? info->name : std::string("-");
   };
-  std::string line = core::text(e.at) + " " + node(e.node) + " " + std::string(core::name_of(e.kind));
+  std::string line =
+      core::text(e.at) + " " + node(e.node) + " " + std::string(core::name_of(e.kind));
   if (e.peer != core::kNobody) line += " " + node(e.peer);
   if (e.type != 0) line += " " + recording.name(e.type);
   if (e.kind == EventKind::metric || e.kind == EventKind::show) line += " " + core::text(e.value);

@@ -1,7 +1,9 @@
-// A run as a list of events: live and growing, or loaded from a file. Everything that inspects a run reads only this.
+// A run as a list of events: live and growing, or loaded from a file. Everything that inspects a
+// run reads only this.
 //
-// Rows are numbered contiguously from 0. Event ids have holes where the level omits events, and where there was no space for them
-// (gaps.h). Memory stays within its budget: the oldest chunks are evicted once a run file holds them, and reloaded on demand.
+// Rows are numbered contiguously from 0. Event ids have holes where the level omits events, and
+// where there was no space for them (gaps.h). Memory stays within its budget: the oldest chunks are
+// evicted once a run file holds them, and reloaded on demand.
 #pragma once
 #include <chrono>
 #include <condition_variable>
@@ -45,28 +47,31 @@ class Recording : public Listener {
 
   // A live recording.
   explicit Recording(RunHeader header, std::size_t memory_budget = kDefaultBudget);
-  // A finished recording whose chunks are all loaded on demand. `first_times`: each chunk's first time.
-  Recording(RunHeader header, std::vector<std::string> names, std::size_t rows, std::vector<core::Time> first_times,
-            std::unique_ptr<ChunkSource> source, std::size_t memory_budget = kDefaultBudget);
+  // A finished recording whose chunks are all loaded on demand. `first_times`: each chunk's first
+  // time.
+  Recording(RunHeader header, std::vector<std::string> names, std::size_t rows,
+            std::vector<core::Time> first_times, std::unique_ptr<ChunkSource> source,
+            std::size_t memory_budget = kDefaultBudget);
 
   void on_name(NameId id, std::string_view name) override;
   void on_event(const Event& event, core::BytesView body) override;
 
   const RunHeader& header() const { return header_; }
   // Whether its level keeps such events, and whether it keeps their bodies.
-  bool keeps(EventKind kind) const;
-  bool keeps_body(EventKind kind) const;
+  bool records_kind(EventKind kind) const;
+  bool records_body(EventKind kind) const;
   // The run's wall-clock start time; nullopt if unknown. Set by the run's creator before it is
   // stored or shared. It does not affect the run's content, so it is not in the digest.
-  void began(WallTime when) { began_ = when; }
-  std::optional<WallTime> began() const { return began_; }
+  void wall_start(WallTime when) { began_ = when; }
+  std::optional<WallTime> wall_start() const { return began_; }
   // Thread-safe. If the run has a file, its session saves changes there.
   std::shared_ptr<const Bookmarks> bookmarks() const;
   void set_bookmarks(Bookmarks all) const;
   // The parts of the run that are currently missing.
   Gaps gaps() const;
   void add_gap(const Gap& gap);
-  std::uint64_t lost() const { return lost_.load(); }  // Events lost so far for lack of space.
+  // Events lost so far for lack of space.
+  std::uint64_t lost_event_count() const { return lost_.load(); }
   std::size_t size() const { return rows_.load(std::memory_order_acquire); }
   core::Time end() const;  // The time of the last event.
   Row at(std::size_t row) const;
@@ -75,34 +80,39 @@ class Recording : public Listener {
   std::string name(NameId id) const;
   std::size_t names() const;
   const NodeInfo* node(core::NodeId id) const;
-  const core::Names& node_names() const { return node_names_; }
+  const core::NodeNames& node_names() const { return node_names_; }
   // Calls visit(event, body) for rows [begin, end), chunk by chunk.
   template <class Visit>
   void visit(std::size_t begin, std::size_t end, const Visit& visit) const {
     while (begin < end) {
       const auto chunk = chunk_of(begin);
-      const std::size_t stop = end < chunk->first_row + kChunkRows ? end : chunk->first_row + kChunkRows;
-      for (; begin < stop; ++begin) visit(chunk->event(begin - chunk->first_row), chunk->body_of(begin - chunk->first_row));
+      const std::size_t stop =
+          end < chunk->first_row + kChunkRows ? end : chunk->first_row + kChunkRows;
+      for (; begin < stop; ++begin)
+        visit(chunk->event(begin - chunk->first_row), chunk->body_of(begin - chunk->first_row));
     }
   }
   // Replays the whole run to a listener, as if live: names first, then every event.
   void replay_to(Listener& listener) const;
   // Equal for equal runs of the same level.
   std::uint64_t digest() const;
-  std::size_t memory() const;
+  std::size_t memory_usage() const;
 
-  std::size_t first_in_memory() const;  // The first row that can be read without a run file, and all after it.
+  // The first row that can be read without a run file, and all after it.
+  std::size_t first_row_in_memory() const;
 
   // Attaches a run file: rows below `rows` are stored there, and `source` reads them back.
-  void stored(std::size_t rows);
-  void attach(std::shared_ptr<ChunkSource> source);
+  void set_stored_rows(std::size_t rows);
+  void attach_chunk_source(std::shared_ptr<ChunkSource> source);
   // The writer waits while more than this many rows are not stored; 0: it never waits.
   void limit_backlog(std::size_t rows);
-  // The run file accepts nothing, for now or for good. The writer never waits, and events are lost while memory is full.
+  // The run file accepts nothing, for now or for good. The writer never waits, and events are lost
+  // while memory is full.
   void stop_storing();
   // The run file accepts rows again. The writer waits as for limit_backlog().
   void resume_storing(std::size_t backlog);
-  // Called once by the writer when memory is full and nothing can be evicted, so that a run file can be attached.
+  // Called once by the writer when memory is full and nothing can be evicted, so that a run file
+  // can be attached.
   std::function<void()> on_full;
 
  private:
@@ -111,12 +121,12 @@ class Recording : public Listener {
   void close_full_chunk();
   bool has_room();
   void add_chunk();
-  void lose(const Event& event);
-  void drop_oldest();
-  void keep_loaded(std::size_t index, std::shared_ptr<const Chunk> chunk) const;
+  void record_lost_event(const Event& event);
+  void evict_oldest();
+  void cache_chunk(std::size_t index, std::shared_ptr<const Chunk> chunk) const;
 
   RunHeader header_;
-  core::Names node_names_;
+  core::NodeNames node_names_;
   std::optional<WallTime> began_;
   std::size_t budget_;
   std::atomic<std::size_t> rows_{0};
@@ -126,8 +136,9 @@ class Recording : public Listener {
   mutable std::mutex mutex_;  // Guards everything below; held for a lookup, never for a frame.
   mutable std::condition_variable room_;
   mutable std::vector<std::shared_ptr<const Chunk>> chunks_;  // Null: not in memory.
-  mutable std::deque<std::size_t> loaded_;                    // Chunks that were read back, oldest first.
-  mutable std::size_t loaded_bytes_ = 0;                      // Their size: at most a quarter of the budget, or one chunk.
+  mutable std::deque<std::size_t> loaded_;  // Chunks that were read back, oldest first.
+  // Their size: at most a quarter of the budget, or one chunk.
+  mutable std::size_t loaded_bytes_ = 0;
   mutable std::shared_ptr<const Bookmarks> bookmarks_ = std::make_shared<const Bookmarks>();
   Gaps gaps_;                            // Without:
   std::optional<Gap> losing_;            // Set while memory is full: the events lost so far.
@@ -137,11 +148,12 @@ class Recording : public Listener {
   std::size_t stored_ = 0;  // Rows that the run file holds.
   std::size_t backlog_ = 0;
   bool storing_stopped_ = false;
-  std::size_t in_memory_ = 0;  // Bytes of finished chunks that were not reloaded: at most the other three quarters.
-  std::size_t oldest_ = 0;     // The first chunk that was never dropped.
+  // Bytes of finished chunks that were not reloaded: at most the other three quarters.
+  std::size_t in_memory_ = 0;
+  std::size_t oldest_ = 0;  // The first chunk that was never dropped.
 };
 
 // One line of text, without the body: for logs and golden scripts.
-std::string line_text(const Recording& recording, const Event& event);
+std::string format_event_line(const Recording& recording, const Event& event);
 
 }  // namespace record

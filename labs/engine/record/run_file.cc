@@ -15,10 +15,11 @@ namespace {
 constexpr std::int64_t kLastMoment = std::int64_t{1} << 62;
 
 // Listeners look up the node for these kinds.
-bool happens_at_a_node(EventKind kind) {
-  return kind == EventKind::show || kind == EventKind::crash || kind == EventKind::restart || kind == EventKind::pause ||
-         kind == EventKind::resume || kind == EventKind::arm || kind == EventKind::link || kind == EventKind::environment ||
-         kind == EventKind::part || kind == EventKind::setting;
+bool requires_node(EventKind kind) {
+  return kind == EventKind::show || kind == EventKind::crash || kind == EventKind::restart ||
+         kind == EventKind::pause || kind == EventKind::resume || kind == EventKind::arm ||
+         kind == EventKind::link || kind == EventKind::environment || kind == EventKind::part ||
+         kind == EventKind::setting;
 }
 
 std::string uri_of(const std::string& path) {
@@ -34,7 +35,7 @@ std::string uri_of(const std::string& path) {
 }
 
 // Translates SQLite's errors for users. SQLite's own message is used only for bugs of ours.
-std::string in_words(sqlite3& db) {
+std::string describe_sqlite_error(sqlite3& db) {
   switch (sqlite3_extended_errcode(&db) & 0xff) {
     case SQLITE_NOTADB:
       return "it is not a run file, or its header is damaged";
@@ -83,12 +84,15 @@ Database::Database(const std::string& path, Mode mode) {
   int flags = SQLITE_OPEN_READONLY;
   if (mode == Mode::write) flags = SQLITE_OPEN_READWRITE;
   if (mode == Mode::create) flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
-  // Debian's SQLite treats any name that begins with `file:` as a URI with options, and `:memory:` as no file at all. An absolute
-  // path avoids both.
+  // Debian's SQLite treats any name that begins with `file:` as a URI with options, and `:memory:`
+  // as no file at all. An absolute path avoids both.
   std::error_code error_code;
   std::string name = std::filesystem::absolute(path, error_code).string();
   if (error_code) throw StoreError(error_code.message());
-  if (mode == Mode::foreign) name = uri_of(name), flags |= SQLITE_OPEN_URI;
+  if (mode == Mode::foreign) {
+    name = uri_of(name);
+    flags |= SQLITE_OPEN_URI;
+  }
   if (sqlite3_open_v2(name.c_str(), &db_, flags | SQLITE_OPEN_NOMUTEX, nullptr) != SQLITE_OK) {
     const std::string why = error();
     sqlite3_close_v2(db_);
@@ -100,9 +104,11 @@ Database::Database(const std::string& path, Mode mode) {
 
 Database::~Database() { sqlite3_close_v2(db_); }
 
-std::string Database::error() const { return db_ != nullptr ? in_words(*db_) : "out of memory"; }
+std::string Database::error() const {
+  return db_ != nullptr ? describe_sqlite_error(*db_) : "out of memory";
+}
 
-void Database::run(const char* sql) {
+void Database::execute(const char* sql) {
   if (sqlite3_exec(db_, sql, nullptr, nullptr, nullptr) != SQLITE_OK) throw StoreError(error());
 }
 
@@ -112,7 +118,8 @@ std::int64_t Database::number(const char* sql) {
 }
 
 Statement::Statement(Database& db, const char* sql) : db_(db) {
-  if (sqlite3_prepare_v3(db.get(), sql, -1, SQLITE_PREPARE_PERSISTENT, &statement_, nullptr) != SQLITE_OK)
+  if (sqlite3_prepare_v3(db.get(), sql, -1, SQLITE_PREPARE_PERSISTENT, &statement_, nullptr) !=
+      SQLITE_OK)
     throw StoreError(db.error());
 }
 
@@ -146,13 +153,25 @@ bool Statement::step() {
 }
 
 void Statement::reset() { sqlite3_reset(statement_); }
-std::int64_t Statement::integer(int column) const { return sqlite3_column_int64(statement_, column); }
+std::int64_t Statement::integer(int column) const {
+  return sqlite3_column_int64(statement_, column);
+}
 double Statement::real(int column) const { return sqlite3_column_double(statement_, column); }
-bool Statement::is_integer(int column) const { return sqlite3_column_type(statement_, column) == SQLITE_INTEGER; }
-bool Statement::is_real(int column) const { return sqlite3_column_type(statement_, column) == SQLITE_FLOAT; }
-bool Statement::is_text(int column) const { return sqlite3_column_type(statement_, column) == SQLITE_TEXT; }
-bool Statement::is_blob(int column) const { return sqlite3_column_type(statement_, column) == SQLITE_BLOB; }
-bool Statement::is_null(int column) const { return sqlite3_column_type(statement_, column) == SQLITE_NULL; }
+bool Statement::is_integer(int column) const {
+  return sqlite3_column_type(statement_, column) == SQLITE_INTEGER;
+}
+bool Statement::is_real(int column) const {
+  return sqlite3_column_type(statement_, column) == SQLITE_FLOAT;
+}
+bool Statement::is_text(int column) const {
+  return sqlite3_column_type(statement_, column) == SQLITE_TEXT;
+}
+bool Statement::is_blob(int column) const {
+  return sqlite3_column_type(statement_, column) == SQLITE_BLOB;
+}
+bool Statement::is_null(int column) const {
+  return sqlite3_column_type(statement_, column) == SQLITE_NULL;
+}
 
 std::string Statement::text(int column) const {
   const auto* text = sqlite3_column_text(statement_, column);
@@ -166,15 +185,18 @@ core::BytesView Statement::blob(int column) const {
   return bytes != nullptr ? core::BytesView(bytes, size) : core::BytesView();
 }
 
-RunFileChunks::RunFileChunks(std::unique_ptr<Database> db, std::size_t nodes) : nodes_(nodes) { open(std::move(db)); }
+RunFileChunks::RunFileChunks(std::unique_ptr<Database> db, std::size_t nodes) : nodes_(nodes) {
+  open(std::move(db));
+}
 
 RunFileChunks::~RunFileChunks() = default;
 
 void RunFileChunks::open(std::unique_ptr<Database> db) {
   db_ = std::move(db);
-  select_ = std::make_unique<Statement>(*db_,
-                                        "SELECT row, id, t_ns, kind, node, peer, type, ref, value, body, stamp FROM events "
-                                        "WHERE row >= ?1 AND row < ?2 ORDER BY row");
+  select_ = std::make_unique<Statement>(
+      *db_,
+      "SELECT row, id, t_ns, kind, node, peer, type, ref, value, body, stamp FROM events "
+      "WHERE row >= ?1 AND row < ?2 ORDER BY row");
 }
 
 void RunFileChunks::reopen(const std::string& path, const std::function<void()>& change) {
@@ -184,7 +206,9 @@ void RunFileChunks::reopen(const std::string& path, const std::function<void()>&
   std::exception_ptr failed;
   try {
     change();
-  } catch (...) { failed = std::current_exception(); }
+  } catch (...) {
+    failed = std::current_exception();
+  }
   open(std::make_unique<Database>(path, Database::Mode::read));
   if (failed) std::rethrow_exception(failed);
 }
@@ -209,18 +233,24 @@ std::shared_ptr<const Chunk> RunFileChunks::load(std::size_t index) {
 namespace {
 
 // Appends a placeholder for a row that the file no longer holds.
-void append_missing(Chunk& chunk, const Event& before, std::int64_t count) {
+void append_placeholders(Chunk& chunk, const Event& before, std::int64_t count) {
   Event blank;
-  blank.at = before.at, blank.id = before.id, blank.kind = EventKind::note;
-  for (; count > 0; --count) ++blank.id, chunk.append(blank, {});
+  blank.at = before.at;
+  blank.id = before.id;
+  blank.kind = EventKind::note;
+  for (; count > 0; --count) {
+    ++blank.id;
+    chunk.append(blank, {});
+  }
 }
 
 }  // namespace
 
 // The last event before a row; if there is none, a dummy event at the start of the run.
-Event RunFileChunks::last_before(std::int64_t row) {
+Event RunFileChunks::last_event_before(std::int64_t row) {
   Event event;
-  Statement select(*db_, "SELECT row, id, t_ns FROM events WHERE row < ?1 ORDER BY row DESC LIMIT 1");
+  Statement select(*db_,
+                   "SELECT row, id, t_ns FROM events WHERE row < ?1 ORDER BY row DESC LIMIT 1");
   event.id = static_cast<std::uint64_t>(row);
   if (!select.bind(1, row).step()) return event;
   event.id = static_cast<std::uint64_t>(select.integer(1) + row - 1 - select.integer(0));
@@ -233,20 +263,26 @@ void RunFileChunks::read_rows(Chunk& chunk) {
   const auto count = static_cast<std::int64_t>(std::min(rows_ - chunk.first_row, kChunkRows));
   const bool with_gaps = !ends_.empty(), first = index == 0;
   // Include the previous row, to check the order across chunks.
-  const std::int64_t begin = first ? 0 : with_gaps ? ends_[index - 1] : static_cast<std::int64_t>(chunk.first_row) - 1;
-  const std::int64_t end = with_gaps ? ends_[index] + 1 : static_cast<std::int64_t>(chunk.first_row) + count;
+  const std::int64_t begin = first       ? 0
+                             : with_gaps ? ends_[index - 1]
+                                         : static_cast<std::int64_t>(chunk.first_row) - 1;
+  const std::int64_t end =
+      with_gaps ? ends_[index] + 1 : static_cast<std::int64_t>(chunk.first_row) + count;
   std::int64_t expected = begin;
   std::int64_t last_time = 0, last_id = 0;
-  const auto bad = [&](const char* why) { throw BadRun("event " + std::to_string(expected) + " is damaged: " + why); };
+  const auto bad = [&](const char* why) {
+    throw BadRun("event " + std::to_string(expected) + " is damaged: " + why);
+  };
   const Statement& s = *select_;
   select_->reset();
   // Fills in rows [expected, until), which are allowed to be missing.
   const auto fill = [&](std::int64_t until) {
     const std::int64_t from = std::max(expected, static_cast<std::int64_t>(chunk.first_row));
     if (until <= from) return;
-    const Event before = last_before(from);
-    last_id = static_cast<std::int64_t>(before.id) + until - from, last_time = before.at.time_since_epoch().count();
-    append_missing(chunk, before, until - from);
+    const Event before = last_event_before(from);
+    last_id = static_cast<std::int64_t>(before.id) + until - from;
+    last_time = before.at.time_since_epoch().count();
+    append_placeholders(chunk, before, until - from);
   };
   select_->bind(1, begin).bind(2, end);
   while (select_->step()) {
@@ -256,7 +292,8 @@ void RunFileChunks::read_rows(Chunk& chunk) {
       number[column] = s.integer(column);
     }
     const auto [row, id, at, kind, node, peer, type, ref] = number;
-    const std::int64_t stamp = s.is_integer(10) ? s.integer(10) : -1, nodes = static_cast<std::int64_t>(nodes_);
+    const std::int64_t stamp = s.is_integer(10) ? s.integer(10) : -1,
+                       nodes = static_cast<std::int64_t>(nodes_);
     // SQLite stores NaN as NULL.
     const bool valued = s.is_real(8);
     if (!valued && !s.is_null(8)) bad("its value is not a number");
@@ -268,14 +305,18 @@ void RunFileChunks::read_rows(Chunk& chunk) {
       fill(row);
     }
     if (id <= last_id || at < last_time || at > kLastMoment) bad("it is out of order");
-    if (kind < 0 || kind >= static_cast<std::int64_t>(names(EventKind{}).size())) bad("no such kind");
+    if (kind < 0 || kind >= static_cast<std::int64_t>(names(EventKind{}).size()))
+      bad("no such kind");
     const auto what = static_cast<EventKind>(kind);
     if (node < 0 || node > nodes || peer < 0 || peer > nodes) bad("no such node");
-    if (node == core::kNobody && happens_at_a_node(what)) bad("no such node");
+    if (node == core::kNobody && requires_node(what)) bad("no such node");
     if (peer == core::kNobody && what == EventKind::link) bad("no such node");
-    if (type < 0 || type > std::numeric_limits<NameId>::max() || static_cast<std::uint64_t>(type) >= names_) bad("no such name");
+    if (type < 0 || type > std::numeric_limits<NameId>::max() ||
+        static_cast<std::uint64_t>(type) >= names_)
+      bad("no such name");
     if (ref < 0) bad("a negative reference");
-    last_id = id, last_time = at;
+    last_id = id;
+    last_time = at;
     expected = row + 1;
     if (!first && row == begin) continue;
     if (chunk.rows() == kChunkRows) bad("there are too many events");

@@ -1,5 +1,5 @@
-// A run file: SQLite with plain, documented tables, so that any tool can read it. This is the only code that talks to SQLite;
-// run_store.h uses it to write, and open_run.h to open untrusted files.
+// A run file: SQLite with plain, documented tables, so that any tool can read it. This is the only
+// code that talks to SQLite; run_store.h uses it to write, and open_run.h to open untrusted files.
 #pragma once
 #include <atomic>
 #include <functional>
@@ -25,11 +25,12 @@ struct StoreError : std::runtime_error {
 };
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
-inline constexpr std::int32_t kFormatVersion = 6;           // A file of any other format is refused.
+inline constexpr std::int32_t kFormatVersion = 6;  // A file of any other format is refused.
 // Keys in `meta`.
-inline constexpr const char* kBeganKey = "began_ns";         // Nanoseconds since 1970, UTC.
-inline constexpr const char* kUnfinishedKey = "unfinished";  // Present until the writer has stored the last event.
-extern const char* const kSchema;                            // Every CREATE statement.
+inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970, UTC.
+// Present until the writer has stored the last event.
+inline constexpr const char* kUnfinishedKey = "unfinished";
+extern const char* const kSchema;  // Every CREATE statement.
 
 // A connection. Closes itself.
 class Database {
@@ -41,7 +42,7 @@ class Database {
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
 
-  void run(const char* sql);             // Throws StoreError.
+  void execute(const char* sql);         // Throws StoreError.
   std::int64_t number(const char* sql);  // Runs a query that returns one number; throws StoreError.
   sqlite3* get() const { return db_; }
   std::string error() const;
@@ -61,7 +62,7 @@ class Statement {
   Statement& bind(int at, double v);
   Statement& bind(int at, const std::string& v);
   Statement& bind(int at, core::BytesView v);  // NULL when it is empty. Must live until the step.
-  bool step();                                 // True: there is a row. Resets itself at the end. Throws StoreError.
+  bool step();  // True: there is a row. Resets itself at the end. Throws StoreError.
   void reset();
   std::int64_t integer(int column) const;
   double real(int column) const;
@@ -84,21 +85,25 @@ class RunFileChunks : public ChunkSource {
   RunFileChunks(std::unique_ptr<Database> db, std::size_t nodes);
   ~RunFileChunks() override;
   std::shared_ptr<const Chunk> load(std::size_t index) override;
-  // Sets the number of rows and names; until then they are treated as unlimited. `ends`: for a file with gaps, the table row
-  // number of each chunk's last row; otherwise empty, and rows are contiguous.
-  void expect(std::size_t rows, std::size_t names, std::vector<std::int64_t> ends = {}) {
-    rows_ = rows, names_ = names, ends_ = std::move(ends);
+  // Sets the number of rows and names; until then they are treated as unlimited. `ends`: for a file
+  // with gaps, the table row number of each chunk's last row; otherwise empty, and rows are
+  // contiguous.
+  void set_bounds(std::size_t rows, std::size_t names, std::vector<std::int64_t> ends = {}) {
+    rows_ = rows;
+    names_ = names;
+    ends_ = std::move(ends);
   }
-  // From now on, the file may lack rows of the run being recorded. Each reads as an empty note, so that the others keep their
-  // positions.
-  void allow_missing() { may_miss_ = true; }
-  // Closes the file while `change` does something that needs exclusive access. Readers wait meanwhile.
+  // From now on, the file may lack rows of the run being recorded. Each reads as an empty note, so
+  // that the others keep their positions.
+  void allow_missing_rows() { may_miss_ = true; }
+  // Closes the file while `change` does something that needs exclusive access. Readers wait
+  // meanwhile.
   void reopen(const std::string& path, const std::function<void()>& change);
 
  private:
   void open(std::unique_ptr<Database> db);
   void read_rows(Chunk& chunk);
-  Event last_before(std::int64_t row);
+  Event last_event_before(std::int64_t row);
 
   std::mutex mutex_;
   std::unique_ptr<Database> db_;
@@ -109,7 +114,8 @@ class RunFileChunks : public ChunkSource {
   std::atomic<bool> may_miss_{false};
 };
 
-// Creates a private folder for large files in $TMPDIR, or else /var/tmp, since /tmp may be in memory. Throws StoreError.
+// Creates a private folder for large files in $TMPDIR, or else /var/tmp, since /tmp may be in
+// memory. Throws StoreError.
 std::string make_scratch_folder();
 
 }  // namespace record

@@ -1,9 +1,9 @@
-// Writes a growing recording to a run file, on its own thread. Events reach the disk within 200 ms, so a killed process loses no
-// more than that.
+// Writes a growing recording to a run file, on its own thread. Events reach the disk within 200 ms,
+// so a killed process loses no more than that.
 //
-// When the disk is nearly full or fails, storing pauses: the run continues in memory, status() reports what is not on disk, and
-// storing resumes automatically once there is space. Only events that did not fit in memory meanwhile are lost, and the file
-// lists them as a gap (gaps.h).
+// When the disk is nearly full or fails, storing pauses: the run continues in memory, status()
+// reports what is not on disk, and storing resumes automatically once there is space. Only events
+// that did not fit in memory meanwhile are lost, and the file lists them as a gap (gaps.h).
 #pragma once
 #include <atomic>
 #include <chrono>
@@ -32,7 +32,8 @@ struct StoreStatus {
   std::string path;  // Empty: a temporary file.
   std::uint64_t bytes = 0;
   double bytes_per_second = 0;  // Of late.
-  // How long the free space will last at this rate. Nullopt if nothing is being written, or a size limit frees space.
+  // How long the free space will last at this rate. Nullopt if nothing is being written, or a size
+  // limit frees space.
   std::optional<std::chrono::seconds> lasts;
   std::uint64_t limit = 0;    // 0: none.
   std::string trouble;        // Why nothing is stored at the moment; empty: all is well.
@@ -45,60 +46,62 @@ struct StoreStatus {
 class RunStore {
  public:
   struct Options {
-    // The file is unlinked once created, so it disappears with the process, however that ends. Unstored events are not flushed at
-    // the end.
+    // The file is unlinked once created, so it disappears with the process, however that ends.
+    // Unstored events are not flushed at the end.
     bool temporary = false;
-    std::uint64_t limit = 0;  // See set_limit().
+    std::uint64_t limit = 0;  // See set_size_limit().
     std::function<DiskSpace(const std::string&)> space = disk_space;
   };
-  static constexpr std::uint64_t kLeastLimit = 16u << 20;
+  static constexpr std::uint64_t kMinLimit = 16u << 20;
 
   // Throws StoreError if the file exists or cannot be created.
   RunStore(Recording& recording, std::string path, Options options);
-  RunStore(Recording& recording, std::string path) : RunStore(recording, std::move(path), Options{}) {}
-  // Stores the remaining events, and leaves a single file that any SQLite can read. The whole recording stays readable.
+  RunStore(Recording& recording, std::string path)
+      : RunStore(recording, std::move(path), Options{}) {}
+  // Stores the remaining events, and leaves a single file that any SQLite can read. The whole
+  // recording stays readable.
   ~RunStore();
   void finish();
 
-  // The size limit for the file and its log, at least kLeastLimit; 0: unlimited. Beyond it, the oldest events are removed to make
-  // space, those near bookmarks last.
-  void set_limit(std::uint64_t bytes) { limit_ = bytes; }
+  // The size limit for the file and its log, at least kMinLimit; 0: unlimited. Beyond it, the
+  // oldest events are removed to make space, those near bookmarks last.
+  void set_size_limit(std::uint64_t bytes) { limit_ = bytes; }
 
   StoreStatus status() const;
   // Empty while all is well; else what is not in the file, and why.
-  std::string trouble() const;
+  std::string error_message() const;
   // Describes a problem with the file that was repaired. Each is returned once.
-  std::string take_notice();
-  std::size_t stored() const { return stored_.load(); }
+  std::string take_repair_notice();
+  std::size_t stored_rows() const { return stored_.load(); }
   std::string path() const;  // May change if the file is moved.
 
   // For tests: what to do to the connection's file, such as `PRAGMA max_page_count = 50`.
-  void inject(const char* sql);
+  void inject_sql_for_test(const char* sql);
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  void work();
-  void store_new();
+  void writer_loop();
+  void store_new_rows();
   void store_meta();
-  void take_injected();
-  void look_after_file();
-  void merge();
-  void merge_if_due();
-  void lose_file();
-  void start_over(const std::string& path, bool log_is_whole);
+  void run_injected_sql();
+  void handle_file_changes();
+  void checkpoint();
+  void checkpoint_if_due();
+  void on_file_removed();
+  void reopen_file(const std::string& path, bool log_is_whole);
   void check_space();
-  void keep_within_limit();
-  bool thin_out_next();
-  bool is_marked(std::size_t begin, std::size_t end);
+  void enforce_size_limit();
+  bool prune_next_chunk();
+  bool is_near_bookmark(std::size_t begin, std::size_t end);
   void pause(const std::string& why);
   void resume();
-  void store_rest_in_brief();
+  void store_essential_rows();
   void close_file();
   void unlink_files() const;
   // The file disappears with the process.
-  bool without_name() const { return !guard_; }
-  void publish();
+  bool is_unlinked() const { return !guard_; }
+  void publish_status();
 
   Recording& recording_;
   const Options options_;
@@ -107,11 +110,13 @@ class RunStore {
   std::shared_ptr<RunFileChunks> source_;
   std::atomic<std::size_t> stored_{0};
   std::size_t stored_names_ = 1;
-  std::shared_ptr<const Bookmarks> stored_bookmarks_;  // The recording's bookmarks as stored in the file,
-  Gaps stored_gaps_;                                   // and its gaps.
-  std::size_t backlog_;                                // See Recording::limit_backlog.
-  std::size_t thinned_ = 0;                            // Rows before this have already been thinned where possible.
-  std::uint64_t thinned_id_ = 0;                       // The last event of the previous chunk if it was thinned; otherwise 0.
+  // The recording's bookmarks as stored in the file,
+  std::shared_ptr<const Bookmarks> stored_bookmarks_;
+  Gaps stored_gaps_;         // and its gaps.
+  std::size_t backlog_;      // See Recording::limit_backlog.
+  std::size_t thinned_ = 0;  // Rows before this have already been thinned where possible.
+  // The last event of the previous chunk if it was thinned; otherwise 0.
+  std::uint64_t thinned_id_ = 0;
   core::Time stored_until_{};
   bool paused_ = false, nearly_full_ = false;
   std::string why_;            // It is paused.
@@ -129,6 +134,6 @@ class RunStore {
 };
 
 // "recording to /tmp/a.run is paused, the disk is full: 1200 events since 12.3s are only in memory"
-std::string trouble_text(const StoreStatus& status);
+std::string format_store_error(const StoreStatus& status);
 
 }  // namespace record

@@ -1,5 +1,6 @@
-// Writes the tables of a run file, one transaction at a time. Commits go to SQLite's write-ahead log first, and into the file
-// itself on merge(). Until then, a copy of the file alone is incomplete.
+// Writes the tables of a run file, one transaction at a time. Commits go to SQLite's write-ahead
+// log first, and into the file itself on checkpoint(). Until then, a copy of the file alone is
+// incomplete.
 #pragma once
 #include <functional>
 #include <memory>
@@ -12,7 +13,8 @@ namespace record {
 
 class RunWriter {
  public:
-  RunWriter(const std::string& path, const RunHeader& header, std::optional<WallTime> began);  // Into an empty file.
+  // Into an empty file.
+  RunWriter(const std::string& path, const RunHeader& header, std::optional<WallTime> began);
   explicit RunWriter(const std::string& path);  // Continues a run file that it started earlier.
   RunWriter(const RunWriter&) = delete;
   RunWriter& operator=(const RunWriter&) = delete;
@@ -21,34 +23,36 @@ class RunWriter {
   void transaction(const std::function<void()>& change);
   // Within a transaction:
   void put_names(const Recording& recording, std::size_t begin, std::size_t end);
-  enum class Which { all, kept_in_gaps };
-  void put_rows(const Recording& recording, std::size_t begin, std::size_t end, Which which = Which::all);
+  enum class RowSelection { all, kept_in_gaps };
+  void put_rows(const Recording& recording, std::size_t begin, std::size_t end,
+                RowSelection which = RowSelection::all);
   void put_meta(const char* key, const core::Bytes& value);
   void put_meta(const char* key, const std::string& value);
   void mark_finished();
-  // Removes rows [begin, end), except those that gaps keep and, unless `hard`, each node's last displayed state. Returns the
-  // count.
-  std::uint64_t thin_out(std::size_t begin, std::size_t end, bool hard);
+  // Removes rows [begin, end), except those that gaps keep and, unless `hard`, each node's last
+  // displayed state. Returns the count.
+  std::uint64_t prune_rows(std::size_t begin, std::size_t end, bool hard);
 
-  bool merge_is_due() const { return log_pages_ >= most_log_pages_; }  // The log has grown to its usual size.
-  void merge_what_can_be();                                            // Skips what a reader is currently using.
-  void merge();                                                        // Merges everything, emptying the log.
+  // The log has grown to its usual size.
+  bool checkpoint_due() const { return log_pages_ >= max_log_pages_; }
+  void checkpoint_passive();  // Skips what a reader is currently using.
+  void checkpoint();          // Merges everything, emptying the log.
 
-  std::size_t rows();  // Up to the last one.
+  std::size_t row_count();  // Up to the last one.
   std::size_t names();
   Event event(std::size_t row);     // Or the closest earlier one. Only its time and id are set.
   std::uint64_t bytes();            // The file's size once everything is merged,
-  std::uint64_t free_bytes();       // and how much of that new rows will reuse first.
-  std::uint64_t log_bytes() const;  // Not yet merged.
-  void keep_log_below(std::uint64_t bytes);
-  void run(const char* sql) { db_.run(sql); }
+  std::uint64_t reusable_bytes();   // and how much of that new rows will reuse first.
+  std::uint64_t wal_bytes() const;  // Not yet merged.
+  void set_wal_limit(std::uint64_t bytes);
+  void run_sql(const char* sql) { db_.execute(sql); }
 
  private:
-  void prepare();
+  void prepare_statements();
 
   Database db_;
   std::unique_ptr<Statement> insert_, insert_name_;
-  int log_pages_ = 0, most_log_pages_;
+  int log_pages_ = 0, max_log_pages_;
 };
 
 }  // namespace record

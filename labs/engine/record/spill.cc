@@ -18,13 +18,16 @@ void Spill::begin() {
   std::string folder;
   try {
     folder = make_scratch_folder();
-    store_ = std::make_unique<RunStore>(recording_, folder + "/run", RunStore::Options{.temporary = true});
+    store_ = std::make_unique<RunStore>(recording_, folder + "/run",
+                                        RunStore::Options{.temporary = true});
   } catch (const StoreError& error) {
-    trouble_ = std::string("the memory for this run is full, and a temporary file cannot be created: ") + error.what();
+    error_ =
+        std::string("the memory for this run is full, and a temporary file cannot be created: ") +
+        error.what();
   }
   if (!folder.empty()) ::rmdir(folder.c_str());
 }
 
-std::string Spill::trouble() const { return store_ ? store_->trouble() : trouble_; }
+std::string Spill::error_message() const { return store_ ? store_->error_message() : error_; }
 
 }  // namespace record

@@ -1,5 +1,6 @@
-// For a run that is not being saved: once its memory is full, older parts spill to a temporary run file and are read back from
-// there. The file is unlinked, so it disappears with the process, even if that is killed.
+// For a run that is not being saved: once its memory is full, older parts spill to a temporary run
+// file and are read back from there. The file is unlinked, so it disappears with the process, even
+// if that is killed.
 #pragma once
 #include <memory>
 #include <string>
@@ -18,9 +19,9 @@ class Spill {
   Spill& operator=(const Spill&) = delete;
 
   // Whether spilling has begun. Call only from the recording thread.
-  bool began() const { return began_; }
+  bool has_started() const { return began_; }
   // Why the run exceeds its memory budget, or an empty string. Call only from the recording thread.
-  std::string trouble() const;
+  std::string error_message() const;
   StoreStatus status() const { return store_ ? store_->status() : StoreStatus{}; }
 
  private:
@@ -29,7 +30,7 @@ class Spill {
   Recording& recording_;
   bool began_ = false;
   std::unique_ptr<RunStore> store_;
-  std::string trouble_;
+  std::string error_;
 };
 
 }  // namespace record

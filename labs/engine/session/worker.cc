@@ -15,25 +15,27 @@ namespace {
 constexpr auto kPublish = std::chrono::milliseconds(5);
 constexpr auto kCostly = std::chrono::milliseconds(2);
 constexpr auto kMeasure = std::chrono::milliseconds(200);
-core::Duration used_by_this_thread() {
+core::Duration thread_cpu_time() {
   timespec used{};
   ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
   return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
 }
 
-record::RunHeader header_of(const Origin& origin, const world::World& world) {
+record::RunHeader header_of(const SessionConfig& origin, const world::World& world) {
   record::RunHeader header;
   header.program = origin.program;
-  header.lab = origin.lab.name, header.lab_text = origin.lab.text;
+  header.lab = origin.lab.name;
+  header.lab_text = origin.lab.text;
   header.world = origin.loopback ? "loopback" : "simulated";
-  header.seed = origin.seed, header.settings = origin.settings;
+  header.seed = origin.seed;
+  header.settings = origin.settings;
   header.nodes = world.nodes();
   return header;
 }
 
 }  // namespace
 
-void Witness::on_event(const record::Event& event, core::BytesView body) {
+void StatusObserver::on_event(const record::Event& event, core::BytesView body) {
   switch (event.kind) {
     case record::EventKind::violation:
       if (violated) break;
@@ -51,14 +53,16 @@ void Witness::on_event(const record::Event& event, core::BytesView body) {
   }
 }
 
-Session::Worker::Worker(const Origin& origin, std::optional<Past> past)
-    : past_(std::move(past)), first_step_(std::min(origin.first_step, origin.lab.steps.size())), limit_(origin.lab.limit) {
+Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> past)
+    : past_(std::move(past)),
+      first_step_(std::min(origin.first_step, origin.lab.steps.size())),
+      limit_(origin.lab.limit) {
   world::System system = origin.lab.system;
   guide::apply_settings(system, origin.settings);
   if (origin.loopback) {
     // A recorded run keeps its disks next to its file.
-    auto loopback =
-        std::make_unique<world::LoopbackWorld>(system, origin.seed, origin.path.empty() ? "" : origin.path + ".disks");
+    auto loopback = std::make_unique<world::LoopbackWorld>(
+        system, origin.seed, origin.path.empty() ? "" : origin.path + ".disks");
     gateways_.emplace(*loopback, system.gateway);
     world_ = std::move(loopback);
   } else {
@@ -67,37 +71,42 @@ Session::Worker::Worker(const Origin& origin, std::optional<Past> past)
     world_ = std::move(simulated);
   }
   live_ = std::make_shared<record::Recording>(header_of(origin, *world_), origin.memory);
-  live_->began(std::chrono::system_clock::now());
+  live_->wall_start(std::chrono::system_clock::now());
   recording_ = live_;
-  facts_ = std::make_unique<guide::Facts>(world_->nodes());
+  facts_ = std::make_unique<guide::RunStats>(world_->nodes());
   // The window may keep such a world open indefinitely, with real clients connected.
-  if (origin.loopback && !guide::checks_promises(origin.lab)) facts_->keep_little();
+  if (origin.loopback && !guide::checks_promises(origin.lab)) facts_->limit_retention();
   lesson_.emplace(origin.lab, *facts_);
   if (origin.challenge && *origin.challenge < origin.lab.challenges.size())
     attempt_.emplace(origin.lab.challenges[*origin.challenge], origin.seed, *facts_);
   if (origin.path.empty()) spill_ = std::make_unique<record::Spill>(*live_);
-  else store_ = std::make_unique<record::RunStore>(*live_, origin.path, record::RunStore::Options{.space = origin.disk_space});
+  else
+    store_ = std::make_unique<record::RunStore>(
+        *live_, origin.path, record::RunStore::Options{.space = origin.disk_space});
   world_->listen(facts_.get());
   world_->listen(live_.get());
   world_->listen(&witness_);
   if (past_ || first_step_ > 0) rebuilding_ = 0;
   status_.live = status_.working = true;
   status_.rebuilding = rebuilding_;
-  // Before the world starts, the status must already show the challenge rather than the lab's first step, and the run file.
+  // Before the world starts, the status must already show the challenge rather than the lab's first
+  // step, and the run file.
   if (attempt_) status_.attempt = attempt_->status();
   status_.file = store_ ? store_->status() : spill_->status();
-  thread_ = std::thread([this] { work(); });
+  thread_ = std::thread([this] { main_loop(); });
 }
 
 Session::Worker::Worker(std::shared_ptr<const record::Recording> loaded, std::string path)
     : path_(std::move(path)), recording_(std::move(loaded)) {
   try {
     status_.now = recording_->end();
-  } catch (const record::BadRun& bad) { status_.trouble = bad.what(); }
+  } catch (const record::BadRun& bad) {
+    status_.trouble = bad.what();
+  }
   status_.events = status_.stored = recording_->size();
   thread_ = std::thread([this] {
-    read_through();
-    keep_bookmarks();
+    scan_recording();
+    bookmark_save_loop();
   });
 }
 
@@ -114,10 +123,11 @@ void Session::Worker::request(Request wanted) {
   if (!live_) return;
   {
     const std::lock_guard lock(mutex_);
-    const bool until = std::holds_alternative<Until>(wanted);
+    const bool until = std::holds_alternative<RunUntil>(wanted);
     if (until && unseen_stop_) return;
     // The window sends a new target time every frame, and only the latest counts.
-    if (until && !requests_.empty() && std::holds_alternative<Until>(requests_.back())) requests_.pop_back();
+    if (until && !requests_.empty() && std::holds_alternative<RunUntil>(requests_.back()))
+      requests_.pop_back();
     requests_.push_back(std::move(wanted));
     status_.working = true;
     ++status_.version;
@@ -138,10 +148,10 @@ void Session::Worker::on_change(std::function<void()> call) {
   on_change_ = std::move(call);
 }
 
-void Session::Worker::work() {
+void Session::Worker::main_loop() {
   try {
-    if (past_) do_past_again();
-    else begin_world();
+    if (past_) replay_history();
+    else start_world();
   } catch (const std::exception& error) {
     fail(error.what());
     const std::lock_guard lock(mutex_);
@@ -152,64 +162,68 @@ void Session::Worker::work() {
   noticed_violation_ = witness_.violated.has_value();
   while (!ended_) {
     try {
-      do_requests();
-      give_due();
-      if (may_go_on()) go_on();
-      if (!may_go_on()) check_at_end();
-    } catch (const std::exception& error) { fail(error.what()); }
-    if (may_go_on()) {
-      publish_now_and_then();
+      process_requests();
+      apply_due_commands();
+      if (can_advance()) run_slice();
+      if (!can_advance()) evaluate_on_pause();
+    } catch (const std::exception& error) {
+      fail(error.what());
+    }
+    if (can_advance()) {
+      publish_if_due();
     } else {
-      publish();
-      wait();
+      publish_status();
+      wait_for_request();
     }
   }
 }
 
-void Session::Worker::begin_world() {
-  measured_ = Wall::now();
-  if (!finish_moment()) return;
+void Session::Worker::start_world() {
+  measured_ = WallClock::now();
+  if (!run_due_events()) return;
   facts_->at(world_->now());
   lesson_->begin(attempt_ ? static_cast<std::size_t>(-1) : 0);
-  lesson_->judge();
-  check_attempt();
-  do_steps_before();
+  lesson_->evaluate_step();
+  update_challenge_attempt();
+  run_earlier_steps();
 }
 
 // A user who resumes a lab finds the cluster as the earlier steps leave it.
-void Session::Worker::do_steps_before() {
+void Session::Worker::run_earlier_steps() {
   for (std::size_t step = 0; step < first_step_; ++step) {
-    if (!do_step_at_once()) return;
-    lesson_->next();
+    if (!fast_forward_step()) return;
+    lesson_->next_step();
     rebuilding_ = static_cast<double>(step + 1) / static_cast<double>(first_step_ + 1);
   }
-  lesson_->judge();
+  lesson_->evaluate_step();
 }
 
 // Uses the step's own commands, as run_lab does. False: the session ended meanwhile.
-bool Session::Worker::do_step_at_once() {
+bool Session::Worker::fast_forward_step() {
   const core::Time begin = world_->now();
-  lesson_->do_commands();
+  lesson_->schedule_commands();
   for (;;) {
-    give_due();
-    if (lesson_->judge() || (!lesson_->due() && world_->now() >= begin + limit_)) return true;
+    apply_due_commands();
+    if (lesson_->evaluate_step() ||
+        (!lesson_->next_command_time() && world_->now() >= begin + limit_))
+      return true;
     core::Time end = world_->now() + kSlice;
-    if (const auto due = lesson_->due()) end = std::min(end, *due);
+    if (const auto due = lesson_->next_command_time()) end = std::min(end, *due);
     if (simulated_ == nullptr) world_->run_until(end);
     else simulated_->run_until(end, [this] { return ended_.load(std::memory_order_relaxed); });
     if (ended_) return false;
     facts_->at(world_->now());
-    publish_now_and_then();
+    publish_if_due();
   }
 }
 
 // An exception may have been thrown in the middle of a step, so the world's state is unknown.
 void Session::Worker::fail(const std::string& why) {
-  trouble_ = why;
+  error_ = why;
   dead_ = true;
 }
 
-void Session::Worker::do_requests() {
+void Session::Worker::process_requests() {
   while (has_requests_) {
     Request next;
     {
@@ -220,38 +234,41 @@ void Session::Worker::do_requests() {
       requests_.pop_front();
     }
     std::visit(*this, next);
-    look();
+    check_for_violation();
   }
 }
 
-void Session::Worker::operator()(const Until& until) {
+void Session::Worker::operator()(const RunUntil& until) {
   steps_.clear();
   step_begun_ = false;
   target_ = until.target;
 }
 
-void Session::Worker::operator()(Unit unit) {
+void Session::Worker::operator()(StepUnit unit) {
   if (dead_) return;
   target_ = world_->now();
   steps_.push_back(unit);
 }
 
-// A command runs after everything due at its time, so that the commands and their times alone reproduce the run. False: the
-// session ended meanwhile.
-bool Session::Worker::finish_moment() {
-  if (simulated_) return simulated_->run_until(world_->now(), [this] { return ended_.load(std::memory_order_relaxed); });
+// A command runs after everything due at its time, so that the commands and their times alone
+// reproduce the run. False: the session ended meanwhile.
+bool Session::Worker::run_due_events() {
+  if (simulated_)
+    return simulated_->run_until(world_->now(),
+                                 [this] { return ended_.load(std::memory_order_relaxed); });
   world_->run_until(world_->now());
   return true;
 }
 
 void Session::Worker::operator()(const world::Command& command) {
-  if (allows({command})) apply(command);
+  if (challenge_allows({command})) apply(command);
 }
 
 // Enforces a challenge's rules. All commands of one gesture count as one.
-bool Session::Worker::allows(const std::vector<world::Command>& gesture) {
+bool Session::Worker::challenge_allows(const std::vector<world::Command>& gesture) {
   for (const auto& command : gesture) {
-    const std::string why = attempt_ ? attempt_->refusal(command, *world_, gestures_given()) : "";
+    const std::string why =
+        attempt_ ? attempt_->why_forbidden(command, *world_, user_action_count()) : "";
     if (why.empty()) continue;
     refused_.push_back({world_->now(), world::command_text(command), why});
     return false;
@@ -259,20 +276,23 @@ bool Session::Worker::allows(const std::vector<world::Command>& gesture) {
   return true;
 }
 
-std::size_t Session::Worker::gestures_given() const {
+std::size_t Session::Worker::user_action_count() const {
   std::size_t given = witness_.own_commands;
   for (const auto& gesture : past_ ? past_->gestures : gestures_)
-    if (gesture.first < witness_.own_commands) given -= std::min(gesture.count, witness_.own_commands - gesture.first) - 1;
+    if (gesture.first < witness_.own_commands)
+      given -= std::min(gesture.count, witness_.own_commands - gesture.first) - 1;
   return given;
 }
 
 // True: it has just been won or lost.
-bool Session::Worker::check_attempt() { return attempt_ && attempt_->judge(*facts_, gestures_given()); }
+bool Session::Worker::update_challenge_attempt() {
+  return attempt_ && attempt_->update(*facts_, user_action_count());
+}
 
 void Session::Worker::apply(const world::Command& command) {
   try {
-    if (dead_) throw world::BadCommand("the run has stopped: " + trouble_);
-    if (!finish_moment()) return;
+    if (dead_) throw world::BadCommand("the run has stopped: " + error_);
+    if (!run_due_events()) return;
   } catch (const world::BadCommand& bad) {
     if (!dead_) fail(bad.what());  // Simulated time is stuck.
     refused_.push_back({world_->now(), world::command_text(command), bad.what()});
@@ -282,124 +302,137 @@ void Session::Worker::apply(const world::Command& command) {
     facts_->at(world_->now());
     lesson_->before_command();
     world_->apply(command);
-    lesson_->acted(command);
-  } catch (const world::BadCommand& bad) { refused_.push_back({world_->now(), world::command_text(command), bad.what()}); }
+    lesson_->on_command(command);
+  } catch (const world::BadCommand& bad) {
+    refused_.push_back({world_->now(), world::command_text(command), bad.what()});
+  }
   facts_->at(world_->now());
 }
 
 void Session::Worker::operator()(const OpenGateway& gateway) {
   try {
-    if (!gateways_) throw world::BadCommand("a gateway needs real sockets, but this run is simulated");
-    gateways_->open(gateways::parse_request(gateway.where));
-  } catch (const std::exception& why) { refused_.push_back({world_->now(), "gateway " + gateway.where, why.what()}); }
+    if (!gateways_)
+      throw world::BadCommand("a gateway needs real sockets, but this run is simulated");
+    gateways_->open(gateways::parse_open_request(gateway.where));
+  } catch (const std::exception& why) {
+    refused_.push_back({world_->now(), "gateway " + gateway.where, why.what()});
+  }
 }
 
 void Session::Worker::operator()(const CloseGateway& gateway) {
   if (gateways_) gateways_->close(gateway.protocol);
 }
 
-void Session::Worker::operator()(const Together& gesture) {
-  if (!allows(gesture.commands)) return;
+void Session::Worker::operator()(const ApplyBatch& gesture) {
+  if (!challenge_allows(gesture.commands)) return;
   const std::size_t before = witness_.own_commands;
   for (const auto& command : gesture.commands) apply(command);
-  if (const auto count = witness_.own_commands - before; count > 1) gestures_.push_back({before, count});
+  if (const auto count = witness_.own_commands - before; count > 1)
+    gestures_.push_back({before, count});
 }
 
-void Session::Worker::give_due() {
-  for (auto due = lesson_->due(); due && *due <= world_->now() && !ended_; due = lesson_->due()) {
-    (*this)(lesson_->take());
-    look();
+void Session::Worker::apply_due_commands() {
+  for (auto due = lesson_->next_command_time(); due && *due <= world_->now() && !ended_;
+       due = lesson_->next_command_time()) {
+    (*this)(lesson_->pop_command());
+    check_for_violation();
   }
 }
 
-void Session::Worker::go_on() {
+void Session::Worker::run_slice() {
   if (!steps_.empty()) {
-    if (one_step(steps_.front())) {
+    if (single_step(steps_.front())) {
       steps_.pop_front();
       step_begun_ = false;
     }
     target_ = world_->now();
   } else {
     core::Time end = std::min(world_->now() + kSlice, target_);
-    if (const auto due = lesson_->due()) end = std::min(end, *due);
-    pass(end);
+    if (const auto due = lesson_->next_command_time()) end = std::min(end, *due);
+    advance_to(end);
   }
   facts_->at(world_->now());
-  judge();
-  look();
+  evaluate_goals();
+  check_for_violation();
 }
 
-// Called after each slice. A percentile of a million samples, or a linearizability check of a long history, is slow; the world
-// then runs for four times as long before the next evaluation.
-void Session::Worker::judge() {
-  const auto began = Wall::now();
+// Called after each slice. A percentile of a million samples, or a linearizability check of a long
+// history, is slow; the world then runs for four times as long before the next evaluation.
+void Session::Worker::evaluate_goals() {
+  const auto began = WallClock::now();
   unjudged_ = began < check_again_;
   if (unjudged_) return;
   const bool before = std::exchange(judging_seems_costly_, false);
-  const auto used = before ? used_by_this_thread() : core::Duration{};
-  if (check_attempt() || (lesson_->judge() && stop_when_done_)) stop_by_itself();
+  const auto used = before ? thread_cpu_time() : core::Duration{};
+  if (update_challenge_attempt() || (lesson_->evaluate_step() && stop_when_done_)) auto_pause();
   // Wall time includes waiting for other threads, so the second time the work itself is measured.
-  judging_seems_costly_ = Wall::now() - began > kCostly;
+  judging_seems_costly_ = WallClock::now() - began > kCostly;
   if (!before || !judging_seems_costly_) return;
-  if (const auto took = used_by_this_thread() - used; took > kCostly) check_again_ = Wall::now() + 4 * took;
+  if (const auto took = thread_cpu_time() - used; took > kCostly)
+    check_again_ = WallClock::now() + 4 * took;
 }
 
-void Session::Worker::pass(core::Time end) {
+void Session::Worker::advance_to(core::Time end) {
   if (!simulated_) return world_->run_until(end);
-  simulated_->run_until(end, [&, n = 0u, late = Wall::now() + kWallSlice]() mutable {
+  simulated_->run_until(end, [&, n = 0u, late = WallClock::now() + kWallSlice]() mutable {
     if (witness_.violated && !noticed_violation_) return true;
-    return ++n % kSeldom == 0 && (interrupted() || Wall::now() >= late);
+    return ++n % kSeldom == 0 && (interrupted() || WallClock::now() >= late);
   });
 }
 
 // True if the requested step has happened, or nothing is left to happen.
-bool Session::Worker::one_step(Unit unit) {
-  const auto count = [&] { return unit == Unit::event ? world_->events() : witness_.deliveries; };
+bool Session::Worker::single_step(StepUnit unit) {
+  const auto count = [&] {
+    return unit == StepUnit::event ? world_->events() : witness_.deliveries;
+  };
   if (!std::exchange(step_begun_, true)) step_from_ = count();
   if (!simulated_) {
     world_->run_until(world_->now() + std::chrono::milliseconds(1));
     return count() > step_from_;
   }
-  const auto late = Wall::now() + kWallSlice;
+  const auto late = WallClock::now() + kWallSlice;
   // The lab's own commands run at their time, even if nothing happens until then.
-  if (const auto due = lesson_->due()) {
+  if (const auto due = lesson_->next_command_time()) {
     simulated_->run_until(*due, [&, n = 0u]() mutable {
-      return count() > step_from_ || (++n % kSeldom == 0 && (interrupted() || Wall::now() >= late));
+      return count() > step_from_ ||
+             (++n % kSeldom == 0 && (interrupted() || WallClock::now() >= late));
     });
     return count() > step_from_;
   }
   for (unsigned n = 1; count() == step_from_; ++n) {
     if (!simulated_->run_one()) return true;
-    if (n % kSeldom == 0 && (interrupted() || Wall::now() >= late)) return count() > step_from_;
+    if (n % kSeldom == 0 && (interrupted() || WallClock::now() >= late))
+      return count() > step_from_;
   }
   return true;
 }
 
 // A paused world must show the current state of its conditions.
-void Session::Worker::check_at_end() {
+void Session::Worker::evaluate_on_pause() {
   if (!unjudged_) return;
   check_again_ = {};
-  judge();
+  evaluate_goals();
 }
 
 // Checks whether an invariant was just violated.
-void Session::Worker::look() {
+void Session::Worker::check_for_violation() {
   if (!witness_.violated || noticed_violation_) return;
   noticed_violation_ = true;
-  if (stop_at_violation_) stop_by_itself();
+  if (stop_at_violation_) auto_pause();
 }
 
 // Earlier requests to continue were made without knowing about this pause.
-void Session::Worker::stop_by_itself() {
-  (*this)(Until{world_->now()});
+void Session::Worker::auto_pause() {
+  (*this)(RunUntil{world_->now()});
   const std::lock_guard lock(mutex_);
   unseen_stop_ = true;
-  std::erase_if(requests_, [](const Request& one) { return std::holds_alternative<Until>(one); });
+  std::erase_if(requests_,
+                [](const Request& request) { return std::holds_alternative<RunUntil>(request); });
 }
 
 // Waits for a request, and meanwhile keeps reporting the progress of storing.
-void Session::Worker::wait() {
-  const bool storing = store_ && store_->stored() < live_->size();
+void Session::Worker::wait_for_request() {
+  const bool storing = store_ && store_->stored_rows() < live_->size();
   std::unique_lock lock(mutex_);
   const auto ready = [this] { return ended_ || !requests_.empty(); };
   if (storing || speed_ > 0) {
@@ -407,65 +440,80 @@ void Session::Worker::wait() {
     return;
   }
   wake_.wait(lock, ready);
-  measured_ = Wall::now();
+  measured_ = WallClock::now();
 }
 
 void Session::Worker::measure_speed(Status& status) {
-  const auto now = Wall::now();
+  const auto now = WallClock::now();
   if (const std::chrono::duration<double> passed = now - measured_; passed >= kMeasure) {
     speed_ = std::chrono::duration<double>(world_->now() - measured_now_).count() / passed.count();
     events_per_second_ = static_cast<double>(world_->events() - measured_events_) / passed.count();
-    measured_ = now, measured_now_ = world_->now(), measured_events_ = world_->events();
+    measured_ = now;
+    measured_now_ = world_->now();
+    measured_events_ = world_->events();
   }
-  status.speed = speed_, status.events_per_second = events_per_second_;
+  status.speed = speed_;
+  status.events_per_second = events_per_second_;
 }
 
-void Session::Worker::publish_now_and_then() {
-  if (Wall::now() - published_ >= kPublish) publish();
+void Session::Worker::publish_if_due() {
+  if (WallClock::now() - published_ >= kPublish) publish_status();
 }
 
-void Session::Worker::publish() {
-  published_ = Wall::now();
+void Session::Worker::publish_status() {
+  published_ = WallClock::now();
   Status next;
-  next.now = world_->now(), next.events = world_->events();
+  next.now = world_->now();
+  next.events = world_->events();
   next.live = true;
   next.rebuilding = rebuilding_;
-  next.violated = witness_.violated, next.violation = witness_.violation;
+  next.violated = witness_.violated;
+  next.violation = witness_.violation;
   next.guide = lesson_->status();
   if (attempt_) next.attempt = attempt_->status();
   next.refused = refused_;
-  next.own_commands = witness_.own_commands, next.replayed_commands = replayed_commands_, next.gestures = gestures_;
-  if (gateways_) next.gateways = gateways_->seen();
+  next.own_commands = witness_.own_commands;
+  next.replayed_commands = replayed_commands_;
+  next.gestures = gestures_;
+  if (gateways_) next.gateways = gateways_->status();
   next.file = store_ ? store_->status() : spill_->status();
-  next.trouble = !trouble_.empty() ? trouble_ : store_ ? store_->trouble() : spill_->trouble();
-  if (store_) next.stored = store_->stored();
-  if (std::string notice = store_ ? store_->take_notice() : ""; !notice.empty()) notices_.push_back(std::move(notice));
+  next.trouble = !error_.empty() ? error_
+                 : store_        ? store_->error_message()
+                                 : spill_->error_message();
+  if (store_) next.stored = store_->stored_rows();
+  if (std::string notice = store_ ? store_->take_repair_notice() : ""; !notice.empty())
+    notices_.push_back(std::move(notice));
   next.notices = notices_;
   measure_speed(next);
   std::function<void()> call;
   {
     const std::lock_guard lock(mutex_);
     next.version = status_.version + 1;
-    next.working = rebuilding_ < 1 || may_go_on() || !requests_.empty();
+    next.working = rebuilding_ < 1 || can_advance() || !requests_.empty();
     status_ = std::move(next);
-    begun_ = lesson_->begun();
+    begun_ = lesson_->step_starts();
     call = on_change_;
   }
   if (call) call();
 }
 
 // A loaded run is static, so its Status is computed once.
-void Session::Worker::read_through() {
+void Session::Worker::scan_recording() {
   std::string trouble;
   try {
     for (std::size_t row = 0; row < recording_->size() && !ended_; row += record::kChunkRows)
       recording_->visit(row, std::min(row + record::kChunkRows, recording_->size()),
-                        [&](const record::Event& event, core::BytesView body) { witness_.on_event(event, body); });
-  } catch (const record::BadRun& bad) { trouble = bad.what(); }
+                        [&](const record::Event& event, core::BytesView body) {
+                          witness_.on_event(event, body);
+                        });
+  } catch (const record::BadRun& bad) {
+    trouble = bad.what();
+  }
   std::function<void()> call;
   {
     const std::lock_guard lock(mutex_);
-    status_.violated = witness_.violated, status_.violation = witness_.violation;
+    status_.violated = witness_.violated;
+    status_.violation = witness_.violation;
     status_.own_commands = witness_.own_commands;
     if (!trouble.empty()) status_.trouble = trouble;
     ++status_.version;
@@ -484,7 +532,7 @@ void Session::Worker::bookmarks_changed() {
 }
 
 // Saves bookmarks until the session ends, including the last change.
-void Session::Worker::keep_bookmarks() {
+void Session::Worker::bookmark_save_loop() {
   std::unique_lock lock(mutex_);
   for (;;) {
     wake_.wait(lock, [this] { return ended_ || bookmarks_changed_; });
@@ -493,8 +541,10 @@ void Session::Worker::keep_bookmarks() {
     lock.unlock();
     std::string trouble;
     try {
-      record::keep_bookmarks(path_, *recording_->bookmarks());
-    } catch (const std::exception& error) { trouble = error.what(); }
+      record::save_bookmarks(path_, *recording_->bookmarks());
+    } catch (const std::exception& error) {
+      trouble = error.what();
+    }
     lock.lock();
     if (trouble.empty()) continue;
     status_.refused.push_back({status_.now, "bookmark", "not saved in the file: " + trouble});

@@ -5,7 +5,7 @@
 #include <optional>
 #include <regex>
 
-#include "labs/engine/timeline/filter_inside.h"
+#include "labs/engine/timeline/filter_impl.h"
 #include "labs/engine/timeline/text_tree.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -17,28 +17,28 @@ using record::Event;
 using record::EventKind;
 
 // Regular expression matching is recursive, so a long body would overflow the stack.
-constexpr std::size_t kMostText = 4096;
+constexpr std::size_t kMaxText = 4096;
 
 // `low` is already lowercase.
-bool holds(std::string_view text, std::string_view low) {
+bool contains_ignore_case(std::string_view text, std::string_view low) {
   return std::search(text.begin(), text.end(), low.begin(), low.end(),
                      [](char a, char b) { return strings::to_lower(a) == b; }) != text.end();
 }
 
 template <class T>
-bool compares(Compare how, const T& a, const T& b) {
+bool apply_comparison(CompareOp how, const T& a, const T& b) {
   switch (how) {
-    case Compare::equal:
+    case CompareOp::equal:
       return a == b;
-    case Compare::unequal:
+    case CompareOp::unequal:
       return a != b;
-    case Compare::less:
+    case CompareOp::less:
       return a < b;
-    case Compare::at_most:
+    case CompareOp::at_most:
       return a <= b;
-    case Compare::more:
+    case CompareOp::more:
       return a > b;
-    case Compare::at_least:
+    case CompareOp::at_least:
       return a >= b;
   }
   return false;
@@ -57,18 +57,25 @@ std::size_t row_of(const record::Recording& recording, std::uint64_t id, std::si
 
 }  // namespace
 
-bool glob(std::string_view pattern, std::string_view word) {
+bool glob_match(std::string_view pattern, std::string_view word) {
   std::size_t p = 0, w = 0, star = std::string_view::npos, back = 0;
   while (w < word.size()) {
-    if (p < pattern.size() && pattern[p] == '*') star = p++, back = w;
-    else if (p < pattern.size() && strings::to_lower(pattern[p]) == strings::to_lower(word[w])) ++p, ++w;
-    else if (star != std::string_view::npos) p = star + 1, w = ++back;
-    else return false;
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      back = w;
+    } else if (p < pattern.size() && strings::to_lower(pattern[p]) == strings::to_lower(word[w])) {
+      ++p;
+      ++w;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      w = ++back;
+    } else return false;
   }
-  return std::all_of(pattern.begin() + static_cast<std::ptrdiff_t>(p), pattern.end(), [](char c) { return c == '*'; });
+  return std::all_of(pattern.begin() + static_cast<std::ptrdiff_t>(p), pattern.end(),
+                     [](char c) { return c == '*'; });
 }
 
-Operand read_operand(std::string_view text, const record::Recording& recording) {
+Operand parse_operand(std::string_view text, const record::Recording& recording) {
   Operand operand;
   operand.words = text;
   for (const auto& node : recording.header().nodes)
@@ -76,30 +83,35 @@ Operand read_operand(std::string_view text, const record::Recording& recording) 
   double number = 0;
   core::Duration lasts{};
   if (core::parse(text, number)) operand.number = number;
-  else if (core::parse(text, lasts)) operand.number = static_cast<double>(lasts.count()), operand.length = true;
+  else if (core::parse(text, lasts)) {
+    operand.number = static_cast<double>(lasts.count());
+    operand.length = true;
+  }
   return operand;
 }
 
-bool Operand::compare(Compare how, std::string_view value) const {
+bool Operand::compare(CompareOp how, std::string_view value) const {
   double have = 0;
   core::Duration lasts{};
-  if (node != core::kNobody && core::parse(value, have)) return compares(how, have, static_cast<double>(node));
-  if (number && !length && core::parse(value, have)) return compares(how, have, *number);
-  if (number && length && core::parse(value, lasts)) return compares(how, static_cast<double>(lasts.count()), *number);
-  if (how == Compare::equal) return glob(words, value);
-  if (how == Compare::unequal) return !glob(words, value);
+  if (node != core::kNobody && core::parse(value, have))
+    return apply_comparison(how, have, static_cast<double>(node));
+  if (number && !length && core::parse(value, have)) return apply_comparison(how, have, *number);
+  if (number && length && core::parse(value, lasts))
+    return apply_comparison(how, static_cast<double>(lasts.count()), *number);
+  if (how == CompareOp::equal) return glob_match(words, value);
+  if (how == CompareOp::unequal) return !glob_match(words, value);
   // Text and numbers are not ordered against each other.
-  return !number && compares(how, value, std::string_view(words));
+  return !number && apply_comparison(how, value, std::string_view(words));
 }
 
 // Names appear as the run grows; each is tested once, when it first occurs.
-bool NameTest::operator()(const record::Recording& recording, record::NameId id) const {
-  if (id >= known_.size()) known_.resize(std::max<std::size_t>(id + 1, recording.names()), Unknown);
-  if (known_[id] == Unknown) known_[id] = test_(recording.name(id)) ? Yes : No;
-  return known_[id] == Yes;
+bool NamePredicate::operator()(const record::Recording& recording, record::NameId id) const {
+  if (id >= cache_.size()) cache_.resize(std::max<std::size_t>(id + 1, recording.names()), Unknown);
+  if (cache_[id] == Unknown) cache_[id] = test_(recording.name(id)) ? Yes : No;
+  return cache_[id] == Yes;
 }
 
-bool Filter::Inside::way(const Event& e, const std::vector<bool>& set, bool from) const {
+bool Filter::Impl::matches_endpoint(const Event& e, const std::vector<bool>& set, bool from) const {
   const auto in = [&](core::NodeId node) { return node < set.size() && set[node]; };
   switch (e.kind) {
     case EventKind::send:
@@ -120,21 +132,22 @@ bool Filter::Inside::way(const Event& e, const std::vector<bool>& set, bool from
   }
 }
 
-std::string Filter::Inside::body_words(const Event& e, core::BytesView body) const {
+std::string Filter::Impl::decoded_body(const Event& e, core::BytesView body) const {
   return decode ? decode(e, body) : std::string();
 }
 
 // Matches an event's text other than its body.
-bool Filter::Inside::heading_holds(const Part& part, const Event& e) const {
+bool Filter::Impl::matches_header(const FilterNode& part, const Event& e) const {
   const auto node_holds = [&](core::NodeId id) { return id < part.nodes.size() && part.nodes[id]; };
-  return (part.kinds >> static_cast<unsigned>(e.kind) & 1u) != 0 || node_holds(e.node) || node_holds(e.peer) ||
-         part.name(recording, e.type);
+  return (part.kinds >> static_cast<unsigned>(e.kind) & 1u) != 0 || node_holds(e.node) ||
+         node_holds(e.peer) || part.name(recording, e.type);
 }
 
-bool Filter::Inside::regex_holds(const Part& part, const Event& e, core::BytesView body) const {
-  if (heading_holds(part, e)) return true;
-  std::string text = body_words(e, body);
-  if (text.size() > kMostText) text.resize(kMostText);
+bool Filter::Impl::matches_regex(const FilterNode& part, const Event& e,
+                                 core::BytesView body) const {
+  if (matches_header(part, e)) return true;
+  std::string text = decoded_body(e, body);
+  if (text.size() > kMaxText) text.resize(kMaxText);
   try {
     return std::regex_search(text, *part.regex);
   } catch (const std::regex_error&) {
@@ -142,45 +155,52 @@ bool Filter::Inside::regex_holds(const Part& part, const Event& e, core::BytesVi
   }
 }
 
-bool Filter::Inside::holds_for(const Part& part, std::size_t row, const Event& e, core::BytesView body) const {
+bool Filter::Impl::evaluate(const FilterNode& part, std::size_t row, const Event& e,
+                            core::BytesView body) const {
   switch (part.what) {
-    case Part::all:
-      return std::all_of(part.parts.begin(), part.parts.end(), [&](const Part& p) { return holds_for(p, row, e, body); });
-    case Part::any:
-      return std::any_of(part.parts.begin(), part.parts.end(), [&](const Part& p) { return holds_for(p, row, e, body); });
-    case Part::negated:
-      return !holds_for(part.parts.front(), row, e, body);
-    case Part::kind:
+    case FilterNode::all:
+      return std::all_of(part.parts.begin(), part.parts.end(),
+                         [&](const FilterNode& p) { return evaluate(p, row, e, body); });
+    case FilterNode::any:
+      return std::any_of(part.parts.begin(), part.parts.end(),
+                         [&](const FilterNode& p) { return evaluate(p, row, e, body); });
+    case FilterNode::negated:
+      return !evaluate(part.parts.front(), row, e, body);
+    case FilterNode::kind:
       return part.kinds >> static_cast<unsigned>(e.kind) & 1u;
-    case Part::node:
-      return (e.node < part.nodes.size() && part.nodes[e.node]) || (e.peer < part.nodes.size() && part.nodes[e.peer]);
-    case Part::from:
-      return way(e, part.nodes, true);
-    case Part::to:
-      return way(e, part.nodes, false);
-    case Part::type:
+    case FilterNode::node:
+      return (e.node < part.nodes.size() && part.nodes[e.node]) ||
+             (e.peer < part.nodes.size() && part.nodes[e.peer]);
+    case FilterNode::from:
+      return matches_endpoint(e, part.nodes, true);
+    case FilterNode::to:
+      return matches_endpoint(e, part.nodes, false);
+    case FilterNode::type:
       return part.name(recording, e.type);
-    case Part::time:
-      return compares(part.how, static_cast<double>(e.at.time_since_epoch().count()), *part.operand.number);
-    case Part::row:
-      return compares(part.how, static_cast<double>(row), *part.operand.number);
-    case Part::stamp:
-      return compares(part.how, static_cast<double>(e.stamp), *part.operand.number);
-    case Part::value:
+    case FilterNode::time:
+      return apply_comparison(part.how, static_cast<double>(e.at.time_since_epoch().count()),
+                              *part.operand.number);
+    case FilterNode::row:
+      return apply_comparison(part.how, static_cast<double>(row), *part.operand.number);
+    case FilterNode::stamp:
+      return apply_comparison(part.how, static_cast<double>(e.stamp), *part.operand.number);
+    case FilterNode::value:
       // For these kinds, the value is meaningful although it is not a body field.
       if (e.kind == EventKind::metric && part.words == "value")
-        return part.operand.number && compares(part.how, e.value, *part.operand.number);
-      return any_field(body_words(e, body), part.words, [&](std::string_view v) { return part.operand.compare(part.how, v); });
-    case Part::text:
-      return heading_holds(part, e) || holds(body_words(e, body), part.words);
-    case Part::regular:
-      return regex_holds(part, e, body);
+        return part.operand.number && apply_comparison(part.how, e.value, *part.operand.number);
+      return any_field_matches(decoded_body(e, body), part.words, [&](std::string_view v) {
+        return part.operand.compare(part.how, v);
+      });
+    case FilterNode::text:
+      return matches_header(part, e) || contains_ignore_case(decoded_body(e, body), part.words);
+    case FilterNode::regular:
+      return matches_regex(part, e, body);
   }
   return false;
 }
 
 bool Filter::matches(std::size_t row, const Event& event, core::BytesView body) const {
-  return !inside_ || inside_->holds_for(inside_->root, row, event, body);
+  return !inside_ || inside_->evaluate(inside_->root, row, event, body);
 }
 
 bool Filter::reads_bodies() const { return inside_ && inside_->root.costly; }

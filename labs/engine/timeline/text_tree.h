@@ -1,5 +1,6 @@
-// Parses the text form of values (mechanisms/core/text.h) into a tree, for the inspector and for filters on body fields. It is
-// independent of any mechanism. It never throws: input that is not in that form becomes one plain value.
+// Parses the text form of values (mechanisms/core/text.h) into a tree, for the inspector and for
+// filters on body fields. It is independent of any mechanism. It never throws: input that is not in
+// that form becomes one plain value.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -22,11 +23,12 @@ struct TextTree {
   std::vector<TextTree> parts;
 };
 
-TextTree read_text_tree(std::string_view text);
+TextTree parse_text_tree(std::string_view text);
 
-// Visits the plain values of all members with this name, at any depth, in order, with strings unquoted. Builds no tree. Stops
-// when `visit` returns true, and returns whether it did.
-bool any_field(std::string_view text, std::string_view name, const std::function<bool(std::string_view)>& visit);
+// Visits the plain values of all members with this name, at any depth, in order, with strings
+// unquoted. Builds no tree. Stops when `visit` returns true, and returns whether it did.
+bool any_field_matches(std::string_view text, std::string_view name,
+                       const std::function<bool(std::string_view)>& visit);
 
 // `"words"` without its quotes and escapes; anything else as it is.
 std::string unquoted(std::string_view value);

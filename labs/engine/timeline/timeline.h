@@ -1,5 +1,6 @@
-// An index over a recording, for fast queries about a point in time or a range. It reads each row once as the recording grows,
-// and answers in time proportional to the result, however long the run is. Used by one thread; the recording may grow on another.
+// An index over a recording, for fast queries about a point in time or a range. It reads each row
+// once as the recording grows, and answers in time proportional to the result, however long the run
+// is. Used by one thread; the recording may grow on another.
 #pragma once
 #include <array>
 #include <chrono>
@@ -10,22 +11,24 @@
 #include <vector>
 
 #include "labs/engine/record/recording.h"
-#include "labs/engine/timeline/pyramid.h"
+#include "labs/engine/timeline/min_max_pyramid.h"
 #include "labs/engine/world/links.h"
 
 namespace timeline {
 
 inline constexpr std::size_t kNone = static_cast<std::size_t>(-1);
 
-// A node's state from one point until its next Spell, which begins when up, paused, role or epoch changes.
-struct Spell {
+// A node's state from one point until its next Spell, which begins when up, paused, role or epoch
+// changes.
+struct StateInterval {
   core::Time since{};
   std::size_t row = 0;
   bool up = false, paused = false;
   record::NameId role = 0;  // 0: none yet.
   double epoch = 0;
-  // The row of a `show` event, whose body is the mechanism's Shown: in a Moment, the latest at that time; in spells(), the latest
-  // when the spell began. kNone: none since the node started.
+  // The row of a `show` event, whose body is the mechanism's Shown: in a Moment, the latest at that
+  // time; in state_intervals(), the latest when the spell began. kNone: none since the node
+  // started.
   std::size_t shown = kNone;
 };
 
@@ -33,11 +36,11 @@ struct Spell {
 struct Series {
   core::NodeId node{};
   record::NameId name = 0;
-  Pyramid samples;
+  MinMaxPyramid samples;
 };
 
 // A message in flight.
-struct Flight {
+struct InFlightMessage {
   std::size_t send = 0, end = kNone;  // Rows; kNone: still in flight at the last known row.
   core::NodeId from{}, to{};
   record::NameId type = 0;
@@ -46,7 +49,7 @@ struct Flight {
 };
 
 // A pending timer: when it was set and when it fires, in world time.
-struct Ring {
+struct PendingTimer {
   record::NameId timer = 0;
   std::uint64_t key = 0;
   core::Time set{}, due{};
@@ -58,7 +61,7 @@ struct LinkState {
   core::Time since{};
   world::LinkFaults faults;
 };
-struct Surroundings {
+struct NodeFaults {
   core::Duration skew{};  // Its clock's skew at the requested time.
   std::int64_t drift_ppm = 0;
   core::Duration slow{};  // The time that each step takes.
@@ -66,19 +69,19 @@ struct Surroundings {
   std::string lie{};      // "", "forge", ...
 };
 
-struct NodeMoment {
-  Spell spell;
-  Surroundings around;
-  std::vector<Ring> rings;
+struct NodeSnapshot {
+  StateInterval spell;
+  NodeFaults around;
+  std::vector<PendingTimer> rings;
   std::size_t said = kNone;  // Row of its last note, refusal or crash.
 };
 
 // Everything needed to draw one moment, except the messages.
-struct Moment {
+struct ClusterSnapshot {
   core::Time at{};
-  std::size_t rows = 0;           // Rows [0, rows) have happened.
-  std::vector<NodeMoment> nodes;  // By id - 1.
-  std::vector<LinkState> links;   // Only the faulty ones.
+  std::size_t rows = 0;             // Rows [0, rows) have happened.
+  std::vector<NodeSnapshot> nodes;  // By id - 1.
+  std::vector<LinkState> links;     // Only the faulty ones.
 };
 
 // A command or a failure, marked across all plots.
@@ -87,13 +90,16 @@ struct Mark {
   core::Time at{};
   std::size_t row = 0;
 };
-constexpr auto names(Mark::Kind) { return std::array<std::string_view, 4>{"command", "crash", "restart", "violation"}; }
+constexpr auto names(Mark::Kind) {
+  return std::array<std::string_view, 4>{"command", "crash", "restart", "violation"};
+}
 
-// A row's causal past and future. Happened-before (Lamport, Time, Clocks, and the Ordering of Events, 1978) follows each node's
-// own events, and each send to its delivery.
-struct Cone {
+// A row's causal past and future. Happened-before (Lamport, Time, Clocks, and the Ordering of
+// Events, 1978) follows each node's own events, and each send to its delivery.
+struct CausalCone {
   std::size_t row = kNone;
-  std::vector<std::size_t> past_until;   // By node: its rows up to and including this one; kNone: none.
+  // By node: its rows up to and including this one; kNone: none.
+  std::vector<std::size_t> past_until;
   std::vector<std::size_t> future_from;  // By node: its rows from this one on; kNone: none.
   bool in_past(core::NodeId node, std::size_t r) const {
     return node != core::kNobody && past_until[node - 1] != kNone && r <= past_until[node - 1];
@@ -104,7 +110,7 @@ struct Cone {
 };
 
 // The traffic on a link in a time range.
-struct Flow {
+struct LinkTraffic {
   core::NodeId from{}, to{};
   std::uint64_t sent = 0, lost = 0;
   std::uint64_t again = 0, failed = 0;  // Among those sent; see core::Traffic.
@@ -120,42 +126,47 @@ class Timeline {
   bool catch_up(std::chrono::microseconds budget);
   const record::Recording& recording() const { return recording_; }
   // A unique id that, unlike an address, is never reused. For caches of its results.
-  std::uint64_t identity() const { return identity_; }
+  std::uint64_t unique_id() const { return identity_; }
   std::size_t rows() const;  // Known so far.
   core::Time end() const;    // The time of the last known row.
 
-  std::size_t row_at(core::Time at) const;           // Rows [0, row_at) happened up to and including `at`.
+  // Rows [0, first_row_after) happened up to and including `at`.
+  std::size_t first_row_after(core::Time at) const;
   std::size_t row_of(std::uint64_t event_id) const;  // kNone: not recorded.
-  Moment moment(core::Time at) const;
+  ClusterSnapshot snapshot_at(core::Time at) const;
   // For a node made of parts: the row of each part's last displayed state, after rows [0, rows).
   std::vector<std::size_t> parts(core::NodeId node, std::size_t rows) const;
   // The messages in flight at a time, ordered by send row, up to `at_most`.
-  std::vector<Flight> flights(core::Time at, std::size_t at_most = kNone) const;
-  std::size_t flights_count(core::Time at) const;
+  std::vector<InFlightMessage> in_flight_at(core::Time at, std::size_t at_most = kNone) const;
+  std::size_t in_flight_count(core::Time at) const;
   // What went over the links in [from, to).
-  std::vector<Flow> flows(core::Time from, core::Time to) const;
-  std::size_t end_of(std::size_t send_row) const;  // The row of its delivery or drop; kNone: none yet, or not a send.
-  Cone cone(std::size_t row) const;
+  std::vector<LinkTraffic> traffic_between(core::Time from, core::Time to) const;
+  // The row of its delivery or drop; kNone: none yet, or not a send.
+  std::size_t delivery_or_drop_row(std::size_t send_row) const;
+  CausalCone causal_cone(std::size_t row) const;
 
-  const std::vector<Spell>& spells(core::NodeId node) const;
-  const std::vector<std::unique_ptr<Series>>& series() const;  // In the order in which they were first seen.
+  const std::vector<StateInterval>& state_intervals(core::NodeId node) const;
+  // In the order in which they were first seen.
+  const std::vector<std::unique_ptr<Series>>& series() const;
   const Series* find(core::NodeId node, record::NameId metric) const;
   const std::vector<Mark>& marks() const;
   // Rows of all changes of settings, in order.
-  const std::vector<std::size_t>& settings() const;
-  // The number of events in each of `out.size()` equal parts of [from, to), for one node or all (kNobody).
-  void activity(core::Time from, core::Time to, core::NodeId node, std::vector<std::uint32_t>& out) const;
-  // A percentile of one timing, of one node or of all (kNobody), over each of `out.size()` equal parts of [from, to);
-  // NaN where there is no sample. Within 1 % of the exact value.
-  void percentile(record::NameId metric, core::NodeId node, double part, core::Time from, core::Time to,
-                  std::vector<double>& out) const;
-  std::size_t memory() const;
+  const std::vector<std::size_t>& setting_change_rows() const;
+  // The number of events in each of `out.size()` equal parts of [from, to), for one node or all
+  // (kNobody).
+  void event_counts(core::Time from, core::Time to, core::NodeId node,
+                    std::vector<std::uint32_t>& out) const;
+  // A percentile of one timing, of one node or of all (kNobody), over each of `out.size()` equal
+  // parts of [from, to); NaN where there is no sample. Within 1 % of the exact value.
+  void percentile(record::NameId metric, core::NodeId node, double part, core::Time from,
+                  core::Time to, std::vector<double>& out) const;
+  std::size_t memory_usage() const;
 
  private:
-  struct Inside;
+  struct Impl;
   const record::Recording& recording_;
   const std::uint64_t identity_;
-  std::unique_ptr<Inside> inside_;
+  std::unique_ptr<Impl> inside_;
 };
 
 }  // namespace timeline

@@ -6,93 +6,98 @@
 #include <optional>
 
 #include "labs/engine/world/delay_distribution.h"
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
 namespace world {
 namespace {
 
 // The words of one command, consumed from the front.
-class Words {
+class TokenReader {
  public:
-  explicit Words(std::string_view line) : line_(line), words_(core::split_words(line)) {}
+  explicit TokenReader(std::string_view line) : line_(line), tokens_(core::split_words(line)) {}
 
-  bool empty() const { return next_ == words_.size(); }
-  const std::string& peek() const { return words_[next_]; }
+  bool empty() const { return next_ == tokens_.size(); }
+  const std::string& peek() const { return tokens_[next_]; }
   std::string take(const char* expected) {
     if (empty()) fail(std::string("expected ") + expected);
-    return words_[next_++];
+    return tokens_[next_++];
   }
   bool take_if(std::string_view word) {
-    if (empty() || words_[next_] != word) return false;
+    if (empty() || tokens_[next_] != word) return false;
     ++next_;
     return true;
   }
   // Consumes the last word if it is this one.
   bool take_last_if(std::string_view word) {
-    if (empty() || words_.back() != word) return false;
-    words_.pop_back();
+    if (empty() || tokens_.back() != word) return false;
+    tokens_.pop_back();
     return true;
   }
-  const std::string& last() const { return words_.back(); }
+  const std::string& last() const { return tokens_.back(); }
   std::string take_last(const char* expected) {
     if (empty()) fail(std::string("expected ") + expected);
-    std::string word = std::move(words_.back());
-    words_.pop_back();
+    std::string word = std::move(tokens_.back());
+    tokens_.pop_back();
     return word;
   }
-  std::vector<std::string> rest() {
-    std::vector<std::string> all(words_.begin() + static_cast<std::ptrdiff_t>(next_), words_.end());
-    next_ = words_.size();
+  std::vector<std::string> take_rest() {
+    std::vector<std::string> all(tokens_.begin() + static_cast<std::ptrdiff_t>(next_),
+                                 tokens_.end());
+    next_ = tokens_.size();
     return all;
   }
-  void done() {
+  void expect_end() {
     if (!empty()) fail("`" + peek() + "` is unexpected here");
   }
   // Node and group names cannot contain spaces, which would split them in the command's text.
-  void names_only(const std::vector<std::string>& names) const {
+  void require_plain_names(const std::vector<std::string>& names) const {
     for (const auto& name : names)
       if (name.empty() || name.find_first_of(" \t\r") != std::string::npos)
-        fail("`" + core::in_brief(name) + "` is not a valid name: names cannot contain spaces");
+        fail("`" + core::abbreviate(name) + "` is not a valid name: names cannot contain spaces");
   }
-  const std::vector<std::string>& all() const { return words_; }
+  const std::vector<std::string>& all() const { return tokens_; }
   // Throws the error, with the command's usage.
   [[noreturn]] void fail(const std::string& why) const {
-    std::string message = "`" + core::in_brief(line_, 120) + "`: " + core::in_brief(why, 240);
-    for (const auto& form : command_forms())
-      if (!words_.empty() && form.verb == words_[0]) message += "; usage: " + std::string(form.form);
+    std::string message = "`" + core::abbreviate(line_, 120) + "`: " + core::abbreviate(why, 240);
+    for (const auto& form : command_syntaxes())
+      if (!tokens_.empty() && form.verb == tokens_[0])
+        message += "; usage: " + std::string(form.form);
     throw BadCommand(message);
   }
 
   template <class T>
-  T value(const std::string& word, const char* expected) const {
+  T parse_value(const std::string& word, const char* expected) const {
     T v{};
     if (!core::parse(word, v)) fail("expected " + std::string(expected) + ", not `" + word + "`");
     return v;
   }
-  core::Duration duration(const std::string& word) const { return value<core::Duration>(word, "a duration such as 20ms"); }
-  double probability(const std::string& word) const {
-    const auto p = value<double>(word, "a percentage such as 5%");
+  core::Duration parse_duration(const std::string& word) const {
+    return parse_value<core::Duration>(word, "a duration such as 20ms");
+  }
+  double parse_probability(const std::string& word) const {
+    const auto p = parse_value<double>(word, "a percentage such as 5%");
     if (p < 0 || p > 1) fail("expected a percentage between 0% and 100%, not `" + word + "`");
     return p;
   }
 
  private:
   std::string_view line_;
-  std::vector<std::string> words_;
+  std::vector<std::string> tokens_;
   std::size_t next_ = 0;
 };
 
-Who who(Words& words) {
-  Who all = words.rest();
+NodeSelector parse_node_selector(TokenReader& words) {
+  NodeSelector all = words.take_rest();
   if (all.empty()) words.fail("expected at least one node");
   for (const auto& word : all)
-    if (word == "|" || word == "->" || word == "<->") words.fail("expected nodes only, not `" + word + "`");
+    if (word == "|" || word == "->" || word == "<->")
+      words.fail("expected nodes only, not `" + word + "`");
   return all;
 }
 
 // `A.. | B.. | C..` or `A.. -> B..`
-void read_groups(Words& words, std::vector<Who>& groups, bool& one_way) {
+void parse_partition_sides(TokenReader& words, std::vector<NodeSelector>& groups, bool& one_way) {
   groups.emplace_back();
   while (!words.empty()) {
     const std::string word = words.take("a node");
@@ -110,9 +115,9 @@ void read_groups(Words& words, std::vector<Who>& groups, bool& one_way) {
   if (groups.size() < 2) words.fail("expected two groups");
 }
 
-Where where(Words& words) {
-  Where result;
-  Who* side = &result.from;
+LinkSelector parse_link_selector(TokenReader& words) {
+  LinkSelector result;
+  NodeSelector* side = &result.from;
   while (!words.empty()) {
     const std::string word = words.take("a node");
     if (word == "<->" || word == "->") {
@@ -129,147 +134,163 @@ Where where(Words& words) {
 }
 
 // `20ms`, or a distribution, which may have spaces around its commas and plus signs.
-void take_delay(Words& words, Disturb& disturb) {
+void parse_delay_argument(TokenReader& words, LinkFaultCommand& disturb) {
   std::string amount = words.take_last("how long, or `off`");
   const auto count = [&](char c) { return std::count(amount.begin(), amount.end(), c); };
-  const auto goes_on = [&] { return count(')') > count('(') || amount.starts_with('+') || words.last().ends_with('+'); };
+  const auto goes_on = [&] {
+    return count(')') > count('(') || amount.starts_with('+') || words.last().ends_with('+');
+  };
   if (amount.ends_with(')'))
     while (!words.empty() && goes_on()) amount.insert(0, words.take_last(""));
-  if (const auto why = read_delay(amount, disturb.duration, disturb.distribution); !why.empty()) words.fail(why);
+  if (const auto why = parse_link_delay(amount, disturb.duration, disturb.distribution);
+      !why.empty())
+    words.fail(why);
 }
 
-Command read_disturb(Words& words, LinkFault fault) {
-  Disturb disturb;
+Command parse_link_fault(TokenReader& words, LinkFault fault) {
+  LinkFaultCommand disturb;
   disturb.fault = fault;
   const bool off = words.take_last_if("off");
   if (fault == LinkFault::clog) {
     disturb.amount = off ? 0 : 1;
   } else if (!off && fault == LinkFault::delay) {
-    take_delay(words, disturb);
+    parse_delay_argument(words, disturb);
   } else if (!off) {
     const std::string amount = words.take_last("how much, or `off`");
     if (fault == LinkFault::jitter) {
-      disturb.duration = words.duration(amount);
+      disturb.duration = words.parse_duration(amount);
       if (disturb.duration < core::Duration{}) words.fail("a delay cannot be negative");
     } else if (fault == LinkFault::bandwidth) {
-      disturb.amount = words.value<std::uint64_t>(amount, "bytes per second such as 64KiB");
+      disturb.amount = words.parse_value<std::uint64_t>(amount, "bytes per second such as 64KiB");
     } else {
-      disturb.probability = words.probability(amount);
+      disturb.probability = words.parse_probability(amount);
     }
   }
-  disturb.where = where(words);
+  disturb.where = parse_link_selector(words);
   return disturb;
 }
 
-Command read_clock(Words& words, ClockFault fault) {
-  Clock clock;
+Command parse_clock_command(TokenReader& words, ClockFault fault) {
+  ClockCommand clock;
   clock.fault = fault;
   const std::string amount = words.take_last("how far");
   if (amount == "off" && fault != ClockFault::jump) {
   } else if (fault == ClockFault::drift) {
-    const double rate = words.value<double>(amount, "a rate such as +2%");
+    const double rate = words.parse_value<double>(amount, "a rate such as +2%");
     if (rate <= -0.95 || rate > 10) words.fail("drift must be between -95% and +1000%");
     clock.ppm = static_cast<std::int64_t>(rate * 1e6 + (rate < 0 ? -0.5 : 0.5));
   } else {
-    clock.by = words.duration(amount);
+    clock.by = words.parse_duration(amount);
   }
-  clock.who = who(words);
+  clock.who = parse_node_selector(words);
   return clock;
 }
 
 // Reports an unknown disk fault, with the valid ones and the closest match.
-[[noreturn]] void no_disk_fault(const Words& words, const std::string& word) {
+[[noreturn]] void fail_unknown_disk_fault(const TokenReader& words, const std::string& word) {
   std::vector<std::string> known;
   std::string list;
   for (const auto name : names(DiskFault{})) {
     list += (known.empty() ? "" : ", ") + std::string(name);
     known.emplace_back(name);
   }
-  const std::string near = core::nearest(word, known);
+  const std::string near = core::closest_match(word, known);
   words.fail("`" + word + "` is not a disk fault; expected one of " + list +
              (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
 // `A.. FAULT` or `A.. FAULT AMOUNT`
-Command read_disk(Words& words) {
+Command parse_disk_command(TokenReader& words) {
   DiskCommand disk;
-  Who all = words.rest();
+  NodeSelector all = words.take_rest();
   if (all.empty()) words.fail("expected nodes and a fault");
-  const auto takes_amount = [](DiskFault fault) { return fault == DiskFault::slow || fault == DiskFault::failing; };
+  const auto takes_amount = [](DiskFault fault) {
+    return fault == DiskFault::slow || fault == DiskFault::failing;
+  };
   const std::string last = all.back();
   all.pop_back();
   if (last == "off" || core::parse(last, disk.fault)) {
     if (last == "off") disk.fault = DiskFault::ok;
-    if (disk.fault == DiskFault::slow) words.fail("expected the time per write after `slow`, such as 10ms");
-    if (disk.fault == DiskFault::failing) words.fail("expected the percentage of failing writes after `failing`, such as 5%");
+    if (disk.fault == DiskFault::slow)
+      words.fail("expected the time per write after `slow`, such as 10ms");
+    if (disk.fault == DiskFault::failing)
+      words.fail("expected the percentage of failing writes after `failing`, such as 5%");
   } else if (!all.empty() && core::parse(all.back(), disk.fault)) {
     if (!takes_amount(disk.fault)) words.fail("`" + last + "` is unexpected here");
     if (disk.fault == DiskFault::slow) {
-      disk.slow = words.duration(last);
+      disk.slow = words.parse_duration(last);
       if (disk.slow < core::Duration{}) words.fail("the time per write cannot be negative");
     } else {
-      disk.probability = words.probability(last);
+      disk.probability = words.parse_probability(last);
     }
     all.pop_back();
   } else {
-    // If the last word is an amount such as `5ms`, the invalid fault is the word before it, unless that is the only node.
+    // If the last word is an amount such as `5ms`, the invalid fault is the word before it, unless
+    // that is the only node.
     core::Duration duration{};
     const bool amount = last.ends_with('%') || core::parse(last, duration);
-    no_disk_fault(words, amount && all.size() > 1 ? all.back() : last);
+    fail_unknown_disk_fault(words, amount && all.size() > 1 ? all.back() : last);
   }
   if (all.empty()) words.fail("expected at least one node");
   disk.who = all;
   return disk;
 }
 
-Command read_lie(Words& words) {
+Command parse_lie_command(TokenReader& words) {
   LieCommand lie;
   const std::string how = words.take_last("which lie, or off");
-  if (!core::parse(how, lie.how)) words.fail("expected silent, equivocate, forge, replay or off, not `" + how + "`");
-  lie.who = who(words);
+  if (!core::parse(how, lie.how))
+    words.fail("expected silent, equivocate, forge, replay or off, not `" + how + "`");
+  lie.who = parse_node_selector(words);
   return lie;
 }
 
-Command read_set(Words& words) {
-  Set set;
-  std::vector<std::string> all = words.rest();
+Command parse_set_command(TokenReader& words) {
+  SetCommand set;
+  std::vector<std::string> all = words.take_rest();
   if (all.empty()) words.fail("expected name=value");
   const auto equals = all.back().find('=');
-  if (equals == std::string::npos || equals == 0) words.fail("expected name=value, not `" + all.back() + "`");
+  if (equals == std::string::npos || equals == 0)
+    words.fail("expected name=value, not `" + all.back() + "`");
   set.name = all.back().substr(0, equals);
   set.value = all.back().substr(equals + 1);
   all.pop_back();
-  words.names_only(all);
+  words.require_plain_names(all);
   set.who = all;
   return set;
 }
 
 constexpr core::Duration kShortestBeat = std::chrono::milliseconds(1);
-constexpr core::Duration kLongestScript = std::chrono::hours(24 * 365);  // So that sums of times cannot overflow.
+// So that sums of times cannot overflow.
+constexpr core::Duration kMaxScript = std::chrono::hours(24 * 365);
 
-Command read_composite(Words& words, Pattern pattern) {
-  Composite composite;
+Command parse_composite_fault(TokenReader& words, FaultPattern pattern) {
+  CompositeFault composite;
   composite.pattern = pattern;
   // From the end: [every T] [for T], in either order.
-  std::vector<std::string> all = words.rest();
+  std::vector<std::string> all = words.take_rest();
   const auto take_pair = [&](std::string_view name, core::Duration& into) {
     if (all.size() < 2 || all[all.size() - 2] != name || into != core::Duration{}) return false;
-    into = words.duration(all.back());
-    if (into < kShortestBeat || into > kLongestScript)
-      words.fail("expected a time from 1ms to a year after `" + std::string(name) + "`, not `" + all.back() + "`");
+    into = words.parse_duration(all.back());
+    if (into < kShortestBeat || into > kMaxScript)
+      words.fail("expected a time from 1ms to a year after `" + std::string(name) + "`, not `" +
+                 all.back() + "`");
     all.resize(all.size() - 2);
     return true;
   };
   while (take_pair("for", composite.length) || take_pair("every", composite.every)) {}
   for (const std::string_view name : {"for", "every"})
     if (std::find(all.begin(), all.end(), name) != all.end())
-      words.fail("`" + std::string(name) + "` must appear once, at the end, with a time such as 5s");
-  if (composite.every != core::Duration{} && pattern != Pattern::flap && pattern != Pattern::strobe_skews)
+      words.fail("`" + std::string(name) +
+                 "` must appear once, at the end, with a time such as 5s");
+  if (composite.every != core::Duration{} && pattern != FaultPattern::flap &&
+      pattern != FaultPattern::strobe_skews)
     words.fail("`every` is not allowed here");
   for (const std::string_view sign : {"|", "->", "<->"})
-    if (std::find(all.begin(), all.end(), sign) != all.end() && (sign != "|" || pattern != Pattern::flap))
+    if (std::find(all.begin(), all.end(), sign) != all.end() &&
+        (sign != "|" || pattern != FaultPattern::flap))
       words.fail("`" + std::string(sign) + "` is not allowed here");
-  if (pattern == Pattern::flap) {
+  if (pattern == FaultPattern::flap) {
     if (composite.every == core::Duration{}) words.fail("expected `every 500ms`");
     composite.groups.emplace_back();
     for (const auto& word : all)
@@ -279,9 +300,9 @@ Command read_composite(Words& words, Pattern pattern) {
       words.fail("expected two groups");
     return composite;
   }
-  if (pattern == Pattern::strobe_skews) {
+  if (pattern == FaultPattern::strobe_skews) {
     if (all.empty()) words.fail("expected an offset such as 200ms");
-    composite.amount = words.duration(all.back());
+    composite.amount = words.parse_duration(all.back());
     all.pop_back();
     if (composite.every == core::Duration{}) composite.every = std::chrono::milliseconds(100);
   }
@@ -289,146 +310,156 @@ Command read_composite(Words& words, Pattern pattern) {
   return composite;
 }
 
-Command read_partition(Words& words) {
+Command parse_partition_command(TokenReader& words) {
   Partition partition;
   partition.reset = words.take_last_if("reset");
-  read_groups(words, partition.groups, partition.one_way);
+  parse_partition_sides(words, partition.groups, partition.one_way);
   return partition;
 }
 
-Command read_isolate(Words& words) {
+Command parse_isolate_command(TokenReader& words) {
   Partition partition;
   partition.reset = words.take_last_if("reset");
-  partition.groups = {who(words), {"rest"}};
+  partition.groups = {parse_node_selector(words), {"rest"}};
   return partition;
 }
 
-Command read_heal(Words& words) {
+Command parse_heal_command(TokenReader& words) {
   Heal heal;
-  if (!words.empty()) read_groups(words, heal.groups, heal.one_way);
+  if (!words.empty()) parse_partition_sides(words, heal.groups, heal.one_way);
   return heal;
 }
 
-Command read_load(Words& words) {
+Command parse_load_command(TokenReader& words) {
   const std::string rate = words.take("operations per second, or off");
-  words.done();
-  if (rate == "off") return Load{0};
+  words.expect_end();
+  if (rate == "off") return LoadCommand{0};
   std::string_view number = rate;
   if (number.ends_with("/s")) number.remove_suffix(2);
-  const auto value = words.value<double>(std::string(number), "operations per second such as 200");
+  const auto value =
+      words.parse_value<double>(std::string(number), "operations per second such as 200");
   if (value < 0) words.fail("a rate cannot be negative");
-  return Load{value};
+  return LoadCommand{value};
 }
 
-Command read_slow(Words& words) {
+Command parse_slow_command(TokenReader& words) {
   const bool off = words.take_last_if("off");
-  Slow slow;
-  if (!off) slow.each_step = words.duration(words.take_last("how long each step takes, or off"));
+  SlowCommand slow;
+  if (!off)
+    slow.each_step = words.parse_duration(words.take_last("how long each step takes, or off"));
   if (slow.each_step < core::Duration{}) words.fail("the time per step cannot be negative");
-  slow.who = who(words);
+  slow.who = parse_node_selector(words);
   return slow;
 }
 
-Command read_lifecycle(Words& words, Life what) {
-  Lifecycle life;
+Command parse_lifecycle_command(TokenReader& words, LifecycleAction what) {
+  LifecycleCommand life;
   life.what = what;
-  life.wipe = what == Life::restart && words.take_last_if("wipe");
-  life.who = who(words);
+  life.wipe = what == LifecycleAction::restart && words.take_last_if("wipe");
+  life.who = parse_node_selector(words);
   return life;
 }
 
 // The text after the first words, verbatim, including quotes.
-std::string_view behind(std::string_view line, std::size_t words) {
+std::string_view text_after_words(std::string_view line, std::size_t words) {
   constexpr std::string_view kBlanks = " \t\r";
-  const auto skip_blanks = [&] { line.remove_prefix(std::min(line.find_first_not_of(kBlanks), line.size())); };
+  const auto skip_blanks = [&] {
+    line.remove_prefix(std::min(line.find_first_not_of(kBlanks), line.size()));
+  };
   for (; words > 0; --words) {
     skip_blanks();
     bool quoted = false;
-    for (; !line.empty() && (quoted || kBlanks.find(line.front()) == std::string_view::npos); line.remove_prefix(1))
+    for (; !line.empty() && (quoted || kBlanks.find(line.front()) == std::string_view::npos);
+         line.remove_prefix(1))
       if (line.front() == '"') quoted = !quoted;
   }
   skip_blanks();
   return line;
 }
 
-Command read_tell(Words& words, std::string_view line) {
+Command parse_send_command(TokenReader& words, std::string_view line) {
   NodeCommand tell;
   tell.who = {words.take("a node")};
-  words.names_only(tell.who);
+  words.require_plain_names(tell.who);
   if (words.empty()) words.fail("expected some text");
-  tell.words = std::string(behind(line, 2));
-  while (!tell.words.empty() && (tell.words.back() == ' ' || tell.words.back() == '\r')) tell.words.pop_back();
+  tell.words = std::string(text_after_words(line, 2));
+  while (!tell.words.empty() && (tell.words.back() == ' ' || tell.words.back() == '\r'))
+    tell.words.pop_back();
   return tell;
 }
 
-[[noreturn]] void unknown_verb(const std::string& verb) {
+[[noreturn]] void fail_unknown_verb(const std::string& verb) {
   std::vector<std::string> verbs;
-  for (const auto& form : command_forms()) verbs.emplace_back(form.verb);
-  const std::string near = core::nearest(verb, verbs);
-  throw BadCommand("unknown command `" + core::in_brief(verb) + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
+  for (const auto& form : command_syntaxes()) verbs.emplace_back(form.verb);
+  const std::string near = core::closest_match(verb, verbs);
+  throw BadCommand("unknown command `" + core::abbreviate(verb) + "`" +
+                   (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
-Command read_by_hand(Words& words, bool drop) {
-  ByHand command;
+Command parse_manual_delivery(TokenReader& words, bool drop) {
+  ManualDelivery command;
   command.drop = drop;
   if (words.empty()) return command;
   command.from = {words.take("a node")};
   command.to = {words.take("a destination node")};
   if (!words.empty()) {
-    command.count = words.value<std::uint64_t>(words.take("a count"), "a number of messages");
+    command.count = words.parse_value<std::uint64_t>(words.take("a count"), "a number of messages");
     if (command.count == 0) words.fail("expected at least one message");
   }
-  words.done();
+  words.expect_end();
   return command;
 }
 
-Command read_fire(Words& words) {
-  Fire fire;
+Command parse_fire_timer_command(TokenReader& words) {
+  FireTimer fire;
   fire.timer = words.take_last("which timer");
-  words.names_only(words.all());
-  fire.who = who(words);
+  words.require_plain_names(words.all());
+  fire.who = parse_node_selector(words);
   return fire;
 }
 
 }  // namespace
 
 Command parse_command(std::string_view line) {
-  Words words(line);
+  TokenReader words(line);
   if (words.empty()) throw BadCommand("expected a command");
   const std::string verb = words.take("a command");
-  if (verb != "set" && verb != "tell" && verb != "mark" && verb != "fire") words.names_only(words.all());
-  if (verb == "partition") return read_partition(words);
-  if (verb == "isolate") return read_isolate(words);
-  if (verb == "heal") return read_heal(words);
-  if (verb == "slow") return read_slow(words);
-  if (verb == "disk") return read_disk(words);
-  if (verb == "lie") return read_lie(words);
-  if (verb == "load") return read_load(words);
-  if (verb == "set") return read_set(words);
-  if (verb == "tell") return read_tell(words, line);
-  if (verb == "deliver" || verb == "drop") return read_by_hand(words, verb == "drop");
-  if (verb == "fire") return read_fire(words);
-  if (LinkFault fault{}; core::parse(verb, fault)) return read_disturb(words, fault);
-  if (Life life{}; core::parse(verb, life)) return read_lifecycle(words, life);
-  if (ClockFault clock{}; core::parse(verb, clock)) return read_clock(words, clock);
-  if (Pattern pattern{}; core::parse(verb, pattern)) return read_composite(words, pattern);
+  if (verb != "set" && verb != "send" && verb != "mark" && verb != "fire")
+    words.require_plain_names(words.all());
+  if (verb == "partition") return parse_partition_command(words);
+  if (verb == "isolate") return parse_isolate_command(words);
+  if (verb == "heal") return parse_heal_command(words);
+  if (verb == "slow") return parse_slow_command(words);
+  if (verb == "disk") return parse_disk_command(words);
+  if (verb == "lie") return parse_lie_command(words);
+  if (verb == "load") return parse_load_command(words);
+  if (verb == "set") return parse_set_command(words);
+  if (verb == "send") return parse_send_command(words, line);
+  if (verb == "deliver" || verb == "drop") return parse_manual_delivery(words, verb == "drop");
+  if (verb == "fire") return parse_fire_timer_command(words);
+  if (LinkFault fault{}; core::parse(verb, fault)) return parse_link_fault(words, fault);
+  if (LifecycleAction life{}; core::parse(verb, life)) return parse_lifecycle_command(words, life);
+  if (ClockFault clock{}; core::parse(verb, clock)) return parse_clock_command(words, clock);
+  if (FaultPattern pattern{}; core::parse(verb, pattern))
+    return parse_composite_fault(words, pattern);
   if (verb == "mark") {
     std::string all;
-    for (const auto& word : words.rest())
-      for (const auto& part : core::split_words(word)) all += (all.empty() ? "" : " ") + part;  // Joined by single spaces.
-    return Mark{all};
+    for (const auto& word : words.take_rest())
+      // Joined by single spaces.
+      for (const auto& part : core::split_words(word)) all += (all.empty() ? "" : " ") + part;
+    return MarkCommand{all};
   }
   if (verb == "stop") {
-    words.done();
+    words.expect_end();
     return Stop{};
   }
   if (verb == "wait") {
-    const core::Duration time = words.duration(words.take("how long"));
-    words.done();
+    const core::Duration time = words.parse_duration(words.take("how long"));
+    words.expect_end();
     if (time < core::Duration{}) words.fail("the time cannot be negative");
     return Wait{time};
   }
-  unknown_verb(verb);
+  fail_unknown_verb(verb);
 }
 
 std::vector<ScriptLine> parse_script(std::string_view text, int first_line) {
@@ -440,37 +471,47 @@ std::vector<ScriptLine> parse_script(std::string_view text, int first_line) {
     std::string_view line = text.substr(0, end);
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     ++number;
-    if (const auto begin = line.find_first_not_of(" \t\r"); begin == std::string_view::npos || line[begin] == '#') continue;
+    if (const auto begin = line.find_first_not_of(" \t\r");
+        begin == std::string_view::npos || line[begin] == '#')
+      continue;
     try {
       const auto words = core::split_words(line);
       if (words[0] == "at") {
         core::Duration at{};
-        if (words.size() < 3 || !core::parse(words[1], at)) throw BadCommand("expected `at 2s COMMAND`");
-        if (at < elapsed + pending) throw BadCommand("`at " + core::in_brief(words[1]) + "` is earlier than the previous line");
-        if (at > kLongestScript) throw BadCommand("a script can last at most a year");
+        if (words.size() < 3 || !core::parse(words[1], at))
+          throw BadCommand("expected `at 2s COMMAND`");
+        if (at < elapsed + pending)
+          throw BadCommand("`at " + core::abbreviate(words[1]) +
+                           "` is earlier than the previous line");
+        if (at > kMaxScript) throw BadCommand("a script can last at most a year");
         pending = at - elapsed;
-        line = behind(line, 2);
+        line = text_after_words(line, 2);
       }
       const Command command = parse_command(line);
       if (const auto* wait = std::get_if<Wait>(&command)) {
-        if (wait->time > kLongestScript - elapsed - pending) throw BadCommand("a script can last at most a year");
+        if (wait->time > kMaxScript - elapsed - pending)
+          throw BadCommand("a script can last at most a year");
         pending += wait->time;
         continue;
       }
       script.push_back({pending, command, number});
       elapsed += pending;
       pending = {};
-    } catch (const BadCommand& error) { throw BadCommand("line " + std::to_string(number) + ": " + error.what()); }
+    } catch (const BadCommand& error) {
+      throw BadCommand("line " + std::to_string(number) + ": " + error.what());
+    }
   }
   // A wait at the end still lets time pass.
-  if (pending > core::Duration{}) script.push_back({pending, Mark{"end of script"}, number});
+  if (pending > core::Duration{}) script.push_back({pending, MarkCommand{"end of script"}, number});
   return script;
 }
 
-std::string_view Set::of(std::string_view kind, std::string_view group) const {
+std::string_view SetCommand::of(std::string_view kind, std::string_view group) const {
   const auto dot = name.find('.');
   const std::string_view first = std::string_view(name).substr(0, dot);
-  return dot != std::string::npos && (first == kind || first == group) ? std::string_view(name).substr(dot + 1) : name;
+  return dot != std::string::npos && (first == kind || first == group)
+             ? std::string_view(name).substr(dot + 1)
+             : name;
 }
 
 }  // namespace world

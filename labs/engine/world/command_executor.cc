@@ -1,10 +1,10 @@
-// Applies commands to a world. `CommandExecutor` resolves all targets before changing anything, so a failed command leaves no
-// trace.
+// Applies commands to a world. `CommandExecutor` resolves all targets before changing anything, so
+// a failed command leaves no trace.
 #include "labs/engine/world/command_executor.h"
 
 #include <algorithm>
 
-#include "labs/engine/world/select.h"
+#include "labs/engine/world/node_selection.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
@@ -15,14 +15,16 @@ namespace {
 Candidates candidates_of(const World& world) {
   Candidates all;
   for (const auto& info : world.nodes()) {
-    const Hosted* node = world.node(info.id);
+    const AnyNode* node = world.node(info.id);
     all.push_back({&info, node ? node->role_info() : core::RoleInfo{}});
   }
   return all;
 }
 
-SettingValues with(SettingValues settings, const std::string& setting, const std::string& value) {
-  const auto known = std::find_if(settings.begin(), settings.end(), [&](const auto& p) { return p.first == setting; });
+SettingValues with_setting(SettingValues settings, const std::string& setting,
+                           const std::string& value) {
+  const auto known = std::find_if(settings.begin(), settings.end(),
+                                  [&](const auto& p) { return p.first == setting; });
   if (known != settings.end()) known->second = value;
   else settings.emplace_back(setting, value);
   return settings;
@@ -30,21 +32,25 @@ SettingValues with(SettingValues settings, const std::string& setting, const std
 
 }  // namespace
 
-std::vector<core::NodeId> World::select(const Who& who) const { return select_groups(candidates_of(*this), {who}).front(); }
+std::vector<core::NodeId> World::select(const NodeSelector& who) const {
+  return resolve_selectors(candidates_of(*this), {who}).front();
+}
 
 void World::apply(const Command& command) {
-  start_once();
+  ensure_started();
   CommandExecutor(*this).run(command);
 }
 
-void World::do_command(std::uint32_t index) {
-  const Scheduled due = scheduled_[index];
+void World::run_scheduled_command(std::uint32_t index) {
+  const ScheduledCommand due = scheduled_[index];
   if (due.generation != composites_) return;
   try {
-    if (std::holds_alternative<Composite>(due.command)) return CommandExecutor(*this, due.by).go_on(index);
+    if (std::holds_alternative<CompositeFault>(due.command))
+      return CommandExecutor(*this, due.by).continue_composite(index);
     CommandExecutor(*this, due.by).run(due.command);
   } catch (const BadCommand& error) {
-    // A composite continues if one of its commands matches no node, since its target may have crashed.
+    // A composite continues if one of its commands matches no node, since its target may have
+    // crashed.
     emit_text(record::EventKind::refuse, core::kNobody, error.what());
   }
 }
@@ -59,8 +65,9 @@ void CommandExecutor::begin() {
   world_.follows_ = world_.stamps_[core::kNobody];
 }
 
-std::vector<CommandExecutor::Ids> CommandExecutor::groups(const std::vector<Who>& who) const {
-  return select_groups(candidates_of(world_), who);
+std::vector<CommandExecutor::NodeIds> CommandExecutor::resolve_groups(
+    const std::vector<NodeSelector>& who) const {
+  return resolve_selectors(candidates_of(world_), who);
 }
 
 template <class Change>
@@ -71,27 +78,30 @@ void CommandExecutor::change_link(core::NodeId from, core::NodeId to, const Chan
   change(faults);
   if (faults == before) return;
   world_.links_.set_faults(from, to, faults);
-  world_.emit_coded(record::EventKind::link, from, to, 0, 0, faults);
+  world_.emit_encoded(record::EventKind::link, from, to, 0, 0, faults);
   if (before.clogged && !faults.clogged) unclog(from, to);
 }
 
 void CommandExecutor::unclog(core::NodeId from, core::NodeId to) {
-  auto& held = world_.held_;
+  auto& held = world_.clogged_packets_;
   const auto freed = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
     const auto& packet = world_.packets_[waiting.second];
     return packet.from != from || packet.to != to;
   });
-  for (auto it = freed; it != held.end(); ++it) world_.plan(std::max(it->first, world_.now_), World::Plan::packet, it->second);
+  for (auto it = freed; it != held.end(); ++it)
+    world_.schedule(std::max(it->first, world_.now_), World::EntryKind::packet, it->second);
   held.erase(freed, held.end());
 }
 
-void CommandExecutor::reset(core::NodeId a, core::NodeId b) {
+void CommandExecutor::reset_connection(core::NodeId a, core::NodeId b) {
   for (auto& packet : world_.packets_)
-    if (packet.used && ((packet.from == a && packet.to == b) || (packet.from == b && packet.to == a))) packet.reset = true;
+    if (packet.used &&
+        ((packet.from == a && packet.to == b) || (packet.from == b && packet.to == a)))
+      packet.reset = true;
   world_.on_reset(a, b);
 }
 
-void CommandExecutor::refuse_overlap(const std::vector<Ids>& sides) const {
+void CommandExecutor::require_disjoint(const std::vector<NodeIds>& sides) const {
   std::vector<core::NodeId> seen;
   for (const auto& side : sides)
     for (const auto id : side) {
@@ -102,8 +112,8 @@ void CommandExecutor::refuse_overlap(const std::vector<Ids>& sides) const {
 }
 
 void CommandExecutor::operator()(const Partition& c) {
-  const auto sides = groups(c.groups);
-  refuse_overlap(sides);
+  const auto sides = resolve_groups(c.groups);
+  require_disjoint(sides);
   begin();
   for (std::size_t i = 0; i < sides.size(); ++i)
     for (std::size_t j = 0; j < sides.size(); ++j) {
@@ -111,7 +121,7 @@ void CommandExecutor::operator()(const Partition& c) {
       for (const auto a : sides[i])
         for (const auto b : sides[j]) {
           change_link(a, b, [](LinkFaults& faults) { faults.cut = true; });
-          if (c.reset && a != b) reset(a, b);
+          if (c.reset && a != b) reset_connection(a, b);
         }
     }
 }
@@ -125,7 +135,7 @@ void CommandExecutor::operator()(const Heal& c) {
         if (world_.links_.faults(a.id, b.id).cut) change_link(a.id, b.id, uncut);
     return;
   }
-  const auto sides = groups(c.groups);
+  const auto sides = resolve_groups(c.groups);
   begin();
   for (std::size_t i = 0; i < sides.size(); ++i)
     for (std::size_t j = 0; j < sides.size(); ++j) {
@@ -135,17 +145,19 @@ void CommandExecutor::operator()(const Heal& c) {
     }
 }
 
-void CommandExecutor::operator()(const Disturb& c) {
-  std::vector<Who> who{c.where.from};
+void CommandExecutor::operator()(const LinkFaultCommand& c) {
+  std::vector<NodeSelector> who{c.where.from};
   if (!c.where.to.empty()) who.push_back(c.where.to);
-  const auto sides = groups(who);
+  const auto sides = resolve_groups(who);
   if (sides.size() == 2 && sides[0].size() == 1 && sides[0] == sides[1])
-    throw BadCommand("`" + text_ + "`: " + world_.infos_[sides[0][0] - 1].name + " has no link to itself");
+    throw BadCommand("`" + text_ + "`: " + world_.infos_[sides[0][0] - 1].name +
+                     " has no link to itself");
   begin();
   const auto change = [&](LinkFaults& faults) {
     switch (c.fault) {
       case LinkFault::delay:
-        faults.delay = c.duration, faults.distribution = c.distribution;
+        faults.delay = c.duration;
+        faults.distribution = c.distribution;
         break;
       case LinkFault::jitter:
         faults.jitter = c.duration;
@@ -170,7 +182,7 @@ void CommandExecutor::operator()(const Disturb& c) {
         break;
     }
   };
-  Ids others;
+  NodeIds others;
   if (sides.size() == 2) others = sides[1];
   else
     for (const auto& info : world_.infos_) others.push_back(info.id);
@@ -181,58 +193,59 @@ void CommandExecutor::operator()(const Disturb& c) {
     }
 }
 
-void CommandExecutor::operator()(const Lifecycle& c) {
-  const Ids who = groups({c.who}).front();
-  using Condition = World::Condition;
+void CommandExecutor::operator()(const LifecycleCommand& c) {
+  const NodeIds who = resolve_groups({c.who}).front();
+  using Condition = World::RunState;
   const auto fits = [&](core::NodeId id) {
     const Condition is = world_.slot(id).condition;
     switch (c.what) {
-      case Life::crash:
+      case LifecycleAction::crash:
         return is != Condition::down;
-      case Life::restart:
+      case LifecycleAction::restart:
         return is == Condition::down;
-      case Life::pause:
+      case LifecycleAction::pause:
         return is == Condition::up;
-      case Life::resume:
+      case LifecycleAction::resume:
         return is == Condition::paused;
     }
     return false;
   };
   if (std::none_of(who.begin(), who.end(), fits)) {
     constexpr std::string_view kNeeds[] = {"is up", "is down", "is up and not paused", "is paused"};
-    throw BadCommand("`" + text_ + "`: none of them " + std::string(kNeeds[static_cast<std::size_t>(c.what)]));
+    throw BadCommand("`" + text_ + "`: none of them " +
+                     std::string(kNeeds[static_cast<std::size_t>(c.what)]));
   }
   begin();
   for (const auto id : who)
-    if (fits(id)) live(c, id);
+    if (fits(id)) apply_lifecycle(c, id);
 }
 
-void CommandExecutor::live(const Lifecycle& c, core::NodeId id) {
+void CommandExecutor::apply_lifecycle(const LifecycleCommand& c, core::NodeId id) {
   auto& s = world_.slot(id);
   switch (c.what) {
-    case Life::crash:
+    case LifecycleAction::crash:
       return world_.stop_node(id, "crash");
-    case Life::restart:
+    case LifecycleAction::restart:
       if (c.wipe) {
         s.disk.wipe();
         world_.on_disk_replaced(id);
       }
       return world_.start_node(id);
-    case Life::pause:
-      s.condition = World::Condition::paused;
+    case LifecycleAction::pause:
+      s.condition = World::RunState::paused;
       world_.emit(record::EventKind::pause, id);
       return;
-    case Life::resume:
-      s.condition = World::Condition::up;
+    case LifecycleAction::resume:
+      s.condition = World::RunState::up;
       world_.emit(record::EventKind::resume, id);
       if (std::exchange(s.finish_on_resume, false)) world_.finish(id);
-      world_.drain(id);
+      world_.drain_inbox(id);
       return;
   }
 }
 
-void CommandExecutor::operator()(const Slow& c) {
-  const Ids who = groups({c.who}).front();
+void CommandExecutor::operator()(const SlowCommand& c) {
+  const NodeIds who = resolve_groups({c.who}).front();
   begin();
   for (const auto id : who) {
     const NodeEnvironment before = world_.environment_of(id);
@@ -241,8 +254,8 @@ void CommandExecutor::operator()(const Slow& c) {
   }
 }
 
-void CommandExecutor::operator()(const Clock& c) {
-  const Ids who = groups({c.who}).front();
+void CommandExecutor::operator()(const ClockCommand& c) {
+  const NodeIds who = resolve_groups({c.who}).front();
   begin();
   for (const auto id : who) {
     const NodeEnvironment before = world_.environment_of(id);
@@ -263,14 +276,14 @@ void CommandExecutor::operator()(const Clock& c) {
 }
 
 void CommandExecutor::operator()(const DiskCommand& c) {
-  const Ids who = groups({c.who}).front();
+  const NodeIds who = resolve_groups({c.who}).front();
   begin();
   for (const auto id : who) {
     const NodeEnvironment before = world_.environment_of(id);
     DiskFaults& faults = world_.slot(id).disk.faults;
     switch (c.fault) {
       case DiskFault::ok:
-        world_.slot(id).disk.mend();
+        world_.slot(id).disk.clear_faults();
         break;
       case DiskFault::slow:
         faults.slow = c.slow;
@@ -293,22 +306,24 @@ void CommandExecutor::operator()(const DiskCommand& c) {
 }
 
 void CommandExecutor::operator()(const LieCommand& c) {
-  const Ids who = groups({c.who}).front();
+  const NodeIds who = resolve_groups({c.who}).front();
   begin();
-  for (const auto id : who) Liar(world_, id).become(c.how);
+  for (const auto id : who) ByzantineNode(world_, id).set_behavior(c.how);
 }
 
-void CommandExecutor::set_on(core::NodeId id, const std::string& setting, const std::string& value) {
+void CommandExecutor::apply_setting(core::NodeId id, const std::string& setting,
+                                    const std::string& value) {
   auto& s = world_.slot(id);
-  s.settings = with(std::move(s.settings), setting, value);
+  s.settings = with_setting(std::move(s.settings), setting, value);
   world_.emit_text(record::EventKind::setting, id, value, 0, world_.name(setting));
   if (s.node) world_.set(id, setting, value);
 }
 
-void CommandExecutor::operator()(const Load& c) {
-  Ids clients;
+void CommandExecutor::operator()(const LoadCommand& c) {
+  NodeIds clients;
   for (const auto& info : world_.infos_)
-    if (world_.kind(info.id).check_setting("rate", "1").empty() && world_.kind(info.id).check_setting("active", "on").empty())
+    if (world_.kind(info.id).check_setting("rate", "1").empty() &&
+        world_.kind(info.id).check_setting("active", "on").empty())
       clients.push_back(info.id);
   if (clients.empty()) throw BadCommand("`" + text_ + "`: no node in this run issues operations");
   begin();
@@ -316,19 +331,20 @@ void CommandExecutor::operator()(const Load& c) {
     if (c.rate > 0) {
       std::string share;
       core::TextWriter(share).put(c.rate / static_cast<double>(clients.size()));
-      set_on(id, "rate", share);
+      apply_setting(id, "rate", share);
     }
-    set_on(id, "active", c.rate > 0 ? "on" : "off");
+    apply_setting(id, "active", c.rate > 0 ? "on" : "off");
   }
 }
 
-void CommandExecutor::operator()(const Set& c) {
-  Ids who;
+void CommandExecutor::operator()(const SetCommand& c) {
+  NodeIds who;
   if (c.who.empty())
     for (const auto& info : world_.infos_) who.push_back(info.id);
-  else who = groups({c.who}).front();
+  else who = resolve_groups({c.who}).front();
   const auto dot = c.name.find('.');
-  const std::string family = dot == std::string::npos ? "" : c.name.substr(0, dot + 1);  // With its dot.
+  // With its dot.
+  const std::string family = dot == std::string::npos ? "" : c.name.substr(0, dot + 1);
   std::string wanted = c.name;
   std::vector<std::pair<core::NodeId, std::string>> fitting;
   std::string why;                 // Some node has the setting, but rejects the value.
@@ -338,33 +354,39 @@ void CommandExecutor::operator()(const Set& c) {
     const std::string_view setting = c.of(info.kind, info.group);
     const bool meant = family.empty() || setting.size() < c.name.size();
     bool has = false;
-    for (const auto& one : world_.kind(id).settings) {
-      has = has || one.name == setting;
-      if (meant) known.push_back(one.name), wanted = setting;
-      else if (one.name.starts_with(family)) known.push_back(one.name);
+    for (const auto& item : world_.kind(id).settings) {
+      has = has || item.name == setting;
+      if (meant) {
+        known.push_back(item.name);
+        wanted = setting;
+      } else if (item.name.starts_with(family)) known.push_back(item.name);
     }
     if (!has) continue;
     std::string refused = world_.kind(id).check_setting(setting, c.value);
     const auto& slot = world_.slot(id);
     if (refused.empty())
-      refused = world_.kind(id).conflict(with(slot.settings, std::string(setting), c.value), slot.roster.peers.size());
+      refused = world_.kind(id).conflict(with_setting(slot.settings, std::string(setting), c.value),
+                                         slot.roster.peers.size());
     if (refused.empty()) fitting.emplace_back(id, setting);
     else why = refused;
   }
   if (fitting.empty() && why.empty()) {
-    const std::string near = core::nearest(wanted, known);
-    if (known.empty()) why = "there is no kind or group `" + family.substr(0, family.size() - 1) + "`";
-    else why = "none of these nodes has a setting `" + wanted + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?");
+    const std::string near = core::closest_match(wanted, known);
+    if (known.empty())
+      why = "there is no kind or group `" + family.substr(0, family.size() - 1) + "`";
+    else
+      why = "none of these nodes has a setting `" + wanted + "`" +
+            (near.empty() ? "" : ", did you mean `" + near + "`?");
   }
   if (fitting.empty()) throw BadCommand("`" + text_ + "`: " + why);
   begin();
-  for (const auto& [id, setting] : fitting) set_on(id, setting, c.value);
+  for (const auto& [id, setting] : fitting) apply_setting(id, setting, c.value);
 }
 
 void CommandExecutor::operator()(const NodeCommand& c) {
-  const Ids who = groups({c.who}).front();
+  const NodeIds who = resolve_groups({c.who}).front();
   for (const auto id : who)
-    if (world_.slot(id).condition != World::Condition::up)
+    if (world_.slot(id).condition != World::RunState::up)
       throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is not running");
   begin();
   std::string why;
@@ -375,36 +397,42 @@ void CommandExecutor::operator()(const NodeCommand& c) {
   if (!why.empty()) throw BadCommand("`" + text_ + "`: " + why);
 }
 
-void CommandExecutor::operator()(const ByHand& c) {
-  std::vector<Ids> sides;
-  if (!c.from.empty()) sides = groups({c.from, c.to});
+void CommandExecutor::operator()(const ManualDelivery& c) {
+  std::vector<NodeIds> sides;
+  if (!c.from.empty()) sides = resolve_groups({c.from, c.to});
   std::uint64_t left = c.count == 0 ? ~std::uint64_t{0} : c.count;
   const auto meant = [&](const World::Packet& packet) {
-    const auto has = [](const Ids& ids, core::NodeId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); };
+    const auto has = [](const NodeIds& ids, core::NodeId id) {
+      return std::find(ids.begin(), ids.end(), id) != ids.end();
+    };
     return sides.empty() || (has(sides[0], packet.from) && has(sides[1], packet.to));
   };
-  auto& held = world_.held_;
+  auto& held = world_.clogged_packets_;
   const auto taken = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
-    return left == 0 || !meant(world_.packets_[waiting.second]) || (--left, false);
+    if (left == 0 || !meant(world_.packets_[waiting.second])) return true;
+    --left;
+    return false;
   });
   const std::vector<std::pair<core::Time, std::uint32_t>> all(taken, held.end());
   held.erase(taken, held.end());
-  if (all.empty()) throw BadCommand("`" + text_ + "`: no messages are held there; use `clog` to make links hold them");
+  if (all.empty())
+    throw BadCommand("`" + text_ +
+                     "`: no messages are held there; use `clog` to make links hold them");
   begin();
   for (const auto& [at, index] : all) {
     const World::Packet& packet = world_.packets_[index];
-    if (c.drop) world_.drop(index, packet.from, packet.to, world_.lost_);
-    else world_.plan(world_.now_, World::Plan::packet, index);
+    if (c.drop) world_.drop_packet(index, packet.from, packet.to, world_.lost_);
+    else world_.schedule(world_.now_, World::EntryKind::packet, index);
   }
 }
 
-void CommandExecutor::operator()(const Fire& c) {
+void CommandExecutor::operator()(const FireTimer& c) {
   std::vector<std::string> set;
-  std::vector<std::pair<core::NodeId, World::TimerSet*>> meant;
-  const Ids who = groups({c.who}).front();
+  std::vector<std::pair<core::NodeId, World::ArmedTimer*>> meant;
+  const NodeIds who = resolve_groups({c.who}).front();
   for (const auto id : who)
     for (auto& timer : world_.slot(id).timers) {
-      const std::string name = world_.names_.word(world_.labels_[timer.kind].word);
+      const std::string name = world_.names_.lookup(world_.labels_[timer.kind].word);
       if (timer.armed && name == c.timer) meant.emplace_back(id, &timer);
       if (timer.armed && std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
     }
@@ -416,12 +444,14 @@ void CommandExecutor::operator()(const Fire& c) {
   begin();
   for (const auto& [id, timer] : meant) {
     timer->due = world_.now_;
-    world_.plan_timer(*timer, id);
+    world_.schedule_timer(*timer, id);
   }
 }
 
-void CommandExecutor::operator()(const Mark&) { begin(); }
+void CommandExecutor::operator()(const MarkCommand&) { begin(); }
 
-void CommandExecutor::operator()(const Wait&) { throw BadCommand("`" + text_ + "` is only allowed in a script"); }
+void CommandExecutor::operator()(const Wait&) {
+  throw BadCommand("`" + text_ + "` is only allowed in a script");
+}
 
 }  // namespace world

@@ -8,48 +8,52 @@
 namespace world {
 namespace {
 
-std::string joined(const Who& who) {
+std::string selector_text(const NodeSelector& who) {
   std::string all;
   for (const auto& word : who) all += " " + word;
   return all;
 }
 
-std::string groups_text(const std::vector<Who>& groups, bool one_way) {
+std::string partition_sides_text(const std::vector<NodeSelector>& groups, bool one_way) {
   std::string all;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (i > 0) all += one_way ? " ->" : " |";
-    all += joined(groups[i]);
+    all += selector_text(groups[i]);
   }
   return all;
 }
 
-std::string where_text(const Where& where) {
-  std::string all = joined(where.from);
-  if (!where.to.empty()) all += (where.both ? " <->" : " ->") + joined(where.to);
+std::string links_text(const LinkSelector& where) {
+  std::string all = selector_text(where.from);
+  if (!where.to.empty()) all += (where.both ? " <->" : " ->") + selector_text(where.to);
   return all;
 }
 
-struct Form {
+struct CommandFormatter {
   std::string operator()(const Partition& c) const {
-    return "partition" + groups_text(c.groups, c.one_way) + (c.reset ? " reset" : "");
+    return "partition" + partition_sides_text(c.groups, c.one_way) + (c.reset ? " reset" : "");
   }
-  std::string operator()(const Heal& c) const { return "heal" + groups_text(c.groups, c.one_way); }
-  std::string operator()(const Disturb& c) const {
-    std::string all = std::string(core::name_of(c.fault)) + where_text(c.where);
+  std::string operator()(const Heal& c) const {
+    return "heal" + partition_sides_text(c.groups, c.one_way);
+  }
+  std::string operator()(const LinkFaultCommand& c) const {
+    std::string all = std::string(core::name_of(c.fault)) + links_text(c.where);
     if (c.fault == LinkFault::clog) return all + (c.amount ? "" : " off");
-    if (c.duration != core::Duration{} || !c.distribution.empty()) return all + " " + delay_text(c.duration, c.distribution);
+    if (c.duration != core::Duration{} || !c.distribution.empty())
+      return all + " " + delay_text(c.duration, c.distribution);
     if (c.probability != 0) return all + " " + core::text(c.probability);
     if (c.amount != 0) return all + " " + core::text(c.amount);
     return all + " off";
   }
-  std::string operator()(const Lifecycle& c) const {
-    return std::string(core::name_of(c.what)) + joined(c.who) + (c.wipe ? " wipe" : "");
+  std::string operator()(const LifecycleCommand& c) const {
+    return std::string(core::name_of(c.what)) + selector_text(c.who) + (c.wipe ? " wipe" : "");
   }
-  std::string operator()(const Slow& c) const {
-    return "slow" + joined(c.who) + (c.each_step == core::Duration{} ? " off" : " " + core::text(c.each_step));
+  std::string operator()(const SlowCommand& c) const {
+    return "slow" + selector_text(c.who) +
+           (c.each_step == core::Duration{} ? " off" : " " + core::text(c.each_step));
   }
-  std::string operator()(const Clock& c) const {
-    std::string all = std::string(core::name_of(c.fault)) + joined(c.who) + " ";
+  std::string operator()(const ClockCommand& c) const {
+    std::string all = std::string(core::name_of(c.fault)) + selector_text(c.who) + " ";
     if (c.fault == ClockFault::drift) {
       if (c.ppm == 0) return all + "off";
       return all + (c.ppm > 0 ? "+" : "") + core::text(static_cast<double>(c.ppm) / 1e6);
@@ -58,27 +62,38 @@ struct Form {
     return all + (c.by > core::Duration{} ? "+" : "") + core::text(c.by);
   }
   std::string operator()(const DiskCommand& c) const {
-    std::string all = "disk" + joined(c.who) + " " + std::string(core::name_of(c.fault));
+    std::string all = "disk" + selector_text(c.who) + " " + std::string(core::name_of(c.fault));
     if (c.fault == DiskFault::slow) all += " " + core::text(c.slow);
     if (c.fault == DiskFault::failing) all += " " + core::text(c.probability);
     return all;
   }
-  std::string operator()(const LieCommand& c) const { return "lie" + joined(c.who) + " " + std::string(core::name_of(c.how)); }
-  std::string operator()(const Load& c) const { return c.rate == 0 ? "load off" : "load " + core::text(c.rate); }
-  std::string operator()(const Set& c) const { return "set" + joined(c.who) + " " + quoted(c.name + "=" + c.value); }
-  std::string operator()(const NodeCommand& c) const { return "tell" + joined(c.who) + " " + c.words; }
-  std::string operator()(const Mark& c) const { return "mark " + c.text; }
-  std::string operator()(const Composite& c) const {
-    std::string all = std::string(core::name_of(c.pattern)) + groups_text(c.groups, false);
-    if (c.pattern == Pattern::strobe_skews) all += " " + core::text(c.amount);
+  std::string operator()(const LieCommand& c) const {
+    return "lie" + selector_text(c.who) + " " + std::string(core::name_of(c.how));
+  }
+  std::string operator()(const LoadCommand& c) const {
+    return c.rate == 0 ? "load off" : "load " + core::text(c.rate);
+  }
+  std::string operator()(const SetCommand& c) const {
+    return "set" + selector_text(c.who) + " " + quoted(c.name + "=" + c.value);
+  }
+  std::string operator()(const NodeCommand& c) const {
+    return "send" + selector_text(c.who) + " " + c.words;
+  }
+  std::string operator()(const MarkCommand& c) const { return "mark " + c.text; }
+  std::string operator()(const CompositeFault& c) const {
+    std::string all = std::string(core::name_of(c.pattern)) + partition_sides_text(c.groups, false);
+    if (c.pattern == FaultPattern::strobe_skews) all += " " + core::text(c.amount);
     if (c.every != core::Duration{}) all += " every " + core::text(c.every);
     if (c.length != core::Duration{}) all += " for " + core::text(c.length);
     return all;
   }
-  std::string operator()(const ByHand& c) const {
-    return (c.drop ? "drop" : "deliver") + joined(c.from) + joined(c.to) + (c.count == 0 ? "" : " " + std::to_string(c.count));
+  std::string operator()(const ManualDelivery& c) const {
+    return (c.drop ? "drop" : "deliver") + selector_text(c.from) + selector_text(c.to) +
+           (c.count == 0 ? "" : " " + std::to_string(c.count));
   }
-  std::string operator()(const Fire& c) const { return "fire" + joined(c.who) + " " + quoted(c.timer); }
+  std::string operator()(const FireTimer& c) const {
+    return "fire" + selector_text(c.who) + " " + quoted(c.timer);
+  }
   std::string operator()(const Stop&) const { return "stop"; }
   std::string operator()(const Wait& c) const { return "wait " + core::text(c.time); }
 
@@ -89,25 +104,31 @@ struct Form {
 
 }  // namespace
 
-std::string command_text(const Command& command) { return std::visit(Form{}, command); }
+std::string command_text(const Command& command) { return std::visit(CommandFormatter{}, command); }
 
-const std::vector<CommandForm>& command_forms() {
-  static const std::vector<CommandForm> forms = {
-      {"partition", "partition A.. | B.. [| C..] [reset], or A.. -> B.. for one way", "Cut the links between groups."},
+const std::vector<CommandSyntax>& command_syntaxes() {
+  static const std::vector<CommandSyntax> forms = {
+      {"partition", "partition A.. | B.. [| C..] [reset], or A.. -> B.. for one way",
+       "Cut the links between groups."},
       {"isolate", "isolate A.. [reset]", "Cut nodes off from the rest of their group."},
-      {"heal", "heal [A.. | B..]", "Restore all cut links, or only those between the given groups."},
+      {"heal", "heal [A.. | B..]",
+       "Restore all cut links, or only those between the given groups."},
       {"delay", "delay LINKS 20ms|DISTRIBUTION|off",
-       "Delay messages by a fixed time, or by a time drawn for each message from exponential(MEAN), pareto(MIN,ALPHA), "
-       "lognormal(MEDIAN,SIGMA) or quantiles(50%:1ms,99%:8ms). Mixtures: 90%*pareto(1ms,3)+10%*exponential(20ms)."},
+       "Delay messages by a fixed time, or by a time drawn for each message from "
+       "exponential(MEAN), pareto(MIN,ALPHA), "
+       "lognormal(MEDIAN,SIGMA) or quantiles(50%:1ms,99%:8ms). Mixtures: "
+       "90%*pareto(1ms,3)+10%*exponential(20ms)."},
       {"jitter", "jitter LINKS 5ms|off", "Add a random delay of up to this much to each message."},
       {"loss", "loss LINKS 5%|off", "Drop a percentage of messages."},
       {"duplicate", "duplicate LINKS 1%|off", "Deliver a percentage of messages twice."},
       {"reorder", "reorder LINKS 10%|off", "Deliver a percentage of messages out of order."},
-      {"corrupt", "corrupt LINKS 1%|off", "Flip a bit in some messages; they fail the checksum and are dropped."},
+      {"corrupt", "corrupt LINKS 1%|off",
+       "Flip a bit in some messages; they fail the checksum and are dropped."},
       {"bandwidth", "bandwidth LINKS 64KiB|off", "Limit links to this many bytes per second."},
       {"clog", "clog LINKS [off]", "Hold messages until turned off, then deliver them all."},
       {"crash", "crash A..", "Crash nodes; anything not on disk is lost."},
-      {"restart", "restart A.. [wipe]", "Restart crashed nodes from their disks, or with empty disks."},
+      {"restart", "restart A.. [wipe]",
+       "Restart crashed nodes from their disks, or with empty disks."},
       {"pause", "pause A..", "Freeze nodes; their clocks keep running."},
       {"resume", "resume A..", "Resume paused nodes."},
       {"slow", "slow A.. 10ms|off", "Make every step of these nodes take this long."},
@@ -116,19 +137,24 @@ const std::vector<CommandForm>& command_forms() {
       {"jump", "jump A.. -1s", "Clocks jump."},
       {"disk", "disk A.. slow 10ms | full | failing 5% | torn | lossy | ok", "Disks misbehave."},
       {"lie", "lie A.. silent | equivocate | forge | replay | off",
-       "Make nodes Byzantine: stay silent, send conflicting messages to each half of their peers, forge messages, or replay old "
+       "Make nodes Byzantine: stay silent, send conflicting messages to each half of their peers, "
+       "forge messages, or replay old "
        "ones."},
       {"load", "load 200|off", "Set the total operations per second that the clients issue."},
       {"set", "set [A..] name=value", "Change a setting of running nodes."},
-      {"tell", "tell A WORDS", "Send an admin command to a node."},
+      {"send", "send A WORDS", "Send an admin command to a node."},
       {"mark", "mark TEXT", "Add a note to the recording."},
       {"majority-ring", "majority-ring [A..] [for 5s]",
        "Partition so that every server reaches a majority, but no two reach the same one."},
-      {"bridge", "bridge [A..] [for 5s]", "Split the servers into two halves connected by a single server."},
+      {"bridge", "bridge [A..] [for 5s]",
+       "Split the servers into two halves connected by a single server."},
       {"flap", "flap A.. | B.. every 500ms [for 5s]", "Partition and heal repeatedly."},
-      {"swizzle-clog", "swizzle-clog [A..] [for 5s]", "Clog random servers one by one, then unclog them in a different order."},
-      {"strobe-skews", "strobe-skews [A..] 200ms [every 100ms] [for 5s]", "Make clocks jump back and forth."},
-      {"deliver", "deliver [A B [COUNT]]", "Deliver messages held by a clog: all of them, or the oldest COUNT from A to B."},
+      {"swizzle-clog", "swizzle-clog [A..] [for 5s]",
+       "Clog random servers one by one, then unclog them in a different order."},
+      {"strobe-skews", "strobe-skews [A..] 200ms [every 100ms] [for 5s]",
+       "Make clocks jump back and forth."},
+      {"deliver", "deliver [A B [COUNT]]",
+       "Deliver messages held by a clog: all of them, or the oldest COUNT from A to B."},
       {"drop", "drop [A B [COUNT]]", "Drop messages held by a clog."},
       {"fire", "fire A.. TIMER", "Fire a timer now, such as a server's `election`."},
       {"stop", "stop", "Stop running composite faults and undo their effects."},

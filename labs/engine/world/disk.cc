@@ -4,7 +4,8 @@
 
 namespace world {
 
-core::Bytes on_disk(const core::Effects& effects, const core::Effects::Said& write) {
+core::Bytes encode_disk_write(const core::Effects& effects,
+                              const core::Effects::EncodedMessage& write) {
   const core::BytesView said = effects.view(write);
   core::Bytes bytes;
   bytes.reserve(said.size() + 6);
@@ -13,7 +14,7 @@ core::Bytes on_disk(const core::Effects& effects, const core::Effects::Said& wri
   return bytes;
 }
 
-DiskWrite from_disk(core::BytesView bytes) {
+DiskWrite decode_disk_write(core::BytesView bytes) {
   core::Reader in(bytes);
   DiskWrite write;
   in.get(write.part);

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "labs/engine/world/lie.h"
+#include "labs/engine/world/byzantine_mode.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/rng.h"
@@ -20,7 +20,8 @@ struct DiskFaults {
   bool full = false;      // Every write fails.
   double failing = 0;     // Each write fails with this probability.
   bool torn = false;      // One-shot: the next write stops halfway, and the node crashes.
-  bool lossy = false;     // Writes are acknowledged but not synced: a crash loses all since this began.
+  // Writes are acknowledged but not synced: a crash loses all since this began.
+  bool lossy = false;
   FIELDS(DiskFaults, slow, full, failing, torn, lossy)
 };
 
@@ -30,7 +31,7 @@ struct NodeEnvironment {
   std::int64_t drift_ppm{};  // and its drift, in microseconds per second.
   core::Duration slow{};     // The time that each of its steps takes.
   DiskFaults disk;
-  Lie lie{};
+  ByzantineMode lie{};
   FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie)
 };
 
@@ -40,15 +41,17 @@ struct DiskWrite {
   core::TypeId type{};
   core::BytesView bytes;
 };
-core::Bytes on_disk(const core::Effects& effects, const core::Effects::Said& write);
-DiskWrite from_disk(core::BytesView bytes);  // Throws core::Malformed.
+core::Bytes encode_disk_write(const core::Effects& effects,
+                              const core::Effects::EncodedMessage& write);
+DiskWrite decode_disk_write(core::BytesView bytes);  // Throws core::Malformed.
 
 class Disk {
  public:
   DiskFaults faults;
 
-  // Why this write fails, or an empty string. A database that cannot write its log must stop, so the node crashes.
-  std::string_view failure(core::Rng& rng) {
+  // Why this write fails, or an empty string. A database that cannot write its log must stop, so
+  // the node crashes.
+  std::string_view roll_write_failure(core::Rng& rng) {
     if (faults.full) return "disk full";
     if (rng.chance(faults.failing)) return "disk error";
     if (faults.torn) {
@@ -65,7 +68,7 @@ class Disk {
   }
   // What a restart finds.
   const std::vector<core::Bytes>& writes() const { return writes_; }
-  std::size_t synced() const { return synced_; }
+  std::size_t synced_count() const { return synced_; }
 
   // Returns how many writes were lost.
   std::size_t crash() {
@@ -76,14 +79,17 @@ class Disk {
   }
   void wipe() { replace({}); }
   // Clears all faults, and syncs any unsynced writes.
-  void mend() {
+  void clear_faults() {
     faults = {};
     synced_ = writes_.size();
   }
 
-  // Compact when the log has grown to twice its size after the last compaction, which keeps the amortized cost low. Never
-  // while writes are unsynced, since compaction would have to decide which are lost.
-  bool wants_compaction() const { return bytes_ > 1024 * 1024 && bytes_ > 2 * compacted_bytes_ && synced_ == writes_.size(); }
+  // Compact when the log has grown to twice its size after the last compaction, which keeps the
+  // amortized cost low. Never while writes are unsynced, since compaction would have to decide
+  // which are lost.
+  bool needs_compaction() const {
+    return bytes_ > 1024 * 1024 && bytes_ > 2 * compacted_bytes_ && synced_ == writes_.size();
+  }
   void replace(std::vector<core::Bytes> writes) {
     writes_ = std::move(writes);
     synced_ = writes_.size();

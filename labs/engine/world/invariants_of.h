@@ -17,14 +17,15 @@ class InvariantsOf;
 
 // The invariants of all parts of this kind.
 template <class Node>
-class OfParts {};
+class PartsChecker {};
 template <core::MadeOfParts Node>
-class OfParts<Node> {
+class PartsChecker<Node> {
  public:
-  std::string after(const std::vector<const Node*>& nodes, std::size_t stepped, const core::GroundTruth& truth) {
+  std::string after(const std::vector<const Node*>& nodes, std::size_t stepped,
+                    const core::GroundTruth& truth) {
     std::string broken;
     each([&](auto& judged, auto member) {
-      if (broken.empty()) broken = look(judged, member, nodes, stepped, truth);
+      if (broken.empty()) broken = check_changed_parts(judged, member, nodes, stepped, truth);
     });
     return broken;
   }
@@ -33,33 +34,42 @@ class OfParts<Node> {
   template <class P>
   struct PartInvariants {
     InvariantsOf<typename P::Node> invariants;
-    std::vector<std::uint64_t> steps;            // The part's step count in each node, at the last check.
+    std::vector<std::uint64_t> steps;  // The part's step count in each node, at the last check.
     std::vector<const typename P::Node*> parts;  // Scratch space, kept to reuse its memory.
   };
   template <class... P>
-  static std::tuple<std::map<std::uint64_t, PartInvariants<P>>...> invariants_by_number(const std::tuple<P Node::*...>&);
+  static std::tuple<std::map<std::uint64_t, PartInvariants<P>>...> invariants_by_number(
+      const std::tuple<P Node::*...>&);
 
   template <class Visit>
   void each(const Visit& visit) {
-    std::apply([&](auto... member) { std::apply([&](auto&... all) { (visit(all, member), ...); }, all_); }, Node::kParts);
+    std::apply(
+        [&](auto... member) { std::apply([&](auto&... all) { (visit(all, member), ...); }, all_); },
+        Node::kParts);
   }
   // Checks only parts that have taken a step since, as there may be hundreds.
   template <class P>
-  static std::string look(std::map<std::uint64_t, PartInvariants<P>>& all, P Node::*member, const std::vector<const Node*>& nodes,
-                          std::size_t stepped, const core::GroundTruth& truth) {
+  static std::string check_changed_parts(std::map<std::uint64_t, PartInvariants<P>>& all,
+                                         P Node::*member, const std::vector<const Node*>& nodes,
+                                         std::size_t stepped, const core::GroundTruth& truth) {
     const Node* const node = nodes[stepped];
     std::string broken;
     const auto look_at = [&](std::uint64_t number, PartInvariants<P>& judged, std::uint64_t steps) {
       judged.steps.resize(nodes.size());
       if (!broken.empty() || std::exchange(judged.steps[stepped], steps) == steps) return;
       judged.parts.clear();
-      for (const Node* one : nodes) judged.parts.push_back(one == nullptr ? nullptr : (one->*member).find(number));
+      for (const Node* item : nodes)
+        judged.parts.push_back(item == nullptr ? nullptr : (item->*member).find(number));
       broken = judged.invariants.after(judged.parts, stepped, truth);
-      if (!broken.empty() && !P::kWord.empty()) broken = core::part_name(P::kWord, number) + ": " + broken;
+      if (!broken.empty() && !P::kWord.empty())
+        broken = core::part_name(P::kWord, number) + ": " + broken;
     };
     std::size_t there = 0;
     if (node != nullptr)
-      (node->*member).each([&](std::uint64_t number, std::uint64_t steps) { ++there, look_at(number, all[number], steps); });
+      (node->*member).each([&](std::uint64_t number, std::uint64_t steps) {
+        ++there;
+        look_at(number, all[number], steps);
+      });
     if (there < all.size())  // Some are gone.
       for (auto& [number, judged] : all)
         if (node == nullptr || (node->*member).find(number) == nullptr) look_at(number, judged, 0);
@@ -72,24 +82,27 @@ class OfParts<Node> {
 template <class Node>
 class InvariantsOf {
  public:
-  std::string after(const std::vector<const Node*>& nodes, std::size_t stepped, const core::GroundTruth& truth) {
+  std::string after(const std::vector<const Node*>& nodes, std::size_t stepped,
+                    const core::GroundTruth& truth) {
     std::string broken;
-    if constexpr (requires { own_.after(nodes, stepped, truth); }) broken = own_.after(nodes, stepped, truth);
-    else if constexpr (requires { own_.after(nodes, stepped); }) broken = own_.after(nodes, stepped);
+    if constexpr (requires { node_invariants_.after(nodes, stepped, truth); })
+      broken = node_invariants_.after(nodes, stepped, truth);
+    else if constexpr (requires { node_invariants_.after(nodes, stepped); })
+      broken = node_invariants_.after(nodes, stepped);
     if constexpr (core::MadeOfParts<Node>)
       if (broken.empty()) broken = parts_.after(nodes, stepped, truth);
     return broken;
   }
 
  private:
-  struct None {};
+  struct NoInvariants {};
   template <class N>
-  static None own(...);
+  static NoInvariants detect_invariants(...);
   template <class N>
-  static typename N::Invariants own(int);
+  static typename N::Invariants detect_invariants(int);
 
-  decltype(own<Node>(0)) own_;
-  OfParts<Node> parts_;
+  decltype(detect_invariants<Node>(0)) node_invariants_;
+  PartsChecker<Node> parts_;
 };
 
 }  // namespace world

@@ -6,7 +6,7 @@ namespace world {
 namespace {
 
 // `range 7 / AppendEntries` -> `range / AppendEntries`
-std::string without_numbers(std::string_view name) {
+std::string strip_part_numbers(std::string_view name) {
   std::string plain;
   while (true) {
     const std::size_t end = name.find(core::kInside);
@@ -21,13 +21,16 @@ std::string without_numbers(std::string_view name) {
 
 }  // namespace
 
-std::string detail::printed(void (*print)(core::BytesView, core::TextWriter&), core::BytesView bytes, const core::Names& names,
-                            core::TextWriter::Unpack unpack) {
+std::string detail::print_to_string(void (*print)(core::BytesView, core::TextWriter&),
+                                    core::BytesView bytes, const core::NodeNames& names,
+                                    core::TextWriter::Unpack unpack) {
   std::string text;
   core::TextWriter out(text, names, unpack);
   try {
     print(bytes, out);
-  } catch (const core::Malformed& error) { return std::string(kMalformed) + error.what(); }
+  } catch (const core::Malformed& error) {
+    return std::string(kMalformed) + error.what();
+  }
   return text;
 }
 
@@ -36,24 +39,28 @@ Kind::Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack)
 
 Kind::~Kind() = default;
 
-void Kind::add_types(Use use, const std::string& prefix, std::span<const KnownType> types) {
-  for (const KnownType& type : types) {
-    types_.push_back({use, use == Use::insides ? prefix : prefix + std::string(type.name), type});
-    if (use == Use::write) writes.push_back(types_.back().name);
-    if (use == Use::message) messages.push_back(types_.back().name);
-    if (use == Use::message && prefix.empty()) understands.push_back(type.id);
+void Kind::register_types(TypeRole use, const std::string& prefix,
+                          std::span<const TypeInfo> types) {
+  for (const TypeInfo& type : types) {
+    types_.push_back(
+        {use, use == TypeRole::insides ? prefix : prefix + std::string(type.name), type});
+    if (use == TypeRole::write) writes.push_back(types_.back().name);
+    if (use == TypeRole::message) messages.push_back(types_.back().name);
+    if (use == TypeRole::message && prefix.empty()) understands.push_back(type.id);
   }
 }
 
-void Kind::add_timers(const std::string& prefix, std::span<const std::string_view> words) {
+void Kind::register_timers(const std::string& prefix, std::span<const std::string_view> words) {
   for (const auto word : words) timers.push_back(prefix + std::string(word));
 }
 
 void Kind::classify_parts(const std::vector<std::string>& auxiliary) {
   const auto counts = [&](const std::string& type) {
-    return std::ranges::none_of(auxiliary, [&](const std::string& prefix) { return type.starts_with(prefix); });
+    return std::ranges::none_of(
+        auxiliary, [&](const std::string& prefix) { return type.starts_with(prefix); });
   };
-  has_parts = std::ranges::any_of(messages, [&](const std::string& type) { return core::in_part(type) && counts(type); });
+  has_parts = std::ranges::any_of(
+      messages, [&](const std::string& type) { return core::is_part_name(type) && counts(type); });
 }
 
 std::vector<std::string> Kind::guarantees(std::size_t nodes) const {
@@ -61,54 +68,66 @@ std::vector<std::string> Kind::guarantees(std::size_t nodes) const {
   for (const std::string_view guarantee : descriptor.guarantees) {
     if (guarantee.empty()) continue;
     std::string& text = all.emplace_back(guarantee);
-    for (const auto& [place, number] : {std::pair<std::string_view, std::size_t>{"{majority}", nodes / 2 + 1}, {"{all}", nodes}})
-      if (const auto at = text.find(place); at != std::string::npos) text.replace(at, place.size(), std::to_string(number));
+    for (const auto& [place, number] :
+         {std::pair<std::string_view, std::size_t>{"{majority}", nodes / 2 + 1}, {"{all}", nodes}})
+      if (const auto at = text.find(place); at != std::string::npos)
+        text.replace(at, place.size(), std::to_string(number));
   }
   return all;
 }
 
-bool Kind::is_retry_timer(std::string_view timer) const { return std::ranges::count(retry_timers, without_numbers(timer)) > 0; }
+bool Kind::is_retry_timer(std::string_view timer) const {
+  return std::ranges::count(retry_timers, strip_part_numbers(timer)) > 0;
+}
 
 std::string Kind::check_setting(std::string_view setting, std::string_view value) const {
   for (const auto& info : settings)
-    if (info.name == setting) return try_setting(setting, value);
+    if (info.name == setting) return setting_error(setting, value);
   std::vector<std::string> known;
   for (const auto& info : settings) known.push_back(info.name);
-  const std::string near = core::nearest(setting, known);
-  return name + " has no setting `" + std::string(setting) + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?");
+  const std::string near = core::closest_match(setting, known);
+  return name + " has no setting `" + std::string(setting) + "`" +
+         (near.empty() ? "" : ", did you mean `" + near + "`?");
 }
 
-std::optional<std::string> Kind::text_of(Use use, std::string_view type, core::BytesView bytes, const core::Names& names) const {
-  const std::string wanted = without_numbers(type);
-  const auto found =
-      std::find_if(types_.begin(), types_.end(), [&](const Listed& one) { return one.use == use && one.name == wanted; });
+std::optional<std::string> Kind::text_of(TypeRole use, std::string_view type, core::BytesView bytes,
+                                         const core::NodeNames& names) const {
+  const std::string wanted = strip_part_numbers(type);
+  const auto found = std::find_if(types_.begin(), types_.end(), [&](const RegisteredType& item) {
+    return item.use == use && item.name == wanted;
+  });
   if (found == types_.end()) return std::nullopt;
-  return detail::printed(found->type.print, bytes, names, unpack_);
+  return detail::print_to_string(found->type.print, bytes, names, unpack_);
 }
 
-std::optional<std::string> Kind::message_text(std::string_view type, core::BytesView bytes, const core::Names& names) const {
-  return text_of(Use::message, type, bytes, names);
+std::optional<std::string> Kind::message_text(std::string_view type, core::BytesView bytes,
+                                              const core::NodeNames& names) const {
+  return text_of(TypeRole::message, type, bytes, names);
 }
 
 bool Kind::has_insides(core::TypeId type) const {
-  return std::any_of(types_.begin(), types_.end(), [&](const Listed& listed) {
-    return listed.use == Use::insides && listed.name.empty() && listed.type.id == type;
+  return std::any_of(types_.begin(), types_.end(), [&](const RegisteredType& listed) {
+    return listed.use == TypeRole::insides && listed.name.empty() && listed.type.id == type;
   });
 }
 
 core::TypeId Kind::message_id(std::string_view type) const {
-  const auto found =
-      std::find_if(types_.begin(), types_.end(), [&](const Listed& one) { return one.use == Use::message && one.name == type; });
+  const auto found = std::find_if(types_.begin(), types_.end(), [&](const RegisteredType& item) {
+    return item.use == TypeRole::message && item.name == type;
+  });
   CHECK(found != types_.end());
   return found->type.id;
 }
 
-std::optional<std::string> Kind::write_text(std::string_view type, core::BytesView bytes, const core::Names& names) const {
-  return text_of(Use::write, type, bytes, names);
+std::optional<std::string> Kind::disk_write_text(std::string_view type, core::BytesView bytes,
+                                                 const core::NodeNames& names) const {
+  return text_of(TypeRole::write, type, bytes, names);
 }
 
-std::optional<std::string> Kind::insides_text(std::string_view part, core::BytesView bytes, const core::Names& names) const {
-  return text_of(Use::insides, part.empty() ? "" : std::string(part) + std::string(core::kInside), bytes, names);
+std::optional<std::string> Kind::insides_text(std::string_view part, core::BytesView bytes,
+                                              const core::NodeNames& names) const {
+  return text_of(TypeRole::insides,
+                 part.empty() ? "" : std::string(part) + std::string(core::kInside), bytes, names);
 }
 
 }  // namespace world

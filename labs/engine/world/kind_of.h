@@ -1,11 +1,12 @@
-// Makes any class that follows mechanisms/core/step.h hostable. Included only by the families' lists of kinds, so that each mechanism's
-// templates are compiled once. Avoids make_unique, which would instantiate a unique_ptr for each of its classes.
+// Makes any class that follows mechanisms/core/step.h hostable. Included only by the families'
+// lists of kinds, so that each mechanism's templates are compiled once. Avoids make_unique, which
+// would instantiate a unique_ptr for each of its classes.
 #pragma once
 #include <tuple>
 #include <type_traits>
 
+#include "labs/engine/world/any_node.h"
 #include "labs/engine/world/disk.h"
-#include "labs/engine/world/hosted.h"
 #include "labs/engine/world/invariants_of.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/core/picture.h"
@@ -18,18 +19,22 @@ template <class T>
 void print(core::BytesView bytes, core::TextWriter& out) {
   out.put(core::decode<T>(bytes));
 }
-std::string printed(void (*print)(core::BytesView, core::TextWriter&), core::BytesView bytes, const core::Names& names,
-                    core::TextWriter::Unpack unpack = nullptr);
+std::string print_to_string(void (*print)(core::BytesView, core::TextWriter&),
+                            core::BytesView bytes, const core::NodeNames& names,
+                            core::TextWriter::Unpack unpack = nullptr);
 
-// Calls visit(prefix, std::type_identity<N>{}) for a node kind, with an empty prefix, and for each of its parts: `range / `.
+// Calls visit(prefix, std::type_identity<N>{}) for a node kind, with an empty prefix, and for each
+// of its parts: `range / `.
 template <class Node, class Visit>
-void each_kind(const std::string& prefix, const Visit& visit) {
+void for_each_kind(const std::string& prefix, const Visit& visit) {
   visit(prefix, std::type_identity<Node>{});
   if constexpr (core::MadeOfParts<Node>)
     std::apply(
         [&]<class... P>(P Node::*...) {
-          (each_kind<typename P::Node>(P::kWord.empty() ? prefix : prefix + std::string(P::kWord) + std::string(core::kInside),
-                                       visit),
+          (for_each_kind<typename P::Node>(
+               P::kWord.empty() ? prefix
+                                : prefix + std::string(P::kWord) + std::string(core::kInside),
+               visit),
            ...);
         },
         Node::kParts);
@@ -37,32 +42,40 @@ void each_kind(const std::string& prefix, const Visit& visit) {
 
 // The commands that its parts carry for it.
 template <class Node>
-std::string command_text(const core::Packed& packed, const core::Names& names) {
+std::string command_text(const core::Packed& packed, const core::NodeNames& names) {
   std::string text = core::text(core::Bytes(packed.bytes().begin(), packed.bytes().end()));
-  each_kind<Node>("", [&]<class N>(const std::string&, std::type_identity<N>) {
+  for_each_kind<Node>("", [&]<class N>(const std::string&, std::type_identity<N>) {
     if constexpr (requires { typename N::Commands; })
-      N::Commands::find(packed.type(), [&]<class C>(std::type_identity<C>) { text = printed(print<C>, packed.bytes(), names); });
+      N::Commands::find(packed.type(), [&]<class C>(std::type_identity<C>) {
+        text = print_to_string(print<C>, packed.bytes(), names);
+      });
   });
   return text;
 }
 
 // False: the leading words do not name a part, so the command is for the node itself.
 template <class Node>
-bool command_part(Node& node, core::Step& step, std::string_view part, std::string_view words, std::string& refused) {
+bool send_part_command(Node& node, core::Step& step, std::string_view part, std::string_view words,
+                       std::string& refused) {
   try {
-    return core::act_as(node, step, part, [&]<class Target>(Target& target) {
-      if constexpr (requires { Target::kAdminCommands; }) refused = target.on_admin_command(step, words);
+    return core::dispatch_to_part(node, step, part, [&]<class Target>(Target& target) {
+      if constexpr (requires { Target::kAdminCommands; })
+        refused = target.on_admin_command(step, words);
       else refused = "this part accepts no admin commands";
       return true;
     });
-  } catch (const core::Malformed&) { return false; }
+  } catch (const core::Malformed&) {
+    return false;
+  }
 }
 
 template <class M>
-std::optional<core::Call> read_call(core::BytesView bytes) {
+std::optional<core::CallIds> decode_tracing_ids(core::BytesView bytes) {
   try {
     return core::decode<M>(bytes).call();
-  } catch (const core::Malformed&) { return std::nullopt; }
+  } catch (const core::Malformed&) {
+    return std::nullopt;
+  }
 }
 
 template <class Insides>
@@ -79,7 +92,7 @@ core::Picture picture_of(const Insides& shown, bool large) {
 }  // namespace detail
 
 template <class Node>
-class HostedNode final : public Hosted {
+class HostedNode final : public AnyNode {
  public:
   using Settings = typename Node::Settings;
 
@@ -88,33 +101,40 @@ class HostedNode final : public Hosted {
 
   const Node& node() const { return node_; }
 
-  std::unique_ptr<Hosted> clone() const override { return std::unique_ptr<Hosted>(new HostedNode(*this)); }
+  std::unique_ptr<AnyNode> clone() const override {
+    return std::unique_ptr<AnyNode>(new HostedNode(*this));
+  }
 
   void start(core::Step& step) override { node_.start(step); }
   bool on_message(core::Step& step, std::string_view part, core::NodeId from, core::TypeId type,
                   core::BytesView message) override {
-    return core::deliver(node_, step, part, from, type, [&]<class M>(std::type_identity<M>) -> const M& {
-      M& m = static_cast<Kept<M>&>(last_).message;
-      core::decode_into(m, message);
-      return m;
-    });
+    return core::deliver(node_, step, part, from, type,
+                         [&]<class M>(std::type_identity<M>) -> const M& {
+                           M& m = static_cast<MessageBuffer<M>&>(last_).message;
+                           core::decode_into(m, message);
+                           return m;
+                         });
   }
-  void on_timer(core::Step& step, std::string_view part, core::TypeId alarm, std::uint64_t key) override {
-    core::ring(node_, step, part, alarm, key);
+  void on_timer(core::Step& step, std::string_view part, core::TypeId timer_kind,
+                std::uint64_t key) override {
+    core::fire_timer(node_, step, part, timer_kind, key);
   }
   // `range 7 / snapshot` addresses a single part.
   std::string on_admin_command(core::Step& step, std::string_view words) override {
     if constexpr (core::MadeOfParts<Node>) {
       std::string refused;
       if (const auto inside = words.find(core::kInside); inside != words.npos)
-        if (detail::command_part(node_, step, words.substr(0, inside), words.substr(inside + core::kInside.size()), refused))
+        if (detail::send_part_command(node_, step, words.substr(0, inside),
+                                      words.substr(inside + core::kInside.size()), refused))
           return refused;
     }
     if constexpr (requires { Node::kAdminCommands; }) return node_.on_admin_command(step, words);
     else return "this kind of node accepts no admin commands";
   }
-  std::uint64_t on_operation(core::Step& step, [[maybe_unused]] clients::KvOperation what) override {
-    if constexpr (requires { &Node::on_operation; }) return node_.on_operation(step, std::move(what));
+  std::uint64_t on_operation(core::Step& step,
+                             [[maybe_unused]] clients::KvOperation what) override {
+    if constexpr (requires { &Node::on_operation; })
+      return node_.on_operation(step, std::move(what));
     else return 0;
   }
   std::string set(core::Step& step, std::string_view setting, std::string_view value) override {
@@ -122,11 +142,13 @@ class HostedNode final : public Hosted {
     if (refused.empty()) node_.on_settings(step, settings_);
     return refused;
   }
-  std::string get(std::string_view setting) const override { return core::get_setting(settings_, setting); }
+  std::string get(std::string_view setting) const override {
+    return core::get_setting(settings_, setting);
+  }
   core::RoleInfo role_info() const override { return node_.role_info(); }
   std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override {
     std::optional<core::RoleInfo> standing;
-    core::look_at(node_, part, [&](const auto& target) {
+    core::inspect_part(node_, part, [&](const auto& target) {
       core::encode(target.insides(), out);
       standing = target.role_info();
     });
@@ -136,20 +158,20 @@ class HostedNode final : public Hosted {
  private:
   // The last message of each type, kept only to reuse its memory; not part of the node.
   template <class M>
-  struct Kept {
+  struct MessageBuffer {
     M message{};
   };
   template <class... M>
-  struct Last : Kept<M>... {
-    Last() = default;
-    Last(const Last&) : Last() {}
+  struct MessageBuffers : MessageBuffer<M>... {
+    MessageBuffers() = default;
+    MessageBuffers(const MessageBuffers&) : MessageBuffers() {}
   };
   template <class... M>
-  static Last<M...> one_of_each(core::Types<M...>);
+  static MessageBuffers<M...> buffers_for(core::Types<M...>);
 
   Node node_;
   Settings settings_;
-  decltype(one_of_each(core::understood_by<Node>())) last_;
+  decltype(buffers_for(core::handled_messages<Node>())) last_;
 };
 
 template <class Node>
@@ -158,9 +180,11 @@ class InvariantCheckerOf final : public InvariantChecker {
   std::unique_ptr<InvariantChecker> clone() const override {
     return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf(*this));
   }
-  std::string after(std::span<const Hosted* const> all, std::size_t stepped, const core::GroundTruth& truth) override {
+  std::string after(std::span<const AnyNode* const> all, std::size_t stepped,
+                    const core::GroundTruth& truth) override {
     nodes_.clear();
-    for (const Hosted* hosted : all) nodes_.push_back(hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr);
+    for (const AnyNode* hosted : all)
+      nodes_.push_back(hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr);
     return invariants_.after(nodes_, stepped, truth);
   }
 
@@ -176,30 +200,34 @@ class KindOf final : public Kind {
   using Durable = typename Node::Durable;
 
   explicit KindOf(const core::Descriptor& declared) : Kind(declared, detail::command_text<Node>) {
-    constexpr std::string_view node = core::detail::full_name<Node>();
+    constexpr std::string_view node = core::detail::full_type_name<Node>();
     mechanism = node.substr(0, node.find("::"));
     settings = core::describe_settings<Settings>();
     std::vector<std::string> auxiliary;
-    detail::each_kind<Node>("", [&]<class N>(const std::string& prefix, std::type_identity<N>) {
+    detail::for_each_kind<Node>("", [&]<class N>(const std::string& prefix, std::type_identity<N>) {
       if (requires { N::kAuxiliary; } && !prefix.empty()) auxiliary.push_back(prefix);
       if constexpr (requires { N::kLeadingRole; }) leading_roles.push_back(N::kLeadingRole);
-      add_types(Use::message, prefix, known(typename N::Messages{}));
-      add_types(Use::write, prefix, known(typename N::Durable::Writes{}));
-      add_types(Use::insides, prefix, known(core::Types<typename N::Insides>{}));
-      N::Alarms::each([&]<class Alarm>(std::type_identity<Alarm>) {
-        this->add_timers(prefix, names(Alarm{}));
-        if constexpr (requires { retry_timer(Alarm{}); })
-          retry_timers.push_back(prefix + std::string(core::name_of(retry_timer(Alarm{}))));
+      register_types(TypeRole::message, prefix, type_infos(typename N::Messages{}));
+      register_types(TypeRole::write, prefix, type_infos(typename N::Durable::Writes{}));
+      register_types(TypeRole::insides, prefix, type_infos(core::Types<typename N::Insides>{}));
+      N::Timers::each([&]<class TimerKind>(std::type_identity<TimerKind>) {
+        this->register_timers(prefix, names(TimerKind{}));
+        if constexpr (requires { retry_timer(TimerKind{}); })
+          retry_timers.push_back(prefix + std::string(core::name_of(retry_timer(TimerKind{}))));
       });
     });
     classify_parts(auxiliary);
-    if constexpr (requires { typename Node::Requests; }) requests = requests_of(typename Node::Requests{});
-    if constexpr (requires { typename Node::LaterRequests; }) later_requests = requests_of(typename Node::LaterRequests{});
+    if constexpr (requires { typename Node::Requests; })
+      requests = requests_of(typename Node::Requests{});
+    if constexpr (requires { typename Node::LaterRequests; })
+      later_requests = requests_of(typename Node::LaterRequests{});
     needs_upstream = !requests.empty() && !requires { Node::kUpstreamIsOptional; };
-    if constexpr (requires { typename Node::Awaits; }) awaits = requests_of(typename Node::Awaits{});
+    if constexpr (requires { typename Node::StartupMessages; })
+      awaits = requests_of(typename Node::StartupMessages{});
     if constexpr (requires { Node::kAdminCommands; })
       admin_commands.assign(Node::kAdminCommands.begin(), Node::kAdminCommands.end());
-    if constexpr (requires { Node::kMetrics; }) metrics.assign(Node::kMetrics.begin(), Node::kMetrics.end());
+    if constexpr (requires { Node::kMetrics; })
+      metrics.assign(Node::kMetrics.begin(), Node::kMetrics.end());
     forwards = requires { Node::kForwards; };
     takes_operations = requires { &Node::on_operation; };
     if constexpr (requires { Node::kLeadingRole; }) leading_role = Node::kLeadingRole;
@@ -207,25 +235,28 @@ class KindOf final : public Kind {
     works = detail::picture_of(typename Node::Insides{}, false).workers.has_value();
   }
 
-  std::unique_ptr<Hosted> make(const core::Roster& roster, const SettingValues& values,
-                               std::span<const core::Bytes> disk) const override {
-    return std::unique_ptr<Hosted>(new HostedNode<Node>(roster, settings_of(values), fold(disk)));
+  std::unique_ptr<AnyNode> make(const core::Roster& roster, const SettingValues& values,
+                                std::span<const core::Bytes> disk) const override {
+    return std::unique_ptr<AnyNode>(
+        new HostedNode<Node>(roster, settings_of(values), replay_disk(disk)));
   }
   std::vector<core::Bytes> compact(std::span<const core::Bytes> disk) const override {
     core::Step step;
-    core::image(fold(disk), step);
+    core::write_snapshot(replay_disk(disk), step);
     std::vector<core::Bytes> fewest;
-    for (const auto& write : step.writes) fewest.push_back(on_disk(step, write));
+    for (const auto& write : step.writes) fewest.push_back(encode_disk_write(step, write));
     return fewest;
   }
-  std::string conflict(const SettingValues& values, [[maybe_unused]] std::size_t nodes) const override {
+  std::string conflict(const SettingValues& values,
+                       [[maybe_unused]] std::size_t nodes) const override {
     const Settings chosen = settings_of(values);
-    std::string why = core::conflict_of(chosen);
-    if constexpr (requires { chosen.too_few(nodes); })
-      if (why.empty()) why = chosen.too_few(nodes);
+    std::string why = core::find_conflict(chosen);
+    if constexpr (requires { chosen.check_node_count(nodes); })
+      if (why.empty()) why = chosen.check_node_count(nodes);
     return why;
   }
-  core::LoadModel load_model([[maybe_unused]] const SettingValues& values, [[maybe_unused]] std::size_t nodes) const override {
+  core::LoadModel load_model([[maybe_unused]] const SettingValues& values,
+                             [[maybe_unused]] std::size_t nodes) const override {
     if constexpr (requires { &Settings::load_model; }) return settings_of(values).load_model(nodes);
     else return {};
   }
@@ -235,31 +266,35 @@ class KindOf final : public Kind {
     else return nullptr;
   }
 
-  std::optional<core::Call> call_of(std::string_view type, core::BytesView bytes) const override {
-    std::optional<core::Call> call;
+  std::optional<core::CallIds> decode_call_ids(std::string_view type,
+                                               core::BytesView bytes) const override {
+    std::optional<core::CallIds> call;
     Node::Messages::each([&]<class M>(std::type_identity<M>) {
       if constexpr (requires(const M& m) { m.call(); })
-        if (!call && type == M::kTypeName) call = detail::read_call<M>(bytes);
+        if (!call && type == M::kTypeName) call = detail::decode_tracing_ids<M>(bytes);
     });
     return call;
   }
   core::Picture picture(core::BytesView bytes, bool large) const override {
     try {
       return detail::picture_of(core::decode<typename Node::Insides>(bytes), large);
-    } catch (const core::Malformed&) { return {}; }
+    } catch (const core::Malformed&) {
+      return {};
+    }
   }
 
  private:
   template <class... T>
-  static std::span<const KnownType> known(core::Types<T...>) {
-    static constexpr std::array<KnownType, sizeof...(T)> kAll{KnownType{T::kTypeName, core::type_id<T>, detail::print<T>}...};
+  static std::span<const TypeInfo> type_infos(core::Types<T...>) {
+    static constexpr std::array<TypeInfo, sizeof...(T)> kAll{
+        TypeInfo{T::kTypeName, core::type_id<T>, detail::print<T>}...};
     return kAll;
   }
   template <class... M>
   static std::vector<Request> requests_of(core::Types<M...>) {
     return {Request{core::type_id<M>, std::string(M::kTypeName)}...};
   }
-  std::string try_setting(std::string_view setting, std::string_view value) const override {
+  std::string setting_error(std::string_view setting, std::string_view value) const override {
     Settings trial;
     return core::set_setting(trial, setting, value);
   }
@@ -268,11 +303,11 @@ class KindOf final : public Kind {
     for (const auto& [setting, value] : values) core::set_setting(chosen, setting, value);
     return chosen;
   }
-  static Durable fold(std::span<const core::Bytes> disk) {
+  static Durable replay_disk(std::span<const core::Bytes> disk) {
     Durable durable;
     for (const auto& bytes : disk) {
-      const DiskWrite write = from_disk(bytes);
-      if (!core::restore(durable, write.part, write.type, write.bytes))
+      const DiskWrite write = decode_disk_write(bytes);
+      if (!core::apply_durable_write(durable, write.part, write.type, write.bytes))
         throw core::Malformed("unknown durable write for this kind of node");
     }
     return durable;

@@ -4,8 +4,11 @@
 
 namespace world {
 
-Links::Links(std::uint64_t seed, std::size_t nodes, const LinkShape& shape)
-    : nodes_(nodes), shape_(shape), drawn_(shape.distribution), plain_(shape.bandwidth == 0 && drawn_.empty()) {
+Links::Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape)
+    : nodes_(nodes),
+      shape_(shape),
+      drawn_(shape.distribution),
+      plain_(shape.bandwidth == 0 && drawn_.empty()) {
   states_.resize(nodes * nodes);
   faulty_.resize(nodes * nodes);
   reseed(seed);
@@ -14,11 +17,11 @@ Links::Links(std::uint64_t seed, std::size_t nodes, const LinkShape& shape)
 void Links::reseed(std::uint64_t seed) {
   for (core::NodeId from = 1; from <= nodes_; ++from)
     for (core::NodeId to = 1; to <= nodes_; ++to)
-      states_[at(from, to)].rng = core::Rng(core::derive_seed(seed, "link", from, to));
+      states_[link_index(from, to)].rng = core::Rng(core::derive_seed(seed, "link", from, to));
 }
 
 void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& faults) {
-  std::uint32_t& faulty = faulty_[at(from, to)];
+  std::uint32_t& faulty = faulty_[link_index(from, to)];
   if (faults == LinkFaults{}) {
     if (faulty != 0) free_faults_.push_back(faulty);
     faulty = 0;
@@ -37,7 +40,8 @@ void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& fau
 }
 
 // A message waits until earlier ones have left, and then takes size / bandwidth to transmit.
-core::Time Links::transmitted(std::size_t index, std::uint64_t bandwidth, std::size_t bytes, core::Time now) {
+core::Time Links::transmission_end(std::size_t index, std::uint64_t bandwidth, std::size_t bytes,
+                                   core::Time now) {
   if (bandwidth == 0) return now;
   if (busy_until_.empty()) busy_until_.resize(states_.size());
   core::Time& busy_until = busy_until_[index];
@@ -46,12 +50,12 @@ core::Time Links::transmitted(std::size_t index, std::uint64_t bandwidth, std::s
   return busy_until;
 }
 
-Passage Links::pass_with_care(std::size_t index, std::size_t bytes, core::Time now) {
+TransitResult Links::transmit_slow_path(std::size_t index, std::size_t bytes, core::Time now) {
   State& link = states_[index];
-  const Faulty& faulty = faults_[faulty_[index]];
+  const FaultEntry& faulty = faults_[faulty_[index]];
   const LinkFaults& faults = faulty.faults;
-  if (faults.cut) return {Passage::Fate::cut, now, {}};
-  if (link.rng.chance(faults.loss)) return {Passage::Fate::lost, now, {}};
+  if (faults.cut) return {TransitResult::Outcome::cut, now, {}};
+  if (link.rng.chance(faults.loss)) return {TransitResult::Outcome::lost, now, {}};
   const auto bandwidth = faults.bandwidth != 0 ? faults.bandwidth : shape_.bandwidth;
   const core::Duration jitter = shape_.jitter + faults.jitter;
   // One draw per statement: within an expression, the order would depend on the compiler.
@@ -62,17 +66,19 @@ Passage Links::pass_with_care(std::size_t index, std::size_t bytes, core::Time n
     return time + link.rng.between({}, jitter);
   };
 
-  Passage passage;
-  passage.arrival = transmitted(index, bandwidth, bytes, now) + travel();
+  TransitResult passage;
+  passage.arrival = transmission_end(index, bandwidth, bytes, now) + travel();
   if (link.rng.chance(faults.reorder)) {
     // To be overtaken, a reordered message is delayed by up to its travel time again.
-    passage.arrival += link.rng.between({}, std::max<core::Duration>(passage.arrival - now, std::chrono::milliseconds(1)));
+    passage.arrival += link.rng.between(
+        {}, std::max<core::Duration>(passage.arrival - now, std::chrono::milliseconds(1)));
   } else {
     passage.arrival = link.last_arrival = std::max(passage.arrival, link.last_arrival);
   }
-  if (link.rng.chance(faults.duplicate)) passage.duplicate = passage.arrival + travel() + core::Duration(1);
-  if (link.rng.chance(faults.corrupt)) passage.fate = Passage::Fate::corrupt;
-  if (faults.clogged) passage.fate = Passage::Fate::held;
+  if (link.rng.chance(faults.duplicate))
+    passage.duplicate = passage.arrival + travel() + core::Duration(1);
+  if (link.rng.chance(faults.corrupt)) passage.fate = TransitResult::Outcome::corrupt;
+  if (faults.clogged) passage.fate = TransitResult::Outcome::held;
   return passage;
 }
 

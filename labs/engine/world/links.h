@@ -1,4 +1,5 @@
-// The network between the nodes: what happens to a message in transit. There is one link per ordered pair of nodes.
+// The network between the nodes: what happens to a message in transit. There is one link per
+// ordered pair of nodes.
 #pragma once
 #include <cstdint>
 #include <string>
@@ -14,11 +15,12 @@
 namespace world {
 
 // The properties of a lab's links without faults.
-struct LinkShape {
+struct LinkConfig {
   core::Duration delay{};
   core::Duration jitter{};      // Added: uniform from 0 to this.
   std::uint64_t bandwidth = 0;  // Bytes per second; 0: unlimited.
-  std::string distribution{};   // Also added: sampled for each message (delay_distribution.h); empty: none.
+  // Also added: sampled for each message (delay_distribution.h); empty: none.
+  std::string distribution{};
 };
 
 // The faults of a link. A value of 0 or false disables each.
@@ -27,74 +29,85 @@ struct LinkFaults {
   core::Duration jitter{};
   double loss = 0;  // Probabilities from 0 to 1.
   double duplicate = 0;
-  double reorder = 0;           // A reordered message neither waits for earlier ones nor holds up later ones.
-  double corrupt = 0;           // A bit flips; the frame's checksum finds it, and the message is dropped.
+  // A reordered message neither waits for earlier ones nor holds up later ones.
+  double reorder = 0;
+  double corrupt = 0;  // A bit flips; the frame's checksum finds it, and the message is dropped.
   std::uint64_t bandwidth = 0;  // 0: the shape's.
   bool cut = false;             // A partition: messages are silently dropped.
   bool clogged = false;         // Messages are held, and all delivered when it is unclogged.
   std::string distribution{};   // Also added: sampled for each message; empty: none.
-  FIELDS(LinkFaults, delay, jitter, loss, duplicate, reorder, corrupt, bandwidth, cut, clogged, distribution)
+  FIELDS(LinkFaults, delay, jitter, loss, duplicate, reorder, corrupt, bandwidth, cut, clogged,
+         distribution)
 };
 
 // The fate of a message that was put on a link.
-struct Passage {
-  enum class Fate : std::uint8_t { arrives, held, cut, lost, corrupt };
-  Fate fate = Fate::arrives;
+struct TransitResult {
+  enum class Outcome : std::uint8_t { arrives, held, cut, lost, corrupt };
+  Outcome fate = Outcome::arrives;
   core::Time arrival{};    // When it arrives, or would have; if held, the earliest possible time.
   core::Time duplicate{};  // A second copy's arrival; kStart: there is none.
 };
 
 class Links {
  public:
-  // One generator per link, seeded from the world's seed and the two ids, so that adding a node disturbs no other link.
-  Links(std::uint64_t seed, std::size_t nodes, const LinkShape& shape);
+  // One generator per link, seeded from the world's seed and the two ids, so that adding a node
+  // disturbs no other link.
+  Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape);
 
   // Reseeds the generators.
   void reseed(std::uint64_t seed);
 
-  Passage pass(core::NodeId from, core::NodeId to, std::size_t bytes, core::Time now) {
-    const std::size_t index = at(from, to);
+  TransitResult transmit(core::NodeId from, core::NodeId to, std::size_t bytes, core::Time now) {
+    const std::size_t index = link_index(from, to);
     // The common case first: a healthy link of fixed delay.
     if (faulty_[index] == 0 && plain_) {
       State& link = states_[index];
       const core::Time arrival = now + shape_.delay + link.rng.between({}, shape_.jitter);
       link.last_arrival = arrival > link.last_arrival ? arrival : link.last_arrival;
-      return {Passage::Fate::arrives, link.last_arrival, {}};
+      return {TransitResult::Outcome::arrives, link.last_arrival, {}};
     }
-    return pass_with_care(index, bytes, now);
+    return transmit_slow_path(index, bytes, now);
   }
 
   // Only the loopback world limits what a link holds.
   LinkQueues& queues() { return queues_; }
 
-  const LinkFaults& faults(core::NodeId from, core::NodeId to) const { return faults_[faulty_[at(from, to)]].faults; }
+  const LinkFaults& faults(core::NodeId from, core::NodeId to) const {
+    return faults_[faulty_[link_index(from, to)]].faults;
+  }
   void set_faults(core::NodeId from, core::NodeId to, const LinkFaults& faults);
 
  private:
-  // The hot per-link state. Kept small, because a world of 500 nodes has 250,000 links and they should stay in the cache.
+  // The hot per-link state. Kept small, because a world of 500 nodes has 250,000 links and they
+  // should stay in the cache.
   struct State {
     core::Rng rng;
-    core::Time last_arrival{};  // Links keep the order of messages, as TCP does, unless a fault reorders.
+    // Links keep the order of messages, as TCP does, unless a fault reorders.
+    core::Time last_arrival{};
   };
 
-  struct Faulty {
+  struct FaultEntry {
     LinkFaults faults;
     DelayDistribution drawn;  // Parsed from faults.distribution.
   };
 
-  std::size_t at(core::NodeId from, core::NodeId to) const { return (from - 1) * nodes_ + (to - 1); }
-  Passage pass_with_care(std::size_t index, std::size_t bytes, core::Time now);
-  core::Time transmitted(std::size_t index, std::uint64_t bandwidth, std::size_t bytes, core::Time now);
+  std::size_t link_index(core::NodeId from, core::NodeId to) const {
+    return (from - 1) * nodes_ + (to - 1);
+  }
+  TransitResult transmit_slow_path(std::size_t index, std::size_t bytes, core::Time now);
+  core::Time transmission_end(std::size_t index, std::uint64_t bandwidth, std::size_t bytes,
+                              core::Time now);
 
   std::size_t nodes_;
-  LinkShape shape_;
+  LinkConfig shape_;
   DelayDistribution drawn_;  // Parsed from shape_.distribution.
   bool plain_;               // The shape has neither a bandwidth nor a distribution.
   std::vector<State> states_;
-  std::vector<std::uint32_t> faulty_;       // Per link, an index into faults_.
-  std::vector<Faulty> faults_{Faulty{}};    // Entry 0 means no faults.
-  std::vector<std::uint32_t> free_faults_;  // Entries of faults_ that no link uses.
-  std::vector<core::Time> busy_until_;      // Per link, when the last byte leaves. Empty: no link was ever limited.
+  std::vector<std::uint32_t> faulty_;             // Per link, an index into faults_.
+  std::vector<FaultEntry> faults_{FaultEntry{}};  // Entry 0 means no faults.
+  std::vector<std::uint32_t> free_faults_;        // Entries of faults_ that no link uses.
+  // Per link, when the last byte leaves. Empty: no link was ever limited.
+  std::vector<core::Time> busy_until_;
   LinkQueues queues_;
 };
 

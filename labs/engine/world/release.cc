@@ -1,4 +1,5 @@
-// The effects of a step once its writes are durable: events, messages on links, timers, metrics and displayed state.
+// The effects of a step once its writes are durable: events, messages on links, timers, metrics and
+// displayed state.
 #include <algorithm>
 #include <utility>
 
@@ -9,55 +10,73 @@ namespace world {
 using record::EventKind;
 
 void World::release(core::NodeId node, const core::Effects& effects, std::uint64_t cause) {
-  const auto part = [&](std::uint32_t of) { return of == 0 ? record::NameId{} : name(effects.part_name(of)); };
+  const auto part = [&](std::uint32_t of) {
+    return of == 0 ? record::NameId{} : name(effects.part_name(of));
+  };
   for (const auto& operation : effects.operations)
-    emit(operation.completed ? EventKind::complete : EventKind::invoke, node, core::kNobody, name(operation.word), operation.id,
-         0, effects.view(operation.begin, operation.end));
+    emit(operation.completed ? EventKind::complete : EventKind::invoke, node, core::kNobody,
+         name(operation.word), operation.id, 0, effects.view(operation.begin, operation.end));
   for (const auto& note : effects.notes)
-    emit_text(note.refusal ? EventKind::refuse : EventKind::note, node, note.text, cause, part(note.part));
-  for (const auto& one : effects.samples) sample(node, part(one.part), one, cause);
+    emit_text(note.refusal ? EventKind::refuse : EventKind::note, node, note.text, cause,
+              part(note.part));
+  for (const auto& sample : effects.samples) record_sample(node, part(sample.part), sample, cause);
   for (const auto& fact : effects.facts)
-    emit(EventKind::fact, node, core::kNobody, part(fact.part), cause, static_cast<double>(fact.index),
-         effects.view(fact.begin, fact.end));
-  show(node);
-  for (const auto& one : effects.parts) show_part(node, one);
-  for (const auto& one : effects.sends) send(node, effects, one, cause);
+    emit(EventKind::fact, node, core::kNobody, part(fact.part), cause,
+         static_cast<double>(fact.index), effects.view(fact.begin, fact.end));
+  emit_state(node);
+  for (const auto& item : effects.parts) emit_part_state(node, item);
+  for (const auto& item : effects.sends) send(node, effects, item, cause);
   for (const auto& change : effects.timers)
-    change_timer(slot(node), node, label(part(change.part), change.alarm, change.name), change, cause);
+    change_timer(slot(node), node, label(part(change.part), change.timer_kind, change.name), change,
+                 cause);
 }
 
-void World::send(core::NodeId from, const core::Effects& effects, const core::Effects::Send& send, std::uint64_t cause) {
+void World::send(core::NodeId from, const core::Effects& effects, const core::Effects::Send& send,
+                 std::uint64_t cause) {
   const auto& said = send.message;
   // A node cannot check an address that it got from a message.
   if (send.to > slots_.size()) {
-    emit_text(EventKind::refuse, from, std::string(said.name) + " not sent: there is no node " + std::to_string(send.to), cause);
+    emit_text(EventKind::refuse, from,
+              std::string(said.name) + " not sent: there is no node " + std::to_string(send.to),
+              cause);
     return;
   }
-  const std::uint32_t type = label(said.part == 0 ? 0 : name(effects.part_name(said.part)), said.type, said.name);
+  const std::uint32_t type =
+      label(said.part == 0 ? 0 : name(effects.part_name(said.part)), said.type, said.name);
   const core::BytesView bytes = effects.view(said);
-  if (slot(from).liar.how != Lie::off) return Liar(*this, from).say(send.to, type, bytes, send.traffic, cause);
-  const auto id = emit(EventKind::send, from, send.to, labels_[type].word, cause, static_cast<double>(send.traffic), bytes);
+  if (slot(from).liar.how != ByzantineMode::off)
+    return ByzantineNode(*this, from).intercept_send(send.to, type, bytes, send.traffic, cause);
+  const auto id = emit(EventKind::send, from, send.to, labels_[type].word, cause,
+                       static_cast<double>(send.traffic), bytes);
   put_on_link(from, send.to, type, id, bytes);
 }
 
-void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type, std::uint64_t send_id, core::BytesView bytes) {
-  if (links_.queues().is_full(from, to)) return lose(from, to, name("link full"), send_id, stamps_[from]);
+void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
+                        std::uint64_t send_id, core::BytesView bytes) {
+  if (links_.queues().is_full(from, to))
+    return emit_drop(from, to, name("link full"), send_id, stamps_[from]);
   // Plus one, since even an empty message takes space.
-  const Passage passage = links_.pass(from, to, bytes.size() + 1, now_);
+  const TransitResult passage = links_.transmit(from, to, bytes.size() + 1, now_);
   const std::uint64_t stamp = stamps_[from];
-  if (passage.fate == Passage::Fate::cut || passage.fate == Passage::Fate::lost)
-    return lose(from, to, passage.fate == Passage::Fate::cut ? cut_ : lost_, send_id, stamp);
+  if (passage.fate == TransitResult::Outcome::cut || passage.fate == TransitResult::Outcome::lost)
+    return emit_drop(from, to, passage.fate == TransitResult::Outcome::cut ? cut_ : lost_, send_id,
+                     stamp);
   const auto copy = [&](core::Time arrival, bool corrupt) {
     const std::uint32_t index = new_packet();
     Packet& packet = packets_[index];
-    packet.from = from, packet.to = to, packet.type = type, packet.send = send_id, packet.stamp = stamp;
-    packet.corrupt = corrupt, packet.reset = false;
+    packet.from = from;
+    packet.to = to;
+    packet.type = type;
+    packet.send = send_id;
+    packet.stamp = stamp;
+    packet.corrupt = corrupt;
+    packet.reset = false;
     packet.bytes.assign(bytes.begin(), bytes.end());
-    links_.queues().enter(from, to, bytes.size());
-    if (passage.fate == Passage::Fate::held) held_.emplace_back(arrival, index);
-    else plan(arrival, Plan::packet, index);
+    links_.queues().enqueue(from, to, bytes.size());
+    if (passage.fate == TransitResult::Outcome::held) clogged_packets_.emplace_back(arrival, index);
+    else schedule(arrival, EntryKind::packet, index);
   };
-  copy(passage.arrival, passage.fate == Passage::Fate::corrupt);
+  copy(passage.arrival, passage.fate == TransitResult::Outcome::corrupt);
   if (passage.duplicate != core::Time{}) copy(passage.duplicate, false);
 }
 
@@ -73,7 +92,8 @@ std::uint32_t World::new_packet() {
 }
 
 void World::free_packet(std::uint32_t index) {
-  constexpr std::size_t kKept = 16 * 1024;  // A packet keeps its memory for the next message, unless that is more than this.
+  // A packet keeps its memory for the next message, unless that is more than this.
+  constexpr std::size_t kKept = 16 * 1024;
   Packet& packet = packets_[index];
   links_.queues().leave(packet.from, packet.to, packet.bytes.size());
   if (packet.bytes.capacity() > kKept) core::Bytes().swap(packet.bytes);
@@ -81,24 +101,27 @@ void World::free_packet(std::uint32_t index) {
   free_packets_.push_back(index);
 }
 
-void World::drop(std::uint32_t packet_index, core::NodeId where, core::NodeId other, record::NameId why) {
-  lose(where, other, why, packets_[packet_index].send, packets_[packet_index].stamp);
+void World::drop_packet(std::uint32_t packet_index, core::NodeId where, core::NodeId other,
+                        record::NameId why) {
+  emit_drop(where, other, why, packets_[packet_index].send, packets_[packet_index].stamp);
   free_packet(packet_index);
 }
 
-void World::lose(core::NodeId where, core::NodeId other, record::NameId why, std::uint64_t send_id, std::uint64_t stamp) {
+void World::emit_drop(core::NodeId where, core::NodeId other, record::NameId why,
+                      std::uint64_t send_id, std::uint64_t stamp) {
   const std::uint64_t before = std::exchange(follows_, stamp);
   emit(EventKind::drop, where, other, why, send_id);
   follows_ = before;
 }
 
-void World::change_timer(Slot& from, core::NodeId node, std::uint32_t kind, const core::Effects::TimerChange& change,
-                         std::uint64_t cause) {
-  TimerSet wanted{kind, change.key};
+void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
+                         const core::Effects::TimerChange& change, std::uint64_t cause) {
+  ArmedTimer wanted{kind, change.key};
   auto at = std::lower_bound(from.timers.begin(), from.timers.end(), wanted);
   const bool found = at != from.timers.end() && !(wanted < *at);
   const auto say = [&](core::Time due) {
-    emit_coded(EventKind::arm, node, core::kNobody, labels_[kind].word, cause, record::Armed{change.key, due});
+    emit_encoded(EventKind::arm, node, core::kNobody, labels_[kind].word, cause,
+                 record::TimerSetting{change.key, due});
   };
   if (!change.set) {
     if (found && std::exchange(at->armed, false)) say(core::kStart);
@@ -108,15 +131,16 @@ void World::change_timer(Slot& from, core::NodeId node, std::uint32_t kind, cons
     wanted.planned = kNoEntry;
     at = from.timers.insert(at, wanted);
   }
-  const core::Time due = now_ + from.clock.in_world(std::max(change.after, core::Duration{}));
+  const core::Time due =
+      now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{}));
   const bool changes = !at->armed || at->due != due;
   at->armed = true;
   at->due = due;
-  if (at->planned == kNoEntry || at->planned > at->due) plan_timer(*at, node);
+  if (at->planned == kNoEntry || at->planned > at->due) schedule_timer(*at, node);
   if (changes) say(due);
 }
 
-void World::plan_timer(TimerSet& timer, core::NodeId node) {
+void World::schedule_timer(ArmedTimer& timer, core::NodeId node) {
   if (free_timers_.empty()) {
     timers_due_.emplace_back();
     free_timers_.push_back(static_cast<std::uint32_t>(timers_due_.size() - 1));
@@ -126,34 +150,35 @@ void World::plan_timer(TimerSet& timer, core::NodeId node) {
   timer.planned = timer.due;
   timer.generation = ++timer_generation_;
   timers_due_[index] = {node, timer.kind, timer.key, timer.generation};
-  plan(timer.due, Plan::timer, index);
+  schedule(timer.due, EntryKind::timer, index);
 }
 
-std::vector<World::TimerSet>::iterator World::find_timer(Slot& at, const TimerDue& due) {
-  const TimerSet wanted{due.kind, due.key};
+std::vector<World::ArmedTimer>::iterator World::find_timer(NodeSlot& at, const TimerExpiry& due) {
+  const ArmedTimer wanted{due.kind, due.key};
   const auto set = std::lower_bound(at.timers.begin(), at.timers.end(), wanted);
   return set == at.timers.end() || set->generation != due.generation ? at.timers.end() : set;
 }
 
 // A timer's queue entry is due.
-void World::ring(std::uint32_t timer_index) {
-  const TimerDue due = timers_due_[timer_index];
+void World::fire_timer(std::uint32_t timer_index) {
+  const TimerExpiry due = timers_due_[timer_index];
   free_timers_.push_back(timer_index);
-  Slot& s = slot(due.node);
+  NodeSlot& s = slot(due.node);
   const auto set = find_timer(s, due);
   if (set == s.timers.end()) return;
   if (!set->armed) {
     s.timers.erase(set);
   } else if (set->due > now_) {
-    plan_timer(*set, due.node);
+    schedule_timer(*set, due.node);
   } else {
     set->planned = kNoEntry;
-    take(due.node, {true, 0, due});
+    handle_or_enqueue(due.node, {true, 0, due});
   }
 }
 
-// Removes the timer from the pending set, unless it was reset or cancelled while it waited in the inbox.
-bool World::take_timer(Slot& at, const TimerDue& due) {
+// Removes the timer from the pending set, unless it was reset or cancelled while it waited in the
+// inbox.
+bool World::take_timer(NodeSlot& at, const TimerExpiry& due) {
   const auto set = find_timer(at, due);
   if (set == at.timers.end()) return false;
   const bool rings = set->armed;
@@ -161,65 +186,76 @@ bool World::take_timer(Slot& at, const TimerDue& due) {
   return rings;
 }
 
-// Cancels a removed part's timers, and clears its displayed state for any later part with the same name.
-void World::forget_part(core::NodeId node, record::NameId part, std::uint64_t cause) {
-  Slot& s = slot(node);
+// Cancels a removed part's timers, and clears its displayed state for any later part with the same
+// name.
+void World::remove_part(core::NodeId node, record::NameId part, std::uint64_t cause) {
+  NodeSlot& s = slot(node);
   const auto of_it = [&](record::NameId other) {
-    return other == part || names_.word(other).starts_with(names_.word(part) + std::string(core::kInside));
+    return other == part ||
+           names_.lookup(other).starts_with(names_.lookup(part) + std::string(core::kInside));
   };
-  for (const TimerSet& timer : std::vector(s.timers))
-    if (of_it(labels_[timer.kind].part)) change_timer(s, node, timer.kind, {0, 0, {}, timer.key, false, {}}, cause);
+  for (const ArmedTimer& timer : std::vector(s.timers))
+    if (of_it(labels_[timer.kind].part))
+      change_timer(s, node, timer.kind, {0, 0, {}, timer.key, false, {}}, cause);
   std::erase_if(s.shown_parts, [&](const auto& shown) { return of_it(shown.first); });
-  for (const Tally& tally : std::vector(s.tallies))
+  for (const MetricValue& tally : std::vector(s.tallies))
     if (of_it(tally.part) && tally.metric->kind == core::Metric::Kind::gauge)
-      sample(node, tally.part, {0, tally.metric, 0}, cause);
-  std::erase_if(s.tallies, [&](const Tally& tally) { return of_it(tally.part); });
+      record_sample(node, tally.part, {0, tally.metric, 0}, cause);
+  std::erase_if(s.tallies, [&](const MetricValue& tally) { return of_it(tally.part); });
 }
 
-std::size_t World::tally_of(core::NodeId node, record::NameId part, const core::Metric& metric) {
+std::size_t World::metric_index(core::NodeId node, record::NameId part,
+                                const core::Metric& metric) {
   auto& tallies = slot(node).tallies;
-  auto tally =
-      std::find_if(tallies.begin(), tallies.end(), [&](const Tally& t) { return t.metric == &metric && t.part == part; });
+  auto tally = std::find_if(tallies.begin(), tallies.end(), [&](const MetricValue& t) {
+    return t.metric == &metric && t.part == part;
+  });
   if (tally == tallies.end()) {
-    const std::string of_part = part == 0 ? "" : names_.word(part) + std::string(core::kInside);
-    tally = tallies.insert(tally, {&metric, part, name(of_part + std::string(metric.name)), 0, false});
+    const std::string of_part = part == 0 ? "" : names_.lookup(part) + std::string(core::kInside);
+    tally =
+        tallies.insert(tally, {&metric, part, name(of_part + std::string(metric.name)), 0, false});
   }
   return static_cast<std::size_t>(tally - tallies.begin());
 }
 
-void World::say_metric(core::NodeId node, Tally& tally, double value, std::uint64_t cause) {
+void World::emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause) {
   if (tally.metric->kind == core::Metric::Kind::gauge && tally.said && tally.value == value) return;
-  tally.value = value, tally.said = true;
+  tally.value = value;
+  tally.said = true;
   emit(EventKind::metric, node, core::kNobody, tally.name, cause, value);
 }
 
-// A part's metrics are also reported for its node: summed if they count units, and otherwise the maximum.
-void World::sample(core::NodeId node, record::NameId part, const core::Effects::Sample& sample, std::uint64_t cause) {
+// A part's metrics are also reported for its node: summed if they count units, and otherwise the
+// maximum.
+void World::record_sample(core::NodeId node, record::NameId part,
+                          const core::Effects::Sample& sample, std::uint64_t cause) {
   using Of = core::Metric::Kind;
   const core::Metric& metric = *sample.metric;
-  const std::size_t own = tally_of(node, part, metric), whole = part == 0 ? own : tally_of(node, 0, metric);
+  const std::size_t own = metric_index(node, part, metric),
+                    whole = part == 0 ? own : metric_index(node, 0, metric);
   auto& tallies = slot(node).tallies;
   const double before = tallies[own].value;
   const double now = metric.kind == Of::counter ? before + sample.value : sample.value;
-  say_metric(node, tallies[own], now, cause);
+  emit_metric(node, tallies[own], now, cause);
   if (part == 0) return;
   double all = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
   if (metric.kind == Of::gauge && metric.unit.empty()) {
     all = now;
-    for (const Tally& t : tallies)
+    for (const MetricValue& t : tallies)
       if (t.metric == &metric && t.part != 0) all = std::max(all, t.value);
   }
-  say_metric(node, tallies[whole], all, cause);
+  emit_metric(node, tallies[whole], all, cause);
 }
 
-void World::show(core::NodeId node) {
-  Slot& s = slot(node);
+void World::emit_state(core::NodeId node) {
+  NodeSlot& s = slot(node);
   const std::size_t begin = s.shown.size();
   // Append the new state after the old one, so that an unchanged state costs no allocation.
   const core::RoleInfo standing = *s.node->insides("", s.shown);
   const core::BytesView all(s.shown);
   const core::BytesView was = all.first(begin), is = all.subspan(begin);
-  const bool same = s.role_word == standing.role.data() && s.epoch == standing.epoch && std::ranges::equal(was, is);
+  const bool same = s.role_word == standing.role.data() && s.epoch == standing.epoch &&
+                    std::ranges::equal(was, is);
   if (same) {
     s.shown.resize(begin);
     return;
@@ -231,16 +267,17 @@ void World::show(core::NodeId node) {
   s.shown.erase(s.shown.begin(), s.shown.begin() + static_cast<std::ptrdiff_t>(begin));
 }
 
-void World::show_part(core::NodeId node, std::string_view part) {
-  Slot& s = slot(node);
+void World::emit_part_state(core::NodeId node, std::string_view part) {
+  NodeSlot& s = slot(node);
   core::Bytes is;
   const auto standing = s.node->insides(part, is);
   if (!standing) return;
   core::Bytes& was = s.shown_parts[name(part)];
   if (was == is) return;
   was = std::move(is);
-  emit(EventKind::part, node, core::kNobody, name(std::string(part) + std::string(core::kInside) + std::string(standing->role)),
-       0, static_cast<double>(standing->epoch), was);
+  emit(EventKind::part, node, core::kNobody,
+       name(std::string(part) + std::string(core::kInside) + std::string(standing->role)), 0,
+       static_cast<double>(standing->epoch), was);
 }
 
 }  // namespace world

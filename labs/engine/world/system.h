@@ -1,24 +1,25 @@
-// What a world is built from: groups of nodes, how they are connected, their links and disks. A lab file's `system`
-// block, free play and the tests all make one of these.
+// What a world is built from: groups of nodes, how they are connected, their links and disks. A lab
+// file's `system` block, free play and the tests all make one of these.
 #pragma once
 #include <array>
 #include <string>
 #include <vector>
 
-#include "labs/engine/world/hosted.h"
+#include "labs/engine/world/any_node.h"
 #include "labs/engine/world/links.h"
 #include "mechanisms/core/settings.h"
 
 namespace world {
 
 // Where a world's nodes keep what must survive a crash.
-struct DiskShape {
-  core::Duration sync{};  // How long a durable write takes (with real files, added to the machine's own time).
-  bool files = true;      // Loopback only: use real, synced files instead of memory.
+struct DiskConfig {
+  // How long a durable write takes (with real files, added to the machine's own time).
+  core::Duration sync{};
+  bool files = true;  // Loopback only: use real, synced files instead of memory.
 };
 
-// Resource limits for real clients at each gateway of a loopback world (labs/gateways). Where Redis has an equivalent limit with
-// a default, the default is the same.
+// Resource limits for real clients at each gateway of a loopback world (labs/gateways). Where Redis
+// has an equivalent limit with a default, the default is the same.
 struct GatewayLimits {
   std::uint32_t clients = 10'000;
   std::uint64_t request = 8u << 20;
@@ -28,19 +29,24 @@ struct GatewayLimits {
   core::Duration stall = std::chrono::seconds(10);
   FIELDS(GatewayLimits, clients, request, pipeline, client_memory, memory, stall)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"clients", "1", "100000", "clients", "Maximum number of connected clients (Redis: maxclients)."},
+      core::Setting{"clients", "1", "100000", "clients",
+                    "Maximum number of connected clients (Redis: maxclients)."},
       core::Setting{"request", "1KiB", "64MiB", "bytes",
-                    "Maximum request size. A client that exceeds it is disconnected (Redis: client-query-buffer-limit)."},
+                    "Maximum request size. A client that exceeds it is disconnected (Redis: "
+                    "client-query-buffer-limit)."},
       core::Setting{"pipeline", "1", "100000", "requests",
-                    "Maximum outstanding requests per client. At the limit, reading from it pauses until one is answered."},
-      core::Setting{
-          "client_memory", "4KiB", "1GiB", "bytes",
-          "Maximum memory for a client's outstanding requests and unread replies. Above it, reading from the client pauses."},
+                    "Maximum outstanding requests per client. At the limit, reading from it pauses "
+                    "until one is answered."},
+      core::Setting{"client_memory", "4KiB", "1GiB", "bytes",
+                    "Maximum memory for a client's outstanding requests and unread replies. Above "
+                    "it, reading from the client pauses."},
       core::Setting{"memory", "1MiB", "64GiB", "bytes",
-                    "Maximum memory for all clients together. Above half of it, reading from the largest clients pauses; above "
+                    "Maximum memory for all clients together. Above half of it, reading from the "
+                    "largest clients pauses; above "
                     "all of it, the largest is disconnected (Redis: maxmemory-clients)."},
       core::Setting{"stall", "10ms", "1h", "",
-                    "A client that leaves a request incomplete or a reply unread for this long is disconnected."}};
+                    "A client that leaves a request incomplete or a reply unread for this long is "
+                    "disconnected."}};
 };
 
 struct Group {
@@ -53,16 +59,18 @@ struct Group {
 
 struct System {
   std::vector<Group> groups;
-  LinkShape link;
-  DiskShape disk;
+  LinkConfig link;
+  DiskConfig disk;
   GatewayLimits gateway;
   bool judge = true;  // Check the kinds' invariants after every step.
 };
 
-// Why one group cannot be connected to another, which would not handle its requests, with the kinds in `known` that would. Empty
-// if it can.
-std::string misfit(const Group& from, const Group& to, const std::vector<const Kind*>& known);
-// The same for all groups of a system. Also reports a group that would never start because no group sends what it awaits.
-std::string misfit(const System& system, const std::vector<const Kind*>& known);
+// Why one group cannot be connected to another, which would not handle its requests, with the kinds
+// in `known` that would. Empty if it can.
+std::string connection_error(const Group& from, const Group& to,
+                             const std::vector<const Kind*>& known);
+// The same for all groups of a system. Also reports a group that would never start because no group
+// sends what it awaits.
+std::string connection_error(const System& system, const std::vector<const Kind*>& known);
 
 }  // namespace world

@@ -1,4 +1,5 @@
-// Building a world, and running its nodes' steps. release.cc has a step's effects, and command_executor.cc the commands.
+// Building a world, and running its nodes' steps. release.cc has a step's effects, and
+// command_executor.cc the commands.
 #include "labs/engine/world/world.h"
 
 #include <algorithm>
@@ -20,11 +21,13 @@ std::size_t count_nodes(const System& system) {
   return count;
 }
 
-// S1, S2 .. for servers, C1 .. for clients: the group's first letter, unless an earlier group uses it.
-std::string prefix_for(const std::string& group, const std::vector<std::string>& taken) {
+// S1, S2 .. for servers, C1 .. for clients: the group's first letter, unless an earlier group uses
+// it.
+std::string node_name_prefix(const std::string& group, const std::vector<std::string>& taken) {
   for (std::size_t n = 1; n <= group.size(); ++n) {
     std::string prefix = group.substr(0, n);
-    prefix[0] = static_cast<char>(prefix[0] >= 'a' && prefix[0] <= 'z' ? prefix[0] - 'a' + 'A' : prefix[0]);
+    prefix[0] =
+        static_cast<char>(prefix[0] >= 'a' && prefix[0] <= 'z' ? prefix[0] - 'a' + 'A' : prefix[0]);
     if (std::find(taken.begin(), taken.end(), prefix) == taken.end()) return prefix;
   }
   return group + "-";
@@ -41,13 +44,18 @@ World::World(const System& system, std::uint64_t seed)
       stamps_(count_nodes(system) + 1),
       faults_rng_(core::derive_seed(seed, "faults")),
       links_(seed, count_nodes(system), system.link) {
-  lost_ = name("loss"), cut_ = name("partition"), corrupt_ = name("corrupt"), reset_ = name("reset");
-  down_ = name("down"), malformed_ = name("malformed"), not_understood_ = name("not understood");
+  lost_ = name("loss");
+  cut_ = name("partition");
+  corrupt_ = name("corrupt");
+  reset_ = name("reset");
+  down_ = name("down");
+  malformed_ = name("malformed");
+  not_understood_ = name("not understood");
   std::vector<std::string> prefixes;
   std::vector<std::vector<core::NodeId>> members(system.groups.size());
   for (std::size_t g = 0; g < system.groups.size(); ++g) {
     const Group& group = system.groups[g];
-    prefixes.push_back(prefix_for(group.name, prefixes));
+    prefixes.push_back(node_name_prefix(group.name, prefixes));
     for (std::size_t i = 0; i < group.count; ++i) {
       const auto id = static_cast<core::NodeId>(infos_.size() + 1);
       infos_.push_back({id, prefixes.back() + std::to_string(i + 1), group.kind->name, group.name});
@@ -57,7 +65,7 @@ World::World(const System& system, std::uint64_t seed)
   }
   std::vector<std::string> called;
   for (const auto& info : infos_) called.push_back(info.name);
-  const core::Names node_names(std::move(called));
+  const core::NodeNames node_names(std::move(called));
   for (std::size_t g = 0; g < system.groups.size(); ++g) {
     const Group& group = system.groups[g];
     core::Roster roster;
@@ -66,9 +74,10 @@ World::World(const System& system, std::uint64_t seed)
     for (const auto& upstream : group.to)
       for (std::size_t other = 0; other < system.groups.size(); ++other)
         if (system.groups[other].name == upstream)
-          roster.upstream.push_back({upstream, members[other], system.groups[other].kind->forwards});
+          roster.upstream.push_back(
+              {upstream, members[other], system.groups[other].kind->forwards});
     for (std::size_t i = 0; i < group.count; ++i) {
-      Slot& s = slots_.emplace_back();
+      NodeSlot& s = slots_.emplace_back();
       s.kind = group.kind;
       s.group = g;
       s.place = i;
@@ -84,18 +93,18 @@ World::World(const System& system, std::uint64_t seed)
 void World::reseed(std::uint64_t seed) {
   faults_rng_ = core::Rng(core::derive_seed(seed, "faults"));
   links_.reseed(seed);
-  for (Slot& s : slots_) {
+  for (NodeSlot& s : slots_) {
     s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
     s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
   }
 }
 
 void World::listen(record::Listener* listener) {
-  for (record::NameId id = 1; id < names_.size(); ++id) listener->on_name(id, names_.word(id));
+  for (record::NameId id = 1; id < names_.size(); ++id) listener->on_name(id, names_.lookup(id));
   listeners_.all.push_back(listener);
 }
 
-void World::stop_listening(record::Listener* listener) { std::erase(listeners_.all, listener); }
+void World::remove_listener(record::Listener* listener) { std::erase(listeners_.all, listener); }
 
 record::NameId World::name(std::string_view word) {
   const std::size_t before = names_.size();
@@ -107,20 +116,26 @@ record::NameId World::name(std::string_view word) {
 
 std::uint32_t World::label(record::NameId part, core::TypeId type, std::string_view word) {
   std::uint32_t& recent = recent_labels_[(type + part) % recent_labels_.size()];
-  if (recent < labels_.size() && labels_[recent].type == type && labels_[recent].part == part) return recent;
-  const auto [at, fresh] = label_of_.try_emplace({part, type}, static_cast<std::uint32_t>(labels_.size()));
+  if (recent < labels_.size() && labels_[recent].type == type && labels_[recent].part == part)
+    return recent;
+  const auto [at, fresh] =
+      label_of_.try_emplace({part, type}, static_cast<std::uint32_t>(labels_.size()));
   if (fresh)
     labels_.push_back(
-        {part == 0 ? name(word) : name(names_.word(part) + std::string(core::kInside) + std::string(word)), part, type});
+        {part == 0 ? name(word)
+                   : name(names_.lookup(part) + std::string(core::kInside) + std::string(word)),
+         part, type});
   return recent = at->second;
 }
 
-std::uint64_t World::emit(record::EventKind kind, core::NodeId node, core::NodeId peer, record::NameId type, std::uint64_t ref,
-                          double value, core::BytesView body) {
+std::uint64_t World::emit(record::EventKind kind, core::NodeId node, core::NodeId peer,
+                          record::NameId type, std::uint64_t ref, double value,
+                          core::BytesView body) {
   const std::uint64_t id = ++events_;
   // A drop is not an event of any node, since no node knows about it.
-  const std::uint64_t stamp =
-      kind == record::EventKind::drop ? follows_ + 1 : (stamps_[node] = std::max(stamps_[node], follows_) + 1);
+  const std::uint64_t stamp = kind == record::EventKind::drop
+                                  ? follows_ + 1
+                                  : (stamps_[node] = std::max(stamps_[node], follows_) + 1);
   if (!listeners_.all.empty()) {
     const record::Event event{now_, id, kind, node, peer, type, ref, value, stamp};
     for (auto* listener : listeners_.all) listener->on_event(event, body);
@@ -128,95 +143,103 @@ std::uint64_t World::emit(record::EventKind kind, core::NodeId node, core::NodeI
   return id;
 }
 
-std::uint64_t World::emit_text(record::EventKind kind, core::NodeId node, std::string_view text, std::uint64_t ref,
-                               record::NameId type) {
+std::uint64_t World::emit_text(record::EventKind kind, core::NodeId node, std::string_view text,
+                               std::uint64_t ref, record::NameId type) {
   const core::BytesView body(reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
   return emit(kind, node, core::kNobody, type, ref, 0, body);
 }
 
-void World::start_once() {
+void World::ensure_started() {
   if (started_) return;
   started_ = true;
   for (const auto& info : infos_) start_node(info.id);
 }
 
-void World::do_next() {
-  const Due due = queue_.pop();
+void World::dispatch_next() {
+  const ScheduledEvent due = queue_.pop();
   if (due.at > now_) now_ = due.at;
-  switch (static_cast<Plan>(due.what)) {
-    case Plan::packet:
-      return carry(due.index);
-    case Plan::command:
-      return do_command(due.index);
-    case Plan::wake: {
+  switch (static_cast<EntryKind>(due.what)) {
+    case EntryKind::packet:
+      return forward_packet(due.index);
+    case EntryKind::command:
+      return run_scheduled_command(due.index);
+    case EntryKind::wake: {
       const core::NodeId node = due.index & 0xffff;
       if ((slot(node).life & 0xffff) == due.index >> 16) finish(node);
       return;
     }
-    case Plan::timer:
-      return ring(due.index);
+    case EntryKind::timer:
+      return fire_timer(due.index);
   }
 }
 
-void World::arrive(std::uint32_t packet_index) {
+void World::on_packet_arrival(std::uint32_t packet_index) {
   Packet& packet = packets_[packet_index];
-  if (packet.corrupt) return drop(packet_index, packet.to, packet.from, corrupt_);
-  if (packet.reset) return drop(packet_index, packet.to, packet.from, reset_);
-  if (slot(packet.to).condition == Condition::down) return drop(packet_index, packet.to, packet.from, down_);
-  take(packet.to, {false, packet_index, {}});
+  if (packet.corrupt) return drop_packet(packet_index, packet.to, packet.from, corrupt_);
+  if (packet.reset) return drop_packet(packet_index, packet.to, packet.from, reset_);
+  if (slot(packet.to).condition == RunState::down)
+    return drop_packet(packet_index, packet.to, packet.from, down_);
+  handle_or_enqueue(packet.to, {false, packet_index, {}});
 }
 
 // Handles it now, or once the node is no longer busy.
-void World::take(core::NodeId node, const Waiting& waiting) {
-  Slot& s = slot(node);
-  if (s.condition != Condition::up || s.busy || !s.inbox.empty()) {
+void World::handle_or_enqueue(core::NodeId node, const InboxItem& waiting) {
+  NodeSlot& s = slot(node);
+  if (s.condition != RunState::up || s.busy || !s.inbox.empty()) {
     s.inbox.push_back(waiting);
     return;
   }
   handle(node, waiting);
-  settle(node);
+  commit_pending(node);
 }
 
-void World::handle(core::NodeId node, const Waiting& waiting) {
+void World::handle(core::NodeId node, const InboxItem& waiting) {
   // Even within a command or another message's step, its only cause is its own message.
-  const std::uint64_t before = std::exchange(follows_, waiting.is_timer ? 0 : packets_[waiting.packet].stamp);
+  const std::uint64_t before =
+      std::exchange(follows_, waiting.is_timer ? 0 : packets_[waiting.packet].stamp);
   if (waiting.is_timer) handle_timer(node, waiting.timer);
   else handle_packet(node, waiting.packet);
   follows_ = before;
 }
 
-void World::handle_timer(core::NodeId node, const TimerDue& rung) {
-  Slot& s = slot(node);
+void World::handle_timer(core::NodeId node, const TimerExpiry& rung) {
+  NodeSlot& s = slot(node);
   if (!take_timer(s, rung)) return;
-  const Label label = labels_[rung.kind];
-  const auto cause = emit(record::EventKind::timer, node, core::kNobody, label.word, 0, static_cast<double>(rung.key));
-  if (s.liar.second && Liar(*this, node).ring(rung.kind, rung.key, cause)) return;
-  step(node, cause,
-       [&](Hosted& hosted, core::Step& step) { hosted.on_timer(step, names_.word(label.part), label.type, rung.key); });
+  const TypeLabel label = labels_[rung.kind];
+  const auto cause = emit(record::EventKind::timer, node, core::kNobody, label.word, 0,
+                          static_cast<double>(rung.key));
+  if (s.liar.second && ByzantineNode(*this, node).fire_twin_timer(rung.kind, rung.key, cause))
+    return;
+  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+    hosted.on_timer(step, names_.lookup(label.part), label.type, rung.key);
+  });
 }
 
 void World::handle_packet(core::NodeId node, std::uint32_t index) {
   Packet& packet = packets_[index];
-  const Label label = labels_[packet.type & ~Liar::kSecond];
+  const TypeLabel label = labels_[packet.type & ~ByzantineNode::kSecond];
   const auto cause = emit(record::EventKind::deliver, node, packet.from, label.word, packet.send);
-  if (slot(node).liar.second && Liar(*this, node).hear(index, cause)) return free_packet(index);
+  if (slot(node).liar.second && ByzantineNode(*this, node).deliver_to_twin(index, cause))
+    return free_packet(index);
   bool understood = true;
   try {
-    step(node, cause, [&](Hosted& hosted, core::Step& step) {
-      understood = hosted.on_message(step, names_.word(label.part), packet.from, label.type, packet.bytes);
+    step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+      understood =
+          hosted.on_message(step, names_.lookup(label.part), packet.from, label.type, packet.bytes);
     });
   } catch (const core::Malformed&) {
     scratch_.clear();
-    return drop(index, node, packet.from, malformed_);
+    return drop_packet(index, node, packet.from, malformed_);
   }
-  if (!understood) return drop(index, node, packet.from, not_understood_);
+  if (!understood) return drop_packet(index, node, packet.from, not_understood_);
   free_packet(index);
 }
 
-// Runs a handler. Its effects are released at once if nothing takes time; otherwise they wait in `pending`.
+// Runs a handler. Its effects are released at once if nothing takes time; otherwise they wait in
+// `pending`.
 template <class Handler>
 void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler) {
-  Slot& s = slot(node);
+  NodeSlot& s = slot(node);
   CHECK(scratch_.empty());
   scratch_.now = s.clock.read(now_);
   scratch_.rng = &s.rng;
@@ -229,8 +252,10 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
     return stop_node(node, std::string("bug: ") + failed.what());
   }
   const bool writes = !scratch_.writes.empty();
-  const bool at_once = s.pending.empty() && s.slow == core::Duration{} && !links_.queues().blocks(node, now_) &&
-                       (!writes || (syncs_at_once() && s.disk.faults == DiskFaults{} && system_.disk.sync == core::Duration{}));
+  const bool at_once = s.pending.empty() && s.slow == core::Duration{} &&
+                       !links_.queues().is_sender_blocked(node, now_) &&
+                       (!writes || (has_instant_sync() && s.disk.faults == DiskFaults{} &&
+                                    system_.disk.sync == core::Duration{}));
   if (!at_once) {
     s.pending.push_back({std::move(scratch_), cause});
     scratch_ = {};
@@ -242,32 +267,36 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
   check_invariants(node);
 }
 
-// Admin commands from users and scripts. Returns the reason if the node refuses, or an empty string.
+// Admin commands from users and scripts. Returns the reason if the node refuses, or an empty
+// string.
 std::string World::admin_command(core::NodeId node, std::string_view words) {
   const std::uint64_t cause = events_;
   std::string refused;
-  step(node, cause, [&](Hosted& hosted, core::Step& step) { refused = hosted.on_admin_command(step, words); });
+  step(node, cause,
+       [&](AnyNode& hosted, core::Step& step) { refused = hosted.on_admin_command(step, words); });
   if (!refused.empty()) emit_text(record::EventKind::refuse, node, refused, cause);
-  settle(node);
+  commit_pending(node);
   return refused;
 }
 
-std::uint64_t World::ask(core::NodeId node, clients::KvOperation what) {
-  Slot& s = slot(node);
-  if (s.condition != Condition::up) return 0;
+std::uint64_t World::submit_operation(core::NodeId node, clients::KvOperation what) {
+  NodeSlot& s = slot(node);
+  if (s.condition != RunState::up) return 0;
   std::uint64_t operation = 0;
-  step(node, events_, [&](Hosted& hosted, core::Step& step) { operation = hosted.on_operation(step, std::move(what)); });
-  settle(node);
+  step(node, events_, [&](AnyNode& hosted, core::Step& step) {
+    operation = hosted.on_operation(step, std::move(what));
+  });
+  commit_pending(node);
   return operation;
 }
 
 void World::set(core::NodeId node, std::string_view setting, std::string_view value) {
-  step(node, events_, [&](Hosted& hosted, core::Step& step) { hosted.set(step, setting, value); });
-  settle(node);
+  step(node, events_, [&](AnyNode& hosted, core::Step& step) { hosted.set(step, setting, value); });
+  commit_pending(node);
 }
 
 std::string World::setting(core::NodeId id, std::string_view name) const {
-  const Slot& s = slot(id);
+  const NodeSlot& s = slot(id);
   for (const auto& [set, value] : s.settings)
     if (set == name) return value;
   for (const auto& declared : s.kind->settings)
@@ -276,64 +305,68 @@ std::string World::setting(core::NodeId id, std::string_view name) const {
 }
 
 // Begins the durable write of what is pending, or releases it when nothing takes time.
-void World::settle(core::NodeId node) {
-  Slot& s = slot(node);
-  if (s.condition == Condition::down || s.busy || s.pending.empty()) return;
+void World::commit_pending(core::NodeId node) {
+  NodeSlot& s = slot(node);
+  if (s.condition == RunState::down || s.busy || s.pending.empty()) return;
   const bool writes =
-      std::any_of(s.pending.begin(), s.pending.end(), [](const Pending& one) { return !one.effects.writes.empty(); });
+      std::any_of(s.pending.begin(), s.pending.end(),
+                  [](const PendingEffects& item) { return !item.effects.writes.empty(); });
   core::Duration takes = s.slow * static_cast<core::Duration::rep>(s.pending.size());
   if (writes) {
     const NodeEnvironment before = environment_of(node);
-    const auto failure = s.disk.failure(s.rng);
+    const auto failure = s.disk.roll_write_failure(s.rng);
     record_environment(node, before);
-    if (failure == kTornWrite) tear(s);
+    if (failure == kTornWrite) tear_write(s);
     if (!failure.empty()) return stop_node(node, failure);
     takes += system_.disk.sync + s.disk.faults.slow;
   }
   s.in_sync = s.pending.size();
-  if (takes == core::Duration{} && (!writes || syncs_at_once())) return finish(node);
+  if (takes == core::Duration{} && (!writes || has_instant_sync())) return finish(node);
   s.busy = true;
   if (writes) sync(node, takes);
   else World::sync(node, takes);
 }
 
 // The first half of the write reaches the disk, and none of its effects are released.
-void World::tear(Slot& s) {
+void World::tear_write(NodeSlot& s) {
   std::size_t all = 0;
-  for (const Pending& one : s.pending) all += one.effects.writes.size();
+  for (const PendingEffects& item : s.pending) all += item.effects.writes.size();
   std::size_t left = all / 2;
-  for (const Pending& one : s.pending)
-    for (const auto& write : one.effects.writes)
-      if (left > 0) --left, s.disk.append(on_disk(one.effects, write));
+  for (const PendingEffects& item : s.pending)
+    for (const auto& write : item.effects.writes)
+      if (left > 0) {
+        --left;
+        s.disk.append(encode_disk_write(item.effects, write));
+      }
 }
 
 NodeEnvironment World::environment_of(core::NodeId node) const {
-  const Slot& s = slot(node);
+  const NodeSlot& s = slot(node);
   return {s.clock.skew(now_), s.clock.drift_ppm(), s.slow, s.disk.faults, s.liar.how};
 }
 
 void World::record_environment(core::NodeId node, const NodeEnvironment& before) {
   const NodeEnvironment is = environment_of(node);
   if (is == before) return;
-  emit_coded(record::EventKind::environment, node, core::kNobody, 0, 0, is);
+  emit_encoded(record::EventKind::environment, node, core::kNobody, 0, 0, is);
 }
 
 void World::sync(core::NodeId node, core::Duration takes) {
-  plan(now_ + takes, Plan::wake, node | (slot(node).life & 0xffff) << 16);
+  schedule(now_ + takes, EntryKind::wake, node | (slot(node).life & 0xffff) << 16);
 }
 
 // The batch is durable, so release all its effects.
 void World::finish(core::NodeId node, std::string_view failure) {
-  Slot& s = slot(node);
-  if (s.condition == Condition::paused) {
+  NodeSlot& s = slot(node);
+  if (s.condition == RunState::paused) {
     s.finish_on_resume = true;
     return;
   }
   s.busy = false;
   if (!failure.empty()) return stop_node(node, failure);
-  std::vector<Pending> batch = std::exchange(s.pending, {});
+  std::vector<PendingEffects> batch = std::exchange(s.pending, {});
   std::size_t released = 0;
-  for (; released < s.in_sync && !links_.queues().blocks(node, now_); ++released) {
+  for (; released < s.in_sync && !links_.queues().is_sender_blocked(node, now_); ++released) {
     append_writes(node, batch[released].effects, batch[released].cause);
     release(node, batch[released].effects, batch[released].cause);
   }
@@ -345,75 +378,80 @@ void World::finish(core::NodeId node, std::string_view failure) {
     return World::sync(node, std::chrono::milliseconds(1));
   }
   if (s.pending.empty()) check_invariants(node);
-  settle(node);
-  drain(node);
+  commit_pending(node);
+  drain_inbox(node);
 }
 
-void World::drain(core::NodeId node) {
-  Slot& s = slot(node);
-  while (s.condition == Condition::up && !s.busy && !s.inbox.empty()) {
-    for (std::size_t n = std::min(s.inbox.size(), kBatch); n > 0 && s.condition == Condition::up; --n) {
-      const Waiting waiting = s.inbox.front();
+void World::drain_inbox(core::NodeId node) {
+  NodeSlot& s = slot(node);
+  while (s.condition == RunState::up && !s.busy && !s.inbox.empty()) {
+    for (std::size_t n = std::min(s.inbox.size(), kBatch); n > 0 && s.condition == RunState::up;
+         --n) {
+      const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();
       handle(node, waiting);
     }
-    settle(node);
+    commit_pending(node);
   }
 }
 
 void World::start_node(core::NodeId node) {
-  Slot& s = slot(node);
+  NodeSlot& s = slot(node);
   ++s.life;
   before_start(node);
   const auto cause = emit(record::EventKind::restart, node);
-  s.condition = Condition::up;
+  s.condition = RunState::up;
   s.tallies.clear();
   s.shown.clear();
   s.shown_parts.clear();
   s.role_word = nullptr;
   try {
-    s.node = Box<Hosted>(s.kind->make(s.roster, s.settings, s.disk.writes()));
-  } catch (const std::exception& error) { return stop_node(node, std::string("cannot start from its disk: ") + error.what()); }
-  step(node, cause, [&](Hosted& hosted, core::Step& step) { hosted.start(step); });
-  Liar(*this, node).restart();
-  settle(node);
+    s.node = ClonePtr<AnyNode>(s.kind->make(s.roster, s.settings, s.disk.writes()));
+  } catch (const std::exception& error) {
+    return stop_node(node, std::string("cannot start from its disk: ") + error.what());
+  }
+  step(node, cause, [&](AnyNode& hosted, core::Step& step) { hosted.start(step); });
+  ByzantineNode(*this, node).restart();
+  commit_pending(node);
 }
 
 void World::stop_node(core::NodeId node, std::string_view why) {
-  Slot& s = slot(node);
+  NodeSlot& s = slot(node);
   emit_text(record::EventKind::crash, node, why);
-  s.condition = Condition::down;
+  s.condition = RunState::down;
   s.busy = false;
   s.finish_on_resume = false;
-  s.node = {}, s.liar.second = {};
+  s.node = {};
+  s.liar.second = {};
   ++s.life;
   s.numbers.take();
   s.timers.clear();
   for (const auto& waiting : s.inbox)
-    if (!waiting.is_timer) drop(waiting.packet, node, packets_[waiting.packet].from, down_);
+    if (!waiting.is_timer) drop_packet(waiting.packet, node, packets_[waiting.packet].from, down_);
   s.inbox.clear();
   if (const std::size_t lost = s.disk.crash(); lost > 0)
     emit_text(record::EventKind::note, node, std::to_string(lost) + " unsynced writes are lost");
-  check_invariants(node);  // The checker must see that the node is down, or a restart would look like time going backwards.
+  // The checker must see that the node is down, or a restart would look like time going backwards.
+  check_invariants(node);
   on_crash(node, why);
   s.pending.clear();
   s.in_sync = 0;
 }
 
 void World::append_writes(core::NodeId node, const core::Effects& effects, std::uint64_t cause) {
-  Slot& s = slot(node);
+  NodeSlot& s = slot(node);
   for (const auto& write : effects.writes) {
     const record::NameId part = name(effects.part_name(write.part));
-    s.disk.append(on_disk(effects, write));
-    emit(record::EventKind::persist, node, core::kNobody, labels_[label(part, write.type, write.name)].word, cause, 0,
-         effects.view(write));
-    if (write.type == core::kRemoved) forget_part(node, part, cause);
+    s.disk.append(encode_disk_write(effects, write));
+    emit(record::EventKind::persist, node, core::kNobody,
+         labels_[label(part, write.type, write.name)].word, cause, 0, effects.view(write));
+    if (write.type == core::kRemoved) remove_part(node, part, cause);
   }
-  if (s.disk.wants_compaction()) compact(node);
+  if (s.disk.needs_compaction()) compact_disk(node);
 }
 
-void World::compact(core::NodeId node) {
-  Slot& s = slot(node);
+void World::compact_disk(core::NodeId node) {
+  NodeSlot& s = slot(node);
   s.disk.replace(s.kind->compact(s.disk.writes()));
   on_disk_replaced(node);
 }
@@ -422,21 +460,27 @@ class World::Clocks final : public core::GroundTruth {
  public:
   explicit Clocks(const World& world) : world_(world) {}
   core::Time now() const override { return world_.now_; }
-  core::Time clock(core::NodeId node) const override { return world_.slot(node).clock.read(world_.now_); }
-  std::int64_t drift_ppm(core::NodeId node) const override { return world_.slot(node).clock.drift_ppm(); }
-  std::uint64_t times_set(core::NodeId node) const override { return world_.slot(node).clock.times_set(); }
+  core::Time clock(core::NodeId node) const override {
+    return world_.slot(node).clock.read(world_.now_);
+  }
+  std::int64_t drift_ppm(core::NodeId node) const override {
+    return world_.slot(node).clock.drift_ppm();
+  }
+  std::uint64_t clock_change_count(core::NodeId node) const override {
+    return world_.slot(node).clock.adjustment_count();
+  }
 
  private:
   const World& world_;
 };
 
 void World::check_invariants(core::NodeId node) {
-  Slot& s = slot(node);
+  NodeSlot& s = slot(node);
   auto& judge = checkers_[s.group];
   if (!judge) return;
   checked_.clear();
   for (const core::NodeId peer : s.roster.peers) {
-    const Slot& other = slot(peer);
+    const NodeSlot& other = slot(peer);
     checked_.push_back(other.pending.empty() && !other.liar.lied ? other.node.get() : nullptr);
   }
   const std::string broken = judge->after(checked_, s.place, Clocks(*this));

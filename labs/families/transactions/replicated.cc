@@ -11,8 +11,10 @@
 #include "mechanisms/transactions/saga/invariants.h"
 
 void add_replicated_kinds(catalog::KindList& kinds) {
-  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(kinds,
-                                                                                             descriptors::kReplicatedDatabase);
-  catalog::add<replicated::Server<saga::Service, transactions::TransactionRequest>>(kinds, descriptors::kReplicatedSaga);
-  catalog::add<replicated::Server<indexes::Shard, indexes::Query>>(kinds, descriptors::kReplicatedTable);
+  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(
+      kinds, descriptors::kReplicatedDatabase);
+  catalog::add<replicated::Server<saga::Service, transactions::TransactionRequest>>(
+      kinds, descriptors::kReplicatedSaga);
+  catalog::add<replicated::Server<indexes::Shard, indexes::Query>>(kinds,
+                                                                   descriptors::kReplicatedTable);
 }

@@ -1,6 +1,7 @@
 // An HTTP interface to the world's store: every key is a resource.
 //
-//   GET /kv/KEY      200 and the value; 404 if there is none; 300 and one value per line after concurrent writes
+//   GET /kv/KEY      200 and the value; 404 if there is none; 300 and one value per line after
+//                    concurrent writes
 //   PUT /kv/KEY      204: the body is the new value
 //   POST /kv/KEY     204: the body was appended
 //   DELETE /kv/KEY   204; 404 if there was none
@@ -13,6 +14,7 @@
 
 namespace gateways {
 
-std::unique_ptr<Gateway> open_http(const House& house, std::uint16_t port, const Limits& limits = {});
+std::unique_ptr<Gateway> open_http(const GatewayContext& house, std::uint16_t port,
+                                   const Limits& limits = {});
 
 }  // namespace gateways

@@ -14,23 +14,24 @@ constexpr int kBrokerId = 1;
 using messaging::Offset, messaging::PollReply;
 
 // A request that is being answered.
-struct Exchange {
+struct PendingRequest {
   ApiRequest request;
-  Respond respond;
+  ResponseCallback respond;
   Reply reply;
-  std::shared_ptr<Line> line;
+  std::shared_ptr<ReplyChannel> line;
   core::Time deadline{};  // Until when a Fetch waits for records.
 };
 
 // The answer for one partition when there is nothing but an error code.
-WireWriter refusal(Api api, Error error) {
+WireWriter encode_partition_error(Api api, Error error) {
   if (api == Api::offset_commit) return WireWriter().i16(error);
   if (api == Api::offset_fetch) return WireWriter().i64(-1).text("").i16(error);
   WireWriter out = WireWriter().i16(error).i64(-1).i64(-1);
   return api == Api::fetch ? out.i32(0).blob("") : out;
 }
 
-WireWriter by_topic(const ApiRequest& request, const std::vector<WireWriter>& answers) {
+WireWriter encode_answers_by_topic(const ApiRequest& request,
+                                   const std::vector<WireWriter>& answers) {
   std::map<std::string, std::vector<std::size_t>> topics;
   for (std::size_t i = 0; i < answers.size(); ++i) topics[request.partitions[i].topic].push_back(i);
   WireWriter out;
@@ -44,73 +45,92 @@ WireWriter by_topic(const ApiRequest& request, const std::vector<WireWriter>& an
 }
 
 // A client that uses a newer version is told which one to use (KIP-511).
-WireWriter api_versions(const ApiRequest& request) {
+WireWriter api_versions_response(const ApiRequest& request) {
   WireWriter out;
   const bool supported = is_supported(request.api, request.version);
   out.i16(supported ? kNone : kUnsupportedVersion).i32(kVersions.size());
-  for (const Versions& one : kVersions) out.i16(static_cast<std::uint64_t>(one.api)).i16(one.oldest).i16(one.newest);
+  for (const ApiVersionRange& range : kVersions)
+    out.i16(static_cast<std::uint64_t>(range.api)).i16(range.oldest).i16(range.newest);
   if (supported && request.version > 0) out.i32(0);  // Throttle time.
   return out;
 }
 
 class KafkaGateway final : public Gateway {
  public:
-  KafkaGateway(const House& of, std::uint16_t port, const Limits& limits)
+  KafkaGateway(const GatewayContext& of, std::uint16_t port, const Limits& limits)
       : Gateway(of),
         connections_(
-            of.world.loop(), port,
-            [this](std::shared_ptr<Line> line) { return std::make_unique<Client>(*this, std::move(line)); }, limits) {
+            of.world.event_loop(), port,
+            [this](std::shared_ptr<ReplyChannel> line) {
+              return std::make_unique<Client>(*this, std::move(line));
+            },
+            limits) {
     expire_members();
   }
   std::vector<std::uint16_t> ports() const override { return {connections_.port()}; }
   std::size_t clients() const override { return connections_.clients(); }
-  std::uint64_t cut_off() const override { return malformed_ + connections_.cut_off() + connections_.turned_away(); }
+  std::uint64_t dropped_count() const override {
+    return malformed_ + connections_.dropped_count() + connections_.rejected_count();
+  }
 
  private:
-  struct Client final : Conversation {
-    Client(KafkaGateway& at, std::shared_ptr<Line> to) : gateway(at), line(std::move(to)) {}
-    std::size_t take(std::string_view bytes) override { return gateway.take(line, bytes); }
+  struct Client final : ProtocolHandler {
+    Client(KafkaGateway& at, std::shared_ptr<ReplyChannel> to) : gateway(at), line(std::move(to)) {}
+    std::size_t consume(std::string_view bytes) override {
+      return gateway.consume_request(line, bytes);
+    }
     KafkaGateway& gateway;
-    std::shared_ptr<Line> line;
+    std::shared_ptr<ReplyChannel> line;
   };
 
-  std::size_t take(const std::shared_ptr<Line>& line, std::string_view bytes) {
+  std::size_t consume_request(const std::shared_ptr<ReplyChannel>& line, std::string_view bytes) {
     ApiRequest request;
     std::size_t length = 0;
     try {
       length = read_request(bytes, request);
-    } catch (const BadWire&) { ++malformed_, line->hang_up(); }
+    } catch (const BadWire&) {
+      ++malformed_;
+      line->close_after_replies();
+    }
     if (length == 0) return 0;
     const Reply reply(line);
-    reply.hold(2 * length);
-    if (request.api != Api::produce) reply.finish_first();
+    reply.charge_memory(2 * length);
+    if (request.api != Api::produce) reply.pause_until_answered();
     WireWriter head = WireWriter().i32(request.correlation);
     if (begins_with_throttle_time(request)) head.i32(0);
-    const Respond respond = [this, reply, head, silent = request.acks == 0](const WireWriter& body) {
-      std::string text = silent ? "" : WireWriter().i32(head.out.size() + body.out.size()).raw(head.out).raw(body.out).out;
+    const ResponseCallback respond = [this, reply, head,
+                                      silent = request.acks == 0](const WireWriter& body) {
+      std::string text =
+          silent
+              ? ""
+              : WireWriter().i32(head.out.size() + body.out.size()).raw(head.out).raw(body.out).out;
       log_.relay.post([reply, text = std::move(text)]() mutable { reply(std::move(text)); });
     };
-    const core::Time deadline = log_.relay.now() + std::chrono::milliseconds(std::min(request.wait_ms, 5000));
+    const core::Time deadline =
+        log_.relay.now() + std::chrono::milliseconds(std::min(request.wait_ms, 5000));
     // A search by time reads a page from each partition.
-    const auto by_time = [](const PartitionRequest& one) { return one.offset >= 0; };
-    const auto pages = request.api == Api::list_offsets ? std::ranges::count_if(request.partitions, by_time) : 0;
-    const auto open = std::make_shared<Exchange>(Exchange{std::move(request), respond, reply, line, deadline});
-    reply.reserve(length + std::min<std::size_t>(pages, log_.relay.partitions()) * LogClient::kPageBytes, 0,
-                  [this, open] { dispatch(open); });
+    const auto by_time = [](const PartitionRequest& item) { return item.offset >= 0; };
+    const auto pages =
+        request.api == Api::list_offsets ? std::ranges::count_if(request.partitions, by_time) : 0;
+    const auto open = std::make_shared<PendingRequest>(
+        PendingRequest{std::move(request), respond, reply, line, deadline});
+    reply.reserve(
+        length + std::min<std::size_t>(pages, log_.relay.partition_count()) * LogClient::kPageBytes,
+        0, [this, open] { dispatch(open); });
     return length;
   }
 
-  void dispatch(const std::shared_ptr<Exchange>& open) {
+  void dispatch(const std::shared_ptr<PendingRequest>& open) {
     const ApiRequest& request = open->request;
-    const Respond& respond = open->respond;
+    const ResponseCallback& respond = open->respond;
     const core::Time now = log_.relay.now();
     switch (request.api) {
       case Api::api_versions:
-        return respond(api_versions(request));
+        return respond(api_versions_response(request));
       case Api::metadata:
-        return respond(metadata(request));
+        return respond(metadata_response(request));
       case Api::find_coordinator:
-        return respond(WireWriter().i16(kNone).raw(address()));
+        return respond(WireWriter().i16(kNone).raw(encode_broker_address()));
       case Api::join_group:
         open->reply.release();  // It waits for the other members, and never reaches the cluster.
         return groups_.join(now, request.group, respond);
@@ -122,25 +142,30 @@ class KafkaGateway final : public Gateway {
       case Api::leave_group:
         return respond(WireWriter().i16(groups_.leave(now, request.group)));
       case Api::fetch:
-        return look(open);
+        return await_records(open);
       default:
-        return ask_partitions(open);
+        return serve_partition_requests(open);
     }
   }
 
-  std::string address() const { return WireWriter().i32(kBrokerId).text("127.0.0.1").i32(connections_.port()).out; }
+  std::string encode_broker_address() const {
+    return WireWriter().i32(kBrokerId).text("127.0.0.1").i32(connections_.port()).out;
+  }
 
-  WireWriter metadata(const ApiRequest& request) const {
-    const auto topics = request.topics ? std::set(request.topics->begin(), request.topics->end()) : std::set{std::string(kTopic)};
+  WireWriter metadata_response(const ApiRequest& request) const {
+    const auto topics = request.topics ? std::set(request.topics->begin(), request.topics->end())
+                                       : std::set{std::string(kTopic)};
     WireWriter out;
-    out.i32(1).raw(address());
+    out.i32(1).raw(encode_broker_address());
     if (request.version >= 1) out.i16(-1);            // No rack.
     if (request.version >= 2) out.text("faultline");  // The cluster's id.
     if (request.version >= 1) out.i32(kBrokerId);     // The controller.
     out.i32(topics.size());
     for (const std::string& topic : topics) {
-      const std::uint32_t partitions = topic == kTopic ? log_.relay.partitions() : 0;
-      out.i16(topic != kTopic ? kUnknownTopicOrPartition : partitions == 0 ? kLeaderNotAvailable : kNone);
+      const std::uint32_t partitions = topic == kTopic ? log_.relay.partition_count() : 0;
+      out.i16(topic != kTopic   ? kUnknownTopicOrPartition
+              : partitions == 0 ? kLeaderNotAvailable
+                                : kNone);
       out.text(topic);
       if (request.version >= 1) out.i8(0);  // It is not internal.
       out.i32(partitions);
@@ -150,107 +175,135 @@ class KafkaGateway final : public Gateway {
     return out;
   }
 
-  bool exists(const PartitionRequest& one) const {
-    return one.topic == kTopic && static_cast<std::uint32_t>(one.index) < log_.relay.partitions();
+  bool partition_exists(const PartitionRequest& request) const {
+    return request.topic == kTopic &&
+           static_cast<std::uint32_t>(request.index) < log_.relay.partition_count();
   }
 
-  // A Fetch first asks where the partitions end. It waits until one has records or an error to report, and reserves room for those.
-  void look(const std::shared_ptr<Exchange>& open) {
+  // A Fetch first asks where the partitions end. It waits until one has records or an error to
+  // report, and reserves room for those.
+  void await_records(const std::shared_ptr<PendingRequest>& open) {
     auto& partitions = open->request.partitions;
-    const auto counted = gather_answers<int>(partitions.size(), [this, open](const std::vector<int>& has_page) {
-      const auto pages = static_cast<std::size_t>(std::ranges::count(has_page, 1));
-      const auto& all = open->request.partitions;
-      const bool idle = std::ranges::all_of(all, [](const PartitionRequest& one) { return one.at_end; });
-      if (!idle || log_.relay.now() >= open->deadline || open->line->closing())
-        return open->reply.reserve(0, pages * LogClient::kPageBytes, [this, open] { ask_partitions(open); });
-      LogClient::Offsets from;
-      for (const PartitionRequest& one : all) from.emplace_back(one.index + 1, one.offset);
-      open->reply.release();
-      log_.wait(std::move(from), open->deadline, open->line, [this, open] { look(open); });
-    });
+    const auto counted =
+        gather_answers<int>(partitions.size(), [this, open](const std::vector<int>& has_page) {
+          const auto pages = static_cast<std::size_t>(std::ranges::count(has_page, 1));
+          const auto& all = open->request.partitions;
+          const bool idle = std::ranges::all_of(
+              all, [](const PartitionRequest& request) { return request.at_end; });
+          if (!idle || log_.relay.now() >= open->deadline || open->line->closing())
+            return open->reply.reserve(0, pages * LogClient::kPageBytes,
+                                       [this, open] { serve_partition_requests(open); });
+          LogClient::Offsets from;
+          for (const PartitionRequest& request : all)
+            from.emplace_back(request.index + 1, request.offset);
+          open->reply.release();
+          log_.wait_for_records(std::move(from), open->deadline, open->line,
+                                [this, open] { await_records(open); });
+        });
     for (std::size_t i = 0; i < partitions.size(); ++i) {
-      PartitionRequest& one = partitions[i];
-      if (!exists(one)) counted(i, 0);
+      PartitionRequest& request = partitions[i];
+      if (!partition_exists(request)) counted(i, 0);
       else
-        log_.bounds(one.index + 1, [&one, counted, i](const PollReply* bounds) {
-          if (!bounds) one.error = kLeaderNotAvailable;
-          one.at_end = bounds && bounds->watermark == static_cast<Offset>(one.offset);
-          counted(i, bounds && !one.at_end ? 1 : 0);
+        log_.get_offset_range(request.index + 1, [&request, counted, i](const PollReply* bounds) {
+          if (!bounds) request.error = kLeaderNotAvailable;
+          request.at_end = bounds && bounds->watermark == static_cast<Offset>(request.offset);
+          counted(i, bounds && !request.at_end ? 1 : 0);
         });
     }
   }
 
-  void ask_partitions(const std::shared_ptr<Exchange>& open) {
+  void serve_partition_requests(const std::shared_ptr<PendingRequest>& open) {
     ApiRequest& request = open->request;
     const auto answer = gather_answers<WireWriter>(
-        request.partitions.size(), [open](const std::vector<WireWriter>& all) { open->respond(by_topic(open->request, all)); });
+        request.partitions.size(), [open](const std::vector<WireWriter>& all) {
+          open->respond(encode_answers_by_topic(open->request, all));
+        });
     for (std::size_t i = 0; i < request.partitions.size(); ++i) {
       PartitionRequest& one = request.partitions[i];
-      const Respond respond = [answer, i](const WireWriter& part) { answer(i, part); };
-      if (!exists(one)) one.error = kUnknownTopicOrPartition;
-      if (one.error != kNone) respond(refusal(request.api, one.error));
+      const ResponseCallback respond = [answer, i](const WireWriter& part) { answer(i, part); };
+      if (!partition_exists(one)) one.error = kUnknownTopicOrPartition;
+      if (one.error != kNone) respond(encode_partition_error(request.api, one.error));
       else if (request.api == Api::produce) produce(one, request.acks, respond);
       else if (request.api == Api::fetch) fetch(one, respond);
       else if (request.api == Api::list_offsets) list_offset(one, respond);
-      else if (request.api == Api::offset_commit) commit(one, request.group, respond);
-      else committed(one, request.group, respond);
+      else if (request.api == Api::offset_commit) commit_offset(one, request.group, respond);
+      else fetch_committed_offset(one, request.group, respond);
     }
   }
 
-  void produce(PartitionRequest& one, int acks, const Respond& respond) {
-    log_.append(one.index + 1, std::move(one.messages), acks < 0 ? messaging::Acks::all : messaging::Acks::leader,
+  void produce(PartitionRequest& request, int acks, const ResponseCallback& respond) {
+    log_.append(request.index + 1, std::move(request.messages),
+                acks < 0 ? messaging::Acks::all : messaging::Acks::leader,
                 [respond](const messaging::ProduceReply* reply) {
-                  respond(reply ? WireWriter().i16(kNone).i64(reply->offset).i64(-1) : refusal(Api::produce, kTimedOut));
+                  respond(reply ? WireWriter().i16(kNone).i64(reply->offset).i64(-1)
+                                : encode_partition_error(Api::produce, kTimedOut));
                 });
   }
 
-  void fetch(const PartitionRequest& one, const Respond& respond) {
-    const Offset from = one.offset;
-    if (one.at_end) return respond(WireWriter().i16(kNone).i64(from).i64(from).i32(0).blob(""));
-    log_.read(one.index + 1, from, [=, this](const PollReply* reply) {
-      const Error error = !reply ? kLeaderNotAvailable : reply->status == messaging::Status::ok ? kNone : kOffsetOutOfRange;
-      if (error != kNone) return respond(refusal(Api::fetch, error));
+  void fetch(const PartitionRequest& request, const ResponseCallback& respond) {
+    const Offset from = request.offset;
+    if (request.at_end) return respond(WireWriter().i16(kNone).i64(from).i64(from).i32(0).blob(""));
+    log_.read(request.index + 1, from, [=, this](const PollReply* reply) {
+      const Error error = !reply                                   ? kLeaderNotAvailable
+                          : reply->status == messaging::Status::ok ? kNone
+                                                                   : kOffsetOutOfRange;
+      if (error != kNone) return respond(encode_partition_error(Api::fetch, error));
       respond(WireWriter()
                   .i16(kNone)
                   .i64(reply->watermark)
                   .i64(reply->watermark)
                   .i32(0)
-                  .blob(write_batch(reply->records, from, reply->next, epoch_ms_)));
+                  .blob(encode_record_batch(reply->records, from, reply->next, epoch_ms_)));
     });
   }
 
-  void list_offset(const PartitionRequest& one, const Respond& respond) {
-    log_.bounds(one.index + 1, [=, this](const PollReply* reply) {
-      if (!reply) respond(refusal(Api::list_offsets, kLeaderNotAvailable));
-      else if (one.offset < 0) respond(WireWriter().i16(kNone).i64(-1).i64(one.offset == -1 ? reply->watermark : reply->start));
-      else bisect(one, reply->start, reply->watermark, refusal(Api::list_offsets, kNone), respond);
+  void list_offset(const PartitionRequest& request, const ResponseCallback& respond) {
+    log_.get_offset_range(request.index + 1, [=, this](const PollReply* reply) {
+      if (!reply) respond(encode_partition_error(Api::list_offsets, kLeaderNotAvailable));
+      else if (request.offset < 0)
+        respond(WireWriter().i16(kNone).i64(-1).i64(request.offset == -1 ? reply->watermark
+                                                                         : reply->start));
+      else
+        find_offset_by_time(request, reply->start, reply->watermark,
+                            encode_partition_error(Api::list_offsets, kNone), respond);
     });
   }
 
-  // Finds the first record at or after a time. `best` is the answer if there is none from `low` to before `high`.
-  void bisect(const PartitionRequest& one, Offset low, Offset high, const WireWriter& best, const Respond& respond) {
+  // Finds the first record at or after a time. `best` is the answer if there is none from `low` to
+  // before `high`.
+  void find_offset_by_time(const PartitionRequest& request, Offset low, Offset high,
+                           const WireWriter& best, const ResponseCallback& respond) {
     if (low >= high) return respond(best);
     const Offset middle = low + (high - low) / 2;
-    log_.read(one.index + 1, middle, [=, this](const PollReply* reply) {
-      if (!reply || reply->status != messaging::Status::ok) return respond(refusal(Api::list_offsets, kLeaderNotAvailable));
-      if (reply->records.empty()) return bisect(one, low, middle, best, respond);
-      const std::int64_t at = epoch_ms_ + world_ms(reply->records[0].at);
-      if (at < one.offset) bisect(one, middle + 1, high, best, respond);
-      else bisect(one, low, middle, WireWriter().i16(kNone).i64(at).i64(reply->records[0].offset), respond);
+    log_.read(request.index + 1, middle, [=, this](const PollReply* reply) {
+      if (!reply || reply->status != messaging::Status::ok)
+        return respond(encode_partition_error(Api::list_offsets, kLeaderNotAvailable));
+      if (reply->records.empty()) return find_offset_by_time(request, low, middle, best, respond);
+      const std::int64_t at = epoch_ms_ + to_world_millis(reply->records[0].at);
+      if (at < request.offset) find_offset_by_time(request, middle + 1, high, best, respond);
+      else
+        find_offset_by_time(request, low, middle,
+                            WireWriter().i16(kNone).i64(at).i64(reply->records[0].offset), respond);
     });
   }
 
-  void commit(const PartitionRequest& one, const GroupRequest& group, const Respond& respond) {
-    if (const Error error = one.offset < 0 ? kOffsetOutOfRange : groups_.may_commit(group))
+  void commit_offset(const PartitionRequest& request, const GroupRequest& group,
+                     const ResponseCallback& respond) {
+    if (const Error error = request.offset < 0 ? kOffsetOutOfRange : groups_.validate_commit(group))
       return respond(WireWriter().i16(error));
-    log_.commit("kafka:" + group.name, one.index + 1, one.offset, true,
-                [respond](bool ok) { respond(WireWriter().i16(ok ? kNone : kCoordinatorNotAvailable)); });
+    log_.commit("kafka:" + group.name, request.index + 1, request.offset, true, [respond](bool ok) {
+      respond(WireWriter().i16(ok ? kNone : kCoordinatorNotAvailable));
+    });
   }
 
-  void committed(const PartitionRequest& one, const GroupRequest& group, const Respond& respond) {
-    log_.committed("kafka:" + group.name, [respond, partition = one.index + 1](const LogClient::Positions* all) {
-      if (all && all->contains(partition)) respond(WireWriter().i64(all->at(partition).offset).text("").i16(kNone));
-      else respond(refusal(Api::offset_fetch, all ? kNone : kCoordinatorNotAvailable));
+  void fetch_committed_offset(const PartitionRequest& request, const GroupRequest& group,
+                              const ResponseCallback& respond) {
+    log_.committed_offsets("kafka:" + group.name, [respond, partition = request.index + 1](
+                                                      const LogClient::Positions* all) {
+      if (all && all->contains(partition))
+        respond(WireWriter().i64(all->at(partition).offset).text("").i16(kNone));
+      else
+        respond(encode_partition_error(Api::offset_fetch, all ? kNone : kCoordinatorNotAvailable));
     });
   }
 
@@ -260,17 +313,19 @@ class KafkaGateway final : public Gateway {
   }
 
   LogClient log_{*this};
-  Groups groups_;
+  GroupCoordinator groups_;
   const std::int64_t epoch_ms_ =
-      std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1) - world_ms(log_.relay.now());
+      std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1) -
+      to_world_millis(log_.relay.now());
   std::uint64_t malformed_ = 0;
-  Connections connections_;
+  ConnectionServer connections_;
 };
 
 }  // namespace
 }  // namespace kafka
 
-std::unique_ptr<Gateway> open_kafka(const House& house, std::uint16_t port, const Limits& limits) {
+std::unique_ptr<Gateway> open_kafka(const GatewayContext& house, std::uint16_t port,
+                                    const Limits& limits) {
   return std::make_unique<kafka::KafkaGateway>(house, port, limits);
 }
 

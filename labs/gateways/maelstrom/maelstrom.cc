@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 
 namespace gateways {
 namespace {
 
 // An excerpt of an untrusted line, for logs and errors.
-std::string shortened(std::string_view line) { return "`" + core::in_brief(line) + "`"; }
+std::string quote_excerpt(std::string_view line) { return "`" + core::abbreviate(line) + "`"; }
 
 // No legitimate JSON is nested this deeply, and serializing it would recurse.
-bool too_deep(std::string_view line) {
+bool is_nested_too_deep(std::string_view line) {
   std::size_t depth = 0;
   bool within_text = false;
   for (std::size_t i = 0; i < line.size(); ++i) {
@@ -28,20 +28,22 @@ bool too_deep(std::string_view line) {
   return false;
 }
 
-std::string text_member(const Json& object, const char* name) {
+std::string string_field(const Json& object, const char* name) {
   const auto it = object.find(name);
   return it != object.end() && it->is_string() ? it->get<std::string>() : "";
 }
 
 // Parses a line; throws std::runtime_error if it is not a message.
-MaelstromMessage read_message(std::string_view line) {
-  if (too_deep(line)) throw std::runtime_error("nested too deeply");
+MaelstromMessage parse_message(std::string_view line) {
+  if (is_nested_too_deep(line)) throw std::runtime_error("nested too deeply");
   const Json json = Json::parse(line, nullptr, false);
   if (!json.is_object()) throw std::runtime_error("not a JSON object");
-  MaelstromMessage message{text_member(json, "src"), text_member(json, "dest"), "", Json::object()};
+  MaelstromMessage message{string_field(json, "src"), string_field(json, "dest"), "",
+                           Json::object()};
   if (message.src.empty()) throw std::runtime_error("it has no sender");
-  if (const auto body = json.find("body"); body != json.end() && body->is_object()) message.body = *body;
-  message.type = text_member(message.body, "type");
+  if (const auto body = json.find("body"); body != json.end() && body->is_object())
+    message.body = *body;
+  message.type = string_field(message.body, "type");
   return message;
 }
 
@@ -51,12 +53,12 @@ std::size_t MaelstromCluster::position_of(const std::string& name) const {
   return static_cast<std::size_t>(std::find(nodes.begin(), nodes.end(), name) - nodes.begin());
 }
 
-void MaelstromOut::send(const std::string& dest, Json body) {
+void MaelstromOutput::send(const std::string& dest, Json body) {
   lines += Json{{"src", self_}, {"dest", dest}, {"body", std::move(body)}}.dump();
   lines += '\n';
 }
 
-void MaelstromOut::reply(const MaelstromMessage& to, const std::string& type, Json body) {
+void MaelstromOutput::reply(const MaelstromMessage& to, const std::string& type, Json body) {
   const auto id = to.body.find("msg_id");
   if (id == to.body.end()) return;
   body["type"] = type;
@@ -65,37 +67,45 @@ void MaelstromOut::reply(const MaelstromMessage& to, const std::string& type, Js
 }
 
 // Never reply to a reply: two nodes could otherwise exchange errors forever.
-void MaelstromOut::refuse(const MaelstromMessage& what, MaelstromError code, const std::string& why) {
-  log.push_back("refuses " + shortened(what.type) + " of " + shortened(what.src) + ": " + why);
+void MaelstromOutput::reply_error(const MaelstromMessage& what, MaelstromError code,
+                                  const std::string& why) {
+  log.push_back("refuses " + quote_excerpt(what.type) + " of " + quote_excerpt(what.src) + ": " +
+                why);
   if (what.body.contains("in_reply_to")) return;
   reply(what, "error", {{"code", static_cast<int>(code)}, {"text", why}});
 }
 
-const Json& maelstrom_member(const MaelstromMessage& message, const char* name) {
+const Json& required_field(const MaelstromMessage& message, const char* name) {
   const auto it = message.body.find(name);
-  if (it == message.body.end()) throw MaelstromRefusal(MaelstromError::malformed, std::string("`") + name + "` is missing");
+  if (it == message.body.end())
+    throw MaelstromRefusal(MaelstromError::malformed, std::string("`") + name + "` is missing");
   return *it;
 }
 
-std::string maelstrom_text(const MaelstromMessage& message, const char* name) {
-  std::string text = maelstrom_member(message, name).dump();
+std::string field_as_text(const MaelstromMessage& message, const char* name) {
+  std::string text = required_field(message, name).dump();
   if (text.size() > kMaelstromValue)
-    throw MaelstromRefusal(MaelstromError::malformed, std::string("`") + name + "` is longer than 64 KiB");
+    throw MaelstromRefusal(MaelstromError::malformed,
+                           std::string("`") + name + "` is longer than 64 KiB");
   return text;
 }
 
-bool is_maelstrom_text(const std::string& text) { return !too_deep(text) && Json::accept(text); }
-
-void not_supported(const MaelstromMessage& message) {
-  throw MaelstromRefusal(MaelstromError::not_supported, "there is no " + shortened(message.type) + " here");
+bool is_valid_json_text(const std::string& text) {
+  return !is_nested_too_deep(text) && Json::accept(text);
 }
 
-void MaelstromNode::on_bytes(core::Time now, std::string_view bytes, MaelstromOut& out) {
+void throw_not_supported(const MaelstromMessage& message) {
+  throw MaelstromRefusal(MaelstromError::not_supported,
+                         "there is no " + quote_excerpt(message.type) + " here");
+}
+
+void MaelstromNode::on_bytes(core::Time now, std::string_view bytes, MaelstromOutput& out) {
   for (;;) {
     const auto end = bytes.find('\n');
     const std::string_view piece = bytes.substr(0, end);
     if (!too_long_ && begun_.size() + piece.size() > kMaelstromLine) {
-      out.log.push_back("drops a line of more than 1 MiB that begins with " + shortened(begun_.empty() ? piece : begun_));
+      out.log.push_back("drops a line of more than 1 MiB that begins with " +
+                        quote_excerpt(begun_.empty() ? piece : begun_));
       too_long_ = true;
       begun_.clear();
     }
@@ -107,31 +117,38 @@ void MaelstromNode::on_bytes(core::Time now, std::string_view bytes, MaelstromOu
   }
 }
 
-void MaelstromNode::on_line(core::Time now, std::string_view line, MaelstromOut& out) {
+void MaelstromNode::on_line(core::Time now, std::string_view line, MaelstromOutput& out) {
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return;
   MaelstromMessage message;
   try {
-    message = read_message(line);
-  } catch (const std::runtime_error& bad) { return out.log.push_back("drops " + shortened(line) + ": " + bad.what()); }
+    message = parse_message(line);
+  } catch (const std::runtime_error& bad) {
+    return out.log.push_back("drops " + quote_excerpt(line) + ": " + bad.what());
+  }
   if (work_ != nullptr && message.dest != cluster_.self)
-    return out.log.push_back("drops a message to " + shortened(message.dest));
+    return out.log.push_back("drops a message to " + quote_excerpt(message.dest));
   try {
-    if (message.type.empty()) throw MaelstromRefusal(MaelstromError::malformed, "the body has no type");
+    if (message.type.empty())
+      throw MaelstromRefusal(MaelstromError::malformed, "the body has no type");
     if (message.type == "init") return init(now, message, out);
-    if (work_ == nullptr) throw MaelstromRefusal(MaelstromError::unavailable, "the first message must be init");
+    if (work_ == nullptr)
+      throw MaelstromRefusal(MaelstromError::unavailable, "the first message must be init");
     work_->on_message(now, message, out);
   } catch (const MaelstromRefusal& refusal) {
-    if (work_ == nullptr) out.say_from(message.dest);
-    out.refuse(message, refusal.code, refusal.what());
+    if (work_ == nullptr) out.set_sender(message.dest);
+    out.reply_error(message, refusal.code, refusal.what());
   }
 }
 
-void MaelstromNode::init(core::Time now, const MaelstromMessage& message, MaelstromOut& out) {
-  const auto malformed = [](const char* why) { throw MaelstromRefusal(MaelstromError::malformed, why); };
+void MaelstromNode::init(core::Time now, const MaelstromMessage& message, MaelstromOutput& out) {
+  const auto malformed = [](const char* why) {
+    throw MaelstromRefusal(MaelstromError::malformed, why);
+  };
   if (work_ != nullptr) malformed("this node is already initialized");
-  const Json& self = maelstrom_member(message, "node_id");
-  const Json& nodes = maelstrom_member(message, "node_ids");
-  if (!self.is_string() || !nodes.is_array()) malformed("node_id must be a string, and node_ids a list");
+  const Json& self = required_field(message, "node_id");
+  const Json& nodes = required_field(message, "node_ids");
+  if (!self.is_string() || !nodes.is_array())
+    malformed("node_id must be a string, and node_ids a list");
   if (nodes.size() > kMaelstromNodes) malformed("more than 100 nodes");
   MaelstromCluster cluster{self.get<std::string>(), {}};
   for (const Json& node : nodes) {
@@ -141,16 +158,17 @@ void MaelstromNode::init(core::Time now, const MaelstromMessage& message, Maelst
   std::sort(cluster.nodes.begin(), cluster.nodes.end());
   if (std::adjacent_find(cluster.nodes.begin(), cluster.nodes.end()) != cluster.nodes.end())
     malformed("two nodes have the same name");
-  if (cluster.position_of(cluster.self) == cluster.nodes.size()) malformed("node_id is not one of node_ids");
+  if (cluster.position_of(cluster.self) == cluster.nodes.size())
+    malformed("node_id is not one of node_ids");
   cluster_ = std::move(cluster);
-  out.say_from(cluster_.self);
+  out.set_sender(cluster_.self);
   work_ = make_(cluster_);
   out.reply(message, "init_ok");
   work_->start(now, out);
 }
 
-void MaelstromNode::on_time(core::Time now, MaelstromOut& out) {
-  if (work_ != nullptr) work_->on_time(now, out);
+void MaelstromNode::on_tick(core::Time now, MaelstromOutput& out) {
+  if (work_ != nullptr) work_->on_tick(now, out);
 }
 
 }  // namespace gateways

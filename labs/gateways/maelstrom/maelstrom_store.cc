@@ -7,17 +7,20 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMaxOpen = 128;                             // Client requests that this node has accepted.
-constexpr core::Duration kAskAgain = 200ms;                       // Retry after this long without a reply,
-constexpr core::Duration kAskAnother = 20ms;                      // or after this long when redirected to another leader.
-constexpr core::Duration kGiveUp = 2500ms;                        // Maelstrom's own clients wait for 5 s.
-constexpr const char *kCounterKey = "counter", *kIdsKey = "ids";  // Not JSON, so no client can name them.
+constexpr std::size_t kMaxOpen = 128;        // Client requests that this node has accepted.
+constexpr core::Duration kAskAgain = 200ms;  // Retry after this long without a reply,
+// or after this long when redirected to another leader.
+constexpr core::Duration kAskAnother = 20ms;
+constexpr core::Duration kGiveUp = 2500ms;  // Maelstrom's own clients wait for 5 s.
+// Not JSON, so no client can name them.
+constexpr const char *kCounterKey = "counter", *kIdsKey = "ids";
 
 }  // namespace
 
 // Session numbers start from a value that no other node, and no other start of this one, uses.
 template <consensus::Agreement Protocol>
-MaelstromStore<Protocol>::MaelstromStore(const MaelstromCluster& cluster, const typename Server::Settings& settings,
+MaelstromStore<Protocol>::MaelstromStore(const MaelstromCluster& cluster,
+                                         const typename Server::Settings& settings,
                                          std::uint64_t chance)
     : host_(cluster, chance),
       server_(host_.roster(), settings, {}),
@@ -27,48 +30,53 @@ MaelstromStore<Protocol>::MaelstromStore(const MaelstromCluster& cluster, const 
 // --- The server's side.
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::take_answers(core::Time now, MaelstromOut& out) {
-  for (const auto& reply : server_.take_answers()) on_reply(now, reply, out);
+void MaelstromStore<Protocol>::drain_replies(core::Time now, MaelstromOutput& out) {
+  for (const auto& reply : server_.drain_replies()) on_reply(now, reply, out);
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::start(core::Time now, MaelstromOut& out) {
+void MaelstromStore<Protocol>::start(core::Time now, MaelstromOutput& out) {
   host_.step(now, out, [&](core::Step& s) { server_.start(s); });
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::deliver(core::Time now, const MaelstromHost::Received& m, MaelstromOut& out) try {
-  if (m.type == consensus::ClientReply::kTypeName) return on_reply(now, core::decode<consensus::ClientReply>(m.bytes), out);
+void MaelstromStore<Protocol>::deliver(core::Time now, const MaelstromHost::PeerMessage& m,
+                                       MaelstromOutput& out) try {
+  if (m.type == consensus::ClientReply::kTypeName)
+    return on_reply(now, core::decode<consensus::ClientReply>(m.bytes), out);
   host_.deliver(server_, now, m, out);
-  take_answers(now, out);
-} catch (const core::Malformed& bad) { throw MaelstromRefusal(MaelstromError::malformed, bad.what()); }
+  drain_replies(now, out);
+} catch (const core::Malformed& bad) {
+  throw MaelstromRefusal(MaelstromError::malformed, bad.what());
+}
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::on_message(core::Time now, const MaelstromMessage& message, MaelstromOut& out) {
+void MaelstromStore<Protocol>::on_message(core::Time now, const MaelstromMessage& message,
+                                          MaelstromOutput& out) {
   if (message.type == kMaelstromPeer) {
-    deliver(now, host_.read(message), out);
-  } else if (message.type == "read" || message.type == "write" || message.type == "cas" || message.type == "add" ||
-             message.type == "generate") {
+    deliver(now, host_.decode_peer_message(message), out);
+  } else if (message.type == "read" || message.type == "write" || message.type == "cas" ||
+             message.type == "add" || message.type == "generate") {
     begin(now, message, out);
   } else {
-    not_supported(message);
+    throw_not_supported(message);
   }
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::on_time(core::Time now, MaelstromOut& out) {
-  host_.ring(server_, now, out);
-  take_answers(now, out);
+void MaelstromStore<Protocol>::on_tick(core::Time now, MaelstromOutput& out) {
+  host_.fire_due_timers(server_, now, out);
+  drain_replies(now, out);
   for (Session& session : sessions_) {
     if (!session.open) continue;
-    if (session.open->give_up <= now) give_up(session, out);
-    else if (session.open->again <= now) ask(now, session, out);
+    if (session.open->give_up <= now) time_out_request(session, out);
+    else if (session.open->again <= now) send_to_leader(now, session, out);
   }
 }
 
 template <consensus::Agreement Protocol>
-core::Time MaelstromStore<Protocol>::due() const {
-  core::Time next = host_.due();
+core::Time MaelstromStore<Protocol>::next_deadline() const {
+  core::Time next = host_.next_deadline();
   for (const Session& session : sessions_)
     if (session.open) next = std::min({next, session.open->again, session.open->give_up});
   return next;
@@ -77,45 +85,59 @@ core::Time MaelstromStore<Protocol>::due() const {
 // --- The client's side.
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::begin(core::Time now, const MaelstromMessage& message, MaelstromOut& out) {
+void MaelstromStore<Protocol>::begin(core::Time now, const MaelstromMessage& message,
+                                     MaelstromOutput& out) {
   Request request;
   request.from = message;
-  const bool counts = message.type == "add" || (message.type == "read" && !message.body.contains("key"));
-  request.key = counts ? kCounterKey : message.type == "generate" ? kIdsKey : maelstrom_text(message, "key");
+  const bool counts =
+      message.type == "add" || (message.type == "read" && !message.body.contains("key"));
+  request.key = counts                       ? kCounterKey
+                : message.type == "generate" ? kIdsKey
+                                             : field_as_text(message, "key");
   core::Function function = core::Function::get;
   if (message.type == "write") {
     function = core::Function::put;
-    request.value = maelstrom_text(message, "value");
+    request.value = field_as_text(message, "value");
   } else if (message.type == "add" || message.type == "generate") {
     function = core::Function::add;
-    request.value = counts ? maelstrom_text(message, "delta") : "1";
+    request.value = counts ? field_as_text(message, "delta") : "1";
   } else if (message.type == "cas") {
     function = core::Function::cas;
-    request.expected = maelstrom_text(message, "from"), request.value = maelstrom_text(message, "to");
+    request.expected = field_as_text(message, "from");
+    request.value = field_as_text(message, "to");
     request.creates = message.body.value("create_if_not_exists", Json(false)) == Json(true);
   }
-  request.from.body.erase("value"), request.from.body.erase("from"), request.from.body.erase("to");
+  request.from.body.erase("value");
+  request.from.body.erase("from");
+  request.from.body.erase("to");
   request.give_up = now + kGiveUp;
-  const auto free = std::find_if(sessions_.begin(), sessions_.end(), [](const Session& s) { return !s.open; });
-  if (free == sessions_.end()) throw MaelstromRefusal(MaelstromError::unavailable, "128 requests are already outstanding");
+  const auto free =
+      std::find_if(sessions_.begin(), sessions_.end(), [](const Session& s) { return !s.open; });
+  if (free == sessions_.end())
+    throw MaelstromRefusal(MaelstromError::unavailable, "128 requests are already outstanding");
   free->open = std::move(request);
-  attempt(*free, function);
-  ask(now, *free, out);
+  begin_attempt(*free, function);
+  send_to_leader(now, *free, out);
 }
 
-// The store first sees a session with its first write, and treats it as evicted unless that has serial number 1. Gets use up
-// serial numbers but may never reach the store, so the first write after them starts a new session.
+// The store first sees a session with its first write, and treats it as evicted unless that has
+// serial number 1. Gets use up serial numbers but may never reach the store, so the first write
+// after them starts a new session.
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::attempt(Session& session, core::Function function) {
+void MaelstromStore<Protocol>::begin_attempt(Session& session, core::Function function) {
   const bool writes = function != core::Function::get;
-  if (session.number == 0 || (writes && !session.wrote)) session.number = ++next_session_, session.serial = 0;
+  if (session.number == 0 || (writes && !session.wrote)) {
+    session.number = ++next_session_;
+    session.serial = 0;
+  }
   session.wrote = session.wrote || writes;
   session.open->function = function;
   ++session.serial;
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::ask(core::Time now, Session& session, MaelstromOut& out) {
+void MaelstromStore<Protocol>::send_to_leader(core::Time now, Session& session,
+                                              MaelstromOutput& out) {
   Request& request = *session.open;
   const core::NodeId leader = server_.server().leader();
   request.again = now + (leader == core::kNobody ? kAskAnother : kAskAgain);
@@ -124,35 +146,40 @@ void MaelstromStore<Protocol>::ask(core::Time now, Session& session, MaelstromOu
   const consensus::Command command{session.number, session.serial, request.function,
                                    request.key,    request.value,  request.expected};
   if (leader == server_.server().id()) {
-    host_.step(now, out, [&](core::Step& s) { server_.ask(s, command); });
-    return take_answers(now, out);
+    host_.step(now, out, [&](core::Step& s) { server_.submit(s, command); });
+    return drain_replies(now, out);
   }
-  host_.send(leader, "", consensus::ClientRequest::kTypeName, core::encode(consensus::ClientRequest{command}), out);
+  host_.send(leader, "", consensus::ClientRequest::kTypeName,
+             core::encode(consensus::ClientRequest{command}), out);
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::on_reply(core::Time now, const consensus::ClientReply& reply, MaelstromOut& out) {
+void MaelstromStore<Protocol>::on_reply(core::Time now, const consensus::ClientReply& reply,
+                                        MaelstromOutput& out) {
   for (Session& session : sessions_) {
-    if (!session.open || session.number != reply.session || session.serial != reply.serial) continue;
+    if (!session.open || session.number != reply.session || session.serial != reply.serial)
+      continue;
     // This node's server learns of a new leader as soon as any node does.
     if (reply.result.status == consensus::Status::not_leader)
       session.open->again = std::min(session.open->again, now + kAskAnother);
-    else answer(now, session, reply.result, out);
+    else reply_to_client(now, session, reply.result, out);
     return;
   }
 }
 
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::answer(core::Time now, Session& session, const consensus::Result& result, MaelstromOut& out) {
+void MaelstromStore<Protocol>::reply_to_client(core::Time now, Session& session,
+                                               const consensus::Result& result,
+                                               MaelstromOutput& out) {
   const Request& request = *session.open;
   const bool creates = request.creates;
   const auto refuse = [&](MaelstromError code, const char* why) {
-    out.refuse(request.from, code, why);
+    out.reply_error(request.from, code, why);
     end(session);
   };
   const auto go_on_with = [&](core::Function function) {
-    attempt(session, function);
-    ask(now, session, out);
+    begin_attempt(session, function);
+    send_to_leader(now, session, out);
   };
   switch (result.status) {
     case consensus::Status::ok: {
@@ -174,18 +201,20 @@ void MaelstromStore<Protocol>::answer(core::Time now, Session& session, const co
     case consensus::Status::expired:
     case consensus::Status::not_leader:
     case consensus::Status::elsewhere:
-      return give_up(session, out);
+      return time_out_request(session, out);
   }
 }
 
-// If a server has the request, it may still take effect at any time, so the session must not start another.
+// If a server has the request, it may still take effect at any time, so the session must not start
+// another.
 template <consensus::Agreement Protocol>
-void MaelstromStore<Protocol>::give_up(Session& session, MaelstromOut& out) {
+void MaelstromStore<Protocol>::time_out_request(Session& session, MaelstromOutput& out) {
   const Request& request = *session.open;
   const bool harmless = !request.sent || request.function == core::Function::get;
-  out.refuse(
+  out.reply_error(
       request.from, harmless ? MaelstromError::unavailable : MaelstromError::timeout,
-      harmless ? "no response from a leader" : "no response from a leader: the operation may have been applied, or may still be");
+      harmless ? "no response from a leader"
+               : "no response from a leader: the operation may have been applied, or may still be");
   session = Session{};
 }
 

@@ -1,9 +1,11 @@
-// The key-value store on Raft or Multi-Paxos as a Maelstrom node, for the workloads `lin-kv`, `g-counter`, `pn-counter` and
-// `unique-ids`. A killed process loses its vote and its log, so it must not be restarted.
+// The key-value store on Raft or Multi-Paxos as a Maelstrom node, for the workloads `lin-kv`,
+// `g-counter`, `pn-counter` and `unique-ids`. A killed process loses its vote and its log, so it
+// must not be restarted.
 //
-// Any node accepts any client's request. It numbers the request as Raft's clients do (section 8 of the paper), with a session and
-// a serial number that stays the same across retries, so that it is applied once. The request goes to the leader, if this node's
-// server knows one, and is retried until answered. After a timeout the client is told that it failed, if it was never sent, and
+// Any node accepts any client's request. It numbers the request as Raft's clients do (section 8 of
+// the paper), with a session and a serial number that stays the same across retries, so that it is
+// applied once. The request goes to the leader, if this node's server knows one, and is retried
+// until answered. After a timeout the client is told that it failed, if it was never sent, and
 // otherwise that the outcome is unknown.
 #pragma once
 #include <optional>
@@ -17,20 +19,22 @@
 namespace gateways {
 
 template <consensus::Agreement Protocol>
-class MaelstromStore final : public MaelstromWork {
+class MaelstromStore final : public MaelstromWorkload {
  public:
   using Server = consensus::StoreServer<Protocol>;
 
-  MaelstromStore(const MaelstromCluster& cluster, const typename Server::Settings& settings, std::uint64_t chance);
-  void start(core::Time now, MaelstromOut& out) override;
-  void on_message(core::Time now, const MaelstromMessage& message, MaelstromOut& out) override;
-  void on_time(core::Time now, MaelstromOut& out) override;
-  core::Time due() const override;
+  MaelstromStore(const MaelstromCluster& cluster, const typename Server::Settings& settings,
+                 std::uint64_t chance);
+  void start(core::Time now, MaelstromOutput& out) override;
+  void on_message(core::Time now, const MaelstromMessage& message, MaelstromOutput& out) override;
+  void on_tick(core::Time now, MaelstromOutput& out) override;
+  core::Time next_deadline() const override;
 
  private:
   struct Request {
-    MaelstromMessage from;      // The client's.
-    core::Function function{};  // The current attempt; `key` and the rest are as the client sent them.
+    MaelstromMessage from;  // The client's.
+    // The current attempt; `key` and the rest are as the client sent them.
+    core::Function function{};
     std::string key, value, expected;
     bool creates = false;  // A cas that creates the key if it is missing.
     bool sent = false;     // It was sent to a leader, so it may have been applied.
@@ -41,22 +45,23 @@ class MaelstromStore final : public MaelstromWork {
   struct Session {
     std::uint64_t number = 0;  // 0: assigned on first use.
     std::uint64_t serial = 0;  // Of its last request.
-    bool wrote = false;        // The store knows this session: it has started something other than a get.
+    bool wrote = false;  // The store knows this session: it has started something other than a get.
     std::optional<Request> open;
   };
 
   // The server's side.
-  void deliver(core::Time now, const MaelstromHost::Received& m, MaelstromOut& out);
-  void take_answers(core::Time now, MaelstromOut& out);
+  void deliver(core::Time now, const MaelstromHost::PeerMessage& m, MaelstromOutput& out);
+  void drain_replies(core::Time now, MaelstromOutput& out);
 
   // The client's side.
-  void begin(core::Time now, const MaelstromMessage& message, MaelstromOut& out);
-  void attempt(Session& session, core::Function function);
-  void ask(core::Time now, Session& session, MaelstromOut& out);
-  void on_reply(core::Time now, const consensus::ClientReply& reply, MaelstromOut& out);
-  void answer(core::Time now, Session& session, const consensus::Result& result, MaelstromOut& out);
+  void begin(core::Time now, const MaelstromMessage& message, MaelstromOutput& out);
+  void begin_attempt(Session& session, core::Function function);
+  void send_to_leader(core::Time now, Session& session, MaelstromOutput& out);
+  void on_reply(core::Time now, const consensus::ClientReply& reply, MaelstromOutput& out);
+  void reply_to_client(core::Time now, Session& session, const consensus::Result& result,
+                       MaelstromOutput& out);
   void end(Session& session) { session.open.reset(); }
-  void give_up(Session& session, MaelstromOut& out);
+  void time_out_request(Session& session, MaelstromOutput& out);
 
   MaelstromHost host_;
   Server server_;

@@ -6,108 +6,124 @@
 #include <map>
 
 #include "labs/gateways/http/http_site.h"
-#include "labs/output/exports/metrics_text.h"
+#include "labs/output/exports/metrics_writer.h"
 
 namespace gateways {
 namespace {
 
 using exports::MetricFormat;
-using exports::MetricsText;
+using exports::MetricsWriter;
 using MetricKind = core::Metric::Kind;
 
 // The last value of every metric of every node.
-class LastValues final : public record::Listener {
+class LatestMetrics final : public record::Listener {
  public:
-  explicit LastValues(world::LoopbackWorld& world) : world_(world) { world_.listen(this); }
-  ~LastValues() override { world_.stop_listening(this); }
-  LastValues(const LastValues&) = delete;
-  LastValues& operator=(const LastValues&) = delete;
+  explicit LatestMetrics(world::LoopbackWorld& world) : world_(world) { world_.listen(this); }
+  ~LatestMetrics() override { world_.remove_listener(this); }
+  LatestMetrics(const LatestMetrics&) = delete;
+  LatestMetrics& operator=(const LatestMetrics&) = delete;
 
   void on_name(record::NameId id, std::string_view name) override { names_[id] = name; }
   void on_event(const record::Event& event, core::BytesView) override {
     if (event.kind == record::EventKind::crash)
-      for (auto& [id, one] : measured_) one.values.erase(event.node), one.histograms.erase(event.node);
+      for (auto& [id, one] : measured_) {
+        one.values.erase(event.node);
+        one.histograms.erase(event.node);
+      }
     if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
     const auto [it, fresh] = measured_.try_emplace(event.type);
-    Measured& one = it->second;
-    if (fresh) one.family = exports::metric_family(names_[event.type], declared(event.node, names_[event.type]));
-    if (one.family.kind == MetricKind::timing) one.histograms[event.node].add(event.value * one.family.scale);
-    else one.values[event.node] = event.value;
+    MetricSeries& metric_series = it->second;
+    if (fresh)
+      metric_series.family = exports::metric_family(
+          names_[event.type], find_declared_metric(event.node, names_[event.type]));
+    if (metric_series.family.kind == MetricKind::timing)
+      metric_series.histograms[event.node].add(event.value * metric_series.family.scale);
+    else metric_series.values[event.node] = event.value;
   }
 
-  void put(MetricsText& text) const {
-    std::map<std::string, const Measured*> sorted;
+  void put(MetricsWriter& text) const {
+    std::map<std::string, const MetricSeries*> sorted;
     for (const auto& [id, one] : measured_)
-      if (!core::in_part(names_.at(id))) sorted.emplace(one.family.name, &one);  // The node's own metric has the total.
+      // The node's own metric has the total.
+      if (!core::is_part_name(names_.at(id))) sorted.emplace(one.family.name, &one);
     for (const auto& [name, one] : sorted) {
       if (one->values.empty() && one->histograms.empty()) continue;
       text.begin(one->family);
-      for (const auto& [node, value] : one->values) text.value(labels(node), value);
-      for (const auto& [node, histogram] : one->histograms) text.histogram(labels(node), histogram);
+      for (const auto& [node, value] : one->values) text.put_value(labels(node), value);
+      for (const auto& [node, histogram] : one->histograms)
+        text.put_histogram(labels(node), histogram);
     }
   }
 
  private:
-  struct Measured {
+  struct MetricSeries {
     exports::MetricFamily family;
     std::map<core::NodeId, double> values;
     std::map<core::NodeId, exports::Histogram> histograms;
   };
-  const core::Metric* declared(core::NodeId node, const std::string& name) const {
+  const core::Metric* find_declared_metric(core::NodeId node, const std::string& name) const {
     for (const auto* metric : world_.kind(node).metrics)
       if (metric->name == name) return metric;
     return nullptr;
   }
-  MetricsText::Labels labels(core::NodeId node) const { return MetricsText::labels(world_.nodes()[node - 1]); }
+  MetricsWriter::Labels labels(core::NodeId node) const {
+    return MetricsWriter::format_labels(world_.nodes()[node - 1]);
+  }
 
   world::LoopbackWorld& world_;
   std::map<record::NameId, std::string> names_;
-  std::map<record::NameId, Measured> measured_;
+  std::map<record::NameId, MetricSeries> measured_;
 };
 
-void put_nodes(MetricsText& text, const world::LoopbackWorld& world) {
+void write_node_up_metrics(MetricsWriter& text, const world::LoopbackWorld& world) {
   text.begin({"faultline_node_up", "", "Whether the node is up: 0 after a crash."});
-  for (const auto& node : world.nodes()) text.value(MetricsText::labels(node), world.node(node.id) != nullptr ? 1 : 0);
+  for (const auto& node : world.nodes())
+    text.put_value(MetricsWriter::format_labels(node), world.node(node.id) != nullptr ? 1 : 0);
 }
 
-void put_gateways(MetricsText& text, const Gateways& gateways) {
-  const auto seen = gateways.seen();
+void write_gateway_metrics(MetricsWriter& text, const Gateways& gateways) {
+  const auto seen = gateways.status();
   const auto put = [&](const char* name, const char* help, MetricKind kind, const auto& of) {
     text.begin({name, "", help, kind});
-    for (const Seen& one : seen)
-      text.value(
-          MetricsText::labels({{"gateway", one.protocol}, {"address", one.addresses.empty() ? "" : one.addresses.front()}}),
-          static_cast<double>(of(one)));
+    for (const GatewayStatus& gateway_status : seen)
+      text.put_value(
+          MetricsWriter::format_labels(
+              {{"gateway", gateway_status.protocol},
+               {"address",
+                gateway_status.addresses.empty() ? "" : gateway_status.addresses.front()}}),
+          static_cast<double>(of(gateway_status)));
   };
   put("faultline_gateway_connections", "Clients currently connected.", MetricKind::gauge,
-      [](const Seen& one) { return one.clients; });
-  put("faultline_gateway_operations", "Operations that clients sent to the cluster.", MetricKind::counter,
-      [](const Seen& one) { return one.asked; });
-  put("faultline_gateway_cut_off", "Clients disconnected for exceeding a connection, time or size limit.", MetricKind::counter,
-      [](const Seen& one) { return one.cut_off; });
+      [](const GatewayStatus& gateway_status) { return gateway_status.clients; });
+  put("faultline_gateway_operations", "Operations that clients sent to the cluster.",
+      MetricKind::counter,
+      [](const GatewayStatus& gateway_status) { return gateway_status.asked; });
+  put("faultline_gateway_cut_off",
+      "Clients disconnected for exceeding a connection, time or size limit.", MetricKind::counter,
+      [](const GatewayStatus& gateway_status) { return gateway_status.cut_off; });
   put("faultline_gateway_refused", "Cross-site requests that were rejected.", MetricKind::counter,
-      [](const Seen& one) { return one.refused; });
+      [](const GatewayStatus& gateway_status) { return gateway_status.refused; });
 }
 
 // Caches both pages, so that frequent scrapes do not slow the cluster, which shares this thread.
-class Pages {
+class MetricsPageCache {
  public:
-  explicit Pages(const House& house) : house_(house), last_(house.world) {}
+  explicit MetricsPageCache(const GatewayContext& house) : house_(house), last_(house.world) {}
 
-  const HttpAnswer& page(MetricFormat format) {
+  const HttpResponse& page(MetricFormat format) {
     const bool open = format == MetricFormat::openmetrics;
     Page& page = pages_[open ? 1 : 0];
     const auto now = std::chrono::steady_clock::now();
     if (page.made && now - *page.made < kWhile) return page.answer;
-    page.answer = {
-        200,
-        "",
-        {{"Cache-Control", "no-store"}},
-        open ? "application/openmetrics-text; version=1.0.0; charset=utf-8" : "text/plain; version=0.0.4; charset=utf-8"};
-    MetricsText text(page.answer.body, format);
+    page.answer = {200,
+                   "",
+                   {{"Cache-Control", "no-store"}},
+                   open ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                        : "text/plain; version=0.0.4; charset=utf-8"};
+    MetricsWriter text(page.answer.body, format);
     last_.put(text);
-    put_nodes(text, house_.world);
-    put_gateways(text, house_.gateways);
+    write_node_up_metrics(text, house_.world);
+    write_gateway_metrics(text, house_.gateways);
     text.end();
     page.made = now;
     return page.answer;
@@ -116,30 +132,35 @@ class Pages {
  private:
   static constexpr auto kWhile = std::chrono::milliseconds(20);
   struct Page {
-    HttpAnswer answer;
+    HttpResponse answer;
     std::optional<std::chrono::steady_clock::time_point> made;
   };
-  House house_;
-  LastValues last_;
+  GatewayContext house_;
+  LatestMetrics last_;
   std::array<Page, 2> pages_;
 };
 
-Serve metrics_page(Gateway& gateway) {
-  return [pages = std::make_shared<Pages>(gateway.house)](const HttpRequest& request, const HttpSay& say) {
+RequestHandler make_metrics_handler(Gateway& gateway) {
+  return [pages = std::make_shared<MetricsPageCache>(gateway.house)](const HttpRequest& request,
+                                                                     const HttpResponder& say) {
     const std::string_view path = request.path();
-    if (path != "/" && path != "/metrics") return say({404, "there is no such page; the metrics are at /metrics\n"});
+    if (path != "/" && path != "/metrics")
+      return say({404, "there is no such page; the metrics are at /metrics\n"});
     if (refuse_other_methods(request, "GET, HEAD", say)) return;
-    if (path == "/") return say({200, "The metrics of this run are at /metrics, for Prometheus.\n"});
+    if (path == "/")
+      return say({200, "The metrics of this run are at /metrics, for Prometheus.\n"});
     const std::string* accepted = request.header("accept");
-    const bool open = accepted != nullptr && accepted->find("application/openmetrics-text") != std::string::npos;
+    const bool open =
+        accepted != nullptr && accepted->find("application/openmetrics-text") != std::string::npos;
     say(pages->page(open ? MetricFormat::openmetrics : MetricFormat::prometheus));
   };
 }
 
 }  // namespace
 
-std::unique_ptr<Gateway> open_metrics(const House& house, std::uint16_t port, const Limits& limits) {
-  return open_site(house, port, metrics_page, limits);
+std::unique_ptr<Gateway> open_metrics(const GatewayContext& house, std::uint16_t port,
+                                      const Limits& limits) {
+  return open_site(house, port, make_metrics_handler, limits);
 }
 
 }  // namespace gateways

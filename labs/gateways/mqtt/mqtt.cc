@@ -2,7 +2,7 @@
 
 #include <bitset>
 
-#include "labs/gateways/mqtt/mqtt_words.h"
+#include "labs/gateways/mqtt/mqtt_codec.h"
 #include "labs/gateways/topic_feed.h"
 
 namespace gateways {
@@ -13,30 +13,35 @@ class MqttSession;
 
 class MqttGateway final : public Gateway {
  public:
-  MqttGateway(const House& of, std::uint16_t port, const Limits& limits);
+  MqttGateway(const GatewayContext& of, std::uint16_t port, const Limits& limits);
   std::vector<std::uint16_t> ports() const override { return {connections_.port()}; }
   std::size_t clients() const override { return connections_.clients(); }
-  std::uint64_t cut_off() const override { return malformed + connections_.cut_off() + connections_.turned_away(); }
+  std::uint64_t dropped_count() const override {
+    return malformed + connections_.dropped_count() + connections_.rejected_count();
+  }
 
-  TopicAccess topics{*this};
+  TopicPublisher topics{*this};
   std::set<MqttSession*> sessions;
   std::uint64_t malformed = 0, last_session = 0;
 
  private:
   void expire_sessions();
 
-  Connections connections_;
+  ConnectionServer connections_;
 };
 
 enum ConnectCode { kAccepted, kBadVersion, kBadIdentifier, kUnavailable };
 std::string connack(ConnectCode code, bool session_present = false) {
-  return write_packet(Type::connack, WireWriter().i8(session_present).i8(code));
+  return encode_packet(PacketType::connack, WireWriter().i8(session_present).i8(code));
 }
 
-class MqttSession final : public Conversation {
+class MqttSession final : public ProtocolHandler {
  public:
-  MqttSession(MqttGateway& gateway, std::shared_ptr<Line> line)
-      : gateway_(gateway), relay_(gateway.topics.relay), line_(std::move(line)), heard_(relay_.now()) {
+  MqttSession(MqttGateway& gateway, std::shared_ptr<ReplyChannel> line)
+      : gateway_(gateway),
+        relay_(gateway.topics.relay),
+        line_(std::move(line)),
+        last_packet_at_(relay_.now()) {
     gateway_.sessions.insert(this);
   }
   ~MqttSession() override {
@@ -44,141 +49,161 @@ class MqttSession final : public Conversation {
     if (will_) gateway_.topics.publish(number_, *will_, [](const auto*) {});
   }
 
-  std::size_t take(std::string_view bytes) override {
+  std::size_t consume(std::string_view bytes) override {
     try {
       // Section 3.1. This also rejects HTTP.
-      if ((bytes[0] == 0x10) == (feed_ != nullptr)) throw BadWire("CONNECT must come first, and only once");
+      if ((bytes[0] == 0x10) == (feed_ != nullptr))
+        throw BadWire("CONNECT must come first, and only once");
       Packet packet;
       const std::size_t length = read_packet(bytes, packet);
-      if (length > 0) heard_ = relay_.now(), handle(packet, length);
+      if (length > 0) {
+        last_packet_at_ = relay_.now();
+        handle(packet, length);
+      }
       return length;
     } catch (const BadWire&) {
       ++gateway_.malformed;
-      line_->hang_up();
+      line_->close_after_replies();
       return 0;
     }
   }
 
   // Section 3.1.2.10.
-  void expire() {
-    if (keep_alive_ > 0 && relay_.now() - heard_ > std::chrono::milliseconds(1500) * keep_alive_) line_->disconnect();
+  void check_keep_alive() {
+    if (keep_alive_ > 0 &&
+        relay_.now() - last_packet_at_ > std::chrono::milliseconds(1500) * keep_alive_)
+      line_->disconnect();
   }
 
  private:
   void handle(Packet& packet, std::size_t length) {
     switch (packet.type) {
-      case Type::connect:
+      case PacketType::connect:
         return connect(packet);
-      case Type::publish:
+      case PacketType::publish:
         return publish(packet, length);
-      case Type::puback:
+      case PacketType::puback:
         return feed_->confirm(packet.id);
-      case Type::pubrel:
+      case PacketType::pubrel:
         if (unreleased_) unreleased_->reset(packet.id);
-        return line_->say(write_packet(Type::pubcomp, WireWriter().i16(packet.id)));
-      case Type::subscribe:
-      case Type::unsubscribe:
-        return change_filters(packet);
-      case Type::pingreq:
-        return line_->say(write_packet(Type::pingresp, {}));
+        return line_->send_reply(encode_packet(PacketType::pubcomp, WireWriter().i16(packet.id)));
+      case PacketType::subscribe:
+      case PacketType::unsubscribe:
+        return update_subscriptions(packet);
+      case PacketType::pingreq:
+        return line_->send_reply(encode_packet(PacketType::pingresp, {}));
       default:
         will_.reset();
-        return line_->hang_up();
+        return line_->close_after_replies();
     }
   }
 
   void connect(const Packet& packet) {
     const Connect& asked = packet.connect;
     if (!asked.supported || (asked.client.empty() && !asked.clean)) {
-      line_->say(connack(asked.supported ? kBadIdentifier : kBadVersion));
-      return line_->hang_up();
+      line_->send_reply(connack(asked.supported ? kBadIdentifier : kBadVersion));
+      return line_->close_after_replies();
     }
     keep_alive_ = asked.keep_alive;
     will_ = packet.message;
     const std::string name = "mqtt:" + asked.client;
-    feed_ = std::make_shared<TopicFeed>(relay_, line_, asked.clean ? "" : name, write_publish);
-    if (asked.client.empty()) return line_->say(connack(kAccepted));
+    feed_ = std::make_shared<TopicFeed>(relay_, line_, asked.clean ? "" : name, encode_publish);
+    if (asked.client.empty()) return line_->send_reply(connack(kAccepted));
     for (MqttSession* other : gateway_.sessions)  // Section 3.1.4: the newer connection takes over.
       if (other->client_ == asked.client) other->line_->disconnect();
     client_ = asked.client;
     const Reply reply(line_);
-    reply.finish_first();
-    const auto answer = [reply, line = line_, clean = asked.clean](const pubsub::SubscriptionReply* done) {
-      if (!done) line->hang_up();
+    reply.pause_until_answered();
+    const auto answer = [reply, line = line_,
+                         clean = asked.clean](const pubsub::SubscriptionReply* done) {
+      if (!done) line->close_after_replies();
       reply(done ? connack(kAccepted, done->existed && !clean) : connack(kUnavailable));
     };
-    if (asked.clean) relay_.call<pubsub::SubscriptionReply>(pubsub::ChangeSubscription{.name = name, .end = true}, answer);
-    else feed_->change({}, {}, answer);
+    if (asked.clean)
+      relay_.call<pubsub::SubscriptionReply>(pubsub::ChangeSubscription{.name = name, .end = true},
+                                             answer);
+    else feed_->update_filters({}, {}, answer);
   }
 
   void publish(Packet& packet, std::size_t length) {
     const std::string ack =
-        packet.qos == 0 ? "" : write_packet(packet.qos == 1 ? Type::puback : Type::pubrec, WireWriter().i16(packet.id));
+        packet.qos == 0 ? ""
+                        : encode_packet(packet.qos == 1 ? PacketType::puback : PacketType::pubrec,
+                                        WireWriter().i16(packet.id));
     const Reply reply(line_);
     if (packet.qos == 2) {
       if (!unreleased_) unreleased_ = std::make_unique<std::bitset<65536>>();
       if (unreleased_->test(packet.id)) return reply(ack);
       unreleased_->set(packet.id);
-      reply.finish_first();  // A retransmission must not be acknowledged if this one fails.
+      reply.pause_until_answered();  // A retransmission must not be acknowledged if this one fails.
     }
-    reply.hold(2 * length);
+    reply.charge_memory(2 * length);
     reply.reserve(length, 0, [this, reply, ack, message = std::move(*packet.message)]() mutable {
-      gateway_.topics.publish(number_, std::move(message), [reply, ack, line = line_](const pubsub::PublishReply* done) {
-        if (!done) line->hang_up();  // This version of MQTT has no other way to report a failure.
-        reply(done ? ack : "");
-      });
+      gateway_.topics.publish(number_, std::move(message),
+                              [reply, ack, line = line_](const pubsub::PublishReply* done) {
+                                // This version of MQTT has no other way to report a failure.
+                                if (!done) line->close_after_replies();
+                                reply(done ? ack : "");
+                              });
     });
   }
 
-  void change_filters(const Packet& packet) {
+  void update_subscriptions(const Packet& packet) {
     pubsub::Filters add;
     std::vector<std::string> remove;
     for (const auto& [filter, confirmed] : packet.filters) {
-      if (packet.type == Type::subscribe) add[filter] = confirmed;
+      if (packet.type == PacketType::subscribe) add[filter] = confirmed;
       else remove.push_back(filter);
     }
     const Reply reply(line_);
-    reply.finish_first();
-    feed_->change(add, remove, [reply, packet, line = line_](const pubsub::SubscriptionReply* done) {
-      WireWriter body = WireWriter().i16(packet.id);
-      if (packet.type == Type::subscribe) {
-        for (const auto& one : packet.filters) body.i8(done ? one.second : 0x80);
-        return reply(write_packet(Type::suback, body));
-      }
-      if (!done) line->hang_up();
-      reply(done ? write_packet(Type::unsuback, body) : "");
-    });
+    reply.pause_until_answered();
+    feed_->update_filters(add, remove,
+                          [reply, packet, line = line_](const pubsub::SubscriptionReply* done) {
+                            WireWriter body = WireWriter().i16(packet.id);
+                            if (packet.type == PacketType::subscribe) {
+                              for (const auto& entry : packet.filters)
+                                body.i8(done ? entry.second : 0x80);
+                              return reply(encode_packet(PacketType::suback, body));
+                            }
+                            if (!done) line->close_after_replies();
+                            reply(done ? encode_packet(PacketType::unsuback, body) : "");
+                          });
   }
 
   MqttGateway& gateway_;
-  Relay& relay_;
-  std::shared_ptr<Line> line_;
-  core::Time heard_;
+  BrokerClient& relay_;
+  std::shared_ptr<ReplyChannel> line_;
+  core::Time last_packet_at_;
   std::uint64_t number_ = ++gateway_.last_session;
   int keep_alive_ = 10;  // Seconds; 0: no limit. The initial value applies until CONNECT.
   std::string client_;
   std::shared_ptr<TopicFeed> feed_;  // Null until CONNECT.
   std::optional<pubsub::Publish> will_;
-  std::unique_ptr<std::bitset<65536>> unreleased_;  // Ids of QoS 2 messages whose PUBREL has not come.
+  // Ids of QoS 2 messages whose PUBREL has not come.
+  std::unique_ptr<std::bitset<65536>> unreleased_;
 };
 
-MqttGateway::MqttGateway(const House& of, std::uint16_t port, const Limits& limits)
+MqttGateway::MqttGateway(const GatewayContext& of, std::uint16_t port, const Limits& limits)
     : Gateway(of),
       connections_(
-          of.world.loop(), port,
-          [this](std::shared_ptr<Line> line) { return std::make_unique<MqttSession>(*this, std::move(line)); }, limits) {
+          of.world.event_loop(), port,
+          [this](std::shared_ptr<ReplyChannel> line) {
+            return std::make_unique<MqttSession>(*this, std::move(line));
+          },
+          limits) {
   expire_sessions();
 }
 
 void MqttGateway::expire_sessions() {
-  for (MqttSession* session : sessions) session->expire();
+  for (MqttSession* session : sessions) session->check_keep_alive();
   asker.after(std::chrono::milliseconds(250), [this] { expire_sessions(); });
 }
 
 }  // namespace
 }  // namespace mqtt
 
-std::unique_ptr<Gateway> open_mqtt(const House& house, std::uint16_t port, const Limits& limits) {
+std::unique_ptr<Gateway> open_mqtt(const GatewayContext& house, std::uint16_t port,
+                                   const Limits& limits) {
   return std::make_unique<mqtt::MqttGateway>(house, port, limits);
 }
 

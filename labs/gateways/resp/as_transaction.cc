@@ -12,18 +12,21 @@ std::optional<clients::KvOperation> as_transaction(const clients::KvOperation& s
   std::vector<clients::Access> accesses;
   if (single.function == get) accesses.push_back({false, single.key, {}});
   if (compares) accesses.push_back({false, single.key, {}, single.expected});
-  if (compares || single.function == put || single.function == del) accesses.push_back({true, single.key, single.value});
+  if (compares || single.function == put || single.function == del)
+    accesses.push_back({true, single.key, single.value});
   if (accesses.empty()) return std::nullopt;
-  return clients::KvOperation{txn, "", clients::in_words(accesses), ""};
+  return clients::KvOperation{txn, "", clients::format_accesses(accesses), ""};
 }
 
-std::optional<std::string> value_read(const std::string& result) {
+std::optional<std::string> extract_read_value(const std::string& result) {
   try {
-    const check::Edn steps = check::EdnReader(result).whole();
+    const check::Edn steps = check::EdnReader(result).read_top_level();
     if (steps.items.empty() || steps.items[0].items.size() != 3) return std::nullopt;
     const check::Edn* const value = steps.items[0].items[2].find("is");
     return value == nullptr ? std::nullopt : std::optional(value->text);
-  } catch (const check::BadHistory&) { return std::nullopt; }
+  } catch (const check::BadHistory&) {
+    return std::nullopt;
+  }
 }
 
 }  // namespace gateways

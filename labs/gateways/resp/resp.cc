@@ -4,61 +4,68 @@
 
 namespace gateways {
 
-RespGateway::RespGateway(const House& of, std::uint16_t port, const Limits& limit) : Gateway(of), store(asker), limits(limit) {
-  if (Relay::carries(house, core::type_id<messaging::Poll>)) streams.emplace(*this);
-  if (Relay::carries(house, core::type_id<pubsub::Publish>)) topics.emplace(*this);
-  auto nodes = RespSlots::nodes_of(house.world);
+RespGateway::RespGateway(const GatewayContext& of, std::uint16_t port, const Limits& limit)
+    : Gateway(of), store(asker), limits(limit) {
+  if (BrokerClient::can_send(house, core::type_id<messaging::Poll>)) streams.emplace(*this);
+  if (BrokerClient::can_send(house, core::type_id<pubsub::Publish>)) topics.emplace(*this);
+  auto nodes = RespSlots::shard_nodes(house.world);
   if (nodes.empty()) nodes = {core::kNobody};
   else slots.emplace(house.world);
   if (port != 0 && port + nodes.size() - 1 > 65535)
-    throw world::BadCommand("this cluster needs " + std::to_string(nodes.size()) + " ports starting at " + std::to_string(port) +
+    throw world::BadCommand("this cluster needs " + std::to_string(nodes.size()) +
+                            " ports starting at " + std::to_string(port) +
                             ": the last would be above 65535");
   Limits of_each = limits;
   of_each.memory /= nodes.size();  // Together they use no more than one port would.
   for (const core::NodeId node : nodes) {
-    auto meet = [this, node](std::shared_ptr<Line> line) { return std::make_unique<RespSession>(*this, node, std::move(line)); };
+    auto meet = [this, node](std::shared_ptr<ReplyChannel> line) {
+      return std::make_unique<RespSession>(*this, node, std::move(line));
+    };
     const auto at = static_cast<std::uint16_t>(port == 0 ? 0 : port + ports_.size());
-    ports_.push_back({node, std::make_unique<Connections>(house.world.loop(), at, meet, of_each)});
+    ports_.push_back(
+        {node, std::make_unique<ConnectionServer>(house.world.event_loop(), at, meet, of_each)});
   }
 }
 
 std::vector<std::uint16_t> RespGateway::ports() const {
   std::vector<std::uint16_t> all;
-  for (const auto& one : ports_) all.push_back(one.connections->port());
+  for (const auto& port : ports_) all.push_back(port.connections->port());
   return all;
 }
 
 std::size_t RespGateway::clients() const {
   std::size_t all = 0;
-  for (const auto& one : ports_) all += one.connections->clients();
+  for (const auto& port : ports_) all += port.connections->clients();
   return all;
 }
 
-std::size_t RespGateway::memory() const {
+std::size_t RespGateway::memory_usage() const {
   std::size_t all = 0;
-  for (const auto& one : ports_) all += one.connections->memory();
+  for (const auto& port : ports_) all += port.connections->memory_usage();
   return all;
 }
 
-std::uint64_t RespGateway::came() const {
+std::uint64_t RespGateway::accepted_count() const {
   std::uint64_t all = 0;
-  for (const auto& one : ports_) all += one.connections->came();
+  for (const auto& port : ports_) all += port.connections->accepted_count();
   return all;
 }
 
-std::uint64_t RespGateway::cut_off() const {
+std::uint64_t RespGateway::dropped_count() const {
   std::uint64_t all = refused;
-  for (const auto& one : ports_) all += one.connections->cut_off() + one.connections->turned_away();
+  for (const auto& port : ports_)
+    all += port.connections->dropped_count() + port.connections->rejected_count();
   return all;
 }
 
 std::uint16_t RespGateway::port(core::NodeId node) const {
-  for (const auto& one : ports_)
-    if (one.node == node) return one.connections->port();
+  for (const auto& item : ports_)
+    if (item.node == node) return item.connections->port();
   return 0;
 }
 
-std::unique_ptr<Gateway> open_resp(const House& house, std::uint16_t port, const Limits& limits) {
+std::unique_ptr<Gateway> open_resp(const GatewayContext& house, std::uint16_t port,
+                                   const Limits& limits) {
   return std::make_unique<RespGateway>(house, port, limits);
 }
 

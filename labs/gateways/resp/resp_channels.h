@@ -1,5 +1,5 @@
-// Redis' publish and subscribe in front of a topic broker. A channel is a topic, and a connection has one subscription that is
-// not durable.
+// Redis' publish and subscribe in front of a topic broker. A channel is a topic, and a connection
+// has one subscription that is not durable.
 #pragma once
 #include "labs/gateways/topic_feed.h"
 

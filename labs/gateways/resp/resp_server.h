@@ -1,4 +1,5 @@
-// Redis commands about the gateway itself: its identity, its status and, in a cluster, slot ownership.
+// Redis commands about the gateway itself: its identity, its status and, in a cluster, slot
+// ownership.
 #pragma once
 #include "labs/gateways/resp/resp_session.h"
 
@@ -34,6 +35,7 @@ void cluster_info(const RespCall& c);
 void cluster_key_slot(const RespCall& c);
 void cluster_my_id(const RespCall& c);
 
-inline const std::string kNoCluster = "ERR This instance has cluster support disabled: the store is not sharded by slot";
+inline const std::string kNoCluster =
+    "ERR This instance has cluster support disabled: the store is not sharded by slot";
 
 }  // namespace gateways::resp

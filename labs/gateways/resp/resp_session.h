@@ -1,4 +1,5 @@
-// Shared by the files of the Redis gateway: the gateway, one client's session, one request, and the command table.
+// Shared by the files of the Redis gateway: the gateway, one client's session, one request, and the
+// command table.
 #pragma once
 #include <chrono>
 #include <functional>
@@ -9,36 +10,36 @@
 #include <vector>
 
 #include "labs/gateways/gateways.h"
-#include "labs/gateways/many_keys.h"
+#include "labs/gateways/multi_key_scheduler.h"
 #include "labs/gateways/resp/resp_channels.h"
+#include "labs/gateways/resp/resp_codec.h"
 #include "labs/gateways/resp/resp_slots.h"
 #include "labs/gateways/resp/resp_store.h"
 #include "labs/gateways/resp/resp_streams.h"
 #include "labs/gateways/resp/resp_transaction.h"
-#include "labs/gateways/resp/resp_words.h"
 
 namespace gateways {
 
 // Has one port, like most gateways, or one per shard node if the world is sharded by slot.
 class RespGateway final : public Gateway {
  public:
-  RespGateway(const House& of, std::uint16_t port, const Limits& limits);
+  RespGateway(const GatewayContext& of, std::uint16_t port, const Limits& limits);
 
   std::vector<std::uint16_t> ports() const override;
   std::size_t clients() const override;
-  std::uint64_t cut_off() const override;
+  std::uint64_t dropped_count() const override;
 
-  bool cluster() const { return slots.has_value(); }
+  bool is_cluster() const { return slots.has_value(); }
   std::uint16_t port(core::NodeId node) const;
-  bool up(core::NodeId node) const { return house.world.node(node) != nullptr; }
-  std::uint64_t came() const;  // Connections so far.
-  std::size_t memory() const;  // Bytes used by all clients.
+  bool is_node_up(core::NodeId node) const { return house.world.node(node) != nullptr; }
+  std::uint64_t accepted_count() const;  // Connections so far.
+  std::size_t memory_usage() const;      // Bytes used by all clients.
 
   RespStore store;
-  ManyKeys many_keys;
-  std::optional<RespSlots> slots;      // Of a cluster.
-  std::optional<RespStreams> streams;  // If its node is connected to a log,
-  std::optional<TopicAccess> topics;   // or to a topic broker.
+  MultiKeyScheduler many_keys;
+  std::optional<RespSlots> slots;        // Of a cluster.
+  std::optional<RespStreams> streams;    // If its node is connected to a log,
+  std::optional<TopicPublisher> topics;  // or to a topic broker.
   Limits limits;
   std::chrono::steady_clock::time_point opened = std::chrono::steady_clock::now();
   std::uint64_t commands = 0;
@@ -49,15 +50,15 @@ class RespGateway final : public Gateway {
  private:
   struct Port {
     core::NodeId node{};  // kNobody if this is the only port.
-    std::unique_ptr<Connections> connections;
+    std::unique_ptr<ConnectionServer> connections;
   };
   std::vector<Port> ports_;  // Declared last, so destroyed first.
 };
 
 struct RespCall;
 struct RespCommand {
-  const char* name;               // "get"; for a subcommand, "config|get".
-  int arity;                      // Word count including the name; -3: three or more. As in Redis' COMMAND.
+  const char* name;  // "get"; for a subcommand, "config|get".
+  int arity;         // Word count including the name; -3: three or more. As in Redis' COMMAND.
   void (*run)(const RespCall&);   // Null: only a container for subcommands.
   const char* flags;              // "readonly fast"
   int first_key, last_key, step;  // Which words are keys; 0: none; -1: to the last word.
@@ -68,36 +69,37 @@ const std::vector<RespCommand>& resp_commands();
 const RespCommand* find_resp_command(std::string_view name);  // Null if not found.
 std::string resp_arity_error(std::string_view command);
 
-class RespSession final : public Conversation {
+class RespSession final : public ProtocolHandler {
  public:
   // `node`: the node whose port the client connected to.
-  RespSession(RespGateway& gateway, core::NodeId node, std::shared_ptr<Line> line);
+  RespSession(RespGateway& gateway, core::NodeId node, std::shared_ptr<ReplyChannel> line);
 
-  std::size_t take(std::string_view bytes) override;
+  std::size_t consume(std::string_view bytes) override;
 
-  void hang_up() { line_->hang_up(); }
-  const std::shared_ptr<Line>& line() const { return line_; }
+  void close_after_replies() { line_->close_after_replies(); }
+  const std::shared_ptr<ReplyChannel>& reply_channel() const { return line_; }
 
   RespGateway& gateway;
   const core::NodeId node;
   const std::uint64_t id;
   std::string name;  // CLIENT SETNAME.
   int protocol = 2;  // HELLO.
-  ClusterClient::Source requests;
+  ClusterClient::FairQueueSource requests;
   RespTransaction transaction;
   RespChannels channels;
 
  private:
-  void answer(std::vector<std::string> words, std::size_t bytes);
-  std::size_t stored_bytes(const RespCommand& command, const std::vector<std::string>& words) const;
+  void handle_command(std::vector<std::string> words, std::size_t bytes);
+  std::size_t estimate_read_bytes(const RespCommand& command,
+                                  const std::vector<std::string>& words) const;
   void reject(std::string error);
-  void refuse(const std::string& why);
+  void refuse_connection(const std::string& why);
   // Why streams or channels rule out this command, or an empty string.
   std::string messaging_error(const RespCommand& command, std::size_t bytes) const;
   // Why these keys cannot be served at this port, or an empty string.
-  std::string elsewhere(const RespCommand& command, const std::vector<std::string>& words);
+  std::string redirect_error(const RespCommand& command, const std::vector<std::string>& words);
 
-  std::shared_ptr<Line> line_;
+  std::shared_ptr<ReplyChannel> line_;
   RespReader reader_;
 };
 
@@ -111,7 +113,9 @@ struct RespCall {
 
   RespGateway& gateway() const { return session.gateway; }
   RespStore& store() const { return session.gateway.store; }
-  ClusterClient::Turn turn() const { return session.gateway.asker.turn(session.requests); }
+  ClusterClient::Ticket next_ticket() const {
+    return session.gateway.asker.reserve_tickets(session.requests);
+  }
 };
 
 }  // namespace gateways

@@ -14,8 +14,8 @@ namespace {
 using partitioning::Slot;
 
 // In slot order, a point starts with the slot in hexadecimal; shards are split between slots.
-std::uint32_t slot_at(std::string_view point) {
-  const std::size_t letters = partitioning::first_of(Slot{0}).size();
+std::uint32_t slot_of_split_point(std::string_view point) {
+  const std::size_t letters = partitioning::first_point(Slot{0}).size();
   std::uint32_t slot = 0;
   std::from_chars(point.data(), point.data() + std::min(point.size(), letters), slot, 16);
   return std::min(slot, partitioning::kSlots);
@@ -23,27 +23,29 @@ std::uint32_t slot_at(std::string_view point) {
 
 }  // namespace
 
-std::vector<core::NodeId> RespSlots::nodes_of(const world::World& world) {
+std::vector<core::NodeId> RespSlots::shard_nodes(const world::World& world) {
   std::vector<core::NodeId> shards;
   bool by_slot = false;
   for (const auto& node : world.nodes()) {
     if (node.kind == "shard") shards.push_back(node.id);
     by_slot =
-        by_slot || (node.kind == "placement" && world.setting(node.id, "order") == core::name_of(partitioning::Order::slot));
+        by_slot || (node.kind == "placement" &&
+                    world.setting(node.id, "order") == core::name_of(partitioning::KeyOrder::slot));
   }
   return by_slot ? shards : std::vector<core::NodeId>{};
 }
 
 core::NodeId RespSlots::owner(Slot slot) const {
-  const auto* shard = table_.find(partitioning::first_of(slot));
+  const auto* shard = table_.find(partitioning::first_point(slot));
   return shard != nullptr ? shard->owner : core::kNobody;
 }
 
-std::vector<RespSlots::Row> RespSlots::rows() const {
-  std::vector<Row> rows;
+std::vector<RespSlots::SlotRange> RespSlots::slot_ranges() const {
+  std::vector<SlotRange> rows;
   for (const auto& shard : table_.shards) {
-    const std::uint32_t from = slot_at(shard.range.from),
-                        until = shard.range.until.empty() ? partitioning::kSlots : slot_at(shard.range.until);
+    const std::uint32_t from = slot_of_split_point(shard.range.from),
+                        until = shard.range.until.empty() ? partitioning::kSlots
+                                                          : slot_of_split_point(shard.range.until);
     if (from >= until) continue;
     const auto last = static_cast<Slot>(until - 1);
     if (!rows.empty() && rows.back().owner == shard.owner) rows.back().last = last;
@@ -54,7 +56,8 @@ std::vector<RespSlots::Row> RespSlots::rows() const {
 
 std::uint64_t RespSlots::epoch() const {
   std::uint64_t highest = 0;
-  for (const auto& shard : table_.shards) highest = std::max(highest, shard.epoch.version + shard.epoch.conf_version);
+  for (const auto& shard : table_.shards)
+    highest = std::max(highest, shard.epoch.version + shard.epoch.conf_version);
   return highest;
 }
 
@@ -63,8 +66,11 @@ void RespSlots::on_name(record::NameId id, std::string_view name) {
 }
 
 void RespSlots::on_event(const record::Event& event, core::BytesView body) {
-  if (event.kind != record::EventKind::send || table_name_ == 0 || event.type != table_name_) return;
-  if (const auto table = core::decode<partitioning::Table>(body); table.order == partitioning::Order::slot) table_.absorb(table);
+  if (event.kind != record::EventKind::send || table_name_ == 0 || event.type != table_name_)
+    return;
+  if (const auto table = core::decode<partitioning::Table>(body);
+      table.order == partitioning::KeyOrder::slot)
+    table_.merge_newer(table);
 }
 
 }  // namespace gateways

@@ -1,5 +1,6 @@
-// The owners of Redis Cluster's 16,384 slots, in a world whose store is sharded by slot (kinds `shard` and `placement`). It sends
-// no requests: it listens to the run's events and copies the routing tables (partitioning/table.h) that nodes exchange.
+// The owners of Redis Cluster's 16,384 slots, in a world whose store is sharded by slot (kinds
+// `shard` and `placement`). It sends no requests: it listens to the run's events and copies the
+// routing tables (partitioning/table.h) that nodes exchange.
 #pragma once
 #include <vector>
 
@@ -11,19 +12,19 @@ namespace gateways {
 class RespSlots final : public record::Listener {
  public:
   // The shard nodes; empty if the world is not sharded by slot.
-  static std::vector<core::NodeId> nodes_of(const world::World& world);
+  static std::vector<core::NodeId> shard_nodes(const world::World& world);
 
   explicit RespSlots(world::World& world) : world_(world) { world_.listen(this); }
-  ~RespSlots() override { world_.stop_listening(this); }
+  ~RespSlots() override { world_.remove_listener(this); }
 
   // kNobody: not known yet.
   core::NodeId owner(partitioning::Slot slot) const;
-  struct Row {
+  struct SlotRange {
     partitioning::Slot first{}, last{};
     core::NodeId owner{};
   };
-  std::vector<Row> rows() const;  // Adjacent slots with the same owner form one row.
-  std::uint64_t epoch() const;    // The highest of any shard.
+  std::vector<SlotRange> slot_ranges() const;  // Adjacent slots with the same owner form one row.
+  std::uint64_t epoch() const;                 // The highest of any shard.
 
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& event, core::BytesView body) override;

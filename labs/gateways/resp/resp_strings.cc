@@ -9,60 +9,72 @@
 namespace gateways::resp {
 namespace {
 
-using Value = std::optional<RespValue>;
-using Do = RespChange::Do;
+using Value = std::optional<ExpiringValue>;
+using Action = RespChange::Action;
 
 const std::string kNoInteger = "ERR value is not an integer or out of range";
 const std::string kSyntax = "ERR syntax error";
 const std::string kOk = resp_simple("OK");
-constexpr std::size_t kMostBytes = RespLimits{}.word;
+constexpr std::size_t kMaxBytes = RespLimits{}.word;
 
 // Parses as Redis does: no spaces, plus sign or leading zeros.
-std::optional<long long> integer(std::string_view text) {
+std::optional<long long> parse_integer(std::string_view text) {
   long long value = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (read.ec != std::errc{} || read.ptr != text.data() + text.size() || std::to_string(value) != text) return std::nullopt;
+  if (read.ec != std::errc{} || read.ptr != text.data() + text.size() ||
+      std::to_string(value) != text)
+    return std::nullopt;
   return value;
 }
 
-std::string bulk_of(const Value& value) { return resp_bulk(value ? std::optional(value->text) : std::nullopt); }
+std::string bulk_reply(const Value& value) {
+  return resp_bulk(value ? std::optional(value->text) : std::nullopt);
+}
 
-RespChange write_it(RespValue value, std::string answer) { return {Do::write, std::move(answer), std::move(value)}; }
-RespChange leave_it(std::string answer) { return {Do::leave, std::move(answer)}; }
+RespChange make_write_change(ExpiringValue value, std::string answer) {
+  return {Action::write, std::move(answer), std::move(value)};
+}
+RespChange no_change(std::string answer) { return {Action::leave, std::move(answer)}; }
 
-RespStore::Said to(const Reply& reply) {
+RespStore::ReplyCallback reply_callback(const Reply& reply) {
   return [reply](std::string answer) { reply(std::move(answer)); };
 }
 
 // The command calls `begin` for every `step`th word, starting with the first key.
-using BeginOne = void (*)(RespStore& store, ClusterClient::Turn turn, const std::vector<std::string>& words, std::size_t key,
-                          ManyKeys::Done done);
-void for_each_key(const RespCall& c, std::size_t step, BeginOne begin, std::string (*join)(const std::vector<std::string>&)) {
+using KeyOperation = void (*)(RespStore& store, ClusterClient::Ticket turn,
+                              const std::vector<std::string>& words, std::size_t key,
+                              MultiKeyScheduler::DoneCallback done);
+void for_each_key(const RespCall& c, std::size_t step, KeyOperation begin,
+                  std::string (*join)(const std::vector<std::string>&)) {
   const std::size_t count = (c.words.size() - 1) / step;
-  const ClusterClient::Turn first = c.gateway().asker.turn(c.session.requests, count);
+  const ClusterClient::Ticket first = c.gateway().asker.reserve_tickets(c.session.requests, count);
   const bool writes = !std::string_view(c.command.flags).starts_with("readonly");
-  c.gateway().many_keys.give(
+  c.gateway().many_keys.submit(
       {c.answer, count, c.bytes, writes,
-       [=, &store = c.store(), words = std::make_shared<std::vector<std::string>>(std::move(c.words))](
-           std::size_t which, ManyKeys::Done done) { begin(store, first + which, *words, 1 + which * step, std::move(done)); },
-       [](const std::string& reply) { return reply.starts_with('-'); }, join, c.store().collecting != nullptr});
+       [=, &store = c.store(),
+        words = std::make_shared<std::vector<std::string>>(std::move(c.words))](
+           std::size_t which, MultiKeyScheduler::DoneCallback done) {
+         begin(store, first + which, *words, 1 + which * step, std::move(done));
+       },
+       [](const std::string& reply) { return reply.starts_with('-'); }, join,
+       c.store().collecting != nullptr});
 }
 
-std::string sum(const std::vector<std::string>& ones) {
+std::string sum_replies(const std::vector<std::string>& ones) {
   return resp_integer(std::count(ones.begin(), ones.end(), resp_integer(1)));
 }
 
 // Parses `EX 10` and similar options into a Unix time, or sets `error`.
-std::optional<long long> moment(std::string_view number, bool seconds, bool from_now, const std::string& command,
-                                std::string& error) {
-  const auto given = integer(number);
+std::optional<long long> parse_expiry_time(std::string_view number, bool seconds, bool from_now,
+                                           const std::string& command, std::string& error) {
+  const auto given = parse_integer(number);
   if (!given) {
     error = kNoInteger;
     return std::nullopt;
   }
-  constexpr long long kMost = std::numeric_limits<long long>::max();
+  constexpr long long kMax = std::numeric_limits<long long>::max();
   const long long scale = seconds ? 1000 : 1, base = from_now ? RespStore::now() : 0;
-  if (*given > (kMost - base) / scale || *given < -(kMost / scale)) {
+  if (*given > (kMax - base) / scale || *given < -(kMax / scale)) {
     error = "ERR invalid expire time in '" + command + "' command";
     return std::nullopt;
   }
@@ -76,17 +88,19 @@ struct SetOptions {
 };
 
 // Whether the option at `i` is an expiry, and if so its time. Advances `i` to its number.
-bool read_moment(const std::vector<std::string>& words, std::size_t& i, SetOptions& into) {
+bool read_expiry_option(const std::vector<std::string>& words, std::size_t& i, SetOptions& into) {
   const std::string option = strings::to_lower(words[i]);
-  if ((option != "ex" && option != "px" && option != "exat" && option != "pxat") || i + 1 >= words.size()) return false;
+  if ((option != "ex" && option != "px" && option != "exat" && option != "pxat") ||
+      i + 1 >= words.size())
+    return false;
   const bool from_now = !option.ends_with("at");
-  const auto number = integer(words[++i]);
-  into.until = moment(words[i], option.starts_with("e"), from_now, "set", into.error);
+  const auto number = parse_integer(words[++i]);
+  into.until = parse_expiry_time(words[i], option.starts_with("e"), from_now, "set", into.error);
   if (number && *number <= 0) into.error = "ERR invalid expire time in 'set' command";
   return true;
 }
 
-SetOptions set_options(const std::vector<std::string>& words) {
+SetOptions parse_set_options(const std::vector<std::string>& words) {
   SetOptions options;
   bool timed = false;
   for (std::size_t i = 3; i < words.size() && options.error.empty(); ++i) {
@@ -95,7 +109,7 @@ SetOptions set_options(const std::vector<std::string>& words) {
     else if (option == "xx" && !options.if_absent) options.if_present = true;
     else if (option == "get") options.get = true;
     else if (option == "keepttl" && !timed) options.keep = timed = true;
-    else if (!timed && read_moment(words, i, options)) timed = true;
+    else if (!timed && read_expiry_option(words, i, options)) timed = true;
     else options.error = kSyntax;
   }
   return options;
@@ -103,95 +117,102 @@ SetOptions set_options(const std::vector<std::string>& words) {
 
 }  // namespace
 
-void get(const RespCall& c) { c.store().read(c.turn(), c.words[1], bulk_of, to(c.answer)); }
+void get(const RespCall& c) {
+  c.store().read(c.next_ticket(), c.words[1], bulk_reply, reply_callback(c.answer));
+}
 
 void set(const RespCall& c) {
-  const auto options = set_options(c.words);
+  const auto options = parse_set_options(c.words);
   if (!options.error.empty()) return c.answer(resp_error(options.error));
-  RespValue value{c.words[2], options.until};
+  ExpiringValue value{c.words[2], options.until};
   // If the current value is irrelevant, this is a single operation.
   if (!options.if_absent && !options.if_present && !options.get && !options.keep)
-    return c.store().write(c.turn(), c.words[1], value, kOk, to(c.answer));
-  c.store().alter(
-      c.turn(), c.words[1],
+    return c.store().write(c.next_ticket(), c.words[1], value, kOk, reply_callback(c.answer));
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [options, value](const Value& now) {
         const bool wanted = (!options.if_absent || !now) && (!options.if_present || now);
-        const std::string answer = options.get ? bulk_of(now) : wanted ? kOk : resp_bulk({});
-        RespValue next = value;
+        const std::string answer = options.get ? bulk_reply(now) : wanted ? kOk : resp_bulk({});
+        ExpiringValue next = value;
         if (options.keep && now) next.until = now->until;
-        return wanted ? write_it(next, answer) : leave_it(answer);
+        return wanted ? make_write_change(next, answer) : no_change(answer);
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void set_if_absent(const RespCall& c) {
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [text = c.words[2]](const Value& now) {
-        return now ? leave_it(resp_integer(0)) : write_it({text, {}}, resp_integer(1));
+        return now ? no_change(resp_integer(0)) : make_write_change({text, {}}, resp_integer(1));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void set_with_expiry(const RespCall& c) {
   const std::string command = strings::to_lower(c.words[0]);
   std::string error;
-  const auto until = moment(c.words[2], command == "setex", true, command, error);
-  if (const auto number = integer(c.words[2]); number && *number <= 0)
+  const auto until = parse_expiry_time(c.words[2], command == "setex", true, command, error);
+  if (const auto number = parse_integer(c.words[2]); number && *number <= 0)
     error = "ERR invalid expire time in '" + command + "' command";
   if (!error.empty()) return c.answer(resp_error(error));
-  c.store().write(c.turn(), c.words[1], {c.words[3], until}, kOk, to(c.answer));
+  c.store().write(c.next_ticket(), c.words[1], {c.words[3], until}, kOk, reply_callback(c.answer));
 }
 
 void get_and_set(const RespCall& c) {
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [text = c.words[2]](const Value& now) {
-        return write_it({text, {}}, bulk_of(now));
+        return make_write_change({text, {}}, bulk_reply(now));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void get_and_remove(const RespCall& c) {
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [](const Value& now) {
-        return RespChange{Do::remove, bulk_of(now)};
+        return RespChange{Action::remove, bulk_reply(now)};
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void append(const RespCall& c) {
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [more = c.words[2]](const Value& now) {
-        RespValue next = now.value_or(RespValue{});
+        ExpiringValue next = now.value_or(ExpiringValue{});
         next.text += more;
-        if (next.text.size() > kMostBytes)
-          return leave_it(resp_error("ERR string exceeds maximum allowed size (" + std::to_string(kMostBytes) + " bytes)"));
+        if (next.text.size() > kMaxBytes)
+          return no_change(resp_error("ERR string exceeds maximum allowed size (" +
+                                      std::to_string(kMaxBytes) + " bytes)"));
         const auto length = static_cast<long long>(next.text.size());
-        return write_it(std::move(next), resp_integer(length));
+        return make_write_change(std::move(next), resp_integer(length));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
-void length(const RespCall& c) {
+void string_length(const RespCall& c) {
   c.store().read(
-      c.turn(), c.words[1], [](const Value& now) { return resp_integer(now ? static_cast<long long>(now->text.size()) : 0); },
-      to(c.answer));
+      c.next_ticket(), c.words[1],
+      [](const Value& now) {
+        return resp_integer(now ? static_cast<long long>(now->text.size()) : 0);
+      },
+      reply_callback(c.answer));
 }
 
 void type(const RespCall& c) {
   c.store().read(
-      c.turn(), c.words[1], [](const Value& now) { return resp_simple(now ? "string" : "none"); }, to(c.answer));
+      c.next_ticket(), c.words[1],
+      [](const Value& now) { return resp_simple(now ? "string" : "none"); },
+      reply_callback(c.answer));
 }
 
 void get_many(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Turn turn, const auto& words, std::size_t key, auto done) {
-        store.read(turn, words[key], bulk_of, std::move(done));
-      },
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+         auto done) { store.read(turn, words[key], bulk_reply, std::move(done)); },
       resp_array);
 }
 
@@ -199,7 +220,8 @@ void set_many(const RespCall& c) {
   if (c.words.size() % 2 == 0) return c.answer(resp_arity_error("mset"));
   for_each_key(
       c, 2,
-      [](RespStore& store, ClusterClient::Turn turn, const auto& words, std::size_t key, auto done) {
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+         auto done) {
         store.write(turn, words[key], {words[key + 1], {}}, kOk, std::move(done));
       },
       [](const auto&) { return kOk; });
@@ -208,46 +230,51 @@ void set_many(const RespCall& c) {
 void remove_many(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Turn turn, const auto& words, std::size_t key, auto done) {
-        store.remove(turn, words[key], std::move(done));
-      },
-      sum);
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+         auto done) { store.remove(turn, words[key], std::move(done)); },
+      sum_replies);
 }
 
-void exist_many(const RespCall& c) {
+void count_existing(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Turn turn, const auto& words, std::size_t key, auto done) {
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+         auto done) {
         store.read(
-            turn, words[key], [](const Value& now) { return resp_integer(now ? 1 : 0); }, std::move(done));
+            turn, words[key], [](const Value& now) { return resp_integer(now ? 1 : 0); },
+            std::move(done));
       },
-      sum);
+      sum_replies);
 }
 
-void count(const RespCall& c) {
+void incr_by(const RespCall& c) {
   const std::string command = strings::to_lower(c.words[0]);
-  auto by = c.words.size() > 2 ? integer(c.words[2]) : std::optional<long long>(1);
+  auto by = c.words.size() > 2 ? parse_integer(c.words[2]) : std::optional<long long>(1);
   if (!by) return c.answer(resp_error(kNoInteger));
   if (command.starts_with("decr")) {
-    if (*by == std::numeric_limits<long long>::min()) return c.answer(resp_error("ERR decrement would overflow"));
+    if (*by == std::numeric_limits<long long>::min())
+      return c.answer(resp_error("ERR decrement would overflow"));
     by = -*by;
   }
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [by = *by](const Value& now) {
-        const auto is = now ? integer(now->text) : std::optional<long long>(0);
+        const auto is = now ? parse_integer(now->text) : std::optional<long long>(0);
         long long next = 0;
-        if (!is) return leave_it(resp_error(kNoInteger));
-        if (__builtin_add_overflow(*is, by, &next)) return leave_it(resp_error("ERR increment or decrement would overflow"));
-        return write_it({std::to_string(next), now ? now->until : std::nullopt}, resp_integer(next));
+        if (!is) return no_change(resp_error(kNoInteger));
+        if (__builtin_add_overflow(*is, by, &next))
+          return no_change(resp_error("ERR increment or decrement would overflow"));
+        return make_write_change({std::to_string(next), now ? now->until : std::nullopt},
+                                 resp_integer(next));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void expire(const RespCall& c) {
   const std::string command = strings::to_lower(c.words[0]);
   std::string error;
-  const auto until = moment(c.words[2], !command.starts_with("p"), !command.ends_with("at"), command, error);
+  const auto until = parse_expiry_time(c.words[2], !command.starts_with("p"),
+                                       !command.ends_with("at"), command, error);
   if (!until) return c.answer(resp_error(error));
   bool if_none = false, if_some = false, if_later = false, if_sooner = false;
   for (std::size_t i = 3; i < c.words.size(); ++i) {
@@ -257,46 +284,52 @@ void expire(const RespCall& c) {
                  : option == "gt" ? &if_later
                  : option == "lt" ? &if_sooner
                                   : nullptr;
-    if (flag == nullptr) return c.answer(resp_error("ERR Unsupported option " + c.words[i].substr(0, 128)));
+    if (flag == nullptr)
+      return c.answer(resp_error("ERR Unsupported option " + c.words[i].substr(0, 128)));
     *flag = true;
   }
   if (if_none && (if_some || if_later || if_sooner))
-    return c.answer(resp_error("ERR NX and XX, GT or LT options at the same time are not compatible"));
-  if (if_later && if_sooner) return c.answer(resp_error("ERR GT and LT options at the same time are not compatible"));
-  c.store().alter(
-      c.turn(), c.words[1],
+    return c.answer(
+        resp_error("ERR NX and XX, GT or LT options at the same time are not compatible"));
+  if (if_later && if_sooner)
+    return c.answer(resp_error("ERR GT and LT options at the same time are not compatible"));
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [=, until = *until](const Value& now) {
-        if (!now) return leave_it(resp_integer(0));
+        if (!now) return no_change(resp_integer(0));
         // No expiry counts as later than any time.
-        const bool later = now->until && until > *now->until, sooner = !now->until || until < *now->until;
-        if ((if_none && now->until) || (if_some && !now->until) || (if_later && !later) || (if_sooner && !sooner))
-          return leave_it(resp_integer(0));
-        if (until <= RespStore::now()) return RespChange{Do::remove, resp_integer(1)};
-        return write_it({now->text, until}, resp_integer(1));
+        const bool later = now->until && until > *now->until,
+                   sooner = !now->until || until < *now->until;
+        if ((if_none && now->until) || (if_some && !now->until) || (if_later && !later) ||
+            (if_sooner && !sooner))
+          return no_change(resp_integer(0));
+        if (until <= RespStore::now()) return RespChange{Action::remove, resp_integer(1)};
+        return make_write_change({now->text, until}, resp_integer(1));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
-void time_left(const RespCall& c) {
+void ttl(const RespCall& c) {
   const bool seconds = strings::to_lower(c.words[0]) == "ttl";
   c.store().read(
-      c.turn(), c.words[1],
+      c.next_ticket(), c.words[1],
       [seconds](const Value& now) {
         if (!now) return resp_integer(-2);
         if (!now->until) return resp_integer(-1);
         const long long left = std::max(*now->until - RespStore::now(), 0LL);
         return resp_integer(seconds ? (left + 500) / 1000 : left);
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 void persist(const RespCall& c) {
-  c.store().alter(
-      c.turn(), c.words[1],
+  c.store().update(
+      c.next_ticket(), c.words[1],
       [](const Value& now) {
-        return now && now->until ? write_it({now->text, {}}, resp_integer(1)) : leave_it(resp_integer(0));
+        return now && now->until ? make_write_change({now->text, {}}, resp_integer(1))
+                                 : no_change(resp_integer(0));
       },
-      to(c.answer));
+      reply_callback(c.answer));
 }
 
 }  // namespace gateways::resp

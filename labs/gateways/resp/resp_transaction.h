@@ -1,5 +1,5 @@
-// MULTI, EXEC, DISCARD and WATCH, as Redis defines them, over as many shards as the store's transactions span
-// (key_transaction.h).
+// MULTI, EXEC, DISCARD and WATCH, as Redis defines them, over as many shards as the store's
+// transactions span (key_transaction.h).
 #pragma once
 #include "labs/gateways/resp/key_transaction.h"
 
@@ -10,22 +10,24 @@ struct RespCommand;
 
 // One client's transaction state.
 struct RespTransaction {
-  static constexpr std::size_t kMostWords = 500;         // In its queued commands and watched keys together,
-  static constexpr std::size_t kMostQueued = 64 * 1024;  // and their bytes.
-  struct Queued {
+  // In its queued commands and watched keys together,
+  static constexpr std::size_t kMaxWords = 500;
+  static constexpr std::size_t kMaxQueued = 64 * 1024;  // and their bytes.
+  struct QueuedCommand {
     const RespCommand* command;
     std::vector<std::string> words;
   };
 
   // Returns the reply.
   std::string queue(const RespCommand& command, std::vector<std::string> request);
-  bool make_room(const std::vector<std::string>& request);
+  bool count_against_queue_limit(const std::vector<std::string>& request);
 
   bool open = false;    // Between MULTI and EXEC.
   bool doomed = false;  // A command could not be queued.
-  std::vector<Queued> queued;
+  std::vector<QueuedCommand> queued;
   std::size_t words = 0, bytes = 0;
-  std::shared_ptr<std::map<std::string, WatchedKey>> watched;  // Shared with reads in progress. May be null.
+  // Shared with reads in progress. May be null.
+  std::shared_ptr<std::map<std::string, WatchedKey>> watched;
 };
 
 namespace resp {

@@ -16,21 +16,23 @@ constexpr Duration kShortest{10};
 constexpr double kFollowAt = 0.85;
 constexpr float kFar = 1e6f;
 
-double ns(Duration d) { return static_cast<double>(d.count()); }
-Duration duration(double ns) { return Duration(static_cast<Duration::rep>(std::llround(ns))); }
+double to_nanos(Duration d) { return static_cast<double>(d.count()); }
+Duration from_nanos(double ns) { return Duration(static_cast<Duration::rep>(std::llround(ns))); }
 
 }  // namespace
 
-Stretch zoomed(const Stretch& now, Time around, double factor, Time end) {
-  const double most = std::max(3 * ns(end - core::kStart), 30e9);
-  const double length = std::clamp(ns(now.length()) * factor, ns(kShortest), std::max(most, ns(now.length())));
+TimeRange zoomed(const TimeRange& now, Time around, double factor, Time end) {
+  const double most = std::max(3 * to_nanos(end - core::kStart), 30e9);
+  const double length = std::clamp(to_nanos(now.length()) * factor, to_nanos(kShortest),
+                                   std::max(most, to_nanos(now.length())));
   // Keep the same fraction of the range to the left of the anchor, so that its pixel stays fixed.
-  const double before = now.length().count() == 0 ? 0 : ns(around - now.from) / ns(now.length());
-  const Time from = around - duration(before * length);
-  return {from, from + duration(length)};
+  const double before =
+      now.length().count() == 0 ? 0 : to_nanos(around - now.from) / to_nanos(now.length());
+  const Time from = around - from_nanos(before * length);
+  return {from, from + from_nanos(length)};
 }
 
-Stretch panned(const Stretch& now, Duration by, Time end) {
+TimeRange panned(const TimeRange& now, Duration by, Time end) {
   const Duration keep = now.length() / 8;
   const Time first = core::kStart - now.length() + keep;
   const Time last = std::max(core::kStart, end - keep);
@@ -38,30 +40,33 @@ Stretch panned(const Stretch& now, Duration by, Time end) {
   return {from, from + now.length()};
 }
 
-Stretch following(const Stretch& now, Time at) {
-  const Duration room = duration(ns(now.length()) * kFollowAt);
+TimeRange scrolled_to_follow(const TimeRange& now, Time at) {
+  const Duration room = from_nanos(to_nanos(now.length()) * kFollowAt);
   if (at >= now.from && at <= now.from + room) return now;
   const Time from = std::max(core::kStart, at - room);
   return {from, from + now.length()};
 }
 
-Stretch whole(Time end) {
+TimeRange full_range(Time end) {
   const Duration length = std::max(end - core::kStart, kShortest);
   return {core::kStart, core::kStart + length + length / 50};
 }
 
 float TimeAxis::x(Time at) const {
-  const double part = ns(at - shown.from) / std::max(1.0, ns(shown.length()));
-  return std::clamp(static_cast<float>(static_cast<double>(left) + part * static_cast<double>(right - left)), -kFar, kFar);
+  const double part = to_nanos(at - shown.from) / std::max(1.0, to_nanos(shown.length()));
+  return std::clamp(
+      static_cast<float>(static_cast<double>(left) + part * static_cast<double>(right - left)),
+      -kFar, kFar);
 }
 
-Time TimeAxis::at(float x) const { return shown.from + of(x - left); }
+Time TimeAxis::at(float x) const { return shown.from + duration_of(x - left); }
 
-Duration TimeAxis::of(float pixels) const {
-  return duration(static_cast<double>(pixels) / std::max(1.0, static_cast<double>(right - left)) * ns(shown.length()));
+Duration TimeAxis::duration_of(float pixels) const {
+  return from_nanos(static_cast<double>(pixels) / std::max(1.0, static_cast<double>(right - left)) *
+                    to_nanos(shown.length()));
 }
 
-Duration round_up(Duration length) {
+Duration round_up_nice(Duration length) {
   constexpr Duration::rep kMinute = 60'000'000'000;
   if (length.count() > kMinute / 2) {
     for (const Duration::rep minutes : {1, 2, 5, 10, 15, 30, 60, 120, 240, 480, 1440})
@@ -73,7 +78,7 @@ Duration round_up(Duration length) {
       if (length.count() <= times * power) return Duration(times * power);
 }
 
-Duration coarse_up(Duration length) {
+Duration round_up_coarse(Duration length) {
   for (Duration::rep power = 1; power < (Duration::rep{1} << 60); power *= 2)
     for (const Duration::rep halves : {2, 3})
       if (length.count() <= power * halves / 2) return Duration(power * halves / 2);
@@ -85,7 +90,8 @@ namespace {
 std::string tick_text(Time at, Duration step) {
   if (step.count() >= 60'000'000'000) {
     const auto seconds = at.time_since_epoch().count() / 1'000'000'000;
-    return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") + std::to_string(seconds % 60);
+    return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") +
+           std::to_string(seconds % 60);
   }
   // Enough digits to distinguish two ticks.
   int digits = 0;
@@ -103,9 +109,10 @@ double round_step(double rough) {
 
 }  // namespace
 
-std::vector<TimeTick> time_ticks(const Stretch& shown, std::size_t at_most) {
+std::vector<TimeTick> time_ticks(const TimeRange& shown, std::size_t at_most) {
   std::vector<TimeTick> ticks;
-  const Duration step = round_up(shown.length() / static_cast<Duration::rep>(std::max<std::size_t>(1, at_most)));
+  const Duration step =
+      round_up_nice(shown.length() / static_cast<Duration::rep>(std::max<std::size_t>(1, at_most)));
   auto n = std::max<Duration::rep>(0, shown.from.time_since_epoch().count() / step.count());
   for (; core::kStart + step * n <= shown.to && ticks.size() <= at_most; ++n) {
     const Time at = core::kStart + step * n;
@@ -142,8 +149,10 @@ ValueScale log_scale(double least, double greatest, std::size_t at_most) {
   const int low = static_cast<int>(std::floor(std::log10(least) + 1e-9));
   const int high = std::max(low + 1, static_cast<int>(std::ceil(std::log10(greatest) - 1e-9)));
   scale.axis.log = true;
-  scale.axis.least = std::pow(10, low), scale.axis.greatest = std::pow(10, high);
-  const int step = std::max(1, (high - low + static_cast<int>(at_most) - 1) / std::max(1, static_cast<int>(at_most)));
+  scale.axis.least = std::pow(10, low);
+  scale.axis.greatest = std::pow(10, high);
+  const int step = std::max(
+      1, (high - low + static_cast<int>(at_most) - 1) / std::max(1, static_cast<int>(at_most)));
   for (int power = low; power <= high; power += step)
     scale.ticks.push_back({std::pow(10, power), value_text(std::pow(10, power))});
   return scale;
@@ -151,8 +160,12 @@ ValueScale log_scale(double least, double greatest, std::size_t at_most) {
 
 }  // namespace
 
-ValueScale value_scale(double least, double greatest, bool log, bool from_zero, std::size_t at_most) {
-  if (!(least <= greatest) || std::isinf(least) || std::isinf(greatest)) least = 0, greatest = 1;
+ValueScale value_scale(double least, double greatest, bool log, bool from_zero,
+                       std::size_t at_most) {
+  if (!(least <= greatest) || std::isinf(least) || std::isinf(greatest)) {
+    least = 0;
+    greatest = 1;
+  }
   if (log) return log_scale(least, greatest, at_most);
   // Do not start at zero for a narrow range: 98 to 100 shows more than 0 to 100.
   if (least > 0 && (from_zero || least < greatest * 0.6)) least = 0;
@@ -162,11 +175,14 @@ ValueScale value_scale(double least, double greatest, bool log, bool from_zero, 
     else if (least < 0) greatest = 0;
     else greatest = 1;
   }
-  const double step = round_step((greatest - least) / static_cast<double>(std::max<std::size_t>(1, at_most)));
+  const double step =
+      round_step((greatest - least) / static_cast<double>(std::max<std::size_t>(1, at_most)));
   ValueScale scale;
   const double low = std::floor(least / step + 1e-9), high = std::ceil(greatest / step - 1e-9);
-  scale.axis.least = low * step, scale.axis.greatest = high * step;
-  for (double n = low; n <= high + 0.5; ++n) scale.ticks.push_back({n * step, value_text(n * step)});
+  scale.axis.least = low * step;
+  scale.axis.greatest = high * step;
+  for (double n = low; n <= high + 0.5; ++n)
+    scale.ticks.push_back({n * step, value_text(n * step)});
   return scale;
 }
 

@@ -1,5 +1,6 @@
-// Maps times and values to pixels: positions, zooming and panning of the visible time range, and ticks at round numbers. Plots,
-// the scrubber and all other time-based views share this, so that a given time lines up across them.
+// Maps times and values to pixels: positions, zooming and panning of the visible time range, and
+// ticks at round numbers. Plots, the scrubber and all other time-based views share this, so that a
+// given time lines up across them.
 #pragma once
 #include <string>
 #include <vector>
@@ -9,29 +10,30 @@
 namespace charts {
 
 // The visible time range.
-struct Stretch {
+struct TimeRange {
   core::Time from{}, to{};
   core::Duration length() const { return to - from; }
-  friend bool operator==(const Stretch&, const Stretch&) = default;
+  friend bool operator==(const TimeRange&, const TimeRange&) = default;
 };
 
-// Zooms around a time, which stays at its pixel. A `factor` below 1 zooms in. The result is at least a few nanoseconds long, and
-// at most three times a run that ends at `end`.
-Stretch zoomed(const Stretch& now, core::Time around, double factor, core::Time end);
+// Zooms around a time, which stays at its pixel. A `factor` below 1 zooms in. The result is at
+// least a few nanoseconds long, and at most three times a run that ends at `end`.
+TimeRange zoomed(const TimeRange& now, core::Time around, double factor, core::Time end);
 // Shifts by `by`, keeping part of the run visible.
-Stretch panned(const Stretch& now, core::Duration by, core::Time end);
-// Scrolls to follow a time: same width, with the time at most 85 % of the way across, and never before the start.
-Stretch following(const Stretch& now, core::Time at);
+TimeRange panned(const TimeRange& now, core::Duration by, core::Time end);
+// Scrolls to follow a time: same width, with the time at most 85 % of the way across, and never
+// before the start.
+TimeRange scrolled_to_follow(const TimeRange& now, core::Time at);
 // The whole of a run that ends at `end`.
-Stretch whole(core::Time end);
+TimeRange full_range(core::Time end);
 
 struct TimeAxis {
-  Stretch shown;
+  TimeRange shown;
   float left = 0, right = 1;  // Where it begins and ends, in pixels.
 
   float x(core::Time at) const;  // Clamped to a million pixels, which a draw list can handle.
   core::Time at(float x) const;
-  core::Duration of(float pixels) const;  // The duration that this many pixels span.
+  core::Duration duration_of(float pixels) const;  // The duration that this many pixels span.
 };
 
 struct TimeTick {
@@ -39,12 +41,13 @@ struct TimeTick {
   std::string text;  // "12.5 s", "2:30"
 };
 // Ticks at round times, up to the given number.
-std::vector<TimeTick> time_ticks(const Stretch& shown, std::size_t at_most);
-// Rounds up to 1, 2, 5, 10, 20, ... nanoseconds; from a minute on, to 1, 2, 5, 10, 15, 30, 60 minutes.
-core::Duration round_up(core::Duration length);
+std::vector<TimeTick> time_ticks(const TimeRange& shown, std::size_t at_most);
+// Rounds up to 1, 2, 5, 10, 20, ... nanoseconds; from a minute on, to 1, 2, 5, 10, 15, 30, 60
+// minutes.
+core::Duration round_up_nice(core::Duration length);
 
 // Rounds up to 2, 3, 4, 6, 8, 12, ... nanoseconds, so that similar lengths give the same result.
-core::Duration coarse_up(core::Duration length);
+core::Duration round_up_coarse(core::Duration length);
 
 struct ValueAxis {
   double least = 0, greatest = 1;
@@ -58,13 +61,15 @@ struct ValueTick {
   double value = 0;
   std::string text;  // "1.5 k"
 };
-// An axis that covers `least` to `greatest`, with round ends and roughly up to the given number of ticks. `from_zero`: the values
-// are amounts, so the axis starts at 0 unless that would make them indistinguishable.
+// An axis that covers `least` to `greatest`, with round ends and roughly up to the given number of
+// ticks. `from_zero`: the values are amounts, so the axis starts at 0 unless that would make them
+// indistinguishable.
 struct ValueScale {
   ValueAxis axis;
   std::vector<ValueTick> ticks;
 };
-ValueScale value_scale(double least, double greatest, bool log, bool from_zero, std::size_t at_most);
+ValueScale value_scale(double least, double greatest, bool log, bool from_zero,
+                       std::size_t at_most);
 
 // A number as an axis or a legend shows it: 0.25, 12, 1.5 k.
 std::string value_text(double value);

@@ -10,48 +10,52 @@
 namespace charts {
 namespace {
 
-// Neighbours in a list of messages are often a request and its reply: they must differ most.
+// Neighbors in a list of messages are often a request and its reply: they must differ most.
 constexpr std::size_t kOrder[] = {1, 4, 0, 2, 3, 5, 7};
 constexpr std::size_t kOrders = sizeof kOrder / sizeof *kOrder;
 
-MessageStyle style_at(std::size_t place) { return {kOrder[place % kOrders], static_cast<Glyph>(place / 2 % 5)}; }
+MessageStyle style_at(std::size_t place) {
+  return {kOrder[place % kOrders], static_cast<Glyph>(place / 2 % 5)};
+}
 
 // The most frequent message in most mechanisms gets the plainest style.
-Dash dash_of_glyph(Glyph glyph, bool answer) {
+DashPattern dash_of_glyph(Glyph glyph, bool answer) {
   switch (glyph) {
     case Glyph::disc:
-      return answer ? Dash{2, 3} : Dash{11, 3};
+      return answer ? DashPattern{2, 3} : DashPattern{11, 3};
     case Glyph::square:
-      return answer ? Dash{5, 3} : Dash{};
+      return answer ? DashPattern{5, 3} : DashPattern{};
     case Glyph::diamond:
-      return answer ? Dash{3, 6} : Dash{16, 4};
+      return answer ? DashPattern{3, 6} : DashPattern{16, 4};
     case Glyph::triangle:
-      return answer ? Dash{2, 8} : Dash{4, 5};
+      return answer ? DashPattern{2, 8} : DashPattern{4, 5};
     case Glyph::ring:
-      return answer ? Dash{1.5f, 6} : Dash{6, 6};
+      return answer ? DashPattern{1.5f, 6} : DashPattern{6, 6};
   }
   return {};
 }
 
-using Places = std::map<std::string, std::size_t, std::less<>>;
+using StyleIndexMap = std::map<std::string, std::size_t, std::less<>>;
 
-// A mechanism's servers and clients handle different messages, some shared with other mechanisms. Messages that can appear in the
-// same picture must differ, so each gets the first slot that is free in all mechanisms that use it.
-Places places_of_all() {
+// A mechanism's servers and clients handle different messages, some shared with other mechanisms.
+// Messages that can appear in the same picture must differ, so each gets the first slot that is
+// free in all mechanisms that use it.
+StyleIndexMap assign_style_indexes() {
   std::map<std::string_view, std::set<std::string_view>> mechanisms_of, messages_of;
   for (const auto* kind : catalog::kinds())
     for (const auto& message : kind->messages) {
       mechanisms_of[message].insert(kind->mechanism);
       messages_of[kind->mechanism].insert(message);
     }
-  Places places;
+  StyleIndexMap places;
   for (const auto* kind : catalog::kinds())
     for (const auto& message : kind->messages) {
       if (places.contains(message)) continue;
       std::set<std::size_t> taken;
       for (const auto mechanism : mechanisms_of[message])
         for (const auto other : messages_of[mechanism])
-          if (const auto known = places.find(other); known != places.end()) taken.insert(known->second);
+          if (const auto known = places.find(other); known != places.end())
+            taken.insert(known->second);
       std::size_t place = 0;
       while (taken.contains(place)) ++place;
       places.emplace(message, place);
@@ -62,11 +66,11 @@ Places places_of_all() {
 }  // namespace
 
 MessageStyle style_of_message(std::string_view name) {
-  thread_local Places places;
+  thread_local StyleIndexMap places;
   thread_local std::size_t kinds = 0;  // Families are loaded while the window is open.
   if (kinds != catalog::kinds().size()) {
     kinds = catalog::kinds().size();
-    places = places_of_all();
+    places = assign_style_indexes();
   }
   if (const auto known = places.find(name); known != places.end()) return style_at(known->second);
   std::size_t letters = 0;  // A run from a newer version: any stable number will do.
@@ -74,8 +78,9 @@ MessageStyle style_of_message(std::string_view name) {
   return style_at(letters % (kOrders * 5));
 }
 
-Dash dash_of_message(std::string_view name) {
-  const bool answer = name.ends_with("Reply") || name.ends_with("Response") || name.ends_with("Ack");
+DashPattern dash_of_message(std::string_view name) {
+  const bool answer =
+      name.ends_with("Reply") || name.ends_with("Response") || name.ends_with("Ack");
   return dash_of_glyph(style_of_message(name).glyph, answer);
 }
 

@@ -6,35 +6,38 @@
 namespace charts {
 namespace {
 
-Colour band_colour(const Theme& theme, Band::What what) {
+Color band_color(const Theme& theme, FaultBand::Kind what) {
   switch (what) {
-    case Band::What::cut:
+    case FaultBand::Kind::cut:
       return theme.bad;
-    case Band::What::disturbed:
+    case FaultBand::Kind::disturbed:
       return theme.warn;
-    case Band::What::down:
+    case FaultBand::Kind::down:
       return theme.strong_line;
-    case Band::What::paused:
+    case FaultBand::Kind::paused:
       return theme.series[3];
   }
   return theme.warn;
 }
 
 // A line's marker positions: evenly spaced, and staggered relative to other lines.
-std::vector<Corner> marker_places(const PlotLine& line, const TimeAxis& time, const ValueAxis& values, float apart,
-                                  std::size_t looks) {
-  std::vector<Corner> places;
+std::vector<Vertex> marker_positions(const PlotLine& line, const TimeAxis& time,
+                                     const ValueAxis& values, float apart, std::size_t looks) {
+  std::vector<Vertex> places;
   if (line.cells.empty()) return places;
   // Place markers at multiples of a duration, so that they move with the line.
-  const core::Duration step = std::max(time.of(apart), core::Duration(1));
-  const core::Duration own = step / static_cast<core::Duration::rep>(looks + 1) * static_cast<core::Duration::rep>(line.look + 1);
-  auto n = std::max<core::Duration::rep>(0, time.shown.from.time_since_epoch().count() / step.count() - 1);
+  const core::Duration step = std::max(time.duration_of(apart), core::Duration(1));
+  const core::Duration own = step / static_cast<core::Duration::rep>(looks + 1) *
+                             static_cast<core::Duration::rep>(line.look + 1);
+  auto n = std::max<core::Duration::rep>(
+      0, time.shown.from.time_since_epoch().count() / step.count() - 1);
   for (; core::kStart + step * n + own < time.shown.to; ++n) {
     const core::Time at = core::kStart + step * n + own;
-    const Cell* const cell = line.at(at);
+    const Bucket* const cell = line.at(at);
     if (at < time.shown.from || cell == nullptr || std::isnan(cell->last)) continue;
     const auto k = static_cast<std::int64_t>(cell - line.cells.data()) + line.grid.first;
-    const core::Time place = line.grid.begin_of(k) + (line.stepped ? core::Duration{} : line.grid.step / 2) + line.shift;
+    const core::Time place = line.grid.bucket_start_time(k) +
+                             (line.stepped ? core::Duration{} : line.grid.step / 2) + line.shift;
     places.push_back({time.x(place), values.y(cell->last)});
   }
   return places;
@@ -45,19 +48,22 @@ void paint_fills(Painter& p, const PlotChart& chart, const ValueAxis& values) {
   const auto& lines = chart.data.lines;
   Ribbon ribbon;
   const auto fill = [&](const PlotLine& from, const PlotLine& to) {
-    if (is_hidden(from, chart.sources, chart.hidden) || is_hidden(to, chart.sources, chart.hidden)) return;
-    shape_difference(from, to, chart.time, values, ribbon);
+    if (is_hidden(from, chart.sources, chart.hidden) || is_hidden(to, chart.sources, chart.hidden))
+      return;
+    build_difference_area(from, to, chart.time, values, ribbon);
     if (ribbon.ribs.empty()) return;
-    const Group group(p, "band", [&] { return from.name + " to " + to.name; });
-    p.ribbon(ribbon, faded(line_colour(p.theme, to, chart.hues), 0.16f));
+    const ScopedGroup group(p, "band", [&] { return from.name + " to " + to.name; });
+    p.fill_ribbon(ribbon, faded(line_color(p.theme, to, chart.hues), 0.16f));
   };
   for (const PlotLine& line : lines) {
     if (line.source == 0) continue;
-    const auto first = std::find_if(lines.begin(), lines.end(),
-                                    [&](const PlotLine& other) { return other.source == 0 && other.name == line.name; });
+    const auto first = std::find_if(lines.begin(), lines.end(), [&](const PlotLine& other) {
+      return other.source == 0 && other.name == line.name;
+    });
     if (first != lines.end()) fill(*first, line);
   }
-  for (std::size_t i = 0; chart.shade_percentiles && i + 1 < lines.size(); i += 2) fill(lines[i], lines[i + 1]);
+  for (std::size_t i = 0; chart.shade_percentiles && i + 1 < lines.size(); i += 2)
+    fill(lines[i], lines[i + 1]);
 }
 
 void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
@@ -65,23 +71,26 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
   Polyline polyline;
   for (const PlotLine& line : chart.data.lines) {
     if (is_hidden(line, chart.sources, chart.hidden)) continue;
-    if (std::all_of(line.cells.begin(), line.cells.end(), [](const Cell& cell) { return std::isnan(cell.last); })) continue;
-    const Group group(p, "curve", [&] { return line.name; });
+    if (std::all_of(line.cells.begin(), line.cells.end(),
+                    [](const Bucket& cell) { return std::isnan(cell.last); }))
+      continue;
+    const ScopedGroup group(p, "curve", [&] { return line.name; });
     const bool over = line.source > 0;
-    const Colour colour = faded(line_colour(p.theme, line, chart.hues), over ? 0.85f : 1);
-    const float on = p.px(dash_of(line.source).on), off = p.px(dash_of(line.source).off);
+    const Color color = faded(line_color(p.theme, line, chart.hues), over ? 0.85f : 1);
+    const float on = p.px(dash_for_run(line.source).on), off = p.px(dash_for_run(line.source).off);
     if (line.stepped || line.band) {
-      shape_ribbon(line, chart.time, values, over ? std::max(1.0f, p.px(1)) : p.px(1.6f), ribbon);
+      build_ribbon(line, chart.time, values, over ? std::max(1.0f, p.px(1)) : p.px(1.6f), ribbon);
       if (over) ribbon = dashed(ribbon, on, off);
-      p.ribbon(ribbon, line.band ? faded(colour, 0.8f) : colour);
+      p.fill_ribbon(ribbon, line.band ? faded(color, 0.8f) : color);
     } else {
-      shape_polyline(line, chart.time, values, polyline);
+      build_polyline(line, chart.time, values, polyline);
       if (over) polyline = dashed(polyline, on, off);
-      p.polyline(polyline, colour, p.px(over ? 1.1f : 1.6f));
+      p.polyline(polyline, color, p.px(over ? 1.1f : 1.6f));
     }
     if (chart.data.looks > 1 && (!over || !chart.hues.empty()) && !line.band)
-      for (const Corner& place : marker_places(line, chart.time, values, p.px(110), chart.data.looks))
-        paint_marker(p, line.look, place, p.px(2.8f), colour);
+      for (const Vertex& place :
+           marker_positions(line, chart.time, values, p.px(110), chart.data.looks))
+        paint_marker(p, line.look, place, p.px(2.8f), color);
   }
 }
 
@@ -89,16 +98,19 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
 
 void paint_plot(Painter& p, const PlotChart& chart) {
   const Area& area = chart.area;
-  const auto max_ticks = static_cast<std::size_t>(std::max(2.0f, (area.bottom - area.top) / p.px(30)));
-  ValueScale scale = value_scale(chart.data.least, chart.data.greatest, chart.log, chart.data.from_zero, max_ticks);
+  const auto max_ticks =
+      static_cast<std::size_t>(std::max(2.0f, (area.bottom - area.top) / p.px(30)));
+  ValueScale scale = value_scale(chart.data.least, chart.data.greatest, chart.log,
+                                 chart.data.from_zero, max_ticks);
   scale.axis.top = area.top + p.px(4);
   scale.axis.bottom = area.bottom - p.px(1);
-  const float label_height = p.measure("0", Font::small_mono).y;
+  const float label_height = p.measure_text("0", Font::small_mono).y;
   for (const ValueTick& tick : scale.ticks) {
     const float y = std::floor(scale.axis.y(tick.value));
     p.rect({area.left, y, area.right, y + 1}, p.theme.line);
     if (!std::isnan(chart.data.least))
-      p.text({area.left - p.px(7), y - label_height / 2}, tick.text, p.theme.faint, Font::small_mono, 1);
+      p.text({area.left - p.px(7), y - label_height / 2}, tick.text, p.theme.faint,
+             Font::small_mono, 1);
   }
   p.push_clip({area.left, area.top, area.right, area.bottom + p.px(1)});
   paint_bands(p, chart.bands, chart.time, chart.end, area, 0.07f);
@@ -108,29 +120,31 @@ void paint_plot(Painter& p, const PlotChart& chart) {
   p.pop_clip();
 }
 
-Colour line_colour(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues) {
-  return theme.series[(hues.empty() ? line.look : hues[std::min(line.source, hues.size() - 1)]) % theme.series.size()];
+Color line_color(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues) {
+  return theme.series[(hues.empty() ? line.look : hues[std::min(line.source, hues.size() - 1)]) %
+                      theme.series.size()];
 }
 
-void paint_role_strip(Painter& p, const RoleRow& row, const TimeAxis& time, const Area& strip, bool with_words) {
+void paint_role_strip(Painter& p, const RoleRow& row, const TimeAxis& time, const Area& strip,
+                      bool with_words) {
   for (const RoleBar& bar : row.bars) {
-    const Area at = role_area(bar, time, strip);
+    const Area at = role_bar_rect(bar, time, strip);
     if (at.right <= at.left) continue;
-    const Group group(p, "bar", [&] { return role_text(row, bar); });
-    paint_role(p, bar, at, with_words);
+    const ScopedGroup group(p, "bar", [&] { return role_text(row, bar); });
+    paint_role_bar(p, bar, at, with_words);
   }
 }
 
-Area role_area(const RoleBar& bar, const TimeAxis& time, const Area& strip) {
+Area role_bar_rect(const RoleBar& bar, const TimeAxis& time, const Area& strip) {
   const float left = std::floor(time.x(bar.from));
-  return {std::max(strip.left, left), strip.top, std::min(strip.right, std::max(left + 1, std::floor(time.x(bar.to)))),
-          strip.bottom};
+  return {std::max(strip.left, left), strip.top,
+          std::min(strip.right, std::max(left + 1, std::floor(time.x(bar.to)))), strip.bottom};
 }
 
-void paint_role(Painter& p, const RoleBar& bar, const Area& at, bool with_words) {
+void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_words) {
   using Kind = RoleBar::Kind;
   const Theme& t = p.theme;
-  Colour back = t.raised, front = t.muted;
+  Color back = t.raised, front = t.muted;
   const float round = std::min(p.px(2), (at.right - at.left) / 2);
   switch (bar.kind) {
     case Kind::usual:
@@ -183,39 +197,46 @@ void paint_role(Painter& p, const RoleBar& bar, const Area& at, bool with_words)
                             : bar.kind == Kind::outdated ? "outdated " + bar.role
                                                          : bar.role;
   if (!with_words || bar.kind == Kind::usual || words.empty()) return;
-  const Corner size = p.measure(words, Font::small_mono);
+  const Vertex size = p.measure_text(words, Font::small_mono);
   if (size.x + p.px(8) > at.right - at.left || size.y > at.bottom - at.top + p.px(3)) return;
-  if (bar.kind == Kind::down) p.rect({at.left + p.px(2), at.top, at.left + size.x + p.px(7), at.bottom}, t.ground);
+  if (bar.kind == Kind::down)
+    p.rect({at.left + p.px(2), at.top, at.left + size.x + p.px(7), at.bottom}, t.ground);
   p.text({at.left + p.px(4), middle - size.y / 2}, words, front, Font::small_mono);
 }
 
-void paint_bands(Painter& p, const std::vector<Band>& bands, const TimeAxis& time, core::Time end, const Area& area,
-                 float strength) {
-  for (const Band& band : merged(bands)) {
+void paint_bands(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                 core::Time end, const Area& area, float strength) {
+  for (const FaultBand& band : merge_bands(bands)) {
     const float left = std::max(area.left, std::floor(time.x(band.from)));
     const float right = std::min(area.right, std::ceil(time.x(std::min(band.to, end))));
-    if (right > left) p.rect({left, area.top, right, area.bottom}, faded(band_colour(p.theme, band.what), strength));
+    if (right > left)
+      p.rect({left, area.top, right, area.bottom}, faded(band_color(p.theme, band.what), strength));
   }
-  describe_bands(p, bands, time, end, area);
+  add_band_tooltips(p, bands, time, end, area);
 }
 
-void describe_bands(Painter& p, const std::vector<Band>& bands, const TimeAxis& time, core::Time end, const Area& area) {
+void add_band_tooltips(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                       core::Time end, const Area& area) {
   if (!p.has_groups) return;
-  for (const Band& band : bands) {
-    const Group group(p, band.what == Band::What::cut ? "cut" : "disturbed", [&] { return band_text(band, end); });
-    p.rect({std::max(area.left, time.x(band.from)), area.top, std::min(area.right, time.x(std::min(band.to, end))), area.bottom},
+  for (const FaultBand& band : bands) {
+    const ScopedGroup group(p, band.what == FaultBand::Kind::cut ? "cut" : "disturbed",
+                            [&] { return band_text(band, end); });
+    p.rect({std::max(area.left, time.x(band.from)), area.top,
+            std::min(area.right, time.x(std::min(band.to, end))), area.bottom},
            faded(p.theme.ground, 0));
   }
 }
 
-void paint_mark_lines(Painter& p, const timeline::Timeline& line, const std::vector<MarkGlyph>& marks, const Area& area) {
+void paint_mark_lines(Painter& p, const timeline::Timeline& line,
+                      const std::vector<MarkGlyph>& marks, const Area& area) {
   for (const MarkGlyph& mark : marks) {
-    const Group group(p, "mark", [&] { return glyph_text(line, mark, 12); });
-    p.dotted_vertical(mark.x, area.top, area.bottom, faded(mark_colour(p.theme, mark.kind), 0.75f));
+    const ScopedGroup group(p, "mark", [&] { return glyph_text(line, mark, 12); });
+    p.dotted_vertical_line(mark.x, area.top, area.bottom,
+                           faded(mark_color(p.theme, mark.kind), 0.75f));
   }
 }
 
-Colour mark_colour(const Theme& theme, timeline::Mark::Kind kind) {
+Color mark_color(const Theme& theme, timeline::Mark::Kind kind) {
   switch (kind) {
     case timeline::Mark::Kind::command:
       return theme.warn;
@@ -228,45 +249,47 @@ Colour mark_colour(const Theme& theme, timeline::Mark::Kind kind) {
   return theme.warn;
 }
 
-void paint_marker(Painter& p, std::size_t look, Corner c, float r, Colour colour) {
+void paint_marker(Painter& p, std::size_t look, Vertex c, float r, Color color) {
   const auto corner = [&](int i, int corners, float angle) {
     const float a = angle + 6.2831853f * static_cast<float>(i) / static_cast<float>(corners);
-    return Corner{c.x + r * 1.25f * std::cos(a), c.y + r * 1.25f * std::sin(a)};
+    return Vertex{c.x + r * 1.25f * std::cos(a), c.y + r * 1.25f * std::sin(a)};
   };
-  const auto triangle = [&](float angle) { p.polygon({corner(0, 3, angle), corner(1, 3, angle), corner(2, 3, angle)}, colour); };
+  const auto triangle = [&](float angle) {
+    p.polygon({corner(0, 3, angle), corner(1, 3, angle), corner(2, 3, angle)}, color);
+  };
   const float line = std::max(1.0f, r * 0.6f);
   switch (look % 8) {
     case 0:
-      p.circle(c, r, colour, 12);
+      p.circle(c, r, color, 12);
       break;
     case 1:
-      p.rect({c.x - r * 0.9f, c.y - r * 0.9f, c.x + r * 0.9f, c.y + r * 0.9f}, colour);
+      p.rect({c.x - r * 0.9f, c.y - r * 0.9f, c.x + r * 0.9f, c.y + r * 0.9f}, color);
       break;
     case 2:
       triangle(-1.5707963f);
       break;
     case 3:
-      p.polygon({corner(0, 4, 0), corner(1, 4, 0), corner(2, 4, 0), corner(3, 4, 0)}, colour);
+      p.polygon({corner(0, 4, 0), corner(1, 4, 0), corner(2, 4, 0), corner(3, 4, 0)}, color);
       break;
     case 4:
       triangle(1.5707963f);
       break;
     case 5:
-      p.circle(c, r, colour, 12, line);
+      p.circle(c, r, color, 12, line);
       break;
     case 6:
-      paint_cross(p, c, r, colour, line);
+      paint_cross(p, c, r, color, line);
       break;
     default:
-      p.line({c.x - r, c.y}, {c.x + r, c.y}, colour, line);
-      p.line({c.x, c.y - r}, {c.x, c.y + r}, colour, line);
+      p.line({c.x - r, c.y}, {c.x + r, c.y}, color, line);
+      p.line({c.x, c.y - r}, {c.x, c.y + r}, color, line);
       break;
   }
 }
 
-void paint_cross(Painter& p, Corner c, float half, Colour colour, float thickness) {
-  p.line({c.x - half, c.y - half}, {c.x + half, c.y + half}, colour, thickness);
-  p.line({c.x - half, c.y + half}, {c.x + half, c.y - half}, colour, thickness);
+void paint_cross(Painter& p, Vertex c, float half, Color color, float thickness) {
+  p.line({c.x - half, c.y - half}, {c.x + half, c.y + half}, color, thickness);
+  p.line({c.x - half, c.y + half}, {c.x + half, c.y - half}, color, thickness);
 }
 
 }  // namespace charts

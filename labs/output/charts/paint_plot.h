@@ -1,12 +1,13 @@
-// Paints plots, for the window and for exported pictures: the value axis, series, role strips and faults.
+// Paints plots, for the window and for exported pictures: the value axis, series, role strips and
+// faults.
 #pragma once
 #include <span>
 #include <string>
 #include <vector>
 
-#include "labs/output/charts/faults.h"
+#include "labs/output/charts/fault_tracker.h"
 #include "labs/output/charts/painter.h"
-#include "labs/output/charts/roles.h"
+#include "labs/output/charts/role_bars.h"
 
 namespace charts {
 
@@ -14,7 +15,7 @@ struct PlotChart {
   const PlotData& data;
   const std::vector<PlotSource>& sources;
   const std::vector<std::string>& hidden;
-  const std::vector<Band>& bands;
+  const std::vector<FaultBand>& bands;
   const std::vector<MarkGlyph>& marks;  // Of the first source.
   TimeAxis time;
   core::Time end;  // Where ongoing bands end.
@@ -24,23 +25,26 @@ struct PlotChart {
   bool shade_percentiles = false;       // Lines come in pairs (p50, p99); fill between them.
 };
 void paint_plot(Painter& p, const PlotChart& chart);
-Colour line_colour(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues = {});
+Color line_color(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues = {});
 
 // One node's roles or states, as bars that fill the height of `strip`.
-void paint_role_strip(Painter& p, const RoleRow& row, const TimeAxis& time, const Area& strip, bool with_words);
-Area role_area(const RoleBar& bar, const TimeAxis& time, const Area& strip);
-void paint_role(Painter& p, const RoleBar& bar, const Area& at, bool with_words);
+void paint_role_strip(Painter& p, const RoleRow& row, const TimeAxis& time, const Area& strip,
+                      bool with_words);
+Area role_bar_rect(const RoleBar& bar, const TimeAxis& time, const Area& strip);
+void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_words);
 
 // Faint bands for conditions that last over a time range.
-void paint_bands(Painter& p, const std::vector<Band>& bands, const TimeAxis& time, core::Time end, const Area& area,
-                 float strength);
+void paint_bands(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                 core::Time end, const Area& area, float strength);
 // Overlapping bands are shaded as one, but each keeps its own tooltip.
-void describe_bands(Painter& p, const std::vector<Band>& bands, const TimeAxis& time, core::Time end, const Area& area);
-void paint_mark_lines(Painter& p, const timeline::Timeline& line, const std::vector<MarkGlyph>& marks, const Area& area);
-Colour mark_colour(const Theme& theme, timeline::Mark::Kind kind);
+void add_band_tooltips(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                       core::Time end, const Area& area);
+void paint_mark_lines(Painter& p, const timeline::Timeline& line,
+                      const std::vector<MarkGlyph>& marks, const Area& area);
+Color mark_color(const Theme& theme, timeline::Mark::Kind kind);
 
-// A line's marker: circle, square, triangle, diamond, ... so that colour is never the only cue.
-void paint_marker(Painter& p, std::size_t look, Corner centre, float radius, Colour colour);
-void paint_cross(Painter& p, Corner centre, float half, Colour colour, float thickness);
+// A line's marker: circle, square, triangle, diamond, ... so that color is never the only cue.
+void paint_marker(Painter& p, std::size_t look, Vertex center, float radius, Color color);
+void paint_cross(Painter& p, Vertex center, float half, Color color, float thickness);
 
 }  // namespace charts

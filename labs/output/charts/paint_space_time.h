@@ -1,4 +1,5 @@
-// Paints a space-time diagram, for the window and for exported pictures: lanes, roles, messages, signs and faults.
+// Paints a space-time diagram, for the window and for exported pictures: lanes, roles, messages,
+// signs and faults.
 #pragma once
 #include <functional>
 #include <string>
@@ -10,10 +11,10 @@
 namespace charts {
 
 // The space that labels have taken, so that none covers another.
-class LabelSpace {
+class LabelPlacer {
  public:
   // Takes the box if it is free.
-  bool claim(const Area& box);
+  bool try_reserve(const Area& box);
 
  private:
   std::vector<Area> taken_;
@@ -24,22 +25,23 @@ struct LabeledMark {
   std::string label;
 };
 // Commands and violations; other marks have a sign on their lane.
-std::vector<LabeledMark> labeled_marks(const timeline::Timeline& line, const TimeAxis& time, float apart);
+std::vector<LabeledMark> labeled_marks(const timeline::Timeline& line, const TimeAxis& time,
+                                       float apart);
 // Drops the bands of single nodes, which are shown on their lanes.
-std::vector<Band> network_bands(std::vector<Band> bands);
+std::vector<FaultBand> only_network_faults(std::vector<FaultBand> bands);
 
 // Required if the painter has groups.
 struct ShapeTooltips {
   std::function<std::string(const Arrow&)> arrow;
   std::function<std::string(const Operation&)> operation;
-  std::function<std::string(const Sign&)> sign;
+  std::function<std::string(const EventMarker&)> sign;
 };
 
 struct SpaceTimeChart {
   const timeline::Timeline& line;
   const Lanes& lanes;
   const SpaceTimeShapes& shapes;
-  const std::vector<Band>& bands;
+  const std::vector<FaultBand>& bands;
   const std::vector<LabeledMark>& marks;  // The caller places their labels.
   TimeAxis time;
   core::Time end;
@@ -50,23 +52,24 @@ struct SpaceTimeChart {
   // Optional layers of the caller's own, in the order in which they are painted.
   std::function<void()> under_lanes{};
   std::function<void(const RoleRow&, const RoleBar&, const Area&)> on_role{};
-  std::function<void(LabelSpace&)> before_names{};
+  std::function<void(LabelPlacer&)> before_names{};
   std::function<void()> under_marks{};
 };
 void paint_space_time(Painter& p, const SpaceTimeChart& chart);
 
 // Paints only the numerous shapes: arrows, operations and signs. The benchmark measures this.
-void paint_shapes(Painter& p, const record::Recording& run, const SpaceTimeShapes& shapes, const ShapeTooltips& tooltips = {});
+void paint_shapes(Painter& p, const record::Recording& run, const SpaceTimeShapes& shapes,
+                  const ShapeTooltips& tooltips = {});
 // Vertical grid lines, with their times below.
 void paint_time_grid(Painter& p, const TimeAxis& time, float top, float bottom);
 
 // For legends.
 struct ArrowStyle {
-  Colour colour{};
-  Dash dash;
+  Color color{};
+  DashPattern dash;
 };
 ArrowStyle arrow_style(const Theme& theme, std::string_view type);
 // `part`: opacity.
-void paint_sign(Painter& p, const Sign& sign, float part);
+void paint_event_marker(Painter& p, const EventMarker& sign, float part);
 
 }  // namespace charts

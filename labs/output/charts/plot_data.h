@@ -1,12 +1,12 @@
-// One plot as lines of values over time, for one run or several overlaid. Only the width in pixels matters here: shapes.h turns
-// the result into shapes, csv.h into a table.
+// One plot as lines of values over time, for one run or several overlaid. Only the width in pixels
+// matters here: line_geometry.h turns the result into shapes, csv.h into a table.
 #pragma once
 #include <string>
 #include <vector>
 
 #include "labs/output/charts/axis.h"
-#include "labs/output/charts/cells.h"
-#include "labs/output/charts/spec.h"
+#include "labs/output/charts/buckets.h"
+#include "labs/output/charts/plot_spec.h"
 
 namespace charts {
 
@@ -15,23 +15,24 @@ struct PlotSource {
   const timeline::Timeline* line = nullptr;
   std::string name;
   core::Duration shift{};  // Added to its times.
-  core::Time from{};       // Not drawn before this plot time, because it was identical to the first run.
+  core::Time from{};  // Not drawn before this plot time, because it was identical to the first run.
 };
 
 struct PlotLine {
   std::string name;        // "S1", "p99", "S1 p99", "sum"
   std::size_t source = 0;  // Which run.
-  std::size_t look = 0;    // Its colour and marker; the same for the same line of every run.
+  std::size_t look = 0;    // Its color and marker; the same for the same line of every run.
   core::NodeId node = core::kNobody;
-  double part = -1;     // The percentile, if it is one.
-  bool stepped = true;  // The value holds until it changes; otherwise, per-piece values joined by lines.
-  bool band = false;    // Spans the minimum to the maximum sample.
-  Grid grid;            // In its own run's time.
+  double part = -1;  // The percentile, if it is one.
+  // The value holds until it changes; otherwise, per-piece values joined by lines.
+  bool stepped = true;
+  bool band = false;  // Spans the minimum to the maximum sample.
+  BucketGrid grid;    // In its own run's time.
   core::Duration shift{};
-  std::vector<Cell> cells;
+  std::vector<Bucket> cells;
 
   // The cell at a plot time; null if out of range.
-  const Cell* at(core::Time at) const;
+  const Bucket* at(core::Time at) const;
 };
 
 struct PlotData {
@@ -45,20 +46,26 @@ struct PlotData {
   double least = 0, greatest = 0;  // Over all visible lines; NaN: nothing is visible.
 };
 
-// `hidden` holds line names, or a run_key to hide a whole run.
-std::string run_key(const std::string& run);
-bool is_hidden(const PlotLine& line, const std::vector<PlotSource>& sources, const std::vector<std::string>& hidden);
+// `hidden` holds line names, or a hidden_run_key to hide a whole run.
+std::string hidden_run_key(const std::string& run);
+bool is_hidden(const PlotLine& line, const std::vector<PlotSource>& sources,
+               const std::vector<std::string>& hidden);
 
-// `pixels`: the plot's width. `piece`: roughly how many pixels each rate or percentile value covers.
-PlotData plot_data(const PlotSpec& spec, const std::vector<MetricInfo>& metrics, const std::vector<PlotSource>& sources,
-                   const Stretch& shown, float pixels, float piece, const std::vector<std::string>& hidden, Columns& columns);
+// `pixels`: the plot's width. `piece`: roughly how many pixels each rate or percentile value
+// covers.
+PlotData plot_data(const PlotSpec& spec, const std::vector<MetricInfo>& metrics,
+                   const std::vector<PlotSource>& sources, const TimeRange& shown, float pixels,
+                   float piece, const std::vector<std::string>& hidden, ColumnCache& columns);
 
-// A line's value at a time, formatted for display: exact for stepped lines, otherwise from the surrounding piece.
-std::string value_at(const PlotData& plot, const PlotLine& line, const PlotSource& source, record::NameId name, core::Time at);
+// A line's value at a time, formatted for display: exact for stepped lines, otherwise from the
+// surrounding piece.
+std::string value_text_at(const PlotData& plot, const PlotLine& line, const PlotSource& source,
+                          record::NameId name, core::Time at);
 
-// Summarizes a selected range: "+240  100/s", "3 \u2192 5". For a timing, the percentile `part`, or p50 and p99 if that is
-// negative.
-std::string range_text(const PlotSpec& spec, const MetricInfo& info, const PlotSource& source, core::NodeId node, double part,
-                       core::Time from, core::Time to, Columns& columns);
+// Summarizes a selected range: "+240  100/s", "3 \u2192 5". For a timing, the percentile `part`, or
+// p50 and p99 if that is negative.
+std::string range_summary_text(const PlotSpec& spec, const MetricInfo& info,
+                               const PlotSource& source, core::NodeId node, double part,
+                               core::Time from, core::Time to, ColumnCache& columns);
 
 }  // namespace charts

@@ -1,5 +1,5 @@
-// The contents of a space-time diagram as plain shapes: lanes, arrows, crosses, glyphs and operation bars, or event density where
-// there are too many events to show. Nothing here draws.
+// The contents of a space-time diagram as plain shapes: lanes, arrows, crosses, glyphs and
+// operation bars, or event density where there are too many events to show. Nothing here draws.
 #pragma once
 #include <functional>
 #include <set>
@@ -15,7 +15,7 @@ namespace charts {
 struct Lane {
   std::string name, group;
   std::vector<core::NodeId> nodes;
-  float y = 0, height = 0;  // Its centre and its height, in pixels.
+  float y = 0, height = 0;  // Its center and its height, in pixels.
   bool folded = false;      // It represents a whole group.
   bool thin = false;        // Only its messages and faults are shown.
 };
@@ -23,8 +23,12 @@ struct Lanes {
   std::vector<Lane> all;
   std::vector<std::uint16_t> of_node;  // By id - 1.
   float spacing = 0, height = 0;       // Between two full-size lanes; the total.
-  float y(core::NodeId node) const { return node - 1 < of_node.size() ? all[of_node[node - 1]].y : 0; }
-  bool thin(core::NodeId node) const { return node - 1 < of_node.size() && all[of_node[node - 1]].thin; }
+  float y(core::NodeId node) const {
+    return node - 1 < of_node.size() ? all[of_node[node - 1]].y : 0;
+  }
+  bool is_thin(core::NodeId node) const {
+    return node - 1 < of_node.size() && all[of_node[node - 1]].thin;
+  }
 };
 // What the user has collapsed.
 struct CollapsedLanes {
@@ -32,41 +36,52 @@ struct CollapsedLanes {
   std::set<core::NodeId> nodes;  // Their lanes are thin.
 };
 // Lanes share the height, with a spacing between `least` and `most`.
-Lanes make_lanes(const std::vector<record::NodeInfo>& nodes, const CollapsedLanes& folded, float top, float height, float least,
-                 float most);
+Lanes make_lanes(const std::vector<record::NodeInfo>& nodes, const CollapsedLanes& folded,
+                 float top, float height, float least, float most);
 
 inline constexpr std::uint32_t kNoRow = 0xffffffffu;
 
 // Dimmed: unrelated to the selection.
-enum class Light : std::uint8_t { dimmed, usual, lit };
+enum class Emphasis : std::uint8_t { dimmed, usual, lit };
 
 struct Arrow {
   float x0 = 0, y0 = 0, x1 = 0, y1 = 0;
   std::uint32_t send = kNoRow, end = kNoRow;
   record::NameId type = 0;
-  enum class End : std::uint8_t { arrives, lost, under_way } ends = End::arrives;
-  Light light = Light::usual;
+  enum class Delivery : std::uint8_t { arrives, lost, under_way } ends = Delivery::arrives;
+  Emphasis light = Emphasis::usual;
 };
-struct Sign {  // A glyph on a lane.
-  enum class What : std::uint8_t { timer, persist, note, refuse, crash, restart, pause, resume, violation } what{};
+struct EventMarker {  // A glyph on a lane.
+  enum class Kind : std::uint8_t {
+    timer,
+    persist,
+    note,
+    refuse,
+    crash,
+    restart,
+    pause,
+    resume,
+    violation
+  } what{};
   float x = 0, y = 0;
   std::uint32_t row = 0;
-  Light light = Light::usual;
+  Emphasis light = Emphasis::usual;
 };
 struct Operation {              // A client operation, from invoke to complete.
   float x0 = 0, x1 = 0, y = 0;  // Concurrent operations are stacked.
   std::uint32_t invoke = kNoRow, complete = kNoRow;
   bool ok = false;
-  Light light = Light::usual;
+  Emphasis light = Emphasis::usual;
 };
 
 struct SpaceTimeShapes {
   std::vector<Arrow> arrows;
-  std::vector<Sign> signs;
+  std::vector<EventMarker> signs;
   std::vector<Operation> operations;
-  std::vector<std::vector<float>> density;  // By lane: 0 to 1 for each piece of `kPiece` pixels; empty: not needed.
-  std::size_t events = 0;                   // In the visible range.
-  float detail = 1;                         // 0: density only; between 0 and 1: a cross-fade of both.
+  // By lane: 0 to 1 for each piece of `kPiece` pixels; empty: not needed.
+  std::vector<std::vector<float>> density;
+  std::size_t events = 0;  // In the visible range.
+  float detail = 1;        // 0: density only; between 0 and 1: a cross-fade of both.
   static constexpr float kPiece = 3;
 };
 
@@ -74,7 +89,7 @@ struct SpaceTimeQuery {
   const timeline::Timeline& line;
   const Lanes& lanes;
   TimeAxis time;
-  const timeline::Cone* cone = nullptr;              // Null: nothing is selected.
+  const timeline::CausalCone* cone = nullptr;        // Null: nothing is selected.
   const std::set<record::NameId>* hidden = nullptr;  // Types of messages that are not shown.
   // Whether to show a row; if empty, all are shown.
   std::function<bool(std::size_t row, const record::Event&, core::BytesView)> shows;
@@ -85,16 +100,19 @@ struct SpaceTimeQuery {
   const std::vector<std::uint32_t>* only = nullptr;
 };
 
-void shape_space_time(const SpaceTimeQuery& ask, SpaceTimeShapes& out);
+void layout_space_time(const SpaceTimeQuery& ask, SpaceTimeShapes& out);
 
-// The visible outcome of what starts in this row: "arrives after 4.2 ms", "is still in flight". Empty if nothing starts there.
-std::string outcome_text(const timeline::Timeline& line, const SpaceTimeShapes& shapes, std::uint32_t row);
+// The visible outcome of what starts in this row: "arrives after 4.2 ms", "is still in flight".
+// Empty if nothing starts there.
+std::string outcome_text(const timeline::Timeline& line, const SpaceTimeShapes& shapes,
+                         std::uint32_t row);
 
-// How an event relates to the selected one: before, after or concurrent (Lamport 1978). Empty if nothing, or this event, is
-// selected.
-std::string order_text(const timeline::Cone& cone, core::NodeId node, std::size_t row);
+// How an event relates to the selected one: before, after or concurrent (Lamport 1978). Empty if
+// nothing, or this event, is selected.
+std::string causal_order_text(const timeline::CausalCone& cone, core::NodeId node, std::size_t row);
 
-// Hit test: the row of the nearest sign, arrow end, arrow or operation within `reach` pixels, or kNoRow.
-std::uint32_t shape_at(const SpaceTimeShapes& shapes, float x, float y, float reach);
+// Hit test: the row of the nearest sign, arrow end, arrow or operation within `reach` pixels, or
+// kNoRow.
+std::uint32_t hit_test(const SpaceTimeShapes& shapes, float x, float y, float reach);
 
 }  // namespace charts

@@ -24,8 +24,8 @@ constexpr Theme kDark{
     .good = rgb(0x2fb98c),
     .warn = rgb(0xe69f00),
     .bad = rgb(0xf0705a),
-    .series = {rgb(0x56b4e9), rgb(0xffc727), rgb(0x5ff0b1), rgb(0xc684a9), rgb(0xa5a100), rgb(0x7183ea), rgb(0xf26f5b),
-               rgb(0xcfd6e5)},
+    .series = {rgb(0x56b4e9), rgb(0xffc727), rgb(0x5ff0b1), rgb(0xc684a9), rgb(0xa5a100),
+               rgb(0x7183ea), rgb(0xf26f5b), rgb(0xcfd6e5)},
 };
 
 constexpr Theme kLight{
@@ -46,8 +46,8 @@ constexpr Theme kLight{
     .good = rgb(0x006f50),
     .warn = rgb(0x7c4900),
     .bad = rgb(0xa53118),
-    .series = {rgb(0x0070d8), rgb(0x682a00), rgb(0x048400), rgb(0x691c6f), rgb(0x8a5fab), rgb(0x0834a2), rgb(0xbe4a50),
-               rgb(0x4b4a56)},
+    .series = {rgb(0x0070d8), rgb(0x682a00), rgb(0x048400), rgb(0x691c6f), rgb(0x8a5fab),
+               rgb(0x0834a2), rgb(0xbe4a50), rgb(0x4b4a56)},
 };
 
 constexpr Theme kHighContrast{
@@ -68,11 +68,11 @@ constexpr Theme kHighContrast{
     .good = rgb(0x3fe0ab),
     .warn = rgb(0xffb31a),
     .bad = rgb(0xff7f66),
-    .series = {rgb(0xa1bbfe), rgb(0xfbb009), rgb(0x4fdda4), rgb(0xffbde2), rgb(0xfcf964), rgb(0x5997b8), rgb(0xff7f67),
-               rgb(0x8180d8)},
+    .series = {rgb(0xa1bbfe), rgb(0xfbb009), rgb(0x4fdda4), rgb(0xffbde2), rgb(0xfcf964),
+               rgb(0x5997b8), rgb(0xff7f67), rgb(0x8180d8)},
 };
 
-double luminance(Colour c) {
+double luminance(Color c) {
   const auto part = [&](int shift) {
     const double v = static_cast<double>(c >> shift & 0xffu) / 255.0;
     return v <= 0.03928 ? v / 12.92 : std::pow((v + 0.055) / 1.055, 2.4);
@@ -92,7 +92,7 @@ const Theme* find_theme(std::string_view name) {
   return nullptr;
 }
 
-double contrast(Colour a, Colour b) {
+double contrast(Color a, Color b) {
   const double x = luminance(a), y = luminance(b);
   return (std::max(x, y) + 0.05) / (std::min(x, y) + 0.05);
 }

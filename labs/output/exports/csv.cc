@@ -1,6 +1,7 @@
-// A folder of tables (RFC 4180) in the long form that statistics programs expect: one observation per row, one unit per column.
-// All are written in a single pass over the run, one segment per core, because reading a run file takes longer than writing them.
-#include "labs/output/exports/spans.h"
+// A folder of tables (RFC 4180) in the long form that statistics programs expect: one observation
+// per row, one unit per column. All are written in a single pass over the run, one segment per
+// core, because reading a run file takes longer than writing them.
+#include "labs/output/exports/span_matcher.h"
 #include "labs/output/exports/writers.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/operation.h"
@@ -11,78 +12,87 @@ namespace {
 using record::Event;
 using Kind = record::EventKind;
 
-std::int64_t ns(core::Time time) { return time.time_since_epoch().count(); }
+std::int64_t to_nanos(core::Time time) { return time.time_since_epoch().count(); }
 
 // The run's inputs as name-value rows, repeating the name for multiple values.
-void write_run(Export& e) {
+void write_run_info(ExportContext& e) {
   const record::RunHeader& h = e.run.header();
   std::string out = "what,value\n";
   const auto row = [&](std::string_view what, std::string_view value) {
     (out += what) += ',';
-    put_csv(out, value);
+    put_csv_field(out, value);
     out += '\n';
   };
-  row("program", h.program), row("lab", h.lab), row("world", h.world), row("seed", std::to_string(h.seed));
+  row("program", h.program);
+  row("lab", h.lab);
+  row("world", h.world);
+  row("seed", std::to_string(h.seed));
   row("level", core::name_of(h.level));
   for (const auto& setting : h.settings) row("setting", setting);
   e.out.write(out, e.out.begin_file("run.csv"));
   out = "node,kind,group\n";
   for (const auto& node : h.nodes) {
     for (const auto* cell : {&node.name, &node.kind, &node.group}) {
-      put_csv(out, *cell);
+      put_csv_field(out, *cell);
       out += cell == &node.group ? '\n' : ',';
     }
   }
   e.out.write(out, e.out.begin_file("nodes.csv"));
 }
 
-struct Sent {
+struct SendInfo {
   Event event;
   std::string body;  // As a cell.
 };
-using Messages = Spans<Sent, Event>;
+using Messages = SpanMatcher<SendInfo, Event>;
 
-struct Called {
+struct InvokeInfo {
   core::Time at;
   std::string cells;  // The cells up to the call time.
 };
-struct Ended {
+struct CompletionInfo {
   core::Time at;
   std::string cells;  // The result cells.
 };
-using Operations = Spans<Called, Ended>;
+using Operations = SpanMatcher<InvokeInfo, CompletionInfo>;
 
 // One segment's rows for each table.
-struct Stretch {
+struct SegmentOutput {
   std::string events, metrics, commands;
   Messages messages;
   Operations operations;
 };
 
-class Csv {
+class CsvWriter {
  public:
-  explicit Csv(Export& e) : e_(e), named_(e.run, put_csv) {}
+  explicit CsvWriter(ExportContext& e) : e_(e), named_(e.run, put_csv_field) {}
   void write();
 
  private:
-  void put(Stretch& stretch, const Event& event, core::BytesView body) const;
-  std::string_view put_event(std::string& out, const Event& event, core::BytesView body) const;  // The cell for its body.
+  void put(SegmentOutput& stretch, const Event& event, core::BytesView body) const;
+  // The cell for its body.
+  std::string_view put_event(std::string& out, const Event& event, core::BytesView body) const;
   void put_metric(std::string& out, const Event& event) const;
   void put_command(std::string& out, const Event& event, core::BytesView body) const;
-  void put_message(std::string& out, std::uint64_t id, const Sent* sent, const Event* end) const;
-  Called called(const Event& event, core::BytesView body) const;
-  static Ended ended(const Event& event, core::BytesView body);
-  static void put_operation(std::string& out, std::uint64_t id, const Called* called, const Ended* ended);
-  auto message_row() const {
-    return [this](std::string& out, std::uint64_t id, const Sent* sent, const Event* end) { put_message(out, id, sent, end); };
+  void put_message(std::string& out, std::uint64_t id, const SendInfo* sent,
+                   const Event* end) const;
+  InvokeInfo invoke_info(const Event& event, core::BytesView body) const;
+  static CompletionInfo completion_info(const Event& event, core::BytesView body);
+  static void put_operation(std::string& out, std::uint64_t id, const InvokeInfo* called,
+                            const CompletionInfo* ended);
+  auto message_row_writer() const {
+    return [this](std::string& out, std::uint64_t id, const SendInfo* sent, const Event* end) {
+      put_message(out, id, sent, end);
+    };
   }
 
-  Export& e_;
-  const Named named_;
+  ExportContext& e_;
+  const EscapedNames named_;
 };
 
-std::string_view Csv::put_event(std::string& out, const Event& event, core::BytesView body) const {
-  put_number(out, ns(event.at));
+std::string_view CsvWriter::put_event(std::string& out, const Event& event,
+                                      core::BytesView body) const {
+  put_number(out, to_nanos(event.at));
   put_number(out += ',', event.id);
   (out += ',') += core::name_of(event.kind);
   (out += ',') += named_.node(event.node);
@@ -92,26 +102,30 @@ std::string_view Csv::put_event(std::string& out, const Event& event, core::Byte
   put_real(out += ',', event.value);
   put_number(out += ',', event.stamp);
   const std::size_t cell = (out += ',').size();
-  put_csv(out, e_.body(event, body));
+  put_csv_field(out, e_.format_body(event, body));
   out += '\n';
   return std::string_view(out).substr(cell, out.size() - cell - 1);
 }
 
-// One row per message, once its fate is known: delivered, dropped (with the reason), or still in flight. The send time is omitted
-// for a duplicate that arrives after the first copy, and for a message sent before the range.
-void Csv::put_message(std::string& out, std::uint64_t id, const Sent* sent, const Event* end) const {
+// One row per message, once its fate is known: delivered, dropped (with the reason), or still in
+// flight. The send time is omitted for a duplicate that arrives after the first copy, and for a
+// message sent before the range.
+void CsvWriter::put_message(std::string& out, std::uint64_t id, const SendInfo* sent,
+                            const Event* end) const {
   const bool arrived = end != nullptr && end->kind == Kind::deliver;
   Event said = sent != nullptr ? sent->event : *end;
   if (sent == nullptr && arrived) std::swap(said.node, said.peer);
   if (sent == nullptr && !arrived) said.type = 0;  // It says why.
   put_number(out, id);
   out += ',';
-  if (sent != nullptr) put_number(out, ns(sent->event.at));
+  if (sent != nullptr) put_number(out, to_nanos(sent->event.at));
   (out += ',') += named_.node(said.node);
   (out += ',') += named_.node(said.peer);
   (out += ',') += named_.name(said.type);
-  ((out += ',') += end == nullptr ? "on its way" : arrived ? "delivered" : named_.name(end->type)) += ',';
-  if (end != nullptr) put_number(out, ns(end->at));
+  ((out += ',') += end == nullptr ? "on its way"
+                   : arrived      ? "delivered"
+                                  : named_.name(end->type)) += ',';
+  if (end != nullptr) put_number(out, to_nanos(end->at));
   out += ',';
   if (sent != nullptr && arrived) put_number(out, (end->at - sent->event.at).count());
   out += ',';
@@ -119,65 +133,68 @@ void Csv::put_message(std::string& out, std::uint64_t id, const Sent* sent, cons
   out += '\n';
 }
 
-void Csv::put_metric(std::string& out, const Event& event) const {
-  put_number(out, ns(event.at));
+void CsvWriter::put_metric(std::string& out, const Event& event) const {
+  put_number(out, to_nanos(event.at));
   (out += ',') += named_.node(event.node);
   (out += ',') += named_.name(event.type);
   put_real(out += ',', event.value);
   out += '\n';
 }
 
-// One row per operation, when it ends; those that never end come last. Nothing is known about one that began before the range.
-void Csv::put_operation(std::string& out, std::uint64_t, const Called* called, const Ended* ended) {
+// One row per operation, when it ends; those that never end come last. Nothing is known about one
+// that began before the range.
+void CsvWriter::put_operation(std::string& out, std::uint64_t, const InvokeInfo* called,
+                              const CompletionInfo* ended) {
   if (called == nullptr) return;
   out += called->cells;
-  put_number(out, ns(called->at));
+  put_number(out, to_nanos(called->at));
   out += ',';
-  if (ended != nullptr) put_number(out, ns(ended->at));
+  if (ended != nullptr) put_number(out, to_nanos(ended->at));
   (out += ',') += ended != nullptr ? std::string_view(ended->cells) : "unknown,";
   out += '\n';
 }
 
-Called Csv::called(const Event& event, core::BytesView body) const {
+InvokeInfo CsvWriter::invoke_info(const Event& event, core::BytesView body) const {
   const auto asked = core::decode<core::Invocation>(body);
   std::string cells;
   put_number(cells, asked.id);
   put_number(cells += ',', asked.process);
   (cells += ',') += named_.node(event.node);
   (cells += ',') += core::name_of(asked.function);
-  for (const auto* cell : {&asked.key, &asked.value, &asked.expected}) put_csv(cells += ',', *cell);
+  for (const auto* cell : {&asked.key, &asked.value, &asked.expected})
+    put_csv_field(cells += ',', *cell);
   return {event.at, cells += ','};
 }
 
-Ended Csv::ended(const Event& event, core::BytesView body) {
+CompletionInfo CsvWriter::completion_info(const Event& event, core::BytesView body) {
   const auto completion = core::decode<core::Completion>(body);
   std::string cells(core::name_of(completion.outcome));
   cells += ',';
-  if (completion.value) put_csv(cells, *completion.value);
+  if (completion.value) put_csv_field(cells, *completion.value);
   return {event.at, cells};
 }
 
-void Csv::put_command(std::string& out, const Event& event, core::BytesView body) const {
-  put_number(out, ns(event.at));
-  put_csv(out += ',', {reinterpret_cast<const char*>(body.data()), body.size()});
+void CsvWriter::put_command(std::string& out, const Event& event, core::BytesView body) const {
+  put_number(out, to_nanos(event.at));
+  put_csv_field(out += ',', {reinterpret_cast<const char*>(body.data()), body.size()});
   (out += ',') += named_.name(event.type);
   out += '\n';
 }
 
-void Csv::put(Stretch& stretch, const Event& event, core::BytesView body) const {
+void CsvWriter::put(SegmentOutput& stretch, const Event& event, core::BytesView body) const {
   const std::string_view said = put_event(stretch.events, event, body);
   switch (event.kind) {
     case Kind::send:
       return stretch.messages.begin(event.id, {event, std::string(said)});
     case Kind::deliver:
     case Kind::drop:
-      return stretch.messages.end(event.ref, event, message_row());
+      return stretch.messages.end(event.ref, event, message_row_writer());
     case Kind::metric:
       return put_metric(stretch.metrics, event);
     case Kind::invoke:
-      return stretch.operations.begin(event.ref, called(event, body));
+      return stretch.operations.begin(event.ref, invoke_info(event, body));
     case Kind::complete:
-      return stretch.operations.end(event.ref, ended(event, body), put_operation);
+      return stretch.operations.end(event.ref, completion_info(event, body), put_operation);
     case Kind::command:
       return put_command(stretch.commands, event, body);
     default:
@@ -185,29 +202,32 @@ void Csv::put(Stretch& stretch, const Event& event, core::BytesView body) const 
   }
 }
 
-void Csv::write() {
+void CsvWriter::write() {
   const auto table = [this](const char* file, std::string_view columns) {
     const std::size_t which = e_.out.begin_file(file);
     e_.out.write(columns, which);
     return which;
   };
   const auto events = table("events.csv", "t_ns,id,kind,node,peer,type,ref,value,stamp,body\n");
-  const auto messages = table("messages.csv", "id,sent_ns,from,to,type,fate,fate_ns,latency_ns,body\n");
+  const auto messages =
+      table("messages.csv", "id,sent_ns,from,to,type,fate,fate_ns,latency_ns,body\n");
   const auto metrics = table("metrics.csv", "t_ns,node,metric,value\n");
   const auto operations =
-      table("operations.csv", "id,process,node,function,key,value,expected,called_ns,ended_ns,outcome,result\n");
+      table("operations.csv",
+            "id,process,node,function,key,value,expected,called_ns,ended_ns,outcome,result\n");
   const auto commands = table("commands.csv", "t_ns,command,given_by\n");
   Messages sent;
   Operations open;
   const auto make = [this](std::size_t from, std::size_t to) {
-    Stretch stretch;
+    SegmentOutput stretch;
     stretch.events.reserve((to - from) * 128);
-    e_.run.visit(from, to, [&](const Event& event, core::BytesView body) { put(stretch, event, body); });
+    e_.run.visit(from, to,
+                 [&](const Event& event, core::BytesView body) { put(stretch, event, body); });
     return stretch;
   };
-  e_.each_stretch(make, [&](Stretch next) {
+  e_.for_each_segment(make, [&](SegmentOutput next) {
     std::string arrived, done;
-    sent.join(std::move(next.messages), arrived, message_row());
+    sent.join(std::move(next.messages), arrived, message_row_writer());
     open.join(std::move(next.operations), done, put_operation);
     e_.out.write(next.events, events);
     e_.out.write(arrived, messages);
@@ -216,17 +236,17 @@ void Csv::write() {
     e_.out.write(next.commands, commands);
   });
   std::string under_way, not_done;
-  sent.rest(under_way, message_row());
-  open.rest(not_done, put_operation);
+  sent.flush_open(under_way, message_row_writer());
+  open.flush_open(not_done, put_operation);
   e_.out.write(under_way, messages);
   e_.out.write(not_done, operations);
 }
 
 }  // namespace
 
-void write_csv(Export& e) {
-  write_run(e);
-  Csv(e).write();
+void write_csv(ExportContext& e) {
+  write_run_info(e);
+  CsvWriter(e).write();
 }
 
 }  // namespace exports

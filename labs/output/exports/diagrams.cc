@@ -1,5 +1,5 @@
-// Diagrams in text form for other tools to draw: a communication graph (Graphviz), and a time range as a sequence diagram
-// (Mermaid).
+// Diagrams in text form for other tools to draw: a communication graph (Graphviz), and a time range
+// as a sequence diagram (Mermaid).
 #include <map>
 #include <set>
 
@@ -14,7 +14,7 @@ using Kind = record::EventKind;
 std::string text_of(core::BytesView body) { return {body.begin(), body.end()}; }
 
 // A quoted Graphviz id: only `"` and `\` need escaping.
-void put_dot(std::string& out, std::string_view text) {
+void put_dot_id(std::string& out, std::string_view text) {
   out += '"';
   for (const char c : text) {
     if (c == '"' || c == '\\') out += '\\';
@@ -24,7 +24,7 @@ void put_dot(std::string& out, std::string_view text) {
 }
 
 // Mermaid ends a message at `;` and treats `#` as the start of an entity code, so both are escaped.
-void put_mermaid(std::string& out, std::string_view text) {
+void put_mermaid_text(std::string& out, std::string_view text) {
   for (const char c : text) switch (c) {
       case ';':
         out += "#59;";
@@ -62,12 +62,12 @@ struct Link {
 
 }  // namespace
 
-void write_dot(Export& e) {
+void write_dot(ExportContext& e) {
   std::map<std::pair<core::NodeId, core::NodeId>, Link> links;
   std::map<core::NodeId, std::string> roles;
-  Underway underway;
-  e.each([&](std::string&, const Event& event, core::BytesView) {
-    const auto sent = underway.follow(event);
+  InFlightMessages underway;
+  e.for_each_event([&](std::string&, const Event& event, core::BytesView) {
+    const auto sent = underway.match_send(event);
     if (event.kind == Kind::send) ++links[{event.node, event.peer}].sent[e.run.name(event.type)];
     if (event.kind == Kind::deliver) ++links[{event.peer, event.node}].arrived;
     if (event.kind == Kind::drop && sent) ++links[{sent->node, sent->peer}].dropped;
@@ -75,46 +75,53 @@ void write_dot(Export& e) {
     if (event.kind == Kind::crash) roles[event.node] = "down";
   });
   std::string out = "digraph ";
-  put_dot(out, e.run.header().lab.empty() ? "run" : e.run.header().lab);
-  out += " {\n  node [shape=box, style=rounded, fontname=\"sans-serif\"];\n  edge [fontname=\"sans-serif\", fontsize=10];\n";
+  put_dot_id(out, e.run.header().lab.empty() ? "run" : e.run.header().lab);
+  out +=
+      " {\n  node [shape=box, style=rounded, fontname=\"sans-serif\"];\n  edge "
+      "[fontname=\"sans-serif\", fontsize=10];\n";
   for (const auto& node : e.run.header().nodes) {
     put_number(out += "  n", node.id);
-    put_dot(out += " [label=", roles.count(node.id) != 0 ? node.name + ": " + roles[node.id] : node.name);
+    put_dot_id(out += " [label=",
+               roles.count(node.id) != 0 ? node.name + ": " + roles[node.id] : node.name);
     out += "];\n";
   }
   for (const auto& [ends, link] : links) {
     std::string label;
-    for (const auto& [type, count] : link.sent) (label += label.empty() ? "" : ", ") += std::to_string(count) + " " + type;
-    if (link.dropped > 0) label += (label.empty() ? "" : ", ") + std::to_string(link.dropped) + " lost";
+    for (const auto& [type, count] : link.sent)
+      (label += label.empty() ? "" : ", ") += std::to_string(count) + " " + type;
+    if (link.dropped > 0)
+      label += (label.empty() ? "" : ", ") + std::to_string(link.dropped) + " lost";
     put_number(out += "  n", ends.first);
     put_number(out += " -> n", ends.second);
-    put_dot(out += " [label=", label);
+    put_dot_id(out += " [label=", label);
     if (link.arrived == 0) out += ", style=dashed";  // Nothing came through.
     out += "];\n";
   }
   e.out.write(out + "}\n");
 }
 
-// A message is written once its fate is known, so its position shows when it arrived. Messages still in flight are omitted.
-void write_mermaid(Export& e) {
-  constexpr std::size_t kMostLines = 500,
-                        kMostLetters = 50'000;  // Mermaid's default limits.
+// A message is written once its fate is known, so its position shows when it arrived. Messages
+// still in flight are omitted.
+void write_mermaid(ExportContext& e) {
+  constexpr std::size_t kMaxLines = 500,
+                        kMaxLetters = 50'000;  // Mermaid's default limits.
   std::map<core::NodeId, std::string> roles;
   std::size_t lines = 0, letters = 0;
   std::string head = "sequenceDiagram\n";
   for (const auto& node : e.run.header().nodes) {
     put_number(head += "  participant n", node.id);
-    put_mermaid(head += " as ", node.name.empty() ? "node" : node.name);
+    put_mermaid_text(head += " as ", node.name.empty() ? "node" : node.name);
     head += '\n';
   }
   e.out.write(head);
   const auto& nodes = e.run.header().nodes;
   if (nodes.empty()) return;
-  const auto arrow = [&](std::string& out, core::NodeId from, std::string_view how, core::NodeId to, std::string_view words) {
+  const auto arrow = [&](std::string& out, core::NodeId from, std::string_view how, core::NodeId to,
+                         std::string_view words) {
     if (e.run.node(from) == nullptr || e.run.node(to) == nullptr) return;
     put_number(out += "  n", from);
     put_number((out += how) += 'n', to);
-    put_mermaid(out += ": ", words.empty() ? "message" : words);
+    put_mermaid_text(out += ": ", words.empty() ? "message" : words);
     out += '\n';
     ++lines;
   };
@@ -126,20 +133,22 @@ void write_mermaid(Export& e) {
       if (e.run.node(node) == nullptr) return;
       put_number(out += "  Note over n", node);
     }
-    put_mermaid(out += ": ", words);
+    put_mermaid_text(out += ": ", words);
     out += '\n';
     ++lines;
   };
-  Underway underway;
-  e.each([&](std::string& out, const Event& event, core::BytesView body) {
+  InFlightMessages underway;
+  e.for_each_event([&](std::string& out, const Event& event, core::BytesView body) {
     const std::size_t before = out.size();
-    const auto sent = underway.follow(event);
+    const auto sent = underway.match_send(event);
     switch (event.kind) {
       case Kind::deliver:
         arrow(out, event.peer, "->>", event.node, e.run.name(event.type));
         break;
       case Kind::drop:
-        if (sent) arrow(out, sent->node, "--x", sent->peer, e.run.name(sent->type) + " (" + e.run.name(event.type) + ")");
+        if (sent)
+          arrow(out, sent->node, "--x", sent->peer,
+                e.run.name(sent->type) + " (" + e.run.name(event.type) + ")");
         break;
       case Kind::command:
         note(out, core::kNobody, text_of(body));
@@ -155,16 +164,18 @@ void write_mermaid(Export& e) {
         note(out, event.node, "starts");
         break;
       case Kind::violation:
-        note(out, event.node, "broken promise: " + text_of(body));
+        note(out, event.node, "broken guarantee: " + text_of(body));
         break;
       default:
         break;
     }
     letters += out.size() - before;
   });
-  if (lines > kMostLines || letters > kMostLetters)
-    e.warning = "by default, Mermaid draws at most 500 lines and 50,000 characters, but this diagram has " +
-                std::to_string(lines) + " and " + std::to_string(letters) + ": use --from and --to to select a time range";
+  if (lines > kMaxLines || letters > kMaxLetters)
+    e.warning =
+        "by default, Mermaid draws at most 500 lines and 50,000 characters, but this diagram has " +
+        std::to_string(lines) + " and " + std::to_string(letters) +
+        ": use --from and --to to select a time range";
 }
 
 }  // namespace exports

@@ -1,11 +1,13 @@
-// The client history in EDN, as Jepsen writes it and its checkers read it; commands appear as the nemesis. An operation with an
-// unknown outcome ends as :info, never as :fail, since a checker that treated it as failed could reach the wrong verdict either
-// way. A failed cas, create or delete found something other than it expected, and says so with `:error :precondition-failed`; to
+// The client history in EDN, as Jepsen writes it and its checkers read it; commands appear as the
+// nemesis. An operation with an unknown outcome ends as :info, never as :fail, since a checker that
+// treated it as failed could reach the wrong verdict either way. A failed cas, create or delete
+// found something other than it expected, and says so with `:error :precondition-failed`; to
 // Jepsen, a bare :fail is not an observation.
 //
-// A run with only gets, puts and appends uses the format of porcupine's test data, which its tests parse with a regular
-// expression: exactly these keys, in this order. Other runs have Jepsen's :index and :time, with key and value as a tuple as in
-// jepsen.independent. Messages use the format of Jepsen's Kafka workload.
+// A run with only gets, puts and appends uses the format of porcupine's test data, which its tests
+// parse with a regular expression: exactly these keys, in this order. Other runs have Jepsen's
+// :index and :time, with key and value as a tuple as in jepsen.independent. Messages use the format
+// of Jepsen's Kafka workload.
 #include <map>
 
 #include "labs/analysis/check/history.h"
@@ -20,24 +22,26 @@ namespace {
 using record::Event;
 using Kind = record::EventKind;
 
-class Edn {
+class EdnWriter {
  public:
-  explicit Edn(Export& e) : e_(e) {}
+  explicit EdnWriter(ExportContext& e) : e_(e) {}
 
   void write() {
-    e_.pass(0, 2);
-    e_.each([&](std::string&, const Event& event, core::BytesView body) {
+    e_.set_progress_pass(0, 2);
+    e_.for_each_event([&](std::string&, const Event& event, core::BytesView body) {
       if (event.kind != Kind::invoke) return;
       const auto f = core::decode<core::Invocation>(body).function;
-      porcupine_ = porcupine_ && (f == core::Function::get || f == core::Function::put || f == core::Function::append);
+      porcupine_ = porcupine_ && (f == core::Function::get || f == core::Function::put ||
+                                  f == core::Function::append);
       any_ = true;
     });
-    if (!any_) throw NotThis("the run has no client operations, so there is no history");
-    e_.pass(1, 2);
-    e_.each([&](std::string& out, const Event& event, core::BytesView body) {
+    if (!any_) throw UnsupportedExport("the run has no client operations, so there is no history");
+    e_.set_progress_pass(1, 2);
+    e_.for_each_event([&](std::string& out, const Event& event, core::BytesView body) {
       if (event.kind == Kind::invoke) begin(out, event, core::decode<core::Invocation>(body));
       if (event.kind == Kind::complete) end(out, event, core::decode<core::Completion>(body));
-      if (event.kind == Kind::command) command(out, event, {reinterpret_cast<const char*>(body.data()), body.size()});
+      if (event.kind == Kind::command)
+        put_command(out, event, {reinterpret_cast<const char*>(body.data()), body.size()});
     });
   }
 
@@ -54,7 +58,8 @@ class Edn {
     }
     out += '"';
   }
-  void head(std::string& out, const Event& event, std::string_view process, std::string_view type, std::string_view function) {
+  void put_entry_header(std::string& out, const Event& event, std::string_view process,
+                        std::string_view type, std::string_view function) {
     out += '{';
     if (!porcupine_) {
       put_number(out += ":index ", index_++);
@@ -65,7 +70,8 @@ class Edn {
     ((out += type) += ", :f :") += function;
   }
   // The value written or read; null: nil.
-  void value(std::string& out, const core::Invocation& asked, const std::string* value, bool tells) {
+  void put_value(std::string& out, const core::Invocation& asked, const std::string* value,
+                 bool tells) {
     if (asked.function == core::Function::txn) {  // It is EDN already.
       out += ", :value " + (value != nullptr ? *value : asked.value);
     } else if (porcupine_) {
@@ -75,19 +81,24 @@ class Edn {
     } else {
       put_string(out += ", :value [", asked.key);
       out += ' ';
-      if (asked.function == core::Function::cas)
-        put_string(out += '[', asked.expected), put_string(out += ' ', asked.value), out += ']';
-      else value != nullptr ? put_string(out, *value) : void(out += "nil");
+      if (asked.function == core::Function::cas) {
+        put_string(out += '[', asked.expected);
+        put_string(out += ' ', asked.value);
+        out += ']';
+      } else value != nullptr ? put_string(out, *value) : void(out += "nil");
       out += ']';
     }
   }
   // `told` is null while the outcome is not known.
-  void messages(std::string& out, const core::Invocation& asked, const core::Completion* told) {
+  void put_messages(std::string& out, const core::Invocation& asked, const core::Completion* told) {
     const bool sends = asked.function == core::Function::send;
     std::uint64_t offset = 0;
     const bool placed = sends && told != nullptr && core::parse(told->version, offset);
     out += ", :value [";
-    if (!sends) put_string(out += "[:poll {", asked.key), out += " [";
+    if (!sends) {
+      put_string(out += "[:poll {", asked.key);
+      out += " [";
+    }
     const std::string all = sends ? asked.value : told != nullptr ? told->value.value_or("") : "";
     for (std::size_t at = 0; at < all.size(); ++offset) {
       const std::size_t end = std::min(all.find(' ', at), all.size()), equals = all.find('=', at);
@@ -110,10 +121,15 @@ class Edn {
     if (!sends && !asked.expected.empty()) put_string(out += ", :mode ", asked.expected);
   }
   void begin(std::string& out, const Event& event, core::Invocation asked) {
-    head(out, event, std::to_string(asked.process), "invoke", core::name_of(asked.function));
-    if (core::is_message_function(asked.function)) messages(out, asked, nullptr);
+    put_entry_header(out, event, std::to_string(asked.process), "invoke",
+                     core::name_of(asked.function));
+    if (core::is_message_function(asked.function)) put_messages(out, asked, nullptr);
     else
-      value(out, asked, core::is_read(asked.function) || asked.function == core::Function::del ? nullptr : &asked.value, false);
+      put_value(out, asked,
+                core::is_read(asked.function) || asked.function == core::Function::del
+                    ? nullptr
+                    : &asked.value,
+                false);
     out += "}\n";
     open_[asked.id] = std::move(asked);
   }
@@ -122,40 +138,42 @@ class Edn {
     if (it == open_.end()) return;  // It began before the range.
     const core::Invocation& asked = it->second;
     const bool ok = done.outcome == core::Outcome::ok, read = core::is_read(asked.function);
-    head(out, event, std::to_string(asked.process),
-         ok                                      ? "ok"
-         : done.outcome == core::Outcome::failed ? "fail"
-                                                 : "info",
-         core::name_of(asked.function));
+    put_entry_header(out, event, std::to_string(asked.process),
+                     ok                                      ? "ok"
+                     : done.outcome == core::Outcome::failed ? "fail"
+                                                             : "info",
+                     core::name_of(asked.function));
     if (core::is_message_function(asked.function)) {
-      messages(out, asked, &done);
+      put_messages(out, asked, &done);
       out += "}\n";
       open_.erase(it);
       return;
     }
-    value(out, asked,
-          asked.function == core::Function::txn   ? (done.value && ok ? &*done.value : nullptr)
-          : read                                  ? (done.value && ok ? &*done.value : nullptr)
-          : asked.function == core::Function::del ? nullptr
-                                                  : &asked.value,
-          read && ok);
-    const bool compares = asked.function == core::Function::cas || asked.function == core::Function::create ||
+    put_value(out, asked,
+              asked.function == core::Function::txn   ? (done.value && ok ? &*done.value : nullptr)
+              : read                                  ? (done.value && ok ? &*done.value : nullptr)
+              : asked.function == core::Function::del ? nullptr
+                                                      : &asked.value,
+              read && ok);
+    const bool compares = asked.function == core::Function::cas ||
+                          asked.function == core::Function::create ||
                           asked.function == core::Function::del;
-    if (compares && done.outcome == core::Outcome::failed && !done.value) out += ", :error :precondition-failed";
+    if (compares && done.outcome == core::Outcome::failed && !done.value)
+      out += ", :error :precondition-failed";
     out += "}\n";
     open_.erase(it);
   }
-  void command(std::string& out, const Event& event, std::string_view words) {
+  void put_command(std::string& out, const Event& event, std::string_view words) {
     std::string function(words.substr(0, words.find(' ')));
-    if (check::says_quiet(words)) function = "quiet";
+    if (check::is_quiet_mark(words)) function = "quiet";
     for (char& c : function)
       if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_') c = '-';
-    head(out, event, ":nemesis", "info", function.empty() ? "nothing" : function);
+    put_entry_header(out, event, ":nemesis", "info", function.empty() ? "nothing" : function);
     put_string(out += ", :value ", words);
     out += "}\n";
   }
 
-  Export& e_;
+  ExportContext& e_;
   bool porcupine_ = true, any_ = false;
   std::uint64_t index_ = 0;
   std::map<std::uint64_t, core::Invocation> open_;
@@ -163,6 +181,6 @@ class Edn {
 
 }  // namespace
 
-void write_edn(Export& e) { Edn(e).write(); }
+void write_edn(ExportContext& e) { EdnWriter(e).write(); }
 
 }  // namespace exports

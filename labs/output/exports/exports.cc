@@ -7,30 +7,50 @@ namespace exports {
 const std::vector<Format>& formats() {
   static const std::vector<Format> all{
       {"csv", "CSV tables", "",
-       "A folder of tables: events, messages, metrics, operations, commands. For spreadsheets, pandas, R.", write_csv},
-      {"json", "JSON lines", ".jsonl", "One line per event; the first line describes the run. For jq and scripts.", write_json},
+       "A folder of tables: events, messages, metrics, operations, commands. For spreadsheets, "
+       "pandas, R.",
+       write_csv},
+      {"json", "JSON lines", ".jsonl",
+       "One line per event; the first line describes the run. For jq and scripts.", write_json},
       {"perfetto", "Perfetto trace", ".perfetto.json",
-       "Nodes as tracks, steps as slices, messages as flows, metrics as counters. For ui.perfetto.dev.", write_perfetto},
+       "Nodes as tracks, steps as slices, messages as flows, metrics as counters. For "
+       "ui.perfetto.dev.",
+       write_perfetto},
       {"otlp", "OpenTelemetry traces", ".otlp.json",
-       "One trace per client request, showing its path through the nodes. For Jaeger, Tempo and Grafana.", write_otlp},
+       "One trace per client request, showing its path through the nodes. For Jaeger, Tempo and "
+       "Grafana.",
+       write_otlp},
       {"openmetrics", "OpenMetrics", ".om",
-       "Every metric of the run, with timestamps. For `promtool tsdb create-blocks-from openmetrics`.", write_openmetrics},
-      {"prometheus", "Prometheus snapshot", ".prom", "The final value of every metric. For tools that read Prometheus scrapes.",
+       "Every metric of the run, with timestamps. For `promtool tsdb create-blocks-from "
+       "openmetrics`.",
+       write_openmetrics},
+      {"prometheus", "Prometheus snapshot", ".prom",
+       "The final value of every metric. For tools that read Prometheus scrapes.",
        write_prometheus},
       {"shiviz", "ShiViz log", ".log",
-       "What happened at each node, with vector clocks. For ShiViz; a few thousand events at most.", write_shiviz},
-      {"dot", "Graphviz graph", ".dot", "Which nodes exchanged messages, how many, and how many were lost. For dot.", write_dot},
+       "What happened at each node, with vector clocks. For ShiViz; a few thousand events at most.",
+       write_shiviz},
+      {"dot", "Graphviz graph", ".dot",
+       "Which nodes exchanged messages, how many, and how many were lost. For dot.", write_dot},
       {"mermaid", "Mermaid sequence", ".mmd",
-       "A time range as a sequence diagram. For Markdown pages; a few hundred messages at most.", write_mermaid},
-      {"edn", "Jepsen history", ".edn", "Client operations and their results. For Knossos, Elle, porcupine, `faultline check`.",
+       "A time range as a sequence diagram. For Markdown pages; a few hundred messages at most.",
+       write_mermaid},
+      {"edn", "Jepsen history", ".edn",
+       "Client operations and their results. For Knossos, Elle, porcupine, `faultline check`.",
        write_edn},
-      {"pcapng", "Wireshark capture", ".pcapng", "Messages as packets. For Wireshark and tshark.", write_pcapng},
+      {"pcapng", "Wireshark capture", ".pcapng", "Messages as packets. For Wireshark and tshark.",
+       write_pcapng},
       {"svg", "Space-time diagram", ".svg",
-       "A picture of the messages between nodes in a time range. For web pages, slides and print.", write_svg},
+       "A picture of the messages between nodes in a time range. For web pages, slides and print.",
+       write_svg},
       {"plot", "Plot of metrics", ".svg",
-       "A picture of metrics over time. Choose them with --metric; the default is the most informative ones.", write_plot},
+       "A picture of metrics over time. Choose them with --metric; the default is the most "
+       "informative ones.",
+       write_plot},
       {"html", "Report", ".html",
-       "A page with the run's setup, commands and check results, with pictures. Works offline in any browser.", write_html},
+       "A page with the run's setup, commands and check results, with pictures. Works offline in "
+       "any browser.",
+       write_html},
   };
   return all;
 }
@@ -41,45 +61,52 @@ const Format* find_format(std::string_view name) {
   return nullptr;
 }
 
-Written write(const record::Recording& recording, const Request& request) {
-  Output out(request.path, request.force, request.format->ending.empty());
-  Export e(recording, request, out);
+ExportResult export_recording(const record::Recording& recording, const ExportRequest& request) {
+  AtomicOutput out(request.path, request.force, request.format->ending.empty());
+  ExportContext e(recording, request, out);
   request.format->write(e);
   out.finish();
   return {e.end - e.begin, std::move(e.warning)};
 }
 
-Export::Export(const record::Recording& recording, const Request& what, Output& to)
+ExportContext::ExportContext(const record::Recording& recording, const ExportRequest& what,
+                             AtomicOutput& to)
     : run(recording),
       request(what),
       out(to),
       begin(run.first_at_or_after(what.range.from)),
-      end(what.range.to == core::Time::max() ? run.size() : run.first_at_or_after(what.range.to + core::Duration(1))) {
+      end(what.range.to == core::Time::max()
+              ? run.size()
+              : run.first_at_or_after(what.range.to + core::Duration(1))) {
   if (end < begin) end = begin;
 }
 
-void Export::report_progress(std::size_t row) const {
+void ExportContext::report_progress(std::size_t row) const {
   if (!request.progress) return;
   const double part = static_cast<double>(row - begin) / static_cast<double>(end - begin);
-  if (!request.progress((static_cast<double>(pass_) + part) / static_cast<double>(passes_))) throw Cancelled{};
+  if (!request.progress((static_cast<double>(pass_) + part) / static_cast<double>(passes_)))
+    throw ExportCanceled{};
 }
 
-std::unique_ptr<timeline::Timeline> Export::index() const {
+std::unique_ptr<timeline::Timeline> ExportContext::build_timeline() const {
   auto line = std::make_unique<timeline::Timeline>(run);
   while (!line->catch_up(std::chrono::milliseconds(50)))
-    if (request.progress && !request.progress(0.9 * static_cast<double>(line->rows()) / static_cast<double>(run.size())))
-      throw Cancelled{};
+    if (request.progress && !request.progress(0.9 * static_cast<double>(line->rows()) /
+                                              static_cast<double>(run.size())))
+      throw ExportCanceled{};
   return line;
 }
 
-charts::Stretch Export::shown() const {
-  const core::Time to = std::max(std::min(request.range.to, run.end()), request.range.from + core::Duration(1));
+charts::TimeRange ExportContext::export_time_range() const {
+  const core::Time to =
+      std::max(std::min(request.range.to, run.end()), request.range.from + core::Duration(1));
   return {request.range.from, to};
 }
 
-Named::Named(const record::Recording& run, Put put) : names_(run.names()) {
+EscapedNames::EscapedNames(const record::Recording& run, EscapeFunction put) : names_(run.names()) {
   for (const auto& node : run.header().nodes) put(nodes_[node.id], node.name);
-  for (std::size_t i = 0; i < names_.size(); ++i) put(names_[i], run.name(static_cast<record::NameId>(i)));
+  for (std::size_t i = 0; i < names_.size(); ++i)
+    put(names_[i], run.name(static_cast<record::NameId>(i)));
   put(nobody_, "");
 }
 

@@ -1,5 +1,6 @@
-// Exports a recording for other programs: tables, traces, logs, diagrams, a web page. Output is streamed, so that runs of any
-// length work, and is written next to the target and then renamed, so that a partial file is never visible.
+// Exports a recording for other programs: tables, traces, logs, diagrams, a web page. Output is
+// streamed, so that runs of any length work, and is written next to the target and then renamed, so
+// that a partial file is never visible.
 #pragma once
 #include <exception>
 #include <functional>
@@ -12,14 +13,14 @@
 
 namespace exports {
 
-struct Export;
+struct ExportContext;
 
 struct Format {
   std::string_view name;    // For the command line.
   std::string_view title;   // For people.
   std::string_view ending;  // The file extension; empty: the output is a folder.
   std::string_view help;    // Who reads it.
-  void (*write)(Export&);
+  void (*write)(ExportContext&);
 };
 // In the order in which they are offered.
 const std::vector<Format>& formats();
@@ -32,34 +33,36 @@ struct Range {
 };
 
 // Human-readable text for an event's body.
-using BodyText = std::function<std::string(const record::Recording&, const record::Event&, core::BytesView)>;
+using BodyFormatter =
+    std::function<std::string(const record::Recording&, const record::Event&, core::BytesView)>;
 // Called periodically with the fraction written; returns false to cancel.
 using Progress = std::function<bool(double part)>;
 
-struct Request {
+struct ExportRequest {
   const Format* format = nullptr;
   std::string path;
   bool force = false;  // Overwrite an existing target.
   Range range{};
   std::string metric{};  // For a plot: the metric to show.
-  BodyText body_text = catalog::body_text;
+  BodyFormatter body_text = catalog::body_text;
   Progress progress{};
 };
 
 // The export was cancelled, and nothing was written.
-struct Cancelled : std::exception {
+struct ExportCanceled : std::exception {
   const char* what() const noexcept override { return "the export was cancelled"; }
 };
 // The run does not suit the format: it has no operations, or is too large for the reading program.
-struct NotThis : std::runtime_error {
+struct UnsupportedExport : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-struct Written {
+struct ExportResult {
   std::size_t events = 0;  // The number in the range.
   std::string warning{};   // Why the reading program may have trouble with it, if any.
 };
-// Throws record::StoreError if the target exists and `force` is not set, or if writing fails. May also throw NotThis.
-Written write(const record::Recording& recording, const Request& request);
+// Throws record::StoreError if the target exists and `force` is not set, or if writing fails. May
+// also throw UnsupportedExport.
+ExportResult export_recording(const record::Recording& recording, const ExportRequest& request);
 
 }  // namespace exports

@@ -1,5 +1,5 @@
-// A report as one HTML page: the setup, the commands and the results, with pictures. It needs no network or scripts, follows the
-// reader's dark or light preference, and prints well.
+// A report as one HTML page: the setup, the commands and the results, with pictures. It needs no
+// network or scripts, follows the reader's dark or light preference, and prints well.
 #include <algorithm>
 #include <cmath>
 #include <ctime>
@@ -22,28 +22,36 @@ namespace exports {
 namespace {
 
 using record::Event;
-constexpr std::size_t kMostCommands = 200, kMostViolations = 50;  // Table rows; beyond that, only a count is shown.
-constexpr auto kJudgedFor = std::chrono::seconds(2);              // Each promise.
-constexpr core::Duration kBeforeFault = std::chrono::milliseconds(100), kAfterFault = std::chrono::milliseconds(400);
+// Table rows; beyond that, only a count is shown.
+constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50;
+constexpr auto kJudgedFor = std::chrono::seconds(2);  // Each promise.
+constexpr core::Duration kBeforeFault = std::chrono::milliseconds(100),
+                         kAfterFault = std::chrono::milliseconds(400);
 
 constexpr std::string_view kPageStyle =
-    "body{font:15px/1.5 Inter,'DejaVu Sans',Helvetica,Arial,sans-serif;max-width:1200px;margin:2rem auto;padding:0 "
+    "body{font:15px/1.5 Inter,'DejaVu "
+    "Sans',Helvetica,Arial,sans-serif;max-width:1200px;margin:2rem auto;padding:0 "
     "1rem;background:var(--ground);color:var(--text)}"
-    "h1{font-size:1.7rem;margin:0 0 .3rem}h2{font-size:1.2rem;margin:2.2rem 0 .5rem}p{margin:.4rem 0}"
-    "table{border-collapse:collapse;font-variant-numeric:tabular-nums}td,th{padding:.2rem 1.2rem .2rem "
+    "h1{font-size:1.7rem;margin:0 0 .3rem}h2{font-size:1.2rem;margin:2.2rem 0 .5rem}p{margin:.4rem "
+    "0}"
+    "table{border-collapse:collapse;font-variant-numeric:tabular-nums}td,th{padding:.2rem 1.2rem "
+    ".2rem "
     "0;text-align:left;vertical-align:top;"
-    "border-bottom:1px solid var(--rule)}td.n,th.n{text-align:right}code{font-family:'JetBrains Mono','DejaVu Sans "
+    "border-bottom:1px solid var(--rule)}td.n,th.n{text-align:right}code{font-family:'JetBrains "
+    "Mono','DejaVu Sans "
     "Mono',monospace;font-size:.9em;overflow-wrap:anywhere}"
     "svg{width:100%;height:auto;display:block;margin:.5rem 0}.scroll{overflow-x:auto}.scroll "
     "svg{min-width:900px}b.bad,b.good,b.warn{font-weight:600}"
-    "@media print{body{margin:0;max-width:none;font-size:11px}h2{break-after:avoid}svg,tr{break-inside:avoid}.scroll "
+    "@media "
+    "print{body{margin:0;max-width:none;font-size:11px}h2{break-after:avoid}svg,tr{break-inside:"
+    "avoid}.scroll "
     "svg{min-width:0}}";
 
 void put_page_style(std::string& out) {
   const auto put = [&](const charts::Theme& theme) {
-    out +=
-        ":root{--ground:" + css_colour(theme.sunken) + ";--text:" + css_colour(theme.text) + ";--rule:" + css_colour(theme.line);
-    (out += "}") += style_of(theme);
+    out += ":root{--ground:" + css_color(theme.sunken) + ";--text:" + css_color(theme.text) +
+           ";--rule:" + css_color(theme.line);
+    (out += "}") += palette_css(theme);
   };
   out += "<style>:root{color-scheme:light dark}";
   put(charts::light_theme());
@@ -55,7 +63,7 @@ void put_page_style(std::string& out) {
 }
 
 // What the page reports about all rows in the range.
-struct Told {
+struct ReportData {
   std::array<std::size_t, names(record::EventKind{}).size()> kinds{};
   std::vector<std::pair<core::Time, std::string>> commands;  // With the triggering command, if any.
   struct Violation {
@@ -64,272 +72,314 @@ struct Told {
     std::string reason;
   };
   std::vector<Violation> violations;
-  std::map<std::string, std::array<std::size_t, 4>> operations;  // By function: begun, ok, failed, unknown.
-  std::map<std::string, std::vector<double>> latencies;          // Of successful operations, in ms, by function.
+  // By function: begun, ok, failed, unknown.
+  std::map<std::string, std::array<std::size_t, 4>> operations;
+  // Of successful operations, in ms, by function.
+  std::map<std::string, std::vector<double>> latencies;
   check::History history;
-  bool odd_history = false;              // Not a valid history: the run is damaged, or the range starts inside it.
+  // Not a valid history: the run is damaged, or the range starts inside it.
+  bool odd_history = false;
   core::Time fault = core::Time::max();  // The first command or failure.
 };
 
-class Telling {
+class ReportCollector {
  public:
-  Telling(const Export& e, Told& told) : e_(e), told_(told) {}
+  ReportCollector(const ExportContext& e, ReportData& told) : e_(e), report_(told) {}
 
-  void read(const Event& event, core::BytesView body) {
+  void add_event(const Event& event, core::BytesView body) {
     using record::EventKind;
-    ++told_.kinds[static_cast<std::size_t>(event.kind)];
+    ++report_.kinds[static_cast<std::size_t>(event.kind)];
     switch (event.kind) {
       case EventKind::command:
-        return command(event, {body.begin(), body.end()});
+        return add_command(event, {body.begin(), body.end()});
       case EventKind::crash:
-        if (!begun_.empty() || event.at > core::kStart) fault(event.at);
+        if (!begun_.empty() || event.at > core::kStart) note_first_fault(event.at);
         return;
       case EventKind::pause:
-        return fault(event.at);
+        return note_first_fault(event.at);
       case EventKind::violation:
-        fault(event.at);
-        return told_.violations.push_back({event.at, event.node, std::string(body.begin(), body.end())});
+        note_first_fault(event.at);
+        return report_.violations.push_back(
+            {event.at, event.node, std::string(body.begin(), body.end())});
       case EventKind::invoke:
       case EventKind::complete:
-        return operation(event, body);
+        return add_operation(event, body);
       default:
         return;
     }
   }
 
  private:
-  void fault(core::Time at) { told_.fault = std::min(told_.fault, at); }
+  void note_first_fault(core::Time at) { report_.fault = std::min(report_.fault, at); }
 
-  void command(const Event& event, const std::string& text) {
-    if (check::says_quiet(text)) told_.history.quiet();
-    else if (!text.starts_with("mark ")) fault(event.at);
+  void add_command(const Event& event, const std::string& text) {
+    if (check::is_quiet_mark(text)) report_.history.mark_quiescent();
+    else if (!text.starts_with("mark ")) note_first_fault(event.at);
     std::string words = text;
     if (event.type != 0) words += "   (" + e_.run.name(event.type) + ")";
-    told_.commands.emplace_back(event.at, std::move(words));
+    report_.commands.emplace_back(event.at, std::move(words));
   }
 
-  void operation(const Event& event, core::BytesView body) {
+  void add_operation(const Event& event, core::BytesView body) {
     try {
       if (event.kind == record::EventKind::invoke) {
         const auto asked = core::decode<core::Invocation>(body);
         const std::string function = core::text(asked.function);  // The report lists them by name.
         begun_[asked.id] = {event.at, function};
-        ++told_.operations[function][0];
-        told_.history.begin(asked);
+        ++report_.operations[function][0];
+        report_.history.begin(asked);
         return;
       }
       const auto told = core::decode<core::Completion>(body);
       const auto found = begun_.find(told.id);
-      if (found == begun_.end()) return void(told_.odd_history = true);
-      ++told_.operations[found->second.second][1 + static_cast<std::size_t>(told.outcome)];
+      if (found == begun_.end()) return void(report_.odd_history = true);
+      ++report_.operations[found->second.second][1 + static_cast<std::size_t>(told.outcome)];
       if (told.outcome == core::Outcome::ok)
-        told_.latencies[found->second.second].push_back(static_cast<double>((event.at - found->second.first).count()) / 1e6);
+        report_.latencies[found->second.second].push_back(
+            static_cast<double>((event.at - found->second.first).count()) / 1e6);
       begun_.erase(found);
-      told_.history.end(told);
-    } catch (const core::Malformed&) { told_.odd_history = true; } catch (const check::BadHistory&) {
-      told_.odd_history = true;
+      report_.history.end(told);
+    } catch (const core::Malformed&) {
+      report_.odd_history = true;
+    } catch (const check::BadHistory&) {
+      report_.odd_history = true;
     }
   }
 
-  const Export& e_;
-  Told& told_;
+  const ExportContext& e_;
+  ReportData& report_;
   std::map<std::uint64_t, std::pair<core::Time, std::string>> begun_;  // Operations in progress.
 };
 
-class Page {
+class ReportPage {
  public:
-  Page(Export& e, const timeline::Timeline& line, const Told& told) : e_(e), run_(e.run), line_(line), told_(told) {
+  ReportPage(ExportContext& e, const timeline::Timeline& line, const ReportData& told)
+      : e_(e), run_(e.run), line_(line), report_(told) {
     try {
-      lab_ = guide::read_lab(run_.header().lab, run_.header().lab_text, catalog::all_kinds());
-    } catch (const guide::BadLab& bad) { no_lab_ = bad.what(); }
+      lab_ = guide::read_lab(run_.header().lab, run_.header().lab_text, catalog::kind_resolver());
+    } catch (const guide::BadLab& bad) {
+      no_lab_ = bad.what();
+    }
   }
 
-  std::string written() {
-    head();
-    what_was_run();
-    what_was_done();
-    what_happened();
-    plots();
-    operations();
-    checks();
-    first_fault();
+  std::string render() {
+    put_head();
+    put_setup();
+    put_commands();
+    put_results();
+    put_plots();
+    put_operations();
+    put_checks();
+    put_first_fault_diagram();
     out_ += "</body>\n</html>\n";
     return std::move(out_);
   }
 
  private:
-  void text(std::string_view words) { put_xml(out_, words); }
-  void heading(std::string_view words) {
+  void put_text(std::string_view words) { put_xml_escaped(out_, words); }
+  void put_heading(std::string_view words) {
     out_ += "<h2>";
-    text(words);
+    put_text(words);
     out_ += "</h2>\n";
   }
-  void paragraph(std::string_view words) {
+  void put_paragraph(std::string_view words) {
     out_ += "<p>";
-    text(words);
+    put_text(words);
     out_ += "</p>\n";
   }
-  void row(std::string_view what, std::string_view value) {
+  void put_row(std::string_view what, std::string_view value) {
     out_ += "<tr><th>";
-    text(what);
+    put_text(what);
     out_ += "</th><td><code>";
-    text(value);
+    put_text(value);
     out_ += "</code></td></tr>\n";
   }
-  void cell(std::string_view words, bool number = false) {
+  void put_cell(std::string_view words, bool number = false) {
     out_ += number ? "<td class=\"n\">" : "<td>";
-    text(words);
+    put_text(words);
     out_ += "</td>";
   }
-  static std::string when(core::Time at) {
+  static std::string time_text(core::Time at) {
     std::string out;
     put_time(out, at, 1'000'000'000);
     return out + " s";
   }
-  std::string node(core::NodeId id) const {
+  std::string node_name(core::NodeId id) const {
     const auto* known = run_.node(id);
     return known != nullptr ? known->name : "";
   }
 
-  void head() {
+  void put_head() {
     out_ +=
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n<meta name=\"viewport\" "
+        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n<meta "
+        "name=\"viewport\" "
         "content=\"width=device-width, initial-scale=1\"/>\n<title>";
-    text(run_.header().lab + ", seed " + std::to_string(run_.header().seed));
+    put_text(run_.header().lab + ", seed " + std::to_string(run_.header().seed));
     out_ += "</title>\n";
     put_page_style(out_);
     out_ += "</head>\n<body>\n<h1>";
-    text(run_.header().lab);
+    put_text(run_.header().lab);
     out_ += "</h1>\n";
-    const std::size_t broken = told_.violations.size();
+    const std::size_t broken = report_.violations.size();
     out_ += broken > 0 ? "<p><b class=\"bad\">" : "<p><b class=\"good\">";
-    text(broken == 0 ? "No promise of a mechanism was broken."
-                     : std::to_string(broken) + (broken == 1 ? " promise was broken." : " promises were broken."));
+    put_text(broken == 0 ? "No guarantee of a mechanism was broken."
+                         : std::to_string(broken) + (broken == 1 ? " guarantee was broken."
+                                                                 : " guarantees were broken."));
     out_ += "</b></p>\n";
   }
 
-  void what_was_run() {
+  void put_setup() {
     const auto& h = run_.header();
-    heading("What was run");
+    put_heading("What was run");
     out_ += "<table>\n";
-    row("Program", h.program), row("World", h.world), row("Seed", std::to_string(h.seed));
-    for (const auto& setting : h.settings) row("Setting", setting);
+    put_row("Program", h.program);
+    put_row("World", h.world);
+    put_row("Seed", std::to_string(h.seed));
+    for (const auto& setting : h.settings) put_row("Setting", setting);
     std::map<std::string, std::vector<std::string>> groups;
-    for (const auto& one : h.nodes) groups[one.kind].push_back(one.name);
+    for (const auto& node : h.nodes) groups[node.kind].push_back(node.name);
     for (const auto& [kind, all] : groups) {
       const std::string words = strings::join(all, ", ");
-      row("Nodes of kind " + kind, shortened(words, 300));
+      put_row("Nodes of kind " + kind, ellipsize(words, 300));
     }
-    if (const auto began = run_.began()) {
-      const std::time_t seconds = std::chrono::floor<std::chrono::seconds>(*began).time_since_epoch().count();
+    if (const auto began = run_.wall_start()) {
+      const std::time_t seconds =
+          std::chrono::floor<std::chrono::seconds>(*began).time_since_epoch().count();
       std::tm utc{};
       char words[64] = "";
-      if (::gmtime_r(&seconds, &utc) != nullptr) std::strftime(words, sizeof words, "%Y-%m-%d %H:%M:%S UTC", &utc);
-      row("Begun", words);
+      if (::gmtime_r(&seconds, &utc) != nullptr)
+        std::strftime(words, sizeof words, "%Y-%m-%d %H:%M:%S UTC", &utc);
+      put_row("Begun", words);
     }
-    row("Shown here", when(e_.shown().from) + " to " + when(e_.shown().to) + " of " + when(run_.end()));
+    put_row("Shown here", time_text(e_.export_time_range().from) + " to " +
+                              time_text(e_.export_time_range().to) + " of " +
+                              time_text(run_.end()));
     out_ += "</table>\n";
   }
 
-  void what_was_done() {
-    heading("What was done");
-    if (told_.commands.empty()) return paragraph("No commands were given.");
+  void put_commands() {
+    put_heading("What was done");
+    if (report_.commands.empty()) return put_paragraph("No commands were given.");
     out_ += "<table>\n<tr><th class=\"n\">Time</th><th>Command</th></tr>\n";
-    for (std::size_t i = 0; i < std::min(kMostCommands, told_.commands.size()); ++i) {
+    for (std::size_t i = 0; i < std::min(kMaxCommands, report_.commands.size()); ++i) {
       out_ += "<tr>";
-      cell(when(told_.commands[i].first), true);
+      put_cell(time_text(report_.commands[i].first), true);
       out_ += "<td><code>";
-      text(told_.commands[i].second);
+      put_text(report_.commands[i].second);
       out_ += "</code></td></tr>\n";
     }
     out_ += "</table>\n";
-    if (told_.commands.size() > kMostCommands)
-      paragraph("And " + std::to_string(told_.commands.size() - kMostCommands) + " more.");
+    if (report_.commands.size() > kMaxCommands)
+      put_paragraph("And " + std::to_string(report_.commands.size() - kMaxCommands) + " more.");
   }
 
-  void what_happened() {
-    heading("What happened");
+  void put_results() {
+    put_heading("What happened");
     out_ += "<table>\n<tr><th>Events</th><th class=\"n\">How many</th></tr>\n";
-    for (std::size_t i = 0; i < told_.kinds.size(); ++i) {
-      if (told_.kinds[i] == 0) continue;
+    for (std::size_t i = 0; i < report_.kinds.size(); ++i) {
+      if (report_.kinds[i] == 0) continue;
       out_ += "<tr>";
-      cell(core::name_of(static_cast<record::EventKind>(i)));
-      cell(std::to_string(told_.kinds[i]), true);
+      put_cell(core::name_of(static_cast<record::EventKind>(i)));
+      put_cell(std::to_string(report_.kinds[i]), true);
       out_ += "</tr>\n";
     }
     out_ += "</table>\n";
   }
 
-  void picture(const Picture& drawn) { ((out_ += "<div class=\"scroll\">\n") += drawn.svg) += "</div>\n"; }
-
-  // Metrics that the lab's conditions mention come first.
-  void plots() {
-    const auto names = lab_ ? charts::metrics_told(*lab_) : std::vector<std::string>{};
-    const auto specs = charts::default_plots(line_, charts::metrics_of(line_), names);
-    heading("How it went");
-    if (specs.empty()) return paragraph("Nothing was measured.");
-    picture(plots_picture(line_, specs, e_.shown(), false));
+  void picture(const Picture& drawn) {
+    ((out_ += "<div class=\"scroll\">\n") += drawn.svg) += "</div>\n";
   }
 
-  void operations() {
-    heading("What clients saw");
-    if (told_.operations.empty()) return paragraph("There were no client operations.");
+  // Metrics that the lab's conditions mention come first.
+  void put_plots() {
+    const auto names = lab_ ? charts::mentioned_metrics(*lab_) : std::vector<std::string>{};
+    const auto specs = charts::default_plots(line_, charts::metrics_of(line_), names);
+    put_heading("How it went");
+    if (specs.empty()) return put_paragraph("Nothing was measured.");
+    picture(plots_picture(line_, specs, e_.export_time_range(), false));
+  }
+
+  void put_operations() {
+    put_heading("What clients saw");
+    if (report_.operations.empty()) return put_paragraph("There were no client operations.");
     out_ +=
-        "<table>\n<tr><th>Operation</th><th class=\"n\">Begun</th><th class=\"n\">Ok</th><th class=\"n\">Share</th><th "
+        "<table>\n<tr><th>Operation</th><th class=\"n\">Begun</th><th class=\"n\">Ok</th><th "
+        "class=\"n\">Share</th><th "
         "class=\"n\">Failed</th><th class=\"n\">Unknown</th>"
-        "<th class=\"n\">p50</th><th class=\"n\">p90</th><th class=\"n\">p99</th><th class=\"n\">Longest</th></tr>\n";
-    for (const auto& [function, counts] : told_.operations) {
+        "<th class=\"n\">p50</th><th class=\"n\">p90</th><th class=\"n\">p99</th><th "
+        "class=\"n\">Longest</th></tr>\n";
+    for (const auto& [function, counts] : report_.operations) {
       out_ += "<tr>";
-      cell(function);
-      cell(std::to_string(counts[0]), true), cell(std::to_string(counts[1]), true);
-      const double share = counts[0] > 0 ? static_cast<double>(counts[1]) / static_cast<double>(counts[0]) : 0;
-      cell(strings::format_percent(share, 1), true);
-      cell(std::to_string(counts[2]), true), cell(std::to_string(counts[0] - counts[1] - counts[2]), true);
-      const auto found = told_.latencies.find(function);
-      std::vector<double> samples = found == told_.latencies.end() ? std::vector<double>{} : found->second;
+      put_cell(function);
+      put_cell(std::to_string(counts[0]), true);
+      put_cell(std::to_string(counts[1]), true);
+      const double share =
+          counts[0] > 0 ? static_cast<double>(counts[1]) / static_cast<double>(counts[0]) : 0;
+      put_cell(strings::format_percent(share, 1), true);
+      put_cell(std::to_string(counts[2]), true);
+      put_cell(std::to_string(counts[0] - counts[1] - counts[2]), true);
+      const auto found = report_.latencies.find(function);
+      std::vector<double> samples =
+          found == report_.latencies.end() ? std::vector<double>{} : found->second;
       for (const double part : {0.5, 0.9, 0.99, 1.0}) {
-        const core::Duration latency(static_cast<std::int64_t>(timeline::percentile(samples, part) * 1e6));
-        cell(samples.empty() ? "\u2013" : strings::format_duration(latency), true);
+        const core::Duration latency(
+            static_cast<std::int64_t>(timeline::percentile(samples, part) * 1e6));
+        put_cell(samples.empty() ? "\u2013" : strings::format_duration(latency), true);
       }
       out_ += "</tr>\n";
     }
     out_ += "</table>\n";
-    paragraph(
-        "Latencies cover successful operations only. Unknown means there was no response: the operation may have taken effect.");
+    put_paragraph(
+        "Latencies cover successful operations only. Unknown means there was no response: the "
+        "operation may have taken effect.");
   }
 
-  void checks() {
-    heading("What was promised");
-    if (!told_.violations.empty()) {
+  void put_checks() {
+    put_heading("Guarantees");
+    if (!report_.violations.empty()) {
       out_ += "<table>\n<tr><th class=\"n\">Time</th><th>Node</th><th>What was broken</th></tr>\n";
-      for (std::size_t i = 0; i < std::min(kMostViolations, told_.violations.size()); ++i) {
+      for (std::size_t i = 0; i < std::min(kMaxViolations, report_.violations.size()); ++i) {
         out_ += "<tr>";
-        cell(when(told_.violations[i].at), true), cell(node(told_.violations[i].node)), cell(told_.violations[i].reason);
+        put_cell(time_text(report_.violations[i].at), true);
+        put_cell(node_name(report_.violations[i].node));
+        put_cell(report_.violations[i].reason);
         out_ += "</tr>\n";
       }
       out_ += "</table>\n";
-      if (told_.violations.size() > kMostViolations)
-        paragraph("And " + std::to_string(told_.violations.size() - kMostViolations) + " more.");
+      if (report_.violations.size() > kMaxViolations)
+        put_paragraph("And " + std::to_string(report_.violations.size() - kMaxViolations) +
+                      " more.");
     }
-    judgements();
+    put_verdicts();
   }
 
   // The promises that the whole client history keeps. A range that starts later cannot be checked.
-  void judgements() {
-    if (told_.operations.empty()) return;
-    if (told_.odd_history || e_.request.range.from > core::kStart)
-      return paragraph("Promises to clients cannot be checked: that needs the start of the run, which is missing here.");
-    const bool messages = check::has_messages(told_.history);
-    const auto model = messages ? check::Model::kv : check::model_of(told_.history);
-    if (!model) return not_judged();
-    const auto told = lab_ ? guide::promises_told(*lab_) : std::vector<check::Promise>{};
-    if (!told.empty()) judged("The lab speaks of", told, *model);
-    if (!lab_) paragraph("This program cannot read the lab of this run, so the promises to clients are unknown: " + no_lab_);
-    else if (told.empty()) paragraph("The lab names no promises to clients.");
-    auto others = check::promises_for(told_.history);
-    std::erase_if(others, [&](const check::Promise one) { return std::find(told.begin(), told.end(), one) != told.end(); });
-    judged(told.empty() ? "What clients could rely on" : "What else clients could rely on", others, *model);
-    paragraph("Their operations are checked against the model of " + (messages ? "a log of messages" : model_text(*model)) + ".");
+  void put_verdicts() {
+    if (report_.operations.empty()) return;
+    if (report_.odd_history || e_.request.range.from > core::kStart)
+      return put_paragraph(
+          "Guarantees to clients cannot be checked: that needs the start of the run, which is "
+          "missing here.");
+    const bool messages = check::has_messages(report_.history);
+    const auto model = messages ? check::Model::kv : check::find_model(report_.history);
+    if (!model) return put_unchecked_notice();
+    const auto told = lab_ ? guide::mentioned_promises(*lab_) : std::vector<check::Promise>{};
+    if (!told.empty()) put_verdict_table("The lab speaks of", told, *model);
+    if (!lab_)
+      put_paragraph(
+          "This program cannot read the lab of this run, so the guarantees to clients are "
+          "unknown: " +
+          no_lab_);
+    else if (told.empty()) put_paragraph("The lab names no guarantees to clients.");
+    auto others = check::applicable_promises(report_.history);
+    std::erase_if(others, [&](const check::Promise promise) {
+      return std::find(told.begin(), told.end(), promise) != told.end();
+    });
+    put_verdict_table(
+        told.empty() ? "What clients could rely on" : "What else clients could rely on", others,
+        *model);
+    put_paragraph("Their operations are checked against the model of " +
+                  (messages ? "a log of messages" : model_text(*model)) + ".");
   }
 
   static std::string model_text(check::Model model) {
@@ -339,46 +389,52 @@ class Page {
     return model == check::Model::mutex ? "a lock" : "a key-value store";
   }
 
-  void not_judged() {
+  void put_unchecked_notice() {
     std::string functions;
-    for (const auto& [function, counts] : told_.operations) functions += (functions.empty() ? "" : ", ") + function;
-    paragraph("Promises to clients are not checked: their operations (" + shortened(functions, 200) +
-              ") do not fit a register or a key-value store, the only models available here.");
+    for (const auto& [function, counts] : report_.operations)
+      functions += (functions.empty() ? "" : ", ") + function;
+    put_paragraph("Guarantees to clients are not checked: their operations (" +
+                  ellipsize(functions, 200) +
+                  ") do not fit a register or a key-value store, the only models available here.");
   }
 
-  void judged(std::string_view head, const std::vector<check::Promise>& promises, check::Model model) {
+  void put_verdict_table(std::string_view head, const std::vector<check::Promise>& promises,
+                         check::Model model) {
     out_ += "<table>\n<tr><th>";
-    text(head);
+    put_text(head);
     out_ += "</th><th>Kept?</th><th>Why</th></tr>\n";
     check::Limits limits;
-    limits.time = kJudgedFor, limits.smallest = false;
+    limits.time = kJudgedFor;
+    limits.smallest = false;
     for (const auto promise : promises) {
-      const auto verdict = check::judge(told_.history, promise, model, limits);
+      const auto verdict = check::check_promise(report_.history, promise, model, limits);
       using Answer = check::Verdict::Answer;
       const bool kept = verdict.answer == Answer::kept, broken = verdict.answer == Answer::broken;
       out_ += "<tr>";
-      cell(core::name_of(promise));
+      put_cell(core::name_of(promise));
       ((out_ += "<td><b class=\"") += kept ? "good" : broken ? "bad" : "warn") += "\">";
-      text(kept ? "kept" : broken ? "broken" : "unknown");
+      put_text(kept ? "kept" : broken ? "broken" : "unknown");
       out_ += "</b></td>";
-      cell(verdict.reason);
+      put_cell(verdict.reason);
       out_ += "</tr>\n";
     }
     out_ += "</table>\n";
   }
 
-  void first_fault() {
-    heading("Around the first fault");
-    if (told_.fault == core::Time::max()) return paragraph("No commands were given in this run, and nothing went wrong.");
-    const auto all = e_.shown();
-    const charts::Stretch around{std::max(all.from, told_.fault - kBeforeFault), std::min(all.to, told_.fault + kAfterFault)};
+  void put_first_fault_diagram() {
+    put_heading("Around the first fault");
+    if (report_.fault == core::Time::max())
+      return put_paragraph("No commands were given in this run, and nothing went wrong.");
+    const auto all = e_.export_time_range();
+    const charts::TimeRange around{std::max(all.from, report_.fault - kBeforeFault),
+                                   std::min(all.to, report_.fault + kAfterFault)};
     picture(space_time_picture(e_, line_, around, false));
   }
 
-  Export& e_;
+  ExportContext& e_;
   const record::Recording& run_;
   const timeline::Timeline& line_;
-  const Told& told_;
+  const ReportData& report_;
   std::optional<guide::Lab> lab_;  // Nullopt: `no_lab_` says why it cannot be read.
   std::string no_lab_;
   std::string out_;
@@ -386,12 +442,14 @@ class Page {
 
 }  // namespace
 
-void write_html(Export& e) {
-  Told told;
-  Telling telling(e, told);
-  e.each([&](std::string&, const Event& event, core::BytesView body) { telling.read(event, body); });
-  const auto line = e.index();
-  e.out.write(Page(e, *line, told).written());
+void write_html(ExportContext& e) {
+  ReportData told;
+  ReportCollector telling(e, told);
+  e.for_each_event([&](std::string&, const Event& event, core::BytesView body) {
+    telling.add_event(event, body);
+  });
+  const auto line = e.build_timeline();
+  e.out.write(ReportPage(e, *line, told).render());
 }
 
 }  // namespace exports

@@ -1,12 +1,13 @@
-// Metrics for Prometheus, in two forms. A whole run in OpenMetrics with timestamps, for `promtool tsdb create-blocks-from
-// openmetrics`. And the state at the end of the range in the older text format, as a server would have exposed it, which
-// `promtool check metrics` accepts. Prometheus has millisecond resolution, so the last sample in each millisecond is used.
+// Metrics for Prometheus, in two forms. A whole run in OpenMetrics with timestamps, for `promtool
+// tsdb create-blocks-from openmetrics`. And the state at the end of the range in the older text
+// format, as a server would have exposed it, which `promtool check metrics` accepts. Prometheus has
+// millisecond resolution, so the last sample in each millisecond is used.
 #include <cmath>
 #include <map>
 
 #include "labs/engine/catalog/kinds.h"
-#include "labs/engine/world/hosted.h"
-#include "labs/output/exports/metrics_text.h"
+#include "labs/engine/world/any_node.h"
+#include "labs/output/exports/metrics_writer.h"
 #include "labs/output/exports/writers.h"
 
 namespace exports {
@@ -18,12 +19,12 @@ struct MetricSample {
   std::int64_t ms;
   double value;
 };
-struct Measured {
+struct MetricSeries {
   MetricFamily family;
   std::map<core::NodeId, std::vector<MetricSample>> series;
 };
 
-const core::Metric* declared(const record::Recording& run, const std::string& name) {
+const core::Metric* find_declared_metric(const record::Recording& run, const std::string& name) {
   for (const auto& node : run.header().nodes)
     if (const auto* kind = catalog::find_kind(node.kind))
       for (const auto* metric : kind->metrics)
@@ -31,59 +32,71 @@ const core::Metric* declared(const record::Recording& run, const std::string& na
   return nullptr;
 }
 
-bool is_timing(const Measured& of) { return of.family.kind == core::Metric::Kind::timing; }
+bool is_timing(const MetricSeries& of) { return of.family.kind == core::Metric::Kind::timing; }
 
 // Sorted by name. Only the last sample in each millisecond is kept, except for timings.
-std::map<std::string, Measured> all_measured(Export& e) {
-  std::map<record::NameId, Measured> by_id;
-  e.each([&](std::string&, const Event& event, core::BytesView) {
+std::map<std::string, MetricSeries> collect_series(ExportContext& e) {
+  std::map<record::NameId, MetricSeries> by_id;
+  e.for_each_event([&](std::string&, const Event& event, core::BytesView) {
     if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
     const auto [it, fresh] = by_id.try_emplace(event.type);
-    if (fresh) it->second.family = metric_family(e.run.name(event.type), declared(e.run, e.run.name(event.type)));
+    if (fresh)
+      it->second.family = metric_family(e.run.name(event.type),
+                                        find_declared_metric(e.run, e.run.name(event.type)));
     auto& series = it->second.series[event.node];
     const std::int64_t ms = event.at.time_since_epoch().count() / 1'000'000;
-    if (!is_timing(it->second) && !series.empty() && series.back().ms == ms) series.back().value = event.value;
+    if (!is_timing(it->second) && !series.empty() && series.back().ms == ms)
+      series.back().value = event.value;
     else series.push_back({ms, event.value});
   });
-  std::map<std::string, Measured> sorted;
+  std::map<std::string, MetricSeries> sorted;
   for (auto& [id, one] : by_id)
-    if (!core::in_part(e.run.name(id))) sorted.emplace(one.family.name, std::move(one));  // The node's own metric has the total.
+    // The node's own metric has the total.
+    if (!core::is_part_name(e.run.name(id))) sorted.emplace(one.family.name, std::move(one));
   return sorted;
 }
 
-std::map<core::NodeId, MetricsText::Labels> labels_of(const record::Recording& run) {
-  std::map<core::NodeId, MetricsText::Labels> all;
-  for (const auto& node : run.header().nodes) all[node.id] = MetricsText::labels(node);
+std::map<core::NodeId, MetricsWriter::Labels> labels_by_node(const record::Recording& run) {
+  std::map<core::NodeId, MetricsWriter::Labels> all;
+  for (const auto& node : run.header().nodes) all[node.id] = MetricsWriter::format_labels(node);
   return all;
 }
 
-// Writes the cumulative histogram whenever it changes, but at most once per `pause`. 0: only at the end.
-void put_histograms(MetricsText& text, const MetricsText::Labels& labels, double scale, const std::vector<MetricSample>& samples,
-                    std::int64_t pause_ms, std::int64_t began_ms) {
+// Writes the cumulative histogram whenever it changes, but at most once per `pause`. 0: only at the
+// end.
+void put_histograms(MetricsWriter& text, const MetricsWriter::Labels& labels, double scale,
+                    const std::vector<MetricSample>& samples, std::int64_t pause_ms,
+                    std::int64_t began_ms) {
   Histogram histogram;
   for (std::size_t i = 0; i < samples.size(); ++i) {
     histogram.add(samples[i].value * scale);
     const bool last = i + 1 == samples.size();
-    if (!last && (pause_ms == 0 || samples[i + 1].ms / pause_ms == samples[i].ms / pause_ms)) continue;
-    text.histogram(labels, histogram, began_ms + samples[i].ms);
+    if (!last && (pause_ms == 0 || samples[i + 1].ms / pause_ms == samples[i].ms / pause_ms))
+      continue;
+    text.put_histogram(labels, histogram, began_ms + samples[i].ms);
   }
 }
 
 }  // namespace
 
-void write_openmetrics(Export& e) {
+void write_openmetrics(ExportContext& e) {
   constexpr std::int64_t kPauseMs = 100;  // A histogram is 17 lines.
-  const std::int64_t began_ms =
-      e.run.began() ? std::chrono::duration_cast<std::chrono::milliseconds>(e.run.began()->time_since_epoch()).count() : 0;
+  const std::int64_t began_ms = e.run.wall_start()
+                                    ? std::chrono::duration_cast<std::chrono::milliseconds>(
+                                          e.run.wall_start()->time_since_epoch())
+                                          .count()
+                                    : 0;
   std::string out;
-  MetricsText text(out, MetricFormat::openmetrics);
-  auto labels = labels_of(e.run);
-  for (const auto& [name, measured] : all_measured(e)) {
+  MetricsWriter text(out, MetricFormat::openmetrics);
+  auto labels = labels_by_node(e.run);
+  for (const auto& [name, measured] : collect_series(e)) {
     text.begin(measured.family);
     for (const auto& [node, samples] : measured.series) {
-      if (is_timing(measured)) put_histograms(text, labels[node], measured.family.scale, samples, kPauseMs, began_ms);
+      if (is_timing(measured))
+        put_histograms(text, labels[node], measured.family.scale, samples, kPauseMs, began_ms);
       else
-        for (const MetricSample& sample : samples) text.value(labels[node], sample.value, began_ms + sample.ms);
+        for (const MetricSample& sample : samples)
+          text.put_value(labels[node], sample.value, began_ms + sample.ms);
       e.out.write(out);
       out.clear();
     }
@@ -92,15 +105,15 @@ void write_openmetrics(Export& e) {
   e.out.write(out);
 }
 
-void write_prometheus(Export& e) {
+void write_prometheus(ExportContext& e) {
   std::string out;
-  MetricsText text(out, MetricFormat::prometheus);
-  auto labels = labels_of(e.run);
-  for (const auto& [name, measured] : all_measured(e)) {
+  MetricsWriter text(out, MetricFormat::prometheus);
+  auto labels = labels_by_node(e.run);
+  for (const auto& [name, measured] : collect_series(e)) {
     text.begin(measured.family);
     for (const auto& [node, samples] : measured.series)
       is_timing(measured) ? put_histograms(text, labels[node], measured.family.scale, samples, 0, 0)
-                          : text.value(labels[node], samples.back().value);
+                          : text.put_value(labels[node], samples.back().value);
   }
   e.out.write(out);
 }

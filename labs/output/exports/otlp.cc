@@ -1,8 +1,10 @@
-// OpenTelemetry traces as JSON (OTLP), which the Jaeger UI and Tempo accept. Each client request is a trace, with one span for
-// the request, one for each hop between nodes, one for the receiver's work on it, and one for each back-off.
+// OpenTelemetry traces as JSON (OTLP), which the Jaeger UI and Tempo accept. Each client request is
+// a trace, with one span for the request, one for each hop between nodes, one for the receiver's
+// work on it, and one for each back-off.
 //
-// Readers require: trace and span ids as 32 and 16 hexadecimal digits; kinds and statuses as numbers; 64-bit numbers as strings;
-// no resource without a span. Times count from when the run began: Jaeger drops spans that start at 0, and searches recent ones.
+// Readers require: trace and span ids as 32 and 16 hexadecimal digits; kinds and statuses as
+// numbers; 64-bit numbers as strings; no resource without a span. Times count from when the run
+// began: Jaeger drops spans that start at 0, and searches recent ones.
 #include "labs/analysis/requests/requests.h"
 #include "labs/output/exports/writers.h"
 #include "mechanisms/core/text.h"
@@ -10,64 +12,76 @@
 namespace exports {
 namespace {
 
-constexpr std::size_t kManyBytes = 20 * 1024 * 1024;                     // More than readers accept at once.
-constexpr record::WallTime kUndated{std::chrono::seconds(946'684'800)};  // 2000-01-01, for a run without a start time.
+constexpr std::size_t kManyBytes = 20 * 1024 * 1024;  // More than readers accept at once.
+// 2000-01-01, for a run without a start time.
+constexpr record::WallTime kUndated{std::chrono::seconds(946'684'800)};
 enum SpanKind { kInternal = 1, kServer, kClient, kProducer, kConsumer };
 
 void put_hex(std::string& out, std::uint64_t number) {
   for (int shift = 60; shift >= 0; shift -= 4) out += "0123456789abcdef"[number >> shift & 15];
 }
 
-class Otlp {
+class OtlpWriter {
  public:
-  explicit Otlp(Export& e) : e_(e), named_(e.run, put_json), began_(e.run.began().value_or(kUndated)) {}
+  explicit OtlpWriter(ExportContext& e)
+      : e_(e), named_(e.run, put_json_string), began_(e.run.wall_start().value_or(kUndated)) {}
 
   void write() {
-    const auto line = e_.index();
-    requests::Follower follower(*line);
+    const auto line = e_.build_timeline();
+    requests::RequestTracer follower(*line);
     e_.out.write("{\"resourceSpans\":[");
     std::size_t row = e_.begin;
-    e_.each([&](std::string& out, const record::Event& event, core::BytesView body) {
-      if (const auto trace = follower.see(row++, event, body)) put(out, *trace);
+    e_.for_each_event([&](std::string& out, const record::Event& event, core::BytesView body) {
+      if (const auto trace = follower.process_event(row++, event, body)) put_trace(out, *trace);
     });
     e_.out.write("\n]}\n");
-    if (!any_) throw NotThis("no client request completed in this run, so there is nothing to trace");
+    if (!any_)
+      throw UnsupportedExport(
+          "no client request completed in this run, so there is nothing to trace");
     if (bytes_ > kManyBytes)
-      e_.warning = "the file exceeds the 20 MiB that most readers accept at once: use --from and --to to select a time range";
+      e_.warning =
+          "the file exceeds the 20 MiB that most readers accept at once: use --from and --to to "
+          "select a time range";
   }
 
  private:
   // Spans are numbered within their trace: 0 is the request.
-  void put_span(std::string& out, const requests::Trace& trace, core::NodeId node, std::size_t number, std::size_t parent,
-                std::string_view name, SpanKind kind, core::Time from, core::Time to, std::string_view failure,
-                std::uint32_t attempt) {
+  void put_span(std::string& out, const requests::Trace& trace, core::NodeId node,
+                std::size_t number, std::size_t parent, std::string_view name, SpanKind kind,
+                core::Time from, core::Time to, std::string_view failure, std::uint32_t attempt) {
     out += any_ ? ",\n" : "\n";
     any_ = true;
-    (out += R"({"resource":{"attributes":[{"key":"service.name","value":{"stringValue":)") += named_.node(node);
+    (out += R"({"resource":{"attributes":[{"key":"service.name","value":{"stringValue":)") +=
+        named_.node(node);
     out += R"(}}]},"scopeSpans":[{"scope":{"name":"faultline"},"spans":[{"traceId":")";
-    put_hex(out, e_.run.header().seed), put_hex(out, trace.asked.id);
-    put_hex(out += R"(","spanId":")", id_of(trace, number));
-    if (number != 0) put_hex(out += R"(","parentSpanId":")", id_of(trace, parent));
-    put_json(out += R"(","name":)", name);
+    put_hex(out, e_.run.header().seed);
+    put_hex(out, trace.asked.id);
+    put_hex(out += R"(","spanId":")", span_id(trace, number));
+    if (number != 0) put_hex(out += R"(","parentSpanId":")", span_id(trace, parent));
+    put_json_string(out += R"(","name":)", name);
     put_number(out += R"(,"kind":)", static_cast<int>(kind));
     put_number(out += R"(,"startTimeUnixNano":")", unix_nanos(from));
     put_number(out += R"(","endTimeUnixNano":")", unix_nanos(to));
-    put_number(out += R"(","attributes":[{"key":"faultline.attempt","value":{"intValue":")", attempt);
+    put_number(out += R"(","attributes":[{"key":"faultline.attempt","value":{"intValue":")",
+               attempt);
     out += R"("}}],"status":{"code":)";
     out += failure.empty() ? "1" : "2";
-    if (!failure.empty()) put_json(out += R"(,"message":)", failure);
+    if (!failure.empty()) put_json_string(out += R"(,"message":)", failure);
     out += "}}]}]}";
   }
   std::uint64_t unix_nanos(core::Time at) const {
     return static_cast<std::uint64_t>(began_.time_since_epoch().count()) +
            static_cast<std::uint64_t>(at.time_since_epoch().count());
   }
-  static std::uint64_t id_of(const requests::Trace& trace, std::size_t number) { return trace.asked.id << 16 | (number + 1); }
+  static std::uint64_t span_id(const requests::Trace& trace, std::size_t number) {
+    return trace.asked.id << 16 | (number + 1);
+  }
 
-  void put(std::string& out, const requests::Trace& trace) {
+  void put_trace(std::string& out, const requests::Trace& trace) {
     const std::size_t before = out.size();
     const auto& request = trace.request;
-    const std::string what = core::text(trace.asked.function) + (trace.asked.key.empty() ? "" : " " + trace.asked.key);
+    const std::string what =
+        core::text(trace.asked.function) + (trace.asked.key.empty() ? "" : " " + trace.asked.key);
     const bool well = request.outcome == core::Outcome::ok;
     put_span(out, trace, trace.client, 0, 0, what, kClient, request.at, request.at + request.took,
              well ? "" : core::name_of(request.outcome), 1);
@@ -75,31 +89,39 @@ class Otlp {
     bytes_ += out.size() - before;
   }
 
-  // Hop i is span 3i + 1 on the caller's side and span 3i + 2 on the callee's. Span 3i + 3 is the wait before it.
-  void put_hop(std::string& out, const requests::Trace& trace, std::size_t i, const std::string& what) {
-    using End = requests::Hop::End;
+  // Hop i is span 3i + 1 on the caller's side and span 3i + 2 on the callee's. Span 3i + 3 is the
+  // wait before it.
+  void put_hop(std::string& out, const requests::Trace& trace, std::size_t i,
+               const std::string& what) {
+    using End = requests::Hop::HopOutcome;
     const requests::Hop& hop = trace.hops[i];
     const bool call = hop.message.empty();
-    const std::size_t span = 3 * i + 1, parent = hop.parent == timeline::kNone ? 0 : 3 * hop.parent + 2;
+    const std::size_t span = 3 * i + 1,
+                      parent = hop.parent == timeline::kNone ? 0 : 3 * hop.parent + 2;
     const std::string_view failure = hop.end == End::refused  ? "refused"
                                      : hop.end == End::failed ? "failed"
                                      : hop.end == End::lost   ? "lost in the network"
                                      : hop.end == End::silent ? "no answer"
                                                               : "";
     if (hop.held > core::Duration{})
-      put_span(out, trace, hop.from, span + 2, parent, call ? "back-off" : "stored", kInternal, hop.asked - hop.held, hop.asked,
-               "", hop.attempt);
+      put_span(out, trace, hop.from, span + 2, parent, call ? "back-off" : "stored", kInternal,
+               hop.asked - hop.held, hop.asked, "", hop.attempt);
     const bool consumed = hop.end == End::processed || hop.end == End::failed;
-    put_span(out, trace, hop.from, span, parent, (call ? "ask " : hop.message + " to ") + e_.run.node_names().of(hop.to),
-             consumed ? kProducer : kClient, hop.asked, std::max(hop.asked, hop.ended), failure, hop.attempt);
+    put_span(out, trace, hop.from, span, parent,
+             (call ? "ask " : hop.message + " to ") + e_.run.node_names().of(hop.to),
+             consumed ? kProducer : kClient, hop.asked, std::max(hop.asked, hop.ended), failure,
+             hop.attempt);
     if (hop.arrived == requests::kNever) return;
-    const core::Time end = std::max(hop.arrived, hop.replied == requests::kNever ? hop.ended : hop.replied);
-    put_span(out, trace, hop.to, span + 1, span, (call ? what : hop.message) + (hop.note.empty() ? "" : " (" + hop.note + ")"),
-             consumed ? kConsumer : kServer, hop.arrived, end, hop.end == End::refused || consumed ? failure : "", hop.attempt);
+    const core::Time end =
+        std::max(hop.arrived, hop.replied == requests::kNever ? hop.ended : hop.replied);
+    put_span(out, trace, hop.to, span + 1, span,
+             (call ? what : hop.message) + (hop.note.empty() ? "" : " (" + hop.note + ")"),
+             consumed ? kConsumer : kServer, hop.arrived, end,
+             hop.end == End::refused || consumed ? failure : "", hop.attempt);
   }
 
-  Export& e_;
-  Named named_;
+  ExportContext& e_;
+  EscapedNames named_;
   record::WallTime began_;
   bool any_ = false;
   std::size_t bytes_ = 0;
@@ -107,6 +129,6 @@ class Otlp {
 
 }  // namespace
 
-void write_otlp(Export& e) { Otlp(e).write(); }
+void write_otlp(ExportContext& e) { OtlpWriter(e).write(); }
 
 }  // namespace exports

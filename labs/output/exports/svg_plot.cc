@@ -1,4 +1,5 @@
-// Metrics over time as a static picture: one plot per metric, stacked, with commands marked across all of them.
+// Metrics over time as a static picture: one plot per metric, stacked, with commands marked across
+// all of them.
 #include <algorithm>
 #include <cmath>
 
@@ -10,55 +11,60 @@ namespace exports {
 namespace {
 
 using MetricKind = core::Metric::Kind;
-constexpr float kPlotLeft = 70, kPlotRight = 16, kPlotHeight = 175, kStripHeight = 24, kBelowPlot = 24;
+constexpr float kPlotLeft = 70, kPlotRight = 16, kPlotHeight = 175, kStripHeight = 24,
+                kBelowPlot = 24;
 constexpr float kRateOver = 12;         // Pixels covered by each rate or percentile value.
 constexpr std::size_t kBandsApart = 3;  // More percentile bands than this would hide each other.
 
-class PlotsDrawing {
+class PlotRenderer {
  public:
-  PlotsDrawing(const timeline::Timeline& line, const charts::Stretch& shown)
+  PlotRenderer(const timeline::Timeline& line, const charts::TimeRange& shown)
       : line_(line),
         run_(line.recording()),
         time_{shown, kPlotLeft, kPictureWidth - kPlotRight},
         svg_(run_.header().lab + ": metrics over time"),
         labels_(svg_, line, time_),
-        marks_(charts::mark_glyphs(line.marks(), time_, 3)),
+        marks_(charts::merge_marks_into_glyphs(line.marks(), time_, 3)),
         metrics_(charts::metrics_of(line)),
         sources_{{&line, "this run", {}, {}}} {
-    charts::Faults faults;
+    charts::FaultTracker faults;
     faults.read(line);
     bands_ = faults.bands(line, time_, line.end());
   }
 
   Picture draw(const std::vector<charts::PlotSpec>& plots, bool alone) {
-    svg_.text({8, 6}, shortened(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed), svg_.theme.text,
-              charts::Font::strong);
+    svg_.text({8, 6},
+              ellipsize(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed),
+              svg_.theme.text, charts::Font::strong);
     y_ = 26 + labels_.height();
     labels_.paint(svg_, y_);
-    for (const auto& spec : plots) one(spec);
-    const std::string note = labels_.note();
+    for (const auto& spec : plots) draw_plot(spec);
+    const std::string note = labels_.overflow_note();
     if (!note.empty()) svg_.text({8, y_}, note, svg_.theme.muted);
-    return {svg_.finished(y_ + (note.empty() ? 4 : 18), alone), note};
+    return {svg_.to_document(y_ + (note.empty() ? 4 : 18), alone), note};
   }
 
  private:
-  void one(const charts::PlotSpec& spec) {
+  void draw_plot(const charts::PlotSpec& spec) {
     const auto* info = charts::find_metric(metrics_, spec.name);
-    if (spec.what == charts::PlotSpec::What::roles)
-      return strip(spec, charts::role_rows(line_, spec.name, time_, line_.end()), "node roles");
+    if (spec.what == charts::PlotSpec::Kind::roles)
+      return draw_state_strip(spec, charts::role_rows(line_, spec.name, time_, line_.end()),
+                              "node roles");
     if (info != nullptr && !info->states.empty())
-      return strip(spec, charts::state_rows(line_, *info, time_, line_.end()), info->help);
-    lines(spec, info);
+      return draw_state_strip(spec, charts::state_gauge_rows(line_, *info, time_, line_.end()),
+                              info->help);
+    draw_line_plot(spec, info);
   }
 
-  void heading(const std::string& title, const std::string& explained) {
+  void draw_heading(const std::string& title, const std::string& explained) {
     svg_.text({8, y_ + 10}, title, svg_.theme.text, charts::Font::strong);
-    svg_.text({18 + svg_.measure(title, charts::Font::strong).x, y_ + 12}, shortened(explained, 130), svg_.theme.muted);
+    svg_.text({18 + svg_.measure_text(title, charts::Font::strong).x, y_ + 12},
+              ellipsize(explained, 130), svg_.theme.muted);
     y_ += 30;
   }
 
   // Reserves the area of the next plot, and paints its time axis.
-  charts::Area next_area(float height) {
+  charts::Area begin_plot_area(float height) {
     const charts::Area area{time_.left, y_, time_.right, y_ + height};
     charts::paint_time_grid(svg_, time_, area.top, area.bottom);
     y_ = area.bottom + kBelowPlot;
@@ -66,32 +72,39 @@ class PlotsDrawing {
   }
 
   // Nodes as rows of bars.
-  void strip(const charts::PlotSpec& spec, const std::vector<charts::RoleRow>& rows, std::string_view help) {
-    heading(charts::title_of(spec, metrics_), std::string(help));
-    const charts::Area area = next_area(kStripHeight * static_cast<float>(std::max<std::size_t>(1, rows.size())));
+  void draw_state_strip(const charts::PlotSpec& spec, const std::vector<charts::RoleRow>& rows,
+                        std::string_view help) {
+    draw_heading(charts::title_of(spec, metrics_), std::string(help));
+    const charts::Area area =
+        begin_plot_area(kStripHeight * static_cast<float>(std::max<std::size_t>(1, rows.size())));
     charts::paint_bands(svg_, bands_, time_, line_.end(), area, 0.07f);
     float y = area.top;
     for (const auto& row : rows) {
-      svg_.text({area.left - 8, y + 5}, shortened(row.name, 9), svg_.theme.muted, charts::Font::small, 1);
-      charts::paint_role_strip(svg_, row, time_, {area.left, y + 4, area.right, y + kStripHeight - 4}, true);
+      svg_.text({area.left - 8, y + 5}, ellipsize(row.name, 9), svg_.theme.muted,
+                charts::Font::small, 1);
+      charts::paint_role_strip(svg_, row, time_,
+                               {area.left, y + 4, area.right, y + kStripHeight - 4}, true);
       y += kStripHeight;
     }
     charts::paint_mark_lines(svg_, line_, marks_, area);
   }
 
-  static const char* kind_words(const charts::PlotData& plot, const charts::PlotSpec& spec) {
+  static const char* kind_label(const charts::PlotData& plot, const charts::PlotSpec& spec) {
     if (plot.kind == MetricKind::timing) return "timing, p50 to p99";
-    if (plot.kind == MetricKind::counter) return spec.total ? "counter, total since its node started" : "counter, as a rate";
+    if (plot.kind == MetricKind::counter)
+      return spec.total ? "counter, total since its node started" : "counter, as a rate";
     return "gauge";
   }
 
   // The bands of a timing: per node if there are few, otherwise combined.
-  charts::PlotData folded(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
+  charts::PlotData build_plot_data(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
     const auto fold = [&](const charts::PlotSpec& what) {
-      return charts::plot_data(what, metrics_, sources_, time_.shown, time_.right - time_.left, kRateOver, {}, columns_);
+      return charts::plot_data(what, metrics_, sources_, time_.shown, time_.right - time_.left,
+                               kRateOver, {}, columns_);
     };
     std::vector<std::string> nodes;
-    if (info != nullptr && info->kind == MetricKind::timing && spec.nodes == charts::PlotSpec::Nodes::each)
+    if (info != nullptr && info->kind == MetricKind::timing &&
+        spec.nodes == charts::PlotSpec::NodeAggregation::each)
       for (const auto id : info->nodes)
         if (const auto* series = line_.find(id, charts::name_id(run_, info->name));
             series != nullptr && series->samples.size() > 0)
@@ -100,7 +113,8 @@ class PlotsDrawing {
     charts::PlotData all;
     for (const auto& node : nodes) {
       charts::PlotSpec of = spec;
-      of.nodes = charts::PlotSpec::Nodes::one, of.node = node;
+      of.nodes = charts::PlotSpec::NodeAggregation::one;
+      of.node = node;
       charts::PlotData plot = fold(of);
       for (auto& one_line : plot.lines) one_line.look += all.looks;
       if (all.lines.empty()) {
@@ -108,21 +122,24 @@ class PlotsDrawing {
         continue;
       }
       all.looks += plot.looks;
-      all.least = std::fmin(all.least, plot.least), all.greatest = std::fmax(all.greatest, plot.greatest);
+      all.least = std::fmin(all.least, plot.least);
+      all.greatest = std::fmax(all.greatest, plot.greatest);
       for (auto& one_line : plot.lines) all.lines.push_back(std::move(one_line));
     }
     return all;
   }
 
-  void lines(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
-    const charts::PlotData plot = folded(spec, info);
+  void draw_line_plot(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
+    const charts::PlotData plot = build_plot_data(spec, info);
     const bool timing = plot.kind == MetricKind::timing;
-    std::string explained = spec.name + ", " + kind_words(plot, spec) + (plot.unit.empty() ? "" : ", " + plot.unit);
-    if (spec.nodes == charts::PlotSpec::Nodes::sum) explained += ", sum of all nodes";
-    if (spec.nodes == charts::PlotSpec::Nodes::max) explained += ", maximum across all nodes";
-    heading(plot.title, explained + (plot.help.empty() ? "" : ". " + plot.help));
-    legend(plot);
-    const charts::Area area = next_area(kPlotHeight);
+    std::string explained =
+        spec.name + ", " + kind_label(plot, spec) + (plot.unit.empty() ? "" : ", " + plot.unit);
+    if (spec.nodes == charts::PlotSpec::NodeAggregation::sum) explained += ", sum of all nodes";
+    if (spec.nodes == charts::PlotSpec::NodeAggregation::max)
+      explained += ", maximum across all nodes";
+    draw_heading(plot.title, explained + (plot.help.empty() ? "" : ". " + plot.help));
+    draw_legend(plot);
+    const charts::Area area = begin_plot_area(kPlotHeight);
     svg_.text({area.right, area.top - 14}, plot.unit, svg_.theme.muted, charts::Font::small, 1);
     charts::paint_plot(svg_, {.data = plot,
                               .sources = sources_,
@@ -135,23 +152,23 @@ class PlotsDrawing {
                               .log = spec.log,
                               .shade_percentiles = timing});
     if (plot.lines.empty())
-      svg_.text({(area.left + area.right) / 2, (area.top + area.bottom) / 2}, "nothing was measured in this range",
-                svg_.theme.muted, charts::Font::small, 0.5f);
+      svg_.text({(area.left + area.right) / 2, (area.top + area.bottom) / 2},
+                "nothing was measured in this range", svg_.theme.muted, charts::Font::small, 0.5f);
   }
 
   // Above the plot, where it hides nothing.
-  void legend(const charts::PlotData& plot) {
+  void draw_legend(const charts::PlotData& plot) {
     float x = time_.left;
     for (const auto& series : plot.lines) {
-      const std::string name = shortened(series.name, 24);
-      const float width = 26 + svg_.measure(name).x + 16;
+      const std::string name = ellipsize(series.name, 24);
+      const float width = 26 + svg_.measure_text(name).x + 16;
       if (x + width > time_.right && x > time_.left) {
         x = time_.left;
         y_ += 16;
       }
-      const charts::Colour colour = charts::line_colour(svg_.theme, series);
-      svg_.line({x, y_ + 8}, {x + 20, y_ + 8}, colour, 2);
-      if (plot.looks > 1) charts::paint_marker(svg_, series.look, {x + 10, y_ + 8}, 3, colour);
+      const charts::Color color = charts::line_color(svg_.theme, series);
+      svg_.line({x, y_ + 8}, {x + 20, y_ + 8}, color, 2);
+      if (plot.looks > 1) charts::paint_marker(svg_, series.look, {x + 10, y_ + 8}, 3, color);
       svg_.text({x + 25, y_ + 1}, name, svg_.theme.muted);
       x += width;
     }
@@ -161,19 +178,20 @@ class PlotsDrawing {
   const timeline::Timeline& line_;
   const record::Recording& run_;
   charts::TimeAxis time_;
-  Svg svg_;
-  MarkRows labels_;
+  SvgPainter svg_;
+  MarkLabelLayout labels_;
   std::vector<charts::MarkGlyph> marks_;
-  std::vector<charts::Band> bands_;
+  std::vector<charts::FaultBand> bands_;
   std::vector<charts::MetricInfo> metrics_;
   std::vector<charts::PlotSource> sources_;
-  charts::Columns columns_;
+  charts::ColumnCache columns_;
   float y_ = 0;
 };
 
 }  // namespace
 
-std::vector<charts::PlotSpec> plots_named(const std::string& names, const timeline::Timeline& line) {
+std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
+                                              const timeline::Timeline& line) {
   const auto all = charts::metrics_of(line);
   std::vector<std::string> known;
   for (const auto& info : all)
@@ -184,31 +202,35 @@ std::vector<charts::PlotSpec> plots_named(const std::string& names, const timeli
     const std::string name = names.substr(at, comma - at);
     at = comma + 1;
     if (std::find(known.begin(), known.end(), name) == known.end()) {
-      const std::string near = core::nearest(name, known);
-      throw NotThis("this run has no metric `" + name + "`" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
+      const std::string near = core::closest_match(name, known);
+      throw UnsupportedExport("this run has no metric `" + name + "`" +
+                              (near.empty() ? "" : ", did you mean `" + near + "`?"));
     }
     charts::PlotSpec spec;
     spec.name = name;
     const auto* info = charts::find_metric(all, name);
     // More lines than this cannot be told apart.
     if (info->nodes.size() > 8)
-      spec.nodes = info->kind == MetricKind::counter ? charts::PlotSpec::Nodes::sum : charts::PlotSpec::Nodes::max;
+      spec.nodes = info->kind == MetricKind::counter ? charts::PlotSpec::NodeAggregation::sum
+                                                     : charts::PlotSpec::NodeAggregation::max;
     plots.push_back(std::move(spec));
   }
   return plots;
 }
 
-Picture plots_picture(const timeline::Timeline& line, const std::vector<charts::PlotSpec>& plots, const charts::Stretch& shown,
-                      bool alone) {
-  return PlotsDrawing(line, shown).draw(plots, alone);
+Picture plots_picture(const timeline::Timeline& line, const std::vector<charts::PlotSpec>& plots,
+                      const charts::TimeRange& shown, bool alone) {
+  return PlotRenderer(line, shown).draw(plots, alone);
 }
 
-void write_plot(Export& e) {
-  const auto line = e.index();
-  const auto plots =
-      e.request.metric.empty() ? charts::default_plots(*line, charts::metrics_of(*line)) : plots_named(e.request.metric, *line);
-  if (plots.empty()) throw NotThis("nothing was measured in this run: there is no metric to plot");
-  const Picture picture = plots_picture(*line, plots, e.shown(), true);
+void write_plot(ExportContext& e) {
+  const auto line = e.build_timeline();
+  const auto plots = e.request.metric.empty()
+                         ? charts::default_plots(*line, charts::metrics_of(*line))
+                         : parse_plot_list(e.request.metric, *line);
+  if (plots.empty())
+    throw UnsupportedExport("nothing was measured in this run: there is no metric to plot");
+  const Picture picture = plots_picture(*line, plots, e.export_time_range(), true);
   e.warning = picture.note;
   e.out.write(picture.svg);
 }

@@ -1,4 +1,5 @@
-// The space-time diagram as a static picture: one lane per node, time to the right, messages as arrows.
+// The space-time diagram as a static picture: one lane per node, time to the right, messages as
+// arrows.
 #include <algorithm>
 #include <set>
 
@@ -9,65 +10,71 @@
 namespace exports {
 namespace {
 
-constexpr std::size_t kMostDrawn = 5000;  // Beyond four fifths of this many events, arrows cannot be told apart.
+// Beyond four fifths of this many events, arrows cannot be told apart.
+constexpr std::size_t kMaxDrawn = 5000;
 constexpr float kSpaceTimeLeft = 96, kSpaceTimeRight = 16, kLaneLeast = 34, kLaneMost = 64;
 
-std::string exactly(core::Time at) {
+std::string exact_time_text(core::Time at) {
   std::string out;
   put_time(out, at, 1'000'000'000);
   return out + " s";
 }
 
-class SpaceTimeDrawing {
+class SpaceTimeRenderer {
  public:
-  SpaceTimeDrawing(const Export& e, const timeline::Timeline& line, const charts::Stretch& shown)
+  SpaceTimeRenderer(const ExportContext& e, const timeline::Timeline& line,
+                    const charts::TimeRange& shown)
       : e_(e),
         run_(e.run),
         line_(line),
         time_{shown, kSpaceTimeLeft, kPictureWidth - kSpaceTimeRight},
-        svg_(run_.header().lab + ": messages between nodes, " + exactly(shown.from) + " to " + exactly(shown.to)),
+        svg_(run_.header().lab + ": messages between nodes, " + exact_time_text(shown.from) +
+             " to " + exact_time_text(shown.to)),
         marks_(svg_, line, time_) {
     top_ = 34 + marks_.height();
     lanes_ = charts::make_lanes(run_.header().nodes, {}, top_, 560, kLaneLeast, kLaneMost);
     bottom_ = top_ + std::max(lanes_.height, kLaneLeast) + 8;
-    charts::SpaceTimeQuery ask{line, lanes_, time_, nullptr, nullptr, {}, kMostDrawn, 1};
-    charts::shape_space_time(ask, shapes_);
+    charts::SpaceTimeQuery ask{line, lanes_, time_, nullptr, nullptr, {}, kMaxDrawn, 1};
+    charts::layout_space_time(ask, shapes_);
     crowded_ = shapes_.detail < 1;
     if (crowded_) shapes_.detail = 0;  // No cross-fade in a still picture.
   }
 
   Picture draw(bool alone) {
     svg_.text({8, 6},
-              shortened(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed) + ": " +
-                  exactly(time_.shown.from) + " to " + exactly(time_.shown.to),
+              ellipsize(run_.header().lab, 60) + ", seed " + std::to_string(run_.header().seed) +
+                  ": " + exact_time_text(time_.shown.from) + " to " +
+                  exact_time_text(time_.shown.to),
               svg_.theme.text, charts::Font::strong);
-    diagram();
+    draw_diagram();
     marks_.paint(svg_, top_);
-    float y = legend(bottom_ + 32) + 8;
+    float y = draw_legend(bottom_ + 32) + 8;
     Picture picture;
     if (crowded_)
       picture.note = strings::format_count(static_cast<double>(shapes_.events)) +
-                     " events are too many for single arrows, so this shows the activity at each node. Select a shorter range to "
+                     " events are too many for single arrows, so this shows the activity at each "
+                     "node. Select a shorter range to "
                      "see each message (--from, --to).";
-    if (const std::string note = marks_.note(); !note.empty()) picture.note += (crowded_ ? " " : "") + note;
+    if (const std::string note = marks_.overflow_note(); !note.empty())
+      picture.note += (crowded_ ? " " : "") + note;
     if (!picture.note.empty()) {
       svg_.text({8, y}, picture.note, svg_.theme.muted);
       y += 16;
     }
-    picture.svg = svg_.finished(y + 4, alone);
+    picture.svg = svg_.to_document(y + 4, alone);
     return picture;
   }
 
  private:
-  std::string name(core::NodeId id) const {
+  std::string node_name(core::NodeId id) const {
     const auto* node = run_.node(id);
     return node != nullptr ? node->name : "nobody";
   }
 
-  void diagram() {
-    charts::Faults faults;
+  void draw_diagram() {
+    charts::FaultTracker faults;
     faults.read(line_);
-    const auto bands = charts::network_bands(faults.bands(line_, time_, line_.end()));
+    const auto bands = charts::only_network_faults(faults.bands(line_, time_, line_.end()));
     charts::SpaceTimeChart chart{.line = line_,
                                  .lanes = lanes_,
                                  .shapes = shapes_,
@@ -78,13 +85,18 @@ class SpaceTimeDrawing {
                                  .top = top_,
                                  .bottom = bottom_,
                                  .clip_top = top_ - 6};
-    const auto tooltip = [this](const auto& shape) { return describe(shape); };
+    const auto tooltip = [this](const auto& shape) { return shape_tooltip(shape); };
     chart.tooltips = {tooltip, tooltip, tooltip};
-    chart.on_role = [this](const auto& row, const auto& bar, const charts::Area& at) { label_role(row, bar, at); };
+    chart.on_role = [this](const auto& row, const auto& bar, const charts::Area& at) {
+      label_role(row, bar, at);
+    };
     charts::paint_space_time(svg_, chart);
     for (const auto& lane : lanes_.all) {
-      const charts::Group group(svg_, "lane", [&] { return lane.name + (lane.group.empty() ? "" : " of " + lane.group); });
-      svg_.text({time_.left - 10, lane.y - 7}, shortened(lane.name, 13), svg_.theme.text, charts::Font::small, 1);
+      const charts::ScopedGroup group(svg_, "lane", [&] {
+        return lane.name + (lane.group.empty() ? "" : " of " + lane.group);
+      });
+      svg_.text({time_.left - 10, lane.y - 7}, ellipsize(lane.name, 13), svg_.theme.text,
+                charts::Font::small, 1);
     }
   }
 
@@ -92,60 +104,67 @@ class SpaceTimeDrawing {
     using Bar = charts::RoleBar::Kind;
     if (bar.kind == Bar::usual || bar.kind == Bar::changing) return;
     std::string label = bar.role;
-    if (bar.kind == Bar::down || bar.kind == Bar::paused) label = bar.kind == Bar::down ? "down" : "paused";
+    if (bar.kind == Bar::down || bar.kind == Bar::paused)
+      label = bar.kind == Bar::down ? "down" : "paused";
     else if (bar.epoch > 0) label += ", " + row.epoch_word + " " + charts::value_text(bar.epoch);
-    if (svg_.measure(label).x < at.right - at.left - 4) svg_.text({at.left + 3, at.top - 14}, label, svg_.theme.muted);
+    if (svg_.measure_text(label).x < at.right - at.left - 4)
+      svg_.text({at.left + 3, at.top - 14}, label, svg_.theme.muted);
   }
 
-  std::string describe(const charts::Arrow& arrow) const {
-    using End = charts::Arrow::End;
+  std::string shape_tooltip(const charts::Arrow& arrow) const {
+    using End = charts::Arrow::Delivery;
     const std::string type = run_.name(arrow.type);
     const bool lost = arrow.ends == End::lost;
     const auto sent = run_.at(arrow.send);
-    std::string words =
-        type + " " + name(sent.event.node) + " \u2192 " + name(sent.event.peer) + "\nsent " + exactly(sent.event.at);
+    std::string words = type + " " + node_name(sent.event.node) + " \u2192 " +
+                        node_name(sent.event.peer) + "\nsent " + exact_time_text(sent.event.at);
     if (arrow.end != charts::kNoRow) {
       const auto end = run_.at(arrow.end);
       words += lost ? ", lost " : ", arrives ";
-      words += exactly(end.event.at) + " (" + strings::format_duration(end.event.at - sent.event.at) + ")";
+      words += exact_time_text(end.event.at) + " (" +
+               strings::format_duration(end.event.at - sent.event.at) + ")";
       if (lost) words += ": " + run_.name(end.event.type);
     } else {
       words += ", still in flight";
     }
-    if (const std::string said = e_.body(sent.event, sent.body); !said.empty()) words += "\n" + shortened(said, 300);
+    if (const std::string said = e_.format_body(sent.event, sent.body); !said.empty())
+      words += "\n" + ellipsize(said, 300);
     return words;
   }
 
-  std::string describe(const charts::Operation& one) const {
-    const std::uint32_t row = one.invoke != charts::kNoRow ? one.invoke : one.complete;
+  std::string shape_tooltip(const charts::Operation& operation) const {
+    const std::uint32_t row =
+        operation.invoke != charts::kNoRow ? operation.invoke : operation.complete;
     const auto at = run_.at(row);
-    std::string words =
-        e_.body(at.event, at.body) + "\n" + (one.invoke != charts::kNoRow ? "asked " : "answered ") + exactly(at.event.at);
-    if (one.invoke != charts::kNoRow && one.complete != charts::kNoRow) {
-      const auto end = run_.at(one.complete);
-      words += ", " + run_.name(end.event.type) + " " + exactly(end.event.at) + " (" +
+    std::string words = e_.format_body(at.event, at.body) + "\n" +
+                        (operation.invoke != charts::kNoRow ? "asked " : "answered ") +
+                        exact_time_text(at.event.at);
+    if (operation.invoke != charts::kNoRow && operation.complete != charts::kNoRow) {
+      const auto end = run_.at(operation.complete);
+      words += ", " + run_.name(end.event.type) + " " + exact_time_text(end.event.at) + " (" +
                strings::format_duration(end.event.at - at.event.at) + ")";
-    } else if (one.invoke != charts::kNoRow) {
+    } else if (operation.invoke != charts::kNoRow) {
       words += ", no response in this range";
     }
     return words;
   }
 
-  std::string describe(const charts::Sign& sign) const {
+  std::string shape_tooltip(const charts::EventMarker& sign) const {
     const auto row = run_.at(sign.row);
     const auto& event = row.event;
-    std::string words = name(event.node) + ": " + std::string(core::name_of(event.kind));
+    std::string words = node_name(event.node) + ": " + std::string(core::name_of(event.kind));
     if (event.type != 0) words += " " + run_.name(event.type);
-    words += "\n" + exactly(event.at);
-    if (const std::string said = e_.body(event, row.body); !said.empty()) words += "\n" + shortened(said, 300);
+    words += "\n" + exact_time_text(event.at);
+    if (const std::string said = e_.format_body(event, row.body); !said.empty())
+      words += "\n" + ellipsize(said, 300);
     return words;
   }
 
   // Lists each symbol in the picture once. Returns the middle of its last row.
-  float legend(float y) {
+  float draw_legend(float y) {
     float x = 8;
     const auto entry = [&](const std::string& label, const auto& paint_symbol) {
-      const float width = 40 + svg_.measure(label).x + 14;
+      const float width = 40 + svg_.measure_text(label).x + 14;
       if (x + width > kPictureWidth - 8 && x > 8) {
         x = 8;
         y += 18;
@@ -155,44 +174,53 @@ class SpaceTimeDrawing {
       x += width;
     };
     if (crowded_) {
-      entry("number of events", [&] { svg_.rect({x + 4, y - 5, x + 30, y + 4}, charts::faded(svg_.theme.accent, 0.3f)); });
+      entry("number of events", [&] {
+        svg_.rect({x + 4, y - 5, x + 30, y + 4}, charts::faded(svg_.theme.accent, 0.3f));
+      });
       return y;
     }
     std::set<std::string> types;
     bool lost = false;
     for (const auto& arrow : shapes_.arrows) {
       types.insert(run_.name(arrow.type));
-      lost = lost || arrow.ends == charts::Arrow::End::lost;
+      lost = lost || arrow.ends == charts::Arrow::Delivery::lost;
     }
     for (const auto& type : types) {
       const charts::ArrowStyle style = charts::arrow_style(svg_.theme, type);
-      entry(shortened(type, 40), [&] { svg_.line({x, y}, {x + 30, y}, style.colour, 1.6f, style.dash); });
+      entry(ellipsize(type, 40), [&] {
+        svg_.line({x, y}, {x + 30, y}, style.color, 1.6f, style.dash);
+      });
     }
     if (lost)
       entry("lost", [&] {
         svg_.line({x, y}, {x + 26, y}, svg_.theme.bad, 1);
         charts::paint_cross(svg_, {x + 26, y}, 3.5f, svg_.theme.bad, 1.6f);
       });
-    constexpr const char* kSignNames[] = {"a timer fires", "a durable write", "a note",       "a refusal",          "a crash",
-                                          "a start",       "a pause",         "a resumption", "a promise is broken"};
-    using What = charts::Sign::What;
+    constexpr const char* kSignNames[] = {
+        "a timer fires", "a durable write", "a note",
+        "a refusal",     "a crash",         "a start",
+        "a pause",       "a resumption",    "a guarantee is broken"};
+    using What = charts::EventMarker::Kind;
     std::set<What> signs;
     for (const auto& sign : shapes_.signs) signs.insert(sign.what);
     for (const What what : signs) {
-      const float offset = what == What::persist                        ? -6
-                           : what == What::note || what == What::refuse ? 8
-                                                                        : 0;  // These sit off the lane.
-      entry(kSignNames[static_cast<std::size_t>(what)], [&] { charts::paint_sign(svg_, {what, x + 22, y + offset}, 1); });
+      const float offset = what == What::persist ? -6
+                           : what == What::note || what == What::refuse
+                               ? 8
+                               : 0;  // These sit off the lane.
+      entry(kSignNames[static_cast<std::size_t>(what)], [&] {
+        charts::paint_event_marker(svg_, {what, x + 22, y + offset}, 1);
+      });
     }
     return y;
   }
 
-  const Export& e_;
+  const ExportContext& e_;
   const record::Recording& run_;
   const timeline::Timeline& line_;
   charts::TimeAxis time_;
-  Svg svg_;
-  MarkRows marks_;
+  SvgPainter svg_;
+  MarkLabelLayout marks_;
   charts::Lanes lanes_;
   charts::SpaceTimeShapes shapes_;
   float top_ = 0, bottom_ = 0;
@@ -201,13 +229,14 @@ class SpaceTimeDrawing {
 
 }  // namespace
 
-Picture space_time_picture(const Export& e, const timeline::Timeline& line, const charts::Stretch& shown, bool alone) {
-  return SpaceTimeDrawing(e, line, shown).draw(alone);
+Picture space_time_picture(const ExportContext& e, const timeline::Timeline& line,
+                           const charts::TimeRange& shown, bool alone) {
+  return SpaceTimeRenderer(e, line, shown).draw(alone);
 }
 
-void write_svg(Export& e) {
-  const auto line = e.index();
-  const Picture picture = space_time_picture(e, *line, e.shown(), true);
+void write_svg(ExportContext& e) {
+  const auto line = e.build_timeline();
+  const Picture picture = space_time_picture(e, *line, e.export_time_range(), true);
   e.warning = picture.note;
   e.out.write(picture.svg);
 }

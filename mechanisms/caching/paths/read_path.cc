@@ -2,28 +2,29 @@
 
 namespace caching {
 
-ReadPath::Lookup ReadPath::look(const std::string& key, core::Time now, core::Rng& rng) {
-  const Kept* kept = cache_.get(key, now);
+ReadPath::LookupResult ReadPath::lookup(const std::string& key, core::Time now, core::Rng& rng) {
+  const CachedValue* kept = cache_.get(key, now);
   if (kept != nullptr && now < kept->fresh_until) {
     ++counts_.hits;
-    const Lease lease = due_early(*kept, now, rng) ? lead(key, now) : 0;
+    const Lease lease = should_refresh_early(*kept, now, rng) ? acquire_lease(key, now) : 0;
     counts_.refreshes += lease != 0 ? 1 : 0;
-    return {lease != 0 ? Answer::refresh : Answer::hit, lease, kept};
+    return {lease != 0 ? LookupStatus::refresh : LookupStatus::hit, lease, kept};
   }
   if (kept != nullptr && now < kept->fresh_until + settings_.stale_while_revalidate) {
-    ++counts_.hits, ++counts_.stale;
-    return {Answer::stale, lead(key, now), kept};
+    ++counts_.hits;
+    ++counts_.stale;
+    return {LookupStatus::stale, acquire_lease(key, now), kept};
   }
   ++counts_.misses;
-  const Lease lease = lead(key, now);
+  const Lease lease = acquire_lease(key, now);
   counts_.waits += lease == 0 ? 1 : 0;
-  return {lease != 0 ? Answer::fetch : Answer::wait, lease, nullptr};
+  return {lease != 0 ? LookupStatus::fetch : LookupStatus::wait, lease, nullptr};
 }
 
 // Grants a lease unless another is still valid.
-Lease ReadPath::lead(const std::string& key, core::Time now) {
+Lease ReadPath::acquire_lease(const std::string& key, core::Time now) {
   if (settings_.lock) {
-    Held& held = leases_[key];
+    ActiveLease& held = leases_[key];
     if (held.lease != 0 && now < held.until) return 0;
     held = {last_ + 1, now + settings_.lock_timeout};
   }
@@ -31,45 +32,52 @@ Lease ReadPath::lead(const std::string& key, core::Time now) {
   return ++last_;
 }
 
-bool ReadPath::due_early(const Kept& kept, core::Time now, core::Rng& rng) const {
+bool ReadPath::should_refresh_early(const CachedValue& kept, core::Time now, core::Rng& rng) const {
   if (settings_.refresh_ahead_percent > 0) {
     const core::Duration whole = kept.fresh_until - kept.filled;
     if (now - kept.filled >= whole / 100 * settings_.refresh_ahead_percent) return true;
   }
   if (settings_.early_beta <= 0) return false;
-  // Figure 3 of Vattani et al.: refresh if now - delta * beta * log(uniform) reaches the expiry time. -log(uniform) is
-  // exponentially distributed.
+  // Figure 3 of Vattani et al.: refresh if now - delta * beta * log(uniform) reaches the expiry
+  // time. -log(uniform) is exponentially distributed.
   const auto mean = static_cast<double>(kept.took.count()) * settings_.early_beta;
-  return now + rng.exponential(core::Duration(static_cast<core::Duration::rep>(mean))) >= kept.fresh_until;
+  return now + rng.exponential(core::Duration(static_cast<core::Duration::rep>(mean))) >=
+         kept.fresh_until;
 }
 
-ReadPath::Fill ReadPath::fill(const std::string& key, Lease lease, std::string value, Version version, core::Duration took,
-                              core::Time now, core::Rng& rng, core::Duration age) {
-  fail(key, lease);  // Release the lease, whatever happens to the value.
-  if (!settings_.flaws.fill_without_lease && is_late(key, lease, version)) {
+ReadPath::FillResult ReadPath::fill(const std::string& key, Lease lease, std::string value,
+                                    Version version, core::Duration took, core::Time now,
+                                    core::Rng& rng, core::Duration age) {
+  fail_fetch(key, lease);  // Release the lease, whatever happens to the value.
+  if (!settings_.flaws.fill_without_lease && is_stale_fill(key, lease, version)) {
     // The fetcher has seen this version and must not find an older one here later.
-    const Kept* kept = cache_.peek(key, now);
+    const CachedValue* kept = cache_.peek(key, now);
     if (version > 0 && (kept == nullptr || kept->version > 0)) invalidate(key, version, now);
-    return ++counts_.late_fills, Fill::late;
+    ++counts_.late_fills;
+    return FillResult::late;
   }
-  if (!settings_.flaws.older_overwrites && is_older(key, version, now)) return ++counts_.older_fills, Fill::older;
+  if (!settings_.flaws.older_overwrites && is_older(key, version, now)) {
+    ++counts_.older_fills;
+    return FillResult::older;
+  }
   // After this copy is evicted, an older version may still arrive, such as a resent write.
   if (const auto buried = tombstones_.find(key); buried != tombstones_.end())
     buried->second.version = std::max(buried->second.version, version);
   return store(key, std::move(value), version, took, now, rng, age);
 }
 
-void ReadPath::fail(const std::string& key, Lease lease) {
+void ReadPath::fail_fetch(const std::string& key, Lease lease) {
   const auto held = leases_.find(key);
   if (held != leases_.end() && held->second.lease == lease) leases_.erase(held);
 }
 
 // Whether it was fetched before the key's last known change.
-bool ReadPath::is_late(const std::string& key, Lease lease, Version version) const {
+bool ReadPath::is_stale_fill(const std::string& key, Lease lease, Version version) const {
   if (lease <= floor_) return true;  // A dropped tombstone could have had any version.
   const auto buried = tombstones_.find(key);
   if (buried == tombstones_.end()) return false;
-  const bool known_to_be_new = version > 0 && buried->second.known && version >= buried->second.version;
+  const bool known_to_be_new =
+      version > 0 && buried->second.known && version >= buried->second.version;
   return lease < buried->second.since && !known_to_be_new;
 }
 
@@ -77,55 +85,66 @@ bool ReadPath::is_older(const std::string& key, Version version, core::Time now)
   if (version == 0) return false;
   const auto buried = tombstones_.find(key);
   if (buried != tombstones_.end() && version < buried->second.version) return true;
-  const Kept* kept = cache_.peek(key, now);
+  const CachedValue* kept = cache_.peek(key, now);
   return kept != nullptr && version < kept->version;
 }
 
-ReadPath::Fill ReadPath::store(const std::string& key, std::string value, Version version, core::Duration took, core::Time now,
-                               core::Rng& rng, core::Duration age) {
+ReadPath::FillResult ReadPath::store(const std::string& key, std::string value, Version version,
+                                     core::Duration took, core::Time now, core::Rng& rng,
+                                     core::Duration age) {
   const core::Duration jitter = settings_.ttl / 100 * settings_.jitter_percent;
-  const core::Time fresh_until = now + settings_.ttl - (jitter > core::Duration{} ? rng.between({}, jitter) : core::Duration{});
-  const core::Time expires = fresh_until + std::max(settings_.stale_while_revalidate, settings_.stale_if_error);
+  const core::Time fresh_until =
+      now + settings_.ttl -
+      (jitter > core::Duration{} ? rng.between({}, jitter) : core::Duration{});
+  const core::Time expires =
+      fresh_until + std::max(settings_.stale_while_revalidate, settings_.stale_if_error);
   const std::uint64_t bytes = key.size() + value.size();
-  return cache_.put(key, {std::move(value), version, now, fresh_until, took, age}, bytes, expires, now, mourn())
-             ? Fill::stored
-             : Fill::too_large;
+  return cache_.put(key, {std::move(value), version, now, fresh_until, took, age}, bytes, expires,
+                    now, eviction_callback())
+             ? FillResult::stored
+             : FillResult::too_large;
 }
 
-const ReadPath::Kept* ReadPath::in_place_of_error(const std::string& key, core::Time now) const {
-  const Kept* kept = cache_.peek(key, now);
+const ReadPath::CachedValue* ReadPath::stale_on_error(const std::string& key,
+                                                      core::Time now) const {
+  const CachedValue* kept = cache_.peek(key, now);
   return kept != nullptr && now < kept->fresh_until + settings_.stale_if_error ? kept : nullptr;
 }
 
 void ReadPath::invalidate(const std::string& key, Version version, core::Time now) {
   // The invalidation may arrive after the value it announces.
-  const Kept* kept = cache_.peek(key, now);
+  const CachedValue* kept = cache_.peek(key, now);
   if (kept != nullptr && version > 0 && kept->version >= version) return;
   cache_.erase(key);
-  bury(key, version, now);
+  add_tombstone(key, version, now);
 }
 
-ReadPath::Fill ReadPath::write(const std::string& key, std::string value, Version version, core::Time now, core::Rng& rng) {
-  if (!settings_.flaws.older_overwrites && is_older(key, version, now)) return ++counts_.older_fills, Fill::older;
+ReadPath::FillResult ReadPath::write(const std::string& key, std::string value, Version version,
+                                     core::Time now, core::Rng& rng) {
+  if (!settings_.flaws.older_overwrites && is_older(key, version, now)) {
+    ++counts_.older_fills;
+    return FillResult::older;
+  }
   // An in-flight fetch of the old value must not overwrite this one, even if it is evicted by then.
-  bury(key, version, now);
+  add_tombstone(key, version, now);
   return store(key, std::move(value), version, {}, now, rng);
 }
 
-void ReadPath::bury(const std::string& key, Version version, core::Time now) {
+void ReadPath::add_tombstone(const std::string& key, Version version, core::Time now) {
   leases_.erase(key);  // The next miss need not wait for a fill that will be rejected.
   Tombstone& tombstone = tombstones_[key];
   if (tombstone.since != 0) burials_.erase(tombstone.since);
   tombstone = {++last_, std::max(version, tombstone.version), tombstone.known && version > 0, now};
   burials_[tombstone.since] = key;
-  forget_tombstones(now);
+  expire_tombstones(now);
 }
 
-void ReadPath::forget_tombstones(core::Time now) {
+void ReadPath::expire_tombstones(core::Time now) {
   while (!burials_.empty()) {
     const auto oldest = burials_.begin();
     const auto buried = tombstones_.find(oldest->second);
-    if (tombstones_.size() <= settings_.tombstones && now - buried->second.at < settings_.tombstone) return;
+    if (tombstones_.size() <= settings_.tombstones && now - buried->second.at < settings_.tombstone)
+      return;
     floor_ = oldest->first;
     tombstones_.erase(buried);
     burials_.erase(oldest);
@@ -135,18 +154,20 @@ void ReadPath::forget_tombstones(core::Time now) {
 void ReadPath::expire(core::Time now) {
   cache_.expire(now);
   std::erase_if(leases_, [now](const auto& held) { return held.second.until <= now; });
-  forget_tombstones(now);
+  expire_tombstones(now);
 }
 
-void ReadPath::tune(const Settings& settings, const CacheSettings& cache, core::Time now) {
+void ReadPath::reconfigure(const Settings& settings, const CacheSettings& cache, core::Time now) {
   settings_ = settings;
   if (!settings.lock) leases_.clear();
-  cache_.tune(cache, now, mourn());
+  cache_.reconfigure(cache, now, eviction_callback());
 }
 
 void ReadPath::clear() {
   std::vector<std::string> keys;
-  cache_.each([&](const std::string& key, const Kept&, std::uint64_t, core::Time) { keys.push_back(key); });
+  cache_.for_each([&](const std::string& key, const CachedValue&, std::uint64_t, core::Time) {
+    keys.push_back(key);
+  });
   for (const auto& key : keys) cache_.erase(key);
 }
 

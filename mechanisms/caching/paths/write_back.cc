@@ -7,8 +7,11 @@ namespace caching {
 
 bool WriteBack::write(const std::string& key, Value value, core::Time now) {
   const auto found = dirty_.find(key);
-  if (found == dirty_.end() && dirty_.size() >= settings_.dirty_limit) return ++counts_.refused, false;
-  Dirty& dirty = found == dirty_.end() ? dirty_[key] : found->second;
+  if (found == dirty_.end() && dirty_.size() >= settings_.dirty_limit) {
+    ++counts_.refused;
+    return false;
+  }
+  DirtyEntry& dirty = found == dirty_.end() ? dirty_[key] : found->second;
   ++counts_.writes;
   if (dirty.waiting) {
     ++counts_.coalesced;
@@ -16,16 +19,16 @@ bool WriteBack::write(const std::string& key, Value value, core::Time now) {
     ++dirty.waiting->writes;
     if (settings_.flaws.age_from_last_write) {
       dirty.waiting->since = now;
-      line_up(key, *dirty.waiting, ++last_);
+      enqueue(key, *dirty.waiting, ++last_);
     }
     return true;
   }
   dirty.waiting = Write{std::move(value), now, 1};
-  line_up(key, *dirty.waiting, ++last_);
+  enqueue(key, *dirty.waiting, ++last_);
   return true;
 }
 
-void WriteBack::line_up(const std::string& key, Write& write, std::int64_t place) {
+void WriteBack::enqueue(const std::string& key, Write& write, std::int64_t place) {
   const auto before = queue_.find(write.place);
   if (before != queue_.end() && before->second == key) queue_.erase(before);
   write.place = place;
@@ -38,7 +41,7 @@ const WriteBack::Value* WriteBack::find(const std::string& key) const {
   return &(found->second.waiting ? found->second.waiting : found->second.flying)->value;
 }
 
-std::vector<WriteBack::Flush> WriteBack::take(core::Time now, core::Rng& rng) {
+std::vector<WriteBack::Flush> WriteBack::take_due_flushes(core::Time now, core::Rng& rng) {
   std::vector<Flush> flushes;
   while (!unsure_.empty() && flushes.size() < settings_.batch) {
     const std::string key = unsure_.extract(unsure_.begin()).value();
@@ -47,9 +50,10 @@ std::vector<WriteBack::Flush> WriteBack::take(core::Time now, core::Rng& rng) {
   }
   const bool all = queue_.size() >= settings_.flush_count;
   for (auto next = queue_.begin(); next != queue_.end() && flushes.size() < settings_.batch;) {
-    Dirty& dirty = dirty_.at(next->second);
+    DirtyEntry& dirty = dirty_.at(next->second);
     // Later keys have not waited longer.
-    if (!all && !dirty.waiting->hurried && now - dirty.waiting->since < settings_.flush_after) break;
+    if (!all && !dirty.waiting->hurried && now - dirty.waiting->since < settings_.flush_after)
+      break;
     // The newer value must not overtake the one in flight.
     if (dirty.flying) {
       ++next;
@@ -69,13 +73,15 @@ std::optional<core::Time> WriteBack::next_due() const {
   if (!unsure_.empty()) return dirty_.at(*unsure_.begin()).flying->since;
   const bool all = queue_.size() >= settings_.flush_count;
   for (const auto& [place, key] : queue_) {
-    const Dirty& dirty = dirty_.at(key);
-    if (!dirty.flying) return dirty.waiting->since + (all || dirty.waiting->hurried ? core::Duration{} : settings_.flush_after);
+    const DirtyEntry& dirty = dirty_.at(key);
+    if (!dirty.flying)
+      return dirty.waiting->since +
+             (all || dirty.waiting->hurried ? core::Duration{} : settings_.flush_after);
   }
   return std::nullopt;
 }
 
-void WriteBack::done(const std::string& key) {
+void WriteBack::on_flushed(const std::string& key) {
   const auto found = dirty_.find(key);
   if (found == dirty_.end() || !found->second.flying) return;
   ++counts_.flushed;
@@ -86,11 +92,11 @@ void WriteBack::done(const std::string& key) {
   dirty_.erase(found);
 }
 
-void WriteBack::failed(const std::string& key) {
+void WriteBack::on_flush_failed(const std::string& key) {
   const auto found = dirty_.find(key);
   if (found == dirty_.end() || !found->second.flying) return;
   ++counts_.failed;
-  Dirty& dirty = found->second;
+  DirtyEntry& dirty = found->second;
   Write back = std::move(*dirty.flying);
   dirty.flying.reset();
   if (dirty.waiting) {
@@ -103,26 +109,29 @@ void WriteBack::failed(const std::string& key) {
   queue_[dirty.waiting->place] = key;  // It keeps its old position.
 }
 
-void WriteBack::unsure(const std::string& key) {
+void WriteBack::on_flush_unknown(const std::string& key) {
   const auto found = dirty_.find(key);
   if (found == dirty_.end() || !found->second.flying) return;
   ++counts_.failed;
   unsure_.insert(key);
 }
 
-void WriteBack::evicted(const std::string& key) {
+void WriteBack::on_evicted(const std::string& key) {
   const auto found = dirty_.find(key);
   if (found == dirty_.end() || !found->second.waiting) return;
   found->second.waiting->hurried = true;
-  line_up(key, *found->second.waiting, --first_);
+  enqueue(key, *found->second.waiting, --first_);
 }
 
-WriteBack::Risk WriteBack::at_risk(core::Time now) const {
-  Risk risk;
+WriteBack::UnflushedStats WriteBack::unflushed_stats(core::Time now) const {
+  UnflushedStats risk;
   for (const auto& [key, dirty] : dirty_) {
     ++risk.keys;
     for (const auto& write : {std::cref(dirty.waiting), std::cref(dirty.flying)})
-      if (write.get()) risk.writes += write.get()->writes, risk.oldest = std::max(risk.oldest, now - write.get()->since);
+      if (write.get()) {
+        risk.writes += write.get()->writes;
+        risk.oldest = std::max(risk.oldest, now - write.get()->since);
+      }
   }
   return risk;
 }

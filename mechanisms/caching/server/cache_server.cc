@@ -1,7 +1,8 @@
-// The node's inputs and display state. Reads and writes are in cache_server_reads.cc and cache_server_writes.cc.
+// The node's inputs and display state. Reads and writes are in cache_server_reads.cc and
+// cache_server_writes.cc.
 #include "mechanisms/caching/server/cache_server.h"
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/text.h"
 
@@ -15,7 +16,8 @@ CacheServer::CacheServer(const core::Roster& roster, const Settings& settings, D
       back_(settings.back),
       deduplicator_(settings.remember),
       invalidations_(settings.track) {
-  if (!roster.upstream.empty()) store_.emplace(0, kUpstream, roster.upstream.back().nodes, settings.store);
+  if (!roster.upstream.empty())
+    store_.emplace(0, kUpstream, roster.upstream.back().nodes, settings.store);
 }
 
 void CacheServer::start(Step& step) {
@@ -31,50 +33,50 @@ void CacheServer::on_settings(Step& step, const Settings& settings) {
   queue_.set(step, settings_.requests);
   if (store_) store_->set(step, settings_.store);
   invalidations_.set(step, settings_.track);
-  path_.tune(settings_.read, settings_.keep, step.now);
-  back_.tune(settings_.back);
-  hurry_evicted(step);
-  arm_flush(step);
-  settle(step);
+  path_.reconfigure(settings_.read, settings_.keep, step.now);
+  back_.reconfigure(settings_.back);
+  flush_evicted_first(step);
+  schedule_flush(step);
+  drain_upstream_results(step);
 }
 
-void CacheServer::on_timer(Step& step, core::Timer<QueueAlarm> timer) {
+void CacheServer::on_timer(Step& step, core::Timer<QueueTimer> timer) {
   switch (timer.kind) {
-    case QueueAlarm::served:
-      work(step, timer.key);
+    case QueueTimer::served:
+      process_request(step, timer.key);
       break;
-    case QueueAlarm::turn:
-      queue_.on_turn(step, timer.key);
+    case QueueTimer::turn:
+      queue_.on_delay_elapsed(step, timer.key);
       break;
-    case QueueAlarm::measure:
-      measure(step);
+    case QueueTimer::measure:
+      report_metrics(step);
       break;
   }
-  settle(step);
+  drain_upstream_results(step);
 }
 
-void CacheServer::on_timer(Step& step, core::Timer<Alarm> timer) {
-  if (timer.kind == Alarm::flush) {
+void CacheServer::on_timer(Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::flush) {
     flush(step);
   } else if (queue_.find(timer.key) != nullptr) {  // Otherwise it was already answered.
-    unpark(timer.key);
-    look(step, timer.key, true);
+    unpark_request(timer.key);
+    serve_get(step, timer.key, true);
   }
-  settle(step);
+  drain_upstream_results(step);
 }
 
 void CacheServer::on_timer(Step& step, UpstreamClient::Timer timer) {
   if (store_) store_->on_timer(step, timer);
-  settle(step);
+  drain_upstream_results(step);
 }
 
 void CacheServer::on_message(Step& step, core::NodeId from, const Reply& m) {
   if (store_) store_->on_reply(step, from, m);
-  settle(step);
+  drain_upstream_results(step);
 }
 
 void CacheServer::on_message(Step& step, core::NodeId from, const Probe& m) {
-  queue_.probe(step, from, m, !store_ || store_->reachable(step.now));
+  queue_.on_probe(step, from, m, !store_ || store_->reachable(step.now));
 }
 
 void CacheServer::on_message(Step& step, core::NodeId from, const ProbeReply& m) {
@@ -91,129 +93,142 @@ void CacheServer::on_message(Step&, core::NodeId, const partitioning::Table& m) 
 
 // From upstream: a write has bypassed this cache.
 void CacheServer::on_message(Step& step, core::NodeId from, const Invalidate& m) {
-  dropped(step, m.key, m.version, from);
-  settle(step);
+  invalidate_key(step, m.key, m.version, from);
+  drain_upstream_results(step);
 }
 
 // Handles finished errands, which may start new ones.
-void CacheServer::settle(Step& step) {
+void CacheServer::drain_upstream_results(Step& step) {
   while (store_) {
-    const auto result = store_->ended();
+    const auto result = store_->take_result();
     if (!result) return;
     const auto it = errands_.find(result->tag);
     CHECK(it != errands_.end());
-    const Errand errand = std::move(it->second);
+    const UpstreamCall errand = std::move(it->second);
     errands_.erase(it);
-    ended(step, errand, result->reply);
+    on_upstream_reply(step, errand, result->reply);
   }
 }
 
-void CacheServer::send(Step& step, Errand errand, Request request) {
+void CacheServer::send(Step& step, UpstreamCall errand, Request request) {
   // One caller's deadline must not end a fetch that others are waiting for.
   std::optional<core::Time> until;
-  if (errand.ticket != kNobody && (errand.why != Errand::Why::fetch || !settings_.read.lock))
+  if (errand.ticket != kNobody &&
+      (errand.why != UpstreamCall::Purpose::fetch || !settings_.read.lock))
     until = queue_.find(errand.ticket)->until;
-  if (errand.ticket != kNobody) queue_.let_go(step, errand.ticket);
+  if (errand.ticket != kNobody) queue_.release_worker(step, errand.ticket);
   errand.began = step.now;
   const auto tag = ++last_errand_;
   errands_.emplace(tag, std::move(errand));
   store_->call(step, tag, std::move(request), until);
 }
 
-void CacheServer::ended(Step& step, const Errand& errand, const Reply& reply) {
+void CacheServer::on_upstream_reply(Step& step, const UpstreamCall& errand, const Reply& reply) {
   switch (errand.why) {
-    case Errand::Why::fetch:
-    case Errand::Why::warm:
-      return fetched(step, errand, reply);
-    case Errand::Why::write:
-      return written(step, errand, reply);
-    case Errand::Why::pass:
+    case UpstreamCall::Purpose::fetch:
+    case UpstreamCall::Purpose::warm:
+      return on_fetched(step, errand, reply);
+    case UpstreamCall::Purpose::write:
+      return on_written(step, errand, reply);
+    case UpstreamCall::Purpose::pass:
       return queue_.answer(step, errand.ticket, reply);
-    case Errand::Why::flush:
-      return flushed(step, errand, reply);
-    case Errand::Why::list:
-      return list_for_warming(step, errand, reply);
+    case UpstreamCall::Purpose::flush:
+      return on_flushed(step, errand, reply);
+    case UpstreamCall::Purpose::list:
+      return on_warmup_keys(step, errand, reply);
   }
 }
 
-void CacheServer::work(Step& step, Ticket ticket) {
-  if (queue_.was_probe(step, ticket)) return;
+void CacheServer::process_request(Step& step, Ticket ticket) {
+  if (queue_.try_answer_probe(step, ticket)) return;
   const auto& open = *queue_.find(ticket);
   const Request request = open.request;
   if (request.function == Function::scan) {
-    if (!aside()) return send(step, {Errand::Why::pass, ticket}, request);
+    if (!is_cache_aside()) return send(step, {UpstreamCall::Purpose::pass, ticket}, request);
     Reply no;
     no.status = Status::failed;
     return queue_.answer(step, ticket, no);
   }
-  remember(request.key);
+  note_recent_key(request.key);
   if (request.function == Function::get) {
-    invalidations_.note(step, request.key, open.from);
-    return look(step, ticket);
+    invalidations_.add_reader(step, request.key, open.from);
+    return serve_get(step, ticket);
   }
-  if (aside()) return told(step, ticket, request);
+  if (is_cache_aside()) return handle_aside_write(step, ticket, request);
   if (request.function == Function::txn) return send_transaction(step, ticket, request);
   // A write must not bypass a dirty key's pending flush.
-  if (settings_.mode == CacheMode::write_back || back_.find(request.key) != nullptr) return acknowledge(step, ticket);
-  send(step, {Errand::Why::write, ticket, request.key}, request);
+  if (settings_.mode == CacheMode::write_back || back_.find(request.key) != nullptr)
+    return buffer_write(step, ticket);
+  send(step, {UpstreamCall::Purpose::write, ticket, request.key}, request);
 }
 
 // --- Display state.
 
-void CacheServer::measure(Step& step) {
-  queue_.measure(step);
+void CacheServer::report_metrics(Step& step) {
+  queue_.report_metrics(step);
   path_.expire(step.now);
-  std::erase_if(granted_, [&](const auto& one) { return one.second + settings_.read.lock_timeout < step.now; });
-  show_counts(step);
-  const auto kept = static_cast<std::size_t>(settings_.hit_rate_window / std::chrono::milliseconds(100));
+  std::erase_if(granted_, [&](const auto& entry) {
+    return entry.second + settings_.read.lock_timeout < step.now;
+  });
+  report_counters(step);
+  const auto kept =
+      static_cast<std::size_t>(settings_.hit_rate_window / std::chrono::milliseconds(100));
   before_.emplace_back(hits_, misses_);
   while (before_.size() > kept + 1) before_.pop_front();
   const auto hits = hits_ - before_.front().first, misses = misses_ - before_.front().second;
-  if (hits + misses > 0) step.gauge(caching::kHitRate, 100.0 * static_cast<double>(hits) / static_cast<double>(hits + misses));
-  step.gauge(caching::kEntries, static_cast<double>(path_.cache().entries()));
+  if (hits + misses > 0)
+    step.gauge(caching::kHitRate,
+               100.0 * static_cast<double>(hits) / static_cast<double>(hits + misses));
+  step.gauge(caching::kEntries, static_cast<double>(path_.cache().entry_count()));
   step.gauge(caching::kBytes, static_cast<double>(path_.cache().bytes()));
-  shown_ = {path_.cache().entries(), path_.cache().bytes(), back_.dirty(), static_cast<std::uint32_t>(queue_.open()),
-            queue_.shown(),          newest(step.now)};
-  if (settings_.mode != CacheMode::write_back && back_.dirty() == 0) return;
-  const auto risk = back_.at_risk(step.now);
+  shown_ = {path_.cache().entry_count(), path_.cache().bytes(),
+            back_.dirty_count(),         static_cast<std::uint32_t>(queue_.open_count()),
+            queue_.worker_stats(),       recent_key_states(step.now)};
+  if (settings_.mode != CacheMode::write_back && back_.dirty_count() == 0) return;
+  const auto risk = back_.unflushed_stats(step.now);
   step.gauge(caching::kDirtyKeys, static_cast<double>(risk.keys));
   step.gauge(caching::kWritesAtRisk, static_cast<double>(risk.writes));
-  step.gauge(caching::kDirtyAge, core::in_ms(risk.oldest));
+  step.gauge(caching::kDirtyAge, core::to_ms(risk.oldest));
 }
 
-void CacheServer::remember(const std::string& key) {
-  constexpr std::size_t kMostKeys = 6;
-  if (std::find(asked_for_.begin(), asked_for_.end(), key) != asked_for_.end()) return;
-  if (asked_for_.size() == kMostKeys) asked_for_.erase(asked_for_.begin());
-  asked_for_.push_back(key);
+void CacheServer::note_recent_key(const std::string& key) {
+  constexpr std::size_t kMaxKeys = 6;
+  if (std::find(recent_keys_.begin(), recent_keys_.end(), key) != recent_keys_.end()) return;
+  if (recent_keys_.size() == kMaxKeys) recent_keys_.erase(recent_keys_.begin());
+  recent_keys_.push_back(key);
 }
 
-std::vector<core::KeyState> CacheServer::newest(core::Time now) const {
-  constexpr std::size_t kMostLetters = 12;
+std::vector<core::KeyState> CacheServer::recent_key_states(core::Time now) const {
+  constexpr std::size_t kMaxLetters = 12;
   std::vector<core::KeyState> all;
-  for (const auto& key : asked_for_)
+  for (const auto& key : recent_keys_)
     if (const auto* kept = path_.cache().peek(key, now))
-      all.push_back({key, kept->version, {{core::in_brief(kept->value, kMostLetters), core::kNobody, kept->version}}});
+      all.push_back({key,
+                     kept->version,
+                     {{core::abbreviate(kept->value, kMaxLetters), core::kNobody, kept->version}}});
   return all;
 }
 
 // Reports the counts accumulated since the last call.
-void CacheServer::show_counts(Step& step) {
+void CacheServer::report_counters(Step& step) {
   const auto more = [&](const core::Metric& metric, std::uint64_t now, std::uint64_t before) {
     if (now != before) step.count(metric, static_cast<double>(now - before));
   };
   const auto& path = path_.counts();
-  more(caching::kStale, path.stale, path_shown_.stale);
-  more(caching::kFetches, path.fetches, path_shown_.fetches);
-  more(caching::kRefreshes, path.refreshes, path_shown_.refreshes);
-  more(caching::kWaits, path.waits, path_shown_.waits);
-  more(caching::kFillsRefused, path.late_fills + path.older_fills, path_shown_.late_fills + path_shown_.older_fills);
+  more(caching::kStale, path.stale, reported_reads_.stale);
+  more(caching::kFetches, path.fetches, reported_reads_.fetches);
+  more(caching::kRefreshes, path.refreshes, reported_reads_.refreshes);
+  more(caching::kWaits, path.waits, reported_reads_.waits);
+  more(caching::kFillsRefused, path.late_fills + path.older_fills,
+       reported_reads_.late_fills + reported_reads_.older_fills);
   const auto& cache = path_.cache().counts();
-  more(caching::kEvictions, cache.evictions, cache_shown_.evictions);
-  more(caching::kExpired, cache.expired, cache_shown_.expired);
-  more(caching::kFlushes, back_.counts().flushed, back_shown_.flushed);
-  more(caching::kCoalesced, back_.counts().coalesced, back_shown_.coalesced);
-  path_shown_ = path, cache_shown_ = cache, back_shown_ = back_.counts();
+  more(caching::kEvictions, cache.evictions, reported_cache_.evictions);
+  more(caching::kExpired, cache.expired, reported_cache_.expired);
+  more(caching::kFlushes, back_.counts().flushed, reported_write_back_.flushed);
+  more(caching::kCoalesced, back_.counts().coalesced, reported_write_back_.coalesced);
+  reported_reads_ = path;
+  reported_cache_ = cache;
+  reported_write_back_ = back_.counts();
 }
 
 // --- Admin commands.
@@ -227,13 +242,15 @@ std::string CacheServer::on_admin_command(Step& step, std::string_view line) {
   if (words.size() == 2 && words[0] == "warm") {
     std::uint32_t wanted = 0;
     if (!core::parse(words[1], wanted) || wanted == 0) return "expected `warm N`";
-    if (aside()) return "it does not fetch values itself: in `aside` mode its callers fill it";
+    if (is_cache_aside())
+      return "it does not fetch values itself: in `aside` mode its callers fill it";
     Request list;
-    list.function = Function::scan, list.value = "~";
-    Errand errand{Errand::Why::list};
+    list.function = Function::scan;
+    list.value = "~";
+    UpstreamCall errand{UpstreamCall::Purpose::list};
     errand.wanted = wanted;
     send(step, std::move(errand), std::move(list));
-    settle(step);
+    drain_upstream_results(step);
     return "";
   }
   return "expected one of: clear, warm N";

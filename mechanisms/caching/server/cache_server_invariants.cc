@@ -2,32 +2,37 @@
 
 namespace serving {
 
-std::string CacheServerInvariants::after(std::span<const CacheServer* const> all, std::size_t stepped) {
-  seen_.resize(all.size());
+std::string CacheServerInvariants::after(std::span<const CacheServer* const> all,
+                                         std::size_t stepped) {
+  last_states_.resize(all.size());
   const CacheServer* node = all[stepped];
-  const Seen before = std::exchange(seen_[stepped], {});
+  const LastState before = std::exchange(last_states_[stepped], {});
   if (node == nullptr) return "";
   std::string why;
   const auto& counts = node->back().counts();
-  Seen& seen = seen_[stepped];
+  LastState& seen = last_states_[stepped];
   seen.begun = counts.begun;
   std::uint64_t at_risk = 0;
-  node->back().each([&](const std::string& key, const caching::WriteBack::Value& newest, std::optional<core::Time> since,
-                        std::uint64_t writes) {
+  node->back().for_each([&](const std::string& key, const caching::WriteBack::Value& newest,
+                            std::optional<core::Time> since, std::uint64_t writes) {
     at_risk += writes;
     const auto waited = before.since.find(key);
     if (since) seen.since.emplace(key, *since);
-    if (since && seen.begun == before.begun && waited != before.since.end() && *since > waited->second)
+    if (since && seen.begun == before.begun && waited != before.since.end() &&
+        *since > waited->second)
       why = "key " + key + " was written again, and its flush delay was reset";
-    const auto* kept = node->path().cache().peek(key, core::kStart);
+    const auto* kept = node->read_path().cache().peek(key, core::kStart);
     if (kept == nullptr) return;
-    if (newest.deleted) why = "key " + key + " was deleted, but `" + kept->value + "` is still cached";
+    if (newest.deleted)
+      why = "key " + key + " was deleted, but `" + kept->value + "` is still cached";
     else if (kept->value != newest.value)
-      why = "for key " + key + " `" + kept->value + "` is cached, but `" + newest.value + "` was written";
+      why = "for key " + key + " `" + kept->value + "` is cached, but `" + newest.value +
+            "` was written";
   });
   if (counts.writes != counts.stored + at_risk)
-    why = std::to_string(counts.writes) + " writes were acknowledged, " + std::to_string(counts.stored) +
-          " are stored, but only " + std::to_string(at_risk) + " are waiting to be flushed";
+    why = std::to_string(counts.writes) + " writes were acknowledged, " +
+          std::to_string(counts.stored) + " are stored, but only " + std::to_string(at_risk) +
+          " are waiting to be flushed";
   return why.empty() ? "" : node->name() + ": " + why;
 }
 

@@ -9,9 +9,10 @@ inline constexpr core::Descriptor kCache{
     .title = "Cache",
     .summary = "A cache: next to a store, in front of it, or at the edge in front of services.",
     .products = "Redis, memcached",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .common = true,
-    .guarantees = {"No value is served as fresh past its time to live", "A value fetched before a change is not kept after it"},
+    .guarantees = {"No value is served as fresh past its time to live",
+                   "A value fetched before a change is not kept after it"},
 };
 
 }  // namespace descriptors

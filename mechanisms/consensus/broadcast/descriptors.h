@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kBroadcast{
     .name = "broadcast",
     .title = "Broadcast",
     .summary = "Broadcasts posts: best effort, reliable, FIFO, causal or in total order.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"No post is delivered twice"},
 };

@@ -1,6 +1,7 @@
-// Broadcast, from best effort to total order (Hadzilacos and Toueg, A Modular Approach to Fault-Tolerant Broadcasts and Related
-// Problems, 1994). A process receives a post, holds it back until its guarantee allows, and then delivers it to the application.
-// As in ISIS, each post names its own guarantee; settings.h says what each forbids. Total order uses a consensus part.
+// Broadcast, from best effort to total order (Hadzilacos and Toueg, A Modular Approach to
+// Fault-Tolerant Broadcasts and Related Problems, 1994). A process receives a post, holds it back
+// until its guarantee allows, and then delivers it to the application. As in ISIS, each post names
+// its own guarantee; settings.h says what each forbids. Total order uses a consensus part.
 //
 // Not implemented: discarding posts that every process has delivered.
 #pragma once
@@ -14,7 +15,8 @@
 
 namespace broadcast {
 
-using PostId = std::pair<core::NodeId, std::uint64_t>;  // The sender and its sequence number, from 1.
+// The sender and its sequence number, from 1.
+using PostId = std::pair<core::NodeId, std::uint64_t>;
 
 struct Post {
   PostId id;
@@ -23,21 +25,21 @@ struct Post {
   std::string text;
   FIELDS(Post, id, guarantee, causes, text)
 };
-struct Have {
+struct ReceivedCounts {
   clocks::VectorClock received;  // Without a gap.
-  FIELDS(Have, received)
+  FIELDS(ReceivedCounts, received)
 };
-struct Delivered {
+struct SaveDelivery {
   PostId id;
-  FIELDS(Delivered, id)
+  FIELDS(SaveDelivery, id)
 };
 
-enum class Alarm : std::uint8_t { resend };
-constexpr auto names(Alarm) { return std::array<std::string_view, 1>{"resend"}; }
+enum class TimerKind : std::uint8_t { resend };
+constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"resend"}; }
 
 class Process {
-  using Order = core::Parts<consensus::AnyServer, "order">;
-  Order order_;  // One, once total order was asked for.
+  using OrderingLog = core::Parts<consensus::AnyServer, "order">;
+  OrderingLog order_;  // One, once total order was asked for.
 
  public:
   static constexpr std::tuple kParts{&Process::order_};
@@ -46,17 +48,18 @@ class Process {
     static constexpr std::tuple kParts{&Durable::order};
     std::map<PostId, Post> posts;
     std::vector<PostId> delivered;
-    using Writes = core::Types<Post, Delivered>;
+    using Writes = core::Types<Post, SaveDelivery>;
     void apply(const Post& post) { posts[post.id] = post; }
-    void apply(const Delivered& one) { delivered.push_back(one.id); }
-    void image(core::Step& step) const;
+    void apply(const SaveDelivery& save_delivery) { delivered.push_back(save_delivery.id); }
+    void write_snapshot(core::Step& step) const;
   };
   struct Insides {
     std::uint64_t delivered{}, held_back{};
     std::vector<std::string> newest;  // In the order of delivery, then those held back.
     FIELDS(Insides, delivered, held_back, newest)
     friend core::Picture picture(const Insides& shown) {
-      return {.log = core::Entries{shown.delivered + shown.held_back, shown.delivered, {}, shown.newest}};
+      return {.log = core::LogTail{
+                  shown.delivered + shown.held_back, shown.delivered, {}, shown.newest}};
     }
   };
   class Invariants {
@@ -64,54 +67,57 @@ class Process {
     std::string after(std::span<const Process* const> all, std::size_t stepped);
 
    private:
-    struct Seen {
+    struct LastState {
       std::size_t checked = 0, ordered = 0;  // Deliveries: all, and those in total order.
       std::set<PostId> delivered;
       std::uint64_t life = 0;
     };
-    std::string check(const Post& post, Seen& seen);
-    std::map<std::size_t, Seen> seen_;
+    std::string check_delivery_order(const Post& post, LastState& seen);
+    std::map<std::size_t, LastState> last_states_;
     std::vector<PostId> order_;
   };
-  using Messages = core::Types<Post, Have>;
+  using Messages = core::Types<Post, ReceivedCounts>;
   using Commands = core::Types<Post>;
-  using Alarms = core::Types<Alarm>;
+  using Timers = core::Types<TimerKind>;
   using Settings = broadcast::Settings;
   using Step = core::Step;
-  static constexpr std::array kAdminCommands{core::AdminCommand{"post WORDS", "Broadcast this text."}};
+  static constexpr std::array kAdminCommands{
+      core::AdminCommand{"post WORDS", "Broadcast this text."}};
   static constexpr std::array kMetrics{&kDelivered, &kHeld};
 
   Process(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const Post& m);
-  void on_message(Step& step, core::NodeId from, const Have& m);
-  void on_timer(Step& step, core::Timer<Alarm>);
-  void on_part(Step& step, Order&, std::uint64_t) { settle(step); }
+  void on_message(Step& step, core::NodeId from, const ReceivedCounts& m);
+  void on_timer(Step& step, core::Timer<TimerKind>);
+  void on_part(Step& step, OrderingLog&, std::uint64_t) { deliver_ready(step); }
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
-  core::RoleInfo role_info() const { return {held_.empty() && received_.covers(announced_) ? "process" : "waiting", 0}; }
+  core::RoleInfo role_info() const {
+    return {holdback_queue_.empty() && received_.covers(announced_) ? "process" : "waiting", 0};
+  }
   std::vector<std::string> delivered_texts() const;  // In the order of delivery.
 
  private:
   void receive(Step& step, const Post& post);
-  void settle(Step& step);
-  void agree_on_order(Step& step);
+  void deliver_ready(Step& step);
+  void propose_order(Step& step);
   bool has_delivered(core::NodeId sender, std::uint64_t count) const;
-  bool is_due(const Post& post) const;
+  bool is_deliverable(const Post& post) const;
   void deliver(Step& step, const Post& post);
 
   core::Roster roster_;
   Settings settings_;
   std::map<PostId, Post> posts_;
   std::vector<PostId> delivered_;
-  std::set<PostId> held_;
+  std::set<PostId> holdback_queue_;
   clocks::VectorClock received_, announced_;  // Without a gap: here, and at any other process.
   clocks::VectorClock causes_;                // The last delivered post of each sender.
   std::set<PostId> proposed_;                 // Leader only.
   std::deque<PostId> ordered_;                // Decided, and not delivered yet.
-  std::size_t restored_ = 0;                  // For the invariant: the number delivered before the restart,
-  std::uint64_t life_ = 0;                    // and a number that distinguishes restarts.
+  std::size_t restored_ = 0;  // For the invariant: the number delivered before the restart,
+  std::uint64_t life_ = 0;    // and a number that distinguishes restarts.
 };
 
 }  // namespace broadcast

@@ -28,8 +28,8 @@ struct SaveAccepted {
 };
 struct SaveSnapshot {
   Index index{};
-  core::Bytes state;              // The owner's state after all commands up to the index.
-  Index changed{};                // The slot of the last membership change up to the index; 0: none.
+  core::Bytes state;  // The owner's state after all commands up to the index.
+  Index changed{};    // The slot of the last membership change up to the index; 0: none.
   Configuration configuration{};  // As of the index.
   FIELDS(SaveSnapshot, index, state, changed, configuration)
 };
@@ -57,12 +57,15 @@ struct Durable {
     chosen = std::max(chosen, newer.index);
     snapshot = newer;
   }
-  void image(core::Step& step) const {
+  void write_snapshot(core::Step& step) const {
     if (!servers.empty()) step.persist(SaveServers{servers});
     if (accept_quorum != 0) step.persist(SaveQuorum{accept_quorum});
     step.persist(SavePromise{promised});
     if (snapshot.index > 0) step.persist(snapshot);
-    if (log.last() > log.base()) step.persist(SaveAccepted{chosen, log.base() + 1, log.from(log.base() + 1)});
+    if (log.last() > log.base())
+      step.persist(SaveAccepted{.chosen = chosen,
+                                .first = log.base() + 1,
+                                .proposals = log.proposals_from(log.base() + 1)});
   }
 };
 

@@ -6,33 +6,37 @@
 namespace paxos {
 namespace {
 
-std::uint64_t print(const core::Packed* command) {
+std::uint64_t command_fingerprint(const core::Packed* command) {
   if (command == nullptr) return 0;
   const auto bytes = command->bytes();
-  return core::fingerprint(command->type(), std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
+  return core::fingerprint(
+      command->type(), std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
 }
 
 }  // namespace
 
 std::string Invariants::after(std::span<const Server* const> all, std::size_t stepped) {
-  seen_.resize(all.size());
+  last_checked_.resize(all.size());
   const Server* const server = all[stepped];
   if (server == nullptr) {
-    seen_[stepped] = 0;
+    last_checked_[stepped] = 0;
     return "";
   }
   // Slots compacted in the same step can no longer be inspected.
-  for (Index i = std::max(seen_[stepped], server->compacted()) + 1; i <= server->applied(); ++i) {
-    const auto [it, fresh] = chosen_.emplace(i, print(server->command(i)));
-    if (it->second != print(server->command(i)))
-      return "One command a slot: server " + server->name_of(server->id()) + " has a different command in slot " +
-             std::to_string(i) + " than the one already chosen";
+  for (Index i = std::max(last_checked_[stepped], server->compacted()) + 1; i <= server->applied();
+       ++i) {
+    const auto [it, fresh] = chosen_.emplace(i, command_fingerprint(server->command(i)));
+    if (it->second != command_fingerprint(server->command(i)))
+      return "One command a slot: server " + server->name_of(server->id()) +
+             " has a different command in slot " + std::to_string(i) +
+             " than the one already chosen";
   }
-  seen_[stepped] = server->applied();
+  last_checked_[stepped] = server->applied();
   const Configuration& own = server->configuration();
   if (!own.members.empty() && configurations_.try_emplace(own.generation, own).first->second != own)
     return "One configuration a generation: server " + server->name_of(server->id()) +
-           " has different members or quorums in generation " + std::to_string(own.generation) + " than another server";
+           " has different members or quorums in generation " + std::to_string(own.generation) +
+           " than another server";
   return "";
 }
 

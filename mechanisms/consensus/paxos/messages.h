@@ -1,5 +1,5 @@
-// The messages of Multi-Paxos. Phase 1 runs once for all slots from a given slot on, phase 2 once per slot (section 3 of Paxos
-// Made Simple).
+// The messages of Multi-Paxos. Phase 1 runs once for all slots from a given slot on, phase 2 once
+// per slot (section 3 of Paxos Made Simple).
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -11,23 +11,29 @@
 
 namespace paxos {
 
-// A proposal number. Proposers use disjoint numbers: the second of three servers uses 2, 5, 8 and so on. 0: none yet.
+// A proposal number. Proposers use disjoint numbers: the second of three servers uses 2, 5, 8 and
+// so on. 0: none yet.
 using Ballot = std::uint64_t;
-inline constexpr Ballot kLastBallot = Ballot(1) << 62;  // Unreachable in practice; higher ballots are rejected.
-using consensus::Index;                                 // A slot number, from 1.
+// Unreachable in practice; higher ballots are rejected.
+inline constexpr Ballot kLastBallot = Ballot(1) << 62;
+using consensus::Index;  // A slot number, from 1.
 
-// Each membership change begins a new generation (membership.cc). Generation g uses the ballots above g * kGeneration, so its
-// ballots are higher than those of all earlier ones.
+// Each membership change begins a new generation (membership.cc). Generation g uses the ballots
+// above g * kGeneration, so its ballots are higher than those of all earlier ones.
 using Generation = std::uint64_t;
 inline constexpr Ballot kGeneration = 1'000'000'000;
 constexpr Generation generation_of(Ballot ballot) { return ballot / kGeneration; }
-// The promise for a server that has discarded its log. It keeps the server out of every generation in which it has taken part.
-constexpr Ballot promise_after_discarding(Ballot promised) { return (promised + kGeneration - 1) / kGeneration * kGeneration; }
+// The promise for a server that has discarded its log. It keeps the server out of every generation
+// in which it has taken part.
+constexpr Ballot promise_after_discarding(Ballot promised) {
+  return (promised + kGeneration - 1) / kGeneration * kGeneration;
+}
 
 // The acceptors of a generation. Chosen like a command, and in force from the next slot on.
 struct Configuration {
   Generation generation{};
-  std::vector<core::NodeId> members;  // Ascending. Empty: unknown, on a server that waits to be added.
+  // Ascending. Empty: unknown, on a server that waits to be added.
+  std::vector<core::NodeId> members;
   std::uint32_t accept_quorum{};
   FIELDS(Configuration, generation, members, accept_quorum)
 
@@ -41,18 +47,20 @@ struct Proposal {
   FIELDS(Proposal, ballot, command)
 };
 
-// Asks whether the receiver has lost its leader too. Unlike a Prepare, it cannot depose one (the pre-vote of Raft).
-struct Canvass {
+// Asks whether the receiver has lost its leader too. Unlike a Prepare, it cannot depose one (the
+// pre-vote of Raft).
+struct PreVote {
   Generation generation{};
-  FIELDS(Canvass, generation)
+  FIELDS(PreVote, generation)
 };
-struct Support {
+struct PreVoteGranted {
   Generation generation{};
   Ballot promised{};
-  FIELDS(Support, generation, promised)
+  FIELDS(PreVoteGranted, generation, promised)
 };
 
-// Phase 1a. For all slots from `first` on, asks the acceptor to reject lower ballots and to report what it has accepted.
+// Phase 1a. For all slots from `first` on, asks the acceptor to reject lower ballots and to report
+// what it has accepted.
 struct Prepare {
   Ballot ballot{};
   Index first{};
@@ -61,8 +69,8 @@ struct Prepare {
 // Phase 1b.
 struct Promise {
   Ballot ballot{};
-  Index chosen{};                  // The sender knows the chosen commands up to this slot; others can fetch them.
-  Index first{};                   // The first slot in `accepted`, after the chosen ones.
+  Index chosen{};  // The sender knows the chosen commands up to this slot; others can fetch them.
+  Index first{};   // The first slot in `accepted`, after the chosen ones.
   std::vector<Proposal> accepted;  // Ballot 0 marks a gap.
   FIELDS(Promise, ballot, chosen, first, accepted)
 };
@@ -91,7 +99,8 @@ struct Preempted {
   FIELDS(Preempted, ballot)
 };
 
-// The leader with this ballot asks the receiver to campaign now. Always safe: any server may campaign at any time.
+// The leader with this ballot asks the receiver to campaign now. Always safe: any server may
+// campaign at any time.
 struct Handover {
   Ballot ballot{};
   FIELDS(Handover, ballot)
@@ -116,14 +125,14 @@ struct Chosen {
   FIELDS(Chosen, first, proposals)
 };
 // A chunk of the snapshot that replaces all slots up to `index`.
-struct SnapshotPiece {
+struct SnapshotChunk {
   Index index{};
   std::uint64_t offset{};
   bool last{};
   core::Bytes data;
   Index changed{};  // As in SaveSnapshot.
   Configuration configuration{};
-  FIELDS(SnapshotPiece, index, offset, last, data, changed, configuration)
+  FIELDS(SnapshotChunk, index, offset, last, data, changed, configuration)
 };
 
 }  // namespace paxos

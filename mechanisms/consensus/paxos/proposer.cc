@@ -3,26 +3,28 @@
 
 namespace paxos {
 
-// --- Pre-vote. A server that is cut off does not raise its ballot, so it does not depose the leader when it returns.
+// --- Pre-vote. A server that is cut off does not raise its ballot, so it does not depose the
+// leader when it returns.
 
-void Server::canvass(Step& step) {
+void Server::start_pre_vote(Step& step) {
   leader_ = core::kNobody;
   role_ = PreCandidate{};
-  arm_election(step);
-  send_others(step, Canvass{generation()});
-  on_message(step, id_, Support{generation(), promised_});
+  reset_election_timer(step);
+  send_to_peers(step, PreVote{generation()});
+  on_message(step, id_, PreVoteGranted{.generation = generation(), .promised = promised_});
 }
 
-void Server::on_message(Step& step, core::NodeId from, const Canvass& m) {
-  if (!same_generation(step, from, m.generation) || !is_acceptor() || leads()) return;
-  if (leader_ == core::kNobody || step.now >= leader_heard_ + settings_.election_timeout.low)
-    step.send(from, Support{generation(), promised_});
+void Server::on_message(Step& step, core::NodeId from, const PreVote& m) {
+  if (!reconcile_generation(step, from, m.generation) || !is_acceptor() || is_leader()) return;
+  if (leader_ == core::kNobody || step.now >= last_leader_contact_ + settings_.election_timeout.low)
+    step.send(from, PreVoteGranted{.generation = generation(), .promised = promised_});
 }
 
-void Server::on_message(Step& step, core::NodeId from, const Support& m) {
+void Server::on_message(Step& step, core::NodeId from, const PreVoteGranted& m) {
   auto* asking = std::get_if<PreCandidate>(&role_);
   if (asking == nullptr || m.generation != generation() || !configuration().has(from)) return;
-  if (generation_of(m.promised) == generation()) seen_ = std::max(seen_, m.promised);
+  if (generation_of(m.promised) == generation())
+    highest_ballot_ = std::max(highest_ballot_, m.promised);
   asking->supporters.insert(from);
   if (asking->supporters.size() >= prepare_quorum()) campaign(step);
 }
@@ -31,15 +33,20 @@ void Server::on_message(Step& step, core::NodeId from, const Support& m) {
 
 void Server::campaign(Step& step) {
   const Ballot ballot = next_ballot();
-  if (generation_of(ballot) != generation()) return follow(step, core::kNobody, "its ballots are used up");
+  if (generation_of(ballot) != generation())
+    return become_follower(step, core::kNobody, "its ballots are used up");
   step.count(kElectionsStarted);
   step.log("campaigns with ballot " + std::to_string(ballot));
   leader_ = core::kNobody;
   role_ = Candidate{chosen_ + 1, {}, {}, chosen_, id_};
   promise(step, ballot);
-  arm_election(step);
-  send_others(step, Prepare{ballot, chosen_ + 1});
-  on_message(step, id_, Promise{ballot, chosen_, chosen_ + 1, log_.from(chosen_ + 1)});
+  reset_election_timer(step);
+  send_to_peers(step, Prepare{.ballot = ballot, .first = chosen_ + 1});
+  on_message(step, id_,
+             Promise{.ballot = ballot,
+                     .chosen = chosen_,
+                     .first = chosen_ + 1,
+                     .accepted = log_.proposals_from(chosen_ + 1)});
 }
 
 void Server::on_message(Step& step, core::NodeId from, const Promise& m) {
@@ -48,30 +55,35 @@ void Server::on_message(Step& step, core::NodeId from, const Promise& m) {
   if (m.chosen > kLastBallot || m.first != std::max(candidate->first, m.chosen + 1))
     throw core::Malformed("those slots were not requested");
   candidate->promises.insert(from);
-  if (m.chosen > candidate->chosen) candidate->chosen = m.chosen, candidate->knows = from;
+  if (m.chosen > candidate->chosen) {
+    candidate->chosen = m.chosen;
+    candidate->knows = from;
+  }
   for (std::size_t i = 0; i < m.accepted.size(); ++i) {
-    if (generation_of(m.accepted[i].ballot) != generation()) continue;  // Proposed beyond the end of its generation.
+    // Proposed beyond the end of its generation.
+    if (generation_of(m.accepted[i].ballot) != generation()) continue;
     Proposal& highest = candidate->accepted[m.first + i];
     if (m.accepted[i].ballot > highest.ballot) highest = m.accepted[i];
   }
-  lead_when_ready(step);
+  maybe_become_leader(step);
 }
 
 // Takes the lead once a quorum has promised and it knows every chosen command.
-void Server::lead_when_ready(Step& step) {
+void Server::maybe_become_leader(Step& step) {
   auto* candidate = std::get_if<Candidate>(&role_);
   if (candidate == nullptr || candidate->promises.size() < prepare_quorum()) return;
-  if (candidate->chosen > chosen_) return fetch(step, candidate->knows);
-  lead(step, std::exchange(candidate->accepted, {}));
+  if (candidate->chosen > chosen_) return fetch_chosen(step, candidate->knows);
+  become_leader(step, std::exchange(candidate->accepted, {}));
 }
 
-// A value that any acceptor reported for a slot may have been chosen, so the one with the highest ballot must be proposed again
-// (section 2.2, P2c). In a gap nothing was chosen, so a no-op is proposed.
-void Server::lead(Step& step, const std::map<Index, Proposal>& accepted) {
+// A value that any acceptor reported for a slot may have been chosen, so the one with the highest
+// ballot must be proposed again (section 2.2, P2c). In a gap nothing was chosen, so a no-op is
+// proposed.
+void Server::become_leader(Step& step, const std::map<Index, Proposal>& accepted) {
   step.count(kElectionsWon);
   step.count(kLeaderChanges);
   step.log("leads with ballot " + std::to_string(promised_));
-  step.cancel_timer(Alarm::election);
+  step.cancel_timer(TimerKind::election);
   leader_ = id_;
   auto& leader = role_.emplace<Leader>();
   leader.last = leader.sent = leader.sent_before = chosen_;
@@ -80,20 +92,23 @@ void Server::lead(Step& step, const std::map<Index, Proposal>& accepted) {
   std::vector<std::optional<core::Packed>> commands;
   for (Index i = chosen_ + 1; i <= leader.inherited; ++i) {
     const auto it = accepted.find(i);
-    commands.push_back(it == accepted.end() || settings_.flaws.ignore_accepted ? std::nullopt : it->second.command);
+    commands.push_back(it == accepted.end() || settings_.flaws.ignore_accepted
+                           ? std::nullopt
+                           : it->second.command);
   }
-  open(step, std::move(commands));
+  propose_in_next_slots(step, std::move(commands));
   heartbeat(step);
 }
 
-bool Server::established() const {
+bool Server::is_established_leader() const {
   const auto* leader = std::get_if<Leader>(&role_);
   return leader != nullptr && chosen_ >= leader->inherited;
 }
 
-// --- Leadership transfer. The successor need not be up to date, because the promises bring what it lacks.
+// --- Leadership transfer. The successor need not be up to date, because the promises bring what it
+// lacks.
 
-bool Server::could_hand_over(const Step& step, core::NodeId to) const {
+bool Server::can_transfer_to(const Step& step, core::NodeId to) const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return false;
   const auto heard = leader->heard.find(to);
@@ -101,8 +116,8 @@ bool Server::could_hand_over(const Step& step, core::NodeId to) const {
 }
 
 // It goes on leading until the successor's Prepare arrives.
-std::string Server::transfer(Step& step, core::NodeId to) {
-  if (!leads()) return why_not_leader();
+std::string Server::transfer_leadership(Step& step, core::NodeId to) {
+  if (!is_leader()) return why_not_leader();
   if (!configuration().has(to)) return "there is no such member";
   if (to >= first_witness_) return "a witness cannot lead";
   if (to == id_) return "it is already the leader";
@@ -113,26 +128,29 @@ std::string Server::transfer(Step& step, core::NodeId to) {
 
 void Server::on_message(Step& step, core::NodeId from, const Handover& m) {
   check_ballot(from, m.ballot);
-  if (m.ballot == promised_ && generation_of(m.ballot) == generation() && may_campaign() && !leads()) campaign(step);
+  if (m.ballot == promised_ && generation_of(m.ballot) == generation() && may_campaign() &&
+      !is_leader())
+    campaign(step);
 }
 
 // --- Phase 2.
 
-consensus::Taken Server::propose(Step& step, core::Packed command) {
+consensus::ProposeResult Server::propose(Step& step, core::Packed command) {
   auto* leader = std::get_if<Leader>(&role_);
-  // Nothing follows a stop sign. If the stop sign were lost, a later leader could inherit the command without what preceded it.
+  // Nothing follows a stop sign. If the stop sign were lost, a later leader could inherit the
+  // command without what preceded it.
   if (leader == nullptr || leader->stopping || leader->last >= chosen_ + kWindow) {
     step.count(kRejected);
     return {0, leader ? core::kNobody : leader_};
   }
   step.count(kProposals);
   const Index index = leader->last + 1;
-  open(step, {std::move(command)});
+  propose_in_next_slots(step, {std::move(command)});
   return {index};
 }
 
 // Proposes these in the next slots, and accepts them locally first.
-void Server::open(Step& step, std::vector<std::optional<core::Packed>> commands) {
+void Server::propose_in_next_slots(Step& step, std::vector<std::optional<core::Packed>> commands) {
   auto& leader = std::get<Leader>(role_);
   std::vector<Proposal> proposals;
   const Index first = leader.last + 1;
@@ -141,49 +159,59 @@ void Server::open(Step& step, std::vector<std::optional<core::Packed>> commands)
     proposals.push_back({promised_, std::move(command)});
   }
   accept(step, first, std::move(proposals));
-  send_open(step);
+  send_new_proposals(step);
   if (accept_quorum() == 1) {
     leader.open.clear();
-    choose(step, leader.last);
+    mark_chosen(step, leader.last);
   }
 }
 
-// Commands that do not fit in the pipeline are batched with later ones once earlier slots are chosen.
-void Server::send_open(Step& step) {
+// Commands that do not fit in the pipeline are batched with later ones once earlier slots are
+// chosen.
+void Server::send_new_proposals(Step& step) {
   auto& leader = std::get<Leader>(role_);
   leader.sent = std::max(leader.sent, log_.base());  // Others fetch what a snapshot has replaced.
   while (leader.sent < leader.last && leader.in_flight.size() < settings_.max_in_flight) {
-    Accept m{promised_, leader.round, chosen_, leader.sent + 1, {}};
+    Accept m{.ballot = promised_,
+             .round = leader.round,
+             .chosen = chosen_,
+             .first = leader.sent + 1,
+             .commands = {}};
     while (leader.sent < leader.last && m.commands.size() < settings_.max_batch_entries)
       m.commands.push_back(log_.at(++leader.sent).command);
     leader.in_flight.push_back(leader.sent);
-    send_others(step, m);
+    send_to_peers(step, m);
   }
 }
 
 void Server::on_message(Step& step, core::NodeId from, const Accepted& m) {
   auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr || m.ballot != promised_ || !configuration().has(from) || m.round > leader->round) return;
+  if (leader == nullptr || m.ballot != promised_ || !configuration().has(from) ||
+      m.round > leader->round)
+    return;
   leader->heard[from] = step.now;
   auto& answered = leader->answered[from];
   answered = std::max(answered, m.round);
-  for (auto it = leader->open.lower_bound(m.first); it != leader->open.end() && it->first - m.first < m.count;) {
+  for (auto it = leader->open.lower_bound(m.first);
+       it != leader->open.end() && it->first - m.first < m.count;) {
     auto& by = it->second;
     if (std::find(by.begin(), by.end(), from) == by.end()) by.push_back(from);
     it = by.size() >= accept_quorum() ? leader->open.erase(it) : std::next(it);
   }
-  choose(step, leader->open.empty() ? leader->last : leader->open.begin()->first - 1);
-  if (generation_of(m.ballot) != generation()) return;  // A membership change was chosen, which ends this leadership.
+  mark_chosen(step, leader->open.empty() ? leader->last : leader->open.begin()->first - 1);
+  // A membership change was chosen, which ends this leadership.
+  if (generation_of(m.ballot) != generation()) return;
   std::erase_if(leader->in_flight, [&](Index last) { return last <= chosen_; });
-  send_open(step);
-  confirm_rounds(step);
+  send_new_proposals(step);
+  confirm_read_rounds(step);
 }
 
 void Server::on_message(Step& step, core::NodeId from, const Preempted& m) {
   if (!is_server(from) || generation_of(m.ballot) != generation() || m.ballot <= promised_) return;
-  seen_ = std::max(seen_, m.ballot);
+  highest_ballot_ = std::max(highest_ballot_, m.ballot);
   if (!std::holds_alternative<Follower>(role_))
-    follow(step, core::kNobody, name_of(from) + " has promised ballot " + std::to_string(m.ballot));
+    become_follower(step, core::kNobody,
+                    name_of(from) + " has promised ballot " + std::to_string(m.ballot));
 }
 
 // --- Rounds: how a leader confirms that it still leads.
@@ -191,19 +219,21 @@ void Server::on_message(Step& step, core::NodeId from, const Preempted& m) {
 void Server::heartbeat(Step& step) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
-  if (step.now > leader->confirmed + settings_.election_timeout.high) return follow(step, core::kNobody, "no quorum answers");
-  step.set_timer(Alarm::heartbeat, settings_.heartbeat);
-  send_again(step);
-  call_learners(step);
-  begin_round(step);
+  if (step.now > leader->confirmed + settings_.election_timeout.high)
+    return become_follower(step, core::kNobody, "no quorum answers");
+  step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
+  resend_proposals(step);
+  poll_joining_servers(step);
+  begin_read_round(step);
 }
 
 // Proposals sent before the last heartbeat and still not accepted may have been lost.
-void Server::send_again(Step& step) {
+void Server::resend_proposals(Step& step) {
   auto& leader = std::get<Leader>(role_);
   for (const auto id : configuration().members) {
     if (id == id_) continue;
-    Accept m{promised_, leader.round, chosen_, 0, {}};
+    Accept m{
+        .ballot = promised_, .round = leader.round, .chosen = chosen_, .first = 0, .commands = {}};
     for (const auto& [slot, by] : leader.open) {
       if (slot > leader.sent_before || m.commands.size() >= settings_.max_batch_entries) break;
       if (std::find(by.begin(), by.end(), id) != by.end()) continue;
@@ -217,40 +247,44 @@ void Server::send_again(Step& step) {
 }
 
 // All pending reads share this round; reads that arrive during it share the next.
-void Server::begin_round(Step& step) {
+void Server::begin_read_round(Step& step) {
   auto& leader = std::get<Leader>(role_);
-  Round round{++leader.round, step.now, {}};
+  ReadRound round{++leader.round, step.now, {}};
   if (chosen_ >= leader.inherited) round.reads = std::exchange(leader.reads, {});
   leader.rounds.push_back(std::move(round));
-  send_others(step, Accept{promised_, leader.round, chosen_, 0, {}});
-  confirm_rounds(step);
+  send_to_peers(step, Accept{.ballot = promised_,
+                             .round = leader.round,
+                             .chosen = chosen_,
+                             .first = 0,
+                             .commands = {}});
+  confirm_read_rounds(step);
 }
 
-void Server::confirm_rounds(Step& step) {
+void Server::confirm_read_rounds(Step& step) {
   auto& leader = std::get<Leader>(role_);
   while (!leader.rounds.empty()) {
     const std::uint64_t number = leader.rounds.front().number;
-    const auto others =
-        std::count_if(leader.answered.begin(), leader.answered.end(), [&](const auto& one) { return one.second >= number; });
+    const auto others = std::count_if(leader.answered.begin(), leader.answered.end(),
+                                      [&](const auto& entry) { return entry.second >= number; });
     if (static_cast<std::size_t>(others) + 1 < accept_quorum()) return;
     leader.confirmed = leader.rounds.front().began;
     for (const auto read : leader.rounds.front().reads) {
       step.count(kReads);
-      news_.push_back(consensus::Readable{read});
+      notifications_.push_back(consensus::ReadReady{read});
     }
     leader.rounds.pop_front();
   }
-  if (!leader.reads.empty() && chosen_ >= leader.inherited) begin_round(step);
+  if (!leader.reads.empty() && chosen_ >= leader.inherited) begin_read_round(step);
 }
 
-consensus::Taken Server::read(Step& step, std::uint64_t read) {
+consensus::ProposeResult Server::read(Step& step, std::uint64_t read) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) {
     step.count(kRejected);
     return {0, leader_};
   }
   leader->reads.push_back(read);
-  if (leader->rounds.empty()) confirm_rounds(step);
+  if (leader->rounds.empty()) confirm_read_rounds(step);
   return {leader->last + 1};
 }
 

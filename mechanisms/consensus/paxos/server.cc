@@ -15,17 +15,18 @@ Server::Server(const core::Roster& roster, const Settings& settings, Durable dur
   if (!settings_.flaws.forget_promise) promised_ = durable.promised;
   if (snapshot_.index > 0) {
     configurations_[snapshot_.changed] = snapshot_.configuration;
-    news_.push_back(consensus::Restored{snapshot_.state});
+    notifications_.push_back(consensus::RestoredSnapshot{snapshot_.state});
   } else if (durable.accept_quorum != 0) {
     // The disk overrides the settings: quorums of different sizes might not overlap.
     configurations_[0] = {0, std::move(durable.servers), durable.accept_quorum};
   } else {
     std::vector<core::NodeId> members = founders.value_or(servers_);
-    if (!founders && settings_.voters > 0 && settings_.voters < members.size()) members.resize(settings_.voters);
-    configurations_[0] = configure(0, std::move(members));
+    if (!founders && settings_.voters > 0 && settings_.voters < members.size())
+      members.resize(settings_.voters);
+    configurations_[0] = make_configuration(0, std::move(members));
   }
   chosen_ = snapshot_.index;
-  while (chosen_ < durable.chosen) hand_out();
+  while (chosen_ < durable.chosen) apply_chosen();
   log_.trim(chosen_, generation());
 }
 
@@ -34,63 +35,69 @@ void Server::start(Step& step) {
     step.persist(SaveServers{first.members});
     step.persist(SaveQuorum{first.accept_quorum});
   }
-  leader_heard_ = step.now;
-  arm_election(step);
+  last_leader_contact_ = step.now;
+  reset_election_timer(step);
   step.gauge(kBallot, static_cast<double>(promised_));
   step.gauge(kCommitIndex, static_cast<double>(chosen_));
 }
 
 // A server may use only its own ballots.
 void Server::check_ballot(core::NodeId from, Ballot ballot) const {
-  if (ballot % kGeneration == 0 || ballot > kLastBallot || from == id_ || proposer_of(ballot) != from)
+  if (ballot % kGeneration == 0 || ballot > kLastBallot || from == id_ ||
+      proposer_of(ballot) != from)
     throw core::Malformed("the ballot does not belong to its sender");
 }
 
 // Its lowest ballot that is higher than any it has seen.
 Ballot Server::next_ballot() const {
   const auto count = servers_.size();
-  const auto own = static_cast<std::size_t>(std::find(servers_.begin(), servers_.end(), id_) - servers_.begin());
-  const Ballot known = std::max({promised_, seen_, generation() * kGeneration});
+  const auto own =
+      static_cast<std::size_t>(std::find(servers_.begin(), servers_.end(), id_) - servers_.begin());
+  const Ballot known = std::max({promised_, highest_ballot_, generation() * kGeneration});
   return known + 1 + (own + count - known % kGeneration % count) % count;
 }
 
-// The only requirement is that every phase 1 quorum intersects every phase 2 quorum (Flexible Paxos).
+// The only requirement is that every phase 1 quorum intersects every phase 2 quorum (Flexible
+// Paxos).
 std::size_t Server::prepare_quorum() const {
   const std::size_t meeting = configuration().members.size() + 1 - accept_quorum();
   return settings_.flaws.separate_quorums && meeting > 1 ? meeting - 1 : meeting;
 }
 
-void Server::arm_election(Step& step) { step.set_timer(Alarm::election, step.rng->within(settings_.election_timeout)); }
+void Server::reset_election_timer(Step& step) {
+  step.set_timer(TimerKind::election, step.rng->within(settings_.election_timeout));
+}
 
-void Server::follow(Step& step, core::NodeId leader, const std::string& why) {
-  if (leads()) {
+void Server::become_follower(Step& step, core::NodeId leader, const std::string& why) {
+  if (is_leader()) {
     step.log("stops leading: " + why);
-    news_.push_back(consensus::Deposed{leader});
-    step.cancel_timer(Alarm::heartbeat);
+    notifications_.push_back(consensus::LeadershipLost{leader});
+    step.cancel_timer(TimerKind::heartbeat);
   }
   if (leader != core::kNobody && leader != leader_) step.count(kLeaderChanges);
   leader_ = leader;
   role_ = Follower{};
-  arm_election(step);
+  reset_election_timer(step);
 }
 
-void Server::on_timer(Step& step, core::Timer<Alarm> timer) {
-  if (timer.kind == Alarm::heartbeat) return heartbeat(step);
-  if (leads()) return;
-  if (timer.kind == Alarm::resume) {
+void Server::on_timer(Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::heartbeat) return heartbeat(step);
+  if (is_leader()) return;
+  if (timer.kind == TimerKind::resume) {
     if (may_campaign() && leader_ == core::kNobody) campaign(step);
     return;
   }
-  if (may_campaign()) return settings_.pre_vote ? canvass(step) : campaign(step);
-  arm_election(step);
-  // The new members may not know that it is their turn, and the only servers that do know may be those that cannot lead.
-  if (leader_ == core::kNobody && generation() > 0) send_others(step, Reconfigured{generation()});
+  if (may_campaign()) return settings_.pre_vote ? start_pre_vote(step) : campaign(step);
+  reset_election_timer(step);
+  // The new members may not know that it is their turn, and the only servers that do know may be
+  // those that cannot lead.
+  if (leader_ == core::kNobody && generation() > 0) send_to_peers(step, Reconfigured{generation()});
 }
 
 void Server::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
-  if (leads()) step.set_timer(Alarm::heartbeat, settings_.heartbeat);
-  else arm_election(step);
+  if (is_leader()) step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
+  else reset_election_timer(step);
 }
 
 std::string Server::why_not_leader() const {
@@ -99,29 +106,34 @@ std::string Server::why_not_leader() const {
 
 std::string Server::on_admin_command(Step& step, std::string_view words) {
   if (words == "campaign") {
-    if (leads()) return "it is already the leader";
-    if (!may_campaign()) return is_witness() ? "a witness cannot lead" : "it is not a member of the cluster";
+    if (is_leader()) return "it is already the leader";
+    if (!may_campaign())
+      return is_witness() ? "a witness cannot lead" : "it is not a member of the cluster";
     campaign(step);
     return "";
   }
   if (words == "snapshot") {
     if (chosen_ == log_.base()) return "nothing has been chosen since the last snapshot";
-    snapshot_asked_ = true;
+    snapshot_requested_ = true;
     return "";
   }
   const auto each = core::split_words(words);
   const std::string verb = each.empty() ? "" : each[0];
-  if (verb == "transfer" && each.size() == 2) return transfer(step, names_.find(each[1]));
+  if (verb == "transfer" && each.size() == 2)
+    return transfer_leadership(step, names_.find(each[1]));
   if (verb == "add" || verb == "remove" || verb == "change") return change_members(step, each);
   if (verb == "force-new-cluster") return force_new_cluster(step);
   std::string forms;
-  for (const auto& command : kAdminCommands) forms += (forms.empty() ? "" : ", ") + std::string(command.form);
+  for (const auto& command : kAdminCommands)
+    forms += (forms.empty() ? "" : ", ") + std::string(command.form);
   return "expected one of: " + forms;
 }
 
 Insides Server::insides() const {
-  Insides shown{promised_, leader_, log_.base(), std::max(log_.last(), chosen_), chosen_, {}, 0, {}, configuration().members};
-  for (Index i = std::max(log_.base(), shown.last < 8 ? 0 : shown.last - 8) + 1; i <= log_.last(); ++i)
+  Insides shown{promised_, leader_, log_.base(), std::max(log_.last(), chosen_), chosen_,
+                {},        0,       {},          configuration().members};
+  for (Index i = std::max(log_.base(), shown.last < 8 ? 0 : shown.last - 8) + 1; i <= log_.last();
+       ++i)
     shown.newest.push_back(log_.at(i).ballot);
   return shown;
 }

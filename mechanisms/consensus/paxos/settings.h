@@ -8,17 +8,21 @@
 
 namespace paxos {
 
-// Known bugs, each read at exactly one `if`. A test shows for each that an invariant or a checker catches it.
+// Known bugs, each read at exactly one `if`. A test shows for each that an invariant or a checker
+// catches it.
 struct Flaws {
   bool forget_promise{};
   bool ignore_accepted{};
   bool separate_quorums{};
   FIELDS(Flaws, forget_promise, ignore_accepted, separate_quorums)
   static constexpr std::array kDeclared{
-      core::Setting{"forget_promise", "", "", "", "A restart forgets the promise: lower ballots are accepted again."},
-      core::Setting{"ignore_accepted", "", "", "", "A new leader ignores values that acceptors have already accepted."},
+      core::Setting{"forget_promise", "", "", "",
+                    "A restart forgets the promise: lower ballots are accepted again."},
+      core::Setting{"ignore_accepted", "", "", "",
+                    "A new leader ignores values that acceptors have already accepted."},
       core::Setting{"separate_quorums", "", "", "",
-                    "Becomes leader with one promise too few, so the quorums of the two phases may not overlap."}};
+                    "Becomes leader with one promise too few, so the quorums of the two phases may "
+                    "not overlap."}};
 };
 
 struct Settings {
@@ -32,23 +36,34 @@ struct Settings {
   std::uint32_t snapshot_after = 10000;
   std::uint32_t snapshot_chunk = 32 * 1024;
   Flaws flaws;
-  FIELDS(Settings, election_timeout, heartbeat, pre_vote, voters, accept_quorum, max_batch_entries, max_in_flight, snapshot_after,
-         snapshot_chunk, flaws)
-  static constexpr bool kNameless = true;  // Settings appear directly under the owning node's name.
+  FIELDS(Settings, election_timeout, heartbeat, pre_vote, voters, accept_quorum, max_batch_entries,
+         max_in_flight, snapshot_after, snapshot_chunk, flaws)
+  // Settings appear directly under the owning node's name.
+  static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
       core::Setting{"election_timeout", "1ms", "1h", "",
-                    "How long a server waits without hearing from a leader before it campaigns; randomized each time."},
+                    "How long a server waits without hearing from a leader before it campaigns; "
+                    "randomized each time."},
       core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats."},
-      core::Setting{"pre_vote", "", "", "", "Check that a quorum has lost its leader before campaigning."},
-      core::Setting{"voters", "0", "100", "servers", "How many servers are in the initial cluster; 0: all."},
+      core::Setting{"pre_vote", "", "", "",
+                    "Check that a quorum has lost its leader before campaigning."},
+      core::Setting{"voters", "0", "100", "servers",
+                    "How many servers are in the initial cluster; 0: all."},
       core::Setting{"accept_quorum", "0", "100", "servers",
-                    "How many servers must accept a command; 0: a majority. The smaller it is, the more promises a new leader "
+                    "How many servers must accept a command; 0: a majority. The smaller it is, the "
+                    "more promises a new leader "
                     "needs. Read when the cluster first starts, and when its members change."},
-      core::Setting{"max_batch_entries", "1", "100000", "entries", "Maximum number of commands per message."},
-      core::Setting{"max_in_flight", "1", "1000", "messages", "Maximum number of messages with commands awaiting acceptance."},
-      core::Setting{"snapshot_after", "1", "100000000", "entries", "Compact the log after it has grown by this many entries."},
-      core::Setting{"snapshot_chunk", "1", "1MiB", "bytes", "Size of the snapshot chunk sent in each message."}};
-  core::LoadModel load_model(std::size_t nodes) const { return consensus::majority_load_model(nodes, /*lease_reads=*/false); }
+      core::Setting{"max_batch_entries", "1", "100000", "entries",
+                    "Maximum number of commands per message."},
+      core::Setting{"max_in_flight", "1", "1000", "messages",
+                    "Maximum number of messages with commands awaiting acceptance."},
+      core::Setting{"snapshot_after", "1", "100000000", "entries",
+                    "Compact the log after it has grown by this many entries."},
+      core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",
+                    "Size of the snapshot chunk sent in each message."}};
+  core::LoadModel load_model(std::size_t nodes) const {
+    return consensus::majority_load_model(nodes, /*lease_reads=*/false);
+  }
 };
 
 }  // namespace paxos

@@ -3,16 +3,18 @@
 
 namespace pbft {
 
-// The window spans two checkpoints from the last stable one, which bounds what a replica can make others store.
+// The window spans two checkpoints from the last stable one, which bounds what a replica can make
+// others store.
 bool Replica::in_window(Sequence sequence) const {
-  return sequence > stable_.state.sequence && sequence <= stable_.state.sequence + 2 * settings_.checkpoint_every;
+  return sequence > stable_.state.sequence &&
+         sequence <= stable_.state.sequence + 2 * settings_.checkpoint_every;
 }
 
 // A message beyond the window means that this replica has fallen behind.
-bool Replica::expects(Step& step, Sequence sequence) {
+bool Replica::check_window(Step& step, Sequence sequence) {
   if (in_window(sequence)) return true;
   missed_ = std::max(missed_, sequence);
-  watch(step);
+  arm_timers(step);
   return false;
 }
 
@@ -20,13 +22,14 @@ bool Replica::expects(Step& step, Sequence sequence) {
 
 void Replica::propose(Step& step) {
   while (!queue_.empty() && in_window(last_ + 1) && last_ < executed_ + settings_.max_in_flight) {
-    PrePrepare m{view_, last_ + 1, {}, {}};
+    PrePrepare m{.view = view_, .sequence = last_ + 1, .requests = {}, .signature = {}};
     for (; !queue_.empty() && m.requests.size() < settings_.max_batch; queue_.pop_front())
-      if (const auto waits = waiting_.find(queue_.front()); waits != waiting_.end()) m.requests.push_back(waits->second);
+      if (const auto waits = waiting_.find(queue_.front()); waits != waiting_.end())
+        m.requests.push_back(waits->second);
     if (m.requests.empty()) return;
     step.count(kProposals, static_cast<double>(m.requests.size()));
     m.signature = signer_.sign(Proposal{view_, m.sequence, digest_of(m.requests)});
-    send_others(step, m);
+    send_to_peers(step, m);
     accept(step, std::move(m));
   }
 }
@@ -35,94 +38,105 @@ void Replica::propose(Step& step) {
 
 void Replica::on_message(Step& step, core::NodeId from, const PrePrepare& m) {
   const Proposal proposal{m.view, m.sequence, digest_of(m.requests)};
-  if (m.signature.signer != primary_of(m.view) || !has_signed(m.signature, proposal))
+  if (m.signature.signer != primary_of(m.view) || !verify_signature(m.signature, proposal))
     throw core::Malformed("not signed by the primary");
   for (const Request& request : m.requests)
-    if (!is_genuine(request)) throw core::Malformed("not signed by a client");
-  if (!is_replica(from) || !expects(step, m.sequence)) return;
+    if (!has_valid_signature(request)) throw core::Malformed("not signed by a client");
+  if (!is_replica(from) || !check_window(step, m.sequence)) return;
   Slot& slot = slots_[m.sequence];
   if (!slot.committed && is_decided(slot, proposal)) {
-    // It is decided without this replica, which may have received a different proposal or want another view.
-    slot.accepted = m, slot.digest = proposal.digest, slot.committed = true;
+    // It is decided without this replica, which may have received a different proposal or want
+    // another view.
+    slot.accepted = m;
+    slot.digest = proposal.digest;
+    slot.committed = true;
     slot.commits[id_] = proposal;
     step.persist(SaveAccepted{m});
     return execute(step);
   }
-  if (changing_ || m.view != view_ || primary_of(view_) == id_) return watch(step);
+  if (changing_ || m.view != view_ || primary_of(view_) == id_) return arm_timers(step);
   if (!slot.accepted || slot.accepted->view != view_) return accept(step, m);
   if (slot.digest != proposal.digest)
-    step.log(names_.of(m.signature.signer) + " has signed two proposals for " + std::to_string(m.sequence));
+    step.log(names_.of(m.signature.signer) + " has signed two proposals for " +
+             std::to_string(m.sequence));
 }
 
 void Replica::accept(Step& step, PrePrepare m) {
   const Proposal proposal{m.view, m.sequence, digest_of(m.requests)};
   Slot& slot = slots_[m.sequence];
   last_ = std::max(last_, m.sequence);
-  if (slot.committed && slot.digest != proposal.digest) return;  // Decided in a later view; this one started late.
+  // Decided in a later view; this one started late.
+  if (slot.committed && slot.digest != proposal.digest) return;
   if (primary_of(view_) != id_) {
     slot.prepares[id_] = {proposal, signer_.sign(proposal)};
-    send_others(step, slot.prepares[id_]);
+    send_to_peers(step, slot.prepares[id_]);
   }
   if (m.sequence > executed_)
-    for (const Request& request : m.requests) wait_for(step, request);
+    for (const Request& request : m.requests) track_request(step, request);
   step.persist(SaveAccepted{m});
   slot.digest = proposal.digest;
   slot.accepted = std::move(m);
-  advance(step, proposal.sequence);
-  watch(step);
+  advance_slot(step, proposal.sequence);
+  arm_timers(step);
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const Prepare& m) {
   const Proposal& proposal = m.proposal;
-  if (m.signature.signer != from || !has_signed(m.signature, proposal)) throw core::Malformed("not signed by its sender");
-  if (!is_replica(from) || from == primary_of(proposal.view) || !expects(step, proposal.sequence)) return;
+  if (m.signature.signer != from || !verify_signature(m.signature, proposal))
+    throw core::Malformed("not signed by its sender");
+  if (!is_replica(from) || from == primary_of(proposal.view) ||
+      !check_window(step, proposal.sequence))
+    return;
   Prepare& known = slots_[proposal.sequence].prepares[from];
   if (known.proposal.view > proposal.view) return;
   known = m;
-  advance(step, proposal.sequence);
+  advance_slot(step, proposal.sequence);
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const Commit& m) {
-  if (!is_replica(from) || !expects(step, m.proposal.sequence)) return;
+  if (!is_replica(from) || !check_window(step, m.proposal.sequence)) return;
   Proposal& known = slots_[m.proposal.sequence].commits[from];
   if (known.view > m.proposal.view) return;
   known = m.proposal;
-  advance(step, m.proposal.sequence);
+  advance_slot(step, m.proposal.sequence);
 }
 
 // A quorum has committed to it, so no other proposal can commit in any view.
 bool Replica::is_decided(const Slot& slot, const Proposal& proposal) const {
-  const auto agree =
-      std::count_if(slot.commits.begin(), slot.commits.end(), [&](const auto& one) { return one.second == proposal; });
+  const auto agree = std::count_if(slot.commits.begin(), slot.commits.end(),
+                                   [&](const auto& entry) { return entry.second == proposal; });
   return static_cast<std::size_t>(agree) >= quorum();
 }
 
-void Replica::advance(Step& step, Sequence sequence) {
+void Replica::advance_slot(Step& step, Sequence sequence) {
   Slot& slot = slots_[sequence];
-  if (!slot.accepted) return watch(step);
+  if (!slot.accepted) return arm_timers(step);
   const Proposal proposal{slot.accepted->view, sequence, slot.digest};
   const bool was = slot.prepared && slot.prepared->proposal == proposal;
   if (!was && !changing_ && proposal.view == view_) {
-    Prepared proof{proposal, slot.accepted->requests, slot.accepted->signature, {}};
+    PreparedCertificate proof{proposal, slot.accepted->requests, slot.accepted->signature, {}};
     for (const auto& [from, prepare] : slot.prepares)
       if (prepare.proposal == proposal) proof.backups.push_back(prepare.signature);
     if (proof.backups.size() + 1 < quorum()) return;
     step.persist(SavePrepared{proof});
     slot.prepared = std::move(proof);
     slot.commits[id_] = proposal;
-    send_others(step, Commit{proposal});
+    send_to_peers(step, Commit{proposal});
   }
-  // Decided requests are voted on again in each view, for the sake of replicas that missed the decision.
+  // Decided requests are voted on again in each view, for the sake of replicas that missed the
+  // decision.
   if (slot.committed) return;
   slot.committed = is_decided(slot, proposal) || (settings_.flaws.skip_commit && slot.prepared);
   if (slot.committed) execute(step);
 }
 
 // Resends this replica's messages for that sequence number.
-void Replica::help(Step& step, core::NodeId who, const Slot& slot) const {
+void Replica::resend_slot(Step& step, core::NodeId who, const Slot& slot) const {
   if (slot.accepted) step.send(who, *slot.accepted);
-  if (const auto own = slot.prepares.find(id_); own != slot.prepares.end()) step.send(who, own->second);
-  if (const auto own = slot.commits.find(id_); own != slot.commits.end()) step.send(who, Commit{own->second});
+  if (const auto own = slot.prepares.find(id_); own != slot.prepares.end())
+    step.send(who, own->second);
+  if (const auto own = slot.commits.find(id_); own != slot.commits.end())
+    step.send(who, Commit{own->second});
 }
 
 }  // namespace pbft

@@ -4,15 +4,17 @@ namespace pbft {
 
 void ClientProtocol::begin(core::Step& step, Session& session) const {
   if (session.process == 0) {
-    session.process = static_cast<std::uint64_t>(id_) << consensus::kSessionBits | step.numbers->take();
+    session.process =
+        static_cast<std::uint64_t>(id_) << consensus::kSessionBits | step.numbers->take();
     session.own.serial = 0;
   }
   ++session.own.serial;
   session.own.answers.clear();
-  session.operation = clients::operation_of(session.process, session.own.serial);
+  session.operation = clients::make_operation_id(session.process, session.own.serial);
 }
 
-std::vector<core::NodeId> ClientProtocol::also_asked(const Session& session, core::NodeId target) const {
+std::vector<core::NodeId> ClientProtocol::extra_targets(const Session& session,
+                                                        core::NodeId target) const {
   std::vector<core::NodeId> others;
   if (session.target == core::kNobody) return others;
   for (const auto id : replicas_)
@@ -22,31 +24,41 @@ std::vector<core::NodeId> ClientProtocol::also_asked(const Session& session, cor
 
 Request ClientProtocol::request(const Session& session) const {
   const auto& o = session.wants;
-  const consensus::Command command{session.process, session.own.serial, o.function, o.key, o.value, o.expected, 0};
+  const consensus::Command command{.session = session.process,
+                                   .serial = session.own.serial,
+                                   .function = o.function,
+                                   .key = o.key,
+                                   .value = o.value,
+                                   .expected = o.expected,
+                                   .max_sessions = 0};
   return {command, signer_.sign(command)};
 }
 
-clients::Heard ClientProtocol::hear(core::Step&, core::NodeId from, const Reply& m, Session& session) {
+clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
+                                                Session& session) {
   if (std::find(replicas_.begin(), replicas_.end(), from) == replicas_.end()) return {};
   session.own.answers[from] = m;
   std::size_t equal = 0;
   View view = m.view;
   for (const auto& [replica, other] : session.own.answers)
-    if (other.result == m.result) ++equal, view = std::min(view, other.view);
+    if (other.result == m.result) {
+      ++equal;
+      view = std::min(view, other.view);
+    }
   if (equal <= (replicas_.size() - 1) / 3 && !settings.flaws.trust_first) return {};
   view_ = view;
   switch (m.result.status) {
     case consensus::Status::ok:
-      return clients::Heard::end(core::Outcome::ok, m.result.value);
+      return clients::ReplyAction::end(core::Outcome::ok, m.result.value);
     case consensus::Status::mismatch:
     case consensus::Status::absent:
-      return clients::Heard::end(core::Outcome::failed);
+      return clients::ReplyAction::end(core::Outcome::failed);
     case consensus::Status::expired:
     case consensus::Status::not_leader:
     case consensus::Status::elsewhere:
       break;
   }
-  return clients::Heard::end(core::Outcome::unknown);
+  return clients::ReplyAction::end(core::Outcome::unknown);
 }
 
 }  // namespace pbft

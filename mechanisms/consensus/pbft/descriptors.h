@@ -9,9 +9,10 @@ inline constexpr core::Descriptor kPbft{
     .title = "PBFT cluster",
     .summary = "A replica of a key-value store that stays correct while some replicas lie.",
     .products = "BFT-SMaRt",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 4,
-    .guarantees = {"Linearizable for each key", "Replicas that don't lie agree while fewer than a third of them lie"},
+    .guarantees = {"Linearizable for each key",
+                   "Replicas that don't lie agree while fewer than a third of them lie"},
     .usual_role = "backup",
 };
 
@@ -19,7 +20,7 @@ inline constexpr core::Descriptor kPbftClient{
     .name = "pbft-client",
     .title = "PBFT clients",
     .summary = "Clients of a key-value store on PBFT.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
     .nodes = 2,
 };
 

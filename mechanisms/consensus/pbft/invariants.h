@@ -1,4 +1,5 @@
-// The safety property of PBFT (pbft.h), checked after every step of an honest replica: all execute the same requests in order.
+// The safety property of PBFT (pbft.h), checked after every step of an honest replica: all execute
+// the same requests in order.
 #pragma once
 #include <map>
 #include <span>
@@ -10,19 +11,22 @@ namespace pbft {
 
 class Invariants {
  public:
-  // `all` is in cluster order, with null for a replica that is down or Byzantine. Returns a description of the invariant that the
-  // step of `all[stepped]` violated, or an empty string.
+  // `all` is in cluster order, with null for a replica that is down or Byzantine. Returns a
+  // description of the invariant that the step of `all[stepped]` violated, or an empty string.
   std::string after(std::span<const Replica* const> all, std::size_t stepped) {
-    const Replica* const one = all[stepped];
-    if (one == nullptr) return "";
-    const auto [known, fresh] = stores_.emplace(one->executed(), one->store().digest());
-    if (known->second == one->store().digest()) return "";
-    return "Agreement: replica " + one->name() + " has executed different requests up to number " +
-           std::to_string(one->executed()) + " than another honest replica";
+    const Replica* const replica = all[stepped];
+    if (replica == nullptr) return "";
+    const auto [known, fresh] =
+        stores_.emplace(replica->last_executed(), replica->store().digest());
+    if (known->second == replica->store().digest()) return "";
+    return "Agreement: replica " + replica->name() +
+           " has executed different requests up to number " +
+           std::to_string(replica->last_executed()) + " than another honest replica";
   }
 
  private:
-  std::map<Sequence, std::uint64_t> stores_;  // The first store fingerprint seen after each sequence number.
+  // The first store fingerprint seen after each sequence number.
+  std::map<Sequence, std::uint64_t> stores_;
 };
 
 }  // namespace pbft

@@ -1,5 +1,6 @@
-// The messages of PBFT's clients and replicas, in the order of the paper (pbft.h). Anything that may be shown to a third replica
-// is signed. For the rest it is enough to know the sender, which the network authenticates.
+// The messages of PBFT's clients and replicas, in the order of the paper (pbft.h). Anything that
+// may be shown to a third replica is signed. For the rest it is enough to know the sender, which
+// the network authenticates.
 #pragma once
 #include <vector>
 
@@ -8,27 +9,31 @@
 
 namespace pbft {
 
-using View = std::uint64_t;                       // The primary rotates with the view, starting at the first replica in view 0.
-using Sequence = std::uint64_t;                   // A position in the agreed order, from 1.
-using Digest = std::uint64_t;                     // A hash of a longer value.
-inline constexpr View kLastView = View(1) << 62;  // Unreachable in practice; higher views are rejected.
+// The primary rotates with the view, starting at the first replica in view 0.
+using View = std::uint64_t;
+using Sequence = std::uint64_t;  // A position in the agreed order, from 1.
+using Digest = std::uint64_t;    // A hash of a longer value.
+// Unreachable in practice; higher views are rejected.
+inline constexpr View kLastView = View(1) << 62;
 
 struct Request {
   consensus::Command command;
   Signature signature;  // The client's signature over the command.
   FIELDS(Request, command, signature)
-  core::Call call() const {
-    const std::uint64_t operation = clients::operation_of(command.session, command.serial);
+  core::CallIds call() const {
+    const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
     return {operation, operation, false};
   }
 };
-inline bool is_genuine(const Request& request) {
-  return request.signature.signer == core::NodeId(request.command.session >> consensus::kSessionBits) &&
-         has_signed(request.signature, request.command);
+inline bool has_valid_signature(const Request& request) {
+  return request.signature.signer ==
+             core::NodeId(request.command.session >> consensus::kSessionBits) &&
+         verify_signature(request.signature, request.command);
 }
 inline Digest digest_of(const std::vector<Request>& requests) {
   const core::Bytes bytes = core::encode(requests);
-  return core::fingerprint(0, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
+  return core::fingerprint(
+      0, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
 }
 struct Reply {
   View view{};
@@ -36,10 +41,11 @@ struct Reply {
   std::uint64_t serial{};
   consensus::Result result;
   FIELDS(Reply, view, session, serial, result)
-  core::Call call() const { return {0, clients::operation_of(session, serial), true}; }
+  core::CallIds call() const { return {0, clients::make_operation_id(session, serial), true}; }
 };
 
-// Section 4.2. The subject of agreement: in this view, the requests with this digest get this sequence number.
+// Section 4.2. The subject of agreement: in this view, the requests with this digest get this
+// sequence number.
 struct Proposal {
   View view{};
   Sequence sequence{};
@@ -64,30 +70,31 @@ struct Commit {
 };
 
 // Section 4.3. The state of the store after all requests up to this sequence number.
-struct State {
+struct StateDigest {
   Sequence sequence{};
   Digest digest{};
-  FIELDS(State, sequence, digest)
+  FIELDS(StateDigest, sequence, digest)
 };
 struct Checkpoint {
-  State state;
+  StateDigest state;
   Signature signature;
   FIELDS(Checkpoint, state, signature)
 };
 
-// Section 4.4. Proof that nothing else can have been decided at this sequence number, in this view or an earlier one.
-struct Prepared {
+// Section 4.4. Proof that nothing else can have been decided at this sequence number, in this view
+// or an earlier one.
+struct PreparedCertificate {
   Proposal proposal;
   std::vector<Request> requests;
   Signature primary;
   std::vector<Signature> backups;
-  FIELDS(Prepared, proposal, requests, primary, backups)
+  FIELDS(PreparedCertificate, proposal, requests, primary, backups)
 };
 struct ViewChange {
   View view{};  // The view to change to.
-  State stable;
+  StateDigest stable;
   std::vector<Signature> proof;  // Of the stable checkpoint.
-  std::vector<Prepared> prepared;
+  std::vector<PreparedCertificate> prepared;
   Signature signature;  // Over this whole message, with the signature left empty.
   FIELDS(ViewChange, view, stable, proof, prepared, signature)
 };
@@ -108,11 +115,11 @@ struct Fetch {
   Sequence sequence{};
   FIELDS(Fetch, sequence)
 };
-struct Transfer {
-  State state;
+struct StateTransfer {
+  StateDigest state;
   std::vector<Signature> proof;
   core::Bytes data;
-  FIELDS(Transfer, state, proof, data)
+  FIELDS(StateTransfer, state, proof, data)
 };
 
 }  // namespace pbft

@@ -1,7 +1,9 @@
-// Signatures: proof of who said something, which can be shown to others. A node can sign only in its own name.
+// Signatures: proof of who said something, which can be shown to others. A node can sign only in
+// its own name.
 //
-// There is no real cryptography here, but the properties that the protocol needs still hold: a Signer exists only in the node
-// whose id it carries, and a modified message no longer matches its signature. No code in this program forges another node's.
+// There is no real cryptography here, but the properties that the protocol needs still hold: a
+// Signer exists only in the node whose id it carries, and a modified message no longer matches its
+// signature. No code in this program forges another node's.
 #pragma once
 #include <string_view>
 
@@ -20,11 +22,12 @@ struct Signature {
 namespace detail {
 
 template <core::Described T>
-std::uint64_t mark_of(core::NodeId signer, const T& what) {
+std::uint64_t compute_signature(core::NodeId signer, const T& what) {
   const core::Bytes bytes = core::encode(what);
   const std::uint64_t secret = core::fingerprint(signer, "the signer's secret");
-  return core::fingerprint(secret ^ core::type_id<T>,
-                           std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
+  return core::fingerprint(
+      secret ^ core::type_id<T>,
+      std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()));
 }
 
 }  // namespace detail
@@ -34,7 +37,7 @@ class Signer {
   explicit Signer(core::NodeId self) : self_(self) {}
   template <core::Described T>
   Signature sign(const T& what) const {
-    return {self_, detail::mark_of(self_, what)};
+    return {self_, detail::compute_signature(self_, what)};
   }
   friend bool operator==(const Signer&, const Signer&) = default;
 
@@ -43,8 +46,8 @@ class Signer {
 };
 
 template <core::Described T>
-bool has_signed(const Signature& signature, const T& what) {
-  return signature.mark == detail::mark_of(signature.signer, what);
+bool verify_signature(const Signature& signature, const T& what) {
+  return signature.mark == detail::compute_signature(signature.signer, what);
 }
 
 }  // namespace pbft

@@ -1,32 +1,40 @@
-// How replicas replace a faulty primary (section 4.4). Anything that may have been executed is proposed again: every quorum
-// contains at least one honest replica with the proof that it was prepared.
+// How replicas replace a faulty primary (section 4.4). Anything that may have been executed is
+// proposed again: every quorum contains at least one honest replica with the proof that it was
+// prepared.
 #include <set>
 
 #include "mechanisms/consensus/pbft/pbft.h"
 
 namespace pbft {
 
-void Replica::leave(Step& step, View next) {
+void Replica::start_view_change(Step& step, View next) {
   if (next > kLastView) return;
-  view_ = next, changing_ = true, ++attempts_;
-  progress(step);
-  step.persist(SaveView{view_, true});
+  view_ = next;
+  changing_ = true;
+  ++attempts_;
+  reset_view_timer(step);
+  step.persist(SaveView{.view = view_, .changing = true});
   step.count(kViewChanges);
   step.gauge(kView, static_cast<double>(view_));
-  step.log("wants view " + std::to_string(view_) + " with " + names_.of(primary_of(view_)) + " as the primary");
-  ViewChange m{view_, stable_.state, stable_.proof, {}, {}};
+  step.log("wants view " + std::to_string(view_) + " with " + names_.of(primary_of(view_)) +
+           " as the primary");
+  ViewChange m{.view = view_,
+               .stable = stable_.state,
+               .proof = stable_.proof,
+               .prepared = {},
+               .signature = {}};
   for (const auto& [sequence, slot] : slots_)
     if (slot.prepared) m.prepared.push_back(*slot.prepared);
   m.signature = signer_.sign(m);
   changes_[id_] = m;
-  send_others(step, m);
-  begin_when_ready(step);
-  watch(step);
+  send_to_peers(step, m);
+  maybe_send_new_view(step);
+  arm_timers(step);
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const ViewChange& m) {
   if (!is_replica(from) || m.signature.signer != from) return;
-  if (!is_sound(m)) throw core::Malformed("the view change has no valid proof");
+  if (!is_valid_proof(m)) throw core::Malformed("the view change has no valid proof");
   if (m.view <= view_ && !changing_) {
     if (began_) step.send(from, *began_);
     return;
@@ -34,52 +42,56 @@ void Replica::on_message(Step& step, core::NodeId from, const ViewChange& m) {
   ViewChange& known = changes_[from];
   if (known.view > m.view) return;
   known = m;
-  begin_when_ready(step);
+  maybe_send_new_view(step);
 }
 
-void Replica::begin_when_ready(Step& step) {
+void Replica::maybe_send_new_view(Step& step) {
   // If more than f replicas want a later view, at least one of them is honest.
   std::vector<View> later;
   for (const auto& [replica, change] : changes_)
     if (change.view > view_) later.push_back(change.view);
-  if (later.size() > liars()) return leave(step, *std::min_element(later.begin(), later.end()));
-  NewView m{view_, {}, {}};
+  if (later.size() > max_faulty())
+    return start_view_change(step, *std::min_element(later.begin(), later.end()));
+  NewView m{.view = view_, .changes = {}, .proposals = {}};
   for (const auto& [replica, change] : changes_)
     if (change.view == view_) m.changes.push_back(change);
   if (!changing_ || m.changes.size() + later.size() < quorum()) return;
-  // Start the timer only now, so that a lone replica does not run ahead. Replicas in later views count too: they will not come
-  // back, and without them neither view may ever reach a quorum.
-  if (!std::exchange(patient_, true)) step.set_timer(Alarm::patience, patience());
+  // Start the timer only now, so that a lone replica does not run ahead. Replicas in later views
+  // count too: they will not come back, and without them neither view may ever reach a quorum.
+  if (!std::exchange(patient_, true)) step.set_timer(TimerKind::patience, view_change_timeout());
   if (m.changes.size() < quorum() || primary_of(view_) != id_) return;
-  const Plan begins = plan(m.changes);
+  const NewViewPlan begins = plan_new_view(m.changes);
   for (std::size_t i = 0; i < begins.requests.size(); ++i)
-    m.proposals.push_back(signer_.sign(Proposal{view_, begins.stable.sequence + 1 + i, digest_of(begins.requests[i])}));
-  send_others(step, m);
-  enter(step, m, begins);
+    m.proposals.push_back(signer_.sign(
+        Proposal{view_, begins.stable.sequence + 1 + i, digest_of(begins.requests[i])}));
+  send_to_peers(step, m);
+  enter_view(step, m, begins);
 }
 
 // For each sequence number, the requests prepared in the latest view, or a no-op if there are none.
-Replica::Plan Replica::plan(const std::vector<ViewChange>& changes) const {
-  Plan plan;
-  std::map<Sequence, const Prepared*> latest;
+Replica::NewViewPlan Replica::plan_new_view(const std::vector<ViewChange>& changes) const {
+  NewViewPlan plan;
+  std::map<Sequence, const PreparedCertificate*> latest;
   for (const ViewChange& change : changes) {
     if (change.stable.sequence > plan.stable.sequence) plan.stable = change.stable;
-    for (const Prepared& one : change.prepared) {
-      const Prepared*& known = latest[one.proposal.sequence];
-      if (known == nullptr || known->proposal.view < one.proposal.view) known = &one;
+    for (const PreparedCertificate& certificate : change.prepared) {
+      const PreparedCertificate*& known = latest[certificate.proposal.sequence];
+      if (known == nullptr || known->proposal.view < certificate.proposal.view)
+        known = &certificate;
     }
   }
   latest.erase(latest.begin(), latest.upper_bound(plan.stable.sequence));
   if (latest.empty()) return plan;
   plan.requests.resize(latest.rbegin()->first - plan.stable.sequence);
   if (settings_.flaws.ignore_prepared) return plan;
-  for (const auto& [sequence, one] : latest) plan.requests[sequence - plan.stable.sequence - 1] = one->requests;
+  for (const auto& [sequence, one] : latest)
+    plan.requests[sequence - plan.stable.sequence - 1] = one->requests;
   return plan;
 }
 
 // --- Validating proofs.
 
-bool Replica::is_sound(const Prepared& proof, const ViewChange& of) const {
+bool Replica::is_valid_proof(const PreparedCertificate& proof, const ViewChange& of) const {
   const Proposal& proposal = proof.proposal;
   const Sequence stable = of.stable.sequence;
   if (proposal.view >= of.view || proposal.sequence <= stable ||
@@ -87,19 +99,23 @@ bool Replica::is_sound(const Prepared& proof, const ViewChange& of) const {
     return false;
   if (digest_of(proof.requests) != proposal.digest) return false;
   const core::NodeId primary = primary_of(proposal.view);
-  if (proof.primary.signer != primary || !has_signed(proof.primary, proposal)) return false;
+  if (proof.primary.signer != primary || !verify_signature(proof.primary, proposal)) return false;
   std::set<core::NodeId> backups;
-  for (const Signature& one : proof.backups)
-    if (is_replica(one.signer) && one.signer != primary && has_signed(one, proposal)) backups.insert(one.signer);
+  for (const Signature& signature : proof.backups)
+    if (is_replica(signature.signer) && signature.signer != primary &&
+        verify_signature(signature, proposal))
+      backups.insert(signature.signer);
   return backups.size() + 1 >= quorum();
 }
 
-bool Replica::is_sound(const ViewChange& m) const {
+bool Replica::is_valid_proof(const ViewChange& m) const {
   ViewChange unsigned_one = m;
   unsigned_one.signature = {};
-  if (m.view > kLastView || !has_signed(m.signature, unsigned_one)) return false;
-  if (m.stable.sequence > 0 && !proven(m.stable, m.proof)) return false;
-  return std::all_of(m.prepared.begin(), m.prepared.end(), [&](const Prepared& one) { return is_sound(one, m); });
+  if (m.view > kLastView || !verify_signature(m.signature, unsigned_one)) return false;
+  if (m.stable.sequence > 0 && !is_checkpoint_proven(m.stable, m.proof)) return false;
+  return std::all_of(
+      m.prepared.begin(), m.prepared.end(),
+      [&](const PreparedCertificate& certificate) { return is_valid_proof(certificate, m); });
 }
 
 // Any replica may relay it, because it contains the new primary's signatures.
@@ -107,28 +123,32 @@ void Replica::on_message(Step& step, core::NodeId, const NewView& m) {
   if (m.view > kLastView || m.view < view_ || (m.view == view_ && !changing_)) return;
   std::set<core::NodeId> replicas;
   for (const ViewChange& change : m.changes)
-    if (change.view == m.view && is_replica(change.signature.signer) && is_sound(change))
+    if (change.view == m.view && is_replica(change.signature.signer) && is_valid_proof(change))
       replicas.insert(change.signature.signer);
-  if (replicas.size() < quorum() || replicas.size() != m.changes.size()) throw core::Malformed("no quorum requested that view");
-  const Plan begins = plan(m.changes);
+  if (replicas.size() < quorum() || replicas.size() != m.changes.size())
+    throw core::Malformed("no quorum requested that view");
+  const NewViewPlan begins = plan_new_view(m.changes);
   if (m.proposals.size() != begins.requests.size())
     throw core::Malformed("the new view's proposals do not match its view changes");
   for (std::size_t i = 0; i < m.proposals.size(); ++i) {
     const Proposal proposal{m.view, begins.stable.sequence + 1 + i, digest_of(begins.requests[i])};
-    if (m.proposals[i].signer != primary_of(m.view) || !has_signed(m.proposals[i], proposal))
+    if (m.proposals[i].signer != primary_of(m.view) || !verify_signature(m.proposals[i], proposal))
       throw core::Malformed("the new view's proposals do not match its view changes");
   }
-  enter(step, m, begins);
+  enter_view(step, m, begins);
 }
 
-void Replica::enter(Step& step, const NewView& m, const Plan& begins) {
-  view_ = m.view, changing_ = false, began_ = m;
-  progress(step);
-  step.persist(SaveView{view_, false});
+void Replica::enter_view(Step& step, const NewView& m, const NewViewPlan& begins) {
+  view_ = m.view;
+  changing_ = false;
+  began_ = m;
+  reset_view_timer(step);
+  step.persist(SaveView{.view = view_, .changing = false});
   step.persist(SaveNewView{m});
   step.count(kLeaderChanges);
   step.gauge(kView, static_cast<double>(view_));
-  step.log("view " + std::to_string(view_) + " begins, the primary is " + names_.of(primary_of(view_)));
+  step.log("view " + std::to_string(view_) + " begins, the primary is " +
+           names_.of(primary_of(view_)));
   last_ = begins.stable.sequence + begins.requests.size();
   // Later proposals were not prepared by any replica in the quorum.
   for (auto slot = slots_.upper_bound(last_); slot != slots_.end(); ++slot)
@@ -137,11 +157,11 @@ void Replica::enter(Step& step, const NewView& m, const Plan& begins) {
     if (const Sequence sequence = begins.stable.sequence + 1 + i; sequence > stable_.state.sequence)
       accept(step, {view_, sequence, begins.requests[i], m.proposals[i]});
   queue_.clear();
-  if (!leads()) forward(step);
+  if (!is_primary()) forward_to_primary(step);
   else
     for (const auto& [session, request] : waiting_) queue_.push_back(session);
-  if (leads()) propose(step);
-  watch(step);
+  if (is_primary()) propose(step);
+  arm_timers(step);
 }
 
 }  // namespace pbft

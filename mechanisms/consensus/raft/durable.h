@@ -31,7 +31,10 @@ struct Durable {
   std::vector<Entry> entries;  // The entries after the snapshot.
 
   using Writes = core::Types<SaveVote, SaveEntries, SaveSnapshot>;
-  void apply(const SaveVote& vote) { term = vote.term, voted_for = vote.voted_for; }
+  void apply(const SaveVote& vote) {
+    term = vote.term;
+    voted_for = vote.voted_for;
+  }
   void apply(const SaveEntries& save) {
     CHECK(save.first > snapshot.index && save.first <= snapshot.index + entries.size() + 1);
     entries.resize(save.first - snapshot.index - 1);
@@ -41,14 +44,16 @@ struct Durable {
     if (newer.index <= snapshot.index) return;
     const std::uint64_t replaced = newer.index - snapshot.index;
     const bool follows = replaced <= entries.size() && entries[replaced - 1].term == newer.term;
-    if (follows) entries.erase(entries.begin(), entries.begin() + static_cast<std::ptrdiff_t>(replaced));
+    if (follows)
+      entries.erase(entries.begin(), entries.begin() + static_cast<std::ptrdiff_t>(replaced));
     else entries.clear();
     snapshot = newer;
   }
-  void image(core::Step& step) const {
-    step.persist(SaveVote{term, voted_for});
+  void write_snapshot(core::Step& step) const {
+    step.persist(SaveVote{.term = term, .voted_for = voted_for});
     if (snapshot.index > 0) step.persist(snapshot);
-    if (!entries.empty()) step.persist(SaveEntries{snapshot.index + 1, entries});
+    if (!entries.empty())
+      step.persist(SaveEntries{.first = snapshot.index + 1, .entries = entries});
   }
 };
 

@@ -25,9 +25,10 @@ struct Insides {
   std::vector<FollowerInsides> followers;  // Of a leader.
   std::uint64_t keys{};                    // Number of keys in the owner's store.
   std::vector<std::string> entries;        // The owner's descriptions of the last entries.
-  FIELDS(Insides, term, voted_for, leader, snapshot, last, commit, applied, newest, voters, next_voters, followers, keys, entries)
+  FIELDS(Insides, term, voted_for, leader, snapshot, last, commit, applied, newest, voters,
+         next_voters, followers, keys, entries)
   friend core::Picture picture(const Insides& shown) {
-    return {.log = core::Entries{shown.last, shown.commit, shown.newest, shown.entries}};
+    return {.log = core::LogTail{shown.last, shown.commit, shown.newest, shown.entries}};
   }
 };
 

@@ -18,7 +18,7 @@ class Log {
   Index first() const { return base_ + 1; }
   Index last() const { return base_ + entries_.size(); }
   Term last_term() const { return entries_.empty() ? base_term_ : entries_.back().term; }
-  bool holds(Index i) const { return i > base_ && i <= last(); }
+  bool has_entry(Index i) const { return i > base_ && i <= last(); }
   // The term of the base entry is known too.
   bool knows_term(Index i) const { return i >= base_ && i <= last(); }
   Term term(Index i) const {
@@ -26,12 +26,13 @@ class Log {
     return i == base_ ? base_term_ : entries_[i - base_ - 1].term;
   }
   const Entry& at(Index i) const {
-    CHECK(holds(i));
+    CHECK(has_entry(i));
     return entries_[i - base_ - 1];
   }
 
   void append(Entry entry) {
-    if (const auto* config = std::get_if<Configuration>(&entry.payload)) configs_.emplace_back(last() + 1, *config);
+    if (const auto* config = std::get_if<Configuration>(&entry.payload))
+      configs_.emplace_back(last() + 1, *config);
     entries_.push_back(std::move(entry));
     ++version_;
   }
@@ -43,13 +44,15 @@ class Log {
     while (configs_.back().first >= from) configs_.pop_back();
     ++version_;
   }
-  // Replaces everything up to `index` with a snapshot. Later entries are kept if they are consistent with it (section 7).
-  // `config` is passed by value because it may refer to an entry that is being removed.
+  // Replaces everything up to `index` with a snapshot. Later entries are kept if they are
+  // consistent with it (section 7). `config` is passed by value because it may refer to an entry
+  // that is being removed.
   void compact(Index index, Term term, Configuration config) {
     if (index <= base_) return;
-    const bool follows = holds(index) && this->term(index) == term;
+    const bool follows = has_entry(index) && this->term(index) == term;
     if (follows) {
-      entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(index - base_));
+      entries_.erase(entries_.begin(),
+                     entries_.begin() + static_cast<std::ptrdiff_t>(index - base_));
       std::erase_if(configs_, [&](const auto& c) { return c.first <= index; });
     } else {
       entries_.clear();
@@ -71,7 +74,7 @@ class Log {
   }
 
   // Changes on every append or truncation, so that observers can cheaply skip unchanged logs.
-  std::uint64_t version() const { return version_; }
+  std::uint64_t change_count() const { return version_; }
 
   friend bool operator==(const Log&, const Log&) = default;
 
@@ -79,7 +82,8 @@ class Log {
   Index base_ = 0;
   Term base_term_ = 0;
   std::vector<Entry> entries_;
-  std::vector<std::pair<Index, Configuration>> configs_;  // Ascending; the first applies at the base.
+  // Ascending; the first applies at the base.
+  std::vector<std::pair<Index, Configuration>> configs_;
   std::uint64_t version_ = 0;
 };
 

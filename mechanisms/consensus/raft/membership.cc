@@ -1,22 +1,25 @@
-// Membership changes: joint consensus (section 6), and single-server changes (thesis, chapter 4). New servers catch up before
-// they vote (thesis, section 4.2.1).
+// Membership changes: joint consensus (section 6), and single-server changes (thesis, chapter 4).
+// New servers catch up before they vote (thesis, section 4.2.1).
 #include "mechanisms/consensus/raft/raft.h"
 
 namespace raft {
 
-std::string Server::list(const std::vector<core::NodeId>& ids) const {
+std::string Server::format_ids(const std::vector<core::NodeId>& ids) const {
   std::string all;
   for (const auto id : ids) all += (all.empty() ? "" : " ") + name_of(id);
   return all;
 }
 
-// The leader replicates to the members of the latest configuration, and to servers that are catching up.
+// The leader replicates to the members of the latest configuration, and to servers that are
+// catching up.
 void Server::track_members() {
   auto& leader = std::get<Leader>(role_);
-  std::vector<core::NodeId> wanted = log_.config().everybody();
-  if (leader.change) wanted.insert(wanted.end(), leader.change->learners.begin(), leader.change->learners.end());
-  std::erase_if(leader.others,
-                [&](const auto& other) { return std::find(wanted.begin(), wanted.end(), other.first) == wanted.end(); });
+  std::vector<core::NodeId> wanted = log_.config().all_voters();
+  if (leader.change)
+    wanted.insert(wanted.end(), leader.change->learners.begin(), leader.change->learners.end());
+  std::erase_if(leader.others, [&](const auto& other) {
+    return std::find(wanted.begin(), wanted.end(), other.first) == wanted.end();
+  });
   for (const core::NodeId id : wanted)
     if (id != id_ && leader.others.count(id) == 0) {
       Progress progress;
@@ -30,13 +33,13 @@ std::string Server::change_membership(Step& step, const std::vector<std::string>
   for (std::size_t i = 1; i < words.size(); ++i) {
     const core::NodeId id = names_.find(words[i]);
     if (std::find(servers_.begin(), servers_.end(), id) == servers_.end())
-      return "`" + words[i] + "` is not a server; the servers are " + list(servers_);
+      return "`" + words[i] + "` is not a server; the servers are " + format_ids(servers_);
     ids.push_back(id);
   }
   if (ids.empty() || (words[0] != "change" && ids.size() > 1))
     return "expected " + words[0] + (words[0] == "change" ? " NODE.." : " NODE");
-  if (words[0] == "transfer") return transfer(step, ids[0]);
-  Configuration target{log_.config().voters, {}};
+  if (words[0] == "transfer") return transfer_leadership(step, ids[0]);
+  Configuration target{.voters = log_.config().voters, .next = {}};
   const auto at = std::lower_bound(target.voters.begin(), target.voters.end(), ids[0]);
   const bool there = at != target.voters.end() && *at == ids[0];
   if (words[0] == "add") {
@@ -52,42 +55,48 @@ std::string Server::change_membership(Step& step, const std::vector<std::string>
     target.next = ids;
     if (target.next == target.voters) return "they are already the members";
   }
-  return begin_change(step, std::move(target));
+  return begin_config_change(step, std::move(target));
 }
 
-std::string Server::begin_change(Step& step, Configuration target) {
+std::string Server::begin_config_change(Step& step, Configuration target) {
   auto& leader = std::get<Leader>(role_);
   if (settings_.flaws.change_by_two) {
-    // Switch directly to the new members, even during another change: two disjoint majorities can form.
-    if (target.joint()) target = Configuration{target.next, {}};
+    // Switch directly to the new members, even during another change: two disjoint majorities can
+    // form.
+    if (target.is_joint()) target = Configuration{.voters = target.next, .next = {}};
   } else {
-    if (leader.change || log_.config().joint() || log_.config_index() > commit_) return "another change is in progress";
-    // A leader must first commit an entry in its own term. Otherwise a change from an earlier term, not yet known to be
-    // superseded, could still commit (Ongaro's correction on the mailing list, July 2015).
-    if (log_.term(commit_) != term_) return "it has not committed anything in its term yet: try again";
+    if (leader.change || log_.config().is_joint() || log_.config_index() > commit_)
+      return "another change is in progress";
+    // A leader must first commit an entry in its own term. Otherwise a change from an earlier term,
+    // not yet known to be superseded, could still commit (Ongaro's correction on the mailing list,
+    // July 2015).
+    if (log_.term(commit_) != term_)
+      return "it has not committed anything in its term yet: try again";
   }
-  Change change;
-  for (const core::NodeId id : target.everybody())
+  MembershipChange change;
+  for (const core::NodeId id : target.all_voters())
     if (id != id_ && leader.others.count(id) == 0) change.learners.insert(id);
   change.target = std::move(target);
   change.round_end = log_.last();
   change.round_began = step.now;
   if (change.learners.empty() || settings_.flaws.change_by_two) {
     append(step, Entry{term_, change.target});
-    if (leads()) track_members();
+    if (is_leader()) track_members();
     return "";
   }
-  step.log("lets " + list({change.learners.begin(), change.learners.end()}) + " catch up before it votes");
+  step.log("lets " + format_ids({change.learners.begin(), change.learners.end()}) +
+           " catch up before it votes");
   leader.change = std::move(change);
   track_members();
   return "";
 }
 
-// A new voter with an empty log could stall every commit. So it first receives the log in rounds, until a round is short enough.
-void Server::catch_up(Step& step, core::NodeId from) {
+// A new voter with an empty log could stall every commit. So it first receives the log in rounds,
+// until a round is short enough.
+void Server::advance_catch_up(Step& step, core::NodeId from) {
   auto& leader = std::get<Leader>(role_);
   if (!leader.change || leader.change->learners.count(from) == 0) return;
-  Change& change = *leader.change;
+  MembershipChange& change = *leader.change;
   if (leader.others[from].match < change.round_end) return;
   const bool fast = step.now - change.round_began < settings_.election_timeout.low;
   if (!fast && change.round < settings_.catch_up_rounds) {
@@ -106,16 +115,17 @@ void Server::catch_up(Step& step, core::NodeId from) {
   const Configuration target = change.target;
   leader.change.reset();
   append(step, Entry{term_, target});
-  if (leads()) track_members();
+  if (is_leader()) track_members();
 }
 
 // A learner that is down would block this change, and so all others, forever.
-void Server::give_up_on_silent_learners(Step& step) {
+void Server::time_out_learners(Step& step) {
   auto& leader = std::get<Leader>(role_);
   if (!leader.change) return;
   const core::Duration patience = settings_.election_timeout.high * settings_.catch_up_rounds;
   for (const core::NodeId id : leader.change->learners) {
-    if (step.now <= std::max(leader.others[id].last_heard, leader.change->round_began) + patience) continue;
+    if (step.now <= std::max(leader.others[id].last_heard, leader.change->round_began) + patience)
+      continue;
     step.refuse("server " + name_of(id) + " is not responding: the change is aborted");
     leader.change.reset();
     return track_members();
@@ -125,18 +135,21 @@ void Server::give_up_on_silent_learners(Step& step) {
 void Server::on_config_committed(Step& step, Index index, const Configuration& config) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
-  step.log("members " + list(config.voters) + (config.joint() ? " with " + list(config.next) : "") + " are committed");
-  if (index != log_.config_index() || config.joint()) return;
+  step.log("members " + format_ids(config.voters) +
+           (config.is_joint() ? " with " + format_ids(config.next) : "") + " are committed");
+  if (index != log_.config_index() || config.is_joint()) return;
   // A removed leader stays on only to commit its removal; now it steps down.
-  if (!config.votes(id_)) become_follower(step, term_, core::kNobody, "it is no longer a member");
+  if (!config.is_voter(id_))
+    become_follower(step, term_, core::kNobody, "it is no longer a member");
 }
 
-// Section 6: once both majorities have the joint configuration, the new one may decide alone. Called whenever a leader commits,
-// because the leader that committed the joint configuration may have crashed before the next step.
-void Server::finish_change(Step& step) {
-  if (!leads() || !log_.config().joint() || log_.config_index() > commit_) return;
-  append(step, Entry{term_, Configuration{log_.config().next, {}}});
-  if (leads()) track_members();
+// Section 6: once both majorities have the joint configuration, the new one may decide alone.
+// Called whenever a leader commits, because the leader that committed the joint configuration may
+// have crashed before the next step.
+void Server::finish_config_change(Step& step) {
+  if (!is_leader() || !log_.config().is_joint() || log_.config_index() > commit_) return;
+  append(step, Entry{term_, Configuration{.voters = log_.config().next, .next = {}}});
+  if (is_leader()) track_members();
 }
 
 }  // namespace raft

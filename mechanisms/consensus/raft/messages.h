@@ -4,13 +4,15 @@
 
 namespace raft {
 
-// Section 5.2. `pre` marks a pre-vote, which asks whether an election could be won and changes no state (thesis, section 9.6).
+// Section 5.2. `pre` marks a pre-vote, which asks whether an election could be won and changes no
+// state (thesis, section 9.6).
 struct RequestVote {
   Term term{};
   Index last_index{};
   Term last_term{};
   bool pre{};
-  bool transfer{};  // The leader requested this election, so voters need not protect it (thesis, section 3.10).
+  // The leader requested this election, so voters need not protect it (thesis, section 3.10).
+  bool transfer{};
   FIELDS(RequestVote, term, last_index, last_term, pre, transfer)
 };
 struct VoteReply {
@@ -20,8 +22,8 @@ struct VoteReply {
   FIELDS(VoteReply, term, granted, pre)
 };
 
-// Section 5.3. With no entries, this is a heartbeat. The reply echoes `round`, which tells the leader how recently its leadership
-// was confirmed (section 8).
+// Section 5.3. With no entries, this is a heartbeat. The reply echoes `round`, which tells the
+// leader how recently its leadership was confirmed (section 8).
 struct AppendEntries {
   Term term{};
   Index prev_index{};
@@ -34,9 +36,12 @@ struct AppendEntries {
 struct AppendReply {
   Term term{};
   bool success{};
-  Index match{};     // On success, the log matches the leader's up to here. Otherwise, the rejected prev_index.
-  Index hint{};      // On failure, retry from this index (end of section 5.3) ...
-  Term hint_term{};  // ... or after the leader's last entry of this term, if any; 0: the log is too short.
+  // On success, the log matches the leader's up to here. Otherwise, the rejected prev_index.
+  Index match{};
+  // On failure, retry from `hint` (end of section 5.3), or after the leader's last entry of
+  // `hint_term`, if any. A `hint_term` of 0 means that the log is too short.
+  Index hint{};
+  Term hint_term{};
   std::uint64_t round{};
   FIELDS(AppendReply, term, success, match, hint, hint_term, round)
 };

@@ -1,30 +1,37 @@
-// Raft: a replicated log maintained by a majority of servers, despite crashes and a network that drops, delays and reorders
-// messages.
+// Raft: a replicated log maintained by a majority of servers, despite crashes and a network that
+// drops, delays and reorders messages.
 //
-// Based on Diego Ongaro and John Ousterhout, In Search of an Understandable Consensus Algorithm, extended version (2014). Section
-// numbers in comments refer to that paper; `thesis` refers to Ongaro's Consensus: Bridging Theory and Practice (2014). Read
-// messages.h (figure 2) first, then the .cc files in the order of the paper: election.cc (5.2, and thesis 9.6), replication.cc
-// (5.3, 5.4), membership.cc (6), snapshot.cc (7), reads.cc (8). server.cc ties them together: startup, roles, terms.
+// Based on Diego Ongaro and John Ousterhout, In Search of an Understandable Consensus Algorithm,
+// extended version (2014). Section numbers in comments refer to that paper; `thesis` refers to
+// Ongaro's Consensus: Bridging Theory and Practice (2014). Read messages.h (figure 2) first, then
+// the .cc files in the order of the paper: election.cc (5.2, and thesis 9.6), replication.cc (5.3,
+// 5.4), membership.cc (6), snapshot.cc (7), reads.cc (8). server.cc ties them together: startup,
+// roles, terms.
 //
 // Guarantees (figure 3), provided that disks do not lose synced writes:
 //   1. Election Safety       At most one leader is elected in a term.
 //   2. Leader Append-Only    A leader never overwrites or deletes entries in its log.
-//   3. Log Matching          Two logs with an entry of the same index and term are identical up to that entry.
-//   4. Leader Completeness   An entry committed in a term is in the log of every leader of a later term.
+//   3. Log Matching          Two logs with an entry of the same index and term are identical up to
+//                            that entry.
+//   4. Leader Completeness   An entry committed in a term is in the log of every leader of a later
+//                            term.
 //   5. State Machine Safety  No two servers deliver different commands at the same index.
 //   6. No acknowledged command is lost.
-//   7. Reads are linearizable in every mode. Lease reads also require that clocks stay within `lease_drift_bound`, and that no
-//      server's minimum election timeout is below the leader's.
+//   7. Reads are linearizable in every mode. Lease reads also require that clocks stay within
+//      `lease_drift_bound`, and that no server's minimum election timeout is below the leader's.
 // invariants.h checks 1 to 6 after every step. The history checker (labs/analysis/check) covers 7.
 //
-// Commands are opaque to Raft. The node that owns this server interprets them (mechanisms/consensus/agreement.h), for example the
-// key-value store in mechanisms/consensus/store.
+// Commands are opaque to Raft. The node that owns this server interprets them
+// (mechanisms/consensus/agreement.h), for example the key-value store in
+// mechanisms/consensus/store.
 //
-// It makes progress while a majority is up and connected, and message delay is well below the election timeout.
+// It makes progress while a majority is up and connected, and message delay is well below the
+// election timeout.
 //
-// Not implemented: asynchronous writes to the leader's own disk (thesis, 10.2.1; the host already batches the durable writes of
-// many steps), and votes for servers that are catching up. A pending membership change exists only in the leader's memory while
-// new servers catch up: if the leader is deposed before it appends the change, the change must be requested again.
+// Not implemented: asynchronous writes to the leader's own disk (thesis, 10.2.1; the host already
+// batches the durable writes of many steps), and votes for servers that are catching up. A pending
+// membership change exists only in the leader's memory while new servers catch up: if the leader is
+// deposed before it appends the change, the change must be requested again.
 #pragma once
 #include <array>
 #include <map>
@@ -46,20 +53,23 @@ namespace raft {
 
 using namespace consensus::metrics;
 
-enum class Alarm : std::uint8_t {
+enum class TimerKind : std::uint8_t {
   election,   // No word from a leader for too long.
   heartbeat,  // The leader's next heartbeat is due.
   quorum,     // The leader checks that it has heard from a majority.
   transfer,   // A leadership transfer has timed out.
 };
-constexpr auto names(Alarm) { return std::array<std::string_view, 4>{"election", "heartbeat", "quorum", "transfer"}; }
+constexpr auto names(TimerKind) {
+  return std::array<std::string_view, 4>{"election", "heartbeat", "quorum", "transfer"};
+}
 
 class Invariants;  // invariants.h
 
 class Server {
  public:
-  using Messages = core::Types<RequestVote, VoteReply, AppendEntries, AppendReply, InstallSnapshot, SnapshotReply, TimeoutNow>;
-  using Alarms = core::Types<Alarm>;
+  using Messages = core::Types<RequestVote, VoteReply, AppendEntries, AppendReply, InstallSnapshot,
+                               SnapshotReply, TimeoutNow>;
+  using Timers = core::Types<TimerKind>;
   using Durable = raft::Durable;
   using Settings = raft::Settings;
   using Insides = raft::Insides;
@@ -69,19 +79,23 @@ class Server {
       core::AdminCommand{"transfer NODE", "Transfer leadership to this server."},
       core::AdminCommand{"add NODE", "Add one server to the cluster."},
       core::AdminCommand{"remove NODE", "Remove one server from the cluster."},
-      core::AdminCommand{"change NODE..", "Change the membership to these servers, using joint consensus."},
+      core::AdminCommand{"change NODE..",
+                         "Change the membership to these servers, using joint consensus."},
       core::AdminCommand{"snapshot", "Compact the log now."},
       core::AdminCommand{"campaign", "Start an election now."},
-      core::AdminCommand{
-          "force-new-cluster",
-          "Continue as a single-server cluster after permanently losing a majority. May lose acknowledged writes."}};
-  static constexpr std::array kMetrics{&kElectionsWon, &kElectionsStarted, &kLeaderChanges, &kTerm,      &kCommitIndex,
-                                       &kAppliedIndex, &kLogEntries,       &kLag,           &kSnapshots, &kSnapshotsInstalled,
-                                       &kProposals,    &kRejected,         &kReads};
+      core::AdminCommand{"force-new-cluster",
+                         "Continue as a single-server cluster after permanently losing a majority. "
+                         "May lose acknowledged writes."}};
+  static constexpr std::array kMetrics{
+      &kElectionsWon, &kElectionsStarted, &kLeaderChanges, &kTerm,      &kCommitIndex,
+      &kAppliedIndex, &kLogEntries,       &kLag,           &kSnapshots, &kSnapshotsInstalled,
+      &kProposals,    &kRejected,         &kReads};
   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "term";
 
-  // `founders`: the initial members, if they are not the whole group. If empty, the server waits to be added.
-  Server(const core::Roster& roster, const Settings& settings, Durable durable, std::optional<Configuration> founders = {});
+  // `founders`: the initial members, if they are not the whole group. If empty, the server waits to
+  // be added.
+  Server(const core::Roster& roster, const Settings& settings, Durable durable,
+         std::optional<Configuration> founders = {});
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const RequestVote& m);
   void on_message(Step& step, core::NodeId from, const VoteReply& m);
@@ -90,24 +104,29 @@ class Server {
   void on_message(Step& step, core::NodeId from, const InstallSnapshot& m);
   void on_message(Step& step, core::NodeId from, const SnapshotReply& m);
   void on_message(Step& step, core::NodeId from, const TimeoutNow& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
   // For the owning node: consensus::Agreement.
-  consensus::Taken propose(Step& step, core::Packed command);
-  consensus::Taken read(Step& step, std::uint64_t read);
-  std::vector<consensus::News> take_news() { return std::exchange(news_, {}); }
+  consensus::ProposeResult propose(Step& step, core::Packed command);
+  consensus::ProposeResult read(Step& step, std::uint64_t read);
+  std::vector<consensus::Notification> drain_notifications() {
+    return std::exchange(notifications_, {});
+  }
   bool wants_snapshot(const Step& step) const;
   void compact(Step& step, core::Bytes state);
   core::NodeId leader() const { return leader_; }
-  core::Time leader_heard() const { return leader_heard_; }  // When it last heard from a leader, or started.
-  // Whether this server leads and `to` is responsive and fully caught up, so that a `transfer` would succeed at once.
-  bool could_hand_over(const Step& step, core::NodeId to) const;
+  // When it last heard from a leader, or started.
+  core::Time last_leader_contact() const { return last_leader_contact_; }
+  // Whether this server leads and `to` is responsive and fully caught up, so that a `transfer`
+  // would succeed at once.
+  bool can_transfer_to(const Step& step, core::NodeId to) const;
 
-  // Makes the last `count` servers witnesses, which only vote and store the log (recovery.cc). Call before start().
+  // Makes the last `count` servers witnesses, which only vote and store the log (recovery.cc). Call
+  // before start().
   void set_witnesses(std::size_t count);
   bool is_witness() const { return id_ >= first_witness_; }
 
@@ -115,21 +134,24 @@ class Server {
   core::NodeId id() const { return id_; }
   std::string name_of(core::NodeId id) const { return names_.of(id); }
   Term term() const { return term_; }
-  bool leads() const { return std::holds_alternative<Leader>(role_); }
+  bool is_leader() const { return std::holds_alternative<Leader>(role_); }
   const Log& log() const { return log_; }
   Index compacted() const { return log_.base(); }  // Entries up to here exist only in the snapshot.
   // Null if the entry is not a command.
-  const core::Packed* command(Index i) const { return std::get_if<core::Packed>(&log_.at(i).payload); }
+  const core::Packed* command(Index i) const {
+    return std::get_if<core::Packed>(&log_.at(i).payload);
+  }
   Index last() const { return log_.last(); }
   Term epoch(Index i) const { return log_.at(i).term; }
   Index commit() const { return commit_; }
   Index applied() const { return applied_; }
-  Index acknowledged() const { return acknowledged_; }
+  Index acknowledged_index() const { return acknowledged_; }
   core::NodeId voted_for() const { return voted_for_; }
   friend bool operator==(const Server&, const Server&) = default;
 
  private:
-  // --- Roles: state that exists only while the server has that role. Only the become_ functions change role_.
+  // --- Roles: state that exists only while the server has that role. Only the become_ functions
+  // change role_.
   struct Follower {
     std::optional<InstallSnapshot> incoming;  // The chunks received so far, in `data`.
     friend bool operator==(const Follower&, const Follower&) = default;
@@ -156,24 +178,26 @@ class Server {
     friend bool operator==(const Progress&, const Progress&) = default;
   };
   // A membership change that is waiting for new servers to catch up (thesis, section 4.2.1).
-  struct Change {
+  struct MembershipChange {
     Configuration target;
     std::set<core::NodeId> learners;  // Not caught up yet.
     std::uint32_t round = 1;
     Index round_end = 0;  // The last log index when the round began.
     core::Time round_began{};
-    friend bool operator==(const Change&, const Change&) = default;
+    friend bool operator==(const MembershipChange&, const MembershipChange&) = default;
   };
   struct Leader {
     std::map<core::NodeId, Progress> others;
     std::uint64_t round = 0;                   // Counts broadcasts; echoed in replies.
     std::map<std::uint64_t, core::Time> sent;  // When each unconfirmed round was sent.
     std::uint64_t confirmed = 0;               // A majority has answered this round.
-    core::Time confirmed_at{};                 // When that round was sent: no other leader had been elected by then.
-    std::vector<std::uint64_t> queued;         // Reads that wait for the next round.
-    std::map<std::uint64_t, std::vector<std::uint64_t>> reads;  // By the round that must be confirmed.
-    std::map<Index, std::uint64_t> logged_reads;                // By the entry that must be committed.
-    std::optional<Change> change;
+    // When the confirmed round was sent: no other leader had been elected by then.
+    core::Time confirmed_at{};
+    std::vector<std::uint64_t> queued;  // Reads that wait for the next round.
+    // Waiting reads, by the round that must be confirmed.
+    std::map<std::uint64_t, std::vector<std::uint64_t>> reads;
+    std::map<Index, std::uint64_t> logged_reads;  // By the entry that must be committed.
+    std::optional<MembershipChange> change;
     core::NodeId transfer_to = core::kNobody;
     bool handed_over = false;  // It has sent TimeoutNow to another server in this term.
     friend bool operator==(const Leader&, const Leader&) = default;
@@ -186,23 +210,24 @@ class Server {
   void become_leader(Step& step);
   void observe_term(Step& step, Term term);
   void set_term(Step& step, Term term, core::NodeId vote);
-  void arm_election(Step& step);
-  void follow(Step& step, Term term, core::NodeId leader);
-  void sample(Step& step);
-  bool member() const { return log_.config().votes(id_); }
-  // Thesis, section 4.2.2: a server that its own log has removed must still campaign until that removal is committed. It may be
-  // the only server whose log is long enough to win, and then no other could finish the change. Only the previous configuration
-  // can still matter, because a change starts only after the last one commits. We cannot use the configuration as of commit_,
+  void reset_election_timer(Step& step);
+  void follow_leader(Step& step, Term term, core::NodeId leader);
+  void report_metrics(Step& step);
+  bool is_voter() const { return log_.config().is_voter(id_); }
+  // Thesis, section 4.2.2: a server that its own log has removed must still campaign until that
+  // removal is committed. It may be the only server whose log is long enough to win, and then no
+  // other could finish the change. Only the previous configuration can still matter, because a
+  // change starts only after the last one commits. We cannot use the configuration as of commit_,
   // since a crash resets commit_ to a much earlier index.
   bool may_campaign() const {
     const Index latest = log_.config_index();
-    return member() || (latest > commit_ && log_.config_as_of(latest - 1).votes(id_));
+    return is_voter() || (latest > commit_ && log_.config_as_of(latest - 1).is_voter(id_));
   }
 
   // election.cc
-  void ask_for_votes(Step& step, bool pre, bool transfer);
-  bool up_to_date(const RequestVote& m) const;
-  bool protects_leader(const Step& step) const;
+  void request_votes(Step& step, bool pre, bool transfer);
+  bool is_log_up_to_date(const RequestVote& m) const;
+  bool in_leader_lease(const Step& step) const;
   void check_quorum(Step& step);
 
   // replication.cc
@@ -211,45 +236,45 @@ class Server {
   void replicate(Step& step, core::NodeId to, Progress& progress);
   void send_entries(Step& step, core::NodeId to, Progress& progress, std::uint32_t at_most);
   void heartbeat(Step& step);
-  Progress* answered(Step& step, core::NodeId from, Term term, std::uint64_t round);
-  void back_up(Progress& progress, const AppendReply& m) const;
+  Progress* progress_for_reply(Step& step, core::NodeId from, Term term, std::uint64_t round);
+  void rewind_next_index(Progress& progress, const AppendReply& m) const;
   bool append_from_leader(Step& step, const AppendEntries& m);
-  void refuse_append(Step& step, core::NodeId to, const AppendEntries& m);
+  void reject_append(Step& step, core::NodeId to, const AppendEntries& m);
   void advance_commit(Step& step);
   void commit_to(Step& step, Index index);
-  void hand_out(Step& step);
+  void apply_committed(Step& step);
 
   // membership.cc
-  std::string begin_change(Step& step, Configuration target);
+  std::string begin_config_change(Step& step, Configuration target);
   void track_members();
-  void catch_up(Step& step, core::NodeId from);
-  void give_up_on_silent_learners(Step& step);
-  void finish_change(Step& step);
+  void advance_catch_up(Step& step, core::NodeId from);
+  void time_out_learners(Step& step);
+  void finish_config_change(Step& step);
   void on_config_committed(Step& step, Index index, const Configuration& config);
   std::string change_membership(Step& step, const std::vector<std::string>& words);
-  std::string list(const std::vector<core::NodeId>& ids) const;  // In words.
+  std::string format_ids(const std::vector<core::NodeId>& ids) const;  // In words.
 
   // recovery.cc
-  void pass_on_lead(Step& step);
+  void transfer_from_witness(Step& step);
   std::string force_new_cluster(Step& step);
 
   // snapshot.cc
-  bool sends_snapshot(const Step& step) const;
+  bool is_sending_snapshot(const Step& step) const;
   void send_snapshot(Step& step, core::NodeId to, Progress& progress);
-  void install(Step& step, InstallSnapshot whole);
+  void install_snapshot(Step& step, InstallSnapshot whole);
 
   // reads.cc
-  consensus::Taken send_away(Step& step) const;
-  void readable(Step& step, std::uint64_t read);
-  bool lease_holds(core::Time now) const;
-  void join_round(Leader& leader);
-  void confirm_rounds(Step& step);
-  std::string transfer(Step& step, core::NodeId to);
-  void hand_over_when_ready(Step& step);
+  consensus::ProposeResult redirect(Step& step) const;
+  void notify_read_ready(Step& step, std::uint64_t read);
+  bool has_valid_lease(core::Time now) const;
+  void join_read_round(Leader& leader);
+  void confirm_read_rounds(Step& step);
+  std::string transfer_leadership(Step& step, core::NodeId to);
+  void maybe_send_timeout_now(Step& step);
 
   core::NodeId id_;
   std::vector<core::NodeId> servers_;  // Every server that could ever be a member.
-  core::Names names_;                  // For log messages.
+  core::NodeNames names_;              // For log messages.
   Settings settings_;
   core::NodeId first_witness_{UINT32_MAX};
 
@@ -262,15 +287,17 @@ class Server {
   // Volatile: lost in a crash.
   std::variant<Follower, PreCandidate, Candidate, Leader> role_;
   core::NodeId leader_ = core::kNobody;  // The leader of this term, if known.
-  core::Time leader_heard_{};            // Last contact with a leader, or startup: see protects_leader().
-  core::Duration promised_{};            // For this long after that, it votes for no other server.
-  Index leader_last_ = 0;                // The leader's last log index, as far as known.
+  // Last contact with a leader, or startup: see in_leader_lease().
+  core::Time last_leader_contact_{};
+  core::Duration promised_{};  // For this long after that, it votes for no other server.
+  Index leader_last_ = 0;      // The leader's last log index, as far as known.
   Index commit_ = 0;
-  Index applied_ = 0;                  // The last entry delivered to the owner.
-  Index acknowledged_ = 0;             // The last applied entry that it proposed as leader: a client may have its result.
-  std::vector<consensus::News> news_;  // Not yet taken by the owner.
-  std::uint64_t applied_bytes_ = 0;    // Of the commands applied since the snapshot.
-  bool snapshot_asked_ = false;        // By a person.
+  Index applied_ = 0;  // The last entry delivered to the owner.
+  // The last applied entry that it proposed as leader: a client may have its result.
+  Index acknowledged_ = 0;
+  std::vector<consensus::Notification> notifications_;  // Not yet taken by the owner.
+  std::uint64_t applied_bytes_ = 0;  // Of the commands applied since the snapshot.
+  bool snapshot_requested_ = false;  // By a person.
 };
 
 static_assert(consensus::Agreement<Server>);

@@ -13,16 +13,16 @@ std::size_t size_of(const Entry& entry) {
 
 // --- The leader's side.
 
-consensus::Taken Server::propose(Step& step, core::Packed command) {
+consensus::ProposeResult Server::propose(Step& step, core::Packed command) {
   const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr || leader->transfer_to != core::kNobody) return send_away(step);
+  if (leader == nullptr || leader->transfer_to != core::kNobody) return redirect(step);
   step.count(kProposals);
   const Index index = log_.last() + 1;
   append(step, Entry{term_, std::move(command)});
   return {index};
 }
 
-consensus::Taken Server::send_away(Step& step) const {
+consensus::ProposeResult Server::redirect(Step& step) const {
   step.count(kRejected);
   const auto* leader = std::get_if<Leader>(&role_);
   return {0, leader ? leader->transfer_to : leader_};
@@ -30,7 +30,7 @@ consensus::Taken Server::send_away(Step& step) const {
 
 void Server::append(Step& step, Entry entry) {
   log_.append(entry);
-  step.persist(SaveEntries{log_.last(), {std::move(entry)}});
+  step.persist(SaveEntries{.first = log_.last(), .entries = {std::move(entry)}});
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
   auto& leader = std::get<Leader>(role_);
   for (auto& [id, progress] : leader.others)
@@ -38,8 +38,8 @@ void Server::append(Step& step, Entry entry) {
   advance_commit(step);  // In a single-server cluster, the local log is a majority.
 }
 
-// Sends the entries that this server lacks, while its pipeline has room. The rest are batched with later entries when a reply
-// frees a slot.
+// Sends the entries that this server lacks, while its pipeline has room. The rest are batched with
+// later entries when a reply frees a slot.
 void Server::replicate(Step& step, core::NodeId to, Progress& progress) {
   const std::uint32_t room = progress.probing ? 1 : settings_.max_in_flight;
   while (progress.next <= log_.last() && progress.in_flight.size() < room) {
@@ -51,7 +51,12 @@ void Server::replicate(Step& step, core::NodeId to, Progress& progress) {
 // Sends one message with the entries from `next` on, or a heartbeat with none.
 void Server::send_entries(Step& step, core::NodeId to, Progress& progress, std::uint32_t at_most) {
   auto& leader = std::get<Leader>(role_);
-  AppendEntries m{term_, progress.next - 1, log_.term(progress.next - 1), commit_, leader.round, {}};
+  AppendEntries m{.term = term_,
+                  .prev_index = progress.next - 1,
+                  .prev_term = log_.term(progress.next - 1),
+                  .commit = commit_,
+                  .round = leader.round,
+                  .entries = {}};
   std::size_t bytes = 0;
   for (Index i = progress.next; i <= log_.last(); ++i) {
     if (m.entries.size() >= at_most || bytes >= settings_.max_batch_bytes) break;
@@ -69,27 +74,29 @@ void Server::broadcast(Step& step) {
   auto& leader = std::get<Leader>(role_);
   ++leader.round;
   leader.sent[leader.round] = step.now;
-  join_round(leader);
+  join_read_round(leader);
   for (auto& [id, progress] : leader.others) {
-    // If the pipeline is full, the entries wait for a reply, and the heartbeat goes out without them.
+    // If the pipeline is full, the entries wait for a reply, and the heartbeat goes out without
+    // them.
     const bool full = !progress.probing && progress.in_flight.size() >= settings_.max_in_flight;
     if (progress.next <= log_.base()) send_snapshot(step, id, progress);
     else send_entries(step, id, progress, full ? 0 : settings_.max_batch_entries);
   }
-  confirm_rounds(step);
+  confirm_read_rounds(step);
 }
 
 void Server::heartbeat(Step& step) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
-  step.set_timer(Alarm::heartbeat, settings_.heartbeat);
-  give_up_on_silent_learners(step);
-  if (is_witness()) pass_on_lead(step);
+  step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
+  time_out_learners(step);
+  if (is_witness()) transfer_from_witness(step);
   for (auto& [id, progress] : leader->others) {
-    // No reply since the last heartbeat, so messages in flight may be lost. Probe for the point where the logs match.
+    // No reply since the last heartbeat, so messages in flight may be lost. Probe for the point
+    // where the logs match.
     if (!progress.heard && (!progress.in_flight.empty() || progress.snapshot != 0)) {
-      // While probing, `next` is a guess that has not been rejected yet. Resetting it to `match` would make a new leader send its
-      // whole log to a server it knows nothing about.
+      // While probing, `next` is a guess that has not been rejected yet. Resetting it to `match`
+      // would make a new leader send its whole log to a server it knows nothing about.
       if (!progress.probing) progress.next = progress.match + 1;
       progress.probing = true;
       progress.in_flight.clear();
@@ -99,8 +106,10 @@ void Server::heartbeat(Step& step) {
   broadcast(step);
 }
 
-// Handling common to all replies. Returns null if the reply is not for this leader, or its sender is no longer tracked.
-Server::Progress* Server::answered(Step& step, core::NodeId from, Term term, std::uint64_t round) {
+// Handling common to all replies. Returns null if the reply is not for this leader, or its sender
+// is no longer tracked.
+Server::Progress* Server::progress_for_reply(Step& step, core::NodeId from, Term term,
+                                             std::uint64_t round) {
   observe_term(step, term);
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr || term != term_) return nullptr;
@@ -114,7 +123,7 @@ Server::Progress* Server::answered(Step& step, core::NodeId from, Term term, std
 }
 
 void Server::on_message(Step& step, core::NodeId from, const AppendReply& m) {
-  Progress* const known = answered(step, from, m.term, m.round);
+  Progress* const known = progress_for_reply(step, from, m.term, m.round);
   if (known == nullptr || (m.success && m.match > log_.last())) return;
   Progress& progress = *known;
   // This rejects a message sent before we backed up. The relevant reply is still in flight.
@@ -126,21 +135,22 @@ void Server::on_message(Step& step, core::NodeId from, const AppendReply& m) {
     progress.probing = false;
     progress.snapshot = 0;
     advance_commit(step);
-    if (!leads()) return;
-    catch_up(step, from);
-    hand_over_when_ready(step);
+    if (!is_leader()) return;
+    advance_catch_up(step, from);
+    maybe_send_timeout_now(step);
   } else if (m.match > progress.match && !outdated) {
     // Skip stale replies: the follower has matched that far since.
-    back_up(progress, m);
+    rewind_next_index(progress, m);
   }
-  confirm_rounds(step);
+  confirm_read_rounds(step);
   // A committed change may have removed this server.
   if (auto* still = std::get_if<Leader>(&role_))
-    if (const auto again = still->others.find(from); again != still->others.end()) replicate(step, from, again->second);
+    if (const auto again = still->others.find(from); again != still->others.end())
+      replicate(step, from, again->second);
 }
 
 // End of section 5.3: back up a whole term at a time instead of one entry.
-void Server::back_up(Progress& progress, const AppendReply& m) const {
+void Server::rewind_next_index(Progress& progress, const AppendReply& m) const {
   progress.probing = true;
   progress.in_flight.clear();
   Index next = m.hint;
@@ -153,16 +163,19 @@ void Server::back_up(Progress& progress, const AppendReply& m) const {
   progress.next = std::max(progress.match + 1, std::min(next, log_.last() + 1));
 }
 
-// Section 5.4.2: only entries of the current term are committed by counting replicas; earlier entries commit along with them.
-// Figure 8 shows how an earlier term's entry can be overwritten even though a majority has it.
+// Section 5.4.2: only entries of the current term are committed by counting replicas; earlier
+// entries commit along with them. Figure 8 shows how an earlier term's entry can be overwritten
+// even though a majority has it.
 void Server::advance_commit(Step& step) {
   auto& leader = std::get<Leader>(role_);
-  // No other server has entries past `furthest`, so there is nothing to count unless this server alone is a majority.
-  Index furthest = log_.config().quorum([&](core::NodeId id) { return id == id_; }) ? log_.last() : commit_;
+  // No other server has entries past `furthest`, so there is nothing to count unless this server
+  // alone is a majority.
+  Index furthest =
+      log_.config().has_quorum([&](core::NodeId id) { return id == id_; }) ? log_.last() : commit_;
   for (const auto& [id, progress] : leader.others) furthest = std::max(furthest, progress.match);
   for (Index n = std::min(furthest, log_.last()); n > commit_; --n) {
     if (log_.term(n) != term_ && !settings_.flaws.commit_old_term) break;
-    const bool replicated = log_.config().quorum([&](core::NodeId id) {
+    const bool replicated = log_.config().has_quorum([&](core::NodeId id) {
       if (id == id_) return true;
       const auto it = leader.others.find(id);
       return it != leader.others.end() && it->second.match >= n;
@@ -177,27 +190,29 @@ void Server::commit_to(Step& step, Index index) {
   const Index before = commit_;
   commit_ = index;
   step.gauge(kCommitIndex, static_cast<double>(commit_));
-  hand_out(step);
-  for (Index i = std::max(before + 1, log_.first()); i <= index && log_.holds(i); ++i)
+  apply_committed(step);
+  for (Index i = std::max(before + 1, log_.first()); i <= index && log_.has_entry(i); ++i)
     if (const auto* config = std::get_if<Configuration>(&log_.at(i).payload)) {
       const Configuration committed = *config;
       on_config_committed(step, i, committed);
     }
-  finish_change(step);
+  finish_config_change(step);
 }
 
 // Delivers committed entries to the owner, in order.
-void Server::hand_out(Step& step) {
+void Server::apply_committed(Step& step) {
   auto* leader = std::get_if<Leader>(&role_);
   while (applied_ < commit_) {
     const Entry& entry = log_.at(++applied_);
-    if (const auto* command = std::get_if<core::Packed>(&entry.payload); command != nullptr && !is_witness()) {
-      news_.push_back(consensus::Decided{applied_, *command});
+    if (const auto* command = std::get_if<core::Packed>(&entry.payload);
+        command != nullptr && !is_witness()) {
+      notifications_.push_back(consensus::DecidedCommand{applied_, *command});
       applied_bytes_ += command->bytes().size();
       if (leader != nullptr && entry.term == term_) acknowledged_ = applied_;
     }
     if (leader == nullptr) continue;
-    if (const auto read = leader->logged_reads.extract(applied_)) news_.push_back(consensus::Readable{read.mapped()});
+    if (const auto read = leader->logged_reads.extract(applied_))
+      notifications_.push_back(consensus::ReadReady{read.mapped()});
   }
   step.gauge(kAppliedIndex, static_cast<double>(applied_));
 }
@@ -207,26 +222,39 @@ void Server::hand_out(Step& step) {
 void Server::on_message(Step& step, core::NodeId from, const AppendEntries& m) {
   for (const Entry& entry : m.entries)
     if (const auto* config = std::get_if<Configuration>(&entry.payload)) config->check();
-  // Do not echo the round: the sender may be leader again by now, in our term, and a round from its earlier term would appear to
-  // confirm its current reads.
-  if (m.term < term_) return step.send(from, AppendReply{term_, false, m.prev_index, 0, 0, 0});
-  if (leads() && m.term == term_)
-    return step.refuse(name_of(from) + " claims to lead term " + std::to_string(term_) + ", which this server leads");
-  follow(step, m.term, from);
+  // Do not echo the round: the sender may be leader again by now, in our term, and a round from its
+  // earlier term would appear to confirm its current reads.
+  if (m.term < term_)
+    return step.send(from, AppendReply{.term = term_,
+                                       .success = false,
+                                       .match = m.prev_index,
+                                       .hint = 0,
+                                       .hint_term = 0,
+                                       .round = 0});
+  if (is_leader() && m.term == term_)
+    return step.refuse(name_of(from) + " claims to lead term " + std::to_string(term_) +
+                       ", which this server leads");
+  follow_leader(step, m.term, from);
   leader_last_ = std::max(m.prev_index + m.entries.size(), m.commit);
-  if (!append_from_leader(step, m)) return refuse_append(step, from, m);
+  if (!append_from_leader(step, m)) return reject_append(step, from, m);
   const Index match = m.prev_index + m.entries.size();
   commit_to(step, std::min(m.commit, match));
-  step.gauge(kLag, static_cast<double>(leader_last_ > log_.last() ? leader_last_ - log_.last() : 0));
-  step.send(from, AppendReply{term_, true, match, 0, 0, m.round});
+  step.gauge(kLag,
+             static_cast<double>(leader_last_ > log_.last() ? leader_last_ - log_.last() : 0));
+  step.send(from, AppendReply{.term = term_,
+                              .success = true,
+                              .match = match,
+                              .hint = 0,
+                              .hint_term = 0,
+                              .round = m.round});
 }
 
 // Returns false if the logs do not match at prev_index.
 bool Server::append_from_leader(Step& step, const AppendEntries& m) {
   if (m.prev_index > log_.last()) return false;
   if (m.prev_index >= log_.base() && log_.term(m.prev_index) != m.prev_term) return false;
-  // Entries in the snapshot are committed, so they match. Also skip entries that are already present, so that a delayed message
-  // cannot truncate what a newer one appended.
+  // Entries in the snapshot are committed, so they match. Also skip entries that are already
+  // present, so that a delayed message cannot truncate what a newer one appended.
   std::size_t skip = 0;
   while (skip < m.entries.size()) {
     const Index at = m.prev_index + 1 + skip;
@@ -236,22 +264,31 @@ bool Server::append_from_leader(Step& step, const AppendEntries& m) {
   if (skip == m.entries.size()) return true;
   const Index from = m.prev_index + 1 + skip;
   if (from <= commit_) {
-    // Only a forged message or a flaw can ask for this. Do not throw: the step has begun, and the election timer would be lost.
+    // Only a forged message or a flaw can ask for this. Do not throw: the step has begun, and the
+    // election timer would be lost.
     step.refuse("keeps entry " + std::to_string(from) + ": it is committed");
     return false;
   }
   if (from <= log_.last())
-    step.log("drops entries " + std::to_string(from) + ".." + std::to_string(log_.last()) + " for the leader's");
+    step.log("drops entries " + std::to_string(from) + ".." + std::to_string(log_.last()) +
+             " for the leader's");
   log_.truncate(from);
-  SaveEntries save{from, {m.entries.begin() + static_cast<std::ptrdiff_t>(skip), m.entries.end()}};
+  SaveEntries save{
+      .first = from,
+      .entries = {m.entries.begin() + static_cast<std::ptrdiff_t>(skip), m.entries.end()}};
   for (const Entry& entry : save.entries) log_.append(entry);
   step.persist(std::move(save));
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
   return true;
 }
 
-void Server::refuse_append(Step& step, core::NodeId to, const AppendEntries& m) {
-  AppendReply reply{term_, false, m.prev_index, log_.last() + 1, 0, m.round};
+void Server::reject_append(Step& step, core::NodeId to, const AppendEntries& m) {
+  AppendReply reply{.term = term_,
+                    .success = false,
+                    .match = m.prev_index,
+                    .hint = log_.last() + 1,
+                    .hint_term = 0,
+                    .round = m.round};
   if (log_.knows_term(m.prev_index)) {
     // The first entry of the conflicting term.
     reply.hint_term = log_.term(m.prev_index);

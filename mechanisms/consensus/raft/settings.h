@@ -12,11 +12,14 @@ namespace raft {
 enum class ReadMode : std::uint8_t {
   log,         // Once an entry appended for the read is committed.
   read_index,  // Once a round of heartbeats confirms that it is still the leader.
-  lease,       // Immediately, while the last such round guarantees that no other leader can be elected.
+  lease,  // Immediately, while the last such round guarantees that no other leader can be elected.
 };
-constexpr auto names(ReadMode) { return std::array<std::string_view, 3>{"log", "read_index", "lease"}; }
+constexpr auto names(ReadMode) {
+  return std::array<std::string_view, 3>{"log", "read_index", "lease"};
+}
 
-// Known bugs, each read at exactly one `if`. A test shows for each that an invariant or a checker catches it.
+// Known bugs, each read at exactly one `if`. A test shows for each that an invariant or a checker
+// catches it.
 struct Flaws {
   bool forget_vote{};
   bool forget_log{};
@@ -24,14 +27,21 @@ struct Flaws {
   bool vote_for_shorter_log{};
   bool lease_without_margin{};
   bool change_by_two{};
-  FIELDS(Flaws, forget_vote, forget_log, commit_old_term, vote_for_shorter_log, lease_without_margin, change_by_two)
+  FIELDS(Flaws, forget_vote, forget_log, commit_old_term, vote_for_shorter_log,
+         lease_without_margin, change_by_two)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"forget_vote", "", "", "", "A server forgets its vote on restart, so it may vote twice in a term."},
-      core::Setting{"forget_log", "", "", "", "A server forgets its log on restart, so acknowledged entries may be lost."},
-      core::Setting{"commit_old_term", "", "", "", "Commits entries of earlier terms by counting replicas (figure 8)."},
-      core::Setting{"vote_for_shorter_log", "", "", "", "Votes for candidates whose log is behind its own."},
-      core::Setting{"lease_without_margin", "", "", "", "Lease reads assume that all clocks run at the same rate."},
-      core::Setting{"change_by_two", "", "", "", "Changes several members at once, without waiting for each change to commit."}};
+      core::Setting{"forget_vote", "", "", "",
+                    "A server forgets its vote on restart, so it may vote twice in a term."},
+      core::Setting{"forget_log", "", "", "",
+                    "A server forgets its log on restart, so acknowledged entries may be lost."},
+      core::Setting{"commit_old_term", "", "", "",
+                    "Commits entries of earlier terms by counting replicas (figure 8)."},
+      core::Setting{"vote_for_shorter_log", "", "", "",
+                    "Votes for candidates whose log is behind its own."},
+      core::Setting{"lease_without_margin", "", "", "",
+                    "Lease reads assume that all clocks run at the same rate."},
+      core::Setting{"change_by_two", "", "", "",
+                    "Changes several members at once, without waiting for each change to commit."}};
 };
 
 struct Settings {
@@ -49,29 +59,41 @@ struct Settings {
   ReadMode read_mode = ReadMode::read_index;
   double lease_drift_bound = 0.1;
   Flaws flaws;
-  FIELDS(Settings, election_timeout, heartbeat, pre_vote, check_quorum, voters, max_batch_entries, max_batch_bytes, max_in_flight,
-         snapshot_after, snapshot_chunk, catch_up_rounds, read_mode, lease_drift_bound, flaws)
-  static constexpr bool kNameless = true;  // Settings appear directly under the owning node's name.
+  FIELDS(Settings, election_timeout, heartbeat, pre_vote, check_quorum, voters, max_batch_entries,
+         max_batch_bytes, max_in_flight, snapshot_after, snapshot_chunk, catch_up_rounds, read_mode,
+         lease_drift_bound, flaws)
+  // Settings appear directly under the owning node's name.
+  static constexpr bool kFlattenSettings = true;
   static constexpr auto kDeclared = std::array{
       core::Setting{"election_timeout", "1ms", "1h", "",
-                    "How long a server waits without hearing from a leader before it starts an election; randomized each time."},
+                    "How long a server waits without hearing from a leader before it starts an "
+                    "election; randomized each time."},
       core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats."},
-      core::Setting{"pre_vote", "", "", "", "Check that an election can be won before starting one."},
+      core::Setting{"pre_vote", "", "", "",
+                    "Check that an election can be won before starting one."},
       core::Setting{"check_quorum", "", "", "",
-                    "A leader steps down if it loses contact with a majority; a server in contact with a leader does not vote "
+                    "A leader steps down if it loses contact with a majority; a server in contact "
+                    "with a leader does not vote "
                     "for another."},
-      core::Setting{"voters", "0", "100", "servers", "How many servers are in the initial cluster; 0: all. Read at startup."},
-      core::Setting{"max_batch_entries", "1", "100000", "entries", "Maximum number of entries per message."},
-      core::Setting{"max_batch_bytes", "1", "16MiB", "bytes", "Approximate maximum size of a message."},
-      core::Setting{"max_in_flight", "1", "1000", "messages", "Maximum number of unacknowledged messages with entries."},
-      core::Setting{"snapshot_after", "1", "100000000", "entries",
-                    "Compact the log after it has grown by this many entries, or sooner if they are large."},
-      core::Setting{"snapshot_chunk", "1", "1MiB", "bytes", "Size of the snapshot chunk sent in each message."},
+      core::Setting{"voters", "0", "100", "servers",
+                    "How many servers are in the initial cluster; 0: all. Read at startup."},
+      core::Setting{"max_batch_entries", "1", "100000", "entries",
+                    "Maximum number of entries per message."},
+      core::Setting{"max_batch_bytes", "1", "16MiB", "bytes",
+                    "Approximate maximum size of a message."},
+      core::Setting{"max_in_flight", "1", "1000", "messages",
+                    "Maximum number of unacknowledged messages with entries."},
+      core::Setting{
+          "snapshot_after", "1", "100000000", "entries",
+          "Compact the log after it has grown by this many entries, or sooner if they are large."},
+      core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",
+                    "Size of the snapshot chunk sent in each message."},
       core::Setting{"catch_up_rounds", "1", "1000", "rounds",
                     "A new server is not added unless it catches up within this many rounds."},
       core::Setting{"read_mode", "", "", "", "How the leader ensures that a read is not stale."},
       core::Setting{"lease_drift_bound", "0", "0.9", "",
-                    "Lease reads assume that clock rates differ by at most this much, and that clocks never jump."}};
+                    "Lease reads assume that clock rates differ by at most this much, and that "
+                    "clocks never jump."}};
   core::LoadModel load_model(std::size_t nodes) const {
     return consensus::majority_load_model(nodes, read_mode == ReadMode::lease);
   }

@@ -4,13 +4,13 @@
 namespace raft {
 
 bool Server::wants_snapshot(const Step& step) const {
-  const bool is_long =
-      applied_ - log_.base() >= settings_.snapshot_after || consensus::outgrows(applied_bytes_, snapshot_.state.size());
-  return snapshot_asked_ || (is_long && !sends_snapshot(step));
+  const bool is_long = applied_ - log_.base() >= settings_.snapshot_after ||
+                       consensus::log_needs_compaction(applied_bytes_, snapshot_.state.size());
+  return snapshot_requested_ || (is_long && !is_sending_snapshot(step));
 }
 
 void Server::compact(Step& step, core::Bytes state) {
-  snapshot_asked_ = false;
+  snapshot_requested_ = false;
   if (applied_ <= log_.base()) return;
   snapshot_ = {applied_, log_.term(applied_), log_.config_as_of(applied_), std::move(state)};
   log_.compact(snapshot_.index, snapshot_.term, snapshot_.config);
@@ -18,43 +18,54 @@ void Server::compact(Step& step, core::Bytes state) {
   step.persist(snapshot_);
   step.count(kSnapshots);
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
-  step.log("snapshot up to " + std::to_string(snapshot_.index) + ", " + std::to_string(snapshot_.state.size()) + " bytes");
+  step.log("snapshot up to " + std::to_string(snapshot_.index) + ", " +
+           std::to_string(snapshot_.state.size()) + " bytes");
 }
 
-// Compacting now would restart a transfer, so under load no follower would ever receive a complete snapshot. An unresponsive
-// follower does not block compaction.
-bool Server::sends_snapshot(const Step& step) const {
+// Compacting now would restart a transfer, so under load no follower would ever receive a complete
+// snapshot. An unresponsive follower does not block compaction.
+bool Server::is_sending_snapshot(const Step& step) const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return false;
   for (const auto& [id, progress] : leader->others)
-    if (progress.snapshot != 0 && step.now < progress.last_heard + settings_.election_timeout.high) return true;
+    if (progress.snapshot != 0 && step.now < progress.last_heard + settings_.election_timeout.high)
+      return true;
   return false;
 }
 
 // Sends one chunk; the next is sent when the follower asks for it.
 void Server::send_snapshot(Step& step, core::NodeId to, Progress& progress) {
   CHECK(snapshot_.index > 0);
-  if (is_witness()) return;  // A witness has no state to send: the follower must wait for a full server.
+  // A witness has no state to send: the follower must wait for a full server.
+  if (is_witness()) return;
   if (progress.snapshot != snapshot_.index) {
     progress.snapshot = snapshot_.index;
     progress.offset = 0;
   }
   const auto& leader = std::get<Leader>(role_);
   const auto& state = snapshot_.state;
-  const std::uint64_t end = std::min<std::uint64_t>(progress.offset + settings_.snapshot_chunk, state.size());
-  InstallSnapshot m{term_,           snapshot_.index,     snapshot_.term, snapshot_.config,
-                    progress.offset, end == state.size(), leader.round,   {}};
-  m.data.assign(state.begin() + static_cast<std::ptrdiff_t>(progress.offset), state.begin() + static_cast<std::ptrdiff_t>(end));
+  const std::uint64_t end =
+      std::min<std::uint64_t>(progress.offset + settings_.snapshot_chunk, state.size());
+  InstallSnapshot m{.term = term_,
+                    .index = snapshot_.index,
+                    .index_term = snapshot_.term,
+                    .config = snapshot_.config,
+                    .offset = progress.offset,
+                    .done = end == state.size(),
+                    .round = leader.round,
+                    .data = {}};
+  m.data.assign(state.begin() + static_cast<std::ptrdiff_t>(progress.offset),
+                state.begin() + static_cast<std::ptrdiff_t>(end));
   step.send(to, std::move(m));
   progress.in_flight = {snapshot_.index};
   progress.probing = true;
 }
 
 void Server::on_message(Step& step, core::NodeId from, const SnapshotReply& m) {
-  Progress* const known = answered(step, from, m.term, m.round);
+  Progress* const known = progress_for_reply(step, from, m.term, m.round);
   if (known == nullptr) return;
   Progress& progress = *known;
-  confirm_rounds(step);
+  confirm_read_rounds(step);
   if (progress.snapshot != m.index) return;
   if (m.installed) {
     progress.in_flight.clear();
@@ -63,26 +74,38 @@ void Server::on_message(Step& step, core::NodeId from, const SnapshotReply& m) {
     progress.snapshot = 0;
     progress.probing = false;
     advance_commit(step);
-    if (!leads()) return;
-    catch_up(step, from);
+    if (!is_leader()) return;
+    advance_catch_up(step, from);
     if (auto* still = std::get_if<Leader>(&role_))
-      if (const auto again = still->others.find(from); again != still->others.end()) replicate(step, from, again->second);
+      if (const auto again = still->others.find(from); again != still->others.end())
+        replicate(step, from, again->second);
     return;
   }
-  // Ignore the reply to a chunk that a heartbeat resent: the next chunk is already in flight. However, a follower that crashed or
-  // campaigned in the meantime has lost its chunks, and asks for an earlier offset.
-  if (snapshot_.index != m.index || m.wanted == progress.offset || m.wanted > snapshot_.state.size()) return;
+  // Ignore the reply to a chunk that a heartbeat resent: the next chunk is already in flight.
+  // However, a follower that crashed or campaigned in the meantime has lost its chunks, and asks
+  // for an earlier offset.
+  if (snapshot_.index != m.index || m.wanted == progress.offset ||
+      m.wanted > snapshot_.state.size())
+    return;
   progress.offset = m.wanted;
   send_snapshot(step, from, progress);
 }
 
 void Server::on_message(Step& step, core::NodeId from, const InstallSnapshot& m) {
   m.config.check();
-  if (m.term < term_) return step.send(from, SnapshotReply{term_, m.index, 0, false, 0});
-  if (leads() && m.term == term_)
-    return step.refuse(name_of(from) + " claims to lead term " + std::to_string(term_) + ", which this server leads");
-  follow(step, m.term, from);
-  if (m.index <= commit_) return step.send(from, SnapshotReply{term_, m.index, 0, true, m.round});
+  if (m.term < term_)
+    return step.send(
+        from, SnapshotReply{
+                  .term = term_, .index = m.index, .wanted = 0, .installed = false, .round = 0});
+  if (is_leader() && m.term == term_)
+    return step.refuse(name_of(from) + " claims to lead term " + std::to_string(term_) +
+                       ", which this server leads");
+  follow_leader(step, m.term, from);
+  if (m.index <= commit_)
+    return step.send(
+        from,
+        SnapshotReply{
+            .term = term_, .index = m.index, .wanted = 0, .installed = true, .round = m.round});
   auto& incoming = std::get<Follower>(role_).incoming;
   if (!incoming || incoming->index != m.index || incoming->index_term != m.index_term) {
     incoming = m;
@@ -94,23 +117,30 @@ void Server::on_message(Step& step, core::NodeId from, const InstallSnapshot& m)
     if (m.done) {
       InstallSnapshot whole = std::move(*incoming);
       incoming.reset();
-      install(step, std::move(whole));
-      return step.send(from, SnapshotReply{term_, m.index, 0, true, m.round});
+      install_snapshot(step, std::move(whole));
+      return step.send(
+          from,
+          SnapshotReply{
+              .term = term_, .index = m.index, .wanted = 0, .installed = true, .round = m.round});
     }
   }
-  step.send(from, SnapshotReply{term_, m.index, incoming->data.size(), false, m.round});
+  step.send(from, SnapshotReply{.term = term_,
+                                .index = m.index,
+                                .wanted = incoming->data.size(),
+                                .installed = false,
+                                .round = m.round});
 }
 
-void Server::install(Step& step, InstallSnapshot whole) {
+void Server::install_snapshot(Step& step, InstallSnapshot whole) {
   if (is_witness()) whole.data.clear();
-  else news_.push_back(consensus::Restored{whole.data});
+  else notifications_.push_back(consensus::RestoredSnapshot{whole.data});
   snapshot_ = {whole.index, whole.index_term, whole.config, std::move(whole.data)};
   log_.compact(snapshot_.index, snapshot_.term, snapshot_.config);
   applied_bytes_ = 0;
   commit_ = applied_ = snapshot_.index;
   step.persist(snapshot_);
   step.count(kSnapshotsInstalled);
-  sample(step);
+  report_metrics(step);
   step.log("installs a snapshot up to " + std::to_string(snapshot_.index));
 }
 

@@ -11,22 +11,24 @@
 
 namespace raft {
 
-using Term = std::uint64_t;                       // 0: before the first election.
-inline constexpr Term kLastTerm = Term(1) << 62;  // Unreachable in practice; higher terms are rejected.
-using consensus::Index;                           // A log index, from 1; 0: before the first entry.
+using Term = std::uint64_t;  // 0: before the first election.
+// Unreachable in practice; higher terms are rejected.
+inline constexpr Term kLastTerm = Term(1) << 62;
+using consensus::Index;  // A log index, from 1; 0: before the first entry.
 
-// The voting members. While `next` is not empty, both configurations apply (section 6, joint consensus): every election and every
-// commit needs a majority of each.
+// The voting members. While `next` is not empty, both configurations apply (section 6, joint
+// consensus): every election and every commit needs a majority of each.
 struct Configuration {
   std::vector<core::NodeId> voters;  // Ascending.
   std::vector<core::NodeId> next;    // Ascending; empty: no change is in progress.
   FIELDS(Configuration, voters, next)
 
-  bool joint() const { return !next.empty(); }
-  bool votes(core::NodeId id) const {
-    return std::binary_search(voters.begin(), voters.end(), id) || std::binary_search(next.begin(), next.end(), id);
+  bool is_joint() const { return !next.empty(); }
+  bool is_voter(core::NodeId id) const {
+    return std::binary_search(voters.begin(), voters.end(), id) ||
+           std::binary_search(next.begin(), next.end(), id);
   }
-  std::vector<core::NodeId> everybody() const {
+  std::vector<core::NodeId> all_voters() const {
     std::vector<core::NodeId> all = voters;
     all.insert(all.end(), next.begin(), next.end());
     std::sort(all.begin(), all.end());
@@ -35,25 +37,26 @@ struct Configuration {
   }
   // For one that came in a message. Throws Malformed.
   void check() const {
-    const auto all = everybody();
-    if (!all.empty() && all.front() == core::kNobody) core::malformed("a configuration with node 0");
+    const auto all = all_voters();
+    if (!all.empty() && all.front() == core::kNobody)
+      core::throw_malformed("a configuration with node 0");
   }
   // Whether the servers for which `agrees(id)` holds form a quorum.
   template <class Agrees>
-  bool quorum(const Agrees& agrees) const {
-    return majority(voters, agrees) && (next.empty() || majority(next, agrees));
+  bool has_quorum(const Agrees& agrees) const {
+    return has_majority(voters, agrees) && (next.empty() || has_majority(next, agrees));
   }
 
  private:
   template <class Agrees>
-  static bool majority(const std::vector<core::NodeId>& of, const Agrees& agrees) {
+  static bool has_majority(const std::vector<core::NodeId>& of, const Agrees& agrees) {
     const auto count = static_cast<std::size_t>(std::count_if(of.begin(), of.end(), agrees));
     return count * 2 > of.size();
   }
 };
 
-// Appended by a leader at the start of its term. It commits the entries of earlier terms (section 5.4.2), and establishes the
-// commit index before the leader serves reads (section 8).
+// Appended by a leader at the start of its term. It commits the entries of earlier terms (section
+// 5.4.2), and establishes the commit index before the leader serves reads (section 8).
 struct Noop {
   FIELDS(Noop)
 };

@@ -3,8 +3,9 @@
 namespace consensus {
 
 void ClientProtocol::begin(core::Step& step, Session& session) const {
-  // The store first sees a session with its first write, and treats it as evicted unless that has serial number 1. Gets use up
-  // serial numbers but may never reach the store, so the first write after them starts a new session.
+  // The store first sees a session with its first write, and treats it as evicted unless that has
+  // serial number 1. Gets use up serial numbers but may never reach the store, so the first write
+  // after them starts a new session.
   const bool writes = session.wants.function != Function::get;
   if (session.process == 0 || (writes && !session.own.wrote)) {
     session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
@@ -12,13 +13,13 @@ void ClientProtocol::begin(core::Step& step, Session& session) const {
   }
   session.own.wrote = session.own.wrote || writes;
   ++session.own.serial;
-  session.operation = clients::operation_of(session.process, session.own.serial);
+  session.operation = clients::make_operation_id(session.process, session.own.serial);
 }
 
 core::NodeId ClientProtocol::target(core::Step& step, const Session& session) const {
-  if (settings.load.only != 0) return settings.load.only;
+  if (settings.load.only_server != 0) return settings.load.only_server;
   if (session.target == core::kNobody && leader_ != core::kNobody) return leader_;
-  return clients::next_of(servers_, session.target, *step.rng);
+  return clients::next_server(servers_, session.target, *step.rng);
 }
 
 ClientRequest ClientProtocol::request(const Session& session) const {
@@ -26,23 +27,24 @@ ClientRequest ClientProtocol::request(const Session& session) const {
   return {{session.process, session.own.serial, o.function, o.key, o.value, o.expected, 0}};
 }
 
-clients::Heard ClientProtocol::hear(core::Step&, core::NodeId from, const ClientReply& m, Session&) {
+clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from,
+                                                const ClientReply& m, Session&) {
   switch (m.result.status) {
     case Status::ok:
       leader_ = from;
-      return clients::Heard::end(core::Outcome::ok, m.result.value);
+      return clients::ReplyAction::end(core::Outcome::ok, m.result.value);
     case Status::mismatch:
     case Status::absent:
       leader_ = from;
-      return clients::Heard::end(core::Outcome::failed);
+      return clients::ReplyAction::end(core::Outcome::failed);
     case Status::expired:
-      return clients::Heard::end(core::Outcome::unknown);
+      return clients::ReplyAction::end(core::Outcome::unknown);
     case Status::not_leader:
     case Status::elsewhere:
       break;
   }
   if (leader_ == from) leader_ = core::kNobody;
-  return {clients::Heard::Next::elsewhere, m.leader, {}};
+  return {clients::ReplyAction::Next::elsewhere, m.leader, {}};
 }
 
 }  // namespace consensus

@@ -9,9 +9,10 @@ inline constexpr core::Descriptor kRaft{
     .title = "Raft cluster",
     .summary = "A server of a Raft cluster that keeps a key-value store.",
     .products = "etcd, Consul",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 5,
-    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
+                   core::kNeedsMajority},
     .usual_role = "follower",
 };
 
@@ -20,9 +21,10 @@ inline constexpr core::Descriptor kPaxos{
     .title = "Paxos cluster",
     .summary = "A server of a Multi-Paxos cluster that keeps a key-value store.",
     .products = "Chubby, Spanner",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 5,
-    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
+                   core::kNeedsMajority},
     .usual_role = "follower",
 };
 
@@ -30,7 +32,7 @@ inline constexpr core::Descriptor kKvClient{
     .name = "kv-client",
     .title = "Key-value clients",
     .summary = "Clients of a key-value store on Raft or Paxos.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

@@ -10,22 +10,26 @@
 
 namespace consensus {
 
-struct StoreFacts {
-  std::map<Index, std::uint64_t> stores;           // Fingerprint of the store after an index was applied.
-  std::vector<std::uint64_t> commands{0};          // By index, the number of distinct commands decided up to it,
-  std::map<std::uint64_t, std::uint64_t> serials;  // and each session's last serial number among them.
+struct StoreHistory {
+  std::map<Index, std::uint64_t> stores;  // Fingerprint of the store after an index was applied.
+  // By index, the number of distinct commands decided up to it,
+  std::vector<std::uint64_t> commands{0};
+  // and each session's last serial number among them.
+  std::map<std::uint64_t, std::uint64_t> serials;
 
   // Records what the server has decided since the last check.
   template <class Server>
   void count_commands(const Server& server, std::uint64_t done) {
     const Index applied = server.applied();
     // A lone server has compacted entries that were never observed. Trust its state.
-    if (server.compacted() >= commands.size() && applied >= commands.size()) commands.resize(applied + 1, done);
-    while (commands.size() <= applied) commands.push_back(commands.back() + is_new(server.command(commands.size())));
+    if (server.compacted() >= commands.size() && applied >= commands.size())
+      commands.resize(applied + 1, done);
+    while (commands.size() <= applied)
+      commands.push_back(commands.back() + is_new(server.command(commands.size())));
   }
   // Whether this is a command that has not been decided before, as opposed to a retry.
   bool is_new(const core::Packed* packed) {
-    const auto command = packed ? command_of(*packed) : std::nullopt;
+    const auto command = packed ? unpack_command(*packed) : std::nullopt;
     if (!command) return false;
     std::uint64_t& last = serials[command->session];
     if (command->serial <= last) return false;
@@ -37,30 +41,35 @@ struct StoreFacts {
 template <class Server>
 class StoreInvariants {
  public:
-  // `all` is in cluster order, with null for a server that is down. Returns a description of the invariant that the step of
-  // `all[stepped]` violated, or an empty string.
+  // `all` is in cluster order, with null for a server that is down. Returns a description of the
+  // invariant that the step of `all[stepped]` violated, or an empty string.
   std::string after(std::span<const StoreServer<Server>* const> all, std::size_t stepped) {
-    seen_.resize(all.size());
+    last_digests_.resize(all.size());
     const auto* const one = all[stepped];
-    if (one == nullptr || std::exchange(seen_[stepped], one->store().digest()) == one->store().digest()) return {};
+    if (one == nullptr ||
+        std::exchange(last_digests_[stepped], one->store().digest()) == one->store().digest())
+      return {};
     const Index applied = one->server().applied();
     const auto name = [&] { return "server " + one->server().name_of(one->server().id()); };
-    if (const auto [it, fresh] = facts_.stores.try_emplace(applied, one->store().digest()); it->second != one->store().digest())
-      return "State Machine Safety: the store of " + name() + " after entry " + std::to_string(applied) +
-             " differs from another server's";
-    if (applied > facts_.commands.size() + 1'000'000) return {};  // From a forged snapshot: too many entries to count.
-    facts_.count_commands(one->server(), one->store().done());
+    if (const auto [it, fresh] = facts_.stores.try_emplace(applied, one->store().digest());
+        it->second != one->store().digest())
+      return "State Machine Safety: the store of " + name() + " after entry " +
+             std::to_string(applied) + " differs from another server's";
+    // From a forged snapshot: too many entries to count.
+    if (applied > facts_.commands.size() + 1'000'000) return {};
+    facts_.count_commands(one->server(), one->store().applied_count());
     const std::uint64_t different = facts_.commands[applied];
-    if (one->store().done() <= different) return {};
-    return "No write is applied twice: " + name() + " has applied " + std::to_string(one->store().done()) +
-           " commands up to entry " + std::to_string(applied) + ", but there are " + std::to_string(different);
+    if (one->store().applied_count() <= different) return {};
+    return "No write is applied twice: " + name() + " has applied " +
+           std::to_string(one->store().applied_count()) + " commands up to entry " +
+           std::to_string(applied) + ", but there are " + std::to_string(different);
   }
 
-  const StoreFacts& facts() const { return facts_; }
+  const StoreHistory& cluster_history() const { return facts_; }
 
  private:
-  StoreFacts facts_;
-  std::vector<std::uint64_t> seen_;  // Each server's store fingerprint at its last check.
+  StoreHistory facts_;
+  std::vector<std::uint64_t> last_digests_;  // Each server's store fingerprint at its last check.
 };
 
 }  // namespace consensus

@@ -7,78 +7,87 @@
 namespace consensus {
 namespace {
 
-using Does = RangeOrder::Does;
+using Op = RangeOrder::Op;
 using partitioning::NodeWeights;
-using Known = Directory::Known;
+using RangeInfo = RangeDirectory::RangeInfo;
 
 // The statistics of a range that has just changed still describe its old shape.
 constexpr int kRest = 10;  // Intervals.
 
-partitioning::Usage usage_of(const Known& range) {
-  return {.size = static_cast<double>(range.report.keys), .load = static_cast<double>(range.report.load)};
+partitioning::Usage usage_of(const RangeInfo& range) {
+  return {.size = static_cast<double>(range.report.keys),
+          .load = static_cast<double>(range.report.load)};
 }
 
 // A merged range must be well below the size at which it would be split again.
 partitioning::Thresholds thresholds_of(const RangeSettings& settings) {
   const double keys = settings.split_keys;
   return {.split = {.size = keys, .load = static_cast<double>(settings.split_load)},
-          .merge = {.size = keys == 0 ? std::numeric_limits<double>::max() : keys / 2, .load = settings.merge_load - 1.0}};
+          .merge = {.size = keys == 0 ? std::numeric_limits<double>::max() : keys / 2,
+                    .load = settings.merge_load - 1.0}};
 }
 
-bool should_merge(const Directory& directory, const RangeSettings& settings, core::Time now, const Known& right) {
+bool should_merge(const RangeDirectory& directory, const RangeSettings& settings, core::Time now,
+                  const RangeInfo& right) {
   if (settings.merge_load == 0) return false;
-  const partitioning::Shard* const neighbour = directory.before(right.report.span.from);
-  if (neighbour == nullptr) return false;
+  const partitioning::Shard* const neighbor = directory.range_ending_at(right.report.span.from);
+  if (neighbor == nullptr) return false;
   // In a run of quiet ranges, every other one stays and absorbs the next.
-  const auto place = neighbour - directory.table().shards.data();
-  const auto left = directory.ranges().find(neighbour->id);
+  const auto place = neighbor - directory.table().shards.data();
+  const auto left = directory.ranges().find(neighbor->id);
   if (place % 2 != 0 || left == directory.ranges().end()) return false;
   const core::Time since = now - kRest * settings.rebalance;
   return left->second.changed < since && right.changed < since &&
          thresholds_of(settings).should_merge(usage_of(left->second), usage_of(right));
 }
 
-// All nodes pick the same move, and the range's leader orders it. A follower's copy is preferred, because its range keeps serving
-// during the move.
-void balance(const Directory& directory, const NodeWeights& copies, core::NodeId node, std::vector<RangeOrder>& orders) {
+// All nodes pick the same move, and the range's leader orders it. A follower's copy is preferred,
+// because its range keeps serving during the move.
+void plan_move(const RangeDirectory& directory, const NodeWeights& copies, core::NodeId node,
+               std::vector<RangeOrder>& orders) {
   std::vector<partitioning::MovableCopy> candidates;
   for (const bool leads : {false, true})
     for (const auto& [id, range] : directory.ranges()) {
-      if (directory.absorbed(id)) continue;
+      if (directory.was_merged(id)) continue;
       for (const core::NodeId holder : range.report.nodes)
         if ((holder == range.leader) == leads)
-          candidates.push_back({.piece = id, .node = holder, .weight = 1, .copies = range.report.nodes});
+          candidates.push_back(
+              {.piece = id, .node = holder, .weight = 1, .copies = range.report.nodes});
     }
-  const auto best = partitioning::best_move(copies, candidates, 0, [](core::NodeId, core::NodeId) { return true; });
+  const auto best = partitioning::best_move(copies, candidates, 0,
+                                            [](core::NodeId, core::NodeId) { return true; });
   if (!best) return;
   const auto range = static_cast<RangeId>(best->piece);
   if (directory.ranges().at(range).leader == node)
-    orders.push_back({.does = Does::move, .range = range, .from = best->from, .to = best->to});
+    orders.push_back({.does = Op::move, .range = range, .from = best->from, .to = best->to});
 }
 
 }  // namespace
 
-std::vector<RangeOrder> plan(const Directory& directory, const RangeSettings& settings, core::Time now, core::NodeId node) {
+std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
+                                          const RangeSettings& settings, core::Time now,
+                                          core::NodeId node) {
   std::vector<RangeOrder> orders;
   const partitioning::Thresholds thresholds = thresholds_of(settings);
   NodeWeights copies;
-  for (const auto& [holder, count] : directory.copies(now - 3 * settings.rebalance)) copies[holder] = static_cast<double>(count);
+  for (const auto& [holder, count] : directory.copies_per_node(now - 3 * settings.rebalance))
+    copies[holder] = static_cast<double>(count);
   for (const auto& [id, range] : directory.ranges()) {
-    if (range.leader != node || directory.absorbed(id)) continue;
-    if (thresholds.too_busy(usage_of(range))) orders.push_back({Does::split_load, id});
-    else if (thresholds.too_large(usage_of(range))) orders.push_back({Does::split, id});
-    else if (should_merge(directory, settings, now, range)) orders.push_back({Does::merge, id});
+    if (range.leader != node || directory.was_merged(id)) continue;
+    if (thresholds.too_busy(usage_of(range))) orders.push_back({Op::split_load, id});
+    else if (thresholds.too_large(usage_of(range))) orders.push_back({Op::split, id});
+    else if (should_merge(directory, settings, now, range)) orders.push_back({Op::merge, id});
     if (settings.replace_after == core::Duration{}) continue;
     for (const core::NodeId silent : range.report.nodes) {
-      if (directory.heard(silent, now - settings.replace_after)) continue;
+      if (directory.has_reported_since(silent, now - settings.replace_after)) continue;
       const core::NodeId to = partitioning::lightest_node(copies, range.report.nodes);
       if (to == core::kNobody) break;
       ++copies[to];
-      orders.push_back({Does::move, id, "", silent, to});
+      orders.push_back({Op::move, id, "", silent, to});
       break;  // Only one change per group at a time.
     }
   }
-  if (orders.empty()) balance(directory, copies, node, orders);
+  if (orders.empty()) plan_move(directory, copies, node, orders);
   return orders;
 }
 

@@ -1,29 +1,32 @@
-// Applies the placement policy (partitioning/policy.h) to ranges. There is no central planner: each node plans for the ranges that it
-// leads, using its own directory.
+// Applies the placement policy (partitioning/policy.h) to ranges. There is no central planner: each
+// node plans for the ranges that it leads, using its own directory.
 //
 // Guarantees
 //   1. A copy is never moved to a node that already has one.
-//   2. Rebalancing moves only one copy at a time across all nodes, and only if the move improves the balance.
+//   2. Rebalancing moves only one copy at a time across all nodes, and only if the move improves
+//      the balance.
 #pragma once
 #include <array>
 #include <string>
 #include <vector>
 
-#include "mechanisms/consensus/store/directory.h"
+#include "mechanisms/consensus/store/range_directory.h"
 #include "mechanisms/consensus/store/range_settings.h"
 
 namespace consensus {
 
 // Sent to the leader of a range.
 struct RangeOrder {
-  enum class Does : std::uint8_t {
+  enum class Op : std::uint8_t {
     split,       // At a given point, or at the median key.
     split_load,  // At the point that halves the load.
-    merge,       // With its left neighbour.
+    merge,       // With its left neighbor.
     move,        // A copy, from one node to another.
   };
-  friend constexpr auto names(Does) { return std::array<std::string_view, 4>{"split", "split_load", "merge", "move"}; }
-  Does does{};
+  friend constexpr auto names(Op) {
+    return std::array<std::string_view, 4>{"split", "split_load", "merge", "move"};
+  }
+  Op does{};
   RangeId range{};
   std::string at{};
   core::NodeId from{}, to{};
@@ -31,6 +34,8 @@ struct RangeOrder {
 };
 
 // For the ranges that this node leads.
-std::vector<RangeOrder> plan(const Directory& directory, const RangeSettings& settings, core::Time now, core::NodeId node);
+std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
+                                          const RangeSettings& settings, core::Time now,
+                                          core::NodeId node);
 
 }  // namespace consensus

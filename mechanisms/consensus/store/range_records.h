@@ -1,4 +1,5 @@
-// Messages between nodes about individual ranges, and the durable records that a node keeps for its ranges besides their logs.
+// Messages between nodes about individual ranges, and the durable records that a node keeps for its
+// ranges besides their logs.
 #pragma once
 #include <map>
 
@@ -10,32 +11,35 @@ namespace consensus {
 // From a range's leader: the receiver is a member of this range.
 struct Invite {
   RangeId range{};
-  std::vector<core::NodeId> paxos{};  // The members of a Multi-Paxos group. Empty with Raft, whose log names them.
+  // The members of a Multi-Paxos group. Empty with Raft, whose log names them.
+  std::vector<core::NodeId> paxos{};
   FIELDS(Invite, range, paxos)
 };
-// To the leader of the left neighbour: the full contents of the frozen range that begins at this point.
-struct TakeOver {
+// To the leader of the left neighbor: the full contents of the frozen range that begins at this
+// point.
+struct MergeRange {
   RangeId range{};
   std::string from;
   core::Bytes state;
-  FIELDS(TakeOver, range, from, state)
+  FIELDS(MergeRange, range, from, state)
 };
 
 // This node has had a copy of the range since a split created it, or since it was invited.
-struct KeepRange {
+struct SaveRangeKept {
   RangeId range{};
-  FIELDS(KeepRange, range)
+  FIELDS(SaveRangeKept, range)
 };
-// The node has dropped its copy. If invited again, it must not vote in any term it has seen, since it may already have voted.
-struct DropRange {
+// The node has dropped its copy. If invited again, it must not vote in any term it has seen, since
+// it may already have voted.
+struct SaveRangeDropped {
   RangeId range{};
   std::uint64_t term{};
-  FIELDS(DropRange, range, term)
+  FIELDS(SaveRangeDropped, range, term)
 };
 // The node has assigned this id to a range.
-struct NumberRange {
+struct ReserveRangeId {
   RangeId range{};
-  FIELDS(NumberRange, range)
+  FIELDS(ReserveRangeId, range)
 };
 
 struct RangeRecords {
@@ -47,18 +51,19 @@ struct RangeRecords {
   std::map<RangeId, Record> ranges;  // Initial ranges that the node still has need no record.
   RangeId numbered = 0;
 
-  using Writes = core::Types<KeepRange, DropRange, NumberRange>;
-  void apply(const KeepRange& write) { ranges[write.range].kept = true; }
-  void apply(const DropRange& write) { ranges[write.range] = {false, write.term}; }
-  void apply(const NumberRange& write) { numbered = write.range; }
-  void image(core::Step& step) const {
+  using Writes = core::Types<SaveRangeKept, SaveRangeDropped, ReserveRangeId>;
+  void apply(const SaveRangeKept& write) { ranges[write.range].kept = true; }
+  void apply(const SaveRangeDropped& write) { ranges[write.range] = {false, write.term}; }
+  void apply(const ReserveRangeId& write) { numbered = write.range; }
+  void write_snapshot(core::Step& step) const {
     for (const auto& [range, record] : ranges) {
-      if (!record.kept || record.term != 0) step.persist(DropRange{range, record.term});
-      if (record.kept) step.persist(KeepRange{range});
+      if (!record.kept || record.term != 0)
+        step.persist(SaveRangeDropped{.range = range, .term = record.term});
+      if (record.kept) step.persist(SaveRangeKept{range});
     }
-    if (numbered != 0) step.persist(NumberRange{numbered});
+    if (numbered != 0) step.persist(ReserveRangeId{numbered});
   }
-  bool dropped(RangeId range) const {
+  bool was_dropped(RangeId range) const {
     const auto it = ranges.find(range);
     return it != ranges.end() && !it->second.kept;
   }

@@ -1,7 +1,8 @@
-// The ranges on one node of a store. The node's copy of each range is a member of that range's Raft or Multi-Paxos group. Ranges
-// are split, merged, moved and transferred to other leaders while they serve. Moving one changes its members. A
-// range's contents are up to the Replica, a node with an AnyServer and a state that can be reshaped (shape.h), such as
-// StoreServer. The handlers are in ranges_orders.h, to be included by the one file that has `template class consensus::Ranges<..>`.
+// The ranges on one node of a store. The node's copy of each range is a member of that range's Raft
+// or Multi-Paxos group. Ranges are split, merged, moved and transferred to other leaders while they
+// serve. Moving one changes its members. A range's contents are up to the Replica, a node with an
+// AnyServer and a state that can be reshaped (shape.h), such as StoreServer. The handlers are in
+// ranges_orders.h, to be included by the one file that has `template class consensus::Ranges<..>`.
 //
 // Guarantees, provided that a majority of each range's nodes can communicate
 //   1. Every key is in exactly one range, and no acknowledged write is lost when ranges change.
@@ -20,24 +21,28 @@
 #include "mechanisms/consensus/store/range_records.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/core/text.h"
-#include "mechanisms/partitioning/load.h"
+#include "mechanisms/partitioning/load_sample.h"
 
 namespace consensus {
 
-enum class RangeAlarm : std::uint8_t {
+enum class RangeTimer : std::uint8_t {
   return_leads,  // Check whether this node leads more ranges than others.
   rebalance,     // Report to the other nodes, and check what should move.
 };
-constexpr auto names(RangeAlarm) { return std::array<std::string_view, 2>{"return_leads", "rebalance"}; }
+constexpr auto names(RangeTimer) {
+  return std::array<std::string_view, 2>{"return_leads", "rebalance"};
+}
 
 inline constexpr std::array kRangeCommands{
-    core::AdminCommand{"split RANGE [KEY]", "Split a range in two, at the given key or at its median key."},
-    core::AdminCommand{"merge RANGE", "Merge a range into its left neighbour."},
+    core::AdminCommand{"split RANGE [KEY]",
+                       "Split a range in two, at the given key or at its median key."},
+    core::AdminCommand{"merge RANGE", "Merge a range into its left neighbor."},
     core::AdminCommand{"move RANGE FROM TO", "Move a copy of a range from one node to another."}};
 inline constexpr auto kRangeAndRaftCommands = [] {
   std::array<core::AdminCommand, kRangeCommands.size() + raft::Server::kAdminCommands.size()> all{};
   std::copy(kRangeCommands.begin(), kRangeCommands.end(), all.begin());
-  std::copy(raft::Server::kAdminCommands.begin(), raft::Server::kAdminCommands.end(), all.begin() + kRangeCommands.size());
+  std::copy(raft::Server::kAdminCommands.begin(), raft::Server::kAdminCommands.end(),
+            all.begin() + kRangeCommands.size());
   return all;
 }();
 
@@ -58,8 +63,8 @@ class Ranges {
     core::DurableParts<Replica, "range"> copies;
     static constexpr std::tuple kParts{&Durable::copies};
   };
-  using Messages = core::Types<NodeReport, Invite, TakeOver, RangeOrder>;
-  using Alarms = core::Types<RangeAlarm>;
+  using Messages = core::Types<NodeReport, Invite, MergeRange, RangeOrder>;
+  using Timers = core::Types<RangeTimer>;
   using Step = core::Step;
   struct Insides {
     std::uint64_t ranges{}, led{};
@@ -67,17 +72,19 @@ class Ranges {
   };
   using Invariants = RangesInvariants<Replica>;
 
-  Ranges(const core::Roster& roster, const RangeSettings& settings, const typename Replica::Settings& of_replica,
-         Durable durable);
+  Ranges(const core::Roster& roster, const RangeSettings& settings,
+         const typename Replica::Settings& of_replica, Durable durable);
   void start(Step& step);
-  void on_settings(Step& step, const RangeSettings& settings, const typename Replica::Settings& of_replica);
+  void on_settings(Step& step, const RangeSettings& settings,
+                   const typename Replica::Settings& of_replica);
   void on_message(Step& step, core::NodeId from, const NodeReport& m);
   void on_message(Step& step, core::NodeId from, const Invite& m);
-  void on_message(Step& step, core::NodeId from, const TakeOver& m);
+  void on_message(Step& step, core::NodeId from, const MergeRange& m);
   void on_message(Step& step, core::NodeId from, const RangeOrder& m);
-  void on_timer(Step& step, core::Timer<RangeAlarm> timer);
-  void on_part(Step& step, Copies&, RangeId range) { settle(step, range); }
-  // One of kRangeCommands, executed by the range's leader. Other commands go to every range's server.
+  void on_timer(Step& step, core::Timer<RangeTimer> timer);
+  void on_part(Step& step, Copies&, RangeId range) { process_range_changes(step, range); }
+  // One of kRangeCommands, executed by the range's leader. Other commands go to every range's
+  // server.
   std::string on_admin_command(Step& step, std::string_view words);
 
   // For the owning node. Null if it has no copy.
@@ -85,56 +92,56 @@ class Ranges {
   const Replica* find(RangeId range) const { return copies_.find(range); }
   std::vector<RangeId> numbers() const { return copies_.numbers(); }
   template <class Act>
-  void act(Step& step, RangeId range, const Act& act) {
-    copies_.act(step, range, act);
-    settle(step, range);
+  void with_replica(Step& step, RangeId range, const Act& act) {
+    copies_.with_part(step, range, act);
+    process_range_changes(step, range);
   }
   // The ranges that have taken a step or been dropped since the last call.
-  std::set<RangeId> take_touched() { return std::exchange(touched_, {}); }
+  std::set<RangeId> take_changed_ranges() { return std::exchange(touched_, {}); }
   // Records a request for this key, for load-based splitting.
   void count(Step& step, const std::string& key, bool reads);
-  const std::set<RangeId>& led() const { return led_; }
-  const Directory& directory() const { return directory_; }
+  const std::set<RangeId>& led_ranges() const { return led_; }
+  const RangeDirectory& directory() const { return directory_; }
   // The leader of a range, if this node knows it.
   std::optional<partitioning::Shard> leader_of(RangeId range) const;
-  std::uint64_t changes() const { return changes_; }  // Of any shape.
+  std::uint64_t shape_change_count() const { return changes_; }  // Of any shape.
 
   Insides insides() const { return {copies_.numbers().size(), led_.size()}; }
   core::RoleInfo role_info() const { return {led_.empty() ? "follower" : "leader", 0}; }
   friend bool operator==(const Ranges&, const Ranges&) = default;
 
  private:
-  const partitioning::Shard* first(RangeId range) const;
-  Replica make(RangeId range, typename Replica::Durable durable) const;
+  const partitioning::Shard* initial_shard(RangeId range) const;
+  Replica make_replica(RangeId range, typename Replica::Durable durable) const;
   void add(Step& step, RangeId range, AnyServer::Durable log);
-  void add_new(Step& step, RangeId from, const NewRange& made);
+  void add_split_range(Step& step, RangeId from, const NewRange& made);
   void drop(Step& step, RangeId range);
-  void drop_strangers(Step& step);
-  void settle(Step& step, RangeId range);
-  void on_shape(Step& step, RangeId range);
-  void change(Step& step, RangeId range, const core::Packed& command);
-  std::string tell(Step& step, RangeId range, const std::string& words);
-  void carry_out(Step& step, const RangeOrder& order);
-  void move(Step& step, const RangeOrder& order);
-  void offer(Step& step, RangeId range);
-  void report(Step& step);
-  std::optional<RangeReport> report_of(Step& step, RangeId range);
-  void return_leads(Step& step);
+  void drop_stale_copies(Step& step);
+  void process_range_changes(Step& step, RangeId range);
+  void on_shape_changed(Step& step, RangeId range);
+  void propose_reshape(Step& step, RangeId range, const core::Packed& command);
+  std::string run_admin_command(Step& step, RangeId range, const std::string& words);
+  void execute_order(Step& step, const RangeOrder& order);
+  void move_copy(Step& step, const RangeOrder& order);
+  void request_merge(Step& step, RangeId range);
+  void broadcast_report(Step& step);
+  std::optional<RangeReport> make_range_report(Step& step, RangeId range);
+  void rebalance_leaders(Step& step);
   void rebalance(Step& step);
-  RangeId next_id(Step& step);
-  void arm(Step& step);
+  RangeId next_range_id(Step& step);
+  void arm_timers(Step& step);
 
   core::NodeId id_;
   std::vector<core::NodeId> peers_;
-  core::Names names_;
+  core::NodeNames names_;
   RangeSettings settings_;
   typename Replica::Settings of_replica_;
   partitioning::Table first_;  // The store's initial layout.
   RangeRecords records_;
-  Directory directory_;
+  RangeDirectory directory_;
   std::map<RangeId, partitioning::LoadSample> loads_;  // For the ranges that it leads.
   std::map<RangeId, std::uint64_t> versions_;          // The last seen version of each shape.
-  std::map<RangeId, std::uint64_t> announced_;         // The term in which it announced its leadership.
+  std::map<RangeId, std::uint64_t> announced_;  // The term in which it announced its leadership.
   std::set<RangeId> led_, touched_;
   std::uint64_t changes_ = 0;
 };

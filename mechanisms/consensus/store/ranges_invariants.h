@@ -11,7 +11,7 @@
 namespace consensus {
 
 // No key is in two ranges with the same version, since its owner would be ambiguous.
-class RangeClaims {
+class RangeOverlapChecker {
  public:
   // Returns a description of the overlap with another range, or an empty string.
   std::string claim(RangeId range, const Shape& shape);
@@ -25,16 +25,19 @@ class RangesInvariants {
  public:
   std::string after(std::span<const Ranges<Replica>* const> all, std::size_t stepped) {
     const auto* const one = all[stepped];
-    seen_.resize(all.size());
-    if (one == nullptr || std::exchange(seen_[stepped], one->changes()) == one->changes()) return "";
+    last_checked_.resize(all.size());
+    if (one == nullptr || std::exchange(last_checked_[stepped], one->shape_change_count()) ==
+                              one->shape_change_count())
+      return "";
     for (const RangeId range : one->numbers())
-      if (std::string broken = claims_.claim(range, one->find(range)->shape()); !broken.empty()) return broken;
+      if (std::string broken = claims_.claim(range, one->find(range)->shape()); !broken.empty())
+        return broken;
     return "";
   }
 
  private:
-  RangeClaims claims_;
-  std::vector<std::uint64_t> seen_;
+  RangeOverlapChecker claims_;
+  std::vector<std::uint64_t> last_checked_;
 };
 
 }  // namespace consensus

@@ -1,4 +1,5 @@
-// The handlers of Ranges (ranges.h) through which the nodes jointly manage the store. Include it where the class is instantiated.
+// The handlers of Ranges (ranges.h) through which the nodes jointly manage the store. Include it
+// where the class is instantiated.
 #pragma once
 #include <algorithm>
 
@@ -7,73 +8,81 @@
 namespace consensus {
 
 template <class Replica>
-std::optional<RangeReport> Ranges<Replica>::report_of(Step& step, RangeId range) {
+std::optional<RangeReport> Ranges<Replica>::make_range_report(Step& step, RangeId range) {
   const Replica& copy = *copies_.find(range);
   const AnyServer& server = copy.server();
-  // Report only committed state, and only as a leader that has committed in its term: otherwise it may be out of date.
-  if (!server.established()) return std::nullopt;
-  RangeReport report{range, copy.shape().span, copy.shape().version, server.term(), server.members_since(), server.members()};
-  if (const raft::Server* const raft = server.as_raft(); raft && (raft->log().config().joint() || report.config > raft->commit()))
+  // Report only committed state, and only as a leader that has committed in its term: otherwise it
+  // may be out of date.
+  if (!server.is_established_leader()) return std::nullopt;
+  RangeReport report{range,         copy.shape().span,         copy.shape().version,
+                     server.term(), server.membership_index(), server.members()};
+  if (const raft::Server* const raft = server.as_raft();
+      raft && (raft->log().config().is_joint() || report.config > raft->commit()))
     return std::nullopt;
   if (const auto load = loads_.find(range); load != loads_.end()) {
-    load->second.roll(step.now);
+    load->second.roll_window(step.now);
     report.load = static_cast<std::uint64_t>(load->second.rate());
   }
-  report.keys = copy.keys();
+  report.keys = copy.key_count();
   return report;
 }
 
 template <class Replica>
-void Ranges<Replica>::report(Step& step) {
+void Ranges<Replica>::broadcast_report(Step& step) {
   if (settings_.rebalance == core::Duration{}) return;
   NodeReport all;
   for (const RangeId range : copies_.numbers()) {
     all.copies.insert(range);
-    if (auto one = report_of(step, range)) all.led.push_back(std::move(*one));
+    if (auto item = make_range_report(step, range)) all.led.push_back(std::move(*item));
   }
-  directory_.on(step.now, id_, all);
+  directory_.on_report(step.now, id_, all);
   for (const core::NodeId peer : peers_)
     if (peer != id_) step.send(peer, all);
 }
 
 template <class Replica>
 void Ranges<Replica>::on_message(Step& step, core::NodeId from, const NodeReport& m) {
-  directory_.on(step.now, from, m);
-  drop_strangers(step);
+  directory_.on_report(step.now, from, m);
+  drop_stale_copies(step);
 }
 
 template <class Replica>
-void Ranges<Replica>::on_timer(Step& step, core::Timer<RangeAlarm> timer) {
+void Ranges<Replica>::on_timer(Step& step, core::Timer<RangeTimer> timer) {
   switch (timer.kind) {
-    case RangeAlarm::return_leads:
-      step.set_timer(RangeAlarm::return_leads, settings_.return_leads);
-      return return_leads(step);
-    case RangeAlarm::rebalance:
-      step.set_timer(RangeAlarm::rebalance, settings_.rebalance);
+    case RangeTimer::return_leads:
+      step.set_timer(RangeTimer::return_leads, settings_.rebalance_leaders);
+      return rebalance_leaders(step);
+    case RangeTimer::rebalance:
+      step.set_timer(RangeTimer::rebalance, settings_.rebalance);
       return rebalance(step);
   }
 }
 
 template <class Replica>
 void Ranges<Replica>::rebalance(Step& step) {
-  report(step);
-  drop_strangers(step);
+  broadcast_report(step);
+  drop_stale_copies(step);
   for (const RangeId range : copies_.numbers()) {
     const Replica& copy = *copies_.find(range);
     const AnyServer& server = copy.server();
-    if (server.leads() && copy.shape().frozen) offer(step, range);
-    // After a change, Multi-Paxos may be unable to elect a leader until its new members have a copy.
-    if (!server.leads() && (server.runs_raft() || server.leader() != core::kNobody)) continue;
-    for (const core::NodeId node : server.runs_raft() ? server.as_raft()->log().config().everybody() : server.members())
-      if (node != id_ && directory_.heard(node, step.now - 2 * settings_.rebalance) && !directory_.has_copy(node, range))
-        step.send(node, detail::invite_to(range, server));
+    if (server.is_leader() && copy.shape().frozen) request_merge(step, range);
+    // After a change, Multi-Paxos may be unable to elect a leader until its new members have a
+    // copy.
+    if (!server.is_leader() && (server.runs_raft() || server.leader() != core::kNobody)) continue;
+    for (const core::NodeId node :
+         server.runs_raft() ? server.as_raft()->log().config().all_voters() : server.members())
+      if (node != id_ && directory_.has_reported_since(node, step.now - 2 * settings_.rebalance) &&
+          !directory_.has_copy(node, range))
+        step.send(node, detail::make_invite(range, server));
   }
-  for (const RangeOrder& order : plan(directory_, settings_, step.now, id_)) carry_out(step, order);
+  for (const RangeOrder& order : plan_range_orders(directory_, settings_, step.now, id_))
+    execute_order(step, order);
 }
 
-// All nodes visit the ranges in the same order with nearly the same data, so they agree on which leaderships to transfer.
+// All nodes visit the ranges in the same order with nearly the same data, so they agree on which
+// leaderships to transfer.
 template <class Replica>
-void Ranges<Replica>::return_leads(Step& step) {
+void Ranges<Replica>::rebalance_leaders(Step& step) {
   std::map<core::NodeId, std::size_t> leads;
   for (const core::NodeId peer : peers_) leads[peer] = 0;
   std::map<RangeId, core::NodeId> leaders;
@@ -85,130 +94,142 @@ void Ranges<Replica>::return_leads(Step& step) {
   std::set<core::NodeId> ready{id_};  // Nodes that are caught up enough to lead.
   for (const core::NodeId peer : peers_)
     for (const RangeId range : led_)
-      if (copies_.find(range)->server().could_hand_over(step, peer)) ready.insert(peer);
+      if (copies_.find(range)->server().can_transfer_to(step, peer)) ready.insert(peer);
   for (const auto& [range, leader] : leaders) {
     const Replica* const copy = copies_.find(range);
     if (copy == nullptr) continue;
     core::NodeId to = leader;
     for (const core::NodeId node : copy->server().members())
-      if (ready.count(node) > 0 && leads[node] + 1 < leads[leader] && leads[node] < leads[to]) to = node;
-    if (to == leader || (leader == id_ && !copy->server().could_hand_over(step, to))) continue;
-    --leads[leader], ++leads[to];
-    if (leader == id_) tell(step, range, "transfer " + names_.of(to));
+      if (ready.count(node) > 0 && leads[node] + 1 < leads[leader] && leads[node] < leads[to])
+        to = node;
+    if (to == leader || (leader == id_ && !copy->server().can_transfer_to(step, to))) continue;
+    --leads[leader];
+    ++leads[to];
+    if (leader == id_) run_admin_command(step, range, "transfer " + names_.of(to));
   }
 }
 
 // --- Orders.
 
 template <class Replica>
-std::string Ranges<Replica>::tell(Step& step, RangeId range, const std::string& words) {
+std::string Ranges<Replica>::run_admin_command(Step& step, RangeId range,
+                                               const std::string& words) {
   std::string refused;
-  act(step, range, [&](Replica& replica) { refused = replica.on_admin_command(step, words); });
+  with_replica(step, range,
+               [&](Replica& replica) { refused = replica.on_admin_command(step, words); });
   return refused;
 }
 
 template <class Replica>
-void Ranges<Replica>::change(Step& step, RangeId range, const core::Packed& command) {
-  act(step, range, [&](Replica& replica) { replica.reshape(step, command); });
+void Ranges<Replica>::propose_reshape(Step& step, RangeId range, const core::Packed& command) {
+  with_replica(step, range, [&](Replica& replica) { replica.reshape(step, command); });
 }
 
 // Ids are unique across nodes: each node uses its own residue modulo the number of nodes.
 template <class Replica>
-RangeId Ranges<Replica>::next_id(Step& step) {
+RangeId Ranges<Replica>::next_range_id(Step& step) {
   const RangeId nodes = peers_.size();
   const auto place = std::find(peers_.begin(), peers_.end(), id_) - peers_.begin();
-  const RangeId least = std::max(directory_.beyond(), records_.numbered + 1);
-  const NumberRange write{(least + nodes - 1) / nodes * nodes + static_cast<RangeId>(place)};
+  const RangeId least = std::max(directory_.next_unused_id(), records_.numbered + 1);
+  const ReserveRangeId write{(least + nodes - 1) / nodes * nodes + static_cast<RangeId>(place)};
   step.persist(write);
   records_.apply(write);
   return write.range;
 }
 
 template <class Replica>
-void Ranges<Replica>::carry_out(Step& step, const RangeOrder& order) {
+void Ranges<Replica>::execute_order(Step& step, const RangeOrder& order) {
   const Replica* const copy = copies_.find(order.range);
-  if (copy == nullptr || !copy->server().leads() || copy->shape().frozen) return;
+  if (copy == nullptr || !copy->server().is_leader() || copy->shape().frozen) return;
   switch (order.does) {
-    case RangeOrder::Does::split:
-    case RangeOrder::Does::split_load: {
+    case RangeOrder::Op::split:
+    case RangeOrder::Op::split_load: {
       std::string at = order.at;
-      if (at.empty() && order.does == RangeOrder::Does::split) at = copy->middle();
+      if (at.empty() && order.does == RangeOrder::Op::split) at = copy->median_point();
       else if (const auto load = loads_.find(order.range); at.empty() && load != loads_.end())
-        at = load->second.cut(first_.order);
+        at = load->second.split_point(first_.order);
       if (!copy->shape().can_split(at)) return;
-      return change(step, order.range,
-                    Split{next_id(step), at, settings_.flaws.split_keeps_keys, settings_.flaws.split_forgets_sessions});
+      return propose_reshape(step, order.range,
+                             Split{.right = next_range_id(step),
+                                   .at = at,
+                                   .keeps_keys = settings_.flaws.split_keeps_keys,
+                                   .forgets_sessions = settings_.flaws.split_forgets_sessions});
     }
-    case RangeOrder::Does::merge:
+    case RangeOrder::Op::merge:
       if (copy->shape().span.from.empty()) return;
-      if (settings_.flaws.merge_without_freeze) return offer(step, order.range);
-      return change(step, order.range, Freeze{});
-    case RangeOrder::Does::move:
-      return move(step, order);
+      if (settings_.flaws.merge_without_freeze) return request_merge(step, order.range);
+      return propose_reshape(step, order.range, Freeze{});
+    case RangeOrder::Op::move:
+      return move_copy(step, order);
   }
 }
 
 template <class Replica>
-void Ranges<Replica>::move(Step& step, const RangeOrder& order) {
+void Ranges<Replica>::move_copy(Step& step, const RangeOrder& order) {
   const AnyServer& server = copies_.find(order.range)->server();
   std::vector<core::NodeId> nodes = server.members();
   const auto from = std::find(nodes.begin(), nodes.end(), order.from);
   const bool known = std::find(peers_.begin(), peers_.end(), order.to) != peers_.end();
-  if (from == nodes.end() || !known || std::find(nodes.begin(), nodes.end(), order.to) != nodes.end()) return;
+  if (from == nodes.end() || !known ||
+      std::find(nodes.begin(), nodes.end(), order.to) != nodes.end())
+    return;
   *from = order.to;
   std::string words = "change";
   for (const core::NodeId node : nodes) words += " " + names_.of(node);
-  step.send(order.to, detail::invite_to(order.range, server));
-  if (tell(step, order.range, words).empty()) step.count(metrics::kMoves);
+  step.send(order.to, detail::make_invite(order.range, server));
+  if (run_admin_command(step, order.range, words).empty()) step.count(metrics::kMoves);
 }
 
-// Resends until the neighbour confirms that it has absorbed the range.
+// Resends until the neighbor confirms that it has absorbed the range.
 template <class Replica>
-void Ranges<Replica>::offer(Step& step, RangeId range) {
+void Ranges<Replica>::request_merge(Step& step, RangeId range) {
   const Replica& copy = *copies_.find(range);
-  const partitioning::Shard* const left = directory_.before(copy.shape().span.from);
+  const partitioning::Shard* const left = directory_.range_ending_at(copy.shape().span.from);
   if (left == nullptr) return;
   const auto leader = leader_of(left->id);
   const core::NodeId to = leader ? leader->owner : left->owner;
-  const TakeOver m{range, copy.shape().span.from, copy.state()};
+  const MergeRange m{.range = range, .from = copy.shape().span.from, .state = copy.state()};
   if (to == id_) on_message(step, to, m);
   else step.send(to, m);
 }
 
 template <class Replica>
-void Ranges<Replica>::on_message(Step& step, core::NodeId, const TakeOver& m) {
+void Ranges<Replica>::on_message(Step& step, core::NodeId, const MergeRange& m) {
   for (const RangeId range : std::set<RangeId>(led_)) {
     const Shape shape = copies_.find(range)->shape();
-    if (range == m.range || shape.frozen || shape.absorbed.count(m.range) > 0 || m.from.empty() || shape.span.until != m.from)
+    if (range == m.range || shape.frozen || shape.absorbed.count(m.range) > 0 || m.from.empty() ||
+        shape.span.until != m.from)
       continue;
-    return change(step, range, Absorb{m.range, m.state});
+    return propose_reshape(step, range, Absorb{.right = m.range, .state = m.state});
   }
 }
 
 template <class Replica>
 void Ranges<Replica>::on_message(Step& step, core::NodeId, const RangeOrder& m) {
-  carry_out(step, m);
+  execute_order(step, m);
 }
 
 template <class Replica>
 std::string Ranges<Replica>::on_admin_command(Step& step, std::string_view words) {
   RangeOrder order;
-  if (const auto refused = detail::read_order(words, names_, first_.order, order)) {
+  if (const auto refused = detail::parse_order(words, names_, first_.order, order)) {
     if (!refused->empty()) return *refused;
-    if (settings_.rebalance == core::Duration{}) return "the nodes do not exchange range reports: set `rebalance`";
+    if (settings_.rebalance == core::Duration{})
+      return "the nodes do not exchange range reports: set `rebalance`";
     const auto& shards = directory_.table().shards;
-    const auto shard = std::find_if(shards.begin(), shards.end(), [&](const auto& one) { return one.id == order.range; });
+    const auto shard = std::find_if(shards.begin(), shards.end(),
+                                    [&](const auto& item) { return item.id == order.range; });
     if (shard == shards.end()) return "there is no range " + std::to_string(order.range);
     const auto leader = leader_of(order.range);
     const core::NodeId to = leader ? leader->owner : shard->owner;
-    if (to == id_) carry_out(step, order);
+    if (to == id_) execute_order(step, order);
     else step.send(to, order);
     return "";
   }
   std::string why;
   bool done = false;
   for (const RangeId range : copies_.numbers()) {
-    why = tell(step, range, std::string(words));
+    why = run_admin_command(step, range, std::string(words));
     done = done || why.empty();
   }
   return done ? "" : why;

@@ -8,53 +8,66 @@ namespace consensus {
 namespace detail {
 
 // The store's initial table: ranges of equal size, assigned to nodes round-robin.
-partitioning::Table first_table(const RangeSettings& settings, const std::vector<core::NodeId>& nodes);
+partitioning::Table initial_table(const RangeSettings& settings,
+                                  const std::vector<core::NodeId>& nodes);
 std::vector<core::NodeId> nodes_of(const partitioning::Shard& shard);
-// Parses an order for the leader, such as `split 7 k3`. Returns the reason if it is invalid, or nullopt if it is not an order.
-std::optional<std::string> read_order(std::string_view line, const core::Names& names, partitioning::Order order,
-                                      RangeOrder& into);
-// The log of a range that was split off `parent`. It keeps the vote or promise of `invited`, an empty copy that came first.
-AnyServer::Durable first_log(const NewRange& made, const AnyServer& parent, const AnyServer* invited);
-Invite invite_to(RangeId range, const AnyServer& server);
+// Parses an order for the leader, such as `split 7 k3`. Returns the reason if it is invalid, or
+// nullopt if it is not an order.
+std::optional<std::string> parse_order(std::string_view line, const core::NodeNames& names,
+                                       partitioning::KeyOrder order, RangeOrder& into);
+// The log of a range that was split off `parent`. It keeps the vote or promise of `invited`, an
+// empty copy that came first.
+AnyServer::Durable make_split_log(const NewRange& made, const AnyServer& parent,
+                                  const AnyServer* invited);
+Invite make_invite(RangeId range, const AnyServer& server);
 // The empty log with which this node joins a range.
-AnyServer::Durable invited_log(const Invite& invite, core::NodeId node, const RangeRecords& records);
+AnyServer::Durable make_invited_log(const Invite& invite, core::NodeId node,
+                                    const RangeRecords& records);
 
 }  // namespace detail
 
 template <class Replica>
-Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& settings, const typename Replica::Settings& of_replica,
-                        Durable durable)
+Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& settings,
+                        const typename Replica::Settings& of_replica, Durable durable)
     : id_(roster.self),
       peers_(roster.peers),
       names_(roster.names),
       settings_(settings),
       of_replica_(of_replica),
-      first_(detail::first_table(settings, roster.peers)),
+      first_(detail::initial_table(settings, roster.peers)),
       records_(durable),
       directory_(first_, roster.peers) {
-  const auto put = [&](RangeId range) { copies_.put(range, make(range, durable.copies.take(range))); };
+  const auto put = [&](RangeId range) {
+    copies_.put(range, make_replica(range, durable.copies.take(range)));
+  };
   for (const auto& shard : first_.shards) {
     const auto nodes = detail::nodes_of(shard);
-    if (std::find(nodes.begin(), nodes.end(), roster.self) != nodes.end() && records_.ranges.count(shard.id) == 0) put(shard.id);
+    if (std::find(nodes.begin(), nodes.end(), roster.self) != nodes.end() &&
+        records_.ranges.count(shard.id) == 0)
+      put(shard.id);
   }
   for (const auto& [range, record] : records_.ranges)
     if (record.kept) put(range);
 }
 
 template <class Replica>
-const partitioning::Shard* Ranges<Replica>::first(RangeId range) const {
-  const auto it = std::find_if(first_.shards.begin(), first_.shards.end(), [&](const auto& shard) { return shard.id == range; });
+const partitioning::Shard* Ranges<Replica>::initial_shard(RangeId range) const {
+  const auto it = std::find_if(first_.shards.begin(), first_.shards.end(),
+                               [&](const auto& shard) { return shard.id == range; });
   return it == first_.shards.end() ? nullptr : &*it;
 }
 
 template <class Replica>
-Replica Ranges<Replica>::make(RangeId range, typename Replica::Durable durable) const {
-  const partitioning::Shard* const shard = first(range);
-  const Shape shape = shard == nullptr ? Shape::unknown() : Shape{first_.order, shard->range, 1, false, {}};
+Replica Ranges<Replica>::make_replica(RangeId range, typename Replica::Durable durable) const {
+  const partitioning::Shard* const shard = initial_shard(range);
+  const Shape shape =
+      shard == nullptr ? Shape::unknown() : Shape{first_.order, shard->range, 1, false, {}};
   std::optional<raft::Configuration> founders;
   if (shard == nullptr || records_.ranges.count(range) > 0) founders.emplace();
-  else if (settings_.copies != 0) founders.emplace(raft::Configuration{detail::nodes_of(*shard), {}});
-  return Replica(core::Roster{id_, peers_, {}, names_}, of_replica_, std::move(durable), shape, founders);
+  else if (settings_.copies != 0)
+    founders.emplace(raft::Configuration{.voters = detail::nodes_of(*shard), .next = {}});
+  return Replica(core::Roster{id_, peers_, {}, names_}, of_replica_, std::move(durable), shape,
+                 founders);
 }
 
 template <class Replica>
@@ -63,93 +76,109 @@ void Ranges<Replica>::start(Step& step) {
   copies_.start(step);
   step.gauge(metrics::kRangesLed, 0);
   step.gauge(metrics::kRangeCopies, static_cast<double>(copies_.numbers().size()));
-  for (const RangeId range : copies_.numbers()) settle(step, range);
-  arm(step);
+  for (const RangeId range : copies_.numbers()) process_range_changes(step, range);
+  arm_timers(step);
 }
 
 template <class Replica>
-void Ranges<Replica>::arm(Step& step) {
-  if (settings_.return_leads > core::Duration{}) step.set_timer(RangeAlarm::return_leads, settings_.return_leads);
-  else step.cancel_timer(RangeAlarm::return_leads);
-  if (settings_.rebalance > core::Duration{}) step.set_timer(RangeAlarm::rebalance, settings_.rebalance);
-  else step.cancel_timer(RangeAlarm::rebalance);
+void Ranges<Replica>::arm_timers(Step& step) {
+  if (settings_.rebalance_leaders > core::Duration{})
+    step.set_timer(RangeTimer::return_leads, settings_.rebalance_leaders);
+  else step.cancel_timer(RangeTimer::return_leads);
+  if (settings_.rebalance > core::Duration{})
+    step.set_timer(RangeTimer::rebalance, settings_.rebalance);
+  else step.cancel_timer(RangeTimer::rebalance);
 }
 
 template <class Replica>
-void Ranges<Replica>::on_settings(Step& step, const RangeSettings& settings, const typename Replica::Settings& of_replica) {
+void Ranges<Replica>::on_settings(Step& step, const RangeSettings& settings,
+                                  const typename Replica::Settings& of_replica) {
   const auto ranges = settings_.ranges, copies = settings_.copies;
-  settings_ = settings, of_replica_ = of_replica;
-  settings_.ranges = ranges, settings_.copies = copies;
+  settings_ = settings;
+  of_replica_ = of_replica;
+  settings_.ranges = ranges;
+  settings_.copies = copies;
   for (const RangeId range : copies_.numbers())
-    copies_.act(step, range, [&](Replica& replica) { replica.on_settings(step, of_replica_); });
-  arm(step);
+    copies_.with_part(step, range,
+                      [&](Replica& replica) { replica.on_settings(step, of_replica_); });
+  arm_timers(step);
 }
 
 // --- Adding and dropping copies.
 
 template <class Replica>
 void Ranges<Replica>::add(Step& step, RangeId range, AnyServer::Durable log) {
-  step.persist(KeepRange{range});
-  records_.apply(KeepRange{range});
-  typename Replica::Durable durable = Replica::begin_with(std::move(log));
-  step.as(core::part_name(Copies::kWord, range), [&] { core::image(durable, step); });
-  copies_.add(step, range, make(range, std::move(durable)));
+  step.persist(SaveRangeKept{range});
+  records_.apply(SaveRangeKept{range});
+  typename Replica::Durable durable = Replica::durable_from_log(std::move(log));
+  step.as(core::part_name(Copies::kWord, range), [&] { core::write_snapshot(durable, step); });
+  copies_.add(step, range, make_replica(range, std::move(durable)));
   step.gauge(metrics::kRangeCopies, static_cast<double>(copies_.numbers().size()));
 }
 
 template <class Replica>
 void Ranges<Replica>::on_message(Step& step, core::NodeId from, const Invite& m) {
-  const auto is_peer = [&](core::NodeId node) { return std::find(peers_.begin(), peers_.end(), node) != peers_.end(); };
+  const auto is_peer = [&](core::NodeId node) {
+    return std::find(peers_.begin(), peers_.end(), node) != peers_.end();
+  };
   if (!is_peer(from) || !std::all_of(m.paxos.begin(), m.paxos.end(), is_peer)) return;
-  if (copies_.find(m.range) != nullptr || directory_.absorbed(m.range)) return;
-  add(step, m.range, detail::invited_log(m, id_, records_));
+  if (copies_.find(m.range) != nullptr || directory_.was_merged(m.range)) return;
+  add(step, m.range, detail::make_invited_log(m, id_, records_));
 }
 
-// A split has created a range, whose log starts with the same entries everywhere. The old range's leader starts an election
-// immediately, to avoid waiting for a timeout. The other nodes may not know about the split yet, so they are invited.
+// A split has created a range, whose log starts with the same entries everywhere. The old range's
+// leader starts an election immediately, to avoid waiting for a timeout. The other nodes may not
+// know about the split yet, so they are invited.
 template <class Replica>
-void Ranges<Replica>::add_new(Step& step, RangeId from, const NewRange& made) {
+void Ranges<Replica>::add_split_range(Step& step, RangeId from, const NewRange& made) {
   if (std::find(made.nodes.begin(), made.nodes.end(), id_) == made.nodes.end()) return;
-  if (records_.dropped(made.id)) return;  // The range has since moved away.
+  if (records_.was_dropped(made.id)) return;  // The range has since moved away.
   const Replica* const invited = copies_.find(made.id);
   if (invited != nullptr && invited->server().last() > 0) return;
-  add(step, made.id, detail::first_log(made, copies_.find(from)->server(), invited ? &invited->server() : nullptr));
-  if (!copies_.find(from)->server().leads()) return;
+  add(step, made.id,
+      detail::make_split_log(made, copies_.find(from)->server(),
+                             invited ? &invited->server() : nullptr));
+  if (!copies_.find(from)->server().is_leader()) return;
   for (const core::NodeId node : made.nodes)
-    if (node != id_) step.send(node, detail::invite_to(made.id, copies_.find(made.id)->server()));
-  tell(step, made.id, "campaign");
+    if (node != id_) step.send(node, detail::make_invite(made.id, copies_.find(made.id)->server()));
+  run_admin_command(step, made.id, "campaign");
 }
 
 template <class Replica>
 void Ranges<Replica>::drop(Step& step, RangeId range) {
-  const DropRange write{range, copies_.find(range)->server().term()};
+  const SaveRangeDropped write{.range = range, .term = copies_.find(range)->server().term()};
   step.persist(write);
   records_.apply(write);
   copies_.remove(step, range);
-  if (led_.erase(range) > 0) step.count(metrics::kMerges);  // A leader drops its range only after a merge.
+  // A leader drops its range only after a merge.
+  if (led_.erase(range) > 0) step.count(metrics::kMerges);
   touched_.insert(range);
-  loads_.erase(range), versions_.erase(range);
+  loads_.erase(range);
+  versions_.erase(range);
   step.gauge(metrics::kRangesLed, static_cast<double>(led_.size()));
   step.gauge(metrics::kRangeCopies, static_cast<double>(copies_.numbers().size()));
 }
 
-// Drops ranges that were merged or have moved to other nodes. If a leader still contacts this copy, the copy is still needed.
+// Drops ranges that were merged or have moved to other nodes. If a leader still contacts this copy,
+// the copy is still needed.
 template <class Replica>
-void Ranges<Replica>::drop_strangers(Step& step) {
+void Ranges<Replica>::drop_stale_copies(Step& step) {
   for (const RangeId range : copies_.numbers()) {
     const Replica& copy = *copies_.find(range);
     const bool knows = copy.shape().version > 0;
-    if (knows ? directory_.absorbed(range, copy.shape().span.from, copy.shape().version) : directory_.absorbed(range)) {
+    if (knows ? directory_.was_merged(range, copy.shape().span.from, copy.shape().version)
+              : directory_.was_merged(range)) {
       drop(step, range);
       continue;
     }
     const auto known = directory_.ranges().find(range);
     const AnyServer& server = copy.server();
-    if (known == directory_.ranges().end() || server.leads()) continue;
+    if (known == directory_.ranges().end() || server.is_leader()) continue;
     const auto& nodes = known->second.report.nodes;
     const bool silent =
-        step.now > server.leader_heard() + std::max(2 * settings_.rebalance, core::Duration(std::chrono::seconds(1)));
-    if (silent && known->second.report.config >= server.members_since() &&
+        step.now > server.last_leader_contact() +
+                       std::max(2 * settings_.rebalance, core::Duration(std::chrono::seconds(1)));
+    if (silent && known->second.report.config >= server.membership_index() &&
         std::find(nodes.begin(), nodes.end(), id_) == nodes.end())
       drop(step, range);
   }
@@ -158,34 +187,37 @@ void Ranges<Replica>::drop_strangers(Step& step) {
 // --- Reacting to a copy's step.
 
 template <class Replica>
-void Ranges<Replica>::settle(Step& step, RangeId range) {
+void Ranges<Replica>::process_range_changes(Step& step, RangeId range) {
   touched_.insert(range);
   Replica& copy = *copies_.find(range);
   for (const NewRange& made : copy.take_new_ranges()) {
-    if (copy.server().leads()) step.count(metrics::kSplits);
-    add_new(step, range, made);
+    if (copy.server().is_leader()) step.count(metrics::kSplits);
+    add_split_range(step, range, made);
   }
-  if (copy.server().leads() ? led_.insert(range).second : led_.erase(range) != 0) {
+  if (copy.server().is_leader() ? led_.insert(range).second : led_.erase(range) != 0) {
     loads_.erase(range);
     step.gauge(metrics::kRangesLed, static_cast<double>(led_.size()));
   }
-  if (std::exchange(versions_[range], copy.shape().version + copy.shape().frozen) != copy.shape().version + copy.shape().frozen)
-    on_shape(step, range);
+  if (std::exchange(versions_[range], copy.shape().version + copy.shape().frozen) !=
+      copy.shape().version + copy.shape().frozen)
+    on_shape_changed(step, range);
   // Nodes without a copy cannot know the range's new leader, but clients may ask them for it.
   const AnyServer& server = copy.server();
-  if (server.established() && std::exchange(announced_[range], server.term()) != server.term()) report(step);
+  if (server.is_established_leader() &&
+      std::exchange(announced_[range], server.term()) != server.term())
+    broadcast_report(step);
 }
 
 template <class Replica>
-void Ranges<Replica>::on_shape(Step& step, RangeId range) {
+void Ranges<Replica>::on_shape_changed(Step& step, RangeId range) {
   ++changes_;
   const Replica& copy = *copies_.find(range);
   if (copy.shape().version > 1)
-    if (const auto shard = leader_of(range)) directory_.learn(*shard);
-  if (!copy.server().leads()) return;
+    if (const auto shard = leader_of(range)) directory_.update_route(*shard);
+  if (!copy.server().is_leader()) return;
   loads_.erase(range);
-  if (copy.shape().frozen) offer(step, range);
-  else if (copy.shape().version > 1) report(step);
+  if (copy.shape().frozen) request_merge(step, range);
+  else if (copy.shape().version > 1) broadcast_report(step);
 }
 
 template <class Replica>

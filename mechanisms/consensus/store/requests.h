@@ -1,4 +1,5 @@
-// Messages between the clients and servers of the replicated key-value store, independent of the consensus protocol.
+// Messages between the clients and servers of the replicated key-value store, independent of the
+// consensus protocol.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -19,7 +20,8 @@ using core::Function;
 // A session id is the client's id, with a per-client counter in the low bits.
 using clients::kSessionBits;
 
-// A client's request to the key-value store. `session` and `serial` identify retries (Raft paper, section 8).
+// A client's request to the key-value store. `session` and `serial` identify retries (Raft paper,
+// section 8).
 struct Command {
   std::uint64_t session{};
   std::uint64_t serial{};  // Counts the session's operations from 1.
@@ -27,8 +29,8 @@ struct Command {
   std::string key;
   std::string value;
   std::string expected;  // For a cas.
-  // Set by the server that accepts the command: the session limit from here on, so that all servers evict the same sessions. 0:
-  // unchanged.
+  // Set by the server that accepts the command: the session limit from here on, so that all servers
+  // evict the same sessions. 0: unchanged.
   std::uint32_t max_sessions{};
   FIELDS(Command, session, serial, function, key, value, expected, max_sessions)
 };
@@ -38,13 +40,15 @@ enum class Status : std::uint8_t {
   mismatch,  // No effect: a cas found a different value, or a create found an existing one.
   absent,    // No effect: a cas or delete found no such key.
   expired,   // The session was evicted, so it is unknown whether an earlier attempt was applied.
-  // The server is not the leader, or has just stepped down; try `leader`. This does not mean that a write failed: if the server
-  // had accepted it, it is in the log and may still commit. A retry is safe only with the same serial number.
+  // The server is not the leader, or has just stepped down; try `leader`. This does not mean that a
+  // write failed: if the server had accepted it, it is in the log and may still commit. A retry is
+  // safe only with the same serial number.
   not_leader,
   elsewhere,  // Not applied: the key now belongs to another range.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 6>{"ok", "mismatch", "absent", "expired", "not_leader", "elsewhere"};
+  return std::array<std::string_view, 6>{"ok",      "mismatch",   "absent",
+                                         "expired", "not_leader", "elsewhere"};
 }
 
 struct Result {
@@ -56,8 +60,8 @@ struct Result {
 struct ClientRequest {
   Command command;
   FIELDS(ClientRequest, command)
-  core::Call call() const {
-    const std::uint64_t operation = clients::operation_of(command.session, command.serial);
+  core::CallIds call() const {
+    const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
     return {operation, operation, false};
   }
 };
@@ -68,11 +72,12 @@ struct ClientReply {
   core::NodeId leader = core::kNobody;  // The server to try instead, if known.
   FIELDS(ClientReply, session, serial, result, leader)
   // A redirect to a known leader is no failure.
-  core::Traffic traffic() const {
-    const bool failed = result.status == Status::expired || (result.status == Status::not_leader && leader == core::kNobody);
-    return failed ? core::Traffic::failed : core::Traffic::ordinary;
+  core::TrafficClass traffic() const {
+    const bool failed = result.status == Status::expired ||
+                        (result.status == Status::not_leader && leader == core::kNobody);
+    return failed ? core::TrafficClass::failed : core::TrafficClass::ordinary;
   }
-  core::Call call() const { return {0, clients::operation_of(session, serial), true}; }
+  core::CallIds call() const { return {0, clients::make_operation_id(session, serial), true}; }
 };
 
 }  // namespace consensus

@@ -1,6 +1,6 @@
-// A server of a replicated key-value store: a consensus protocol orders the clients' commands, and the store applies them. Any
-// protocol that implements consensus::Agreement works (mechanisms/consensus/agreement.h). Use this as the model for anything else
-// that needs consensus.
+// A server of a replicated key-value store: a consensus protocol orders the clients' commands, and
+// the store applies them. Any protocol that implements consensus::Agreement works
+// (mechanisms/consensus/agreement.h). Use this as the model for anything else that needs consensus.
 //
 //   using Server = consensus::StoreServer<raft::Server>;
 //
@@ -32,16 +32,18 @@ class StoreInvariants;  // invariants.h
 struct StoreFlaws {
   bool no_sessions{};
   FIELDS(StoreFlaws, no_sessions)
-  static constexpr std::array kDeclared{core::Setting{"no_sessions", "", "", "", "Applies a retried command again."}};
+  static constexpr std::array kDeclared{
+      core::Setting{"no_sessions", "", "", "", "Applies a retried command again."}};
 };
 struct StoreSettings {
   std::uint32_t max_sessions = 1024;
   StoreFlaws flaws;
   FIELDS(StoreSettings, max_sessions, flaws)
-  static constexpr bool kNameless = true;
-  static constexpr std::array kDeclared{core::Setting{
-      "max_sessions", "1", "1000000", "sessions",
-      "Maximum number of client sessions; the one idle longest is evicted. The leader's value applies to all servers."}};
+  static constexpr bool kFlattenSettings = true;
+  static constexpr std::array kDeclared{
+      core::Setting{"max_sessions", "1", "1000000", "sessions",
+                    "Maximum number of client sessions; the one idle longest is evicted. The "
+                    "leader's value applies to all servers."}};
 };
 
 template <Agreement Server>
@@ -50,13 +52,13 @@ class StoreServer {
 
  public:
   static constexpr std::tuple kParts{&StoreServer::server_};
-  struct Durable : core::Nothing {
+  struct Durable : core::NoDurableState {
     core::DurableParts<Server, ""> server;
     static constexpr std::tuple kParts{&Durable::server};
   };
   using Messages = core::Types<ClientRequest>;
-  using Alarms = core::Types<>;
-  using Commands = core::Types<Command, Split, Begin, Freeze, Absorb>;
+  using Timers = core::Types<>;
+  using Commands = core::Types<Command, Split, InitRange, Freeze, Absorb>;
   struct Settings {
     typename Server::Settings agreement;
     StoreSettings store;
@@ -69,40 +71,47 @@ class StoreServer {
   using Step = core::Step;
   static constexpr auto& kAdminCommands = Server::kAdminCommands;
   static constexpr auto& kMetrics = Server::kMetrics;
-  static constexpr std::string_view kLeadingRole = Server::kLeadingRole, kEpochWord = Server::kEpochWord;
+  static constexpr std::string_view kLeadingRole = Server::kLeadingRole,
+                                    kEpochWord = Server::kEpochWord;
 
   // `founders`: extra constructor arguments for the protocol's server.
   template <class... Founders>
-  StoreServer(const core::Roster& roster, const Settings& settings, Durable durable, Shape shape = {},
-              const Founders&... founders)
+  StoreServer(const core::Roster& roster, const Settings& settings, Durable durable,
+              Shape shape = {}, const Founders&... founders)
       : id_(roster.self), settings_(settings.store), store_(std::move(shape)) {
     server_.put(0, Server(roster, settings.agreement, durable.server.take(0), founders...));
   }
   void start(Step& step) {
     server_.start(step);
-    settle(step);
+    drain_notifications(step);
   }
   void on_message(Step& step, core::NodeId from, const ClientRequest& m) {
     const Client client{from, m.command.session, m.command.serial};
-    const Taken taken =
-        m.command.function == Function::get ? read(step, client, m.command.key) : propose(step, client, m.command);
+    const ProposeResult taken = m.command.function == Function::get
+                                    ? read(step, client, m.command.key)
+                                    : propose(step, client, m.command);
     if (!taken) return answer(step, client, {Status::not_leader, {}}, taken.instead);
-    settle(step);
+    drain_notifications(step);
   }
-  void on_part(Step& step, core::Parts<Server, "">&, std::uint64_t) { settle(step); }
+  void on_part(Step& step, core::Parts<Server, "">&, std::uint64_t) { drain_notifications(step); }
   void on_settings(Step& step, const Settings& settings) {
     settings_ = settings.store;
-    server_.act(step, 0, [&](Server& server) { server.on_settings(step, settings.agreement); });
+    server_.with_part(step, 0,
+                      [&](Server& server) { server.on_settings(step, settings.agreement); });
   }
   std::string on_admin_command(Step& step, std::string_view words) {
     std::string refused;
-    server_.act(step, 0, [&](Server& server) { refused = server.on_admin_command(step, words); });
-    settle(step);
+    server_.with_part(step, 0,
+                      [&](Server& server) { refused = server.on_admin_command(step, words); });
+    drain_notifications(step);
     return refused;
   }
-  // For the owning node: submit a command, and collect the replies to earlier ones, which may arrive much later.
-  void ask(Step& step, Command command) { on_message(step, id_, ClientRequest{std::move(command)}); }
-  std::vector<ClientReply> take_answers() { return std::exchange(answers_, {}); }
+  // For the owning node: submit a command, and collect the replies to earlier ones, which may
+  // arrive much later.
+  void submit(Step& step, Command command) {
+    on_message(step, id_, ClientRequest{std::move(command)});
+  }
+  std::vector<ClientReply> drain_replies() { return std::exchange(answers_, {}); }
   Insides insides() const {
     Insides shown = server().insides();
     shown.keys = store_.keys();
@@ -114,20 +123,20 @@ class StoreServer {
   core::RoleInfo role_info() const { return server().role_info(); }
 
   // For a node that holds many ranges, each with its own server (ranges.h).
-  static Durable begin_with(typename Server::Durable log) {
+  static Durable durable_from_log(typename Server::Durable log) {
     Durable durable;
     durable.server.all.emplace(0, std::move(log));
     return durable;
   }
   void reshape(Step& step, core::Packed change) {
-    server_.act(step, 0, [&](Server& server) { server.propose(step, std::move(change)); });
-    settle(step);
+    server_.with_part(step, 0, [&](Server& server) { server.propose(step, std::move(change)); });
+    drain_notifications(step);
   }
   std::vector<NewRange> take_new_ranges() { return std::exchange(made_, {}); }
   const Shape& shape() const { return store_.shape(); }
   core::Bytes state() const { return core::encode(store_); }
-  std::string middle() const { return store_.middle(); }
-  std::size_t keys() const { return store_.keys(); }
+  std::string median_point() const { return store_.median_point(); }
+  std::size_t key_count() const { return store_.keys(); }
 
   const Server& server() const { return *server_.find(0); }
   const Store& store() const { return store_; }
@@ -140,69 +149,79 @@ class StoreServer {
     std::uint64_t session = 0, serial = 0;
     friend bool operator==(const Client&, const Client&) = default;
   };
-  struct Read {
+  struct PendingRead {
     Client client;
     std::string key;
-    friend bool operator==(const Read&, const Read&) = default;
+    friend bool operator==(const PendingRead&, const PendingRead&) = default;
   };
 
-  Taken read(Step& step, const Client& client, const std::string& key) {
-    Taken taken;
+  ProposeResult read(Step& step, const Client& client, const std::string& key) {
+    ProposeResult taken;
     reads_[++last_read_] = {client, key};
-    server_.act(step, 0, [&](Server& server) { taken = server.read(step, last_read_); });
+    server_.with_part(step, 0, [&](Server& server) { taken = server.read(step, last_read_); });
     if (!taken) reads_.erase(last_read_);
     return taken;
   }
-  Taken propose(Step& step, const Client& client, Command command) {
-    Taken taken;
+  ProposeResult propose(Step& step, const Client& client, Command command) {
+    ProposeResult taken;
     command.max_sessions = settings_.max_sessions;
-    server_.act(step, 0, [&](Server& server) { taken = server.propose(step, command); });
+    server_.with_part(step, 0, [&](Server& server) { taken = server.propose(step, command); });
     if (taken) waiting_[taken.index] = client;
     return taken;
   }
 
   // The last entries are displayed after every step, so decode each only once.
-  void read_log(Step& step) {
+  void decode_log_tail(Step& step) {
     const Index last = server().last();
-    for (Index i = std::max(server().compacted(), last < kLines ? 0 : last - kLines) + 1; i <= last; ++i) {
-      Line& line = lines_[i % kLines];
+    for (Index i = std::max(server().compacted(), last < kLines ? 0 : last - kLines) + 1; i <= last;
+         ++i) {
+      LogLine& line = lines_[i % kLines];
       if (line.index == i && line.epoch == server().epoch(i)) continue;
       const core::Packed* const entry = server().command(i);
-      const auto command = entry != nullptr ? command_of(*entry) : std::nullopt;
-      line = {i, server().epoch(i), command ? clients::in_short(command->function, command->key, command->value) : ""};
+      const auto command = entry != nullptr ? unpack_command(*entry) : std::nullopt;
+      line = {
+          i, server().epoch(i),
+          command ? clients::format_write(command->function, command->key, command->value) : ""};
       if (command) clients::report_proposed(step, *command, store_.data(), i);
-      else step.proposed("", "", i);
+      else step.report_proposed("", "", i);
     }
   }
 
   // Handles the protocol's notifications after any input to it.
-  void settle(Step& step) {
-    read_log(step);
-    for (const auto& news : server_.find(0)->take_news()) std::visit([&](const auto& one) { on_news(step, one); }, news);
-    // Snapshot after a split so that a restart never replays it: the new range may have moved away by then.
+  void drain_notifications(Step& step) {
+    decode_log_tail(step);
+    for (const auto& news : server_.find(0)->drain_notifications())
+      std::visit([&](const auto& item) { on_notification(step, item); }, news);
+    // Snapshot after a split so that a restart never replays it: the new range may have moved away
+    // by then.
     if (std::exchange(reshaped_, false) || server().wants_snapshot(step))
-      server_.act(step, 0, [&](Server& server) { server.compact(step, core::encode(store_)); });
+      server_.with_part(step, 0,
+                        [&](Server& server) { server.compact(step, core::encode(store_)); });
   }
-  void on_news(Step& step, const Decided& news) {
+  void on_notification(Step& step, const DecidedCommand& news) {
     Result result{Status::expired, {}};
-    if (const auto command = command_of(news.command)) {
+    if (const auto command = unpack_command(news.command)) {
       result = store_.apply(*command, settings_.flaws.no_sessions);
       clients::report_applied(step, *command, store_.data(), news.index);
-    } else if (reshapes(news)) {
+    } else if (try_apply_reshape(news)) {
       reshaped_ = true;
     } else {  // An undecodable entry is the same on all servers, and they all skip it.
       step.refuse("entry " + std::to_string(news.index) + " is not a command");
     }
-    if (const auto client = waiting_.extract(news.index)) answer(step, client.mapped(), std::move(result), id_);
+    if (const auto client = waiting_.extract(news.index))
+      answer(step, client.mapped(), std::move(result), id_);
   }
-  bool reshapes(const Decided& news) {
+  bool try_apply_reshape(const DecidedCommand& news) {
     std::optional<std::vector<core::NodeId>> nodes;
-    if constexpr (requires { server().members_as_of(news.index); }) nodes = server().members_as_of(news.index);
+    if constexpr (requires { server().members_as_of(news.index); })
+      nodes = server().members_as_of(news.index);
     try {
-      return consensus::reshape(store_, news.command, nodes, made_);
-    } catch (const core::Malformed&) { return false; }
+      return consensus::apply_shape_command(store_, news.command, nodes, made_);
+    } catch (const core::Malformed&) {
+      return false;
+    }
   }
-  void on_news(Step& step, const Restored& news) {
+  void on_notification(Step& step, const RestoredSnapshot& news) {
     try {
       const Store before = std::exchange(store_, core::decode<Store>(news.state));
       clients::report_replaced(step, before.data(), store_.data());
@@ -211,37 +230,42 @@ class StoreServer {
       step.refuse("the snapshot cannot be read: starting with an empty store");
     }
   }
-  void on_news(Step& step, const Readable& news) {
-    if (const auto read = reads_.extract(news.read)) answer(step, read.mapped().client, store_.read(read.mapped().key), id_);
+  void on_notification(Step& step, const ReadReady& news) {
+    if (const auto read = reads_.extract(news.read))
+      answer(step, read.mapped().client, store_.read(read.mapped().key), id_);
   }
-  // Waiting clients can retry at another server immediately. Their writes may still commit; sessions prevent duplicates.
-  void on_news(Step& step, const Deposed& news) {
-    for (const auto& [index, client] : std::exchange(waiting_, {})) answer(step, client, {Status::not_leader, {}}, news.leader);
-    for (const auto& [number, read] : std::exchange(reads_, {})) answer(step, read.client, {Status::not_leader, {}}, news.leader);
+  // Waiting clients can retry at another server immediately. Their writes may still commit;
+  // sessions prevent duplicates.
+  void on_notification(Step& step, const LeadershipLost& news) {
+    for (const auto& [index, client] : std::exchange(waiting_, {}))
+      answer(step, client, {Status::not_leader, {}}, news.leader);
+    for (const auto& [number, read] : std::exchange(reads_, {}))
+      answer(step, read.client, {Status::not_leader, {}}, news.leader);
   }
   void answer(Step& step, const Client& client, Result result, core::NodeId leader) {
     ClientReply reply{client.session, client.serial, std::move(result), leader};
-    if (client.node == id_) answers_.push_back(std::move(reply));  // The request came from the owner.
+    // The request came from the owner.
+    if (client.node == id_) answers_.push_back(std::move(reply));
     else step.send(client.node, reply);
   }
 
   static constexpr std::size_t kLines = 8;  // The number of entries displayed.
-  struct Line {
+  struct LogLine {
     Index index = 0;
     std::uint64_t epoch = 0;
     std::string text;
-    friend bool operator==(const Line&, const Line&) = default;
+    friend bool operator==(const LogLine&, const LogLine&) = default;
   };
 
   core::NodeId id_;
   StoreSettings settings_;
   Store store_;
   std::map<Index, Client> waiting_;  // By the log index of their command.
-  std::map<std::uint64_t, Read> reads_;
+  std::map<std::uint64_t, PendingRead> reads_;
   std::uint64_t last_read_ = 0;
-  std::vector<ClientReply> answers_;  // Not yet taken by the owner.
-  std::array<Line, kLines> lines_;    // Ring buffer, by log index.
-  std::vector<NewRange> made_;        // Not yet taken by the owner.
+  std::vector<ClientReply> answers_;   // Not yet taken by the owner.
+  std::array<LogLine, kLines> lines_;  // Ring buffer, by log index.
+  std::vector<NewRange> made_;         // Not yet taken by the owner.
   bool reshaped_ = false;
 };
 

@@ -6,16 +6,19 @@
 
 namespace consensus {
 
-bool Shape::serves(const std::string& key) const {
+bool Shape::serves_key(const std::string& key) const {
   if (frozen) return false;
   const bool everything = span.from.empty() && span.until.empty();
-  return everything || span.holds(partitioning::point_of(order, key));
+  return everything || span.contains(partitioning::point_of(order, key));
 }
 
-bool Shape::can_split(const std::string& at) const { return !frozen && span.from < at && span.holds(at); }
+bool Shape::can_split(const std::string& at) const {
+  return !frozen && span.from < at && span.contains(at);
+}
 
 bool Shape::can_absorb(RangeId right, const Shape& its) const {
-  return !frozen && absorbed.count(right) == 0 && !span.until.empty() && span.until == its.span.from;
+  return !frozen && absorbed.count(right) == 0 && !span.until.empty() &&
+         span.until == its.span.from;
 }
 
 Shape Shape::split(const std::string& at) {

@@ -8,53 +8,64 @@
 
 namespace consensus {
 
-std::optional<Command> command_of(const core::Packed& packed) {
+std::optional<Command> unpack_command(const core::Packed& packed) {
   try {
     return packed.as<Command>();
-  } catch (const core::Malformed&) { return std::nullopt; }
+  } catch (const core::Malformed&) {
+    return std::nullopt;
+  }
 }
 
 Result Store::apply(const Command& command, bool no_sessions) {
-  if (command.max_sessions != 0) sessions_.limit(command.max_sessions);
-  if (!shape_.serves(command.key)) return {Status::elsewhere, {}};
-  const Result result = no_sessions ? run(command) : apply_once(command);
+  if (command.max_sessions != 0) sessions_.set_capacity(command.max_sessions);
+  if (!shape_.serves_key(command.key)) return {Status::elsewhere, {}};
+  const Result result = no_sessions ? execute(command) : apply_once(command);
   const auto mix = [&](const auto& what) { digest_ = core::fingerprint(digest_, what); };
-  mix(command.session), mix(command.serial), mix(static_cast<std::uint64_t>(command.function));
-  mix(command.key), mix(command.value), mix(command.expected);
-  mix(static_cast<std::uint64_t>(result.status)), mix(result.value.value_or(""));
+  mix(command.session);
+  mix(command.serial);
+  mix(static_cast<std::uint64_t>(command.function));
+  mix(command.key);
+  mix(command.value);
+  mix(command.expected);
+  mix(static_cast<std::uint64_t>(result.status));
+  mix(result.value.value_or(""));
   mix(done_);
   return result;
 }
 
 Result Store::apply_once(const Command& command) {
   const auto* const known = sessions_.find(command.session);
-  if (known == nullptr && (command.serial != 1 || sessions_.may_have_forgotten(command.session))) {
-    // The session was evicted. This command may have been applied before, so it must not be applied now.
+  if (known == nullptr && (command.serial != 1 || sessions_.may_be_evicted(command.session))) {
+    // The session was evicted. This command may have been applied before, so it must not be applied
+    // now.
     return {Status::expired, {}};
   }
   if (known != nullptr && command.serial <= known->serial) {
-    // Already applied. Only the last result is kept: a client has one outstanding operation, so it has seen the older ones.
+    // Already applied. Only the last result is kept: a client has one outstanding operation, so it
+    // has seen the older ones.
     sessions_.touch(command.session);
     return command.serial == known->serial ? known->reply : Result{Status::expired, {}};
   }
-  const Result result = run(command);
-  sessions_.remember(command.session, command.serial, result);
+  const Result result = execute(command);
+  sessions_.record_reply(command.session, command.serial, result);
   return result;
 }
 
 Result Store::read(const std::string& key) const {
-  if (!shape_.serves(key)) return {Status::elsewhere, {}};
+  if (!shape_.serves_key(key)) return {Status::elsewhere, {}};
   const auto it = data_.find(key);
   if (it == data_.end()) return {Status::ok, {}};
   return {Status::ok, it->second};
 }
 
-Result Store::run(const Command& command) {
+Result Store::execute(const Command& command) {
   ++done_;
-  // Checked only now, so that the retry of a transaction that ran before a split still gets its result.
+  // Checked only now, so that the retry of a transaction that ran before a split still gets its
+  // result.
   if (command.function == Function::txn)
-    for (const clients::Access& one : clients::read_accesses(command.value))
-      if (!shape_.serves(one.key)) return {Status::mismatch, std::string(clients::kSpansShards)};
+    for (const clients::Access& access : clients::parse_accesses(command.value))
+      if (!shape_.serves_key(access.key))
+        return {Status::mismatch, std::string(clients::kSpansShards)};
   clients::MapData data{data_};
   return clients::perform<Result>(data, command);
 }
@@ -64,7 +75,7 @@ Store Store::split_off(const Split& split) {
   const partitioning::Range whole = shape_.span;
   Store right(shape_.split(split.at));
   for (auto it = data_.begin(); it != data_.end();) {
-    const bool stays = shape_.serves(it->first);
+    const bool stays = shape_.serves_key(it->first);
     if (!stays) right.data_.insert(*it);
     it = stays || split.keeps_keys ? std::next(it) : data_.erase(it);
   }
@@ -81,13 +92,14 @@ void Store::absorb(RangeId id, Store right) {
   digest_ = core::fingerprint(digest_, right.digest_);
 }
 
-std::string Store::middle() const {
+std::string Store::median_point() const {
   if (data_.size() < 2) return "";
   std::vector<std::string> points;
-  for (const auto& [key, value] : data_) points.push_back(partitioning::point_of(shape_.order, key));
+  for (const auto& [key, value] : data_)
+    points.push_back(partitioning::point_of(shape_.order, key));
   const auto half = points.begin() + static_cast<std::ptrdiff_t>(points.size() / 2);
   std::nth_element(points.begin(), half, points.end());
-  return partitioning::cut_at(shape_.order, *half);
+  return partitioning::align_split_point(shape_.order, *half);
 }
 
 }  // namespace consensus

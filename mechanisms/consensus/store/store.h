@@ -1,5 +1,6 @@
-// The state machine: a key-value store with client sessions, so that a retried command is applied only once (Raft paper, section
-// 8; thesis, section 6.3). The same commands in the same order produce the same store everywhere.
+// The state machine: a key-value store with client sessions, so that a retried command is applied
+// only once (Raft paper, section 8; thesis, section 6.3). The same commands in the same order
+// produce the same store everywhere.
 #pragma once
 #include <map>
 #include <optional>
@@ -14,7 +15,7 @@
 namespace consensus {
 
 // Nullopt if it is not a command of this store.
-std::optional<Command> command_of(const core::Packed& packed);
+std::optional<Command> unpack_command(const core::Packed& packed);
 
 class Store {
  public:
@@ -30,7 +31,7 @@ class Store {
   const std::map<std::string, std::string>& data() const { return data_; }
   std::size_t keys() const { return data_.size(); }
   // The number of commands actually applied, excluding deduplicated retries.
-  std::uint64_t done() const { return done_; }
+  std::uint64_t applied_count() const { return done_; }
 
   // For a range of a larger store (shape.h): the keys it owns.
   const Shape& shape() const { return shape_; }
@@ -38,12 +39,12 @@ class Store {
   Store split_off(const Split& split);
   void absorb(RangeId id, Store right);
   // The point at the median key; empty if there are too few keys.
-  std::string middle() const;
+  std::string median_point() const;
 
   FIELDS(Store, data_, sessions_, digest_, done_, shape_)
 
  private:
-  Result run(const Command& command);
+  Result execute(const Command& command);
   Result apply_once(const Command& command);
 
   std::map<std::string, std::string> data_;

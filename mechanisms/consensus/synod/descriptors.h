@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kProposer{
     .name = "proposer",
     .title = "Paxos proposers",
     .summary = "A proposer of single-decree Paxos.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 2,
 };
 
@@ -16,7 +16,7 @@ inline constexpr core::Descriptor kAcceptor{
     .name = "acceptor",
     .title = "Paxos acceptors",
     .summary = "An acceptor of single-decree Paxos.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"Only one value is chosen"},
 };
@@ -25,7 +25,7 @@ inline constexpr core::Descriptor kLearner{
     .name = "learner",
     .title = "Paxos learners",
     .summary = "A learner of single-decree Paxos.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
 };
 
 }  // namespace descriptors

@@ -9,8 +9,10 @@ struct ProposerFlaws {
   bool ignore_accepted{}, separate_quorums{};
   FIELDS(ProposerFlaws, ignore_accepted, separate_quorums)
   static constexpr std::array kDeclared{
-      core::Setting{"ignore_accepted", "", "", "", "Proposes its own value, whatever the promises report."},
-      core::Setting{"separate_quorums", "", "", "", "Proceeds with one promise too few, so quorums may not overlap."}};
+      core::Setting{"ignore_accepted", "", "", "",
+                    "Proposes its own value, whatever the promises report."},
+      core::Setting{"separate_quorums", "", "", "",
+                    "Proceeds with one promise too few, so quorums may not overlap."}};
 };
 struct ProposerSettings {
   core::Span retry{std::chrono::milliseconds(150), std::chrono::milliseconds(300)};
@@ -19,16 +21,18 @@ struct ProposerSettings {
   FIELDS(ProposerSettings, retry, decree_every, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"retry", "1ms", "1h", "",
-                    "How long the proposer waits before it retries with a higher ballot; randomized each time."},
-      core::Setting{"decree_every", "0", "1h", "",
-                    "How often the proposer proposes its own name for the next decree; 0: only on command."}};
+                    "How long the proposer waits before it retries with a higher ballot; "
+                    "randomized each time."},
+      core::Setting{
+          "decree_every", "0", "1h", "",
+          "How often the proposer proposes its own name for the next decree; 0: only on command."}};
 };
 
 struct AcceptorFlaws {
   bool forget_promise{};
   FIELDS(AcceptorFlaws, forget_promise)
-  static constexpr std::array kDeclared{
-      core::Setting{"forget_promise", "", "", "", "Accepts a ballot lower than the one it promised."}};
+  static constexpr std::array kDeclared{core::Setting{
+      "forget_promise", "", "", "", "Accepts a ballot lower than the one it promised."}};
 };
 struct AcceptorSettings {
   AcceptorFlaws flaws;
@@ -36,12 +40,15 @@ struct AcceptorSettings {
   static constexpr std::array<core::Setting, 0> kDeclared{};
 };
 
-inline constexpr core::Metric kBallots{"synod_ballots_total", core::Metric::Kind::counter, "ballots",
-                                       "Ballots that were started.", core::Better::lower};
-inline constexpr core::Metric kRejections{"synod_rejections_total", core::Metric::Kind::counter, "",
-                                          "Requests that an acceptor rejected because it had promised a higher ballot.",
-                                          core::Better::lower};
-inline constexpr core::Metric kLearned{"synod_learned_total", core::Metric::Kind::counter, "decrees",
-                                       "Decrees whose value was learned.", core::Better::higher};
+inline constexpr core::Metric kBallots{"synod_ballots_total", core::Metric::Kind::counter,
+                                       "ballots", "Ballots that were started.",
+                                       core::BetterDirection::lower};
+inline constexpr core::Metric kRejections{
+    "synod_rejections_total", core::Metric::Kind::counter, "",
+    "Requests that an acceptor rejected because it had promised a higher ballot.",
+    core::BetterDirection::lower};
+inline constexpr core::Metric kLearned{"synod_learned_total", core::Metric::Kind::counter,
+                                       "decrees", "Decrees whose value was learned.",
+                                       core::BetterDirection::higher};
 
 }  // namespace synod

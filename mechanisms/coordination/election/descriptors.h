@@ -7,8 +7,10 @@ namespace descriptors {
 inline constexpr core::Descriptor kElector{
     .name = "elector",
     .title = "Leader election",
-    .summary = "A node in a group that elects its highest-numbered member, using the bully or the ring algorithm.",
-    .purpose = core::Purpose::coordination,
+    .summary =
+        "A node in a group that elects its highest-numbered member, using the bully or the ring "
+        "algorithm.",
+    .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .usual_role = "follower",
 };
@@ -17,7 +19,7 @@ inline constexpr core::Descriptor kLeaseElector{
     .name = "lease-elector",
     .title = "Election with leases",
     .summary = "A node in a group where a majority grants one node a time-limited leader lease.",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .guarantees = {"At most one leader at a time"},
     .usual_role = "follower",

@@ -5,20 +5,24 @@
 namespace election {
 namespace {
 
-core::Duration times(core::Duration of, double factor) {
+core::Duration scale_duration(core::Duration of, double factor) {
   return core::Duration(static_cast<core::Duration::rep>(static_cast<double>(of.count()) * factor));
 }
 
 }  // namespace
 
 LeaseElector::LeaseElector(const core::Roster& roster, const Settings& settings, Durable)
-    : id_(roster.self), names_(roster.names), members_(roster.peers), settings_(settings), backoff_(settings.retry) {}
+    : id_(roster.self),
+      names_(roster.names),
+      members_(roster.peers),
+      settings_(settings),
+      backoff_(settings.retry) {}
 
 void LeaseElector::start(Step& step) {
   missed_ = step.now;
   // A lease granted before the restart may still be valid, and its holder is unknown.
   if (!settings_.flaws.forget_grant) granted_until_ = step.now + settings_.lease;
-  step.set_timer(Alarm::ask, std::max(granted_until_ - step.now, core::Duration{}));
+  step.set_timer(TimerKind::ask, std::max(granted_until_ - step.now, core::Duration{}));
 }
 
 void LeaseElector::on_settings(Step&, const Settings& settings) {
@@ -31,108 +35,120 @@ core::RoleInfo LeaseElector::role_info() const {
   return {granted_to_ != core::kNobody && granted_to_ != id_ ? "follower" : "candidate", 0};
 }
 
-bool LeaseElector::is_other(core::NodeId id) const {
+bool LeaseElector::is_peer(core::NodeId id) const {
   return id != id_ && std::find(members_.begin(), members_.end(), id) != members_.end();
 }
 
-void LeaseElector::on_timer(Step& step, core::Timer<Alarm> timer) {
+void LeaseElector::on_timer(Step& step, core::Timer<TimerKind> timer) {
   switch (timer.kind) {
-    case Alarm::ask:
-      return ask_all(step);
-    case Alarm::unanswered:
-      return fail(step);
-    case Alarm::end:
+    case TimerKind::ask:
+      return request_lease(step);
+    case TimerKind::unanswered:
+      return abandon_attempt(step);
+    case TimerKind::end:
       leads_until_.reset();
       missed_ = step.now;
       step.log("its lease is over");
-      if (number_ == 0) try_later(step);
+      if (number_ == 0) schedule_retry(step);
       return;
   }
 }
 
-void LeaseElector::ask_all(Step& step) {
-  if (granted_to_ != id_ && step.now < granted_until_) return step.set_timer(Alarm::ask, granted_until_ - step.now);
+void LeaseElector::request_lease(Step& step) {
+  if (granted_to_ != id_ && step.now < granted_until_)
+    return step.set_timer(TimerKind::ask, granted_until_ - step.now);
   if (!leads_until_) step.count(kStarted);
   if (!missed_ && !leads_until_) missed_ = step.now;
   // Increases across restarts too: a delayed request must not override a later one.
-  last_number_ = std::max(last_number_ + 1, static_cast<std::uint64_t>(step.now.time_since_epoch().count()));
+  last_number_ =
+      std::max(last_number_ + 1, static_cast<std::uint64_t>(step.now.time_since_epoch().count()));
   number_ = last_number_;
-  asked_ = step.now, asked_lease_ = settings_.lease;
-  grants_.clear(), refusals_.clear();
-  const Ask ask{number_, settings_.lease};
-  step.set_timer(Alarm::unanswered, settings_.answer_timeout);
+  requested_at_ = step.now;
+  requested_lease_ = settings_.lease;
+  grants_.clear();
+  refusals_.clear();
+  const LeaseRequest ask{.number = number_, .lease = settings_.lease};
+  step.set_timer(TimerKind::unanswered, settings_.answer_timeout);
   for (const core::NodeId id : members_)
     if (id != id_) send(step, id, ask);
   grant(step, id_, ask);
 }
 
-void LeaseElector::on_message(Step& step, core::NodeId from, const Ask& m) {
-  // No node may ask for more than the configured lease. A longer lease is refused until this node has the new setting.
-  if (is_other(from) && m.lease <= settings_.lease) grant(step, from, m);
+void LeaseElector::on_message(Step& step, core::NodeId from, const LeaseRequest& m) {
+  // No node may ask for more than the configured lease. A longer lease is refused until this node
+  // has the new setting.
+  if (is_peer(from) && m.lease <= settings_.lease) grant(step, from, m);
 }
 
-void LeaseElector::grant(Step& step, core::NodeId to, const Ask& ask) {
+void LeaseElector::grant(Step& step, core::NodeId to, const LeaseRequest& ask) {
   if (granted_to_ != to && step.now < granted_until_) return send(step, to, Refusal{ask.number});
   if (granted_to_ == to && ask.number < granted_number_) return;
   granted_to_ = to;
   granted_number_ = ask.number;
   granted_until_ = step.now + ask.lease;
-  if (to == id_) return got(step, id_, ask.number);
-  if (missed_) step.timing(kDuration, core::in_ms(step.now - *missed_));
+  if (to == id_) return on_grant(step, id_, ask.number);
+  if (missed_) step.timing(kDuration, core::to_ms(step.now - *missed_));
   missed_.reset();
   send(step, to, Grant{ask.number});
-  step.set_timer(Alarm::ask, ask.lease);
+  step.set_timer(TimerKind::ask, ask.lease);
 }
 
 void LeaseElector::on_message(Step& step, core::NodeId from, const Grant& m) {
-  if (is_other(from)) got(step, from, m.number);
+  if (is_peer(from)) on_grant(step, from, m.number);
 }
 
-void LeaseElector::got(Step& step, core::NodeId from, std::uint64_t number) {
+void LeaseElector::on_grant(Step& step, core::NodeId from, std::uint64_t number) {
   if (number_ == 0 || number != number_) return;
   grants_.insert(from);
   if (grants_.size() <= members_.size() / 2) return;
   number_ = 0;
-  step.cancel_timer(Alarm::unanswered);
+  step.cancel_timer(TimerKind::unanswered);
   if (!leads_until_) {
     step.count(kWon);
     step.log("leads");
-    if (missed_) step.timing(kDuration, core::in_ms(step.now - *missed_));
+    if (missed_) step.timing(kDuration, core::to_ms(step.now - *missed_));
     missed_.reset();
   }
   backoff_ = resilience::Backoff(settings_.retry);
   // By its own clock, which may run slow while the others run fast.
-  const core::Duration lease = times(asked_lease_, (1 - settings_.max_drift) / (1 + settings_.max_drift));
-  leads_until_ = (settings_.flaws.count_from_grant ? step.now : asked_) + lease;
-  step.set_timer(Alarm::end, *leads_until_ - step.now);
-  if (settings_.renew) step.set_timer(Alarm::ask, lease / 3);
-  else step.cancel_timer(Alarm::ask);
+  const core::Duration lease =
+      scale_duration(requested_lease_, (1 - settings_.max_drift) / (1 + settings_.max_drift));
+  leads_until_ = (settings_.flaws.count_from_grant ? step.now : requested_at_) + lease;
+  step.set_timer(TimerKind::end, *leads_until_ - step.now);
+  if (settings_.renew) step.set_timer(TimerKind::ask, lease / 3);
+  else step.cancel_timer(TimerKind::ask);
 }
 
 void LeaseElector::on_message(Step& step, core::NodeId from, const Refusal& m) {
-  if (!is_other(from) || number_ == 0 || m.number != number_) return;
+  if (!is_peer(from) || number_ == 0 || m.number != number_) return;
   refusals_.insert(from);
-  if (members_.size() - refusals_.size() <= members_.size() / 2) fail(step);
+  if (members_.size() - refusals_.size() <= members_.size() / 2) abandon_attempt(step);
 }
 
-void LeaseElector::fail(Step& step) {
+void LeaseElector::abandon_attempt(Step& step) {
   if (number_ == 0) return;
   const std::uint64_t number = std::exchange(number_, 0);
-  step.cancel_timer(Alarm::unanswered);
+  step.cancel_timer(TimerKind::unanswered);
   // A leader that could not renew keeps its current lease until it expires.
   if (!leads_until_) {
     for (const core::NodeId id : members_)
       if (id != id_) send(step, id, Release{number});
-    if (granted_to_ == id_) granted_to_ = core::kNobody, granted_until_ = step.now;
+    if (granted_to_ == id_) {
+      granted_to_ = core::kNobody;
+      granted_until_ = step.now;
+    }
   }
-  try_later(step);
+  schedule_retry(step);
 }
 
-void LeaseElector::try_later(Step& step) {
+void LeaseElector::schedule_retry(Step& step) {
   auto wait = backoff_.next(*step.rng);
-  if (!wait) backoff_ = resilience::Backoff(settings_.retry), wait = settings_.retry.cap;
+  if (!wait) {
+    backoff_ = resilience::Backoff(settings_.retry);
+    wait = settings_.retry.cap;
+  }
   const core::Duration taken = granted_to_ == id_ ? core::Duration{} : granted_until_ - step.now;
-  step.set_timer(Alarm::ask, std::max(*wait, taken));
+  step.set_timer(TimerKind::ask, std::max(*wait, taken));
 }
 
 void LeaseElector::on_message(Step& step, core::NodeId from, const Release& m) {
@@ -140,7 +156,7 @@ void LeaseElector::on_message(Step& step, core::NodeId from, const Release& m) {
   granted_to_ = core::kNobody;
   granted_until_ = step.now;
   if (!missed_) missed_ = step.now;
-  try_later(step);
+  schedule_retry(step);
 }
 
 }  // namespace election

@@ -1,16 +1,20 @@
-// Leader election with leases: a node that a majority has granted a lease leads until it expires, and renews it before then. A
-// one-round variant of PaxosLease (Trencseni, Gazso, Reinhardt 2012): nothing is written to disk, and clocks need not agree, only
-// run at about the same rate.
+// Leader election with leases: a node that a majority has granted a lease leads until it expires,
+// and renews it before then. A one-round variant of PaxosLease (Trencseni, Gazso, Reinhardt 2012):
+// nothing is written to disk, and clocks need not agree, only run at about the same rate.
 //
-//   ask        A candidate asks all nodes, including itself, not to grant a lease to any other node for `lease`.
+//   ask        A candidate asks all nodes, including itself, not to grant a lease to any other node
+//              for `lease`.
 //   grant      A node agrees if its previous grant to another node has expired.
-//   lead       With a majority, the candidate leads from the time it asked until shortly before the first grant can expire.
+//   lead       With a majority, the candidate leads from the time it asked until shortly before the
+//              first grant can expire.
 //   release    Without one, it releases its grants, backs off (resilience/backoff.h) and retries.
 //
-// Guarantee: at most one node leads at any time, provided that no clock is set, no clock drifts by more than `max_drift`, and
-// `lease` is not changed. A paused node may believe that it still leads until it checks its clock.
+// Guarantee: at most one node leads at any time, provided that no clock is set, no clock drifts by
+// more than `max_drift`, and `lease` is not changed. A paused node may believe that it still leads
+// until it checks its clock.
 //
-// If all nodes ask at once, each grants itself and none has a majority. Without jitter in `retry`, this keeps repeating.
+// If all nodes ask at once, each grants itself and none has a majority. Without jitter in `retry`,
+// this keeps repeating.
 #pragma once
 #include <array>
 #include <optional>
@@ -30,19 +34,21 @@ namespace election {
 
 class LeaseElector {
  public:
-  enum class Alarm : std::uint8_t {
+  enum class TimerKind : std::uint8_t {
     ask,         // Try to acquire or renew the lease.
     unanswered,  // No majority has answered.
     end,         // Its own lease has expired.
   };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 3>{"ask", "unanswered", "end"}; }
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 3>{"ask", "unanswered", "end"};
+  }
   struct Insides {
     core::NodeId granted_to{};
     std::uint32_t grants{};     // That it has got itself.
     std::string holder_name{};  // Of `granted_to`; empty: nobody.
     FIELDS(Insides, granted_to, grants, holder_name)
     friend core::Picture picture(const Insides& shown) {
-      core::Lock lease{"lease", {}, {}};
+      core::LockRow lease{"lease", {}, {}};
       if (!shown.holder_name.empty()) lease.held.push_back(shown.holder_name);
       return {.locks = {lease}};
     }
@@ -50,16 +56,19 @@ class LeaseElector {
   // The guarantee.
   class Invariants {
    public:
-    std::string after(std::span<const LeaseElector* const> all, std::size_t stepped, const core::GroundTruth& truth);
+    std::string after(std::span<const LeaseElector* const> all, std::size_t stepped,
+                      const core::GroundTruth& truth);
 
    private:
-    bool clocks_are_even(std::span<const LeaseElector* const> all, const core::GroundTruth& truth);
-    std::vector<std::uint64_t> times_set_;  // How often each node's clock had been set at the last check.
-    std::optional<core::Time> disturbed_;   // When a clock was set or changed its rate.
+    bool clocks_are_steady(std::span<const LeaseElector* const> all,
+                           const core::GroundTruth& truth);
+    // How often each node's clock had been set at the last check.
+    std::vector<std::uint64_t> times_set_;
+    std::optional<core::Time> disturbed_;  // When a clock was set or changed its rate.
   };
-  using Messages = core::Types<Ask, Grant, Refusal, Release>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Messages = core::Types<LeaseRequest, Grant, Refusal, Release>;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   using Settings = LeaseSettings;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kStarted, &kWon, &kMessages, &kDuration};
@@ -67,29 +76,30 @@ class LeaseElector {
 
   LeaseElector(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
-  void on_message(Step& step, core::NodeId from, const Ask& m);
+  void on_message(Step& step, core::NodeId from, const LeaseRequest& m);
   void on_message(Step& step, core::NodeId from, const Grant& m);
   void on_message(Step& step, core::NodeId from, const Refusal& m);
   void on_message(Step& step, core::NodeId from, const Release& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const {
-    return {granted_to_, static_cast<std::uint32_t>(grants_.size()), granted_to_ == core::kNobody ? "" : names_.of(granted_to_)};
+    return {granted_to_, static_cast<std::uint32_t>(grants_.size()),
+            granted_to_ == core::kNobody ? "" : names_.of(granted_to_)};
   }
   core::RoleInfo role_info() const;
 
   core::NodeId id() const { return id_; }
   const Settings& settings() const { return settings_; }
   // By its own clock.
-  bool leads_at(core::Time now) const { return leads_until_ && now < *leads_until_; }
+  bool is_leader_at(core::Time now) const { return leads_until_ && now < *leads_until_; }
 
  private:
-  void ask_all(Step& step);
-  void grant(Step& step, core::NodeId to, const Ask& ask);
-  void got(Step& step, core::NodeId from, std::uint64_t number);
-  void fail(Step& step);
-  void try_later(Step& step);
-  bool is_other(core::NodeId id) const;
+  void request_lease(Step& step);
+  void grant(Step& step, core::NodeId to, const LeaseRequest& ask);
+  void on_grant(Step& step, core::NodeId from, std::uint64_t number);
+  void abandon_attempt(Step& step);
+  void schedule_retry(Step& step);
+  bool is_peer(core::NodeId id) const;
   template <class M>
   void send(Step& step, core::NodeId to, const M& message) {
     step.count(kMessages);
@@ -97,7 +107,7 @@ class LeaseElector {
   }
 
   core::NodeId id_;
-  core::Names names_;
+  core::NodeNames names_;
   std::vector<core::NodeId> members_;
   Settings settings_;
 
@@ -109,8 +119,8 @@ class LeaseElector {
   // What it has requested.
   std::uint64_t number_ = 0;  // 0: it is not asking.
   std::uint64_t last_number_ = 0;
-  core::Time asked_{};
-  core::Duration asked_lease_{};
+  core::Time requested_at_{};
+  core::Duration requested_lease_{};
   std::set<core::NodeId> grants_, refusals_;
   std::optional<core::Time> leads_until_;
   resilience::Backoff backoff_;

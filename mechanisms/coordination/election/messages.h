@@ -12,8 +12,8 @@ struct Heartbeat {
 };
 
 // With SWIM: to a leader that is alive but silent. A node that no longer leads replies.
-struct Inquiry {
-  FIELDS(Inquiry)
+struct LeaderCheck {
+  FIELDS(LeaderCheck)
 };
 struct NotLeading {
   FIELDS(NotLeading)
@@ -36,7 +36,8 @@ struct Victory {
 struct Candidate {
   std::uint64_t number{};  // The sender's sequence number, for the receipt.
   core::NodeId candidate{};
-  std::uint64_t round{};  // Chosen at random by the candidate. No node forwards the same round twice.
+  // Chosen at random by the candidate. No node forwards the same round twice.
+  std::uint64_t round{};
   FIELDS(Candidate, number, candidate, round)
 };
 struct Elected {
@@ -45,16 +46,16 @@ struct Elected {
   std::uint64_t round{};
   FIELDS(Elected, number, leader, round)
 };
-struct Received {
+struct RingAck {
   std::uint64_t number{};
-  FIELDS(Received, number)
+  FIELDS(RingAck, number)
 };
 
 // Leases: asks the receiver not to grant a lease to any other node for this long.
-struct Ask {
+struct LeaseRequest {
   std::uint64_t number{};
   core::Duration lease{};
-  FIELDS(Ask, number, lease)
+  FIELDS(LeaseRequest, number, lease)
 };
 struct Grant {
   std::uint64_t number{};

@@ -1,9 +1,10 @@
-// Clients that take turns. Each queues for a lock in a coordination service, holds it for a while, and meanwhile writes to the
-// store that the lock protects (locked_store.h), if it is connected to one. A client that never releases the lock is an elected
-// leader.
+// Clients that take turns. Each queues for a lock in a coordination service, holds it for a while,
+// and meanwhile writes to the store that the lock protects (locked_store.h), if it is connected to
+// one. A client that never releases the lock is an elected leader.
 //
-// Guarantee: while clocks run at a steady rate, no two clients with `check_lease` believe that they hold the same lock at the
-// same time. A write from an earlier holder can still arrive late; fencing tokens protect against that.
+// Guarantee: while clocks run at a steady rate, no two clients with `check_lease` believe that they
+// hold the same lock at the same time. A write from an earlier holder can still arrive late;
+// fencing tokens protect against that.
 #pragma once
 #include <array>
 #include <optional>
@@ -11,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/coordination/recipes/lock_queue.h"
 #include "mechanisms/coordination/recipes/locked_store.h"
-#include "mechanisms/coordination/recipes/turns.h"
 #include "mechanisms/coordination/session_client.h"
 #include "mechanisms/core/ground_truth.h"
 #include "mechanisms/traffic/clients/clients.h"
@@ -26,26 +27,29 @@ struct LockFlaws {
   FIELDS(LockFlaws, trust_service_clock)
   static constexpr std::array kDeclared{
       core::Setting{"trust_service_clock", "", "", "",
-                    "Compares its own clock with a session expiry time that was measured by the service's clock."}};
+                    "Compares its own clock with a session expiry time that was measured by the "
+                    "service's clock."}};
 };
 
 // Whether a client takes a second lock while it holds one, and what it does about deadlocks.
-enum class Nesting : std::uint8_t {
+enum class NestedLockMode : std::uint8_t {
   none,
   any_order,  // No deadlock handling.
   detect,     // It publishes what it waits for, and backs off if that closes a cycle.
   ascending,  // It takes the lower lock first, so that there is no cycle.
 };
-constexpr auto names(Nesting) { return std::array<std::string_view, 4>{"none", "any-order", "detect", "ascending"}; }
+constexpr auto names(NestedLockMode) {
+  return std::array<std::string_view, 4>{"none", "any-order", "detect", "ascending"};
+}
 
 struct LockSettings {
   bool active = true;
   Recipe recipe = Recipe::lock;
-  std::uint32_t places = 2;
+  std::uint32_t permits = 2;
   double readers = 0.5;
   std::uint32_t locks = 1;
-  Nesting nesting = Nesting::none;
-  bool herd = false;
+  NestedLockMode nesting = NestedLockMode::none;
+  bool watch_all = false;
   core::Duration think = std::chrono::milliseconds(100);
   core::Duration hold = std::chrono::milliseconds(200);
   core::Duration write_every = std::chrono::milliseconds(50);
@@ -53,41 +57,53 @@ struct LockSettings {
   double max_drift = 0.01;
   SessionSettings session;
   LockFlaws flaws;
-  FIELDS(LockSettings, active, recipe, places, readers, locks, nesting, herd, think, hold, write_every, check_lease, max_drift,
-         session, flaws)
+  FIELDS(LockSettings, active, recipe, permits, readers, locks, nesting, watch_all, think, hold,
+         write_every, check_lease, max_drift, session, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"active", "", "", "", "The client keeps queueing for a lock on its own."},
       core::Setting{"recipe", "", "", "", "What the clients share."},
-      core::Setting{"places", "1", "1000", "clients",
-                    "How many clients may hold the semaphore, or must arrive before the barrier opens."},
-      core::Setting{"readers", "0", "1", "", "With a read-write lock: the share of acquisitions that are for reading."},
-      core::Setting{"locks", "1", "1000", "locks", "Number of locks. Each time, a client picks one at random."},
       core::Setting{
-          "nesting", "", "", "",
-          "With several plain locks: take two at a time, in any order, with deadlock detection, or in ascending order."},
-      core::Setting{"herd", "", "", "", "Every waiter watches the whole queue. Off: each watches its predecessor."},
+          "permits", "1", "1000", "clients",
+          "How many clients may hold the semaphore, or must arrive before the barrier opens."},
+      core::Setting{"readers", "0", "1", "",
+                    "With a read-write lock: the share of acquisitions that are for reading."},
+      core::Setting{"locks", "1", "1000", "locks",
+                    "Number of locks. Each time, a client picks one at random."},
+      core::Setting{"nesting", "", "", "",
+                    "With several plain locks: take two at a time, in any order, with deadlock "
+                    "detection, or in ascending order."},
+      core::Setting{"watch_all", "", "", "",
+                    "Every waiter watches the whole queue. Off: each watches its predecessor."},
       core::Setting{"think", "0", "1h", "", "How long a client waits before it queues again."},
       core::Setting{"hold", "0", "1000h", "", "How long it holds the lock."},
       core::Setting{"write_every", "1ms", "1h", "", "How often a holder writes to the store."},
       core::Setting{"check_lease", "", "", "",
-                    "Before each write, a holder checks by its own clock whether its session may have ended."},
+                    "Before each write, a holder checks by its own clock whether its session may "
+                    "have ended."},
       core::Setting{"max_drift", "0", "0.4", "",
-                    "The maximum clock drift, as a fraction. A holder gives up slightly early to allow for it."}};
+                    "The maximum clock drift, as a fraction. A holder gives up slightly early to "
+                    "allow for it."}};
 };
 
 inline constexpr core::Metric kAcquired{"lock_acquired_total", core::Metric::Kind::counter, "locks",
-                                        "How often it acquired the lock.", core::Better::higher};
+                                        "How often it acquired the lock.",
+                                        core::BetterDirection::higher};
 inline constexpr core::Metric kLost{"lock_lost_total", core::Metric::Kind::counter, "locks",
-                                    "How often a holder lost its lock before it was done.", core::Better::lower};
-inline constexpr core::Metric kWait{"lock_wait_ms", core::Metric::Kind::timing, "ms", "Time from queueing to acquiring the lock.",
-                                    core::Better::lower};
+                                    "How often a holder lost its lock before it was done.",
+                                    core::BetterDirection::lower};
+inline constexpr core::Metric kWait{"lock_wait_ms", core::Metric::Kind::timing, "ms",
+                                    "Time from queueing to acquiring the lock.",
+                                    core::BetterDirection::lower};
 inline constexpr core::Metric kDeadlocks{"lock_deadlocks_total", core::Metric::Kind::counter, "",
-                                         "How often it backed off to break a cycle of waits.", core::Better::lower};
+                                         "How often it backed off to break a cycle of waits.",
+                                         core::BetterDirection::lower};
 
 class LockClient {
  public:
-  enum class Alarm : std::uint8_t { queue_up, write, let_go };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 3>{"queue_up", "write", "let_go"}; }
+  enum class TimerKind : std::uint8_t { queue_up, write, let_go };
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 3>{"queue_up", "write", "let_go"};
+  }
   struct Insides {
     std::string lock, place;
     std::uint64_t token{};
@@ -96,28 +112,32 @@ class LockClient {
     core::NodeId server{};
     FIELDS(Insides, lock, place, token, acquired, lost, session, server)
     friend core::Picture picture(const Insides& shown) {
-      if (shown.token != 0) return {.locks = {{shown.lock, {"token " + std::to_string(shown.token)}, {}}}};
+      if (shown.token != 0)
+        return {.locks = {{shown.lock, {"token " + std::to_string(shown.token)}, {}}}};
       if (!shown.place.empty()) return {.locks = {{shown.lock, {}, {shown.place}}}};
-      return clients::outcomes_picture(shown.acquired - std::min(shown.acquired, shown.lost), shown.lost);
+      return clients::outcomes_picture(shown.acquired - std::min(shown.acquired, shown.lost),
+                                       shown.lost);
     }
   };
   class Invariants {
    public:
-    std::string after(std::span<const LockClient* const> all, std::size_t stepped, const core::GroundTruth& truth);
+    std::string after(std::span<const LockClient* const> all, std::size_t stepped,
+                      const core::GroundTruth& truth);
 
    private:
-    bool clocks_are_even(std::span<const LockClient* const> all, const core::GroundTruth& truth);
+    bool clocks_are_steady(std::span<const LockClient* const> all, const core::GroundTruth& truth);
     std::map<core::NodeId, std::uint64_t> times_set_;
     std::optional<core::Time> disturbed_;
   };
   using Messages = core::Types<SessionReply, FileWritten>;
   using Requests = core::Types<Hello>;
   using LaterRequests = core::Types<WriteFile>;
-  using Alarms = core::Types<Alarm, SessionAlarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<TimerKind, SessionTimer>;
+  using Durable = core::NoDurableState;
   using Settings = LockSettings;
   using Step = core::Step;
-  static constexpr std::array kAdminCommands{core::AdminCommand{"release", "Release the lock now."}};
+  static constexpr std::array kAdminCommands{
+      core::AdminCommand{"release", "Release the lock now."}};
   static constexpr std::array kMetrics{&kAcquired, &kLost, &kWait, &kDeadlocks, &clients::kRetries};
   static constexpr std::string_view kLeadingRole = "holder", kEpochWord = "token";
 
@@ -125,16 +145,18 @@ class LockClient {
   void start(Step& step) { on_settings(step, settings_); }
   void on_message(Step& step, core::NodeId from, const SessionReply& m);
   void on_message(Step& step, core::NodeId from, const FileWritten& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
-  void on_timer(Step& step, core::Timer<SessionAlarm> timer) { session_.on_timer(step, timer.kind); }
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
+  void on_timer(Step& step, core::Timer<SessionTimer> timer) {
+    session_.on_timer(step, timer.kind);
+  }
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
-  bool holds() const { return stage_ == Stage::holding; }
+  bool holds_lock() const { return stage_ == Stage::holding; }
   // Whether it would write now, by its own clock.
-  bool believes_at(core::Time now) const { return holds() && now < lease_end(); }
+  bool assumes_lock_at(core::Time now) const { return holds_lock() && now < lease_end(); }
   friend bool operator==(const LockClient&, const LockClient&) = default;
 
  private:
@@ -151,29 +173,30 @@ class LockClient {
     leaving,
   };
 
-  void queue_up(Step& step);
-  void create_own(Step& step);
-  void look(Step& step);
-  void take_turn(Step& step, const Found& queue);
-  void take_second(Step& step);
-  void check_waits(Step& step, const Found& waits);
-  void hold(Step& step);
+  void request_lock(Step& step);
+  void create_lock_node(Step& step);
+  void list_queue(Step& step);
+  void on_queue_listed(Step& step, const ReadResult& queue);
+  void request_second_lock(Step& step);
+  void check_deadlock(Step& step, const ReadResult& waits);
+  void on_lock_acquired(Step& step);
   void write(Step& step);
-  void let_go(Step& step);
-  void lose(Step& step, const std::string& why);
-  void rest(Step& step);
+  void release_lock(Step& step);
+  void on_lock_lost(Step& step, const std::string& why);
+  void become_idle(Step& step);
   void on_answer(Step& step, const SessionReply& m);
   core::Time lease_end() const;
 
   core::NodeId id_;
-  core::Names names_;
+  core::NodeNames names_;
   std::vector<core::NodeId> services_, stores_;
   Settings settings_;
   SessionClient session_;
   Stage stage_ = Stage::idle;
-  std::string lock_, own_;         // The paths of the queue and of its own node in it.
-  std::string second_;             // The queue of the lock that it takes next, if any.
-  std::vector<std::string> kept_;  // Its node in the queue of the first lock, and its published wait.
+  std::string lock_, lock_node_;  // The paths of the queue and of its own node in it.
+  std::string second_;            // The queue of the lock that it takes next, if any.
+  // Its node in the queue of the first lock, and its published wait.
+  std::vector<std::string> retained_nodes_;
   bool reads_ = false;
   std::uint64_t token_ = 0, last_write_ = 0;
   core::Time queued_{};

@@ -1,6 +1,7 @@
-// The resource that a lock protects: a file store that the lock holder may write to. The store cannot know who holds the lock, so
-// each holder sends a fencing token, a number that increases with each holder. The store rejects tokens older than the newest it
-// has seen (Burrows: The Chubby Lock Service for Loosely-coupled Distributed Systems, 2006, section 2.4, calls them sequencers).
+// The resource that a lock protects: a file store that the lock holder may write to. The store
+// cannot know who holds the lock, so each holder sends a fencing token, a number that increases
+// with each holder. The store rejects tokens older than the newest it has seen (Burrows: The Chubby
+// Lock Service for Loosely-coupled Distributed Systems, 2006, section 2.4, calls them sequencers).
 //
 // Guarantee: no write of an earlier holder is accepted after one of a later holder.
 #pragma once
@@ -28,14 +29,16 @@ struct FileWritten {
   bool accepted{};
   std::uint64_t newest{};  // The highest token seen.
   FIELDS(FileWritten, number, accepted, newest)
-  core::Traffic traffic() const { return accepted ? core::Traffic::ordinary : core::Traffic::failed; }
+  core::TrafficClass traffic() const {
+    return accepted ? core::TrafficClass::ordinary : core::TrafficClass::failed;
+  }
 };
 
 struct StoreFlaws {
   bool no_fencing{};
   FIELDS(StoreFlaws, no_fencing)
-  static constexpr std::array kDeclared{
-      core::Setting{"no_fencing", "", "", "", "Accepts every write, even from a client that has lost the lock."}};
+  static constexpr std::array kDeclared{core::Setting{
+      "no_fencing", "", "", "", "Accepts every write, even from a client that has lost the lock."}};
 };
 struct StoreSettings {
   StoreFlaws flaws;
@@ -43,13 +46,14 @@ struct StoreSettings {
   static constexpr std::array<core::Setting, 0> kDeclared{};
 };
 
-inline constexpr core::Metric kWrites{"locked_store_writes_total", core::Metric::Kind::counter, "writes",
-                                      "Writes that were accepted.", core::Better::higher};
+inline constexpr core::Metric kWrites{"locked_store_writes_total", core::Metric::Kind::counter,
+                                      "writes", "Writes that were accepted.",
+                                      core::BetterDirection::higher};
 inline constexpr core::Metric kFenced{"locked_store_fenced_total",
                                       core::Metric::Kind::counter,
                                       "writes",
                                       "Writes rejected because a later holder had already written.",
-                                      core::Better::lower,
+                                      core::BetterDirection::lower,
                                       "",
                                       "% writes fenced off"};
 
@@ -63,17 +67,17 @@ class LockedStore {
     std::uint64_t writes{};
     FIELDS(File, value, by, token, newest, writes)
   };
-  struct Saved {
+  struct SaveFile {
     std::string name;
     File file;
-    FIELDS(Saved, name, file)
+    FIELDS(SaveFile, name, file)
   };
   struct Durable {
     std::map<std::string, File> files;
-    using Writes = core::Types<Saved>;
-    void apply(const Saved& write) { files[write.name] = write.file; }
-    void image(core::Step& step) const {
-      for (const auto& [name, file] : files) step.persist(Saved{name, file});
+    using Writes = core::Types<SaveFile>;
+    void apply(const SaveFile& write) { files[write.name] = write.file; }
+    void write_snapshot(core::Step& step) const {
+      for (const auto& [name, file] : files) step.persist(SaveFile{.name = name, .file = file});
     }
   };
   struct Insides {
@@ -82,7 +86,7 @@ class LockedStore {
     FIELDS(Insides, files, newest)
     friend core::Picture picture(const Insides& shown) {
       core::Picture all;
-      all.keys = core::Keys{shown.files, shown.newest, ""};
+      all.keys = core::KeysSummary{shown.files, shown.newest, ""};
       return all;
     }
   };
@@ -92,7 +96,7 @@ class LockedStore {
     }
   };
   using Messages = core::Types<WriteFile>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
   using Settings = StoreSettings;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kWrites, &kFenced};
@@ -107,7 +111,7 @@ class LockedStore {
   friend bool operator==(const LockedStore&, const LockedStore&) = default;
 
  private:
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
   std::map<std::string, File> files_;
   std::string overwritten_;  // Describes a violation of the guarantee. Set for one step only.

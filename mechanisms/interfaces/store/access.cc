@@ -8,7 +8,7 @@
 namespace transactions {
 namespace {
 
-constexpr std::size_t kMostAccesses = 1000;
+constexpr std::size_t kMaxAccesses = 1000;
 
 std::string quoted(const std::string& word) {
   std::string all = "\"";
@@ -19,94 +19,114 @@ std::string quoted(const std::string& word) {
   return all + '"';
 }
 
-std::string version(std::uint64_t writer, const std::string& value) {
+std::string edn_version(std::uint64_t writer, const std::string& value) {
   return "{:by " + std::to_string(writer) + (value.empty() ? "" : " :is " + quoted(value)) + "}";
 }
 
-std::string elements(const std::string& list) {
+std::string edn_elements(const std::string& list) {
   std::string all;
-  for (const auto& element : core::split_words(list)) all += (all.empty() ? "" : " ") + quoted(element);
+  for (const auto& element : core::split_words(list))
+    all += (all.empty() ? "" : " ") + quoted(element);
   return "[" + all + "]";
 }
 
-std::string keys_of(const std::vector<Row>& rows) {
+std::string edn_keys(const std::vector<Row>& rows) {
   std::string all;
   for (const Row& row : rows) all += (all.empty() ? "" : " ") + quoted(row.key);
   return "[" + all + "]";
 }
 
-void add(std::string& all, const char* what, const std::string& key, const std::string& value) {
+void append_edn_op(std::string& all, const char* what, const std::string& key,
+                   const std::string& value) {
   all += (all.empty() ? "[" : " [") + std::string(what) + " " + quoted(key) + " " + value + "]";
 }
 
-void add_write(std::string& all, const Access& one, std::uint64_t writer) {
-  if (one.does == Does::append) add(all, ":append", one.key, quoted(one.value));
-  else add(all, ":w", one.key, version(writer, one.does == Does::put ? one.value : ""));
+void append_edn_write(std::string& all, const Access& item, std::uint64_t writer) {
+  if (item.does == Op::append) append_edn_op(all, ":append", item.key, quoted(item.value));
+  else
+    append_edn_op(all, ":w", item.key, edn_version(writer, item.does == Op::put ? item.value : ""));
 }
 
 // List elements are separated by spaces.
 bool is_word(const std::string& value) {
-  return !value.empty() && std::all_of(value.begin(), value.end(), [](char c) { return c > ' ' && c != '"' && c != '\\'; });
+  return !value.empty() && std::all_of(value.begin(), value.end(),
+                                       [](char c) { return c > ' ' && c != '"' && c != '\\'; });
 }
 
-bool takes_value(Does does) { return does != Does::get && does != Does::list && does != Does::scan && does != Does::rollback; }
+bool takes_value(Op does) {
+  return does != Op::get && does != Op::list && does != Op::scan && does != Op::rollback;
+}
 
 }  // namespace
 
-std::vector<Access> read_accesses(std::string_view text) {
-  const auto words = clients::read_words(text);
+std::vector<Access> parse_accesses(std::string_view text) {
+  const auto words = clients::parse_words(text);
   std::vector<Access> all;
   for (std::size_t i = 0; i < words.size();) {
     Access one;
     if (!core::parse(words[i], one.does)) return {};
-    const bool has_key = !one.of_application(), has_value = takes_value(one.does);
-    if (i + has_key + has_value >= words.size() || all.size() == kMostAccesses) return {};
+    const bool has_key = !one.is_application_step(), has_value = takes_value(one.does);
+    if (i + has_key + has_value >= words.size() || all.size() == kMaxAccesses) return {};
     if (has_key) one.key = words[++i];
     if (has_value) one.value = words[++i];
     std::int64_t number = 0;
     if (has_key && one.key.empty()) return {};
-    if (one.does == Does::append && !is_word(one.value)) return {};
-    if ((one.does == Does::add || one.does == Does::change || one.does == Does::require) && !core::parse(one.value, number))
+    if (one.does == Op::append && !is_word(one.value)) return {};
+    if ((one.does == Op::add || one.does == Op::change || one.does == Op::require) &&
+        !core::parse(one.value, number))
       return {};
-    if (core::Duration when{}; one.does == Does::at && (!core::parse(one.value, when) || when < core::Duration(0))) return {};
-    if (core::Duration when{}; one.does == Does::as_of && (!all.empty() || !core::parse(one.value, when))) return {};
-    if (one.writes() && !all.empty() && all[0].does == Does::as_of) return {};
-    const auto reads_it = [&](const Access& earlier) { return earlier.does == Does::get && earlier.key == one.key; };
-    if (one.does == Does::change && std::none_of(all.begin(), all.end(), reads_it)) return {};
+    if (core::Duration when{};
+        one.does == Op::at && (!core::parse(one.value, when) || when < core::Duration(0)))
+      return {};
+    if (core::Duration when{};
+        one.does == Op::as_of && (!all.empty() || !core::parse(one.value, when)))
+      return {};
+    if (one.writes() && !all.empty() && all[0].does == Op::as_of) return {};
+    const auto reads_it = [&](const Access& earlier) {
+      return earlier.does == Op::get && earlier.key == one.key;
+    };
+    if (one.does == Op::change && std::none_of(all.begin(), all.end(), reads_it)) return {};
     all.push_back(std::move(one));
     ++i;
   }
   return all;
 }
 
-std::string in_words(const std::vector<Access>& all) {
+std::string format_accesses(const std::vector<Access>& all) {
   std::string text;
-  for (const Access& one : all) {
-    text += (text.empty() ? "" : " ") + std::string(core::name_of(one.does));
-    if (!one.of_application()) text += " " + clients::as_word(one.key);
-    if (takes_value(one.does)) text += " " + clients::as_word(one.value);
+  for (const Access& item : all) {
+    text += (text.empty() ? "" : " ") + std::string(core::name_of(item.does));
+    if (!item.is_application_step()) text += " " + clients::quote_word(item.key);
+    if (takes_value(item.does)) text += " " + clients::quote_word(item.value);
   }
   return text;
 }
 
-std::string in_edn(const std::vector<Access>& all, std::uint64_t writer) {
+std::string to_edn(const std::vector<Access>& all, std::uint64_t writer) {
   std::string text;
-  for (const Access& one : all) {
-    if (one.reads()) add(text, ":r", one.key, "nil");
-    if (one.writes()) add_write(text, one, writer);
+  for (const Access& item : all) {
+    if (item.reads()) append_edn_op(text, ":r", item.key, "nil");
+    if (item.writes()) append_edn_write(text, item, writer);
   }
   return "[" + text + "]";
 }
 
-std::string in_edn(const std::vector<Seen>& all, std::uint64_t writer) {
+std::string to_edn(const std::vector<AccessResult>& all, std::uint64_t writer) {
   std::string text;
-  for (const Seen& one : all) {
-    const Access& access = one.access;
-    if (access.does == Does::list) add(text, ":r", access.key, one.there ? elements(one.value) : "nil");
-    else if (access.reads()) add(text, ":r", access.key, one.there ? version(one.writer, one.value) : "nil");
-    if (access.does == Does::scan) add(text, ":scan", access.key, keys_of(one.rows));
-    for (const Row& row : one.rows) add(text, ":r", row.key, version(row.writer, row.value));
-    if (access.writes()) add_write(text, access, writer);
+  for (const AccessResult& access_result : all) {
+    const Access& access = access_result.access;
+    if (access.does == Op::list)
+      append_edn_op(text, ":r", access.key,
+                    access_result.there ? edn_elements(access_result.value) : "nil");
+    else if (access.reads())
+      append_edn_op(
+          text, ":r", access.key,
+          access_result.there ? edn_version(access_result.writer, access_result.value) : "nil");
+    if (access.does == Op::scan)
+      append_edn_op(text, ":scan", access.key, edn_keys(access_result.rows));
+    for (const Row& row : access_result.rows)
+      append_edn_op(text, ":r", row.key, edn_version(row.writer, row.value));
+    if (access.writes()) append_edn_write(text, access, writer);
   }
   return "[" + text + "]";
 }

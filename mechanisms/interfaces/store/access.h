@@ -2,15 +2,18 @@
 //
 //   txn get a list l put b 2 append l x add c -5 change a 3 require 2
 //
-// `add` is an UPDATE: the database adds to the current value. `change` is a read-modify-write in the application: it adds to the
-// value it read and writes the result back, so it needs an earlier `get`. `scan a` reads all keys that begin with `a`. `expect a
-// 5` reads `a` and rolls back unless it holds 5; a missing key holds "".
+// `add` is an UPDATE: the database adds to the current value. `change` is a read-modify-write in
+// the application: it adds to the value it read and writes the result back, so it needs an earlier
+// `get`. `scan a` reads all keys that begin with `a`. `expect a 5` reads `a` and rolls back unless
+// it holds 5; a missing key holds "".
 //
-// Three are steps of the application itself. `require 2`: unless the numbers that the transaction has read add up to at least 2,
-// it rolls back. `at 300ms`: it waits until 300 ms after the transaction began. `rollback`.
+// Three are steps of the application itself. `require 2`: unless the numbers that the transaction
+// has read add up to at least 2, it rolls back. `at 300ms`: it waits until 300 ms after the
+// transaction began. `rollback`.
 //
-// `as-of 2s get a get b` reads the data as it was 2 s after the start of the run, `as-of -2s` as it was 2 s ago. It must come
-// first, and the transaction cannot write. Only Spanner keeps versions by time.
+// `as-of 2s get a get b` reads the data as it was 2 s after the start of the run, `as-of -2s` as it
+// was 2 s ago. It must come first, and the transaction cannot write. Only Spanner keeps versions by
+// time.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -22,21 +25,37 @@
 
 namespace transactions {
 
-enum class Does : std::uint8_t { get, list, put, append, add, change, require, scan, at, rollback, expect, as_of };
-constexpr auto names(Does) {
+enum class Op : std::uint8_t {
+  get,
+  list,
+  put,
+  append,
+  add,
+  change,
+  require,
+  scan,
+  at,
+  rollback,
+  expect,
+  as_of
+};
+constexpr auto names(Op) {
   return std::array<std::string_view, 12>{"get",     "list", "put", "append",   "add",    "change",
                                           "require", "scan", "at",  "rollback", "expect", "as-of"};
 }
 
 struct Access {
-  Does does{};
+  Op does{};
   std::string key;    // Empty for application steps. For `scan`, the key prefix.
   std::string value;  // Empty for `get`, `list`, `scan` and `rollback`.
   FIELDS(Access, does, key, value)
-  bool reads() const { return does == Does::get || does == Does::list || does == Does::expect; }  // One key.
-  bool writes() const { return does == Does::put || does == Does::append || does == Does::add || does == Does::change; }
-  bool of_application() const {
-    return does == Does::require || does == Does::at || does == Does::rollback || does == Does::as_of;
+  // One key.
+  bool reads() const { return does == Op::get || does == Op::list || does == Op::expect; }
+  bool writes() const {
+    return does == Op::put || does == Op::append || does == Op::add || does == Op::change;
+  }
+  bool is_application_step() const {
+    return does == Op::require || does == Op::at || does == Op::rollback || does == Op::as_of;
   }
 };
 
@@ -48,23 +67,24 @@ struct Row {
 };
 
 // An access and what it found.
-struct Seen {
+struct AccessResult {
   Access access;
   bool there{};
   std::string value;
   std::uint64_t writer{};   // The client transaction that wrote it; 0: the initial value.
   std::vector<Row> rows{};  // For a scan.
-  FIELDS(Seen, access, there, value, writer, rows)
-  bool unexpected() const { return access.does == Does::expect && value != access.value; }
+  FIELDS(AccessResult, access, there, value, writer, rows)
+  bool violates_expectation() const { return access.does == Op::expect && value != access.value; }
 };
 
 // Empty if the text is not a list of accesses.
-std::vector<Access> read_accesses(std::string_view words);
-std::string in_words(const std::vector<Access>& all);
+std::vector<Access> parse_accesses(std::string_view words);
+std::string format_accesses(const std::vector<Access>& all);
 
-// In the format of Elle's checkers (labs/analysis/check/isolation/transactions.h). A register's version is identified by its writer,
-// because two may write the same number: [[:r "a" {:by 17 :is "90"}] [:w "a" {:by 21}]].
-std::string in_edn(const std::vector<Access>& all, std::uint64_t writer);
-std::string in_edn(const std::vector<Seen>& all, std::uint64_t writer);
+// In the format of Elle's checkers (labs/analysis/check/isolation/transactions.h). A register's
+// version is identified by its writer, because two may write the same number: [[:r "a" {:by 17 :is
+// "90"}] [:w "a" {:by 21}]].
+std::string to_edn(const std::vector<Access>& all, std::uint64_t writer);
+std::string to_edn(const std::vector<AccessResult>& all, std::uint64_t writer);
 
 }  // namespace transactions

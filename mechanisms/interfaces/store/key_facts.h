@@ -15,31 +15,36 @@ inline std::string_view value_of(const KeyValues& data, const std::string& key) 
   return it == data.end() ? std::string_view() : it->second;
 }
 
-// After the command was applied to `data`. `index`: of its log entry, if that was reported as proposed.
+// After the command was applied to `data`. `index`: of its log entry, if that was reported as
+// proposed.
 template <class Command>
-void report_applied(core::Step& step, const Command& command, const KeyValues& data, std::uint64_t index = 0) {
+void report_applied(core::Step& step, const Command& command, const KeyValues& data,
+                    std::uint64_t index = 0) {
   if (command.function == core::Function::get) return;
-  if (command.function != core::Function::txn) return step.stored(command.key, value_of(data, command.key), index);
-  for (const Access& access : read_accesses(command.value))
-    if (access.writes) step.stored(access.key, value_of(data, access.key), index);
+  if (command.function != core::Function::txn)
+    return step.report_stored(command.key, value_of(data, command.key), index);
+  for (const Access& access : parse_accesses(command.value))
+    if (access.writes) step.report_stored(access.key, value_of(data, access.key), index);
 }
 
 // Before it is applied. Only commands whose effect does not depend on a condition name a key.
 template <class Command>
-void report_proposed(core::Step& step, const Command& command, const KeyValues& data, std::uint64_t index) {
+void report_proposed(core::Step& step, const Command& command, const KeyValues& data,
+                     std::uint64_t index) {
   if (command.function == core::Function::put || command.function == core::Function::del)
-    return step.proposed(command.key, command.value, index);
-  if (command.function != core::Function::append) return step.proposed("", "", index);
-  step.proposed(command.key, std::string(value_of(data, command.key)) + command.value, index);
+    return step.report_proposed(command.key, command.value, index);
+  if (command.function != core::Function::append) return step.report_proposed("", "", index);
+  step.report_proposed(command.key, std::string(value_of(data, command.key)) + command.value,
+                       index);
 }
 
 // The data was replaced as a whole. Of a large store, only the first differences are reported.
 inline void report_replaced(core::Step& step, const KeyValues& before, const KeyValues& after) {
   constexpr std::size_t kMaxFacts = 1000;
   for (auto it = before.begin(); it != before.end() && step.facts.size() < kMaxFacts; ++it)
-    if (!after.contains(it->first)) step.stored(it->first, "");
+    if (!after.contains(it->first)) step.report_stored(it->first, "");
   for (auto it = after.begin(); it != after.end() && step.facts.size() < kMaxFacts; ++it)
-    if (value_of(before, it->first) != it->second) step.stored(it->first, it->second);
+    if (value_of(before, it->first) != it->second) step.report_stored(it->first, it->second);
 }
 
 }  // namespace clients

@@ -1,4 +1,5 @@
-// A client's operation on a key-value store, regardless of the replication protocol. perform.h applies it to the data.
+// A client's operation on a key-value store, regardless of the replication protocol. perform.h
+// applies it to the data.
 #pragma once
 #include <string>
 #include <utility>
@@ -12,8 +13,9 @@ namespace clients {
 struct KvOperation {
   core::Function function{};  // One for which core::is_store_function() holds.
   std::string key, value;
-  std::string expected;                                     // For a cas.
-  std::vector<std::pair<std::string, std::string>> also{};  // Additional puts applied atomically with this one.
+  std::string expected;  // For a cas.
+  // Additional puts applied atomically with this one.
+  std::vector<std::pair<std::string, std::string>> also{};
   friend bool operator==(const KvOperation&, const KvOperation&) = default;
 };
 

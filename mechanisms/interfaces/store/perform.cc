@@ -2,31 +2,32 @@
 
 #include <algorithm>
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
 namespace clients {
 
 using core::Function;
 
-std::optional<std::string> sum(std::string_view counter, std::string_view more) {
+std::optional<std::string> add_counters(std::string_view counter, std::string_view more) {
   std::int64_t a = 0, b = 0, all = 0;
-  if (!core::parse(counter, a) || !core::parse(more, b) || __builtin_add_overflow(a, b, &all)) return std::nullopt;
+  if (!core::parse(counter, a) || !core::parse(more, b) || __builtin_add_overflow(a, b, &all))
+    return std::nullopt;
   return std::to_string(all);
 }
 
-std::string with_word(std::string_view set, const std::string& word) {
+std::string add_to_set(std::string_view set, const std::string& word) {
   auto words = core::split_words(set);
   const auto at = std::lower_bound(words.begin(), words.end(), word);
   if (at == words.end() || *at != word) words.insert(at, word);
   std::string all;
-  for (const auto& one : words) all += (all.empty() ? "" : " ") + one;
+  for (const auto& item : words) all += (all.empty() ? "" : " ") + item;
   return all;
 }
 
-std::string in_short(Function function, std::string_view key, std::string_view value) {
-  constexpr std::size_t kMost = 8;
-  const std::string of = core::in_brief(key, kMost);
+std::string format_write(Function function, std::string_view key, std::string_view value) {
+  constexpr std::size_t kMax = 8;
+  std::string of = core::abbreviate(key, kMax);
   switch (function) {
     case Function::get:
     case Function::txn:
@@ -34,14 +35,19 @@ std::string in_short(Function function, std::string_view key, std::string_view v
     case Function::del:
       return of + "=\u2205";
     case Function::put:
-      return of + "=" + core::in_brief(value, kMost);
+      of += '=';
+      of += core::abbreviate(value, kMax);
+      return of;
     case Function::cas:
     case Function::create:
-      return of + "=" + core::in_brief(value, kMost) + "?";  // Applies only if the key had the expected value.
+      // Applies only if the key had the expected value.
+      return of + "=" + core::abbreviate(value, kMax) + "?";
     case Function::append:
     case Function::add:
     case Function::insert:
-      return of + "+" + core::in_brief(value, kMost);
+      of += '+';
+      of += core::abbreviate(value, kMax);
+      return of;
     default:
       return of;
   }

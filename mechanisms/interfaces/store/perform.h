@@ -11,12 +11,12 @@
 namespace clients {
 
 // The sum of two counters; nullopt if either is not an integer, or on overflow.
-std::optional<std::string> sum(std::string_view counter, std::string_view more);
+std::optional<std::string> add_counters(std::string_view counter, std::string_view more);
 // Adds a word to a set. Words are sorted, so that equal sets are equal strings.
-std::string with_word(std::string_view set, const std::string& word);
+std::string add_to_set(std::string_view set, const std::string& word);
 
 // A write in a form short enough for a log entry in a diagram, such as `k3=7`.
-std::string in_short(core::Function function, std::string_view key, std::string_view value);
+std::string format_write(core::Function function, std::string_view key, std::string_view value);
 
 // Keys and values in a map, for perform().
 struct MapData {
@@ -25,11 +25,14 @@ struct MapData {
     const auto it = all.find(key);
     return it == all.end() ? nullptr : &it->second;
   }
-  void put(const std::string& key, std::string value) { all.insert_or_assign(key, std::move(value)); }
+  void put(const std::string& key, std::string value) {
+    all.insert_or_assign(key, std::move(value));
+  }
   void erase(const std::string& key) { all.erase(key); }
 };
 
-// Applies a command to `data`, which has MapData's interface. A `Result` has a status (ok, absent or mismatch here) and a value.
+// Applies a command to `data`, which has MapData's interface. A `Result` has a status (ok, absent
+// or mismatch here) and a value.
 template <class Result, class Data, class Command>
 Result perform(Data& data, const Command& command) {
   using Status = decltype(Result::status);
@@ -57,25 +60,26 @@ Result perform(Data& data, const Command& command) {
       data.put(command.key, command.value);
       return {Status::ok, {}};
     case core::Function::add: {
-      const auto all = sum(there != nullptr ? *there : "0", command.value);
+      const auto all = add_counters(there != nullptr ? *there : "0", command.value);
       if (!all) return {Status::mismatch, {}};
       data.put(command.key, *all);
       return {Status::ok, all};
     }
     case core::Function::insert:
-      data.put(command.key, with_word(there != nullptr ? *there : "", command.value));
+      data.put(command.key, add_to_set(there != nullptr ? *there : "", command.value));
       return {Status::ok, {}};
     case core::Function::txn: {
-      auto all = read_accesses(command.value);
-      for (const Access& one : all) {
-        const std::string* const found = data.find(one.key);
-        if (one.expected && *one.expected != (found != nullptr ? *found : "")) return {Status::mismatch, {}};
+      auto all = parse_accesses(command.value);
+      for (const Access& access : all) {
+        const std::string* const found = data.find(access.key);
+        if (access.expected && *access.expected != (found != nullptr ? *found : ""))
+          return {Status::mismatch, {}};
       }
-      for (Access& one : all) {
-        if (one.writes) data.put(one.key, *one.value);
-        else if (const std::string* found = data.find(one.key)) one.value = *found;
+      for (Access& access : all) {
+        if (access.writes) data.put(access.key, *access.value);
+        else if (const std::string* found = data.find(access.key)) access.value = *found;
       }
-      return {Status::ok, in_edn(all)};
+      return {Status::ok, to_edn(all)};
     }
     default:  // Not a store's function; only a corrupt or forged message has one.
       return {Status::mismatch, {}};

@@ -9,17 +9,18 @@ namespace clients {
 namespace {
 
 // Consumes the escape sequence after a backslash, as written by core::text().
-char take_escaped(std::string_view& text) {
+char consume_escape(std::string_view& text) {
   unsigned char byte = 0;
   const bool hex =
-      text.size() >= 3 && text[0] == 'x' && std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
+      text.size() >= 3 && text[0] == 'x' &&
+      std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
   const char meant = hex ? static_cast<char>(byte) : text[0] == 'n' ? '\n' : text[0];
   text.remove_prefix(hex ? 3 : 1);
   return meant;
 }
 
 // EDN has fewer escapes than C.
-std::string edn_text(const std::string& word) {
+std::string edn_quote(const std::string& word) {
   std::string all = "\"";
   for (const char c : word) {
     if (c == '"' || c == '\\') all += '\\';
@@ -30,12 +31,13 @@ std::string edn_text(const std::string& word) {
 
 }  // namespace
 
-std::string as_word(const std::string& bytes) {
+std::string quote_word(const std::string& bytes) {
   const auto special = [](unsigned char c) { return c <= ' ' || c == '"' || c == '\\'; };
-  return bytes.empty() || std::any_of(bytes.begin(), bytes.end(), special) ? core::text(bytes) : bytes;
+  return bytes.empty() || std::any_of(bytes.begin(), bytes.end(), special) ? core::text(bytes)
+                                                                           : bytes;
 }
 
-std::vector<std::string> read_words(std::string_view text) {
+std::vector<std::string> parse_words(std::string_view text) {
   std::vector<std::string> words;
   for (bool in_word = false, in_quotes = false; !text.empty();) {
     const char c = text.front();
@@ -44,13 +46,14 @@ std::vector<std::string> read_words(std::string_view text) {
     if (!blank && !in_word) words.emplace_back();
     in_word = !blank;
     if (c == '"') in_quotes = !in_quotes;
-    else if (!blank) words.back() += c == '\\' && in_quotes && !text.empty() ? take_escaped(text) : c;
+    else if (!blank)
+      words.back() += c == '\\' && in_quotes && !text.empty() ? consume_escape(text) : c;
   }
   return words;
 }
 
-std::vector<Access> read_accesses(std::string_view text) {
-  const auto words = read_words(text);
+std::vector<Access> parse_accesses(std::string_view text) {
+  const auto words = parse_words(text);
   std::vector<Access> all;
   for (std::size_t i = 0; i < words.size();) {
     const bool writes = words[i] == "put", has_value = writes || words[i] == "expect";
@@ -63,27 +66,34 @@ std::vector<Access> read_accesses(std::string_view text) {
   return all;
 }
 
-std::string in_words(const std::vector<Access>& all) {
+std::string format_accesses(const std::vector<Access>& all) {
   std::string text;
-  for (const Access& one : all) {
-    text += (text.empty() ? "" : " ") + std::string(one.writes ? "put " : one.expected ? "expect " : "get ") + as_word(one.key);
-    if (one.writes || one.expected) text += " " + as_word(one.expected.value_or(one.value.value_or("")));
+  for (const Access& access : all) {
+    text += (text.empty() ? "" : " ") +
+            std::string(access.writes     ? "put "
+                        : access.expected ? "expect "
+                                          : "get ") +
+            quote_word(access.key);
+    if (access.writes || access.expected)
+      text += " " + quote_word(access.expected.value_or(access.value.value_or("")));
   }
   return text;
 }
 
 std::vector<std::string> keys_of(const std::vector<Access>& all, bool written) {
   std::vector<std::string> keys;
-  for (const Access& one : all)
-    if ((one.writes || !written) && std::find(keys.begin(), keys.end(), one.key) == keys.end()) keys.push_back(one.key);
+  for (const Access& access : all)
+    if ((access.writes || !written) &&
+        std::find(keys.begin(), keys.end(), access.key) == keys.end())
+      keys.push_back(access.key);
   return keys;
 }
 
-std::string in_edn(const std::vector<Access>& all) {
+std::string to_edn(const std::vector<Access>& all) {
   std::string text;
-  for (const Access& one : all)
-    text += (text.empty() ? "[" : " [") + std::string(one.writes ? ":write " : ":read ") + edn_text(one.key) + " " +
-            (one.value ? edn_text(*one.value) : "nil") + "]";
+  for (const Access& access : all)
+    text += (text.empty() ? "[" : " [") + std::string(access.writes ? ":write " : ":read ") +
+            edn_quote(access.key) + " " + (access.value ? edn_quote(*access.value) : "nil") + "]";
   return "[" + text + "]";
 }
 

@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kRegistry{
     .title = "Service registry",
     .summary = "A service registry: tells callers which instances are healthy.",
     .products = "Consul, Eureka",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .guarantees = {"Only instances that pass their health checks are listed"},
 };
 

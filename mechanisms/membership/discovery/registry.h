@@ -1,18 +1,21 @@
-// A service registry. It checks the health of the nodes that it is connected to, as Consul's agents do, and lists each under a
-// lease that a passed check renews. Users, proxies, services and caches can be connected to it instead of to a fixed list of
-// servers (serving/upstream_discovery.cc). The lookup can be done by the client itself, a central proxy, or a sidecar proxy.
+// A service registry. It checks the health of the nodes that it is connected to, as Consul's agents
+// do, and lists each under a lease that a passed check renews. Users, proxies, services and caches
+// can be connected to it instead of to a fixed list of servers (serving/upstream_discovery.cc). The
+// lookup can be done by the client itself, a central proxy, or a sidecar proxy.
 //
-// Registries do not coordinate: as in Eureka, each answers from its own view, and one survivor is enough.
+// Registries do not coordinate: as in Eureka, each answers from its own view, and one survivor is
+// enough.
 //
-// Guarantee: an instance is listed only if it passed the last check that it answered, and its lease has not run out. A caller can
-// still use a dead address for the rest of the lease plus the TTL of its list. With SWIM, the lease is extended until SWIM
-// declares the instance dead. Only services take part in SWIM; other instances have just the lease.
+// Guarantee: an instance is listed only if it passed the last check that it answered, and its lease
+// has not run out. A caller can still use a dead address for the rest of the lease plus the TTL of
+// its list. With SWIM, the lease is extended until SWIM declares the instance dead. Only services
+// take part in SWIM; other instances have just the lease.
 #pragma once
 #include <map>
 #include <span>
 
-#include "mechanisms/membership/agent.h"
-#include "mechanisms/membership/discovery/listing.h"
+#include "mechanisms/membership/discovery/service_listing.h"
+#include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/serving/messages.h"
 
 namespace discovery {
@@ -22,7 +25,8 @@ struct Flaws {
   FIELDS(Flaws, never_expire, ignore_health)
   static constexpr std::array kDeclared{
       core::Setting{"never_expire", "", "", "", "Keeps listing an instance that has gone silent."},
-      core::Setting{"ignore_health", "", "", "", "Lists any instance that answers, even if it reports that it is unhealthy."}};
+      core::Setting{"ignore_health", "", "", "",
+                    "Lists any instance that answers, even if it reports that it is unhealthy."}};
 };
 
 struct Settings {
@@ -30,61 +34,72 @@ struct Settings {
   core::Duration lease = std::chrono::seconds(1);
   core::Duration ttl = std::chrono::seconds(2);
   bool push = false;
-  membership::FailureDetector::Settings detection;  // Phi can end a lease early, and SWIM can extend it.
+  // Phi can end a lease early, and SWIM can extend it.
+  membership::FailureDetector::Settings detection;
   Flaws flaws;
   FIELDS(Settings, check_every, lease, ttl, push, detection, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"check_every", "1ms", "1h", "", "How often it checks the health of each instance."},
-      core::Setting{"lease", "1ms", "1h", "", "An instance that has not answered for this long is removed."},
+      core::Setting{"check_every", "1ms", "1h", "",
+                    "How often it checks the health of each instance."},
+      core::Setting{"lease", "1ms", "1h", "",
+                    "An instance that has not answered for this long is removed."},
       core::Setting{"ttl", "1ms", "1h", "", "How long callers may cache the list of instances."},
-      core::Setting{"push", "", "", "", "Tell callers of every change at once, as a service mesh tells its sidecars."}};
+      core::Setting{"push", "", "", "",
+                    "Tell callers of every change at once, as a service mesh tells its sidecars."}};
 };
 
-inline constexpr core::Metric kListed{"registry_instances", core::Metric::Kind::gauge, "instances", "Instances that are listed."};
-inline constexpr core::Metric kLookups{"registry_lookups_total", core::Metric::Kind::counter, "lookups",
-                                       "Lookups that it has answered.", core::Better::lower};
+inline constexpr core::Metric kListed{"registry_instances", core::Metric::Kind::gauge, "instances",
+                                      "Instances that are listed."};
+inline constexpr core::Metric kLookups{"registry_lookups_total", core::Metric::Kind::counter,
+                                       "lookups", "Lookups that it has answered.",
+                                       core::BetterDirection::lower};
 
-struct Deregistered {
+struct DeregisteredNodes {
   std::set<core::NodeId> nodes;
-  FIELDS(Deregistered, nodes)
-  using Writes = core::Types<Deregistered>;
-  void apply(const Deregistered& write) { *this = write; }
-  void image(core::Step& step) const { step.persist(*this); }
+  FIELDS(DeregisteredNodes, nodes)
+  using Writes = core::Types<DeregisteredNodes>;
+  void apply(const DeregisteredNodes& write) { *this = write; }
+  void write_snapshot(core::Step& step) const { step.persist(*this); }
 };
 
 class Registry {
-  membership::Agent swim_;
+  membership::SwimAgent swim_;
 
  public:
   static constexpr std::tuple kParts{&Registry::swim_};
-  enum class Alarm : std::uint8_t { check };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 1>{"check"}; }
+  enum class TimerKind : std::uint8_t { check };
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"check"}; }
   struct Invariants {
     static std::string after(std::span<const Registry* const> all, std::size_t stepped);
   };
   using Messages = core::Types<serving::Lookup, serving::Request, serving::ProbeReply>;
-  using Requests = core::Types<serving::Probe, serving::Request>;  // Its callers send the latter to what it lists.
-  using Alarms = core::Types<Alarm>;
-  struct Durable : Deregistered {
-    membership::Agent::Saved swim;
+  // Its callers send the latter to what it lists.
+  using Requests = core::Types<serving::Probe, serving::Request>;
+  using Timers = core::Types<TimerKind>;
+  struct Durable : DeregisteredNodes {
+    membership::SwimAgent::DurableMembers swim;
     static constexpr std::tuple kParts{&Durable::swim};
   };
   using Settings = discovery::Settings;
-  using Insides = Listing;
+  using Insides = ServiceListing;
   using Step = core::Step;
   static constexpr std::array kAdminCommands{
-      core::AdminCommand{"deregister NODE", "Stop listing this instance, as before a planned shutdown."},
+      core::AdminCommand{"deregister NODE",
+                         "Stop listing this instance, as before a planned shutdown."},
       core::AdminCommand{"register NODE", "List it again, if it is healthy."}};
   static constexpr std::array kMetrics{&kListed, &kLookups};
 
   Registry(const core::Roster& roster, const Settings& settings, Durable durable)
-      : swim_(roster, std::move(durable.swim)), roster_(roster), settings_(settings), deregistered_{std::move(durable.nodes)} {}
+      : swim_(roster, std::move(durable.swim)),
+        roster_(roster),
+        settings_(settings),
+        deregistered_{std::move(durable.nodes)} {}
   void start(Step& step) { on_timer(step, {}); }
   void on_message(Step& step, core::NodeId from, const serving::Lookup&);
   void on_message(Step& step, core::NodeId from, const serving::Request& m);
   void on_message(Step& step, core::NodeId from, const serving::ProbeReply& m);
-  void on_timer(Step& step, core::Timer<Alarm>);
-  void on_part(Step&, membership::Agent&, std::uint64_t) {}
+  void on_timer(Step& step, core::Timer<TimerKind>);
+  void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view line);
   Insides insides() const { return listing_; }
@@ -100,16 +115,16 @@ class Registry {
   membership::FailureDetector new_detector(core::Time heard) const {
     return {settings_.detection, settings_.check_every, settings_.lease, heard};
   }
-  core::Belief belief_in(core::NodeId node) const;
-  void refresh(Step& step);
+  core::Belief belief_about(core::NodeId node) const;
+  void refresh_instances(Step& step);
 
   core::Roster roster_;
   Settings settings_;
-  Deregistered deregistered_;
+  DeregisteredNodes deregistered_;
   std::map<core::NodeId, Health> health_;  // For instances that have answered.
   std::set<core::NodeId> callers_;
   std::uint64_t rounds_ = 0;  // Rounds of health checks.
-  Listing listing_;
+  ServiceListing listing_;
   core::Time listed_at_{};
 };
 

@@ -9,9 +9,9 @@ inline constexpr core::Descriptor kGossip{
     .title = "Gossip",
     .summary = "A node that spreads updates by gossip.",
     .products = "Cassandra, Serf",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .nodes = 10,
-    .guarantees = {"Every rumour eventually reaches every node"},
+    .guarantees = {"Every rumor eventually reaches every node"},
 };
 
 }  // namespace descriptors

@@ -9,8 +9,8 @@
 
 namespace gossip {
 
-// Checks that the node is not still spreading a rumour after too many redundant sends.
-std::string tires(const Gossiper& node);
+// Checks that the node is not still spreading a rumor after too many redundant sends.
+std::string check_stops_spreading(const Gossiper& node);
 
 class Invariants {
  public:
@@ -18,8 +18,8 @@ class Invariants {
   std::string after(std::span<const Gossiper* const> all, std::size_t stepped);
 
  private:
-  std::map<RumourId, Rumour> ever_;  // Every rumour that any node ever knew.
-  std::vector<std::size_t> known_;   // How many rumours each node knew at its last check.
+  std::map<RumorId, Rumor> ever_;          // Every rumor that any node ever knew.
+  std::vector<std::size_t> rumor_counts_;  // How many rumors each node knew at its last check.
 };
 
 }  // namespace gossip

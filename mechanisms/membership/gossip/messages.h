@@ -1,4 +1,4 @@
-// Rumours, and the messages between gossiping nodes.
+// Rumors, and the messages between gossiping nodes.
 #pragma once
 #include <compare>
 #include <string>
@@ -11,48 +11,48 @@
 
 namespace gossip {
 
-struct RumourId {
+struct RumorId {
   core::NodeId author{};
-  std::uint64_t number{};  // Counts the author's rumours from 1.
-  FIELDS(RumourId, author, number)
-  friend auto operator<=>(const RumourId&, const RumourId&) = default;
+  std::uint64_t number{};  // Counts the author's rumors from 1.
+  FIELDS(RumorId, author, number)
+  friend auto operator<=>(const RumorId&, const RumorId&) = default;
 };
-struct Rumour {
-  RumourId id{};
+struct Rumor {
+  RumorId id{};
   core::Time born{};  // By its author's clock.
   std::string text{};
-  FIELDS(Rumour, id, born, text)
+  FIELDS(Rumor, id, born, text)
 };
 
 struct News {
-  std::vector<Rumour> rumours;
-  FIELDS(News, rumours)
+  std::vector<Rumor> rumors;
+  FIELDS(News, rumors)
 };
-// Rumours that the receiver already knew. Reduces the sender's interest in them.
-struct OldNews {
-  std::vector<RumourId> rumours;
-  FIELDS(OldNews, rumours)
+// Rumors that the receiver already knew. Reduces the sender's interest in them.
+struct AlreadyKnown {
+  std::vector<RumorId> rumors;
+  FIELDS(AlreadyKnown, rumors)
 };
-// Rumour mongering, pull: asks for the rumours that the peer is spreading.
-struct AnyNews {
-  FIELDS(AnyNews)
+// Rumor mongering, pull: asks for the rumors that the peer is spreading.
+struct PullRumors {
+  FIELDS(PullRumors)
 };
-// Anti-entropy: per author, the sender has all rumours up to this number.
+// Anti-entropy: per author, the sender has all rumors up to this number.
 struct Digest {
   clocks::VectorClock have;
-  bool wants{};   // The sender wants the rumours it lacks.
-  bool offers{};  // The receiver may ask for the rumours it lacks.
+  bool wants{};   // The sender wants the rumors it lacks.
+  bool offers{};  // The receiver may ask for the rumors it lacks.
   FIELDS(Digest, have, wants, offers)
 };
 // Flooding: a parcel from broadcast.h, and its acknowledgement.
-struct Parcel {
+struct FloodBatch {
   std::uint64_t number{};
-  std::vector<std::string> values;  // Encoded rumours.
-  FIELDS(Parcel, number, values)
+  std::vector<std::string> values;  // Encoded rumors.
+  FIELDS(FloodBatch, number, values)
 };
-struct Received {
+struct FloodAck {
   std::uint64_t number{};
-  FIELDS(Received, number)
+  FIELDS(FloodAck, number)
 };
 
 }  // namespace gossip

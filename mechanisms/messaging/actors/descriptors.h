@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kActorHost{
     .title = "Actor hosts",
     .summary = "Runs and supervises actors, which can move between hosts.",
     .products = "Akka, Orleans",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .guarantees = {"An actor lives on one host", "A mailbox moves with its actor"},
 };

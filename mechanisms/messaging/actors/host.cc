@@ -4,7 +4,8 @@
 
 namespace actors {
 
-Host::Host(const core::Roster& roster, const Settings& settings, const Durable& durable) : roster_(roster), settings_(settings) {
+Host::Host(const core::Roster& roster, const Settings& settings, const Durable& durable)
+    : roster_(roster), settings_(settings) {
   for (const auto& [id, record] : durable.records) actors_.emplace(id, Actor{record});
 }
 
@@ -16,10 +17,10 @@ void Host::start(core::Step& step) {
 void Host::on_settings(core::Step& step, const Settings& settings) {
   if (std::exchange(settings_, settings).persistent != settings.persistent)
     for (const auto& [id, actor] : actors_)
-      if (hosts(actor)) save(step, actor);
+      if (is_local(actor)) save(step, actor);
   for (ActorId id = 1; id <= settings_.actors; ++id) find(id);
-  messaging::schedule_arrival(step, Alarm::send, settings_.rate);
-  dispatch(step);
+  messaging::schedule_arrival(step, TimerKind::send, settings_.rate);
+  schedule_actors(step);
 }
 
 Host::Actor& Host::find(ActorId id) {
@@ -30,32 +31,37 @@ Host::Actor& Host::find(ActorId id) {
 }
 
 void Host::save(core::Step& step, const Actor& actor) const {
-  if (!hosts(actor) && settings_.flaws.forget_move) return;
-  step.persist(ActorRecord{actor.location, settings_.persistent ? actor.count : 0, actor.leaving});
+  if (!is_local(actor) && settings_.flaws.forget_move) return;
+  step.persist(ActorRecord{.location = actor.location,
+                           .count = settings_.persistent ? actor.count : 0,
+                           .leaving = actor.leaving});
 }
 
-void Host::on_timer(core::Step& step, core::Timer<Alarm> timer) {
-  if (timer.kind == Alarm::send) {
-    const auto to = static_cast<ActorId>(step.rng->chance(settings_.hot) ? 1 : 1 + step.rng->below(settings_.actors));
+void Host::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::send) {
+    const auto to = static_cast<ActorId>(
+        step.rng->chance(settings_.hot) ? 1 : 1 + step.rng->below(settings_.actors));
     route(step, {to, step.rng->chance(settings_.poison)});
-    return messaging::schedule_arrival(step, Alarm::send, settings_.rate);
+    return messaging::schedule_arrival(step, TimerKind::send, settings_.rate);
   }
   Actor& actor = find(static_cast<ActorId>(timer.key));
-  if (timer.kind == Alarm::handoff) return send_handoff(step, actor);
-  if (std::exchange(actor.activity, Activity::idle) == Activity::running) process(step, actor);
-  dispatch(step);
+  if (timer.kind == TimerKind::handoff) return send_handoff(step, actor);
+  if (std::exchange(actor.activity, Activity::idle) == Activity::running)
+    process_next_message(step, actor);
+  schedule_actors(step);
 }
 
 std::string Host::on_admin_command(core::Step& step, std::string_view text) {
   if (text == "revive") {
     supervisor_ = {};
-    dispatch(step);
+    schedule_actors(step);
     return "";
   }
   const auto words = core::split_words(text);
   const bool moves = words.size() == 3 && words[0] == "move",
              sends = words.size() == 2 && (words[0] == "send" || words[0] == "poison");
-  if (!moves && !sends) return "expected `send ACTOR`, `poison ACTOR`, `move ACTOR NODE` or `revive`";
+  if (!moves && !sends)
+    return "expected `send ACTOR`, `poison ACTOR`, `move ACTOR NODE` or `revive`";
   ActorId id = 0;
   if (!words[1].starts_with('a') || !core::parse(words[1].substr(1), id) || !actors_.contains(id))
     return "the actors are a1 to " + name(settings_.actors);
@@ -64,57 +70,62 @@ std::string Host::on_admin_command(core::Step& step, std::string_view text) {
   return "";
 }
 
-void Host::route(core::Step& step, Letter letter) {
+void Host::route(core::Step& step, ActorMessage letter) {
   Actor& actor = find(letter.to);
-  if (!hosts(actor) && !actor.leaving) {
+  if (!is_local(actor) && !actor.leaving) {
     if (letter.hops >= kMaxHops) return step.count(kDeadLetters);
     if (letter.hops++ > 0) step.count(kForwarded);
     return step.send(actor.location.host, letter);
   }
-  if (actor.mailbox.size() >= settings_.mailbox || (hosts(actor) && supervisor_.gave_up())) return step.count(kDeadLetters);
+  if (actor.mailbox.size() >= settings_.mailbox || (is_local(actor) && supervisor_.gave_up()))
+    return step.count(kDeadLetters);
   actor.mailbox.push_back(letter);
   ++actor.unread;
-  dispatch(step);
+  schedule_actors(step);
 }
 
-// A free thread goes to the least recently run actor, so that a busy actor cannot starve the others.
-void Host::dispatch(core::Step& step) {
-  const core::Workers load = threads();
+// A free thread goes to the least recently run actor, so that a busy actor cannot starve the
+// others.
+void Host::schedule_actors(core::Step& step) {
+  const core::WorkerStats load = thread_stats();
   step.gauge(kMailboxes, load.busy + load.queued);
   for (std::uint32_t busy = load.busy; busy < settings_.threads && !supervisor_.gave_up(); ++busy) {
     Actor* next = nullptr;
     for (auto& [id, actor] : actors_) {
-      const bool ready = hosts(actor) && actor.activity == Activity::idle && !actor.mailbox.empty();
+      const bool ready =
+          is_local(actor) && actor.activity == Activity::idle && !actor.mailbox.empty();
       if (ready && (next == nullptr || actor.last_turn < next->last_turn)) next = &actor;
     }
     if (next == nullptr) return;
     next->activity = Activity::running;
     next->last_turn = ++turns_;
-    step.set_timer(Alarm::processed, next->location.actor, settings_.work);
+    step.set_timer(TimerKind::processed, next->location.actor, settings_.work);
   }
 }
 
 // A letter that crashes its actor is not tried again.
-void Host::process(core::Step& step, Actor& actor) {
-  const Letter letter = actor.mailbox.front();
+void Host::process_next_message(core::Step& step, Actor& actor) {
+  const ActorMessage letter = actor.mailbox.front();
   actor.mailbox.pop_front();
   --actor.unread;
-  if (letter.poison) return supervise(step, actor.location.actor);
+  if (letter.poison) return handle_actor_crash(step, actor.location.actor);
   ++actor.count;
   step.count(kProcessed);
   if (settings_.persistent) save(step, actor);
 }
 
-void Host::supervise(core::Step& step, ActorId crashed) {
+void Host::handle_actor_crash(core::Step& step, ActorId crashed) {
   supervisor_.on_crash(settings_.supervisor, step.now);
-  step.refuse(name(crashed) + (supervisor_.gave_up() ? " crashed, and the supervisor gives up" : " crashed"));
+  step.refuse(name(crashed) +
+              (supervisor_.gave_up() ? " crashed, and the supervisor gives up" : " crashed"));
   for (auto& [id, actor] : actors_) {
-    if (!hosts(actor) || !supervisor_.terminates(settings_.supervisor, crashed, id)) continue;
+    if (!is_local(actor) || !supervisor_.should_terminate(settings_.supervisor, crashed, id))
+      continue;
     interrupt(step, actor);
     if (!settings_.persistent) actor.count = 0;
     if (supervisor_.gave_up()) continue;
     actor.activity = Activity::restarting;
-    step.set_timer(Alarm::restart, id, settings_.supervisor.backoff);
+    step.set_timer(TimerKind::restart, id, settings_.supervisor.backoff);
     step.count(kRestarts);
     step.log("restarts " + name(id) + " with count " + std::to_string(actor.count));
   }
@@ -122,15 +133,15 @@ void Host::supervise(core::Step& step, ActorId crashed) {
 
 void Host::interrupt(core::Step& step, Actor& actor) const {
   actor.activity = Activity::idle;
-  step.cancel_timer(Alarm::processed, actor.location.actor);
-  step.cancel_timer(Alarm::restart, actor.location.actor);
+  step.cancel_timer(TimerKind::processed, actor.location.actor);
+  step.cancel_timer(TimerKind::restart, actor.location.actor);
 }
 
-core::Workers Host::threads() const {
-  core::Workers load{0, settings_.threads, 0, 0};
+core::WorkerStats Host::thread_stats() const {
+  core::WorkerStats load{0, settings_.threads, 0, 0};
   for (const auto& [id, actor] : actors_) {
     if (actor.activity == Activity::running) ++load.busy;
-    if (hosts(actor) || actor.leaving) load.room += settings_.mailbox;
+    if (is_local(actor) || actor.leaving) load.room += settings_.mailbox;
     load.queued += static_cast<std::uint32_t>(actor.mailbox.size());
   }
   load.queued -= load.busy;
@@ -138,16 +149,18 @@ core::Workers Host::threads() const {
 }
 
 Host::Insides Host::insides() const {
-  Insides shown{0, threads()};
+  Insides shown{0, thread_stats()};
   for (const auto& [id, actor] : actors_)
-    if (hosts(actor) && ++shown.actors <= 8)
-      shown.counters.push_back({name(id), actor.count, {{std::to_string(actor.count), core::kNobody, actor.count}}});
+    if (is_local(actor) && ++shown.actors <= 8)
+      shown.counters.push_back(
+          {name(id), actor.count, {{std::to_string(actor.count), core::kNobody, actor.count}}});
   return shown;
 }
 
 core::RoleInfo Host::role_info() const {
-  const bool moving =
-      std::any_of(actors_.begin(), actors_.end(), [](const auto& entry) { return entry.second.leaving.has_value(); });
+  const bool moving = std::any_of(actors_.begin(), actors_.end(), [](const auto& entry) {
+    return entry.second.leaving.has_value();
+  });
   return {moving ? "moving" : supervisor_.gave_up() ? "stopped" : "host"};
 }
 

@@ -7,15 +7,17 @@
 
 namespace actors {
 
-// A message for an actor, which counts it. It is sent once and never acknowledged, so the network can lose or duplicate it.
-struct Letter {
+// A message for an actor, which counts it. It is sent once and never acknowledged, so the network
+// can lose or duplicate it.
+struct ActorMessage {
   ActorId to{};
   bool poison{};  // Crashes the actor.
   std::uint32_t hops{};
-  FIELDS(Letter, to, poison, hops)
+  FIELDS(ActorMessage, to, poison, hops)
 };
 
-// Where an actor lives. The new host announces it after a move, which also acknowledges the handoff.
+// Where an actor lives. The new host announces it after a move, which also acknowledges the
+// handoff.
 struct Location {
   ActorId actor{};
   std::uint64_t epoch{};  // Counts the actor's moves.
@@ -27,7 +29,7 @@ struct Handoff {
   Location to;
   std::uint64_t count{};
   std::uint64_t unread{};  // For the invariant: letters that were accepted and not processed.
-  std::vector<Letter> mailbox{};
+  std::vector<ActorMessage> mailbox{};
   FIELDS(Handoff, to, count, unread, mailbox)
 };
 
@@ -42,7 +44,7 @@ struct ActorStore {
   std::map<ActorId, ActorRecord> records;
   using Writes = core::Types<ActorRecord>;
   void apply(const ActorRecord& record) { records[record.location.actor] = record; }
-  void image(core::Step& step) const {
+  void write_snapshot(core::Step& step) const {
     for (const auto& entry : records) step.persist(entry.second);
   }
 };

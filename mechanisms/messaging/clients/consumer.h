@@ -1,11 +1,13 @@
-// A member of a consumer group. It reads its assigned partitions, processes the messages, and commits its offsets.
+// A member of a consumer group. It reads its assigned partitions, processes the messages, and
+// commits its offsets.
 //
-// The effect of a crash depends on the order. Commit first: the messages in progress are lost (at most once). Process first: the
-// partition's next owner processes the uncommitted messages again (at least once). With results and offset in one transaction,
-// they are also processed again, but only one result counts (exactly once).
+// The effect of a crash depends on the order. Commit first: the messages in progress are lost (at
+// most once). Process first: the partition's next owner processes the uncommitted messages again
+// (at least once). With results and offset in one transaction, they are also processed again, but
+// only one result counts (exactly once).
 //
-// Every batch is a `poll` operation in the run's history. It begins when the consumer receives the messages, and ends with their
-// offsets and values once they are processed.
+// Every batch is a `poll` operation in the run's history. It begins when the consumer receives the
+// messages, and ends with their offsets and values once they are processed.
 #pragma once
 #include <map>
 #include <span>
@@ -16,8 +18,8 @@
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/clients/leaders.h"
 #include "mechanisms/messaging/clients/metrics.h"
+#include "mechanisms/messaging/clients/partition_leaders.h"
 #include "mechanisms/messaging/clients/result_writer.h"
 #include "mechanisms/messaging/groups/messages.h"
 #include "mechanisms/traffic/clients/clients.h"
@@ -25,16 +27,18 @@
 
 namespace messaging {
 
-enum class CommitWhen : std::uint8_t {
+enum class CommitTiming : std::uint8_t {
   before,  // Before processing: at most once.
   after,   // After processing: at least once.
 };
-constexpr auto names(CommitWhen) { return std::array<std::string_view, 2>{"before", "after"}; }
-enum class Reset : std::uint8_t { earliest, latest };
-constexpr auto names(Reset) { return std::array<std::string_view, 2>{"earliest", "latest"}; }
+constexpr auto names(CommitTiming) { return std::array<std::string_view, 2>{"before", "after"}; }
+enum class OffsetReset : std::uint8_t { earliest, latest };
+constexpr auto names(OffsetReset) { return std::array<std::string_view, 2>{"earliest", "latest"}; }
 
 enum class ResultMode : std::uint8_t { none, plain, transactional };
-constexpr auto names(ResultMode) { return std::array<std::string_view, 3>{"none", "plain", "transactional"}; }
+constexpr auto names(ResultMode) {
+  return std::array<std::string_view, 3>{"none", "plain", "transactional"};
+}
 
 struct ConsumerFlaws {
   bool outlive_session{};
@@ -43,90 +47,111 @@ struct ConsumerFlaws {
   FIELDS(ConsumerFlaws, outlive_session, skip_to_watermark, ignore_committed)
   static constexpr std::array kDeclared{
       core::Setting{"outlive_session", "", "", "",
-                    "Keeps consuming when the coordinator has been silent for longer than the session timeout."},
-      core::Setting{"skip_to_watermark", "", "", "",
-                    "Continues at the end of the log instead of after the last record it received."},
-      core::Setting{"ignore_committed", "", "", "", "Starts at offset 0 whenever it is assigned a partition."}};
+                    "Keeps consuming when the coordinator has been silent for longer than the "
+                    "session timeout."},
+      core::Setting{
+          "skip_to_watermark", "", "", "",
+          "Continues at the end of the log instead of after the last record it received."},
+      core::Setting{"ignore_committed", "", "", "",
+                    "Starts at offset 0 whenever it is assigned a partition."}};
 };
 struct ConsumerSettings {
   bool active = true;
   std::string group = "readers";
-  CommitWhen commit = CommitWhen::after;
+  CommitTiming commit = CommitTiming::after;
   core::Duration commit_every = std::chrono::milliseconds(200);
   core::Duration work{};
   std::uint32_t batch = 100;
-  Reset reset = Reset::earliest;
+  OffsetReset reset = OffsetReset::earliest;
   core::Duration heartbeat = std::chrono::milliseconds(100);
   core::Duration timeout = std::chrono::milliseconds(300);
   Topic topic = Topic::events;
   ResultMode results = ResultMode::none;
   bool read_committed = false;
   ConsumerFlaws flaws;
-  FIELDS(ConsumerSettings, active, group, commit, commit_every, work, batch, reset, heartbeat, timeout, topic, results,
-         read_committed, flaws)
+  FIELDS(ConsumerSettings, active, group, commit, commit_every, work, batch, reset, heartbeat,
+         timeout, topic, results, read_committed, flaws)
   std::string conflict() const {
-    return topic == Topic::results && results != ResultMode::none ? "a consumer cannot write to the topic that it reads" : "";
+    return topic == Topic::results && results != ResultMode::none
+               ? "a consumer cannot write to the topic that it reads"
+               : "";
   }
   static constexpr auto kDeclared = std::array{
       core::Setting{"active", "", "", "", "Whether it is a member of its group. Off: it leaves."},
-      core::Setting{"group", "", "", "", "The members of a group share the partitions. Every group gets all messages."},
+      core::Setting{"group", "", "", "",
+                    "The members of a group share the partitions. Every group gets all messages."},
       core::Setting{"commit", "", "", "",
-                    "Commits its offset before it processes messages (a crash loses them), or after (a crash repeats them)."},
-      core::Setting{"commit_every", "0", "1h", "",
-                    "When committing after processing: the time between two commits of a partition."},
-      core::Setting{"work", "0", "1h", "", "How long it takes to process a message."},
-      core::Setting{"batch", "1", "100000", "messages", "The maximum number of messages per batch."},
-      core::Setting{"reset", "", "", "", "Where it starts if its offset is unknown or no longer in the log."},
-      core::Setting{"heartbeat", "1ms", "1h", "", "How often it sends the coordinator a heartbeat with the partitions it owns."},
-      core::Setting{"timeout", "1ms", "1h", "", "How long it waits for a broker before it looks up the leader again."},
-      core::Setting{"topic", "", "", "", "What it reads: the producers' events, or the results of another group."},
+                    "Commits its offset before it processes messages (a crash loses them), or "
+                    "after (a crash repeats them)."},
       core::Setting{
-          "results", "", "", "",
-          "Writes a result for each message to the brokers' result partitions; transactional: atomically with its offset."},
-      core::Setting{"read_committed", "", "", "", "Skips the records of aborted transactions, and waits for open ones to end."}};
+          "commit_every", "0", "1h", "",
+          "When committing after processing: the time between two commits of a partition."},
+      core::Setting{"work", "0", "1h", "", "How long it takes to process a message."},
+      core::Setting{"batch", "1", "100000", "messages",
+                    "The maximum number of messages per batch."},
+      core::Setting{"reset", "", "", "",
+                    "Where it starts if its offset is unknown or no longer in the log."},
+      core::Setting{"heartbeat", "1ms", "1h", "",
+                    "How often it sends the coordinator a heartbeat with the partitions it owns."},
+      core::Setting{"timeout", "1ms", "1h", "",
+                    "How long it waits for a broker before it looks up the leader again."},
+      core::Setting{"topic", "", "", "",
+                    "What it reads: the producers' events, or the results of another group."},
+      core::Setting{"results", "", "", "",
+                    "Writes a result for each message to the brokers' result partitions; "
+                    "transactional: atomically with its offset."},
+      core::Setting{"read_committed", "", "", "",
+                    "Skips the records of aborted transactions, and waits for open ones to end."}};
 };
 
 class ConsumerInvariants;
 
 class Consumer {
  public:
-  enum class Alarm : std::uint8_t {
+  enum class TimerKind : std::uint8_t {
     heartbeat,
     attempt,  // Per partition: the broker has not answered.
     work,     // Per partition: processing has finished.
   };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 3>{"heartbeat", "attempt", "work"}; }
-  struct ReadingInsides {
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 3>{"heartbeat", "attempt", "work"};
+  }
+  struct PartitionInsides {
     Offset next{}, committed{}, watermark{}, start{};
-    FIELDS(ReadingInsides, next, committed, watermark, start)
+    FIELDS(PartitionInsides, next, committed, watermark, start)
   };
   struct Insides {
     std::uint64_t generation{};
-    std::map<Partition, ReadingInsides> partitions;
+    std::map<Partition, PartitionInsides> partitions;
     std::uint64_t processed{};
     FIELDS(Insides, generation, partitions, processed)
     friend core::Picture picture(const Insides& shown) {
       core::Picture drawn;
       for (const auto& [partition, at] : shown.partitions)
-        drawn.strips.push_back({"p" + std::to_string(partition),
-                                at.start,
-                                at.watermark,
-                                at.watermark,
-                                {{"fetched", std::min(at.next, at.watermark)}, {"committed", at.committed}}});
+        drawn.strips.push_back(
+            {"p" + std::to_string(partition),
+             at.start,
+             at.watermark,
+             at.watermark,
+             {{"fetched", std::min(at.next, at.watermark)}, {"committed", at.committed}}});
       return drawn;
     }
   };
-  using Messages = core::Types<PollReply, GroupReply, CommitReply, Leaders, ProduceReply, TransactionReply>;
-  using Requests = core::Types<Poll, GroupHeartbeat, Commit, AskLeaders, Produce, TransactionRequest>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Messages =
+      core::Types<PollReply, GroupReply, CommitReply, Leaders, ProduceReply, TransactionReply>;
+  using Requests =
+      core::Types<Poll, GroupHeartbeat, Commit, AskLeaders, Produce, TransactionRequest>;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   using Settings = ConsumerSettings;
   using Invariants = ConsumerInvariants;
   using Step = core::Step;
   static constexpr std::array kAdminCommands{
-      core::AdminCommand{"seek PARTITION OFFSET", "Continue from this offset. 0 replays everything still in the log."},
+      core::AdminCommand{"seek PARTITION OFFSET",
+                         "Continue from this offset. 0 replays everything still in the log."},
       core::AdminCommand{"rewind DURATION", "Replay its partitions from this long ago."}};
-  static constexpr std::array kMetrics{&kConsumed, &kAssigned, &kAge, &kPaused, &kStops, &kResets, &clients::kOperations};
+  static constexpr std::array kMetrics{&kConsumed, &kAssigned,           &kAge, &kPaused, &kStops,
+                                       &kResets,   &clients::kOperations};
 
   Consumer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
@@ -136,7 +161,7 @@ class Consumer {
   void on_message(Step& step, core::NodeId from, const Leaders& m);
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
   void on_message(Step& step, core::NodeId from, const TransactionReply& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
@@ -144,9 +169,9 @@ class Consumer {
 
   const std::string& group() const { return settings_.group; }
   core::NodeId id() const { return id_; }
-  const core::Names& names() const { return names_; }
+  const core::NodeNames& names() const { return names_; }
   // Whether it would process messages of this partition now, by its clock.
-  bool reads(Partition partition, core::Time now) const;
+  bool is_consuming(Partition partition, core::Time now) const;
   std::vector<Partition> partitions() const;
   friend bool operator==(const Consumer&, const Consumer&) = default;
 
@@ -157,7 +182,7 @@ class Consumer {
     committing,  // Before processing, or before releasing the partition.
     writing,     // Its ResultWriter waits for an answer.
   };
-  struct Reading {
+  struct PartitionReader {
     State state = State::polling;
     bool leaving = false;  // The partition is being reassigned.
     Position next;
@@ -171,23 +196,23 @@ class Consumer {
     std::vector<Record> batch;
     std::uint64_t session = 0, serial = 0;  // For the history.
     bool transactional() const { return writer && writer->transactional(); }
-    friend bool operator==(const Reading&, const Reading&) = default;
+    friend bool operator==(const PartitionReader&, const PartitionReader&) = default;
   };
 
   void heartbeat(Step& step);
-  void take(Step& step, const Assigned& one);
-  void let_go(Step& step, Partition partition);
-  void drop(Step& step, Partition partition);
-  void lose_all(Step& step);
-  bool session_over(core::Time now) const;
+  void assign_partition(Step& step, const AssignedPartition& partition);
+  void revoke_partition(Step& step, Partition partition);
+  void drop_partition(Step& step, Partition partition);
+  void drop_all_partitions(Step& step);
+  bool is_session_expired(core::Time now) const;
   void poll(Step& step, Partition partition);
   void commit(Step& step, Partition partition);
-  void work(Step& step, Partition partition);
-  void done(Step& step, Partition partition);
-  void proceed(Step& step, Partition partition);
-  void start_at(Reading& reading, const std::optional<Position>& committed) const;
+  void process_batch(Step& step, Partition partition);
+  void on_batch_processed(Step& step, Partition partition);
+  void commit_or_poll(Step& step, Partition partition);
+  void seek_to_committed(PartitionReader& reading, const std::optional<Position>& committed) const;
   void rewind(Step& step, core::Duration back);
-  void go_to(Step& step, Reading& reading, Offset offset);
+  void seek(Step& step, PartitionReader& reading, Offset offset);
   Partition partition_of(std::uint64_t number) const;
 
   // consumer_results.cc
@@ -196,10 +221,10 @@ class Consumer {
   void on_progress(Step& step, Partition partition, ResultWriter::Progress progress);
 
   core::NodeId id_;
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
-  LeaderList leaders_;
-  std::map<Partition, Reading> readings_;
+  PartitionLeaders leaders_;
+  std::map<Partition, PartitionReader> readings_;
   std::uint64_t last_number_ = 0;
   std::uint64_t generation_ = 0, processed_ = 0;
   core::NodeId coordinator_{};
@@ -215,7 +240,8 @@ class Consumer {
 // No two members of a group read the same partition.
 class ConsumerInvariants {
  public:
-  std::string after(std::span<const Consumer* const> all, std::size_t stepped, const core::GroundTruth& truth) const;
+  std::string after(std::span<const Consumer* const> all, std::size_t stepped,
+                    const core::GroundTruth& truth) const;
 };
 
 }  // namespace messaging

@@ -1,13 +1,14 @@
-// The consumer as a processor that reads, transforms and writes: the result of the message `x` is `done:x`.
+// The consumer as a processor that reads, transforms and writes: the result of the message `x` is
+// `done:x`.
 #include "mechanisms/messaging/clients/consumer.h"
 
 namespace messaging {
 
 void Consumer::write_results(Step& step, Partition partition, const std::vector<Record>& batch) {
-  if (leaders_.results() == 0) {
+  if (leaders_.first_result_partition() == 0) {
     step.refuse("cannot write results: set result_partitions on the brokers");
-    leaders_.ask(step);
-    return drop(step, partition);
+    leaders_.request_metadata(step);
+    return drop_partition(step, partition);
   }
   std::vector<Message> results;
   for (const Record& record : batch) results.push_back({record.key, "done:" + record.value});
@@ -16,49 +17,52 @@ void Consumer::write_results(Step& step, Partition partition, const std::vector<
 }
 
 void Consumer::drive_writer(Step& step, Partition partition) {
-  Reading& reading = readings_[partition];
+  PartitionReader& reading = readings_[partition];
   reading.state = State::writing;
   reading.writer->send(step, leaders_);
-  step.set_timer(Alarm::attempt, partition, settings_.timeout);
+  step.set_timer(TimerKind::attempt, partition, settings_.timeout);
 }
 
 void Consumer::on_message(Step& step, core::NodeId, const ProduceReply& m) {
   for (const Partition partition : partitions())
-    if (auto& writer = readings_[partition].writer) on_progress(step, partition, writer->on_reply(step, m));
+    if (auto& writer = readings_[partition].writer)
+      on_progress(step, partition, writer->on_reply(step, m));
 }
 
 void Consumer::on_message(Step& step, core::NodeId, const TransactionReply& m) {
   for (const Partition partition : partitions()) {
-    Reading& reading = readings_[partition];
+    PartitionReader& reading = readings_[partition];
     if (!reading.writer) continue;
     const auto progress = reading.writer->on_reply(step, m);
-    // The offset that came with the assignment may be stale: the previous owner could commit until it was fenced.
-    if (progress == ResultWriter::Progress::initialized) start_at(reading, m.committed);
+    // The offset that came with the assignment may be stale: the previous owner could commit until
+    // it was fenced.
+    if (progress == ResultWriter::Progress::initialized) seek_to_committed(reading, m.committed);
     on_progress(step, partition, progress);
   }
 }
 
 void Consumer::on_progress(Step& step, Partition partition, ResultWriter::Progress progress) {
   using Progress = ResultWriter::Progress;
-  Reading& reading = readings_[partition];
+  PartitionReader& reading = readings_[partition];
   switch (progress) {
     case Progress::none:
       return;
     case Progress::retry:
-      leaders_.ask(step);
-      return step.set_timer(Alarm::attempt, partition, kAskAgain);
+      leaders_.request_metadata(step);
+      return step.set_timer(TimerKind::attempt, partition, kAskAgain);
     case Progress::begun:
       return drive_writer(step, partition);
     case Progress::committed:
       reading.committed = reading.next;
       reading.committed_at = step.now;
-      return proceed(step, partition);
+      return commit_or_poll(step, partition);
     case Progress::initialized:
     case Progress::written:
-      return proceed(step, partition);
+      return commit_or_poll(step, partition);
     case Progress::failed:
-      step.log("its results were rejected: partition " + std::to_string(partition) + " starts over from the committed offset");
-      return drop(step, partition);
+      step.log("its results were rejected: partition " + std::to_string(partition) +
+               " starts over from the committed offset");
+      return drop_partition(step, partition);
   }
 }
 

@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kProducer{
     .title = "Producers",
     .summary = "Sends messages to the brokers' log.",
     .products = "Kafka",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
 };
 
 inline constexpr core::Descriptor kConsumer{
@@ -17,7 +17,7 @@ inline constexpr core::Descriptor kConsumer{
     .title = "Consumers",
     .summary = "A member of a consumer group: reads its share of the partitions.",
     .products = "Kafka",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 2,
 };
 

@@ -12,18 +12,22 @@ Producer::Producer(const core::Roster& roster, const Settings& settings, Durable
     : id_(roster.self), settings_(settings), leaders_(roster.servers()), source_(roster.self) {}
 
 void Producer::start(Step& step) {
-  leaders_.ask(step);
-  step.set_timer(Alarm::attempt, kAskAgain);  // Keyed by partition 0, which it never sends to: retries until a broker knows.
-  if (settings_.active) step.set_timer(Alarm::arrival, clients::until_arrival(*step.rng, settings_.rate));
+  leaders_.request_metadata(step);
+  // Keyed by partition 0, which it never sends to: retries until a broker knows.
+  step.set_timer(TimerKind::attempt, kAskAgain);
+  if (settings_.active)
+    step.set_timer(TimerKind::arrival, clients::next_arrival_delay(*step.rng, settings_.rate));
 }
 
-void Producer::on_timer(Step& step, core::Timer<Alarm> timer) {
+void Producer::on_timer(Step& step, core::Timer<TimerKind> timer) {
   const auto partition = static_cast<Partition>(timer.key);
   switch (timer.kind) {
-    case Alarm::arrival: {
+    case TimerKind::arrival: {
       if (!settings_.active) return;
-      step.set_timer(Alarm::arrival, clients::until_arrival(*step.rng, settings_.rate));
-      const std::string key = settings_.keys == 0 ? "" : clients::Source::key(*step.rng, settings_.keys);
+      step.set_timer(TimerKind::arrival, clients::next_arrival_delay(*step.rng, settings_.rate));
+      const std::string key =
+          settings_.keys == 0 ? ""
+                              : clients::OperationGenerator::draw_key(*step.rng, settings_.keys);
       std::string value = source_.value(step.numbers->next(), settings_.value_bytes);
       if (settings_.oversized > 0 && step.rng->chance(settings_.oversized)) {
         value.append(256, '_');
@@ -31,18 +35,18 @@ void Producer::on_timer(Step& step, core::Timer<Alarm> timer) {
       }
       return add(step, {key, value, step.rng->chance(settings_.urgent)});
     }
-    case Alarm::linger:
+    case TimerKind::linger:
       return begin(step, partition);
-    case Alarm::attempt:
-      leaders_.ask(step);
+    case TimerKind::attempt:
+      leaders_.request_metadata(step);
       if (partition != 0) {
         step.count(clients::kRetries);
         lines_[partition].repeated = true;
-        return attempt(step, partition);
+        return send_batch(step, partition);
       }
-      if (leaders_.partitions() == 0) step.set_timer(Alarm::attempt, kAskAgain);
+      if (leaders_.partitions() == 0) step.set_timer(TimerKind::attempt, kAskAgain);
       return;
-    case Alarm::give_up:
+    case TimerKind::give_up:
       return end(step, partition, core::Outcome::unknown, 0);
   }
 }
@@ -56,7 +60,7 @@ void Producer::add(Step& step, Message message) {
   }
   const std::uint64_t where = message.key.empty() ? turn_++ : core::fingerprint(0, message.key);
   const auto partition = static_cast<Partition>(1 + where % partitions);
-  Line& line = lines_[partition];
+  PartitionQueue& line = lines_[partition];
   if (line.waiting.size() >= settings_.buffer) return step.count(kBufferFull);
   line.waiting.push_back(std::move(message));
   line.created.push_back(step.now);
@@ -67,12 +71,14 @@ void Producer::add(Step& step, Message message) {
 }
 
 void Producer::begin(Step& step, Partition partition) {
-  Line& line = lines_[partition];
+  PartitionQueue& line = lines_[partition];
   if (!line.batch.empty() || line.waiting.empty()) return;
   const std::size_t full = line.halves.empty() ? settings_.batch : line.halves.back();
-  const core::Duration waited = step.now - line.created.front();  // Negative after the clock was set back.
+  // Negative after the clock was set back.
+  const core::Duration waited = step.now - line.created.front();
   if (line.waiting.size() < full && waited >= 0ms && waited < settings_.linger)
-    return step.set_timer(Alarm::linger, partition, std::max<core::Duration>(settings_.linger - waited, 1us));
+    return step.set_timer(TimerKind::linger, partition,
+                          std::max<core::Duration>(settings_.linger - waited, 1us));
   if (!line.halves.empty()) line.halves.pop_back();
   const auto count = static_cast<std::ptrdiff_t>(std::min(line.waiting.size(), full));
   step.gauge(kBatchSize, static_cast<double>(count));
@@ -80,62 +86,78 @@ void Producer::begin(Step& step, Partition partition) {
   line.waiting.erase(line.waiting.begin(), line.waiting.begin() + count);
   if (line.session == 0) {
     line.session = std::uint64_t{id_} << 24 | step.numbers->take();
-    line.serial = 0, line.sequence = 1;
+    line.serial = 0;
+    line.sequence = 1;
   }
   ++line.serial;
   line.began = step.now;
   line.repeated = false;
   std::string values;
-  for (const Message& one : line.batch) values += (values.empty() ? "" : " ") + one.value;
-  step.invoke({operation(line), line.session, core::Function::send, "p" + std::to_string(partition), std::move(values), ""});
-  step.set_timer(Alarm::give_up, partition, settings_.give_up);
-  attempt(step, partition);
+  for (const Message& message : line.batch) values += (values.empty() ? "" : " ") + message.value;
+  step.invoke({operation_id(line), line.session, core::Function::send,
+               "p" + std::to_string(partition), std::move(values), ""});
+  step.set_timer(TimerKind::give_up, partition, settings_.give_up);
+  send_batch(step, partition);
 }
 
-void Producer::attempt(Step& step, Partition partition) {
-  Line& line = lines_[partition];
+void Producer::send_batch(Step& step, Partition partition) {
+  PartitionQueue& line = lines_[partition];
   if (line.batch.empty()) return;
-  const core::NodeId leader = leaders_.of(partition);
-  step.set_timer(Alarm::attempt, partition, leader == core::kNobody ? kAskAgain : settings_.timeout);
+  const core::NodeId leader = leaders_.leader_of(partition);
+  step.set_timer(TimerKind::attempt, partition,
+                 leader == core::kNobody ? kAskAgain : settings_.timeout);
   line.asked = leader;
   if (leader == core::kNobody) return;
   const std::uint64_t producer = settings_.idempotent ? line.session : 0;
-  step.send(leader, Produce{operation(line), partition, settings_.acks, producer, line.sequence, line.batch, operation(line)});
-  if (line.repeated) step.sends.back().traffic = core::Traffic::again;
+  step.send(leader, Produce{.number = operation_id(line),
+                            .partition = partition,
+                            .acks = settings_.acks,
+                            .producer = producer,
+                            .sequence = line.sequence,
+                            .messages = line.batch,
+                            .operation = operation_id(line)});
+  if (line.repeated) step.sends.back().traffic = core::TrafficClass::again;
   if (settings_.acks == Acks::none) end(step, partition, core::Outcome::ok, 0);
 }
 
 void Producer::on_message(Step& step, core::NodeId, const ProduceReply& m) {
-  const auto it = std::find_if(lines_.begin(), lines_.end(),
-                               [&](const auto& one) { return !one.second.batch.empty() && operation(one.second) == m.number; });
+  const auto it = std::find_if(lines_.begin(), lines_.end(), [&](const auto& entry) {
+    return !entry.second.batch.empty() && operation_id(entry.second) == m.number;
+  });
   if (it == lines_.end()) return;
   const Partition partition = it->first;
   switch (m.status) {
     case Status::ok:
       return end(step, partition, core::Outcome::ok, m.offset);
-    case Status::out_of_order:  // Acknowledged messages are missing after an unclean election. Start a new session.
-      step.log("messages before these are missing in partition " + std::to_string(partition) + ": begins a new session");
-      return end(step, partition, it->second.repeated ? core::Outcome::unknown : core::Outcome::failed, 0);
+    // Acknowledged messages are missing after an unclean election. Start a new session.
+    case Status::out_of_order:
+      step.log("messages before these are missing in partition " + std::to_string(partition) +
+               ": begins a new session");
+      return end(step, partition,
+                 it->second.repeated ? core::Outcome::unknown : core::Outcome::failed, 0);
     case Status::too_large:
-      return rejected(step, partition, m.offset);
+      return on_rejected(step, partition, m.offset);
     default:
-      leaders_.ask(step);
-      return step.set_timer(Alarm::attempt, partition, kAskAgain);
+      leaders_.request_metadata(step);
+      return step.set_timer(TimerKind::attempt, partition, kAskAgain);
   }
 }
 
-// The broker does not say which message is bad. Halving finds it in about 2 log n requests, and keeps the others in order.
-void Producer::rejected(Step& step, Partition partition, Offset offset) {
-  Line& line = lines_[partition];
+// The broker does not say which message is bad. Halving finds it in about 2 log n requests, and
+// keeps the others in order.
+void Producer::on_rejected(Step& step, Partition partition, Offset offset) {
+  PartitionQueue& line = lines_[partition];
   const std::size_t size = line.batch.size();
   if (settings_.flaws.ignore_rejection) {
     line.sequence -= size;  // The broker still expects these numbers.
     return end(step, partition, core::Outcome::ok, offset);
   }
-  // An earlier attempt may have been appended under a higher limit: sending its halves would duplicate it.
+  // An earlier attempt may have been appended under a higher limit: sending its halves would
+  // duplicate it.
   if (settings_.split && size > 1 && !line.repeated) {
     line.waiting.insert(line.waiting.begin(), line.batch.begin(), line.batch.end());
-    line.created.insert(line.created.begin(), size, step.now);  // For end() to remove: the messages keep their times.
+    // For end() to remove: the messages keep their times.
+    line.created.insert(line.created.begin(), size, step.now);
     line.halves.push_back(size - size / 2);
     line.halves.push_back(size / 2);
   } else {
@@ -145,19 +167,20 @@ void Producer::rejected(Step& step, Partition partition, Offset offset) {
 }
 
 void Producer::end(Step& step, Partition partition, core::Outcome outcome, Offset offset) {
-  Line& line = lines_[partition];
+  PartitionQueue& line = lines_[partition];
   if (line.batch.empty()) return;
-  step.cancel_timer(Alarm::attempt, partition);
-  step.cancel_timer(Alarm::give_up, partition);
+  step.cancel_timer(TimerKind::attempt, partition);
+  step.cancel_timer(TimerKind::give_up, partition);
   const bool told = outcome == core::Outcome::ok && settings_.acks != Acks::none;
-  step.complete({operation(line), outcome, {}, {}, told ? std::to_string(offset) : ""});
+  step.complete({operation_id(line), outcome, {}, {}, told ? std::to_string(offset) : ""});
   const auto messages = static_cast<double>(line.batch.size());
   if (outcome == core::Outcome::ok) {
     sent_ += line.batch.size();
     step.count(kSent, messages);
     step.count(clients::kOperations);
-    step.timing(clients::kLatency, core::in_ms(step.now - line.began));
-    step.timing(kSendLatency, core::in_ms(std::max(step.now - line.created.front(), core::Duration{})));
+    step.timing(clients::kLatency, core::to_ms(step.now - line.began));
+    step.timing(kSendLatency,
+                core::to_ms(std::max(step.now - line.created.front(), core::Duration{})));
   } else {
     unknown_ += outcome == core::Outcome::unknown ? line.batch.size() : 0;
     step.count(outcome == core::Outcome::unknown ? clients::kUnknown : clients::kFailed);
@@ -165,19 +188,20 @@ void Producer::end(Step& step, Partition partition, core::Outcome outcome, Offse
   line.sequence += line.batch.size();
   line.created.erase(line.created.begin(), line.created.begin() + std::ssize(line.batch));
   line.batch.clear();
-  constexpr std::uint64_t kMostSerials = 1 << 20;
-  if (outcome != core::Outcome::ok || line.serial + 1 == kMostSerials) line.session = 0;
+  constexpr std::uint64_t kMaxSerials = 1 << 20;
+  if (outcome != core::Outcome::ok || line.serial + 1 == kMaxSerials) line.session = 0;
   begin(step, partition);
 }
 
 void Producer::on_message(Step& step, core::NodeId, const Leaders& m) {
-  leaders_.learn(m);
+  leaders_.on_metadata(m);
   if (leaders_.partitions() == 0) return;
   // Ask a new leader immediately.
   for (auto& [partition, line] : lines_)
-    if (const core::NodeId leader = leaders_.of(partition); leader != core::kNobody && leader != line.asked) {
+    if (const core::NodeId leader = leaders_.leader_of(partition);
+        leader != core::kNobody && leader != line.asked) {
       line.repeated = line.repeated || line.asked != core::kNobody;
-      attempt(step, partition);
+      send_batch(step, partition);
     }
   for (Message& message : std::exchange(early_, {})) add(step, std::move(message));
 }
@@ -185,8 +209,9 @@ void Producer::on_message(Step& step, core::NodeId, const Leaders& m) {
 void Producer::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
   for (const auto& [partition, line] : lines_) begin(step, partition);
-  step.cancel_timer(Alarm::arrival);
-  if (settings_.active) step.set_timer(Alarm::arrival, clients::until_arrival(*step.rng, settings_.rate));
+  step.cancel_timer(TimerKind::arrival);
+  if (settings_.active)
+    step.set_timer(TimerKind::arrival, clients::next_arrival_delay(*step.rng, settings_.rate));
 }
 
 std::string Producer::on_admin_command(Step& step, std::string_view words) {

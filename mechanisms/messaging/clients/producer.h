@@ -1,7 +1,9 @@
-// A producer. It sends messages to a topic in batches, one batch per partition at a time, and retries until they are
-// acknowledged. With `idempotent` it numbers them, so that the broker recognizes a retry of a batch it already has (KIP-98).
+// A producer. It sends messages to a topic in batches, one batch per partition at a time, and
+// retries until they are acknowledged. With `idempotent` it numbers them, so that the broker
+// recognizes a retry of a batch it already has (KIP-98).
 //
-// Every batch is an operation of the run's history: `send`, with the partition as key and the values as a list.
+// Every batch is an operation of the run's history: `send`, with the partition as key and the
+// values as a list.
 #pragma once
 #include <deque>
 #include <map>
@@ -11,8 +13,8 @@
 
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/clients/leaders.h"
 #include "mechanisms/messaging/clients/metrics.h"
+#include "mechanisms/messaging/clients/partition_leaders.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/operation_number.h"
 #include "mechanisms/traffic/clients/outcomes.h"
@@ -22,8 +24,8 @@ namespace messaging {
 struct ProducerFlaws {
   bool ignore_rejection{};
   FIELDS(ProducerFlaws, ignore_rejection)
-  static constexpr std::array kDeclared{
-      core::Setting{"ignore_rejection", "", "", "", "Reports a batch as sent although the broker rejected it."}};
+  static constexpr std::array kDeclared{core::Setting{
+      "ignore_rejection", "", "", "", "Reports a batch as sent although the broker rejected it."}};
 };
 struct ProducerSettings {
   bool active = true;
@@ -41,49 +43,65 @@ struct ProducerSettings {
   double oversized = 0;
   bool split = false;
   ProducerFlaws flaws;
-  FIELDS(ProducerSettings, active, rate, keys, value_bytes, urgent, acks, idempotent, batch, linger, buffer, timeout, give_up,
-         oversized, split, flaws)
+  FIELDS(ProducerSettings, active, rate, keys, value_bytes, urgent, acks, idempotent, batch, linger,
+         buffer, timeout, give_up, oversized, split, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"active", "", "", "", "Whether it generates messages on its own."},
       core::Setting{"rate", "0.001", "1000000", "/s", "Messages per second, at random times."},
-      core::Setting{"keys", "0", "1000000", "keys",
-                    "The number of keys. Messages with the same key go to the same partition. 0: no keys."},
+      core::Setting{
+          "keys", "0", "1000000", "keys",
+          "The number of keys. Messages with the same key go to the same partition. 0: no keys."},
       clients::kValueBytes,
-      core::Setting{"urgent", "0", "1", "", "Share of messages that a work queue should handle first."},
+      core::Setting{"urgent", "0", "1", "",
+                    "Share of messages that a work queue should handle first."},
       core::Setting{"acks", "", "", "",
-                    "When a message counts as sent: immediately, when the leader has it, or when all in-sync replicas have it."},
-      core::Setting{"idempotent", "", "", "", "Numbers its messages, so that a retry is not appended again."},
-      core::Setting{"batch", "1", "100000", "messages", "The maximum number of messages per request."},
-      core::Setting{"linger", "0", "1h", "", "How long a message waits for others to fill its batch."},
-      core::Setting{"buffer", "1", "10000000", "messages", "How many messages may wait to be sent. Any more are dropped."},
-      core::Setting{"timeout", "1ms", "1h", "", "How long it waits for an answer before it tries again."},
-      core::Setting{"give_up", "1ms", "1h", "", "How long it retries before it reports the outcome as unknown."},
-      core::Setting{"oversized", "0", "1", "", "Share of messages that are 256 bytes larger than the others."},
-      core::Setting{"split", "", "", "", "Retries a rejected batch in halves, until only the bad message fails."}};
+                    "When a message is acknowledged: immediately, when the leader has it, or when "
+                    "all in-sync replicas have it."},
+      core::Setting{"idempotent", "", "", "",
+                    "Numbers its messages, so that a retry is not appended again."},
+      core::Setting{"batch", "1", "100000", "messages",
+                    "The maximum number of messages per request."},
+      core::Setting{"linger", "0", "1h", "",
+                    "How long a message waits for others to fill its batch."},
+      core::Setting{"buffer", "1", "10000000", "messages",
+                    "How many messages may wait to be sent. Any more are dropped."},
+      core::Setting{"timeout", "1ms", "1h", "",
+                    "How long it waits for an answer before it tries again."},
+      core::Setting{"give_up", "1ms", "1h", "",
+                    "How long it retries before it reports the outcome as unknown."},
+      core::Setting{"oversized", "0", "1", "",
+                    "Share of messages that are 256 bytes larger than the others."},
+      core::Setting{"split", "", "", "",
+                    "Retries a rejected batch in halves, until only the bad message fails."}};
 };
 
 class Producer {
  public:
-  enum class Alarm : std::uint8_t {
+  enum class TimerKind : std::uint8_t {
     arrival,  // The next message arrives.
     linger,   // Per partition: its messages have waited long enough.
     attempt,  // Per partition: the request timed out.
     give_up,  // Per partition: stop retrying; the outcome is unknown.
   };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 4>{"arrival", "linger", "attempt", "give_up"}; }
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 4>{"arrival", "linger", "attempt", "give_up"};
+  }
   struct Insides {
     std::uint64_t sent{}, unknown{};
     std::map<Partition, std::uint32_t> waiting;  // Messages, by partition.
     FIELDS(Insides, sent, unknown, waiting)
-    friend core::Picture picture(const Insides& shown) { return clients::outcomes_picture(shown.sent, shown.unknown); }
+    friend core::Picture picture(const Insides& shown) {
+      return clients::outcomes_picture(shown.sent, shown.unknown);
+    }
   };
   using Messages = core::Types<ProduceReply, Leaders>;
   using Requests = core::Types<Produce, AskLeaders>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   using Settings = ProducerSettings;
   using Step = core::Step;
-  static constexpr std::array kAdminCommands{core::AdminCommand{"send KEY VALUE", "Send this message."}};
+  static constexpr std::array kAdminCommands{
+      core::AdminCommand{"send KEY VALUE", "Send this message."}};
   static constexpr std::array kMetrics{&kSent,
                                        &kBuffered,
                                        &kBufferFull,
@@ -101,7 +119,7 @@ class Producer {
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
   void on_message(Step& step, core::NodeId from, const Leaders& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
@@ -110,32 +128,36 @@ class Producer {
 
  private:
   // One partition's messages: those waiting, and the batch in flight.
-  struct Line {
+  struct PartitionQueue {
     std::deque<Message> waiting;
-    std::vector<Message> batch;       // Empty: none in flight.
-    std::deque<core::Time> created;   // For each message in `batch`, then in `waiting`.
-    std::vector<std::size_t> halves;  // Sizes of the next batches after a split; the last comes first.
+    std::vector<Message> batch;      // Empty: none in flight.
+    std::deque<core::Time> created;  // For each message in `batch`, then in `waiting`.
+    // Sizes of the next batches after a split; the last comes first.
+    std::vector<std::size_t> halves;
     core::Time began{};
     core::NodeId asked{};        // The broker it was sent to; 0: the partition has no leader.
     std::uint64_t session = 0;   // Its id in the history and on the brokers; 0: start a new one.
     std::uint64_t serial = 0;    // Counts its batches,
     std::uint64_t sequence = 1;  // and its messages.
-    bool repeated = false;       // The batch was sent more than once, and an earlier attempt may have arrived.
-    friend bool operator==(const Line&, const Line&) = default;
+    // The batch was sent more than once, and an earlier attempt may have arrived.
+    bool repeated = false;
+    friend bool operator==(const PartitionQueue&, const PartitionQueue&) = default;
   };
 
   void add(Step& step, Message message);
   void begin(Step& step, Partition partition);
-  void rejected(Step& step, Partition partition, Offset offset);
-  void attempt(Step& step, Partition partition);
+  void on_rejected(Step& step, Partition partition, Offset offset);
+  void send_batch(Step& step, Partition partition);
   void end(Step& step, Partition partition, core::Outcome outcome, Offset offset);
-  std::uint64_t operation(const Line& line) const { return clients::operation_of(line.session, line.serial); }
+  std::uint64_t operation_id(const PartitionQueue& line) const {
+    return clients::make_operation_id(line.session, line.serial);
+  }
 
   core::NodeId id_;
   Settings settings_;
-  LeaderList leaders_;
-  clients::Source source_;
-  std::map<Partition, Line> lines_;
+  PartitionLeaders leaders_;
+  clients::OperationGenerator source_;
+  std::map<Partition, PartitionQueue> lines_;
   std::vector<Message> early_;  // Held until the number of partitions is known.
   std::uint64_t sent_ = 0, unknown_ = 0, turn_ = 0;
 };

@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kOrderService{
     .name = "order-service",
     .title = "Order services",
     .summary = "Five services that handle orders through events in a log.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 5,
     .guarantees = {"An event takes effect once", "With the outbox, no event is lost"},
 };
@@ -17,7 +17,7 @@ inline constexpr core::Descriptor kLedger{
     .name = "ledger",
     .title = "Event-sourced ledger",
     .summary = "Event-sourced accounts: the first node takes commands, the others answer queries.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .guarantees = {"A projection equals a replay of the log", "No account is overdrawn"},
 };

@@ -11,16 +11,18 @@ void Ledger::start(core::Step& step) {
 
 void Ledger::on_settings(core::Step& step, const Settings& settings) {
   settings_ = settings;
-  if (takes_commands()) return messaging::schedule_arrival(step, Alarm::command, settings_.rate);
-  if (std::exchange(table_.view, settings_.view) != settings_.view && !settings_.flaws.skip_rebuild) rebuild(step);
+  if (is_command_side())
+    return messaging::schedule_arrival(step, TimerKind::command, settings_.rate);
+  if (std::exchange(table_.view, settings_.view) != settings_.view && !settings_.flaws.skip_rebuild)
+    rebuild(step);
 }
 
-void Ledger::on_timer(core::Step& step, core::Timer<Alarm> timer) {
-  if (timer.kind == Alarm::apply) return apply_next(step);
+void Ledger::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::apply) return apply_next(step);
   const std::string account = "a" + std::to_string(1 + step.rng->below(settings_.accounts));
   const auto amount = static_cast<std::int64_t>(1 + step.rng->below(50));
   execute(step, account, step.rng->chance(0.4) ? -amount : amount);
-  messaging::schedule_arrival(step, Alarm::command, settings_.rate);
+  messaging::schedule_arrival(step, TimerKind::command, settings_.rate);
 }
 
 std::string Ledger::on_admin_command(core::Step& step, std::string_view text) {
@@ -30,17 +32,21 @@ std::string Ledger::on_admin_command(core::Step& step, std::string_view text) {
   }
   const auto words = core::split_words(text);
   std::int64_t amount = 0;
-  if (words.size() != 3 || (words[0] != "deposit" && words[0] != "withdraw") || !core::parse(words[2], amount))
+  if (words.size() != 3 || (words[0] != "deposit" && words[0] != "withdraw") ||
+      !core::parse(words[2], amount))
     return "expected `deposit K N`, `withdraw K N` or `rebuild`";
-  if (amount < 1 || amount > AccountEvent::kMaxAmount) return "the amount must be from 1 to 1,000,000";
+  if (amount < 1 || amount > AccountEvent::kMaxAmount)
+    return "the amount must be from 1 to 1,000,000";
   return execute(step, words[1], words[0] == "deposit" ? amount : -amount);
 }
 
 // --- Commands.
 
-// If the balance that was checked is out of date, so is the version, and every reader ignores the event.
+// If the balance that was checked is out of date, so is the version, and every reader ignores the
+// event.
 std::string Ledger::execute(core::Step& step, const std::string& account, std::int64_t amount) {
-  if (!takes_commands()) return "commands go to " + roster_.names.in_words(roster_.peers.front());
+  if (!is_command_side())
+    return "commands go to " + roster_.names.display_name(roster_.peers.front());
   if (replaying_ || command_) return "it is waiting for the log; try again";
   const AccountRow row = table_.row(account);
   if (row.value + amount < 0) {
@@ -48,19 +54,20 @@ std::string Ledger::execute(core::Step& step, const std::string& account, std::i
     step.log("rejects a withdrawal: " + account + " has only " + std::to_string(row.value));
   } else {
     command_ = AccountEvent{account, row.version + 1, amount};
-    log_.append(step, {command_->message()});
+    log_.append(step, {command_->to_message()});
   }
   return "";
 }
 
-void Ledger::confirm(core::Step& step, const AccountEvent& event) {
+void Ledger::confirm_command(core::Step& step, const AccountEvent& event) {
   if (!command_ || command_->account != event.account || command_->version != event.version) return;
   if (std::exchange(command_, std::nullopt) != event) return step.count(kRejected);
   step.count(kCommands);
   if (roster_.peers.size() == 1) return;
-  asked_[table_.next] = step.now;
-  if (asked_.size() > kMaxQueries) asked_.erase(asked_.begin());
-  step.send(roster_.peers[1 + table_.next % (roster_.peers.size() - 1)], ViewQuery{event.account, table_.next});
+  open_queries_[table_.next] = step.now;
+  if (open_queries_.size() > kMaxQueries) open_queries_.erase(open_queries_.begin());
+  step.send(roster_.peers[1 + table_.next % (roster_.peers.size() - 1)],
+            ViewQuery{.account = event.account, .written = table_.next});
 }
 
 // --- Following the log.
@@ -84,31 +91,33 @@ void Ledger::on_message(core::Step& step, core::NodeId, const messaging::PollRep
   log_start_ = m.start;
   log_end_ = m.watermark;
   fetched_.assign(m.records.begin(), m.records.end());
-  advance(step);
+  advance_projection(step);
 }
 
 void Ledger::apply_next(core::Step& step) {
   if (fetched_.empty()) return;
-  const auto event = AccountEvent::from(fetched_.front());
+  const auto event = AccountEvent::from_record(fetched_.front());
   table_.next = fetched_.front().offset + 1;
   log_.record_processed(step, {&fetched_.front(), 1});
   fetched_.pop_front();
-  if (event && (event->version == table_.row(event->account).version + 1 || settings_.flaws.ignore_versions)) {
+  if (event && (event->version == table_.row(event->account).version + 1 ||
+                settings_.flaws.ignore_versions)) {
     table_.apply(*event);
-    confirm(step, *event);
+    confirm_command(step, *event);
   }
-  if (settings_.snapshot_every > 0 && table_.next - snapshot_at_ >= settings_.snapshot_every) save_snapshot(step);
+  if (settings_.snapshot_every > 0 && table_.next - snapshot_at_ >= settings_.snapshot_every)
+    save_snapshot(step);
   answer_queries(step);
-  advance(step);
+  advance_projection(step);
 }
 
-void Ledger::advance(core::Step& step) {
+void Ledger::advance_projection(core::Step& step) {
   step.gauge(kLag, static_cast<double>(log_end_ - std::min(log_end_, table_.next)));
   step.gauge(kTotal, static_cast<double>(table_.total()));
   if (replaying_) step.gauge(kReplayed, static_cast<double>(table_.next - replay_from_));
   if (table_.next >= log_end_ && std::exchange(replaying_, false)) step.log("has caught up");
   if (fetched_.empty()) log_.read(step, table_.next);
-  else step.set_timer(Alarm::apply, takes_commands() ? core::Duration{} : settings_.work);
+  else step.set_timer(TimerKind::apply, is_command_side() ? core::Duration{} : settings_.work);
 }
 
 void Ledger::save_snapshot(core::Step& step) {
@@ -130,24 +139,29 @@ void Ledger::on_message(core::Step& step, core::NodeId, const ViewQuery& m) {
 void Ledger::answer_queries(core::Step& step) {
   std::erase_if(queries_, [&](const ViewQuery& query) {
     if (settings_.read_your_writes && table_.next < query.written) return false;
-    step.send(roster_.peers.front(), ViewReply{query, table_.next, table_.row(query.account).value});
+    step.send(roster_.peers.front(), ViewReply{.query = query,
+                                               .applied = table_.next,
+                                               .value = table_.row(query.account).value});
     return true;
   });
 }
 
 void Ledger::on_message(core::Step& step, core::NodeId, const ViewReply& m) {
-  const auto asked = asked_.extract(m.query.written);
+  const auto asked = open_queries_.extract(m.query.written);
   if (!asked) return;
-  step.timing(kQueryTime, core::in_ms(step.now - asked.mapped()));
+  step.timing(kQueryTime, core::to_ms(step.now - asked.mapped()));
   if (m.applied < m.query.written) step.count(kStale);
 }
 
 Ledger::Insides Ledger::insides() const {
   const Offset end = std::max(log_end_, table_.next);
   Insides shown{
-      table_.view, table_.rows.size(), {"events", log_start_, end, end, {{"snapshot", snapshot_at_}, {"applied", table_.next}}}};
+      table_.view,
+      table_.rows.size(),
+      {"events", log_start_, end, end, {{"snapshot", snapshot_at_}, {"applied", table_.next}}}};
   for (const auto& [account, row] : table_.rows) {
-    shown.rows.push_back({account, row.version, {{std::to_string(row.value), core::kNobody, row.version}}});
+    shown.rows.push_back(
+        {account, row.version, {{std::to_string(row.value), core::kNobody, row.version}}});
     if (shown.rows.size() == 4) break;
   }
   return shown;

@@ -1,10 +1,11 @@
-// A service's connection to the brokers. It reads and appends to the first partition, so that all events have one order, and
-// retries until it gets an answer. Appends are at least once: readers have to recognize duplicates.
+// A service's connection to the brokers. It reads and appends to the first partition, so that all
+// events have one order, and retries until it gets an answer. Appends are at least once: readers
+// have to recognize duplicates.
 // In the run's history an event is `KEY:VALUE`, and each node is a consumer group of its own.
 #pragma once
 #include <span>
 
-#include "mechanisms/messaging/clients/leaders.h"
+#include "mechanisms/messaging/clients/partition_leaders.h"
 #include "mechanisms/messaging/relay/send_history.h"
 
 namespace events {
@@ -13,8 +14,10 @@ using messaging::Offset;
 
 class LogClient {
  public:
-  enum class Alarm : std::uint8_t { poll, produce };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 2>{"poll", "produce"}; }
+  enum class TimerKind : std::uint8_t { poll, produce };
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 2>{"poll", "produce"};
+  }
   using Requests = core::Types<messaging::Produce, messaging::Poll, messaging::AskLeaders>;
   static constexpr std::uint32_t kBatch = 100;
 
@@ -24,15 +27,16 @@ class LogClient {
   // Each replaces the open request of its kind.
   void read(core::Step& step, Offset offset);
   void append(core::Step& step, std::vector<messaging::Message> messages);
-  // The first read, or one that goes back: the history then has a new reader, which may see offsets again.
+  // The first read, or one that goes back: the history then has a new reader, which may see offsets
+  // again.
   void seek(core::Step& step, Offset offset);
   void record_processed(core::Step& step, std::span<const messaging::Record> records);
 
   // True if the reply completes the open request.
   bool accept(core::Step& step, const messaging::PollReply& m);
   bool accept(core::Step& step, const messaging::ProduceReply& m);
-  void learn(core::Step& step, const messaging::Leaders& m);
-  void retry(core::Step& step, Alarm request);
+  void on_leaders(core::Step& step, const messaging::Leaders& m);
+  void retry(core::Step& step, TimerKind request);
 
   std::size_t in_flight() const { return produce_ ? produce_->messages.size() : 0; }
 
@@ -40,10 +44,10 @@ class LogClient {
   static constexpr messaging::Partition kPartition = 1;
   static constexpr core::Duration kTimeout = std::chrono::milliseconds(250);
 
-  void send(core::Step& step, Alarm request);
+  void send(core::Step& step, TimerKind request);
 
   std::string name_;
-  messaging::LeaderList leaders_;
+  messaging::PartitionLeaders leaders_;
   messaging::SendHistory history_;
   std::uint64_t reader_ = 0;  // Its process in the history.
   // Their numbers are random, so that a reply from before a restart matches neither.

@@ -19,15 +19,17 @@ void OrderDatabase::apply(const OrderChange& made) {
   rows.emplace(made.order, changes++);
   if (rows.size() == 2 * kInboxRows) delete_older_half(rows);
   recent.push_back(made);
-  if (recent.size() == 2 * kRecentChanges) recent.erase(recent.begin(), recent.begin() + kRecentChanges);
+  if (recent.size() == 2 * kRecentChanges)
+    recent.erase(recent.begin(), recent.begin() + kRecentChanges);
   next = std::max(next, made.next);
   if (made.outbox) outbox.push_back(made);
-  if (made.result == Stage::placed) open[made.order] = made.at;
-  if (made.result == Stage::closed) open.erase(made.order);
+  if (made.result == OrderStage::placed) open[made.order] = made.at;
+  if (made.result == OrderStage::closed) open.erase(made.order);
 }
 
 void OrderDatabase::apply(const TrimOutbox& trim) {
-  outbox.erase(outbox.begin(), outbox.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(trim.rows, outbox.size())));
+  outbox.erase(outbox.begin(), outbox.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(
+                                                    trim.rows, outbox.size())));
 }
 
 }  // namespace events

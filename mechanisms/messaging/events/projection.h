@@ -12,23 +12,28 @@ namespace events {
 // In the log, the key is the account and the value is `VERSION AMOUNT`.
 struct AccountEvent {
   std::string account;
-  std::uint64_t version{};  // Counts the account's events. Only the first event with each version is valid.
-  std::int64_t amount{};    // Negative: a withdrawal.
+  // Counts the account's events. Only the first event with each version is valid.
+  std::uint64_t version{};
+  std::int64_t amount{};  // Negative: a withdrawal.
   FIELDS(AccountEvent, account, version, amount)
   static constexpr std::int64_t kMaxAmount = 1'000'000;
 
-  messaging::Message message() const { return {account, std::to_string(version) + " " + std::to_string(amount)}; }
-  static std::optional<AccountEvent> from(const messaging::Record& record) {
+  messaging::Message to_message() const {
+    return {account, std::to_string(version) + " " + std::to_string(amount)};
+  }
+  static std::optional<AccountEvent> from_record(const messaging::Record& record) {
     const auto words = core::split_words(record.value);
     AccountEvent event{record.key};
-    if (words.size() != 2 || !core::parse(words[0], event.version) || !core::parse(words[1], event.amount)) return std::nullopt;
+    if (words.size() != 2 || !core::parse(words[0], event.version) ||
+        !core::parse(words[1], event.amount))
+      return std::nullopt;
     if (event.amount < -kMaxAmount || event.amount > kMaxAmount) return std::nullopt;
     return event;
   }
 };
 
-enum class View : std::uint8_t { balance, spending };
-constexpr auto names(View) { return std::array<std::string_view, 2>{"balance", "spending"}; }
+enum class ViewType : std::uint8_t { balance, spending };
+constexpr auto names(ViewType) { return std::array<std::string_view, 2>{"balance", "spending"}; }
 
 struct AccountRow {
   std::uint64_t version{};
@@ -38,7 +43,7 @@ struct AccountRow {
 
 // Written to disk, it is a snapshot.
 struct Projection {
-  View view{};
+  ViewType view{};
   messaging::Offset next{};  // The rows reflect all events before this offset.
   std::map<std::string, AccountRow> rows{};
   FIELDS(Projection, view, next, rows)
@@ -50,7 +55,7 @@ struct Projection {
   void apply(const AccountEvent& event) {
     AccountRow& changed = rows[event.account];
     changed.version = event.version;
-    if (view == View::balance) changed.value += event.amount;
+    if (view == ViewType::balance) changed.value += event.amount;
     else if (event.amount < 0) changed.value -= event.amount;
   }
   std::int64_t total() const {
@@ -64,7 +69,7 @@ struct SnapshotStore {
   Projection latest;
   using Writes = core::Types<Projection>;
   void apply(const Projection& snapshot) { latest = snapshot; }
-  void image(core::Step& step) const { step.persist(latest); }
+  void write_snapshot(core::Step& step) const { step.persist(latest); }
 };
 
 }  // namespace events

@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kFeed{
     .name = "feed",
     .title = "Social feed",
     .summary = "A shard of a social feed, with fan-out on write, on read, or both.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 4,
     .guarantees = {"A pushed post reaches every inbox", "A timeline shows a post once"},
 };
@@ -18,7 +18,7 @@ inline constexpr core::Descriptor kForkJoin{
     .title = "Parallel job",
     .summary = "Splits jobs over its group and measures the speed-up.",
     .products = "MapReduce",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 4,
     .guarantees = {"Every task counts once"},
 };

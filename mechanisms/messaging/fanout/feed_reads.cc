@@ -8,45 +8,49 @@ namespace fanout {
 namespace {
 
 void keep_newest(std::vector<Post>& posts, std::size_t most, bool distinct) {
-  std::sort(posts.begin(), posts.end(),
-            [](const Post& a, const Post& b) { return std::tie(a.at, a.author, a.number) > std::tie(b.at, b.author, b.number); });
+  std::sort(posts.begin(), posts.end(), [](const Post& a, const Post& b) {
+    return std::tie(a.at, a.author, a.number) > std::tie(b.at, b.author, b.number);
+  });
   if (distinct) posts.erase(std::unique(posts.begin(), posts.end()), posts.end());
   posts.resize(std::min(posts.size(), most));
 }
 
 }  // namespace
 
-void Feed::read(core::Step& step, User reader, bool logged) {
+void Feed::read(core::Step& step, UserId reader, bool logged) {
   std::set<core::NodeId> shards{shard_of(reader)};
-  if (settings_.strategy == Strategy::hybrid) shards.insert(shard_of(kCelebrity));
-  if (settings_.strategy == Strategy::pull) shards.insert(roster_.peers.begin(), roster_.peers.end());
+  if (settings_.strategy == FanoutStrategy::hybrid) shards.insert(shard_of(kCelebrity));
+  if (settings_.strategy == FanoutStrategy::pull)
+    shards.insert(roster_.peers.begin(), roster_.peers.end());
   const std::uint64_t number = step.rng->next();
-  for (const core::NodeId shard : shards) step.send(shard, Gather{number, reader, settings_.strategy});
-  reads_.emplace(number, Read{reader, step.now, logged, std::move(shards)});
-  step.set_timer(Alarm::deadline, number, settings_.deadline);
+  for (const core::NodeId shard : shards)
+    step.send(shard, Gather{.read = number, .reader = reader, .strategy = settings_.strategy});
+  reads_.emplace(number, TimelineRead{reader, step.now, logged, std::move(shards)});
+  step.set_timer(TimerKind::deadline, number, settings_.deadline);
 }
 
 void Feed::on_message(core::Step& step, core::NodeId from, const Gather& m) {
   if (lookups_.size() > kMaxLookups || m.reader == kCelebrity) return;
-  Lookup lookup{from, {m.read}, 0};
+  QueuedLookup lookup{from, {m.read}, 0};
   auto& found = lookup.reply.posts;
-  const Range celebrity{kCelebrity, kCelebrity + 1}, friends = followers(m.reader);
-  const auto pull = [&](Range authors) {
-    lookup.cost += local_users(authors);
-    found.insert(found.end(), data_.posts.lower_bound({authors.first}), data_.posts.lower_bound({authors.end}));
+  const UserRange celebrity{kCelebrity, kCelebrity + 1}, friends = followers(m.reader);
+  const auto pull = [&](UserRange authors) {
+    lookup.cost += count_local_users(authors);
+    found.insert(found.end(), data_.posts.lower_bound({authors.first}),
+                 data_.posts.lower_bound({authors.end}));
   };
-  if (m.strategy != Strategy::push) pull(celebrity);
-  if (m.strategy == Strategy::pull) {
+  if (m.strategy != FanoutStrategy::push) pull(celebrity);
+  if (m.strategy == FanoutStrategy::pull) {
     pull(friends);
   } else if (shard_of(m.reader) == roster_.self) {
     ++lookup.cost;
-    for (const Range authors : {celebrity, friends})
+    for (const UserRange authors : {celebrity, friends})
       for (auto it = data_.deliveries.lower_bound({authors.first});
            it != data_.deliveries.end() && it->first.author < authors.end; ++it)
         if (it->second.first <= m.reader && m.reader < it->second.next) found.push_back(it->first);
   }
   keep_newest(found, kTimelineLength, true);
-  if (lookups_.empty()) step.set_timer(Alarm::looked_up, settings_.lookup_time * lookup.cost);
+  if (lookups_.empty()) step.set_timer(TimerKind::looked_up, settings_.lookup_time * lookup.cost);
   lookups_.push_back(std::move(lookup));
 }
 
@@ -55,7 +59,8 @@ void Feed::finish_lookup(core::Step& step) {
   step.send(lookups_.front().from, lookups_.front().reply);
   step.count(kLookups, lookups_.front().cost);
   lookups_.pop_front();
-  if (!lookups_.empty()) step.set_timer(Alarm::looked_up, settings_.lookup_time * lookups_.front().cost);
+  if (!lookups_.empty())
+    step.set_timer(TimerKind::looked_up, settings_.lookup_time * lookups_.front().cost);
 }
 
 void Feed::on_message(core::Step& step, core::NodeId from, const GatherReply& m) {
@@ -68,11 +73,11 @@ void Feed::on_message(core::Step& step, core::NodeId from, const GatherReply& m)
 void Feed::finish_read(core::Step& step, std::uint64_t number) {
   const auto open = reads_.extract(number);
   if (!open) return;
-  Read& done = open.mapped();
+  TimelineRead& done = open.mapped();
   timeline_ = std::move(done.posts);
   keep_newest(timeline_, kTimelineLength, !settings_.flaws.keep_duplicates);
-  step.cancel_timer(Alarm::deadline, number);
-  step.timing(kReadTime, core::in_ms(step.now - done.began));
+  step.cancel_timer(TimerKind::deadline, number);
+  step.timing(kReadTime, core::to_ms(step.now - done.began));
   if (!done.waiting.empty()) step.count(kPartial);
   if (done.logged)
     step.log("user " + std::to_string(done.reader) + " sees " + std::to_string(timeline_.size()) +

@@ -3,12 +3,12 @@
 namespace fanout {
 
 void ForkJoin::start(core::Step& step) {
-  if (!coordinates()) return;
+  if (!is_coordinator()) return;
   job_ = {};
   job_.number = step.rng->next();
   job_.began = step.now;
-  step.cancel_timer(Alarm::backup);
-  step.set_timer(Alarm::fork, share_of_work(settings_.serial));
+  step.cancel_timer(TimerKind::backup);
+  step.set_timer(TimerKind::fork, share_of_work(settings_.serial));
 }
 
 // The job starts over, so that each measurement belongs to one set of settings.
@@ -17,13 +17,13 @@ void ForkJoin::on_settings(core::Step& step, const Settings& settings) {
   start(step);
 }
 
-void ForkJoin::on_timer(core::Step& step, core::Timer<Alarm> timer) {
+void ForkJoin::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
   switch (timer.kind) {
-    case Alarm::fork:
+    case TimerKind::fork:
       return fork(step);
-    case Alarm::backup:
-      return send_backups(step);
-    case Alarm::done:
+    case TimerKind::backup:
+      return send_backup_tasks(step);
+    case TimerKind::done:
       return finish_task(step);
   }
 }
@@ -32,23 +32,25 @@ void ForkJoin::fork(core::Step& step) {
   job_.tasks = std::min(settings_.workers, static_cast<std::uint32_t>(roster_.peers.size()));
   for (std::uint32_t i = 0; i < job_.tasks; ++i) {
     job_.missing.insert(i);
-    step.send(roster_.peers[i], Task{job_.number, i, job_.tasks});
+    step.send(roster_.peers[i], Task{.job = job_.number, .index = i, .count = job_.tasks});
   }
   await_replies(step);
 }
 
 void ForkJoin::await_replies(core::Step& step) const {
   if (job_.missing.empty()) return;
-  step.set_timer(Alarm::backup,
-                 std::max<core::Duration>(std::chrono::milliseconds(1),
-                                          share_of_work((1 - settings_.serial) / job_.tasks * settings_.backup_after)));
+  step.set_timer(TimerKind::backup,
+                 std::max<core::Duration>(
+                     std::chrono::milliseconds(1),
+                     share_of_work((1 - settings_.serial) / job_.tasks * settings_.backup_after)));
 }
 
 // Without an idle worker, a task goes to its first worker again: it may have been lost on the way.
-void ForkJoin::send_backups(core::Step& step) {
+void ForkJoin::send_backup_tasks(core::Step& step) {
   job_.retried = true;
   for (const std::uint32_t i : job_.missing) {
-    step.send(job_.idle.empty() ? roster_.peers[i] : job_.idle.back(), Task{job_.number, i, job_.tasks});
+    step.send(job_.idle.empty() ? roster_.peers[i] : job_.idle.back(),
+              Task{.job = job_.number, .index = i, .count = job_.tasks});
     if (!job_.idle.empty()) job_.idle.pop_back();
     step.count(kBackups);
   }
@@ -60,13 +62,14 @@ void ForkJoin::on_message(core::Step& step, core::NodeId, const Task& m) {
   if (m.index >= m.count || (task_ && task_->job == m.job)) return;
   task_ = m;
   const double slowdown = step.rng->chance(settings_.stragglers) ? settings_.slowdown : 1;
-  step.set_timer(Alarm::done, share_of_work((1 - settings_.serial) / m.count * slowdown));
+  step.set_timer(TimerKind::done, share_of_work((1 - settings_.serial) / m.count * slowdown));
 }
 
 void ForkJoin::finish_task(core::Step& step) {
   if (!task_) return;
   TaskReply reply{*task_};
-  for (std::uint64_t number = task_->index; number < kNumbers; number += task_->count) reply.sum += number;
+  for (std::uint64_t number = task_->index; number < kNumbers; number += task_->count)
+    reply.sum += number;
   step.send(roster_.peers.front(), reply);
   task_.reset();
 }
@@ -79,9 +82,9 @@ void ForkJoin::on_message(core::Step& step, core::NodeId from, const TaskReply& 
   if (++job_.replies < job_.tasks) return;
   result_ = job_.sum;
   step.count(kJobs);
-  if (const double took = core::in_ms(step.now - job_.began); took > 0) {
+  if (const double took = core::to_ms(step.now - job_.began); took > 0) {
     step.timing(kJobTime, took);
-    step.gauge(kSpeedup, core::in_ms(settings_.work) / took);
+    step.gauge(kSpeedup, core::to_ms(settings_.work) / took);
   }
   step.gauge(kAmdahl, 1 / (settings_.serial + (1 - settings_.serial) / job_.tasks));
   start(step);
@@ -89,14 +92,14 @@ void ForkJoin::on_message(core::Step& step, core::NodeId from, const TaskReply& 
 
 ForkJoin::Insides ForkJoin::insides() const {
   if (job_.tasks > 0) return {{static_cast<std::uint32_t>(job_.missing.size()), job_.tasks}};
-  return {{task_ || coordinates() ? 1u : 0u, 1}};
+  return {{task_ || is_coordinator() ? 1u : 0u, 1}};
 }
 
 std::string ForkJoin::Invariants::after(std::span<const ForkJoin* const> all, std::size_t stepped) {
   constexpr std::uint64_t kExpected = kNumbers * (kNumbers - 1) / 2;
   if (all[stepped] == nullptr || all[stepped]->result_.value_or(kExpected) == kExpected) return "";
-  return "Every task counts once: the result is " + std::to_string(*all[stepped]->result_) + " instead of " +
-         std::to_string(kExpected);
+  return "Every task counts once: the result is " + std::to_string(*all[stepped]->result_) +
+         " instead of " + std::to_string(kExpected);
 }
 
 }  // namespace fanout

@@ -1,6 +1,7 @@
-// One job after another, each split over workers. The first node of a group does the serial part, sends every worker a task, and
-// adds up their results. It reports its speed-up beside the limit of Amdahl's law (1967). A late task is also given to another
-// worker (Dean and Ghemawat, MapReduce, 2004, section 3.6). The job is to add the numbers below kNumbers.
+// One job after another, each split over workers. The first node of a group does the serial part,
+// sends every worker a task, and adds up their results. It reports its speed-up beside the limit of
+// Amdahl's law (1967). A late task is also given to another worker (Dean and Ghemawat, MapReduce,
+// 2004, section 3.6). The job is to add the numbers below kNumbers.
 //
 // Guarantee: the result is what a single machine computes.
 #pragma once
@@ -16,7 +17,8 @@ struct JobFlaws {
   bool count_replies = false;
   FIELDS(JobFlaws, count_replies)
   static constexpr std::array kDeclared{
-      core::Setting{"count_replies", "", "", "", "Counts replies instead of tasks, so a task and its backup both count."}};
+      core::Setting{"count_replies", "", "", "",
+                    "Counts replies instead of tasks, so a task and its backup both count."}};
 };
 
 struct JobSettings {
@@ -29,7 +31,8 @@ struct JobSettings {
   JobFlaws flaws;
   FIELDS(JobSettings, workers, work, serial, stragglers, slowdown, backup_after, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"workers", "1", "1000", "workers", "How many nodes share a job, if the group has that many."},
+      core::Setting{"workers", "1", "1000", "workers",
+                    "How many nodes share a job, if the group has that many."},
       core::Setting{"work", "1ms", "1h", "", "How long a job takes on one machine."},
       core::Setting{"serial", "0", "0.99", "", "Share of the work that cannot be split."},
       core::Setting{"stragglers", "0", "1", "", "Share of tasks that run slowly."},
@@ -39,15 +42,17 @@ struct JobSettings {
 };
 
 inline constexpr core::Metric kSpeedup{"job_speedup", core::Metric::Kind::gauge, "times",
-                                       "How much faster the last job was than on one machine.", core::Better::higher};
+                                       "How much faster the last job was than on one machine.",
+                                       core::BetterDirection::higher};
 inline constexpr core::Metric kAmdahl{"job_speedup_limit", core::Metric::Kind::gauge, "times",
                                       "The speed-up that Amdahl's law allows with these workers."};
 inline constexpr core::Metric kJobTime{"job_latency_ms", core::Metric::Kind::timing, "ms",
-                                       "From the start of a job to its result.", core::Better::lower};
-inline constexpr core::Metric kJobs{"job_results_total", core::Metric::Kind::counter, "jobs", "Jobs that were finished.",
-                                    core::Better::higher};
-inline constexpr core::Metric kBackups{"job_backup_tasks_total", core::Metric::Kind::counter, "tasks",
-                                       "Late tasks that were sent again."};
+                                       "From the start of a job to its result.",
+                                       core::BetterDirection::lower};
+inline constexpr core::Metric kJobs{"job_results_total", core::Metric::Kind::counter, "jobs",
+                                    "Jobs that were finished.", core::BetterDirection::higher};
+inline constexpr core::Metric kBackups{"job_backup_tasks_total", core::Metric::Kind::counter,
+                                       "tasks", "Late tasks that were sent again."};
 
 struct Task {
   std::uint64_t job{};
@@ -62,10 +67,12 @@ struct TaskReply {
 
 class ForkJoin {
  public:
-  enum class Alarm : std::uint8_t { fork, backup, done };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 3>{"fork", "backup", "done"}; }
+  enum class TimerKind : std::uint8_t { fork, backup, done };
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 3>{"fork", "backup", "done"};
+  }
   struct Insides {
-    core::Workers tasks;
+    core::WorkerStats tasks;
     FIELDS(Insides, tasks)
     friend core::Picture picture(const Insides& shown) { return {.workers = shown.tasks}; }
   };
@@ -73,19 +80,22 @@ class ForkJoin {
     static std::string after(std::span<const ForkJoin* const> all, std::size_t stepped);
   };
   using Messages = core::Types<Task, TaskReply>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   using Settings = JobSettings;
   static constexpr std::array kMetrics{&kSpeedup, &kAmdahl, &kJobTime, &kJobs, &kBackups};
 
-  ForkJoin(const core::Roster& roster, const Settings& settings, Durable) : roster_(roster), settings_(settings) {}
+  ForkJoin(const core::Roster& roster, const Settings& settings, Durable)
+      : roster_(roster), settings_(settings) {}
   void start(core::Step& step);
   void on_message(core::Step& step, core::NodeId, const Task& m);
   void on_message(core::Step& step, core::NodeId from, const TaskReply& m);
-  void on_timer(core::Step& step, core::Timer<Alarm> timer);
+  void on_timer(core::Step& step, core::Timer<TimerKind> timer);
   void on_settings(core::Step& step, const Settings& settings);
   Insides insides() const;
-  core::RoleInfo role_info() const { return {!coordinates() ? "worker" : job_.retried ? "retrying" : "coordinator"}; }
+  core::RoleInfo role_info() const {
+    return {!is_coordinator() ? "worker" : job_.retried ? "retrying" : "coordinator"};
+  }
 
  private:
   static constexpr std::uint64_t kNumbers = 1000;
@@ -98,10 +108,12 @@ class ForkJoin {
     bool retried = false;
   };
 
-  bool coordinates() const { return roster_.self == roster_.peers.front(); }
-  core::Duration share_of_work(double share) const { return std::chrono::round<core::Duration>(settings_.work * share); }
+  bool is_coordinator() const { return roster_.self == roster_.peers.front(); }
+  core::Duration share_of_work(double share) const {
+    return std::chrono::round<core::Duration>(settings_.work * share);
+  }
   void fork(core::Step& step);
-  void send_backups(core::Step& step);
+  void send_backup_tasks(core::Step& step);
   void await_replies(core::Step& step) const;
   void finish_task(core::Step& step);
 

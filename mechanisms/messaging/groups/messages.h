@@ -1,5 +1,6 @@
-// Messages between the members of a consumer group and its coordinator. Several times a second, a member reports the partitions
-// it owns and receives its assignment. That is enough to join, leave, rebalance and detect failures (as in Kafka since KIP-848).
+// Messages between the members of a consumer group and its coordinator. Several times a second, a
+// member reports the partitions it owns and receives its assignment. That is enough to join, leave,
+// rebalance and detect failures (as in Kafka since KIP-848).
 #pragma once
 #include <compare>
 #include <optional>
@@ -10,7 +11,8 @@
 
 namespace messaging {
 
-// A group's position in a partition. It can be rewound to read again; a rewound position supersedes all earlier ones.
+// A group's position in a partition. It can be rewound to read again; a rewound position supersedes
+// all earlier ones.
 struct Position {
   std::uint32_t rewinds{};  // How often it was rewound.
   Offset offset{};          // Everything before this offset is done.
@@ -28,17 +30,18 @@ struct GroupHeartbeat {
   Topic topic{};  // The same for all members of a group.
   FIELDS(GroupHeartbeat, number, group, owned, leaves, topic)
 };
-struct Assigned {
+struct AssignedPartition {
   Partition partition{};
-  std::optional<Position> committed{};  // Where to resume. Empty if the group has not committed yet.
-  FIELDS(Assigned, partition, committed)
+  // Where to resume. Empty if the group has not committed yet.
+  std::optional<Position> committed{};
+  FIELDS(AssignedPartition, partition, committed)
 };
 struct GroupReply {
   std::uint64_t number{};
   Status status{};
-  std::uint64_t generation{};      // Counts how often the group was rebalanced.
-  std::vector<Assigned> assigned;  // It may consume these, and no others,
-  core::Duration session{};        // and must stop on its own after this long without a reply.
+  std::uint64_t generation{};               // Counts how often the group was rebalanced.
+  std::vector<AssignedPartition> assigned;  // It may consume these, and no others,
+  core::Duration session{};  // and must stop on its own after this long without a reply.
   FIELDS(GroupReply, number, status, generation, assigned, session)
 };
 struct Commit {

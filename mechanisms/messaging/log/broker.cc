@@ -2,15 +2,16 @@
 
 #include <algorithm>
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
 namespace messaging {
 namespace {
 
-// The offsets log keeps the last offset of each group and partition, regardless of the topic's retention.
-LogSettings for_offsets(LogSettings settings) {
-  settings.cleanup = Cleanup::compact;
+// The offsets log keeps the last offset of each group and partition, regardless of the topic's
+// retention.
+LogSettings offsets_log_settings(LogSettings settings) {
+  settings.cleanup = CleanupPolicy::compact;
   settings.retention_age = {};
   settings.max_message_bytes = 0;
   return settings;
@@ -18,9 +19,12 @@ LogSettings for_offsets(LogSettings settings) {
 
 }  // namespace
 
-Broker::Broker(const core::Roster& roster, const Settings& settings, Durable durable) : roster_(roster), settings_(settings) {
-  for (auto& [number, disk] : durable.offsets.all) offsets_.put(0, {roster, for_offsets(settings.log), std::move(disk)});
-  for (auto& [number, disk] : durable.partitions.all) partitions_.put(number, {roster, settings.log, std::move(disk)});
+Broker::Broker(const core::Roster& roster, const Settings& settings, Durable durable)
+    : roster_(roster), settings_(settings) {
+  for (auto& [number, disk] : durable.offsets.all)
+    offsets_.put(0, {roster, offsets_log_settings(settings.log), std::move(disk)});
+  for (auto& [number, disk] : durable.partitions.all)
+    partitions_.put(number, {roster, settings.log, std::move(disk)});
 }
 
 void Broker::start(Step& step) {
@@ -35,7 +39,8 @@ void Broker::on_message(Step& step, core::NodeId from, const Metadata& m) {
   if (m.version > metadata_.version)
     for (Partition p = 0; p < m.partitions.size(); ++p) assign(step, p, m.partitions[p]);
   metadata_ = m;
-  step.send(from, Alive{m.version, step.now, progress()});
+  step.send(from,
+            BrokerHeartbeat{.version = m.version, .at = step.now, .progress = offset_report()});
   // The controller's heartbeat also paces transaction timeouts and the retries of markers.
   for (auto& [id, one] : transactions_) one.markers_sent = false;
   advance_transactions(step);
@@ -43,55 +48,65 @@ void Broker::on_message(Step& step, core::NodeId from, const Metadata& m) {
 }
 
 void Broker::assign(Step& step, Partition partition, const PartitionState& state) {
-  if (std::find(state.replicas.begin(), state.replicas.end(), roster_.self) == state.replicas.end()) return;
+  if (std::find(state.replicas.begin(), state.replicas.end(), roster_.self) == state.replicas.end())
+    return;
   if (find(partition) == nullptr) {
-    if (partition == kOffsets) offsets_.add(step, 0, {roster_, for_offsets(settings_.log), {}});
+    if (partition == kOffsets)
+      offsets_.add(step, 0, {roster_, offsets_log_settings(settings_.log), {}});
     else partitions_.add(step, partition, {roster_, settings_.log, {}});
   }
-  act(step, partition, [&](Replica& replica) { replica.assign(step, state); });
+  with_replica(step, partition, [&](Replica& replica) { replica.assign(step, state); });
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const Produce& m) {
   if (m.partition == kOffsets || find(m.partition) == nullptr) {
-    if (m.acks != Acks::none) step.send(from, ProduceReply{m.number, Status::not_leader, 0});
+    if (m.acks != Acks::none)
+      step.send(from, ProduceReply{.number = m.number, .status = Status::not_leader, .offset = 0});
     return;
   }
-  act(step, m.partition, [&](Replica& replica) { replica.produce(step, from, m); });
+  with_replica(step, m.partition, [&](Replica& replica) { replica.produce(step, from, m); });
   report_metrics(step);
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const Poll& m) {
   if (m.partition == kOffsets || find(m.partition) == nullptr)
-    return step.send(from, PollReply{m.number, Status::not_leader, m.offset, 0, 0, {}});
-  act(step, m.partition, [&](Replica& replica) { replica.poll(step, from, m); });
+    return step.send(from, PollReply{.number = m.number,
+                                     .status = Status::not_leader,
+                                     .next = m.offset,
+                                     .start = 0,
+                                     .watermark = 0,
+                                     .records = {}});
+  with_replica(step, m.partition, [&](Replica& replica) { replica.poll(step, from, m); });
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const AskLeaders&) {
-  Leaders all{metadata_.version, {}, result_partitions()};
+  Leaders all{.version = metadata_.version, .leaders = {}, .results = result_partitions()};
   for (const auto& partition : metadata_.partitions) all.leaders.push_back(partition.leader);
   if (!all.leaders.empty()) step.send(from, all);
 }
 
 // Forwards a part's messages that are not addressed to its peer replicas.
-void Broker::settle(Step& step, Partition partition) {
+void Broker::drain_replica_output(Step& step, Partition partition) {
   Replica* replica = partition == kOffsets ? offsets_.find(0) : partitions_.find(partition);
   if (replica == nullptr) return;
-  if (auto change = replica->take_change(); change && controller_ != core::kNobody) {
+  if (auto change = replica->take_isr_change(); change && controller_ != core::kNobody) {
     change->partition = partition;
     step.send(controller_, *change);
   }
-  for (const auto& [client, answer] : replica->take_answers()) {
+  for (const auto& [client, answer] : replica->take_replies()) {
     const auto* produced = std::get_if<ProduceReply>(&answer);
     if (client != roster_.self) {
-      std::visit([&, to = client](const auto& one) { step.send(to, one); }, answer);
+      std::visit([&, to = client](const auto& item) { step.send(to, item); }, answer);
     } else if (produced && partition != kOffsets) {
-      marked(*produced);
-    } else if (const auto commit = produced ? commits_.extract(produced->number) : decltype(commits_)::node_type{}) {
-      step.send(commit.mapped().client, CommitReply{commit.mapped().number, produced->status});
+      on_marker_written(*produced);
+    } else if (const auto commit = produced ? commits_.extract(produced->number)
+                                            : decltype(commits_)::node_type{}) {
+      step.send(commit.mapped().client,
+                CommitReply{.number = commit.mapped().number, .status = produced->status});
     }
   }
-  if (partition == kOffsets && coordinating_ != (replica->leads() ? replica->epoch() : 0)) {
-    coordinating_ = replica->leads() ? replica->epoch() : 0;
+  if (partition == kOffsets && coordinating_ != (replica->is_leader() ? replica->epoch() : 0)) {
+    coordinating_ = replica->is_leader() ? replica->epoch() : 0;
     load_offsets();
     load_transactions(step.now);
   }
@@ -99,24 +114,27 @@ void Broker::settle(Step& step, Partition partition) {
 
 // --- Consumer groups.
 
-// A new leader of the offsets log reads every group's position from it, and learns the members from their heartbeats.
+// A new leader of the offsets log reads every group's position from it, and learns the members from
+// their heartbeats.
 void Broker::load_offsets() {
   groups_ = {};
   committed_.clear();
   topics_.clear();
   if (coordinating_ == 0) return;
-  offsets_.find(0)->log().each([&](const Record& record) {
+  offsets_.find(0)->log().for_each([&](const Record& record) {
     const auto slash = record.key.rfind('/'), dot = record.value.find('.');
     std::uint32_t partition = 0;
     Position done;
-    if (slash != record.key.npos && core::parse(record.key.substr(slash + 1), partition) && dot != record.value.npos &&
-        core::parse(record.value.substr(0, dot), done.rewinds) && core::parse(record.value.substr(dot + 1), done.offset))
+    if (slash != record.key.npos && core::parse(record.key.substr(slash + 1), partition) &&
+        dot != record.value.npos && core::parse(record.value.substr(0, dot), done.rewinds) &&
+        core::parse(record.value.substr(dot + 1), done.offset))
       committed_[record.key.substr(0, slash)][partition] = done;
   });
 }
 
 Message Broker::offset_record(const std::string& group, Partition partition, Position position) {
-  return {group + "/" + std::to_string(partition), std::to_string(position.rewinds) + "." + std::to_string(position.offset)};
+  return {group + "/" + std::to_string(partition),
+          std::to_string(position.rewinds) + "." + std::to_string(position.offset)};
 }
 
 std::optional<Position> Broker::position_of(const std::string& group, Partition partition) const {
@@ -127,82 +145,105 @@ std::optional<Position> Broker::position_of(const std::string& group, Partition 
 
 // At least one partition is left for the events.
 Partition Broker::result_partitions() const {
-  return std::min(settings_.transactions.result_partitions, std::max<Partition>(last_partition(), 1) - 1);
+  return std::min(settings_.transactions.result_partitions,
+                  std::max<Partition>(last_partition(), 1) - 1);
 }
 
 Topic Broker::topic_of(Partition partition) const {
-  return partition > last_partition() - result_partitions() && result_partitions() > 0 ? Topic::results : Topic::events;
+  return partition > last_partition() - result_partitions() && result_partitions() > 0
+             ? Topic::results
+             : Topic::events;
 }
 
-// A coordinator that was replaced, and does not know it yet, must not renew what the new one gives to others.
-bool Broker::coordinates(core::Time now) const {
+// A coordinator that was replaced, and does not know it yet, must not renew what the new one gives
+// to others.
+bool Broker::is_coordinator(core::Time now) const {
   return coordinating_ != 0 && now >= lease_start_ && now - lease_start_ <= metadata_.lease;
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const GroupHeartbeat& m) {
-  GroupReply reply{m.number, Status::ok, 0, {}, settings_.groups.session_timeout};
-  if (!coordinates(step.now)) {
+  GroupReply reply{.number = m.number,
+                   .status = Status::ok,
+                   .generation = 0,
+                   .assigned = {},
+                   .session = settings_.groups.session_timeout};
+  if (!is_coordinator(step.now)) {
     reply.status = Status::not_leader;
     return step.send(from, reply);
   }
   topics_[m.group] = m.topic;
-  const std::uint64_t before = groups_.rebalances();
+  const std::uint64_t before = groups_.rebalance_count();
   const Partition events = last_partition() - result_partitions();
-  const auto told = m.topic == Topic::events
-                        ? groups_.heartbeat(step.now, from, m, events, settings_.groups)
-                        : groups_.heartbeat(step.now, from, m, result_partitions(), settings_.groups, events + 1);
+  const auto told =
+      m.topic == Topic::events
+          ? groups_.heartbeat(step.now, from, m, events, settings_.groups)
+          : groups_.heartbeat(step.now, from, m, result_partitions(), settings_.groups, events + 1);
   reply.generation = told.generation;
   for (const Partition p : told.may_have) reply.assigned.push_back({p, position_of(m.group, p)});
   step.send(from, reply);
   step.gauge(kMembers, static_cast<double>(groups_.members()));
-  if (groups_.rebalances() > before) {
+  if (groups_.rebalance_count() > before) {
     step.count(kRebalances);
-    step.log("group " + core::in_brief(m.group) + ": generation " + std::to_string(told.generation) +
-             (m.leaves ? ", " + roster_.names.in_words(from) + " has left" : ""));
+    step.log("group " + core::abbreviate(m.group) + ": generation " +
+             std::to_string(told.generation) +
+             (m.leaves ? ", " + roster_.names.display_name(from) + " has left" : ""));
   }
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const Commit& m) {
-  if (!coordinates(step.now)) return step.send(from, CommitReply{m.number, Status::not_leader});
+  if (!is_coordinator(step.now))
+    return step.send(from, CommitReply{.number = m.number, .status = Status::not_leader});
   const Position done = committed_[m.group][m.partition];
-  const bool holds = groups_.holds(m.group, from, m.partition);
+  const bool holds = groups_.owns_partition(m.group, from, m.partition);
   if (!holds || m.position < done) {
     step.count(kOldCommits);
-    return step.send(from, CommitReply{m.number, holds ? Status::ok : Status::not_a_member});
+    return step.send(
+        from, CommitReply{.number = m.number, .status = holds ? Status::ok : Status::not_a_member});
   }
   step.count(kCommits);
   commits_[++last_commit_] = {from, m.number};
-  Produce record{last_commit_, kOffsets, Acks::all, 0, 0, {}, 0};
+  Produce record{.number = last_commit_,
+                 .partition = kOffsets,
+                 .acks = Acks::all,
+                 .producer = 0,
+                 .sequence = 0,
+                 .messages = {},
+                 .operation = 0};
   record.messages.push_back(offset_record(m.group, m.partition, m.position));
   const Offset end = find(kOffsets)->log().end();
-  act(step, kOffsets, [&](Replica& replica) { replica.produce(step, roster_.self, record); });
-  if (find(kOffsets)->log().end() > end) committed_[m.group][m.partition] = m.position;  // Otherwise it was rejected.
+  with_replica(step, kOffsets,
+               [&](Replica& replica) { replica.produce(step, roster_.self, record); });
+  // Otherwise it was rejected.
+  if (find(kOffsets)->log().end() > end) committed_[m.group][m.partition] = m.position;
   report_metrics(step);
 }
 
 // --- For the user.
 
 template <class Visit>
-void Broker::each(const Visit& visit) const {
-  partitions_.each(
-      [&](std::uint64_t number, std::uint64_t) { visit(static_cast<Partition>(number), *partitions_.find(number)); });
+void Broker::for_each_replica(const Visit& visit) const {
+  partitions_.each([&](std::uint64_t number, std::uint64_t) {
+    visit(static_cast<Partition>(number), *partitions_.find(number));
+  });
 }
 
 // The broker's metrics are aggregated over its partitions.
 void Broker::report_metrics(Step& step) {
   for (std::size_t i = 0, said = step.samples.size(); i < said; ++i) {
     const auto sample = step.samples[i];
-    if (sample.part != 0 && sample.metric->kind == Kind::counter) step.count(*sample.metric, sample.value);
+    if (sample.part != 0 && sample.metric->kind == Kind::counter)
+      step.count(*sample.metric, sample.value);
   }
   Offset end = 0, watermark = 0, unstable = 0;
   std::size_t bytes = 0, segments = 0, in_sync = 0;
-  each([&](Partition, const Replica& replica) {
+  for_each_replica([&](Partition, const Replica& replica) {
     end += replica.log().end();
     watermark += replica.watermark();
-    if (replica.leads()) unstable += replica.watermark() - std::min(replica.watermark(), replica.stable());
+    if (replica.is_leader())
+      unstable += replica.watermark() - std::min(replica.watermark(), replica.last_stable_offset());
     bytes += replica.log().bytes();
     segments += replica.log().segments().size();
-    if (replica.leads()) in_sync += replica.state().in_sync.size();
+    if (replica.is_leader()) in_sync += replica.state().in_sync.size();
   });
   step.gauge(kEnd, static_cast<double>(end));
   step.gauge(kWatermark, static_cast<double>(watermark));
@@ -213,10 +254,10 @@ void Broker::report_metrics(Step& step) {
   step.gauge(kLag, static_cast<double>(lag()));
 }
 
-OffsetReport Broker::progress() const {
+OffsetReport Broker::offset_report() const {
   OffsetReport own;
-  each([&](Partition partition, const Replica& replica) {
-    if (replica.leads()) own.extents[partition] = {replica.log().start(), replica.watermark()};
+  for_each_replica([&](Partition partition, const Replica& replica) {
+    if (replica.is_leader()) own.extents[partition] = {replica.log().start(), replica.watermark()};
   });
   for (const auto& [group, positions] : committed_)
     for (const auto& [partition, done] : positions) own.committed[group][partition] = done.offset;
@@ -229,9 +270,10 @@ Offset Broker::lag() const {
     Offset sum = 0;
     for (Partition p = 1; p <= last_partition(); ++p) {
       if (topic_of(p) != topic) continue;
-      Extent extent;
+      PartitionExtent extent;
       const auto& reported = metadata_.progress.extents;
-      if (const Replica* replica = find(p); replica && replica->leads()) extent = {replica->log().start(), replica->watermark()};
+      if (const Replica* replica = find(p); replica && replica->is_leader())
+        extent = {replica->log().start(), replica->watermark()};
       else if (reported.contains(p)) extent = reported.at(p);
       const auto done = position_of(group, p);
       sum += extent.watermark - std::min(extent.watermark, done ? done->offset : extent.start);
@@ -242,34 +284,39 @@ Offset Broker::lag() const {
   for (const auto& [group, topic] : topics_) all += lag_of(group, topic);
   // A new coordinator knows a group without members only by its commits.
   for (const auto& [group, positions] : committed_)
-    if (!topics_.contains(group) && !positions.empty()) all += lag_of(group, topic_of(positions.begin()->first));
+    if (!topics_.contains(group) && !positions.empty())
+      all += lag_of(group, topic_of(positions.begin()->first));
   return all;
 }
 
 void Broker::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
   if (find(kOffsets) != nullptr)
-    act(step, kOffsets, [&](Replica& replica) { replica.on_settings(step, for_offsets(settings.log)); });
+    with_replica(step, kOffsets, [&](Replica& replica) {
+      replica.on_settings(step, offsets_log_settings(settings.log));
+    });
   for (const std::uint64_t number : partitions_.numbers())
-    act(step, static_cast<Partition>(number), [&](Replica& replica) { replica.on_settings(step, settings.log); });
+    with_replica(step, static_cast<Partition>(number),
+                 [&](Replica& replica) { replica.on_settings(step, settings.log); });
 }
 
 std::string Broker::on_admin_command(Step& step, std::string_view words) {
   const auto all = core::split_words(std::string(words));
   std::uint32_t partition = 0;
   Offset offset = 0;
-  if (all.size() != 3 || all[0] != "damage" || !core::parse(all[1], partition) || !core::parse(all[2], offset))
+  if (all.size() != 3 || all[0] != "damage" || !core::parse(all[1], partition) ||
+      !core::parse(all[2], offset))
     return "expected: damage PARTITION OFFSET";
   if (find(partition) == nullptr) return "this broker has no copy of partition " + all[1];
   std::string refused;
-  act(step, partition, [&](Replica& replica) { refused = replica.damage(step, offset); });
+  with_replica(step, partition, [&](Replica& replica) { refused = replica.corrupt(step, offset); });
   return refused;
 }
 
-core::Strip Broker::strip_of(Partition partition, const Replica& replica) const {
+core::LogOverview Broker::make_log_strip(Partition partition, const Replica& replica) const {
   const Offset first = replica.log().start();
-  core::Strip strip{partition_name(topic_of(partition), partition), first, std::max(first, replica.stable()),
-                    replica.log().end()};
+  core::LogOverview strip{partition_name(topic_of(partition), partition), first,
+                          std::max(first, replica.last_stable_offset()), replica.log().end()};
   for (const auto& [group, positions] : committed_)
     if (const auto done = positions.find(partition); done != positions.end())
       strip.cursors.push_back({group, done->second.offset});
@@ -280,15 +327,16 @@ core::Strip Broker::strip_of(Partition partition, const Replica& replica) const 
 }
 
 BrokerInsides Broker::insides() const {
-  constexpr std::size_t kMostStrips = 8;
+  constexpr std::size_t kMaxStrips = 8;
   BrokerInsides shown;
-  each([&](Partition partition, const Replica& replica) {
-    (replica.leads() ? shown.leads : shown.follows).push_back(partition);
+  for_each_replica([&](Partition partition, const Replica& replica) {
+    (replica.is_leader() ? shown.leads : shown.follows).push_back(partition);
     shown.watermark += replica.watermark();
     shown.end += replica.log().end();
     shown.bytes += replica.log().bytes();
     shown.newest = replica.insides().newest;
-    if (shown.strips.size() < kMostStrips) shown.strips.push_back(strip_of(partition, replica));
+    if (shown.strips.size() < kMaxStrips)
+      shown.strips.push_back(make_log_strip(partition, replica));
   });
   if (shown.leads.size() + shown.follows.size() != 1) shown.newest.clear();
   shown.members = groups_.members();
@@ -299,8 +347,8 @@ BrokerInsides Broker::insides() const {
 
 core::RoleInfo Broker::role_info() const {
   core::RoleInfo role{"follower", 0};
-  each([&](Partition, const Replica& replica) {
-    if (!replica.leads()) return;
+  for_each_replica([&](Partition, const Replica& replica) {
+    if (!replica.is_leader()) return;
     role.role = "leader";
     role.epoch = std::max(role.epoch, replica.epoch());
   });

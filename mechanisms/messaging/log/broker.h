@@ -1,6 +1,7 @@
-// A broker. It holds replicas of some of a topic's partitions, leads some of them, and serves their producers and consumers. Each
-// replica is a separate part (replica.h). The leader of the offsets log also coordinates consumer groups (groups/coordinator.h)
-// and transactions (transactions/transaction.h).
+// A broker. It holds replicas of some of a topic's partitions, leads some of them, and serves their
+// producers and consumers. Each replica is a separate part (replica.h). The leader of the offsets
+// log also coordinates consumer groups (groups/coordinator.h) and transactions
+// (transactions/transaction.h).
 #pragma once
 #include <map>
 #include <string>
@@ -9,7 +10,7 @@
 #include <vector>
 
 #include "mechanisms/core/parts.h"
-#include "mechanisms/messaging/groups/coordinator.h"
+#include "mechanisms/messaging/groups/group_coordinator.h"
 #include "mechanisms/messaging/log/replica.h"
 #include "mechanisms/messaging/transactions/transaction.h"
 
@@ -31,34 +32,44 @@ struct BrokerInsides {
   Offset watermark{}, end{};       // Sums over its partitions.
   std::vector<Epoch> newest;       // The epochs of the last records, if it has only one partition.
   std::uint64_t bytes{};
-  std::uint64_t members{};                                         // In the groups that it coordinates.
+  std::uint64_t members{};  // In the groups that it coordinates.
   std::map<std::string, std::map<Partition, Position>> committed;  // Of these, how far each is.
-  std::vector<core::Strip> strips;                                 // Its first partitions.
-  std::map<std::string, TransactionPhase> transactions;            // That it coordinates, by transactional id.
-  FIELDS(BrokerInsides, leads, follows, watermark, end, newest, bytes, members, committed, strips, transactions)
+  std::vector<core::LogOverview> strips;                           // Its first partitions.
+  // That it coordinates, by transactional id.
+  std::map<std::string, TransactionPhase> transactions;
+  FIELDS(BrokerInsides, leads, follows, watermark, end, newest, bytes, members, committed, strips,
+         transactions)
   friend core::Picture picture(const BrokerInsides& shown) {
-    return {.log = core::Entries{shown.end, shown.watermark, shown.newest}, .strips = shown.strips};
+    return {.log = core::LogTail{shown.end, shown.watermark, shown.newest}, .strips = shown.strips};
   }
 };
 
-inline constexpr core::Metric kMembers{"group_members", Kind::gauge, "consumers",
-                                       "Members of the consumer groups that this broker coordinates."};
-inline constexpr core::Metric kLag{"group_lag_records", Kind::gauge, "records",
-                                   "Committed records that this coordinator's groups have not processed yet.",
-                                   core::Better::lower};
-inline constexpr core::Metric kRebalances{"group_rebalances_total", Kind::counter, "",
-                                          "How often partitions were reassigned because members joined or left."};
-inline constexpr core::Metric kCommits{"group_commits_total", Kind::counter, "", "Offsets that consumers committed."};
-inline constexpr core::Metric kOldCommits{"group_commits_refused_total", Kind::counter, "",
-                                          "Commits from consumers that no longer owned the partition.", core::Better::lower};
-inline constexpr core::Metric kTransactionCommits{"log_transaction_commits_total", Kind::counter, "",
+inline constexpr core::Metric kMembers{
+    "group_members", Kind::gauge, "consumers",
+    "Members of the consumer groups that this broker coordinates."};
+inline constexpr core::Metric kLag{
+    "group_lag_records", Kind::gauge, "records",
+    "Committed records that this coordinator's groups have not processed yet.",
+    core::BetterDirection::lower};
+inline constexpr core::Metric kRebalances{
+    "group_rebalances_total", Kind::counter, "",
+    "How often partitions were reassigned because members joined or left."};
+inline constexpr core::Metric kCommits{"group_commits_total", Kind::counter, "",
+                                       "Offsets that consumers committed."};
+inline constexpr core::Metric kOldCommits{
+    "group_commits_refused_total", Kind::counter, "",
+    "Commits from consumers that no longer owned the partition.", core::BetterDirection::lower};
+inline constexpr core::Metric kTransactionCommits{"log_transaction_commits_total", Kind::counter,
+                                                  "",
                                                   "Transactions that this coordinator committed."};
-inline constexpr core::Metric kTransactionAborts{"log_transaction_aborts_total", Kind::counter, "",
-                                                 "Transactions aborted because they timed out or their writer was replaced.",
-                                                 core::Better::lower};
-inline constexpr core::Metric kUnstable{"log_unstable_records", Kind::gauge, "records",
-                                        "Replicated records that an open transaction holds back from read-committed consumers.",
-                                        core::Better::lower};
+inline constexpr core::Metric kTransactionAborts{
+    "log_transaction_aborts_total", Kind::counter, "",
+    "Transactions aborted because they timed out or their writer was replaced.",
+    core::BetterDirection::lower};
+inline constexpr core::Metric kUnstable{
+    "log_unstable_records", Kind::gauge, "records",
+    "Replicated records that an open transaction holds back from read-committed consumers.",
+    core::BetterDirection::lower};
 
 class Broker {
   core::Parts<Replica, "offsets"> offsets_;  // Exactly one.
@@ -66,26 +77,28 @@ class Broker {
 
  public:
   static constexpr std::tuple kParts{&Broker::offsets_, &Broker::partitions_};
-  struct Durable : core::Nothing {
+  struct Durable : core::NoDurableState {
     core::DurableParts<Replica, "offsets"> offsets;
     core::DurableParts<Replica, "partition"> partitions;
     static constexpr std::tuple kParts{&Durable::offsets, &Durable::partitions};
   };
-  using Messages = core::Types<Metadata, Produce, Poll, AskLeaders, GroupHeartbeat, Commit, TransactionRequest, ProduceReply>;
-  using Awaits = core::Types<Metadata>;  // From the controller.
-  using Alarms = core::Types<>;
+  using Messages = core::Types<Metadata, Produce, Poll, AskLeaders, GroupHeartbeat, Commit,
+                               TransactionRequest, ProduceReply>;
+  using StartupMessages = core::Types<Metadata>;  // From the controller.
+  using Timers = core::Types<>;
   using Settings = BrokerSettings;
   using Insides = BrokerInsides;
   using Invariants = BrokerInvariants;
   using Step = core::Step;
-  static constexpr std::array kAdminCommands{
-      core::AdminCommand{"damage PARTITION OFFSET", "Corrupt a byte of this record on this broker's disk."}};
-  static constexpr std::array kMetrics{&kAppended,          &kRepeated,  &kRefused,    &kEnd,
-                                       &kWatermark,         &kBytes,     &kSegments,   &kInSync,
-                                       &kTruncated,         &kLost,      &kDamaged,    &kMended,
-                                       &kDropped,           &kCompacted, &kMembers,    &kLag,
-                                       &kRebalances,        &kCommits,   &kOldCommits, &kTransactionCommits,
-                                       &kTransactionAborts, &kUnstable};
+  static constexpr std::array kAdminCommands{core::AdminCommand{
+      "damage PARTITION OFFSET", "Corrupt a byte of this record on this broker's disk."}};
+  static constexpr std::array kMetrics{
+      &kAppended,          &kRepeated,  &kRefused,    &kEnd,
+      &kWatermark,         &kBytes,     &kSegments,   &kInSync,
+      &kTruncated,         &kLost,      &kDamaged,    &kMended,
+      &kDropped,           &kCompacted, &kMembers,    &kLag,
+      &kRebalances,        &kCommits,   &kOldCommits, &kTransactionCommits,
+      &kTransactionAborts, &kUnstable};
   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "epoch";
 
   Broker(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -100,7 +113,7 @@ class Broker {
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
   template <class P>
   void on_part(Step& step, P&, std::uint64_t number) {
-    settle(step, static_cast<Partition>(number));  // The offsets log is number 0.
+    drain_replica_output(step, static_cast<Partition>(number));  // The offsets log is number 0.
     advance_transactions(step);
     report_metrics(step);
   }
@@ -114,59 +127,62 @@ class Broker {
     return partition == kOffsets ? offsets_.find(0) : partitions_.find(partition);
   }
   Partition last_partition() const {
-    return metadata_.partitions.empty() ? 0 : static_cast<Partition>(metadata_.partitions.size() - 1);
+    return metadata_.partitions.empty() ? 0
+                                        : static_cast<Partition>(metadata_.partitions.size() - 1);
   }
-  using Committed = std::map<std::string, std::map<Partition, Position>>;
-  const Committed& committed() const { return committed_; }
-  const core::Names& names() const { return roster_.names; }
+  using CommittedOffsets = std::map<std::string, std::map<Partition, Position>>;
+  const CommittedOffsets& committed_offsets() const { return committed_; }
+  const core::NodeNames& names() const { return roster_.names; }
   core::NodeId id() const { return roster_.self; }
 
  private:
-  struct Waiting {
+  struct PendingCommit {
     core::NodeId client{};
     std::uint64_t number = 0;
-    friend bool operator==(const Waiting&, const Waiting&) = default;
+    friend bool operator==(const PendingCommit&, const PendingCommit&) = default;
   };
 
-  struct Coordinated {
+  struct CoordinatedTransaction {
     Transaction state;
-    Offset logged = 0;                                    // The state is replicated once the offsets log's watermark is here.
-    core::Time since{};                                   // When it entered this state, or this broker took over.
-    std::map<std::uint64_t, Partition> unmarked;          // Markers that are not acknowledged, by request number.
+    Offset logged = 0;   // The state is replicated once the offsets log's watermark is here.
+    core::Time since{};  // When it entered this state, or this broker took over.
+    // Markers that are not acknowledged, by request number.
+    std::map<std::uint64_t, Partition> unmarked;
     bool markers_sent = false;                            // Since the controller's last heartbeat.
     std::map<core::NodeId, TransactionRequest> requests;  // The last unanswered one of each writer.
   };
 
   template <class Act>
-  void act(Step& step, Partition partition, const Act& doing) {
-    if (partition == kOffsets) offsets_.act(step, 0, doing);
-    else partitions_.act(step, partition, doing);
-    settle(step, partition);
+  void with_replica(Step& step, Partition partition, const Act& doing) {
+    if (partition == kOffsets) offsets_.with_part(step, 0, doing);
+    else partitions_.with_part(step, partition, doing);
+    drain_replica_output(step, partition);
   }
   void assign(Step& step, Partition partition, const PartitionState& state);
-  void settle(Step& step, Partition partition);
+  void drain_replica_output(Step& step, Partition partition);
   void report_metrics(Step& step);
   template <class Visit>
-  void each(const Visit& visit) const;
+  void for_each_replica(const Visit& visit) const;
 
-  bool coordinates(core::Time now) const;
+  bool is_coordinator(core::Time now) const;
   void load_offsets();
   static Message offset_record(const std::string& group, Partition partition, Position position);
   std::optional<Position> position_of(const std::string& group, Partition partition) const;
   Partition result_partitions() const;
   Topic topic_of(Partition partition) const;
-  OffsetReport progress() const;
+  OffsetReport offset_report() const;
   Offset lag() const;
-  core::Strip strip_of(Partition partition, const Replica& replica) const;
+  core::LogOverview make_log_strip(Partition partition, const Replica& replica) const;
 
   // transacting.cc
   void load_transactions(core::Time now);
-  void enter(core::Time now, const std::string& id, const Transaction& state);
+  void set_transaction_state(core::Time now, const std::string& id, const Transaction& state);
   void advance_transactions(Step& step);
-  bool advance(Step& step, const std::string& id, Coordinated& one);
-  bool log_state(Step& step, const std::string& id, const Transaction& state, const TransactionRequest* cause);
-  void send_markers(Step& step, const std::string& id, Coordinated& one);
-  void marked(const ProduceReply& m);
+  bool advance_transaction(Step& step, const std::string& id, CoordinatedTransaction& transaction);
+  bool append_transaction_state(Step& step, const std::string& id, const Transaction& state,
+                                const TransactionRequest* cause);
+  void send_markers(Step& step, const std::string& id, CoordinatedTransaction& transaction);
+  void on_marker_written(const ProduceReply& m);
 
   core::Roster roster_;
   Settings settings_;
@@ -175,13 +191,14 @@ class Broker {
   core::Time lease_start_{};
 
   // Group coordinator state.
-  Epoch coordinating_ = 0;  // The offsets log's epoch in which it coordinates; 0: not the coordinator.
-  Groups groups_;
-  Committed committed_;
-  std::map<std::string, Topic> topics_;       // What each group reads.
-  std::map<std::uint64_t, Waiting> commits_;  // By their number in the log of offsets.
+  // The offsets log's epoch in which it coordinates; 0: not the coordinator.
+  Epoch coordinating_ = 0;
+  GroupCoordinator groups_;
+  CommittedOffsets committed_;
+  std::map<std::string, Topic> topics_;             // What each group reads.
+  std::map<std::uint64_t, PendingCommit> commits_;  // By their number in the log of offsets.
   std::uint64_t last_commit_ = 0;
-  std::map<std::string, Coordinated> transactions_;  // By transactional id.
+  std::map<std::string, CoordinatedTransaction> transactions_;  // By transactional id.
 };
 
 }  // namespace messaging

@@ -7,11 +7,13 @@ namespace descriptors {
 inline constexpr core::Descriptor kBroker{
     .name = "broker",
     .title = "Log brokers",
-    .summary = "Stores partitions of a replicated log and serves producers and consumers, like Kafka.",
+    .summary =
+        "Stores partitions of a replicated log and serves producers and consumers, like Kafka.",
     .products = "Kafka",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 3,
-    .guarantees = {"A message acknowledged by all in-sync replicas is not lost", "Messages stay in order"},
+    .guarantees = {"A message acknowledged by all in-sync replicas is not lost",
+                   "Messages stay in order"},
     .usual_role = "follower",
 };
 
@@ -20,7 +22,7 @@ inline constexpr core::Descriptor kController{
     .title = "Log controller",
     .summary = "Assigns partition leaders to brokers. Multiple controllers agree through Raft.",
     .products = "Kafka KRaft",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .usual_role = "follower",
 };

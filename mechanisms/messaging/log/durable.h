@@ -1,7 +1,7 @@
 // The state of a log replica that survives a crash.
 #pragma once
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/log/segments.h"
+#include "mechanisms/messaging/log/segmented_log.h"
 
 namespace messaging {
 
@@ -12,15 +12,15 @@ struct SaveRecords {
   FIELDS(SaveRecords, new_segment, epochs, records)
 };
 // Removes the records at and after this offset.
-struct SaveEnd {
+struct DeleteLogSuffix {
   Offset end{};
-  FIELDS(SaveEnd, end)
+  FIELDS(DeleteLogSuffix, end)
 };
 // Removes the records before this offset, or the whole log.
-struct SaveStart {
+struct DeleteLogPrefix {
   Offset start{};
   bool anew{};
-  FIELDS(SaveStart, start, anew)
+  FIELDS(DeleteLogPrefix, start, anew)
 };
 // A compacted, repaired or additional segment.
 struct SaveSegment {
@@ -28,31 +28,36 @@ struct SaveSegment {
   core::Bytes data;
   FIELDS(SaveSegment, base, end, data)
 };
-struct SaveMarks {
+struct SaveWatermark {
   Epoch epoch{};  // From now on, this replica rejects earlier epochs.
   Offset watermark{};
-  FIELDS(SaveMarks, epoch, watermark)
+  FIELDS(SaveWatermark, epoch, watermark)
 };
 
 struct LogDurable {
   SegmentedLog log;
-  SaveMarks marks;
+  SaveWatermark marks;
 
-  using Writes = core::Types<SaveRecords, SaveEnd, SaveStart, SaveSegment, SaveMarks>;
+  using Writes =
+      core::Types<SaveRecords, DeleteLogSuffix, DeleteLogPrefix, SaveSegment, SaveWatermark>;
   void apply(const SaveRecords& save) {
     if (save.new_segment) log.roll();
     for (const auto& epoch : save.epochs) log.begin(epoch);
     for (const auto& record : save.records) log.append(record);
   }
-  void apply(const SaveEnd& save) { log.truncate(save.end); }
-  void apply(const SaveStart& save) { save.anew ? log.restart(save.start) : log.drop_before(save.start); }
+  void apply(const DeleteLogSuffix& save) { log.truncate(save.end); }
+  void apply(const DeleteLogPrefix& save) {
+    save.anew ? log.restart(save.start) : log.drop_before(save.start);
+  }
   void apply(const SaveSegment& save) { log.put(Segment(save.base, save.end, save.data)); }
-  void apply(const SaveMarks& save) { marks = save; }
-  void image(core::Step& step) const {
+  void apply(const SaveWatermark& save) { marks = save; }
+  void write_snapshot(core::Step& step) const {
     step.persist(marks);
-    step.persist(SaveStart{log.start(), true});
-    step.persist(SaveRecords{false, log.epochs(), {}});
-    for (const auto& segment : log.segments()) step.persist(SaveSegment{segment.base(), segment.end(), segment.data()});
+    step.persist(DeleteLogPrefix{.start = log.start(), .anew = true});
+    step.persist(SaveRecords{.new_segment = false, .epochs = log.epochs(), .records = {}});
+    for (const auto& segment : log.segments())
+      step.persist(
+          SaveSegment{.base = segment.base(), .end = segment.end(), .data = segment.data()});
   }
   friend bool operator==(const LogDurable&, const LogDurable&) = default;
 };

@@ -1,4 +1,5 @@
-// A replica's life cycle, and the follower side: it copies the leader's log and truncates what the leader does not have.
+// A replica's life cycle, and the follower side: it copies the leader's log and truncates what the
+// leader does not have.
 #include <algorithm>
 
 #include "mechanisms/messaging/log/replica.h"
@@ -6,36 +7,40 @@
 namespace messaging {
 
 Replica::Replica(const core::Roster& roster, const Settings& settings, Durable durable)
-    : id_(roster.self), names_(roster.names), settings_(settings), log_(std::move(durable.log)), marks_(durable.marks) {
+    : id_(roster.self),
+      names_(roster.names),
+      settings_(settings),
+      log_(std::move(durable.log)),
+      marks_(durable.marks) {
   marks_.watermark = std::min(marks_.watermark, log_.end());
-  remember_producers();
+  rebuild_producer_state();
 }
 
 void Replica::start(Step& step) {
-  asked_ = step.rng->next() >> 16;  // Ignore replies to requests from before a crash.
-  step.set_timer(ReplicaAlarm::clean, settings_.clean_every);
+  last_fetch_number_ = step.rng->next() >> 16;  // Ignore replies to requests from before a crash.
+  step.set_timer(ReplicaTimer::clean, settings_.clean_every);
 }
 
-void Replica::on_timer(Step& step, core::Timer<ReplicaAlarm> timer) {
+void Replica::on_timer(Step& step, core::Timer<ReplicaTimer> timer) {
   switch (timer.kind) {
-    case ReplicaAlarm::fetch:
+    case ReplicaTimer::fetch:
       return fetch(step);
-    case ReplicaAlarm::wait:
-      return answer_open(step);
-    case ReplicaAlarm::follow:
+    case ReplicaTimer::wait:
+      return complete_delayed_requests(step);
+    case ReplicaTimer::follow:
       if (!leads_) return;
-      step.set_timer(ReplicaAlarm::follow, settings_.replica_lag / 2);
-      return review_in_sync(step);
-    case ReplicaAlarm::clean:
-      step.set_timer(ReplicaAlarm::clean, settings_.clean_every);
-      return clean(step);
+      step.set_timer(ReplicaTimer::follow, settings_.replica_lag / 2);
+      return update_isr(step);
+    case ReplicaTimer::clean:
+      step.set_timer(ReplicaTimer::clean, settings_.clean_every);
+      return clean_log(step);
   }
 }
 
 void Replica::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
-  step.set_timer(ReplicaAlarm::clean, settings_.clean_every);
-  if (leads_) step.set_timer(ReplicaAlarm::follow, settings_.replica_lag / 2);
+  step.set_timer(ReplicaTimer::clean, settings_.clean_every);
+  if (leads_) step.set_timer(ReplicaTimer::follow, settings_.replica_lag / 2);
 }
 
 void Replica::assign(Step& step, const PartitionState& state) {
@@ -46,69 +51,81 @@ void Replica::assign(Step& step, const PartitionState& state) {
   ++changes_;
   if (begins) {
     epoch_ = state.epoch;
-    if (marks_.epoch != epoch_) save_marks(step);
-    if (state.leader == id_) lead(step);
-    else follow(step);
+    if (marks_.epoch != epoch_) save_watermark(step);
+    if (state.leader == id_) become_leader(step);
+    else become_follower(step);
   } else {
-    advance(step);
+    advance_high_watermark(step);
   }
-  sample(step);
+  report_metrics(step);
 }
 
-void Replica::follow(Step& step) {
+void Replica::become_follower(Step& step) {
   leads_ = false;
   followers_.clear();
-  refuse_clients();
-  step.cancel_timer(ReplicaAlarm::follow);
-  if (settings_.flaws.truncate_to_watermark) cut(step, marks_.watermark);
+  fail_delayed_requests();
+  step.cancel_timer(ReplicaTimer::follow);
+  if (settings_.flaws.truncate_to_watermark) truncate_to(step, marks_.watermark);
   fetch(step);
 }
 
 // Waiting clients can retry with the new leader immediately. What they sent may still be committed.
-void Replica::refuse_clients() {
+void Replica::fail_delayed_requests() {
   for (auto& write : std::exchange(writes_, {})) {
     write.reply.status = Status::not_leader;
     answers_.push_back({write.client, write.reply});
   }
   for (const auto& open : std::exchange(polls_, {}))
-    answers_.push_back({open.client, PollReply{open.poll.number, Status::not_leader, open.poll.offset, 0, 0, {}}});
+    answers_.push_back({open.client, PollReply{.number = open.poll.number,
+                                               .status = Status::not_leader,
+                                               .next = open.poll.offset,
+                                               .start = 0,
+                                               .watermark = 0,
+                                               .records = {}}});
 }
 
 void Replica::fetch(Step& step) {
   if (leads_ || state_.leader == core::kNobody) return;
-  step.send(state_.leader, Fetch{++asked_, epoch_, log_.end(), log_.last_epoch(), marks_.watermark});
-  step.set_timer(ReplicaAlarm::fetch, 2 * settings_.fetch_wait);
+  step.send(state_.leader, Fetch{.number = ++last_fetch_number_,
+                                 .epoch = epoch_,
+                                 .offset = log_.end(),
+                                 .last_epoch = log_.last_epoch(),
+                                 .watermark = marks_.watermark});
+  step.set_timer(ReplicaTimer::fetch, 2 * settings_.fetch_wait);
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const FetchReply& m) {
-  if (leads_ || from != state_.leader || m.epoch != epoch_ || m.number != asked_) return;
+  if (leads_ || from != state_.leader || m.epoch != epoch_ || m.number != last_fetch_number_)
+    return;
   if (m.parted) {
     const auto before = std::pair(log_.end(), log_.last_epoch());
-    cut(step, std::min(m.parted->first, log_.end_of(m.parted->epoch).first));
+    truncate_to(step, std::min(m.parted->first, log_.end_of_epoch(m.parted->epoch).first));
     if (before == std::pair(log_.end(), log_.last_epoch())) return;  // No progress: retry later.
   } else {
-    take_records(step, m);
+    append_fetched(step, m);
   }
   fetch(step);
 }
 
-void Replica::cut(Step& step, Offset end) {
+void Replica::truncate_to(Step& step, Offset end) {
   if (end < log_.end()) {
     step.count(kTruncated, static_cast<double>(log_.end() - end));
     const Offset lost = marks_.watermark > end ? marks_.watermark - end : 0;
     if (lost > 0) step.count(kLost, static_cast<double>(lost));
-    step.log("throws away " + std::to_string(log_.end() - end) + " records from offset " + std::to_string(end) +
+    step.log("throws away " + std::to_string(log_.end() - end) + " records from offset " +
+             std::to_string(end) +
              (lost == 0 ? "" : "; " + std::to_string(lost) + " of them were committed"));
   }
   log_.truncate(end);
-  marks_.watermark = std::min(marks_.watermark, log_.end());  // A damaged segment is cut at the damage, which may be earlier.
-  step.persist(SaveEnd{end});
-  remember_producers();
+  // A damaged segment is cut at the damage, which may be earlier.
+  marks_.watermark = std::min(marks_.watermark, log_.end());
+  step.persist(DeleteLogSuffix{end});
+  rebuild_producer_state();
   ++changes_;
-  sample(step);
+  report_metrics(step);
 }
 
-void Replica::take_records(Step& step, const FetchReply& m) {
+void Replica::append_fetched(Step& step, const FetchReply& m) {
   Offset next = std::max(log_.end(), m.start);
   for (const Record& record : m.records) {
     if (record.offset < next) return step.refuse("records that do not follow its own");
@@ -116,21 +133,26 @@ void Replica::take_records(Step& step, const FetchReply& m) {
   }
   Epoch last = log_.last_epoch();
   for (const EpochStart& start : m.epochs) {
-    if (start.epoch <= last || start.first >= next) return step.refuse("epochs that do not follow its own");
+    if (start.epoch <= last || start.first >= next)
+      return step.refuse("epochs that do not follow its own");
     last = start.epoch;
   }
   if (m.start > log_.start() && m.start >= log_.end()) {
     log_.restart(m.start);
-    step.persist(SaveStart{m.start, true});
-    remember_producers();
+    step.persist(DeleteLogPrefix{.start = m.start, .anew = true});
+    rebuild_producer_state();
   } else if (m.start > log_.start()) {
     log_.drop_before(m.start);
-    step.persist(SaveStart{m.start, false});
+    step.persist(DeleteLogPrefix{.start = m.start, .anew = false});
   }
-  if (!m.records.empty()) save(step, {log_.segments().back().bytes() >= settings_.segment_bytes, m.epochs, m.records});
+  if (!m.records.empty())
+    save(step, {log_.segments().back().bytes() >= settings_.segment_bytes, m.epochs, m.records});
   const Offset reached = std::min(m.watermark, log_.end());
-  if (reached > marks_.watermark) marks_.watermark = reached, ++changes_;
-  sample(step);
+  if (reached > marks_.watermark) {
+    marks_.watermark = reached;
+    ++changes_;
+  }
+  report_metrics(step);
 }
 
 void Replica::save(Step& step, SaveRecords records) {
@@ -145,20 +167,30 @@ void Replica::save(Step& step, SaveRecords records) {
   ++changes_;
 }
 
-void Replica::save_marks(Step& step) {
+void Replica::save_watermark(Step& step) {
   marks_.epoch = std::max(marks_.epoch, epoch_);
   step.persist(marks_);
 }
 
-void Replica::sample(Step& step) {
+void Replica::report_metrics(Step& step) {
   step.gauge(kEnd, static_cast<double>(log_.end()));
   step.gauge(kWatermark, static_cast<double>(marks_.watermark));
   if (leads_) step.gauge(kInSync, static_cast<double>(state_.in_sync.size()));
 }
 
 ReplicaInsides Replica::insides() const {
-  ReplicaInsides shown{
-      epoch_, state_.leader, state_.in_sync, log_.start(), marks_.watermark, log_.end(), {}, 0, log_.bytes(), damaged_, {}, 0};
+  ReplicaInsides shown{epoch_,
+                       state_.leader,
+                       state_.in_sync,
+                       log_.start(),
+                       marks_.watermark,
+                       log_.end(),
+                       {},
+                       0,
+                       log_.bytes(),
+                       damaged_,
+                       {},
+                       0};
   shown.segments = static_cast<std::uint32_t>(log_.segments().size());
   shown.waiting = static_cast<std::uint32_t>(writes_.size());
   for (Offset i = log_.end() - std::min<Offset>(8, log_.end() - log_.start()); i < log_.end(); ++i)

@@ -9,7 +9,7 @@
 
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/log/segments.h"
+#include "mechanisms/messaging/log/segmented_log.h"
 
 namespace messaging {
 
@@ -17,7 +17,8 @@ namespace messaging {
 using Partition = std::uint32_t;
 inline constexpr Partition kOffsets = 0;
 
-// A cluster can set its last partitions aside as a second topic, for what consumers compute from the first.
+// A cluster can set its last partitions aside as a second topic, for what consumers compute from
+// the first.
 enum class Topic : std::uint8_t { events, results };
 constexpr auto names(Topic) { return std::array<std::string_view, 2>{"events", "results"}; }
 inline std::string partition_name(Topic topic, Partition partition) {
@@ -28,49 +29,52 @@ inline std::string partition_name(Topic topic, Partition partition) {
 struct PartitionState {
   std::uint64_t version{};  // Counts its changes.
   Epoch epoch{};
-  core::NodeId leader{};               // 0: no eligible replica.
-  bool unclean{};                      // The leader was out of sync when elected, and may lack acknowledged records.
-  std::vector<core::NodeId> replicas;  // The brokers with a copy; the first is the preferred leader.
-  std::vector<core::NodeId> in_sync;   // The replicas that have every acknowledged record.
+  core::NodeId leader{};  // 0: no eligible replica.
+  bool unclean{};  // The leader was out of sync when elected, and may lack acknowledged records.
+  // The brokers with a copy; the first is the preferred leader.
+  std::vector<core::NodeId> replicas;
+  std::vector<core::NodeId> in_sync;  // The replicas that have every acknowledged record.
   FIELDS(PartitionState, version, epoch, leader, unclean, replicas, in_sync)
 };
-inline bool holds(const std::vector<core::NodeId>& nodes, core::NodeId node) {
+inline bool contains_node(const std::vector<core::NodeId>& nodes, core::NodeId node) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
-// No broker knows both how long every partition is and how far the groups have read, so the controller's heartbeats pass each
-// one's share around. Only metrics and pictures use it.
-struct Extent {
+// No broker knows both how long every partition is and how far the groups have read, so the
+// controller's heartbeats pass each one's share around. Only metrics and pictures use it.
+struct PartitionExtent {
   Offset start{}, watermark{};
-  FIELDS(Extent, start, watermark)
+  FIELDS(PartitionExtent, start, watermark)
 };
 struct OffsetReport {
-  std::map<Partition, Extent> extents;                           // From their leaders.
+  std::map<Partition, PartitionExtent> extents;                  // From their leaders.
   std::map<std::string, std::map<Partition, Offset>> committed;  // By group, from the coordinator.
   FIELDS(OffsetReport, extents, committed)
 };
 struct Metadata {
   std::uint64_t version{};                 // Increases with each change.
   std::vector<PartitionState> partitions;  // By number.
-  core::Duration lease{};                  // The receiver is not replaced for this long after `alive_at`.
-  core::Time alive_at{};  // From its last Alive. Counting from arrival would let a delayed message renew an expired lease.
+  core::Duration lease{};  // The receiver is not replaced for this long after `alive_at`.
+  // From its last Alive. Counting from arrival would let a delayed message renew an expired lease.
+  core::Time alive_at{};
   OffsetReport progress{};
   FIELDS(Metadata, version, partitions, lease, alive_at, progress)
 };
-struct Alive {
+struct BrokerHeartbeat {
   std::uint64_t version{};  // The version of its metadata.
   core::Time at{};          // By its own clock.
   OffsetReport progress{};
-  FIELDS(Alive, version, at, progress)
+  FIELDS(BrokerHeartbeat, version, at, progress)
 };
 // A leader reports that followers have fallen behind or caught up.
-struct ChangeInSync {
+struct ChangeIsr {
   Partition partition{};
   std::uint64_t version{};  // The version of the state to change.
   std::vector<core::NodeId> in_sync;
-  FIELDS(ChangeInSync, partition, version, in_sync)
+  FIELDS(ChangeIsr, partition, version, in_sync)
 };
 
-// --- Replication. Fetching from an offset confirms that everything before it is on the follower's disk.
+// --- Replication. Fetching from an offset confirms that everything before it is on the follower's
+// disk.
 struct Fetch {
   std::uint64_t number{};
   Epoch epoch{};
@@ -82,23 +86,24 @@ struct Fetch {
 struct FetchReply {
   std::uint64_t number{};
   Epoch epoch{};
-  std::optional<EpochStart> parted;  // The logs diverge where this epoch ends: truncate there and fetch again.
-  Offset start{};                    // The start of the leader's log.
-  Offset watermark{};                // Everything before it is on all in-sync replicas.
-  std::vector<EpochStart> epochs;    // The epochs that begin in these records.
+  // The logs diverge where this epoch ends: truncate there and fetch again.
+  std::optional<EpochStart> parted;
+  Offset start{};                  // The start of the leader's log.
+  Offset watermark{};              // Everything before it is on all in-sync replicas.
+  std::vector<EpochStart> epochs;  // The epochs that begin in these records.
   std::vector<Record> records;
   FIELDS(FetchReply, number, epoch, parted, start, watermark, epochs, records)
 };
 // Asks other replicas for the records of a damaged segment.
-struct Mend {
+struct RepairSegment {
   Offset base{}, end{};
   Epoch epoch{};  // The epoch of the last record.
-  FIELDS(Mend, base, end, epoch)
+  FIELDS(RepairSegment, base, end, epoch)
 };
-struct MendReply {
+struct RepairSegmentReply {
   Offset base{}, end{};
   core::Bytes data;
-  FIELDS(MendReply, base, end, data)
+  FIELDS(RepairSegmentReply, base, end, data)
 };
 
 // --- Clients.
@@ -121,8 +126,9 @@ enum class Status : std::uint8_t {
   fenced,            // The transaction is over, or a newer writer has taken its transactional id.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 9>{"ok",           "not_leader", "too_few_replicas", "out_of_order", "out_of_range",
-                                         "not_a_member", "full",       "too_large",        "fenced"};
+  return std::array<std::string_view, 9>{"ok",           "not_leader",   "too_few_replicas",
+                                         "out_of_order", "out_of_range", "not_a_member",
+                                         "full",         "too_large",    "fenced"};
 }
 
 struct Message {
@@ -140,23 +146,26 @@ struct Produce {
   std::uint64_t operation{};  // The client operation that it belongs to.
   std::optional<TransactionTag> transaction{};
   FIELDS(Produce, number, partition, acks, producer, sequence, messages, operation, transaction)
-  core::Call call() const { return {operation, number, false}; }
+  core::CallIds call() const { return {operation, number, false}; }
 };
 struct ProduceReply {
   std::uint64_t number{};
   Status status{};
   Offset offset{};  // The offset of the first message.
   FIELDS(ProduceReply, number, status, offset)
-  core::Traffic traffic() const { return status != Status::ok ? core::Traffic::failed : core::Traffic::ordinary; }
-  core::Call call() const { return {0, number, true}; }
+  core::TrafficClass traffic() const {
+    return status != Status::ok ? core::TrafficClass::failed : core::TrafficClass::ordinary;
+  }
+  core::CallIds call() const { return {0, number, true}; }
 };
 struct Poll {
   std::uint64_t number{};
   Partition partition{};
   Offset offset{};
-  std::uint32_t most{};               // Records.
-  bool read_committed{};              // Skip aborted transactions, and stop at the first open one.
-  std::optional<core::Time> since{};  // Asks for no records, only for the offset (`next`) that the log had reached at this time.
+  std::uint32_t most{};   // Records.
+  bool read_committed{};  // Skip aborted transactions, and stop at the first open one.
+  // Asks for no records, only for the offset (`next`) that the log had reached at this time.
+  std::optional<core::Time> since{};
   FIELDS(Poll, number, partition, offset, most, read_committed, since)
 };
 struct PollReply {

@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kTopicBroker{
     .title = "Topic broker",
     .summary = "Publish and subscribe: copies each message to every subscription of its topic.",
     .products = "MQTT, Mosquitto, Redis Pub/Sub",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .guarantees = {"A durable subscriber gets every message, unless its backlog overflows"},
 };
 
@@ -17,7 +17,7 @@ inline constexpr core::Descriptor kTopicClient{
     .name = "topic-client",
     .title = "Topic clients",
     .summary = "Publishes to a topic broker, subscribes to its topics, or both.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .nodes = 2,
 };
 

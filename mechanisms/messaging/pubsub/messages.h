@@ -10,8 +10,9 @@ using messaging::Offset;  // Numbers all messages of a broker, from 1.
 using messaging::Status;
 
 struct Publish {
-  std::uint64_t number{};                // Echoed in the reply, as in all requests.
-  std::uint64_t producer{}, sequence{};  // A producer has one batch open at a time, each with a greater sequence.
+  std::uint64_t number{};  // Echoed in the reply, as in all requests.
+  // A producer has one batch open at a time, each with a greater sequence.
+  std::uint64_t producer{}, sequence{};
   std::string topic;
   std::vector<std::string> messages;
   bool retain{};     // Later subscribers get the last of them, too. An empty one clears that.
@@ -53,7 +54,8 @@ struct Publication {
   Offset previous{};  // The message before it in the same subscription; 0: none.
   FIELDS(Publication, offset, topic, value, confirmed, retained, previous)
 };
-// Acknowledges messages and asks for more. If there are none, the broker waits a moment before it says so.
+// Acknowledges messages and asks for more. If there are none, the broker waits a moment before it
+// says so.
 struct NextMessages {
   std::uint64_t number{};
   std::string name;

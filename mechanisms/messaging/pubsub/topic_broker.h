@@ -1,8 +1,9 @@
-// A publish/subscribe broker. It copies each message into the backlog of every subscription that matches its topic, and keeps it
-// there until the subscriber acknowledges it. Backlogs are bounded, so a slow subscriber costs messages, its subscription, or
-// overall throughput.
+// A publish/subscribe broker. It copies each message into the backlog of every subscription that
+// matches its topic, and keeps it there until the subscriber acknowledges it. Backlogs are bounded,
+// so a slow subscriber costs messages, its subscription, or overall throughput.
 //
-// See Eugster, Felber, Guerraoui and Kermarrec: The Many Faces of Publish/Subscribe (2003), and MQTT 3.1.1. It is not replicated.
+// See Eugster, Felber, Guerraoui and Kermarrec: The Many Faces of Publish/Subscribe (2003), and
+// MQTT 3.1.1. It is not replicated.
 #pragma once
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
@@ -10,63 +11,74 @@
 
 namespace pubsub {
 
-inline constexpr core::Metric kPublished{"pubsub_publishes_total", core::Metric::Kind::counter, "messages",
-                                         "Messages that the broker accepted.", core::Better::higher};
+inline constexpr core::Metric kPublished{"pubsub_publishes_total", core::Metric::Kind::counter,
+                                         "messages", "Messages that the broker accepted.",
+                                         core::BetterDirection::higher};
 inline constexpr core::Metric kBacklog{"pubsub_backlog", core::Metric::Kind::gauge, "messages",
-                                       "The longest backlog of any subscription.", core::Better::lower};
+                                       "The longest backlog of any subscription.",
+                                       core::BetterDirection::lower};
 inline constexpr core::Metric kDropped{"pubsub_dropped_total",
                                        core::Metric::Kind::counter,
                                        "messages",
                                        "Messages dropped from full backlogs.",
-                                       core::Better::lower,
+                                       core::BetterDirection::lower,
                                        {},
                                        "dropped % messages"};
-inline constexpr core::Metric kBlocked{"pubsub_blocked_total", core::Metric::Kind::counter, "",
-                                       "Attempts to publish that were refused because a backlog was full.", core::Better::lower};
+inline constexpr core::Metric kBlocked{
+    "pubsub_blocked_total", core::Metric::Kind::counter, "",
+    "Attempts to publish that were refused because a backlog was full.",
+    core::BetterDirection::lower};
 inline constexpr core::Metric kEnded{"pubsub_disconnects_total", core::Metric::Kind::counter, "",
-                                     "Subscriptions that the broker ended.", core::Better::lower};
+                                     "Subscriptions that the broker ended.",
+                                     core::BetterDirection::lower};
 
-enum class WhenFull : std::uint8_t { drop_oldest, block, disconnect };
-constexpr auto names(WhenFull) { return std::array<std::string_view, 3>{"drop_oldest", "block", "disconnect"}; }
+enum class OverflowPolicy : std::uint8_t { drop_oldest, block, disconnect };
+constexpr auto names(OverflowPolicy) {
+  return std::array<std::string_view, 3>{"drop_oldest", "block", "disconnect"};
+}
 
 struct BrokerFlaws {
   bool forget_when_sent{};
   bool backlog_in_memory{};
   FIELDS(BrokerFlaws, forget_when_sent, backlog_in_memory)
   static constexpr std::array kDeclared{
-      core::Setting{"forget_when_sent", "", "", "",
-                    "Removes a message from the backlog when it is sent, not when it is acknowledged."},
-      core::Setting{"backlog_in_memory", "", "", "", "Acknowledges a message without writing it to disk."}};
+      core::Setting{
+          "forget_when_sent", "", "", "",
+          "Removes a message from the backlog when it is sent, not when it is acknowledged."},
+      core::Setting{"backlog_in_memory", "", "", "",
+                    "Acknowledges a message without writing it to disk."}};
 };
 
 class TopicBroker {
  public:
-  static constexpr std::size_t kMostSubscriptions = 256, kMostFilters = 64;
+  static constexpr std::size_t kMaxSubscriptions = 256, kMaxFilters = 64;
   struct Settings {
-    std::uint32_t room = 1000;
-    WhenFull when_full = WhenFull::drop_oldest;
+    std::uint32_t capacity = 1000;
+    OverflowPolicy when_full = OverflowPolicy::drop_oldest;
     core::Duration expiry = std::chrono::seconds(10);
     BrokerFlaws flaws;
-    FIELDS(Settings, room, when_full, expiry, flaws)
+    FIELDS(Settings, capacity, when_full, expiry, flaws)
     static constexpr std::array kDeclared{
-        core::Setting{"room", "1", "100000", "messages",
+        core::Setting{"capacity", "1", "100000", "messages",
                       "A subscription's backlog is full at this many messages, or at 512 KiB."},
         core::Setting{"when_full", "", "", "",
-                      "When a backlog is full: drop its oldest messages, block the publishers, or end the subscription."},
+                      "When a backlog is full: drop its oldest messages, block the publishers, or "
+                      "end the subscription."},
         core::Setting{"expiry", "300ms", "24h", "",
-                      "A subscription that is not durable ends when its subscriber is silent for this long."}};
+                      "A subscription that is not durable ends when its subscriber is silent for "
+                      "this long."}};
   };
   struct Insides {
     std::uint64_t subscriptions{}, retained{};
     std::uint32_t longest_backlog{};
-    core::Strip messages;
+    core::LogOverview messages;
     FIELDS(Insides, subscriptions, retained, longest_backlog, messages)
   };
-  enum class Alarm : std::uint8_t { sweep };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 1>{"sweep"}; }
+  enum class TimerKind : std::uint8_t { sweep };
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"sweep"}; }
   using Messages = core::Types<Publish, ChangeSubscription, NextMessages>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = Topics;
+  using Timers = core::Types<TimerKind>;
+  using Durable = TopicStore;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kPublished, &kBacklog, &kDropped, &kBlocked, &kEnded};
 
@@ -76,7 +88,7 @@ class TopicBroker {
   void on_message(Step& step, core::NodeId from, const Publish& m);
   void on_message(Step& step, core::NodeId from, const ChangeSubscription& m);
   void on_message(Step& step, core::NodeId from, const NextMessages& m);
-  void on_timer(Step& step, core::Timer<Alarm>);
+  void on_timer(Step& step, core::Timer<TimerKind>);
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
   Insides insides() const;
   core::RoleInfo role_info() const { return {"broker", 0}; }
@@ -89,18 +101,20 @@ class TopicBroker {
     topics_.apply(write);
   }
   Status admit(const Publish& m) const;
-  void shed(Step& step);
+  void shed_backlogs(Step& step);
   void end(Step& step, const std::string& name, std::string_view why);
   void deliver(Step& step, bool even_if_empty);
-  Publications next_of(const NextMessages& request) const;
+  Publications next_publications(const NextMessages& request) const;
   std::uint32_t longest_backlog() const;
 
   Settings settings_;
-  Topics topics_;
-  std::map<std::string, core::Time> heard_;                               // By subscription, since the last restart.
+  TopicStore topics_;
+  std::map<std::string, core::Time> last_contact_;  // By subscription, since the last restart.
   std::map<std::string, std::pair<core::NodeId, NextMessages>> waiting_;  // By subscription.
 };
 
-inline core::Picture picture(const TopicBroker::Insides& shown) { return {.strips = {shown.messages}}; }
+inline core::Picture picture(const TopicBroker::Insides& shown) {
+  return {.strips = {shown.messages}};
+}
 
 }  // namespace pubsub

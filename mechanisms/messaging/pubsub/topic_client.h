@@ -1,6 +1,8 @@
-// A client of a topic broker. As in MQTT, it can publish, subscribe, or both. It also relays the requests of gateways.
+// A client of a topic broker. As in MQTT, it can publish, subscribe, or both. It also relays the
+// requests of gateways.
 //
-// In the history, publishing is a `send` to the topic. Processing a message is a `poll`, and each subscriber is its own group.
+// In the history, publishing is a `send` to the topic. Processing a message is a `poll`, and each
+// subscriber is its own group.
 #pragma once
 #include <deque>
 #include <span>
@@ -11,8 +13,9 @@
 
 namespace pubsub {
 
-inline constexpr core::Metric kReceived{"pubsub_received_total", core::Metric::Kind::counter, "messages",
-                                        "Messages that this subscriber has processed.", core::Better::higher};
+inline constexpr core::Metric kReceived{"pubsub_received_total", core::Metric::Kind::counter,
+                                        "messages", "Messages that this subscriber has processed.",
+                                        core::BetterDirection::higher};
 
 class TopicClient {
  public:
@@ -28,31 +31,39 @@ class TopicClient {
     FIELDS(Settings, rate, topic, subscribe, filter, durable, work, prefetch, timeout)
     static constexpr std::array kDeclared{
         core::Setting{"rate", "0", "100000", "/s",
-                      "Messages that it publishes. It skips those that are due while the last is unacknowledged."},
+                      "Messages that it publishes. It skips those that are due while the last is "
+                      "unacknowledged."},
         core::Setting{"topic", "", "", "", "The topic that it publishes to."},
         core::Setting{"subscribe", "", "", "", "Whether it is connected as a subscriber."},
-        core::Setting{"filter", "", "", "", "The topics that it subscribes to: + matches one level, and a final # any number."},
-        core::Setting{"durable", "", "", "", "The broker keeps its messages while it is away, and across restarts."},
+        core::Setting{
+            "filter", "", "", "",
+            "The topics that it subscribes to: + matches one level, and a final # any number."},
+        core::Setting{"durable", "", "", "",
+                      "The broker keeps its messages while it is away, and across restarts."},
         core::Setting{"work", "0", "1h", "", "How long it takes to process a message."},
-        core::Setting{"prefetch", "1", "10000", "messages", "How many messages it fetches and acknowledges at a time."},
-        core::Setting{"timeout", "1ms", "1h", "", "How long it waits for a reply before it asks again."}};
+        core::Setting{"prefetch", "1", "10000", "messages",
+                      "How many messages it fetches and acknowledges at a time."},
+        core::Setting{"timeout", "1ms", "1h", "",
+                      "How long it waits for a reply before it asks again."}};
   };
   struct Insides {
     bool publishing{}, subscribed{};
     Offset processed{};
-    core::Workers inbox;
+    core::WorkerStats inbox;
     FIELDS(Insides, publishing, subscribed, processed, inbox)
   };
   // A subscriber misses a message only if the broker says that it was dropped.
   struct Invariants {
     std::string after(std::span<const TopicClient* const> all, std::size_t stepped) const;
   };
-  enum class Alarm : std::uint8_t { arrival, republish, fetch, work };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 4>{"arrival", "republish", "fetch", "work"}; }
+  enum class TimerKind : std::uint8_t { arrival, republish, fetch, work };
+  friend constexpr auto names(TimerKind) {
+    return std::array<std::string_view, 4>{"arrival", "republish", "fetch", "work"};
+  }
   using Messages = core::Types<PublishReply, SubscriptionReply, Publications>;
   using Requests = core::Types<Publish, ChangeSubscription, NextMessages>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kReceived, &clients::kOperations, &clients::kLatency};
 
@@ -61,7 +72,7 @@ class TopicClient {
   void on_message(Step& step, core::NodeId, const PublishReply& m);
   void on_message(Step& step, core::NodeId, const SubscriptionReply& m);
   void on_message(Step& step, core::NodeId, const Publications& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::uint64_t on_operation(Step& step, const clients::KvOperation& operation);
   Insides insides() const;
@@ -69,16 +80,16 @@ class TopicClient {
   friend bool operator==(const TopicClient&, const TopicClient&) = default;
 
  private:
-  void plan_arrival(Step& step);
+  void schedule_publish(Step& step);
   std::uint64_t publish(Step& step, const Publish& m);
   void fetch(Step& step);
-  void process(Step& step);
+  void process_next_message(Step& step);
 
   core::NodeId id_, broker_;  // The first of the brokers that it is connected to.
   std::string name_;
   Settings settings_;
   messaging::SendHistory history_;
-  clients::Source source_{id_};
+  clients::OperationGenerator source_{id_};
   std::optional<Publish> publishing_;
   bool subscribed_ = false;
   std::vector<std::string> old_filters_;  // To be removed from the subscription.

@@ -2,7 +2,7 @@
 
 namespace pubsub {
 
-bool matches(std::string_view filter, std::string_view topic) {
+bool topic_matches(std::string_view filter, std::string_view topic) {
   if (topic.starts_with('$') && !filter.starts_with('$')) return false;
   while (filter != "#") {
     const auto in_filter = filter.find('/'), in_topic = topic.find('/');
@@ -16,19 +16,20 @@ bool matches(std::string_view filter, std::string_view topic) {
   return true;
 }
 
-std::optional<bool> Subscription::wants(std::string_view topic) const {
+std::optional<bool> Subscription::match_topic(std::string_view topic) const {
   std::optional<bool> wanted;
   for (const auto& [filter, confirmed] : filters)
-    if (matches(filter, topic)) wanted = confirmed || wanted.value_or(false);
+    if (topic_matches(filter, topic)) wanted = confirmed || wanted.value_or(false);
   return wanted;
 }
 
-Publication Topics::publication(Offset offset, const BacklogEntry& entry) const {
+Publication TopicStore::publication(Offset offset, const BacklogEntry& entry) const {
   const StoredMessage& message = state.messages.at(offset);
   return {offset, message.topic, message.value, entry.confirmed, entry.retained, entry.previous};
 }
 
-void Topics::add(Subscription& to, Offset offset, const std::string& topic, const std::string& value, BacklogEntry entry) {
+void TopicStore::add_to_backlog(Subscription& to, Offset offset, const std::string& topic,
+                                const std::string& value, BacklogEntry entry) {
   StoredMessage& message = state.messages[offset];
   if (message.backlogs == 0) {
     message = {topic, value};
@@ -40,7 +41,7 @@ void Topics::add(Subscription& to, Offset offset, const std::string& topic, cons
   to.backlog.emplace_hint(to.backlog.end(), offset, entry);
 }
 
-void Topics::trim(Subscription& of, Offset through) {
+void TopicStore::trim_backlog(Subscription& of, Offset through) {
   while (!of.backlog.empty() && of.backlog.begin()->first <= through) {
     const auto message = state.messages.find(of.backlog.begin()->first);
     of.backlog.erase(of.backlog.begin());
@@ -51,18 +52,20 @@ void Topics::trim(Subscription& of, Offset through) {
   }
 }
 
-void Topics::apply(const SavePublish& write) {
+void TopicStore::apply(const SavePublish& write) {
   const Publish& m = write.batch;
-  if (state.producers.size() > kMostProducers)
-    state.producers.erase(std::min_element(state.producers.begin(), state.producers.end(),
-                                           [](const auto& a, const auto& b) { return a.second.offset < b.second.offset; }));
-  LastBatch& last = state.producers[m.producer] = {m.sequence, state.next, 0};
+  if (state.producers.size() > kMaxProducers)
+    state.producers.erase(std::min_element(
+        state.producers.begin(), state.producers.end(),
+        [](const auto& a, const auto& b) { return a.second.offset < b.second.offset; }));
+  LastProducerBatch& last = state.producers[m.producer] = {m.sequence, state.next, 0};
   for (auto& [name, subscription] : state.subscriptions) {
-    const auto confirmed = subscription.wants(m.topic);
+    const auto confirmed = subscription.match_topic(m.topic);
     if (!confirmed) continue;
     ++last.receivers;
     for (std::size_t i = 0; i < m.messages.size(); ++i)
-      add(subscription, state.next + i, m.topic, m.messages[i], {.confirmed = m.confirmed && *confirmed});
+      add_to_backlog(subscription, state.next + i, m.topic, m.messages[i],
+                     {.confirmed = m.confirmed && *confirmed});
   }
   state.next += m.messages.size();
   if (!m.retain || m.messages.empty()) return;
@@ -70,11 +73,11 @@ void Topics::apply(const SavePublish& write) {
   else state.retained[m.topic] = {0, m.topic, m.messages.back(), m.confirmed, true};
 }
 
-void Topics::apply(const SaveSubscription& write) {
+void TopicStore::apply(const SaveSubscription& write) {
   const ChangeSubscription& m = write.change;
   Subscription& subscription = state.subscriptions[m.name];
   if (m.end) {
-    trim(subscription, subscription.newest);
+    trim_backlog(subscription, subscription.newest);
     state.subscriptions.erase(m.name);
     return;
   }
@@ -83,15 +86,17 @@ void Topics::apply(const SaveSubscription& write) {
   for (const auto& [filter, confirmed] : m.add) {
     subscription.filters[filter] = confirmed;
     for (const auto& [topic, message] : state.retained)
-      if (subscription.bytes < backlog_bytes() && state.bytes < 2 * kMostStored && matches(filter, topic))
-        add(subscription, state.next++, topic, message.value, {.confirmed = message.confirmed && confirmed, .retained = true});
+      if (subscription.bytes < max_backlog_bytes() && state.bytes < 2 * kMaxStored &&
+          topic_matches(filter, topic))
+        add_to_backlog(subscription, state.next++, topic, message.value,
+                       {.confirmed = message.confirmed && confirmed, .retained = true});
   }
 }
 
-void Topics::apply(const TrimBacklog& write) {
+void TopicStore::apply(const TrimBacklog& write) {
   const auto it = state.subscriptions.find(write.name);
   if (it == state.subscriptions.end()) return;
-  trim(it->second, write.through);
+  trim_backlog(it->second, write.through);
   if (write.dropped) it->second.dropped = write.through;
 }
 

@@ -1,12 +1,14 @@
-// The state of a topic broker: subscriptions with their backlogs, and retained messages. Each change is one durable write.
+// The state of a topic broker: subscriptions with their backlogs, and retained messages. Each
+// change is one durable write.
 #pragma once
 #include "mechanisms/core/step.h"
 #include "mechanisms/messaging/pubsub/messages.h"
 
 namespace pubsub {
 
-// MQTT 3.1.1, section 4.7: `/` separates levels, `+` matches one level, and a final `#` matches any number of them.
-bool matches(std::string_view filter, std::string_view topic);
+// MQTT 3.1.1, section 4.7: `/` separates levels, `+` matches one level, and a final `#` matches any
+// number of them.
+bool topic_matches(std::string_view filter, std::string_view topic);
 
 // A message is stored once, however many backlogs it is in.
 struct StoredMessage {
@@ -22,28 +24,28 @@ struct BacklogEntry {
 };
 
 struct Subscription {
-  static constexpr std::uint64_t kMostBytes = 512 * 1024;
+  static constexpr std::uint64_t kMaxBytes = 512 * 1024;
   bool durable{};
   Filters filters;
   std::map<Offset, BacklogEntry> backlog;  // Not acknowledged yet.
   std::uint64_t bytes{};                   // The size of the backlog.
-  Offset newest{}, dropped{};              // The last message that was added, and the last that was dropped.
+  Offset newest{}, dropped{};  // The last message that was added, and the last that was dropped.
   FIELDS(Subscription, durable, filters, backlog, bytes, newest, dropped)
 
   // Whether messages on this topic must be confirmed. Empty if no filter matches.
-  std::optional<bool> wants(std::string_view topic) const;
+  std::optional<bool> match_topic(std::string_view topic) const;
 };
-struct LastBatch {
+struct LastProducerBatch {
   std::uint64_t sequence{};
   Offset offset{};
   std::uint32_t receivers{};
-  FIELDS(LastBatch, sequence, offset, receivers)
+  FIELDS(LastProducerBatch, sequence, offset, receivers)
 };
 struct TopicState {
   Offset next = 1;
   std::map<std::string, Subscription> subscriptions;
-  std::map<std::string, Publication> retained;   // By topic.
-  std::map<std::uint64_t, LastBatch> producers;  // To recognize retries.
+  std::map<std::string, Publication> retained;           // By topic.
+  std::map<std::uint64_t, LastProducerBatch> producers;  // To recognize retries.
   std::map<Offset, StoredMessage> messages;
   std::uint64_t bytes{};  // Of those messages.
   FIELDS(TopicState, next, subscriptions, retained, producers, messages, bytes)
@@ -64,13 +66,16 @@ struct TrimBacklog {
   FIELDS(TrimBacklog, name, through, dropped)
 };
 
-struct Topics {
-  static constexpr std::size_t kMostRetained = 256, kMostProducers = 4096;
-  static constexpr std::uint64_t kMostStored = 16u << 20;  // Bytes in all backlogs, and again in retained messages.
+struct TopicStore {
+  static constexpr std::size_t kMaxRetained = 256, kMaxProducers = 4096;
+  // Bytes in all backlogs, and again in retained messages.
+  static constexpr std::uint64_t kMaxStored = 16u << 20;
   TopicState state;
 
   // Backlogs get less room while the broker is full.
-  std::uint64_t backlog_bytes() const { return Subscription::kMostBytes / (state.bytes > kMostStored ? 8 : 1); }
+  std::uint64_t max_backlog_bytes() const {
+    return Subscription::kMaxBytes / (state.bytes > kMaxStored ? 8 : 1);
+  }
   Publication publication(Offset offset, const BacklogEntry& entry) const;
 
   using Writes = core::Types<SavePublish, SaveSubscription, TrimBacklog, TopicState>;
@@ -78,12 +83,13 @@ struct Topics {
   void apply(const SaveSubscription& write);
   void apply(const TrimBacklog& write);
   void apply(const TopicState& write) { state = write; }
-  void image(core::Step& step) const { step.persist(state); }
-  friend bool operator==(const Topics&, const Topics&) = default;
+  void write_snapshot(core::Step& step) const { step.persist(state); }
+  friend bool operator==(const TopicStore&, const TopicStore&) = default;
 
  private:
-  void add(Subscription& to, Offset offset, const std::string& topic, const std::string& value, BacklogEntry entry);
-  void trim(Subscription& of, Offset through);
+  void add_to_backlog(Subscription& to, Offset offset, const std::string& topic,
+                      const std::string& value, BacklogEntry entry);
+  void trim_backlog(Subscription& of, Offset through);
 };
 
 }  // namespace pubsub

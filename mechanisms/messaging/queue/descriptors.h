@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kQueue{
     .title = "Work queue",
     .summary = "A work queue: every message is a job for one worker.",
     .products = "SQS, RabbitMQ",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .common = true,
     .guarantees = {"Every job is done at least once, or ends up in the dead-letter queue"},
 };
@@ -18,7 +18,7 @@ inline constexpr core::Descriptor kWorker{
     .name = "worker",
     .title = "Queue workers",
     .summary = "Takes jobs from a work queue, one at a time.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
     .common = true,
     .nodes = 2,
 };

@@ -7,9 +7,9 @@ namespace messaging {
 using JobId = std::uint64_t;  // From 1, in the order in which the queue accepted them.
 
 // A worker asks for a job, and waits until there is one.
-struct Take {
+struct TakeJob {
   std::uint64_t number{};
-  FIELDS(Take, number)
+  FIELDS(TakeJob, number)
 };
 struct Job {
   std::uint64_t number{};  // The number of the Take.
@@ -19,11 +19,11 @@ struct Job {
   FIELDS(Job, number, job, attempt, message)
 };
 // Without this, the job is redelivered after a timeout.
-struct Finish {
+struct FinishJob {
   JobId job{};
   std::uint32_t attempt{};
   bool failed{};  // It may be tried again.
-  FIELDS(Finish, job, attempt, failed)
+  FIELDS(FinishJob, job, attempt, failed)
 };
 
 }  // namespace messaging

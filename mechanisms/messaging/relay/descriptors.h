@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kLogRelay{
     .name = "log-relay",
     .title = "Log relay",
     .summary = "Connects the kafka and resp gateways to the brokers of a log.",
-    .purpose = core::Purpose::messaging,
+    .purpose = core::NodeCategory::messaging,
 };
 
 }  // namespace descriptors

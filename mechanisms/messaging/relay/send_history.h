@@ -1,8 +1,9 @@
-// Records batches of messages as `send` operations, so that the checks know where each message came from.
+// Records batches of messages as `send` operations, so that the checks know where each message came
+// from.
 #pragma once
 #include <map>
 
-#include "mechanisms/messaging/log/segments.h"
+#include "mechanisms/messaging/log/segmented_log.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/metrics.h"
 #include "mechanisms/traffic/clients/operation_number.h"
@@ -16,14 +17,15 @@ class SendHistory {
   // An operation id. They increase, also across restarts.
   std::uint64_t next_id(core::Step& step) {
     if (serial_ % kSerials == 0) session_ = std::uint64_t{node_} << 24 | step.numbers->take();
-    return clients::operation_of(session_, 1 + serial_++ % kSerials);
+    return clients::make_operation_id(session_, 1 + serial_++ % kSerials);
   }
   // Returns the operation's id. A retry of an open request belongs to the same operation.
   std::uint64_t begin(core::Step& step, std::uint64_t request, const std::string& key,
                       const std::vector<std::string_view>& values) {
     if (const auto it = open_.find(request); it != open_.end()) return it->second.id;
-    if (open_.size() >= kMostOpen) step.complete({open_.extract(open_.begin()).mapped().id, core::Outcome::unknown});
-    Open& open = open_[request] = {next_id(step), step.now};
+    if (open_.size() >= kMaxOpen)
+      step.complete({open_.extract(open_.begin()).mapped().id, core::Outcome::unknown});
+    PendingSend& open = open_[request] = {next_id(step), step.now};
     std::string words;
     for (const std::string_view value : values) {
       words.append(words.empty() ? "" : " ").append(value);
@@ -32,29 +34,31 @@ class SendHistory {
     step.invoke({open.id, open.id, core::Function::send, key, std::move(words), ""});
     return open.id;
   }
-  void acknowledged(core::Step& step, std::uint64_t request, Offset offset) {
+  void on_acknowledged(core::Step& step, std::uint64_t request, Offset offset) {
     const auto found = open_.extract(request);
     if (!found) return;
-    const Open& open = found.mapped();
-    step.complete({open.id, core::Outcome::ok, {}, {}, open.has_gaps ? "" : std::to_string(offset)});
+    const PendingSend& open = found.mapped();
+    step.complete(
+        {open.id, core::Outcome::ok, {}, {}, open.has_gaps ? "" : std::to_string(offset)});
     step.count(clients::kOperations);
-    step.timing(clients::kLatency, core::in_ms(step.now - open.began));
+    step.timing(clients::kLatency, core::to_ms(step.now - open.began));
   }
-  std::size_t open() const { return open_.size(); }
+  std::size_t open_count() const { return open_.size(); }
   friend bool operator==(const SendHistory&, const SendHistory&) = default;
 
  private:
-  static constexpr std::uint64_t kSerials = 1'000'000, kMostOpen = 4096;
-  struct Open {
+  static constexpr std::uint64_t kSerials = 1'000'000, kMaxOpen = 4096;
+  struct PendingSend {
     std::uint64_t id = 0;
     core::Time began{};
-    bool has_gaps = false;  // The history cannot show empty values, so the offsets of the others are not consecutive.
-    friend bool operator==(const Open&, const Open&) = default;
+    // The history cannot show empty values, so the offsets of the others are not consecutive.
+    bool has_gaps = false;
+    friend bool operator==(const PendingSend&, const PendingSend&) = default;
   };
 
   core::NodeId node_;
   std::uint64_t session_ = 0, serial_ = 0;
-  std::map<std::uint64_t, Open> open_;  // By request number.
+  std::map<std::uint64_t, PendingSend> open_;  // By request number.
 };
 
 }  // namespace messaging

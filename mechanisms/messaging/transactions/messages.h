@@ -9,17 +9,23 @@ enum class TransactionStep : std::uint8_t {
   begin,
   commit,
 };
-constexpr auto names(TransactionStep) { return std::array<std::string_view, 3>{"init", "begin", "commit"}; }
+constexpr auto names(TransactionStep) {
+  return std::array<std::string_view, 3>{"init", "begin", "commit"};
+}
 
-// There is one transactional id for each partition that a group reads. It passes from member to member with the partition.
-inline std::string transactional_id(const std::string& group, Partition input) { return group + "/" + std::to_string(input); }
+// There is one transactional id for each partition that a group reads. It passes from member to
+// member with the partition.
+inline std::string transactional_id(const std::string& group, Partition input) {
+  return group + "/" + std::to_string(input);
+}
 
 struct TransactionRequest {
   std::uint64_t number{};
   TransactionStep step{};
   std::string group;
   Partition input{};
-  std::uint64_t session{};           // Identifies the writer, so that a repeated init does not fence its own sender.
+  // Identifies the writer, so that a repeated init does not fence its own sender.
+  std::uint64_t session{};
   std::uint64_t epoch{};             // The transaction's epoch.
   std::vector<Partition> outputs{};  // For begin: where it may write.
   Position position{};               // For commit: how far it has read its input.

@@ -4,7 +4,7 @@
 
 namespace messaging {
 
-std::optional<Status> Transaction::answer(const TransactionRequest& m) const {
+std::optional<Status> Transaction::immediate_status(const TransactionRequest& m) const {
   const bool open = phase == TransactionPhase::open;
   switch (m.step) {
     case TransactionStep::init:
@@ -21,15 +21,18 @@ std::optional<Status> Transaction::answer(const TransactionRequest& m) const {
 }
 
 Transaction Transaction::after(const TransactionRequest& m, const TransactionFlaws& flaws) const {
-  if (m.step == TransactionStep::commit) return in(TransactionPhase::committed);
-  if (phase == TransactionPhase::open && !flaws.skip_abort) return in(TransactionPhase::aborted);
-  if (m.step == TransactionStep::begin) return {TransactionPhase::open, m.epoch, session, m.outputs};
+  if (m.step == TransactionStep::commit) return with_phase(TransactionPhase::committed);
+  if (phase == TransactionPhase::open && !flaws.skip_abort)
+    return with_phase(TransactionPhase::aborted);
+  if (m.step == TransactionStep::begin)
+    return {TransactionPhase::open, m.epoch, session, m.outputs};
   // The previous writer would begin epoch + 1 next. Taking that epoch fences it.
   return {TransactionPhase::idle, epoch + 1, m.session, {}};
 }
 
 std::string Transaction::to_record() const {
-  std::string value = core::text(phase) + " " + std::to_string(epoch) + " " + std::to_string(session);
+  std::string value =
+      core::text(phase) + " " + std::to_string(epoch) + " " + std::to_string(session);
   for (const Partition output : outputs) value += " " + std::to_string(output);
   return value;
 }
@@ -38,7 +41,8 @@ std::optional<Transaction> Transaction::from_record(const std::string& value) {
   std::istringstream words(value);
   std::string first;
   Transaction read;
-  if (!(words >> first >> read.epoch >> read.session) || !core::parse(first, read.phase)) return std::nullopt;
+  if (!(words >> first >> read.epoch >> read.session) || !core::parse(first, read.phase))
+    return std::nullopt;
   for (Partition output = 0; words >> output;) read.outputs.push_back(output);
   return read;
 }

@@ -7,11 +7,14 @@ namespace descriptors {
 inline constexpr core::Descriptor kRanges{
     .name = "ranges",
     .title = "Store with many ranges",
-    .summary = "A store whose key ranges each have their own Raft or Multi-Paxos group, and split, merge and move.",
+    .summary =
+        "A store whose key ranges each have their own Raft or Multi-Paxos group, and split, merge "
+        "and move.",
     .products = "TiKV, CockroachDB",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 3,
-    .guarantees = {"Linearizable for each key", "No acknowledged write is lost when ranges split, merge or move",
+    .guarantees = {"Linearizable for each key",
+                   "No acknowledged write is lost when ranges split, merge or move",
                    "A crash stops only the ranges that the node led"},
     .usual_role = "follower",
 };

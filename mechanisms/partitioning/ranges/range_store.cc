@@ -9,39 +9,43 @@ template class consensus::Ranges<serving::StoreCopy>;
 namespace serving {
 
 RangeStore::RangeStore(const core::Roster& roster, const Settings& settings, Durable durable)
-    : StoreFront(settings.front.requests) {
-  ranges_.put(0, Ranges(roster, settings.ranges, settings.front.of_copy(), durable.ranges.take(0)));
+    : StoreFrontend(settings.front.requests) {
+  ranges_.put(
+      0, Ranges(roster, settings.ranges, settings.front.copy_settings(), durable.ranges.take(0)));
 }
 
 void RangeStore::start(Step& step) {
   queue_.start(step);
   ranges_.start(step);
-  answer_all(step);
+  drain_replies(step);
 }
 
 void RangeStore::on_settings(Step& step, const Settings& settings) {
   queue_.set(step, settings.front.requests);
-  ranges_.act(step, 0, [&](Ranges& all) { all.on_settings(step, settings.ranges, settings.front.of_copy()); });
+  ranges_.with_part(step, 0, [&](Ranges& all) {
+    all.on_settings(step, settings.ranges, settings.front.copy_settings());
+  });
 }
 
 std::string RangeStore::on_admin_command(Step& step, std::string_view words) {
   std::string refused;
-  ranges_.act(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
-  answer_all(step);
+  ranges_.with_part(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+  drain_replies(step);
   return refused;
 }
 
-void RangeStore::answer_all(Step& step) {
-  for (const auto range : ranges_.find(0)->take_touched()) {
+void RangeStore::drain_replies(Step& step) {
+  for (const auto range : ranges_.find(0)->take_changed_ranges()) {
     StoreCopy* const copy = ranges_.find(0)->find(range);
     if (copy == nullptr) {
       abandon(step, range);
       continue;
     }
-    for (const auto& answer : copy->take_answers()) {
+    for (const auto& answer : copy->drain_replies()) {
       const Request* const request = request_of(answer);
       if (request == nullptr) continue;
-      if (answer.result.status == consensus::Status::elsewhere) finish(step, *copy, answer, owner_of(request->key));
+      if (answer.result.status == consensus::Status::elsewhere)
+        finish(step, *copy, answer, owner_of(request->key));
       else finish(step, *copy, answer, ranges().leader_of(range));
     }
   }
@@ -50,7 +54,7 @@ void RangeStore::answer_all(Step& step) {
 partitioning::Table RangeStore::table() const {
   partitioning::Table now = ranges().directory().table();
   for (const auto range : ranges().numbers())
-    if (const auto shard = ranges().leader_of(range)) now.absorb(*shard);
+    if (const auto shard = ranges().leader_of(range)) now.merge_newer(*shard);
   return now;
 }
 
@@ -68,41 +72,48 @@ partitioning::Shard RangeStore::owner_of(const std::string& key) const {
 // Rejected requests count too, since they are the load that a split should relieve.
 void RangeStore::on_message(Step& step, core::NodeId from, const Request& m) {
   ranges_.find(0)->count(step, m.key, m.function == Function::get);
-  queue_.take(step, from, m);
+  queue_.on_request(step, from, m);
 }
 
 // If no leader is known, the preferred leader is as good a guess as any.
-void RangeStore::on_message(Step& step, core::NodeId from, const AskTable&) { step.send(from, table()); }
+void RangeStore::on_message(Step& step, core::NodeId from, const AskTable&) {
+  step.send(from, table());
+}
 
 void RangeStore::on_message(Step& step, core::NodeId from, const Probe& m) {
   const auto all = ranges().numbers();
-  const bool reachable = std::any_of(all.begin(), all.end(), [&](auto range) { return ranges().leader_of(range).has_value(); });
-  queue_.probe(step, from, m, reachable);
+  const bool reachable = std::any_of(
+      all.begin(), all.end(), [&](auto range) { return ranges().leader_of(range).has_value(); });
+  queue_.on_probe(step, from, m, reachable);
 }
 
-void RangeStore::on_timer(Step& step, core::Timer<QueueAlarm> timer) {
-  if (timer.kind == QueueAlarm::measure) show_leaders();
+void RangeStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
+  if (timer.kind == QueueTimer::measure) report_leaders();
   const Request* const request = ready_request(step, timer);
   if (request == nullptr) return;
   const consensus::RangeId range = range_of(request->key).id;
   const StoreCopy* const copy = ranges().find(range);
   if (copy == nullptr) return redirect(step, timer.key, owner_of(request->key));
   consensus::Command command = begin(step, timer.key, range, *copy);
-  ranges_.act(step, 0,
-              [&](Ranges& all) { all.act(step, range, [&](StoreCopy& store) { store.ask(step, std::move(command)); }); });
-  answer_all(step);
+  ranges_.with_part(step, 0, [&](Ranges& all) {
+    all.with_replica(step, range,
+                     [&](StoreCopy& store) { store.submit(step, std::move(command)); });
+  });
+  drain_replies(step);
 }
 
-void RangeStore::show_leaders() {
+void RangeStore::report_leaders() {
   partitioning::Table led = table();
   for (auto& shard : led.shards)
-    if (ranges().find(shard.id) != nullptr && !ranges().leader_of(shard.id)) shard.owner = core::kNobody;
-  leaders_ = partitioning::owners_of(led);
+    if (ranges().find(shard.id) != nullptr && !ranges().leader_of(shard.id))
+      shard.owner = core::kNobody;
+  leaders_ = partitioning::ownership_of(led);
 }
 
 RangeStore::Insides RangeStore::insides() const {
   const auto copies = ranges().numbers();
-  Insides shown{copies.size(), ranges().led().size(), 0, queue_.open(), queue_.shown(), leaders_};
+  Insides shown{copies.size(),       ranges().led_ranges().size(), 0,
+                queue_.open_count(), queue_.worker_stats(),        leaders_};
   for (const auto range : copies) shown.keys += ranges().find(range)->store().keys();
   return shown;
 }

@@ -6,55 +6,70 @@
 namespace sharding {
 
 const Shard* Placement::find(ShardId shard) const {
-  const auto it = std::find_if(table_.shards.begin(), table_.shards.end(), [shard](const Shard& one) { return one.id == shard; });
+  const auto it = std::find_if(table_.shards.begin(), table_.shards.end(),
+                               [shard](const Shard& item) { return item.id == shard; });
   return it == table_.shards.end() ? nullptr : &*it;
 }
 
 // Why the shard cannot take an order now.
-std::string Placement::busy_with(const Shard& shard) const {
-  return pending_.find(shard.id) == pending_.end() ? "" : "shard " + std::to_string(shard.id) + " already has a pending order";
+std::string Placement::busy_reason(const Shard& shard) const {
+  return pending_.find(shard.id) == pending_.end()
+             ? ""
+             : "shard " + std::to_string(shard.id) + " already has a pending order";
 }
 
-std::string Placement::split(core::Time now, ShardId id, std::string at, std::vector<Instruction>& out) {
+std::string Placement::split(core::Time now, ShardId id, std::string at,
+                             std::vector<AddressedOrder>& out) {
   const Shard* shard = find(id);
   if (shard == nullptr) return "there is no shard " + std::to_string(id);
-  if (const auto busy = busy_with(*shard); !busy.empty()) return busy;
+  if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
   if (at.empty())
     if (const ShardReport* report = report_of(*shard)) at = report->size_cut;
-  if (at.empty()) return "no split point has been reported for shard " + std::to_string(id) + " yet";
-  if (at <= shard->range.from || !shard->range.holds(at)) return "shard " + std::to_string(id) + " cannot be split there";
+  if (at.empty())
+    return "no split point has been reported for shard " + std::to_string(id) + " yet";
+  if (at <= shard->range.from || !shard->range.contains(at))
+    return "shard " + std::to_string(id) + " cannot be split there";
   pending_[id] = {shard->epoch, now, {}, {}};
-  instruct(out, shard->owner, SplitShard{id, shard->epoch, at, fresh_++});
+  add_order(out, shard->owner,
+            SplitShard{.shard = id, .epoch = shard->epoch, .at = at, .fresh = fresh_++});
   return "";
 }
 
-std::string Placement::merge(core::Time now, ShardId left_id, ShardId right_id, std::vector<Instruction>& out) {
+std::string Placement::merge(core::Time now, ShardId left_id, ShardId right_id,
+                             std::vector<AddressedOrder>& out) {
   const Shard *left = find(left_id), *right = find(right_id);
-  if (left == nullptr || right == nullptr) return "there is no shard " + std::to_string(left == nullptr ? left_id : right_id);
+  if (left == nullptr || right == nullptr)
+    return "there is no shard " + std::to_string(left == nullptr ? left_id : right_id);
   for (const Shard* shard : {left, right})
-    if (const auto busy = busy_with(*shard); !busy.empty()) return busy;
+    if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
   if (left->range.until.empty() || left->range.until != right->range.from)
-    return "the second is not the right neighbour of the first";
+    return "the second is not the right neighbor of the first";
   if (left->owner != right->owner) return "they are on different nodes: move one of them first";
   pending_[left_id] = pending_[right_id] = {std::max(left->epoch, right->epoch), now, {}, {}};
-  instruct(out, left->owner, MergeShards{left_id, left->epoch, right_id, right->epoch});
+  add_order(out, left->owner,
+            MergeShards{.left = left_id,
+                        .left_epoch = left->epoch,
+                        .right = right_id,
+                        .right_epoch = right->epoch});
   return "";
 }
 
-std::string Placement::move(core::Time now, ShardId id, core::NodeId to, std::vector<Instruction>& out) {
+std::string Placement::move(core::Time now, ShardId id, core::NodeId to,
+                            std::vector<AddressedOrder>& out) {
   const Shard* shard = find(id);
   if (shard == nullptr) return "there is no shard " + std::to_string(id);
-  if (const auto busy = busy_with(*shard); !busy.empty()) return busy;
+  if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
   if (shard->owner == to) return "it is already there";
   pending_[id] = {shard->epoch, now, shard->owner, to};
-  instruct(out, shard->owner, MoveShard{id, shard->epoch, to});
+  add_order(out, shard->owner, MoveShard{.shard = id, .epoch = shard->epoch, .to = to});
   return "";
 }
 
-std::string Placement::copy(core::Time now, ShardId id, std::vector<core::NodeId> nodes, std::vector<Instruction>& out) {
+std::string Placement::set_replicas(core::Time now, ShardId id, std::vector<core::NodeId> nodes,
+                                    std::vector<AddressedOrder>& out) {
   const Shard* shard = find(id);
   if (shard == nullptr) return "there is no shard " + std::to_string(id);
-  if (const auto busy = busy_with(*shard); !busy.empty()) return busy;
+  if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
   std::vector<core::NodeId> all = nodes;
   all.push_back(shard->owner);
   std::sort(all.begin(), all.end());
@@ -62,7 +77,8 @@ std::string Placement::copy(core::Time now, ShardId id, std::vector<core::NodeId
     return "two copies would be on one node: its owner already has one";
   if (nodes == shard->replicas) return "they already have copies";
   pending_[id] = {shard->epoch, now, {}, {}};
-  instruct(out, shard->owner, CopyShard{id, shard->epoch, std::move(nodes)});
+  add_order(out, shard->owner,
+            SetReadReplicas{.shard = id, .epoch = shard->epoch, .replicas = std::move(nodes)});
   return "";
 }
 

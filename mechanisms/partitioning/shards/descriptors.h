@@ -7,9 +7,10 @@ namespace descriptors {
 inline constexpr core::Descriptor kShard{
     .name = "shard",
     .title = "Sharded store",
-    .summary = "A node of a sharded store. It holds the shards that the placement driver assigns to it.",
+    .summary =
+        "A node of a sharded store. It holds the shards that the placement driver assigns to it.",
     .products = "Redis Cluster, Vitess, HBase",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 3,
     .guarantees = {"Every key has one owner", "Linearizable for each key",
                    "No acknowledged write is lost when shards split or move"},
@@ -20,7 +21,7 @@ inline constexpr core::Descriptor kPlacement{
     .title = "Shard placement",
     .summary = "Assigns shards to nodes, and orders splits, merges and moves.",
     .products = "TiKV Placement Driver",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .guarantees = {"Every key belongs to exactly one shard"},
 };
 

@@ -1,6 +1,6 @@
-// The messages of a sharded store: placement orders and reports, moving a shard from its owner (the source) to another node (the
-// target), and redirects for callers with an outdated table. There is no variant here; they are alternatives of the enclosing
-// request path's message type.
+// The messages of a sharded store: placement orders and reports, moving a shard from its owner (the
+// source) to another node (the target), and redirects for callers with an outdated table. There is
+// no variant here; they are alternatives of the enclosing request path's message type.
 #pragma once
 #include <algorithm>
 #include <compare>
@@ -16,33 +16,36 @@
 namespace sharding {
 
 // The partitioning types are plain objects, defined separately.
-using partitioning::Epoch, partitioning::Order, partitioning::Range, partitioning::Row, partitioning::Shard,
-    partitioning::ShardId;
+using partitioning::Epoch, partitioning::KeyOrder, partitioning::Range, partitioning::Row,
+    partitioning::Shard, partitioning::ShardId;
 using partitioning::Store, partitioning::Table;
 
-// For nodes and shards that a message names: the receiver will send to these nodes. Both throw Malformed.
-inline void check_nodes(const std::vector<core::NodeId>& nodes) {
-  if (std::find(nodes.begin(), nodes.end(), core::kNobody) != nodes.end()) core::malformed("a shard on node 0");
+// For nodes and shards that a message names: the receiver will send to these nodes. Both throw
+// Malformed.
+inline void validate_node_ids(const std::vector<core::NodeId>& nodes) {
+  if (std::find(nodes.begin(), nodes.end(), core::kNobody) != nodes.end())
+    core::throw_malformed("a shard on node 0");
 }
-inline void check_nodes(const Shard& shard) {
-  if (shard.owner == core::kNobody) core::malformed("a shard without an owner");
-  check_nodes(shard.replicas);
+inline void validate_node_ids(const Shard& shard) {
+  if (shard.owner == core::kNobody) core::throw_malformed("a shard without an owner");
+  validate_node_ids(shard.replicas);
 }
 
-// One attempt to move a shard. The epoch distinguishes attempts by different owners, and the number those by one owner. The
-// greater attempt is the later one.
-struct Attempt {
+// One attempt to move a shard. The epoch distinguishes attempts by different owners, and the number
+// those by one owner. The greater attempt is the later one.
+struct MoveAttempt {
   ShardId shard{};
   Epoch epoch{};           // The shard's epoch when the attempt began.
   std::uint64_t number{};  // A durable counter at the source, never reused after a crash.
-  FIELDS(Attempt, shard, epoch, number)
-  friend auto operator<=>(const Attempt&, const Attempt&) = default;
+  FIELDS(MoveAttempt, shard, epoch, number)
+  friend auto operator<=>(const MoveAttempt&, const MoveAttempt&) = default;
 };
 
-// Source to target: some of the shard's rows, or some writes made since they were copied. Chunks are applied in order: applying a
-// row twice is harmless, but applying an older one over a newer one would lose a write.
+// Source to target: some of the shard's rows, or some writes made since they were copied. Chunks
+// are applied in order: applying a row twice is harmless, but applying an older one over a newer
+// one would lose a write.
 struct MoveChunk {
-  Attempt attempt{};
+  MoveAttempt attempt{};
   std::uint64_t number{};  // From 1, shared by both kinds of chunk.
   bool snapshot{};         // Current rows; otherwise writes in acknowledgement order.
   std::vector<Row> rows{};
@@ -52,14 +55,15 @@ struct MoveChunk {
 
 // Target to source: all chunks up to this one are durable.
 struct ChunkAck {
-  Attempt attempt{};
+  MoveAttempt attempt{};
   std::uint64_t number{};
   FIELDS(ChunkAck, attempt, number)
 };
 
-// Source to target, repeated until accepted: the source has durably given up the shard, and the target now owns it.
+// Source to target, repeated until accepted: the source has durably given up the shard, and the
+// target now owns it.
 struct HandOver {
-  Attempt attempt{};
+  MoveAttempt attempt{};
   Shard shard{};             // The shard's new entry.
   std::uint64_t sequence{};  // The last write's number, from which the new owner continues.
   FIELDS(HandOver, attempt, shard, sequence)
@@ -78,7 +82,8 @@ struct Moved {
   FIELDS(Moved, newer)
 };
 
-// Orders. An owner rejects an order whose epoch does not match the shard's, because the shard has changed since.
+// Orders. An owner rejects an order whose epoch does not match the shard's, because the shard has
+// changed since.
 struct MoveShard {
   ShardId shard{};
   Epoch epoch{};
@@ -95,15 +100,15 @@ struct SplitShard {
 struct MergeShards {
   ShardId left{};
   Epoch left_epoch{};
-  ShardId right{};  // Its right neighbour, with the same owner. Its ID is retired.
+  ShardId right{};  // Its right neighbor, with the same owner. Its ID is retired.
   Epoch right_epoch{};
   FIELDS(MergeShards, left, left_epoch, right, right_epoch)
 };
-struct CopyShard {
+struct SetReadReplicas {
   ShardId shard{};
   Epoch epoch{};
   std::vector<core::NodeId> replicas{};  // The complete new replica set.
-  FIELDS(CopyShard, shard, epoch, replicas)
+  FIELDS(SetReadReplicas, shard, epoch, replicas)
 };
 
 // Owner to placement driver: one shard's statistics.
@@ -114,21 +119,22 @@ struct ShardReport {
   double load{};           // Requests per second.
   double reads{};          // Read-only requests per second.
   std::string size_cut{};  // The point that halves its size; empty if none.
-  std::string load_cut{};  // The point that halves its load; empty if none, as with a single hot key.
+  // The point that halves its load; empty if none, as with a single hot key.
+  std::string load_cut{};
   FIELDS(ShardReport, shard, rows, bytes, load, reads, size_cut, load_cut)
 };
 
 // --- Read replicas (read_replicas.h).
 
 // Replica to owner: requests rows from a given point, or the writes after its last one.
-struct AskCopy {
+struct FetchCopy {
   ShardId shard{};
   Epoch epoch{};
   std::uint64_t number{};    // Identifies this copy attempt; never reused by this node.
   bool rows{};               // Rows; otherwise writes.
   std::string from{};        // Rows from this point onward.
   std::uint64_t sequence{};  // Writes after this one.
-  FIELDS(AskCopy, shard, epoch, number, rows, from, sequence)
+  FIELDS(FetchCopy, shard, epoch, number, rows, from, sequence)
 };
 
 // A chunk of rows, as of write `sequence`.
@@ -143,7 +149,8 @@ struct CopyRows {
   FIELDS(CopyRows, shard, number, sequence, from, rows, next, last)
 };
 
-// The writes following `after`, in order. If there are none, it only announces the owner's position.
+// The writes following `after`, in order. If there are none, it only announces the owner's
+// position.
 struct CopyWrites {
   Shard shard{};
   std::uint64_t after{};

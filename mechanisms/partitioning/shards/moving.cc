@@ -5,35 +5,43 @@
 
 namespace sharding {
 
-std::string ShardStore::order(core::Time now, const MoveShard& move, Out& out) {
+std::string ShardStore::execute_order(core::Time now, const MoveShard& move, StoreOutput& out) {
   const auto held = durable_.kept.held.find(move.shard);
   if (held == durable_.kept.held.end()) return "it is not on this node";
   if (held->second.shard.epoch != move.epoch) return "its epoch does not match";
-  if (moving(move.shard)) return "it is already being moved";
+  if (is_moving(move.shard)) return "it is already being moved";
   if (move.to == self_ || move.to == core::kNobody) return "it cannot be moved there";
-  const Attempt attempt{move.shard, move.epoch, held->second.attempts + 1};
+  const MoveAttempt attempt{move.shard, move.epoch, held->second.attempts + 1};
   // Durable, so that after a crash no reply to this attempt is mistaken for a reply to another.
-  persist(Began{attempt}, out);
-  Outgoing& begun = outgoing_[move.shard];
-  begun.attempt = attempt, begun.to = move.to;
+  persist(SaveMoveStart{attempt}, out);
+  OutgoingMove& begun = outgoing_[move.shard];
+  begun.attempt = attempt;
+  begun.to = move.to;
   begun.copied = held->second.shard.range.from;
-  begun.send_at = now, begun.resend_at = now + settings_.resend, begun.give_up_at = now + settings_.give_up;
-  if (pump(now, begun, out)) give(now, Outgoing(begun), out);
+  begun.send_at = now;
+  begun.resend_at = now + settings_.resend;
+  begun.give_up_at = now + settings_.give_up;
+  if (advance_move(now, begun, out)) hand_over_shard(now, OutgoingMove(begun), out);
   return "";
 }
 
-std::size_t ShardStore::Outgoing::rows_to_go() const {
+std::size_t ShardStore::OutgoingMove::remaining_rows() const {
   std::size_t rows = log.size();
   for (const MoveChunk& chunk : unanswered) rows += chunk.rows.size();
   return rows;
 }
 
 // Queues the next chunk after those in flight. Returns false if there is nothing more to send yet.
-bool ShardStore::next_chunk(Outgoing& move) const {
-  const Held& held = durable_.kept.held.at(move.attempt.shard);
-  MoveChunk chunk{move.attempt, move.sent + 1, !move.all_copied, {}, held.shard.range};
+bool ShardStore::next_chunk(OutgoingMove& move) const {
+  const OwnedShard& held = durable_.kept.held.at(move.attempt.shard);
+  MoveChunk chunk{.attempt = move.attempt,
+                  .number = move.sent + 1,
+                  .snapshot = !move.all_copied,
+                  .rows = {},
+                  .range = held.shard.range};
   if (!move.all_copied) {
-    chunk.rows = held.store.scan_bytes({move.copied, held.shard.range.until}, settings_.chunk_bytes);
+    chunk.rows =
+        held.store.scan_bytes({move.copied, held.shard.range.until}, settings_.chunk_bytes);
     // The last point followed by a zero byte is the next possible point.
     if (!chunk.rows.empty()) move.copied = chunk.rows.back().point + '\0';
     move.all_copied = held.store.scan({move.copied, held.shard.range.until}, 1).empty();
@@ -51,15 +59,17 @@ bool ShardStore::next_chunk(Outgoing& move) const {
   return true;
 }
 
-void ShardStore::send_chunk(const Outgoing& move, const MoveChunk& chunk, Out& out) const {
+void ShardStore::send_chunk(const OutgoingMove& move, const MoveChunk& chunk,
+                            StoreOutput& out) const {
   double bytes = 0;
   for (const Row& row : chunk.rows) bytes += static_cast<double>(row.bytes());
   out.samples.push_back({&kMoveBytes, bytes});
   out.send(move.to, chunk);
 }
 
-// Sends what the window and the rate allow. Returns true once everything has arrived and no more writes can come.
-bool ShardStore::pump(core::Time now, Outgoing& move, Out& out) {
+// Sends what the window and the rate allow. Returns true once everything has arrived and no more
+// writes can come.
+bool ShardStore::advance_move(core::Time now, OutgoingMove& move, StoreOutput& out) {
   while (move.unanswered.size() < settings_.window && now >= move.send_at && next_chunk(move)) {
     const MoveChunk& chunk = move.unanswered.back();
     send_chunk(move, chunk, out);
@@ -67,62 +77,74 @@ bool ShardStore::pump(core::Time now, Outgoing& move, Out& out) {
     if (settings_.rate == 0) continue;
     std::uint64_t bytes = 0;
     for (const Row& row : chunk.rows) bytes += row.bytes();
-    move.send_at = now + core::Duration(static_cast<core::Duration::rep>(bytes * 1'000'000'000 / settings_.rate));
+    move.send_at =
+        now +
+        core::Duration(static_cast<core::Duration::rep>(bytes * 1'000'000'000 / settings_.rate));
   }
   // Do not block writes for a target that has not answered; it may be dead.
-  if (move.all_copied && move.heard && !move.closing && move.rows_to_go() <= settings_.close_below)
-    move.closing = true, move.closed_at = now;
+  if (move.all_copied && move.heard && !move.closing &&
+      move.remaining_rows() <= settings_.cutover_rows) {
+    move.closing = true;
+    move.closed_at = now;
+  }
   return move.closing && move.log.empty() && move.unanswered.empty();
 }
 
-void ShardStore::give(core::Time now, const Outgoing& move, Out& out) {
+void ShardStore::hand_over_shard(core::Time now, const OutgoingMove& move, StoreOutput& out) {
   const ShardId id = move.attempt.shard;
-  const Held& held = durable_.kept.held.at(id);
-  HandOver over{move.attempt, held.shard, held.sequence};
+  const OwnedShard& held = durable_.kept.held.at(id);
+  HandOver over{.attempt = move.attempt, .shard = held.shard, .sequence = held.sequence};
   over.shard.owner = move.to;
   // If the new owner was a replica, swap roles so that the number of copies stays the same.
   std::replace(over.shard.replicas.begin(), over.shard.replicas.end(), move.to, self_);
   ++over.shard.epoch.conf_version;
   out.news.push_back(over.shard);
   out.samples.push_back({&kMoves, 1});
-  out.samples.push_back({&kWritePause, core::in_ms(now - move.closed_at)});
+  out.samples.push_back({&kWritePause, core::to_ms(now - move.closed_at)});
   outgoing_.erase(id);
-  persist(HandoffSent{std::move(over)}, out);
-  repeat_hand_over(now, id, out);
+  persist(SaveHandoffSent{std::move(over)}, out);
+  resend_hand_over(now, id, out);
 }
 
-void ShardStore::repeat_hand_over(core::Time now, ShardId shard, Out& out) {
+void ShardStore::resend_hand_over(core::Time now, ShardId shard, StoreOutput& out) {
   const HandOver& over = durable_.kept.given.at(shard).hand_over;
   out.send(over.shard.owner, over);
   handing_[shard] = now + settings_.resend;
 }
 
-void ShardStore::on(core::Time now, core::NodeId from, const ChunkAck& ack, Out& out) {
+void ShardStore::on_message(core::Time now, core::NodeId from, const ChunkAck& ack,
+                            StoreOutput& out) {
   const auto it = outgoing_.find(ack.attempt.shard);
   if (it == outgoing_.end() || it->second.attempt != ack.attempt || it->second.to != from) return;
-  Outgoing& move = it->second;
+  OutgoingMove& move = it->second;
   const std::size_t before = move.unanswered.size();
-  std::erase_if(move.unanswered, [&ack](const MoveChunk& chunk) { return chunk.number <= ack.number; });
+  std::erase_if(move.unanswered,
+                [&ack](const MoveChunk& chunk) { return chunk.number <= ack.number; });
   move.heard = true;
-  if (move.unanswered.size() != before) move.give_up_at = now + settings_.give_up, move.resend_at = now + settings_.resend;
-  if (pump(now, move, out)) give(now, Outgoing(move), out);
+  if (move.unanswered.size() != before) {
+    move.give_up_at = now + settings_.give_up;
+    move.resend_at = now + settings_.resend;
+  }
+  if (advance_move(now, move, out)) hand_over_shard(now, OutgoingMove(move), out);
 }
 
-void ShardStore::on(core::Time, core::NodeId, const Accepted& accepted, Out& out) {
+void ShardStore::on_message(core::Time, core::NodeId, const Accepted& accepted, StoreOutput& out) {
   const auto given = durable_.kept.given.find(accepted.shard);
   // Ignore a reply to an earlier handoff of the same shard.
-  if (given == durable_.kept.given.end() || accepted.epoch != given->second.hand_over.shard.epoch) return;
+  if (given == durable_.kept.given.end() || accepted.epoch != given->second.hand_over.shard.epoch)
+    return;
   handing_.erase(accepted.shard);
   persist(accepted, out);
 }
 
-void ShardStore::tick(core::Time now, Out& out) {
+void ShardStore::tick(core::Time now, StoreOutput& out) {
   std::vector<ShardId> moves;
   for (const auto& [id, move] : outgoing_) moves.push_back(id);
   for (const ShardId id : moves) {
-    Outgoing& move = outgoing_.at(id);
+    OutgoingMove& move = outgoing_.at(id);
     if (now >= move.give_up_at || (move.closing && now >= move.closed_at + settings_.write_pause)) {
-      // No other node owns it yet, so there is nothing to undo: writes resume, and the target's copy is useless.
+      // No other node owns it yet, so there is nothing to undo: writes resume, and the target's
+      // copy is useless.
       outgoing_.erase(id);
       out.samples.push_back({&kMovesFailed, 1});
       continue;
@@ -132,22 +154,24 @@ void ShardStore::tick(core::Time now, Out& out) {
       move.resend_at = now + settings_.resend;
       move.heard = false;
     }
-    if (pump(now, move, out)) give(now, Outgoing(move), out);
+    if (advance_move(now, move, out)) hand_over_shard(now, OutgoingMove(move), out);
   }
   std::vector<ShardId> silent;
   for (const auto& [id, given] : durable_.kept.given)
-    if (const auto at = handing_.find(id); at == handing_.end() || now >= at->second) silent.push_back(id);
-  for (const ShardId id : silent) repeat_hand_over(now, id, out);
+    if (const auto at = handing_.find(id); at == handing_.end() || now >= at->second)
+      silent.push_back(id);
+  for (const ShardId id : silent) resend_hand_over(now, id, out);
 }
 
-std::optional<core::Time> ShardStore::due() const {
+std::optional<core::Time> ShardStore::next_deadline() const {
   std::optional<core::Time> first;
   const auto at = [&first](core::Time time) { first = first ? std::min(*first, time) : time; };
   for (const auto& [id, move] : outgoing_) {
     at(move.give_up_at);
     if (move.closing) at(move.closed_at + settings_.write_pause);
     if (!move.unanswered.empty()) at(move.resend_at);
-    if (move.unanswered.size() < settings_.window && (!move.all_copied || !move.log.empty())) at(move.send_at);
+    if (move.unanswered.size() < settings_.window && (!move.all_copied || !move.log.empty()))
+      at(move.send_at);
   }
   for (const auto& [id, given] : durable_.kept.given) {
     const auto again = handing_.find(id);
@@ -156,31 +180,35 @@ std::optional<core::Time> ShardStore::due() const {
   return first;
 }
 
-void ShardStore::on(core::Time, core::NodeId from, const MoveChunk& chunk, Out& out) {
+void ShardStore::on_message(core::Time, core::NodeId from, const MoveChunk& chunk,
+                            StoreOutput& out) {
   const ShardState& kept = durable_.kept;
   // Ignore a late chunk from an old move: the shard has since arrived here or gone elsewhere.
   for (const Shard& known : kept.known.shards)
-    if (known.epoch > chunk.attempt.epoch && !common(known.range, chunk.range).empty()) return;
+    if (known.epoch > chunk.attempt.epoch && !intersection(known.range, chunk.range).empty())
+      return;
   const auto receiving = kept.receiving.find(chunk.attempt.shard);
   if (receiving != kept.receiving.end() && chunk.attempt < receiving->second.attempt) return;
   const bool same = receiving != kept.receiving.end() && chunk.attempt == receiving->second.attempt;
   const std::uint64_t have = same ? receiving->second.chunks : 0;
   if (chunk.number == have + 1) persist(chunk, out);
-  out.send(from, ChunkAck{chunk.attempt, std::max(have, chunk.number == have + 1 ? chunk.number : 0)});
+  out.send(from, ChunkAck{.attempt = chunk.attempt,
+                          .number = std::max(have, chunk.number == have + 1 ? chunk.number : 0)});
 }
 
-void ShardStore::on(core::Time, core::NodeId from, const HandOver& over, Out& out) {
+void ShardStore::on_message(core::Time, core::NodeId from, const HandOver& over, StoreOutput& out) {
   const ShardState& kept = durable_.kept;
   const auto receiving = kept.receiving.find(over.shard.id);
   if (receiving != kept.receiving.end() && receiving->second.attempt == over.attempt) {
-    persist(HandoffAccepted{over}, out);
+    persist(SaveHandoffAccepted{over}, out);
     out.news.push_back(over.shard);
   } else {
-    // Either a duplicate of a handoff already accepted, and perhaps passed on since, or one never meant for this node.
+    // Either a duplicate of a handoff already accepted, and perhaps passed on since, or one never
+    // meant for this node.
     const Shard* known = kept.known.find(over.shard.range.from);
     if (known == nullptr || known->epoch < over.shard.epoch) return;
   }
-  out.send(from, Accepted{over.shard.id, over.shard.epoch});
+  out.send(from, Accepted{.shard = over.shard.id, .epoch = over.shard.epoch});
 }
 
 }  // namespace sharding

@@ -13,25 +13,28 @@ partitioning::Usage usage_of(const ShardReport& report) {
 
 std::string PlacementSettings::conflict() const {
   // A merged shard must not be split again immediately, by either threshold.
-  if (split_bytes != 0 && merge_bytes >= split_bytes) return "merged shards (merge_bytes) would be split again (split_bytes)";
+  if (split_bytes != 0 && merge_bytes >= split_bytes)
+    return "merged shards (merge_bytes) would be split again (split_bytes)";
   if (split_load != 0 && merge_bytes != 0 && merge_load >= split_load)
     return "merged shards (merge_load) would be split again (split_load)";
   return "";
 }
 
-void Placement::on(core::Time now, const ShardReport& report) {
-  learn(now, report.shard);
+void Placement::on_report(core::Time now, const ShardReport& report) {
+  update_shard(now, report.shard);
   const auto known = reports_.find(report.shard.id);
-  if (known == reports_.end() || known->second.shard.epoch <= report.shard.epoch) reports_[report.shard.id] = report;
+  if (known == reports_.end() || known->second.shard.epoch <= report.shard.epoch)
+    reports_[report.shard.id] = report;
 }
 
-void Placement::learn(core::Time now, const Shard& shard) {
-  if (!table_.absorb(shard)) return;
+void Placement::update_shard(core::Time now, const Shard& shard) {
+  if (!table_.merge_newer(shard)) return;
   ++table_.version;
   shard_changed_[shard.id] = now;
   const auto pending = pending_.find(shard.id);
   if (pending == pending_.end() || shard.epoch <= pending->second.epoch) return;
-  if (pending->second.to != core::kNobody) node_changed_[pending->second.from] = node_changed_[pending->second.to] = now;
+  if (pending->second.to != core::kNobody)
+    node_changed_[pending->second.from] = node_changed_[pending->second.to] = now;
   pending_.erase(pending);
 }
 
@@ -42,15 +45,15 @@ const ShardReport* Placement::report_of(const Shard& shard) const {
 }
 
 double Placement::weight(const Shard& shard) const {
-  if (settings_.balance == Balance::count) return 1;
+  if (settings_.balance == BalanceBy::count) return 1;
   const ShardReport* report = report_of(shard);
   if (report == nullptr) return 0;
-  return settings_.balance == Balance::size ? static_cast<double>(report->bytes) : report->load;
+  return settings_.balance == BalanceBy::size ? static_cast<double>(report->bytes) : report->load;
 }
 
 // Each node's total, including shards being moved to it.
-Placement::Sums Placement::sums(const std::vector<core::NodeId>& nodes) const {
-  Sums all;
+Placement::NodeTotals Placement::node_totals(const std::vector<core::NodeId>& nodes) const {
+  NodeTotals all;
   for (const core::NodeId node : nodes) all[node] = 0;
   for (const Shard& shard : table_.shards) {
     const auto pending = pending_.find(shard.id);
@@ -61,104 +64,131 @@ Placement::Sums Placement::sums(const std::vector<core::NodeId>& nodes) const {
   return all;
 }
 
-std::optional<core::Time> Placement::changed(ShardId shard) const {
+std::optional<core::Time> Placement::last_changed(ShardId shard) const {
   const auto it = shard_changed_.find(shard);
   return it == shard_changed_.end() ? std::nullopt : std::optional(it->second);
 }
 
-bool Placement::rested(core::Time now, const std::map<std::uint64_t, core::Time>& since, std::uint64_t who) const {
+bool Placement::has_cooled_down(core::Time now, const std::map<std::uint64_t, core::Time>& since,
+                                std::uint64_t who) const {
   if (settings_.flaws.no_cooldown) return true;
   const auto changed = since.find(who);
   return changed == since.end() || now - changed->second >= settings_.cool_down;
 }
 
-bool Placement::ready(core::Time now, const Shard& shard) const {
-  return pending_.find(shard.id) == pending_.end() && report_of(shard) != nullptr && rested(now, shard_changed_, shard.id);
+bool Placement::can_take_order(core::Time now, const Shard& shard) const {
+  return pending_.find(shard.id) == pending_.end() && report_of(shard) != nullptr &&
+         has_cooled_down(now, shard_changed_, shard.id);
 }
 
-std::size_t Placement::busy(core::NodeId node) const {
-  return static_cast<std::size_t>(std::count_if(pending_.begin(), pending_.end(), [node](const auto& one) {
-    return one.second.to != core::kNobody && (one.second.from == node || one.second.to == node);
-  }));
+std::size_t Placement::pending_moves(core::NodeId node) const {
+  return static_cast<std::size_t>(
+      std::count_if(pending_.begin(), pending_.end(), [node](const auto& entry) {
+        return entry.second.to != core::kNobody &&
+               (entry.second.from == node || entry.second.to == node);
+      }));
 }
 
 std::size_t Placement::moves_in_progress() const {
   return static_cast<std::size_t>(
-      std::count_if(pending_.begin(), pending_.end(), [](const auto& one) { return one.second.to != core::kNobody; }));
+      std::count_if(pending_.begin(), pending_.end(),
+                    [](const auto& entry) { return entry.second.to != core::kNobody; }));
 }
 
 bool Placement::may_move(core::Time now, core::NodeId from, core::NodeId to) const {
-  return now >= next_move_ && moves_in_progress() < settings_.moves_at_once && busy(from) < settings_.moves_per_node &&
-         busy(to) < settings_.moves_per_node;
+  return now >= next_move_ && moves_in_progress() < settings_.max_moves &&
+         pending_moves(from) < settings_.moves_per_node &&
+         pending_moves(to) < settings_.moves_per_node;
 }
 
-void Placement::order_move(core::Time now, const Shard& shard, core::NodeId to, std::vector<Instruction>& out) {
+void Placement::order_move(core::Time now, const Shard& shard, core::NodeId to,
+                           std::vector<AddressedOrder>& out) {
   pending_[shard.id] = {shard.epoch, now, shard.owner, to};
-  next_move_ = now + core::Duration(static_cast<core::Duration::rep>(60e9 / settings_.moves_per_minute));
-  instruct(out, shard.owner, MoveShard{shard.id, shard.epoch, to});
+  next_move_ =
+      now + core::Duration(static_cast<core::Duration::rep>(60e9 / settings_.moves_per_minute));
+  add_order(out, shard.owner, MoveShard{.shard = shard.id, .epoch = shard.epoch, .to = to});
 }
 
-std::vector<Instruction> Placement::decide(core::Time now, const std::vector<core::NodeId>& nodes) {
-  std::vector<Instruction> out;
-  forget_old(now);
+std::vector<AddressedOrder> Placement::plan_orders(core::Time now,
+                                                   const std::vector<core::NodeId>& nodes) {
+  std::vector<AddressedOrder> out;
+  expire_pending(now);
   split(now, out);
   merge(now, out);
-  copy(now, nodes, out);
-  while (settings_.balance != Balance::nothing && balance(now, nodes, out)) {}
+  set_replicas(now, nodes, out);
+  while (settings_.balance != BalanceBy::nothing && balance(now, nodes, out)) {}
   return out;
 }
 
-void Placement::forget_old(core::Time now) {
-  std::erase_if(pending_, [&](const auto& one) { return now - one.second.at >= settings_.patience; });
+void Placement::expire_pending(core::Time now) {
+  std::erase_if(pending_, [&](const auto& entry) {
+    return now - entry.second.at >= settings_.order_timeout;
+  });
   // The IDs of merged shards are never reused.
-  const auto gone = [this](const auto& one) {
-    return std::none_of(table_.shards.begin(), table_.shards.end(), [&](const Shard& shard) { return shard.id == one.first; });
+  const auto gone = [this](const auto& entry) {
+    return std::none_of(table_.shards.begin(), table_.shards.end(),
+                        [&](const Shard& shard) { return shard.id == entry.first; });
   };
-  std::erase_if(reports_, gone), std::erase_if(shard_changed_, gone), std::erase_if(pending_, gone);
+  std::erase_if(reports_, gone);
+  std::erase_if(shard_changed_, gone);
+  std::erase_if(pending_, gone);
 }
 
-void Placement::split(core::Time now, std::vector<Instruction>& out) {
+void Placement::split(core::Time now, std::vector<AddressedOrder>& out) {
   for (const Shard& shard : table_.shards) {
-    if (!ready(now, shard)) continue;
+    if (!can_take_order(now, shard)) continue;
     const ShardReport& report = *report_of(shard);
     std::string at;
     if (settings_.thresholds().too_large(usage_of(report))) at = report.size_cut;
     if (at.empty() && settings_.thresholds().too_busy(usage_of(report))) at = report.load_cut;
     if (at.empty()) continue;
     pending_[shard.id] = {shard.epoch, now, {}, {}};
-    instruct(out, shard.owner, SplitShard{shard.id, shard.epoch, at, fresh_++});
+    add_order(out, shard.owner,
+              SplitShard{.shard = shard.id, .epoch = shard.epoch, .at = at, .fresh = fresh_++});
   }
 }
 
-void Placement::merge(core::Time now, std::vector<Instruction>& out) {
+void Placement::merge(core::Time now, std::vector<AddressedOrder>& out) {
   if (settings_.merge_bytes == 0) return;
   for (std::size_t i = 0; i + 1 < table_.shards.size(); ++i) {
     const Shard &left = table_.shards[i], &right = table_.shards[i + 1];
-    if (!ready(now, left) || !ready(now, right)) continue;
-    if (!settings_.thresholds().should_merge(usage_of(*report_of(left)), usage_of(*report_of(right)))) continue;
+    if (!can_take_order(now, left) || !can_take_order(now, right)) continue;
+    if (!settings_.thresholds().should_merge(usage_of(*report_of(left)),
+                                             usage_of(*report_of(right))))
+      continue;
     if (left.owner != right.owner) {
       // First move both to the same node; a replica there would have to be moved away beforehand.
-      const bool copy = std::find(right.replicas.begin(), right.replicas.end(), left.owner) != right.replicas.end();
+      const bool copy = std::find(right.replicas.begin(), right.replicas.end(), left.owner) !=
+                        right.replicas.end();
       if (!copy && may_move(now, right.owner, left.owner)) order_move(now, right, left.owner, out);
       continue;
     }
     pending_[left.id] = pending_[right.id] = {std::max(left.epoch, right.epoch), now, {}, {}};
-    instruct(out, left.owner, MergeShards{left.id, left.epoch, right.id, right.epoch});
+    add_order(out, left.owner,
+              MergeShards{.left = left.id,
+                          .left_epoch = left.epoch,
+                          .right = right.id,
+                          .right_epoch = right.epoch});
   }
 }
 
-// A single hot key cannot be split. The replica goes to the least loaded node, according to the owners' reports.
-void Placement::copy(core::Time now, const std::vector<core::NodeId>& nodes, std::vector<Instruction>& out) {
+// A single hot key cannot be split. The replica goes to the least loaded node, according to the
+// owners' reports.
+void Placement::set_replicas(core::Time now, const std::vector<core::NodeId>& nodes,
+                             std::vector<AddressedOrder>& out) {
   if (settings_.copy_reads == 0) return;
   std::map<core::NodeId, double> loads;
   for (const core::NodeId node : nodes) loads[node] = 0;
   for (const Shard& shard : table_.shards)
-    if (const ShardReport* report = report_of(shard); report != nullptr && loads.count(shard.owner) != 0)
+    if (const ShardReport* report = report_of(shard);
+        report != nullptr && loads.count(shard.owner) != 0)
       loads[shard.owner] += report->load;
   for (const Shard& shard : table_.shards) {
-    if (!ready(now, shard)) continue;
+    if (!can_take_order(now, shard)) continue;
     const ShardReport& report = *report_of(shard);
-    if (report.reads <= settings_.copy_reads || !report.load_cut.empty() || shard.replicas.size() >= settings_.copies) continue;
+    if (report.reads <= settings_.copy_reads || !report.load_cut.empty() ||
+        shard.replicas.size() >= settings_.copies)
+      continue;
     std::vector<core::NodeId> holders = shard.replicas;
     holders.push_back(shard.owner);
     const core::NodeId best = partitioning::lightest_node(loads, holders);
@@ -167,29 +197,40 @@ void Placement::copy(core::Time now, const std::vector<core::NodeId>& nodes, std
     replicas.push_back(best);
     loads.at(best) += report.reads / 2;
     pending_[shard.id] = {shard.epoch, now, {}, {}};
-    instruct(out, shard.owner, CopyShard{shard.id, shard.epoch, std::move(replicas)});
+    add_order(
+        out, shard.owner,
+        SetReadReplicas{.shard = shard.id, .epoch = shard.epoch, .replicas = std::move(replicas)});
   }
 }
 
 // Orders the most helpful move. Returns false if no move helps or none is allowed.
-bool Placement::balance(core::Time now, const std::vector<core::NodeId>& nodes, std::vector<Instruction>& out) {
+bool Placement::balance(core::Time now, const std::vector<core::NodeId>& nodes,
+                        std::vector<AddressedOrder>& out) {
   std::vector<partitioning::MovableCopy> candidates;
   for (const Shard& shard : table_.shards)
-    if (ready(now, shard))
-      candidates.push_back({.piece = shard.id, .node = shard.owner, .weight = weight(shard), .copies = shard.replicas});
+    if (can_take_order(now, shard))
+      candidates.push_back({.piece = shard.id,
+                            .node = shard.owner,
+                            .weight = weight(shard),
+                            .copies = shard.replicas});
   const auto is_allowed = [&](core::NodeId from, core::NodeId to) {
-    const bool measured = rested(now, node_changed_, from) && rested(now, node_changed_, to);
-    return may_move(now, from, to) && (measured || settings_.balance != Balance::load);
+    const bool measured =
+        has_cooled_down(now, node_changed_, from) && has_cooled_down(now, node_changed_, to);
+    return may_move(now, from, to) && (measured || settings_.balance != BalanceBy::load);
   };
-  const auto best = partitioning::best_move(sums(nodes), candidates, settings_.tolerance, is_allowed);
+  const auto best =
+      partitioning::best_move(node_totals(nodes), candidates, settings_.tolerance, is_allowed);
   if (best) order_move(now, *find(static_cast<ShardId>(best->piece)), best->to, out);
   return best.has_value();
 }
 
 double Placement::imbalance(const std::vector<core::NodeId>& nodes) const {
-  const Sums all = sums(nodes);
+  const NodeTotals all = node_totals(nodes);
   double total = 0, most = 0;
-  for (const auto& [node, sum] : all) total += sum, most = std::max(most, sum);
+  for (const auto& [node, sum] : all) {
+    total += sum;
+    most = std::max(most, sum);
+  }
   return total > 0 ? (most * static_cast<double>(all.size()) / total - 1) * 100 : 0;
 }
 

@@ -9,7 +9,7 @@ namespace sharding {
 namespace {
 
 // Parses a comma-separated list.
-std::vector<std::string> read_list(std::string_view text) {
+std::vector<std::string> split_commas(std::string_view text) {
   std::vector<std::string> parts;
   while (!text.empty()) {
     const auto comma = std::min(text.find(','), text.size());
@@ -20,77 +20,85 @@ std::vector<std::string> read_list(std::string_view text) {
 }
 
 // The cluster's initial table, or the one already on disk.
-Table first_table(const Table& kept, const DriverSettings& settings, const std::vector<core::NodeId>& servers) {
+Table initial_table(const Table& kept, const DriverSettings& settings,
+                    const std::vector<core::NodeId>& servers) {
   if (!kept.shards.empty() || servers.empty()) return kept;
-  if (settings.order == Order::key) return partitioning::range_table(read_list(settings.cuts), servers, settings.replicas);
+  if (settings.order == KeyOrder::key)
+    return partitioning::range_table(split_commas(settings.split_points), servers,
+                                     settings.replicas);
   return even_table(settings.order, settings.shards, servers, settings.replicas);
 }
 
 }  // namespace
 
 std::string DriverSettings::conflict() const {
-  if (order == Order::key) {
-    const auto parts = read_list(cuts);
+  if (order == KeyOrder::key) {
+    const auto parts = split_commas(split_points);
     for (std::size_t i = 0; i < parts.size(); ++i)
-      if (parts[i].empty() || (i > 0 && parts[i] <= parts[i - 1])) return "the cuts must be non-empty and in ascending order";
-  } else if (!cuts.empty()) {
+      if (parts[i].empty() || (i > 0 && parts[i] <= parts[i - 1]))
+        return "split_points must be non-empty and in ascending order";
+  } else if (!split_points.empty()) {
     return "only a store ordered by key can be cut at keys (order)";
   }
   return "";
 }
 
-PlacementDriver::PlacementDriver(const core::Roster& roster, const Settings& settings, Durable durable)
+PlacementDriver::PlacementDriver(const core::Roster& roster, const Settings& settings,
+                                 Durable durable)
     : id_(roster.self),
       names_(roster.names),
       settings_(settings),
       servers_(roster.servers()),
       founding_(durable.table.shards.empty()),
-      placement_(first_table(durable.table, settings, servers_), durable.ids.next, settings.rules) {}
+      placement_(initial_table(durable.table, settings, servers_), durable.ids.next,
+                 settings.rules) {}
 
 void PlacementDriver::start(Step& step) {
   if (founding_ && !table().shards.empty()) {
-    step.persist(ShardState{table(), {}, {}, {}});
+    step.persist(ShardState{.known = table(), .held = {}, .receiving = {}, .given = {}});
     ShardId last = 0;
     for (const Shard& shard : table().shards) last = std::max(last, shard.id);
-    step.persist(clients::TakeNumbers{last + 1});
+    step.persist(clients::ReserveNumbers{last + 1});
     placement_ = Placement(table(), last + 1, settings_.rules);
   }
   publish_table(step);
-  step.set_timer(Alarm::place, settings_.interval);
+  step.set_timer(TimerKind::place, settings_.interval);
 }
 
 void PlacementDriver::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
   placement_.set(settings_.rules);
   ordered_.rested.reset();  // It was issued under the old cool-down.
-  step.set_timer(Alarm::place, settings_.interval);
+  step.set_timer(TimerKind::place, settings_.interval);
 }
 
-void PlacementDriver::on_timer(Step& step, core::Timer<Alarm>) {
-  step.set_timer(Alarm::place, settings_.interval);
-  const auto nodes = up(step.now);
+void PlacementDriver::on_timer(Step& step, core::Timer<TimerKind>) {
+  step.set_timer(TimerKind::place, settings_.interval);
+  const auto nodes = live_nodes(step.now);
   if (settings_.active) {
-    const auto orders = placement_.decide(step.now, nodes);
-    send(step, orders);
+    const auto orders = placement_.plan_orders(step.now, nodes);
+    send_orders(step, orders);
     ordered_.rested.reset();
     ordered_.count += orders.size();
-    for (const auto& one : orders)
+    for (const auto& item : orders)
       std::visit(
           [&](const auto& order) {
             ShardId shard{};
             if constexpr (requires { order.shard; }) shard = order.shard;
             else shard = order.left;
-            const auto changed = placement_.changed(shard);
-            if (changed && (!ordered_.rested || step.now - *changed < *ordered_.rested))
-              ordered_.rested = step.now - *changed, ordered_.shard = shard;
+            const auto changed = placement_.last_changed(shard);
+            if (changed && (!ordered_.rested || step.now - *changed < *ordered_.rested)) {
+              ordered_.rested = step.now - *changed;
+              ordered_.shard = shard;
+            }
           },
-          one.order);
+          item.order);
   }
   publish_table(step);
-  show_all(step, nodes);
+  update_insides(step, nodes);
 }
 
-void PlacementDriver::show_all(Step& step, const std::vector<core::NodeId>& nodes) const {
+void PlacementDriver::update_insides(Step& step, const std::vector<core::NodeId>& nodes) const {
   step.gauge(kMovesInProgress, static_cast<double>(placement_.moves_in_progress()));
   step.gauge(kImbalance, placement_.imbalance(nodes));
   step.gauge(kShards, static_cast<double>(table().shards.size()));
@@ -102,105 +110,111 @@ void PlacementDriver::publish_table(Step& step) const {
   for (const auto server : servers_) step.send(server, table());
 }
 
-std::vector<core::NodeId> PlacementDriver::up(core::Time now) const {
+std::vector<core::NodeId> PlacementDriver::live_nodes(core::Time now) const {
   std::vector<core::NodeId> all;
-  for (const auto& [node, at] : heard_)
+  for (const auto& [node, at] : last_contact_)
     if (now - at <= settings_.interval * kMissed) all.push_back(node);
   return all;
 }
 
-void PlacementDriver::learn(Step& step, const Shard& shard) {
+void PlacementDriver::update_shard(Step& step, const Shard& shard) {
   const auto before = table().version;
-  placement_.learn(step.now, shard);
-  if (table().version != before) step.persist(Learned{shard});
+  placement_.update_shard(step.now, shard);
+  if (table().version != before) step.persist(SaveRoute{shard});
 }
 
 void PlacementDriver::on_message(Step& step, core::NodeId from, const ShardReport& m) {
-  check_nodes(m.shard);
-  heard_[from] = step.now;
-  learn(step, m.shard);
-  placement_.on(step.now, m);
-  up_ = up(step.now).size();
+  validate_node_ids(m.shard);
+  last_contact_[from] = step.now;
+  update_shard(step, m.shard);
+  placement_.on_report(step.now, m);
+  up_ = live_nodes(step.now).size();
 }
 
 void PlacementDriver::on_message(Step& step, core::NodeId from, const Table& m) {
-  for (const Shard& shard : m.shards) check_nodes(shard);
-  heard_[from] = step.now;
-  for (const Shard& shard : m.shards) learn(step, shard);
+  for (const Shard& shard : m.shards) validate_node_ids(shard);
+  last_contact_[from] = step.now;
+  for (const Shard& shard : m.shards) update_shard(step, shard);
 }
 
-void PlacementDriver::send(Step& step, const std::vector<Instruction>& orders) {
+void PlacementDriver::send_orders(Step& step, const std::vector<AddressedOrder>& orders) {
   if (orders.empty()) return;
-  step.persist(clients::TakeNumbers{placement_.fresh()});
-  for (const Instruction& one : orders)
+  step.persist(clients::ReserveNumbers{placement_.next_shard_id()});
+  for (const AddressedOrder& item : orders)
     std::visit(
         [&](const auto& order) {
           if constexpr (std::is_same_v<std::remove_cvref_t<decltype(order)>, MoveShard>) {
             step.count(kMovesOrdered);
-            step.log("orders " + names_.of(one.to) + " to move shard " + std::to_string(order.shard) + " to " +
-                     names_.of(order.to));
+            step.log("orders " + names_.of(item.to) + " to move shard " +
+                     std::to_string(order.shard) + " to " + names_.of(order.to));
           }
-          step.send(one.to, order);
+          step.send(item.to, order);
         },
-        one.order);
+        item.order);
 }
 
 // --- Manual orders.
 
-core::NodeId PlacementDriver::server(std::string_view name) const {
+core::NodeId PlacementDriver::find_server(std::string_view name) const {
   const core::NodeId node = names_.find(name);
   return std::find(servers_.begin(), servers_.end(), node) == servers_.end() ? core::kNobody : node;
 }
 
-std::string PlacementDriver::copy(core::Time now, ShardId shard, std::string_view list, std::vector<Instruction>& orders) {
+std::string PlacementDriver::set_replicas(core::Time now, ShardId shard, std::string_view list,
+                                          std::vector<AddressedOrder>& orders) {
   std::vector<core::NodeId> nodes;
   if (list != "none")
-    for (const auto& name : read_list(list)) {
-      nodes.push_back(server(name));
+    for (const auto& name : split_commas(list)) {
+      nodes.push_back(find_server(name));
       if (nodes.back() == core::kNobody) return "there is no shard server `" + name + "`";
     }
-  return placement_.copy(now, shard, std::move(nodes), orders);
+  return placement_.set_replicas(now, shard, std::move(nodes), orders);
 }
 
 std::string PlacementDriver::on_admin_command(Step& step, std::string_view line) {
   const auto words = core::split_words(line);
-  std::vector<Instruction> orders;
+  std::vector<AddressedOrder> orders;
   std::string why;
-  ShardId one = 0, other = 0;
-  const bool numbered = words.size() > 1 && core::parse(words[1], one);
-  if (numbered && words[0] == "split" && (words.size() == 2 || (words.size() == 4 && words[2] == "at"))) {
+  ShardId shard_id = 0, other = 0;
+  const bool numbered = words.size() > 1 && core::parse(words[1], shard_id);
+  if (numbered && words[0] == "split" &&
+      (words.size() == 2 || (words.size() == 4 && words[2] == "at"))) {
     std::string at;
-    if (words.size() == 4) at = cut_at(table().order, point_of(table().order, words[3]));
-    why = placement_.split(step.now, one, at, orders);
+    if (words.size() == 4) at = align_split_point(table().order, point_of(table().order, words[3]));
+    why = placement_.split(step.now, shard_id, at, orders);
   } else if (numbered && words[0] == "merge" && words.size() == 3 && core::parse(words[2], other)) {
-    why = placement_.merge(step.now, one, other, orders);
+    why = placement_.merge(step.now, shard_id, other, orders);
   } else if (numbered && words[0] == "move" && words.size() == 3) {
-    const core::NodeId to = server(words[2]);
-    why = to == core::kNobody ? "there is no shard server `" + words[2] + "`" : placement_.move(step.now, one, to, orders);
+    const core::NodeId to = find_server(words[2]);
+    why = to == core::kNobody ? "there is no shard server `" + words[2] + "`"
+                              : placement_.move(step.now, shard_id, to, orders);
   } else if (numbered && words[0] == "copy" && words.size() == 3) {
-    why = copy(step.now, one, words[2], orders);
+    why = set_replicas(step.now, shard_id, words[2], orders);
   } else {
-    return clients::expected_one_of(kAdminCommands);
+    return clients::format_expected_commands(kAdminCommands);
   }
-  send(step, orders);
+  send_orders(step, orders);
   return why;
 }
 
 // --- Invariants.
 
-std::string DriverInvariants::after(std::span<const PlacementDriver* const> all, std::size_t stepped) {
+std::string DriverInvariants::after(std::span<const PlacementDriver* const> all,
+                                    std::size_t stepped) {
   const PlacementDriver* node = all[stepped];
   if (node == nullptr) return "";
-  if (const auto why = not_a_partition(node->table()); !why.empty() && !node->table().shards.empty()) return why;
-  Table& known = known_[stepped];
+  if (const auto why = check_full_coverage(node->table());
+      !why.empty() && !node->table().shards.empty())
+    return why;
+  Table& known = last_tables_[stepped];
   if (known.shards != node->table().shards) {
-    if (const auto why = went_back(known, node->table()); !why.empty()) return why;
+    if (const auto why = check_table_monotonic(known, node->table()); !why.empty()) return why;
     known = node->table();
   }
-  const auto& ordered = node->ordered();
+  const auto& ordered = node->last_order();
   if (ordered.rested && *ordered.rested < node->settings().rules.cool_down)
-    return "shard " + std::to_string(ordered.shard) + " got an order " + core::text(*ordered.rested) +
-           " after it had changed, before its cool-down ended";
+    return "shard " + std::to_string(ordered.shard) + " got an order " +
+           core::text(*ordered.rested) + " after it had changed, before its cool-down ended";
   return "";
 }
 

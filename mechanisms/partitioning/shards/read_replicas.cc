@@ -12,16 +12,19 @@ bool has_copy(const Shard& shard, core::NodeId node) {
 }
 
 // Both describe the same shard with the same range, whoever owns it.
-bool same_range(const Shard& a, const Shard& b) { return a.id == b.id && a.epoch.version == b.epoch.version; }
+bool same_range(const Shard& a, const Shard& b) {
+  return a.id == b.id && a.epoch.version == b.epoch.version;
+}
 
 }  // namespace
 
 // --- The owner's side.
 
-void ReadReplicas::wrote_all(const Held& held, std::span<const Row> rows, CopyOut& out) {
+void ReadReplicas::on_writes(const OwnedShard& held, std::span<const Row> rows,
+                             ReadReplicaOutput& out) {
   const auto it = feeds_.find(held.shard.id);
   if (it == feeds_.end()) return;
-  Feed& feed = it->second;
+  ReplicationFeed& feed = it->second;
   for (const Row& row : rows) {
     feed.log.push_back(row);
     if (feed.log.size() - feed.gone > settings_.backlog) ++feed.gone;
@@ -29,57 +32,74 @@ void ReadReplicas::wrote_all(const Held& held, std::span<const Row> rows, CopyOu
   feed.sequence = held.sequence;
   // Trim in batches, since erasing one row would shift all the others.
   if (2 * feed.gone > feed.log.size())
-    feed.log.erase(feed.log.begin(), feed.log.begin() + static_cast<std::ptrdiff_t>(std::exchange(feed.gone, 0)));
+    feed.log.erase(feed.log.begin(),
+                   feed.log.begin() + static_cast<std::ptrdiff_t>(std::exchange(feed.gone, 0)));
   for (const core::NodeId to : feed.shard.replicas)
-    out.sends.push_back(
-        {to, CopyWrites{feed.shard, feed.sequence - rows.size(), {rows.begin(), rows.end()}, feed.sequence, feed.oldest()}});
+    out.sends.push_back({to, CopyWrites{.shard = feed.shard,
+                                        .after = feed.sequence - rows.size(),
+                                        .rows = {rows.begin(), rows.end()},
+                                        .sequence = feed.sequence,
+                                        .oldest = feed.oldest()}});
 }
 
-void ReadReplicas::announce(const Feed& feed, CopyOut& out) const {
+void ReadReplicas::announce(const ReplicationFeed& feed, ReadReplicaOutput& out) const {
   for (const core::NodeId to : feed.shard.replicas)
-    out.sends.push_back({to, CopyWrites{feed.shard, feed.sequence, {}, feed.sequence, feed.oldest()}});
+    out.sends.push_back({to, CopyWrites{.shard = feed.shard,
+                                        .after = feed.sequence,
+                                        .rows = {},
+                                        .sequence = feed.sequence,
+                                        .oldest = feed.oldest()}});
 }
 
-void ReadReplicas::look(core::Time now, const ShardState& kept, CopyOut& out) {
-  std::erase_if(feeds_, [&](const auto& one) {
-    const auto held = kept.held.find(one.first);
+void ReadReplicas::reconcile(core::Time now, const ShardState& kept, ReadReplicaOutput& out) {
+  std::erase_if(feeds_, [&](const auto& entry) {
+    const auto held = kept.held.find(entry.first);
     return held == kept.held.end() || held->second.shard.replicas.empty();
   });
   for (const auto& [id, held] : kept.held) {
     if (held.shard.replicas.empty()) continue;
     if (feeds_.empty()) announce_at_ = now + settings_.announce;
     const auto [it, fresh] = feeds_.try_emplace(id);
-    Feed& feed = it->second;
+    ReplicationFeed& feed = it->second;
     if (!fresh && feed.shard.epoch == held.shard.epoch) continue;
     // A different range means a different log.
-    if (!same_range(feed.shard, held.shard) || feed.sequence != held.sequence) feed = {held.shard, held.sequence, {}, 0};
+    if (!same_range(feed.shard, held.shard) || feed.sequence != held.sequence)
+      feed = {held.shard, held.sequence, {}, 0};
     feed.shard = held.shard;
     announce(feed, out);
   }
-  std::erase_if(copies_, [&](const auto& one) {
-    const Shard& shard = one.second.shard;
+  std::erase_if(copies_, [&](const auto& entry) {
+    const Shard& shard = entry.second.shard;
     return std::any_of(kept.known.shards.begin(), kept.known.shards.end(), [&](const Shard& known) {
-      if (known.epoch <= shard.epoch || common(known.range, shard.range).empty()) return false;
+      if (known.epoch <= shard.epoch || intersection(known.range, shard.range).empty())
+        return false;
       return !same_range(known, shard) || !has_copy(known, self_);
     });
   });
 }
 
-void ReadReplicas::tick(core::Time now, const ShardState& kept, CopyOut& out) {
+void ReadReplicas::tick(core::Time now, const ShardState& kept, ReadReplicaOutput& out) {
   if (now < announce_at_) return;
   announce_at_ = now + settings_.announce;
-  look(now, kept, out);
+  reconcile(now, kept, out);
   for (const auto& [id, feed] : feeds_) announce(feed, out);
 }
 
-void ReadReplicas::on(core::NodeId from, const AskCopy& ask, const ShardState& kept, CopyOut& out) {
+void ReadReplicas::on_message(core::NodeId from, const FetchCopy& ask, const ShardState& kept,
+                              ReadReplicaOutput& out) {
   const auto it = feeds_.find(ask.shard);
   const auto held = kept.held.find(ask.shard);
   if (it == feeds_.end() || held == kept.held.end()) return;
-  const Feed& feed = it->second;
+  const ReplicationFeed& feed = it->second;
   if (feed.shard.epoch.version != ask.epoch.version || !has_copy(feed.shard, from)) return;
   if (ask.rows) {
-    CopyRows part{feed.shard, ask.number, feed.sequence, ask.from, {}, {}, false};
+    CopyRows part{.shard = feed.shard,
+                  .number = ask.number,
+                  .sequence = feed.sequence,
+                  .from = ask.from,
+                  .rows = {},
+                  .next = {},
+                  .last = false};
     const Range rest{ask.from, feed.shard.range.until};
     part.rows = held->second.store.scan_bytes(rest, settings_.chunk_bytes);
     // The last point followed by a zero byte is the next possible point.
@@ -87,11 +107,15 @@ void ReadReplicas::on(core::NodeId from, const AskCopy& ask, const ShardState& k
     part.last = held->second.store.scan({part.next, rest.until}, 1).empty();
     return out.sends.push_back({from, std::move(part)});
   }
-  CopyWrites writes{feed.shard, ask.sequence, {}, feed.sequence, feed.oldest()};
+  CopyWrites writes{.shard = feed.shard,
+                    .after = ask.sequence,
+                    .rows = {},
+                    .sequence = feed.sequence,
+                    .oldest = feed.oldest()};
   std::uint64_t bytes = 0;
   if (ask.sequence + 1 >= feed.oldest())
-    for (std::uint64_t next = ask.sequence + 1; next <= feed.sequence && (writes.rows.empty() || bytes < settings_.chunk_bytes);
-         ++next) {
+    for (std::uint64_t next = ask.sequence + 1;
+         next <= feed.sequence && (writes.rows.empty() || bytes < settings_.chunk_bytes); ++next) {
       writes.rows.push_back(feed.log[feed.gone + (next - feed.oldest())]);
       bytes += writes.rows.back().bytes();
     }
@@ -100,25 +124,35 @@ void ReadReplicas::on(core::NodeId from, const AskCopy& ask, const ShardState& k
 
 // --- The replica's side.
 
-void ReadReplicas::begin(core::Time now, Copy& copy, const Shard& shard, core::Rng& rng, CopyOut& out) {
-  // Random, because a counter would repeat after a crash and old replies would be mistaken for new ones.
+void ReadReplicas::begin(core::Time now, ReadReplica& copy, const Shard& shard, core::Rng& rng,
+                         ReadReplicaOutput& out) {
+  // Random, because a counter would repeat after a crash and old replies would be mistaken for new
+  // ones.
   copy = {shard, {}, rng.next(), shard.range.from, false, 0, 0, copy.owner_has, {}, now};
   ++out.begun;
-  ask(now, copy, out);
+  request_updates(now, copy, out);
 }
 
-void ReadReplicas::ask(core::Time now, Copy& copy, CopyOut& out) const {
+void ReadReplicas::request_updates(core::Time now, ReadReplica& copy,
+                                   ReadReplicaOutput& out) const {
   if (copy.asked && now < *copy.asked + settings_.resend) return;
   copy.asked = now;
-  out.sends.push_back(
-      {copy.shard.owner, AskCopy{copy.shard.id, copy.shard.epoch, copy.number, !copy.all_rows, copy.next, copy.sequence}});
+  out.sends.push_back({copy.shard.owner, FetchCopy{.shard = copy.shard.id,
+                                                   .epoch = copy.shard.epoch,
+                                                   .number = copy.number,
+                                                   .rows = !copy.all_rows,
+                                                   .from = copy.next,
+                                                   .sequence = copy.sequence}});
 }
 
-void ReadReplicas::on(core::Time now, core::NodeId, const CopyRows& part, CopyOut& out) {
+void ReadReplicas::on_message(core::Time now, core::NodeId, const CopyRows& part,
+                              ReadReplicaOutput& out) {
   const auto it = copies_.find(part.shard.id);
   if (it == copies_.end()) return;
-  Copy& copy = it->second;
-  if (part.number != copy.number || !same_range(part.shard, copy.shard) || copy.all_rows || part.from != copy.next) return;
+  ReadReplica& copy = it->second;
+  if (part.number != copy.number || !same_range(part.shard, copy.shard) || copy.all_rows ||
+      part.from != copy.next)
+    return;
   if (part.from == copy.shard.range.from) copy.sequence = part.sequence;
   copy.newest = std::max(copy.newest, part.sequence);
   copy.owner_has = std::max(copy.owner_has, part.sequence);
@@ -126,12 +160,12 @@ void ReadReplicas::on(core::Time now, core::NodeId, const CopyRows& part, CopyOu
   copy.next = part.next;
   copy.all_rows = part.last;
   copy.asked.reset();
-  if (!copy.all_rows || copy.sequence < copy.owner_has) ask(now, copy, out);
+  if (!copy.all_rows || copy.sequence < copy.owner_has) request_updates(now, copy, out);
   else copy.whole_at = now;
 }
 
 // Applies the next writes, skipping those already present.
-void ReadReplicas::put(Copy& copy, const CopyWrites& writes) const {
+void ReadReplicas::apply_writes(ReadReplica& copy, const CopyWrites& writes) const {
   std::uint64_t number = writes.after;
   for (const Row& row : writes.rows) {
     ++number;
@@ -143,14 +177,14 @@ void ReadReplicas::put(Copy& copy, const CopyWrites& writes) const {
   }
 }
 
-void ReadReplicas::on(core::Time now, core::NodeId from, const CopyWrites& writes, const Table& known, core::Rng& rng,
-                      CopyOut& out) {
+void ReadReplicas::on_message(core::Time now, core::NodeId from, const CopyWrites& writes,
+                              const Table& known, core::Rng& rng, ReadReplicaOutput& out) {
   const Shard& shard = writes.shard;
   if (shard.owner != from || !has_copy(shard, self_)) return;
-  for (const Shard& one : known.shards)
-    if (one.epoch > shard.epoch && !common(one.range, shard.range).empty()) return;
+  for (const Shard& item : known.shards)
+    if (item.epoch > shard.epoch && !intersection(item.range, shard.range).empty()) return;
   const auto [it, fresh] = copies_.try_emplace(shard.id);
-  Copy& copy = it->second;
+  ReadReplica& copy = it->second;
   if (!fresh && same_range(shard, copy.shard) && shard.epoch < copy.shard.epoch) return;
   if (fresh || !same_range(shard, copy.shard)) {
     copy.owner_has = writes.sequence;
@@ -160,31 +194,34 @@ void ReadReplicas::on(core::Time now, core::NodeId from, const CopyWrites& write
   if (copy.shard.owner != shard.owner) copy.asked.reset();
   copy.shard = shard;
   copy.owner_has = std::max(copy.owner_has, writes.sequence);
-  if (copy.all_rows) put(copy, writes);
+  if (copy.all_rows) apply_writes(copy, writes);
   const bool lost = copy.all_rows && copy.sequence + 1 < writes.oldest;
   if (lost) return begin(now, copy, shard, rng, out);
-  if (!copy.all_rows || copy.sequence < copy.owner_has) return ask(now, copy, out);
+  if (!copy.all_rows || copy.sequence < copy.owner_has) return request_updates(now, copy, out);
   // An old message says nothing about the present.
   if (writes.sequence == copy.owner_has) copy.whole_at = now;
 }
 
-const Copy* ReadReplicas::find(Epoch assumed, const std::string& point) const {
+const ReadReplica* ReadReplicas::find(Epoch assumed, const std::string& point) const {
   for (const auto& [id, copy] : copies_)
-    if (copy.shard.epoch == assumed && copy.shard.range.holds(point)) return &copy;
+    if (copy.shard.epoch == assumed && copy.shard.range.contains(point)) return &copy;
   return nullptr;
 }
 
-const Copy* ReadReplicas::serving(core::Time now, Epoch assumed, const std::string& point) const {
-  const Copy* copy = find(assumed, point);
+const ReadReplica* ReadReplicas::serving(core::Time now, Epoch assumed,
+                                         const std::string& point) const {
+  const ReadReplica* copy = find(assumed, point);
   if (copy == nullptr) return nullptr;
-  if (!copy->whole() && !settings_.flaws.serve_partial_copy) return nullptr;
-  if (now - copy->whole_at > settings_.max_lag && !settings_.flaws.replicas_lag_unseen) return nullptr;
+  if (!copy->is_complete() && !settings_.flaws.serve_partial_copy) return nullptr;
+  if (now - copy->whole_at > settings_.max_lag && !settings_.flaws.replicas_lag_unseen)
+    return nullptr;
   return copy;
 }
 
-std::size_t ReadReplicas::whole() const {
+std::size_t ReadReplicas::complete_count() const {
   return static_cast<std::size_t>(
-      std::count_if(copies_.begin(), copies_.end(), [](const auto& one) { return one.second.whole(); }));
+      std::count_if(copies_.begin(), copies_.end(),
+                    [](const auto& entry) { return entry.second.is_complete(); }));
 }
 
 core::Duration ReadReplicas::lag(core::Time now) const {
@@ -193,9 +230,10 @@ core::Duration ReadReplicas::lag(core::Time now) const {
   return longest;
 }
 
-std::uint64_t ReadReplicas::behind() const {
+std::uint64_t ReadReplicas::writes_behind() const {
   std::uint64_t writes = 0;
-  for (const auto& [id, copy] : copies_) writes += copy.owner_has - std::min(copy.owner_has, copy.sequence);
+  for (const auto& [id, copy] : copies_)
+    writes += copy.owner_has - std::min(copy.owner_has, copy.sequence);
   return writes;
 }
 

@@ -10,116 +10,129 @@ namespace {
 
 std::vector<Shard> owned_by(const Server& node) {
   std::vector<Shard> all;
-  for (const auto& [id, held] : node.kept().held) all.push_back(held.shard);
+  for (const auto& [id, held] : node.shard_state().held) all.push_back(held.shard);
   return all;
 }
 
-std::uint64_t version_of(const Held& held, const std::string& point) {
+std::uint64_t version_of(const OwnedShard& held, const std::string& point) {
   const std::string* row = held.store.get(point);
-  return row == nullptr ? 0 : unpacked(*row).version;
+  return row == nullptr ? 0 : decode_cell(*row).version;
 }
 
 }  // namespace
 
 std::string ServerInvariants::after(std::span<const Server* const> all, std::size_t stepped) {
-  seen_.resize(all.size());
-  Seen& seen = seen_[stepped];
+  last_states_.resize(all.size());
+  LastState& seen = last_states_[stepped];
   const Server* node = all[stepped];
   if (node == nullptr) {
     seen.up = false;
     return "";
   }
-  const Seen before = seen;
+  const LastState before = seen;
   std::vector<Shard> owned = owned_by(*node);
   const bool changed = owned != before.owned || !before.up;
   seen.up = true;
   seen.owned = std::move(owned);
-  if (before.known.shards != node->kept().known.shards) {
+  if (before.known.shards != node->shard_state().known.shards) {
     if (before.known.shards.size() > 0)
-      if (const auto why = went_back(before.known, node->kept().known); !why.empty())
+      if (const auto why = check_table_monotonic(before.known, node->shard_state().known);
+          !why.empty())
         return "node " + node->names().of(node->id()) + ": " + why;
-    seen.known = node->kept().known;
+    seen.known = node->shard_state().known;
   }
-  if (const auto why = answers(*node, before); !why.empty()) return why;
-  seen.answered = node->answered().count;
-  if (const auto why = copies(all, *node, seen); !why.empty()) return why;
+  if (const auto why = check_replies(*node, before); !why.empty()) return why;
+  seen.answered = node->last_write().count;
+  if (const auto why = check_replicas(all, *node, seen); !why.empty()) return why;
   if (!changed) return "";
-  if (const auto why = owners(all); !why.empty()) return why;
+  if (const auto why = check_owners(all); !why.empty()) return why;
   for (const Shard& shard : seen.owned)
-    if (std::find(before.owned.begin(), before.owned.end(), shard) == before.owned.end() || !before.up)
-      if (const auto why = has_all(*node, shard); !why.empty()) return why;
+    if (std::find(before.owned.begin(), before.owned.end(), shard) == before.owned.end() ||
+        !before.up)
+      if (const auto why = check_no_lost_writes(*node, shard); !why.empty()) return why;
   return "";
 }
 
-std::string ServerInvariants::owners(std::span<const Server* const> all) const {
+std::string ServerInvariants::check_owners(std::span<const Server* const> all) const {
   std::vector<Shard> claimed;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const auto& owned = all[i] != nullptr ? owned_by(*all[i]) : seen_[i].owned;
+    const auto& owned = all[i] != nullptr ? owned_by(*all[i]) : last_states_[i].owned;
     for (const Shard& shard : owned) {
       if (all[i] != nullptr)
         for (std::size_t j = 0; j < i; ++j)
           if (all[j] != nullptr)
-            for (const auto& [id, held] : all[j]->kept().held)
-              if (!common(held.shard.range, shard.range).empty())
-                return "shard " + std::to_string(shard.id) + " of node " + all[i]->names().of(all[i]->id()) + " and shard " +
-                       std::to_string(id) + " of node " + all[j]->names().of(all[j]->id()) + " overlap";
+            for (const auto& [id, held] : all[j]->shard_state().held)
+              if (!intersection(held.shard.range, shard.range).empty())
+                return "shard " + std::to_string(shard.id) + " of node " +
+                       all[i]->names().of(all[i]->id()) + " and shard " + std::to_string(id) +
+                       " of node " + all[j]->names().of(all[j]->id()) + " overlap";
       claimed.push_back(shard);
     }
   }
-  return two_owners(claimed);
+  return check_single_owner(claimed);
 }
 
-// A node that was unobservable for a while may have acknowledged several writes, so nothing is known about its current or former
-// shards.
-std::string ServerInvariants::answers(const Server& node, const Seen& before) {
-  const Server::Answered& last = node.answered();
+// A node that was unobservable for a while may have acknowledged several writes, so nothing is
+// known about its current or former shards.
+std::string ServerInvariants::check_replies(const Server& node, const LastState& before) {
+  const Server::LastWrite& last = node.last_write();
   // A lower count means that it restarted.
   const std::uint64_t since = last.count >= before.answered ? before.answered : 0;
   if (last.count == since) return "";
-  const auto& held = node.kept().held;
+  const auto& held = node.shard_state().held;
   if (last.count > since + 1)
-    std::erase_if(promised_, [&](const auto& one) {
+    std::erase_if(promised_, [&](const auto& entry) {
       return std::any_of(held.begin(), held.end(),
-                         [&](const auto& shard) { return shard.second.shard.range.holds(one.first); }) ||
+                         [&](const auto& shard) {
+                           return shard.second.shard.range.contains(entry.first);
+                         }) ||
              std::any_of(before.owned.begin(), before.owned.end(),
-                         [&](const Shard& shard) { return shard.range.holds(one.first); });
+                         [&](const Shard& shard) { return shard.range.contains(entry.first); });
     });
-  const auto owner =
-      std::find_if(held.begin(), held.end(), [&](const auto& shard) { return shard.second.shard.range.holds(last.point); });
+  const auto owner = std::find_if(held.begin(), held.end(), [&](const auto& shard) {
+    return shard.second.shard.range.contains(last.point);
+  });
   // It may have received the shard and handed it off again while it was unobservable.
   if (owner == held.end()) {
     if (!before.up || last.count > since + 1) return "";
-    const bool had =
-        std::any_of(before.owned.begin(), before.owned.end(), [&](const Shard& shard) { return shard.range.holds(last.point); });
+    const bool had = std::any_of(before.owned.begin(), before.owned.end(), [&](const Shard& shard) {
+      return shard.range.contains(last.point);
+    });
     return had ? ""
-               : "node " + node.names().of(node.id()) + " acknowledged a write to a shard it does not own, at `" + last.point +
-                     "`";
+               : "node " + node.names().of(node.id()) +
+                     " acknowledged a write to a shard it does not own, at `" + last.point + "`";
   }
   if (last.leaves_nothing) promised_.erase(last.point);
   else promised_[last.point] = last.version;
   return "";
 }
 
-std::string ServerInvariants::copies(std::span<const Server* const> all, const Server& node, Seen& seen) const {
+std::string ServerInvariants::check_replicas(std::span<const Server* const> all, const Server& node,
+                                             LastState& seen) const {
   const std::string who = "the copy at node " + node.names().of(node.id()) + " of shard ";
-  const Server::FromCopy& read = node.from_copy();
+  const Server::LastReplicaRead& read = node.last_replica_read();
   // A lower count means that it restarted.
   const bool fresh = read.count != 0 && read.count != seen.copy_reads;
   seen.copy_reads = read.count;
-  if (fresh && !read.whole) return who + std::to_string(read.shard) + " was read before it was complete";
+  if (fresh && !read.whole)
+    return who + std::to_string(read.shard) + " was read before it was complete";
   if (fresh && read.lag > node.settings().copy.max_lag)
-    return who + std::to_string(read.shard) + " was read " + core::text(read.lag) + " after it was last up to date";
+    return who + std::to_string(read.shard) + " was read " + core::text(read.lag) +
+           " after it was last up to date";
   for (const auto& [id, copy] : node.copies()) {
-    if (!copy.whole()) continue;
+    if (!copy.is_complete()) continue;
     std::uint64_t& place = seen.places[{id, copy.shard.epoch.version}];
     if (place == copy.sequence) continue;  // Already checked.
     if (copy.sequence < place) return who + std::to_string(id) + " went back to an older write";
     place = copy.sequence;
     for (const Server* other : all) {
       if (other == nullptr) continue;
-      const auto held = other->kept().held.find(id);
-      if (held == other->kept().held.end() || held->second.shard.epoch.version != copy.shard.epoch.version) continue;
-      if (held->second.sequence < copy.sequence) return who + std::to_string(id) + " has a write that its owner never applied";
+      const auto held = other->shard_state().held.find(id);
+      if (held == other->shard_state().held.end() ||
+          held->second.shard.epoch.version != copy.shard.epoch.version)
+        continue;
+      if (held->second.sequence < copy.sequence)
+        return who + std::to_string(id) + " has a write that its owner never applied";
       if (held->second.sequence == copy.sequence && held->second.store != copy.store)
         return who + std::to_string(id) + " differs from its owner's data";
     }
@@ -127,12 +140,13 @@ std::string ServerInvariants::copies(std::span<const Server* const> all, const S
   return "";
 }
 
-std::string ServerInvariants::has_all(const Server& node, const Shard& shard) const {
-  const Held& held = node.kept().held.at(shard.id);
-  for (auto it = promised_.lower_bound(shard.range.from); it != promised_.end() && shard.range.holds(it->first); ++it)
+std::string ServerInvariants::check_no_lost_writes(const Server& node, const Shard& shard) const {
+  const OwnedShard& held = node.shard_state().held.at(shard.id);
+  for (auto it = promised_.lower_bound(shard.range.from);
+       it != promised_.end() && shard.range.contains(it->first); ++it)
     if (version_of(held, it->first) < it->second)
-      return "an acknowledged write is lost: shard " + std::to_string(shard.id) + " of node " + node.names().of(node.id()) +
-             " has an older `" + it->first + "`";
+      return "an acknowledged write is lost: shard " + std::to_string(shard.id) + " of node " +
+             node.names().of(node.id()) + " has an older `" + it->first + "`";
   return "";
 }
 

@@ -9,20 +9,22 @@
 namespace leaderless {
 namespace {
 
-// Operation and session numbers are unique within a run, because the client's id is in the high bits.
+// Operation and session numbers are unique within a run, because the client's id is in the high
+// bits.
 constexpr unsigned kNumberBits = 40;
 
 // The live values, latest stamp first, so that the order does not depend on which nodes responded.
-std::vector<Value> present(const Versions& versions) {
+std::vector<Value> live_values(const Versions& versions) {
   std::vector<Value> all;
   for (const Value& value : versions.values())
     if (!value.gone) all.push_back(value);
-  std::stable_sort(all.begin(), all.end(),
-                   [](const Value& a, const Value& b) { return std::tie(b.stamp, b.text) < std::tie(a.stamp, a.text); });
+  std::stable_sort(all.begin(), all.end(), [](const Value& a, const Value& b) {
+    return std::tie(b.stamp, b.text) < std::tie(a.stamp, a.text);
+  });
   return all;
 }
 
-std::string joined(const std::set<std::string>& words) {
+std::string join_words(const std::set<std::string>& words) {
   std::string all;
   for (const auto& word : words) all += (all.empty() ? "" : " ") + word;
   return all;
@@ -37,45 +39,48 @@ std::set<std::string> union_of(const std::vector<Value>& values) {
 
 }  // namespace
 
-clients::KvOperation ClientProtocol::draw(const Settings&, core::Step& step, clients::Source& source, const Session& session,
-                                          std::uint64_t life) const {
-  clients::KvOperation one;
+clients::KvOperation ClientProtocol::draw(const Settings&, core::Step& step,
+                                          clients::OperationGenerator& source,
+                                          const Session& session, std::uint64_t life) const {
+  clients::KvOperation kv_operation;
   if (session.own.probes) {  // Probe for the value it has just written.
-    one.key = session.wants.key;
-    return one;
+    kv_operation.key = session.wants.key;
+    return kv_operation;
   }
-  one.key = source.key(*step.rng, settings.load);
-  if (!settings.probe && step.rng->chance(settings.load.reads)) return one;
+  kv_operation.key = source.draw_key(*step.rng, settings.load);
+  if (!settings.probe && step.rng->chance(settings.load.reads)) return kv_operation;
   if (step.rng->chance(settings.load.deletes)) {
-    one.function = core::Function::del;
-    return one;
+    kv_operation.function = core::Function::del;
+    return kv_operation;
   }
-  one.function = core::Function::put;
-  one.value = source.value(life, settings.load.value_bytes);
-  const auto known = session.own.read.find(one.key);
-  if (settings.merge == Merge::set && known != session.own.read.end()) {
-    auto words = union_of(present(known->second));
-    words.insert(std::move(one.value));
-    one.value = joined(words);
+  kv_operation.function = core::Function::put;
+  kv_operation.value = source.value(life, settings.load.value_bytes);
+  const auto known = session.own.read.find(kv_operation.key);
+  if (settings.merge == SiblingMerge::set && known != session.own.read.end()) {
+    auto words = union_of(live_values(known->second));
+    words.insert(std::move(kv_operation.value));
+    kv_operation.value = join_words(words);
   }
-  return one;
+  return kv_operation;
 }
 
-bool ClientProtocol::knows(const clients::KvOperation& wants) const {
+bool ClientProtocol::supports(const clients::KvOperation& wants) const {
   Function function{};
   return core::parse(core::name_of(wants.function), function);
 }
 
 void ClientProtocol::begin(core::Step& step, Session& session) const {
-  const auto take = [&] { return static_cast<std::uint64_t>(id_) << kNumberBits | step.numbers->take(); };
+  const auto take = [&] {
+    return static_cast<std::uint64_t>(id_) << kNumberBits | step.numbers->take();
+  };
   if (session.process == 0) session.process = take();
   session.operation = take();
 }
 
 core::NodeId ClientProtocol::target(core::Step& step, const Session& session) const {
   const bool reads = session.wants.function == core::Function::get;
-  if (reads && settings.only_reads != 0) return settings.only_reads;
-  if (settings.load.only != 0) return settings.load.only;
+  if (reads && settings.read_server != 0) return settings.read_server;
+  if (settings.load.only_server != 0) return settings.load.only_server;
   std::vector<core::NodeId> others;
   for (const core::NodeId server : servers_)
     if (server != session.target) others.push_back(server);
@@ -86,38 +91,48 @@ Request ClientProtocol::request(const Session& session) const {
   Request request;
   request.id = session.operation;
   core::parse(core::name_of(session.wants.function), request.function);
-  request.key = session.wants.key, request.value = session.wants.value;
-  request.n = settings.n, request.r = settings.r, request.w = settings.w;
-  if (const auto known = session.own.read.find(request.key); known != session.own.read.end() && request.function != Function::get)
+  request.key = session.wants.key;
+  request.value = session.wants.value;
+  request.n = settings.n;
+  request.r = settings.r;
+  request.w = settings.w;
+  if (const auto known = session.own.read.find(request.key);
+      known != session.own.read.end() && request.function != Function::get)
     request.context = known->second.context();
   return request;
 }
 
-core::Outcome ClientProtocol::given_up(Session& session) const {
+core::Outcome ClientProtocol::give_up_outcome(Session& session) const {
   session.own.probes = false;
   // A read has no effect, so its outcome is never in doubt.
-  return session.wants.function == core::Function::get ? core::Outcome::failed : core::Outcome::unknown;
+  return session.wants.function == core::Function::get ? core::Outcome::failed
+                                                       : core::Outcome::unknown;
 }
 
-clients::Heard ClientProtocol::hear(core::Step& step, core::NodeId, const Reply& m, Session& session) {
+clients::ReplyAction ClientProtocol::on_receive(core::Step& step, core::NodeId, const Reply& m,
+                                                Session& session) {
   const core::Function function = session.wants.function;
   if (m.status != Status::ok) {
     session.own.probes = false;
-    // A checker takes a failed delete to mean that the key was absent. This one was rejected, so it says nothing about the key
-    // (seed 702283).
-    const bool done_nothing = function == core::Function::get || (m.status == Status::refused && function != core::Function::del);
-    return clients::Heard::end(done_nothing ? core::Outcome::failed : core::Outcome::unknown);
+    // A checker takes a failed delete to mean that the key was absent. This one was rejected, so it
+    // says nothing about the key (seed 702283).
+    const bool done_nothing = function == core::Function::get ||
+                              (m.status == Status::refused && function != core::Function::del);
+    return clients::ReplyAction::end(done_nothing ? core::Outcome::failed : core::Outcome::unknown);
   }
   session.own.read[session.wants.key] = m.versions;
-  if (function != core::Function::get) return clients::Heard::end(core::Outcome::ok);
-  if (m.versions.values().size() > 1) ++sibling_reads_, step.count(kSiblingReads);
-  return {clients::Heard::Next::end, core::kNobody, merged(m.versions)};
+  if (function != core::Function::get) return clients::ReplyAction::end(core::Outcome::ok);
+  if (m.versions.values().size() > 1) {
+    ++sibling_reads_;
+    step.count(kSiblingReads);
+  }
+  return {clients::ReplyAction::Next::end, core::kNobody, merge_siblings(m.versions)};
 }
 
-void ClientProtocol::answered(core::Step& step, Session& session) {
+void ClientProtocol::on_answered(core::Step& step, Session& session) {
   const bool reads = session.wants.function == core::Function::get;
-  step.timing(reads ? kReadLatency : kWriteLatency, core::in_ms(step.now - session.began));
-  Own& own = session.own;
+  step.timing(reads ? kReadLatency : kWriteLatency, core::to_ms(step.now - session.began));
+  SessionState& own = session.own;
   const clocks::VectorClock seen = own.read[session.wants.key].context();
   if (!reads) {
     own.probes = settings.probe;
@@ -133,16 +148,16 @@ void ClientProtocol::answered(core::Step& step, Session& session) {
 }
 
 // The result reported to the application, according to the merge rule.
-core::Completion ClientProtocol::merged(const Versions& versions) const {
+core::Completion ClientProtocol::merge_siblings(const Versions& versions) const {
   core::Completion result{0, core::Outcome::ok};
-  const auto values = present(versions);
+  const auto values = live_values(versions);
   if (values.empty()) return result;
-  if (settings.merge == Merge::set) {
-    result.value = joined(union_of(values));
+  if (settings.merge == SiblingMerge::set) {
+    result.value = join_words(union_of(values));
     return result;
   }
   result.value = values.front().text;
-  if (settings.merge == Merge::all)
+  if (settings.merge == SiblingMerge::all)
     for (std::size_t i = 1; i < values.size(); ++i) result.siblings.push_back(values[i].text);
   return result;
 }

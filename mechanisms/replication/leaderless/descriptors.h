@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kDynamo{
     .title = "Dynamo cluster",
     .summary = "A node of a Dynamo-style leaderless cluster.",
     .products = "Cassandra, Riak",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 5,
     .guarantees = {"With R + W > N, a read sees every acknowledged write",
                    "No write replaces a value that its client has not read"},
@@ -20,7 +20,7 @@ inline constexpr core::Descriptor kDynamoClient{
     .name = "dynamo-client",
     .title = "Dynamo clients",
     .summary = "Clients of a leaderless cluster.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

@@ -11,12 +11,15 @@ Digest digest_of(const std::string& key, const Versions& versions) {
   return digest == 0 ? 1 : digest;
 }
 
-void Durable::image(core::Step& step) const {
-  for (const auto& [place, versions] : keys) step.persist(SaveKey{place.second, versions});
-  for (const auto& [whose, hint] : hints) step.persist(SaveHint{whose.first, whose.second, hint.versions, hint.since});
+void Durable::write_snapshot(core::Step& step) const {
+  for (const auto& [place, versions] : keys)
+    step.persist(SaveKey{.key = place.second, .versions = versions});
+  for (const auto& [whose, hint] : hints)
+    step.persist(SaveHint{
+        .owner = whose.first, .key = whose.second, .versions = hint.versions, .since = hint.since});
   for (const auto& [node, member] : members) step.persist(SaveMember{member});
-  if (minted != Minted{}) step.persist(SaveMinted{minted});
-  if (widest > 0) step.persist(SaveWidest{widest});
+  if (minted != WriterIdentity{}) step.persist(SaveWriterIdentity{minted});
+  if (widest > 0) step.persist(SaveMaxReplicas{widest});
 }
 
 }  // namespace leaderless

@@ -34,23 +34,26 @@ struct SaveMember {
   Member member;
   FIELDS(SaveMember, member)
 };
-// A node that drops a key forgets which counters it used for its own writes to it, and no counter may be reused. If copies of
-// those writes survive, the node continues under a new name, numbered by this count (like Riak's per-key actor epochs). If all
-// were deleted, it continues above the highest counter.
-struct Minted {
+// A node that drops a key forgets which counters it used for its own writes to it, and no counter
+// may be reused. If copies of those writes survive, the node continues under a new name, numbered
+// by this count (like Riak's per-key actor epochs). If all were deleted, it continues above the
+// highest counter.
+struct WriterIdentity {
   std::uint32_t name{};
-  std::uint64_t floor{};  // For that name: counters up to here may belong to writes whose tombstones are gone.
-  FIELDS(Minted, name, floor)
+  // For that name: counters up to here may belong to writes whose tombstones are gone.
+  std::uint64_t floor{};
+  FIELDS(WriterIdentity, name, floor)
 };
-inline constexpr unsigned kNameBits = 16;  // A name is the node's id in these low bits, with the count above them.
-struct SaveMinted {
-  Minted minted;
-  FIELDS(SaveMinted, minted)
+// A name is the node's id in these low bits, with the count above them.
+inline constexpr unsigned kNameBits = 16;
+struct SaveWriterIdentity {
+  WriterIdentity minted;
+  FIELDS(SaveWriterIdentity, minted)
 };
 // The largest N in any request: this many nodes may have been counted as replicas of a key.
-struct SaveWidest {
+struct SaveMaxReplicas {
   std::uint32_t n{};
-  FIELDS(SaveWidest, n)
+  FIELDS(SaveMaxReplicas, n)
 };
 
 struct Hint {
@@ -60,11 +63,11 @@ struct Hint {
 };
 
 // Orders keys by ring position, so that the keys of an arc are adjacent.
-using Place = std::pair<partitioning::Position, std::string>;
-using Keys = std::map<Place, Versions>;
+using RingKey = std::pair<partitioning::Position, std::string>;
+using Keys = std::map<RingKey, Versions>;
 using Hints = std::map<std::pair<core::NodeId, std::string>, Hint>;
 
-inline Place place_of(const std::string& key) { return {partitioning::position_of(key), key}; }
+inline RingKey ring_key(const std::string& key) { return {partitioning::position_of(key), key}; }
 // Never 0, which is the digest of an absent key.
 Digest digest_of(const std::string& key, const Versions& versions);
 
@@ -72,18 +75,19 @@ struct Durable {
   Keys keys;
   Hints hints;
   std::map<core::NodeId, Member> members;  // Only members whose standing has ever changed.
-  Minted minted;
+  WriterIdentity minted;
   std::uint32_t widest = 0;
 
-  using Writes = core::Types<SaveKey, SaveHint, DropHint, DropKey, SaveMember, SaveMinted, SaveWidest>;
-  void apply(const SaveKey& w) { keys[place_of(w.key)] = w.versions; }
+  using Writes = core::Types<SaveKey, SaveHint, DropHint, DropKey, SaveMember, SaveWriterIdentity,
+                             SaveMaxReplicas>;
+  void apply(const SaveKey& w) { keys[ring_key(w.key)] = w.versions; }
   void apply(const SaveHint& w) { hints[{w.owner, w.key}] = {w.versions, w.since}; }
   void apply(const DropHint& w) { hints.erase({w.owner, w.key}); }
-  void apply(const DropKey& w) { keys.erase(place_of(w.key)); }
+  void apply(const DropKey& w) { keys.erase(ring_key(w.key)); }
   void apply(const SaveMember& w) { members[w.member.node] = w.member; }
-  void apply(const SaveMinted& w) { minted = w.minted; }
-  void apply(const SaveWidest& w) { widest = w.n; }
-  void image(core::Step& step) const;
+  void apply(const SaveWriterIdentity& w) { minted = w.minted; }
+  void apply(const SaveMaxReplicas& w) { widest = w.n; }
+  void write_snapshot(core::Step& step) const;
   friend bool operator==(const Durable&, const Durable&) = default;
 };
 

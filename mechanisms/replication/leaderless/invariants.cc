@@ -7,36 +7,40 @@ namespace leaderless {
 namespace {
 
 // How many of a server's writes are known to be replaced.
-std::uint64_t replaced_in(const Versions::Writes& writes) {
+std::uint64_t count_replaced(const Versions::Writes& writes) {
   return writes.count - std::min<std::uint64_t>(writes.count, writes.values.size());
 }
 
-// How many of a server's writes the current values were entitled to replace. A write's context includes its predecessors'
-// contexts, so values that were themselves replaced need not be checked.
-std::uint64_t may_be_replaced(const Versions& versions, core::NodeId server) {
+// How many of a server's writes the current values were entitled to replace. A write's context
+// includes its predecessors' contexts, so values that were themselves replaced need not be checked.
+std::uint64_t count_replaceable(const Versions& versions, core::NodeId server) {
   std::uint64_t most = 0;
   for (const auto& [by, writes] : versions.by_server)
     for (const Value& value : writes.values) most = std::max(most, value.seen.of(server));
   return most;
 }
 
-// The server with a dropped write that no other write was entitled to replace, if any. Counters that are stamps (server 0) have
-// gaps, so for those only previously present values count as missing.
-std::optional<core::NodeId> dropped(const Versions& versions, const Versions* before, const clocks::VectorClock& deleted) {
+// The server with a dropped write that no other write was entitled to replace, if any. Counters
+// that are stamps (server 0) have gaps, so for those only previously present values count as
+// missing.
+std::optional<core::NodeId> find_lost_write(const Versions& versions, const Versions* before,
+                                            const clocks::VectorClock& deleted) {
   for (const auto& [server, writes] : versions.by_server)
-    if (server != core::kNobody && replaced_in(writes) > std::max(may_be_replaced(versions, server), deleted.of(server)))
+    if (server != core::kNobody &&
+        count_replaced(writes) > std::max(count_replaceable(versions, server), deleted.of(server)))
       return server;
   if (!before) return {};
   const auto was = before->by_server.find(core::kNobody);
   if (was == before->by_server.end() || was->second.values.empty()) return {};
   const auto now = versions.by_server.find(core::kNobody);
-  const bool is_there = now != versions.by_server.end() && replaced_in(now->second) < was->second.count;
-  if (is_there || may_be_replaced(versions, core::kNobody) >= was->second.count) return {};
+  const bool is_there =
+      now != versions.by_server.end() && count_replaced(now->second) < was->second.count;
+  if (is_there || count_replaceable(versions, core::kNobody) >= was->second.count) return {};
   return core::kNobody;
 }
 
 // Whether any value remains that this context knows to be deleted.
-bool has_older(const Versions& versions, const clocks::VectorClock& deleted) {
+bool has_deleted_value(const Versions& versions, const clocks::VectorClock& deleted) {
   for (const auto& [server, writes] : versions.by_server) {
     std::uint64_t number = writes.count;
     for (const Value& value : writes.values)
@@ -53,85 +57,100 @@ std::string Invariants::after(std::span<const Replica* const> all, std::size_t s
   summaries_.resize(all.size());
   for (std::size_t i = 0; i < all.size(); ++i)
     if (i != stepped && !all[i]) summaries_[i].missed = true;
-  Summary& summary = summaries_[stepped];
+  LastState& summary = summaries_[stepped];
   const Replica* node = all[stepped];
   if (!node) {
     summary.up = false;
     return "";
   }
   if (!summary.up) summary.expired = summary.operations = summary.answered = 0;
-  const bool changed = !summary.up || node->changes() != summary.changes;
-  facts_.by_clock = facts_.by_clock || node->settings().conflicts == Conflicts::newest;
+  const bool changed = !summary.up || node->change_count() != summary.changes;
+  facts_.by_clock = facts_.by_clock || node->settings().conflicts == ConflictResolution::newest;
   note_reads(*node, summary);
   std::string broken;
-  const auto changed_keys = changed ? changes(summary.keys, node->keys()) : std::vector<Change>();
-  if (summary.up) broken = check_given_up(all, *node, changed_keys);
+  const auto changed_keys =
+      changed ? diff_keys(summary.keys, node->keys()) : std::vector<KeyChange>();
+  if (summary.up) broken = check_dropped_keys(all, *node, changed_keys);
   if (broken.empty()) broken = check_keys(*node, changed_keys);
   if (broken.empty() && changed) broken = check_hints(all, stepped);
   if (broken.empty()) broken = check_answer(*node, summary);
-  follow(summary.keys, changed_keys);
+  apply_changes(summary.keys, changed_keys);
   if (changed && (!summary.hints.empty() || !node->hints().empty())) summary.hints = node->hints();
-  summary.changes = node->changes();
-  summary.up = true, summary.missed = false;
-  summary.expired = node->hints_expired();
-  summary.operations = node->operations();
-  summary.answered = node->answered() ? node->answered()->operation : 0;
+  summary.changes = node->change_count();
+  summary.up = true;
+  summary.missed = false;
+  summary.expired = node->expired_hint_count();
+  summary.operations = node->last_operation_number();
+  summary.answered = node->last_reply() ? node->last_reply()->operation : 0;
   return broken;
 }
 
 // A read must see everything that was acknowledged when it began.
-void Invariants::note_reads(const Replica& node, const Summary& before) {
-  // The read may have begun before a write that was acknowledged while this node could not be inspected.
-  if (node.operations() == before.operations || before.missed) return;
-  const Request* request = node.request_of(node.operations());
-  if (!request && node.answered() && node.answered()->operation == node.operations()) request = &node.answered()->request;
+void Invariants::note_reads(const Replica& node, const LastState& before) {
+  // The read may have begun before a write that was acknowledged while this node could not be
+  // inspected.
+  if (node.last_operation_number() == before.operations || before.missed) return;
+  const Request* request = node.request_of(node.last_operation_number());
+  if (!request && node.last_reply() && node.last_reply()->operation == node.last_operation_number())
+    request = &node.last_reply()->request;
   if (!request || request->function != Function::get) return;
   const auto it = facts_.acknowledged.find(request->key);
-  if (it != facts_.acknowledged.end()) facts_.reads[{node.id(), node.operations()}] = it->second;
+  if (it != facts_.acknowledged.end())
+    facts_.reads[{node.id(), node.last_operation_number()}] = it->second;
 }
 
-std::vector<Invariants::Change> Invariants::changes(const Keys& before, const Keys& now) {
-  std::vector<Change> all;
+std::vector<Invariants::KeyChange> Invariants::diff_keys(const Keys& before, const Keys& now) {
+  std::vector<KeyChange> all;
   auto old = before.begin();
   for (const auto& [place, versions] : now) {
-    while (old != before.end() && old->first < place) all.push_back({&old->first, &old->second, nullptr}), ++old;
+    while (old != before.end() && old->first < place) {
+      all.push_back({&old->first, &old->second, nullptr});
+      ++old;
+    }
     const bool known = old != before.end() && old->first == place;
-    if (!known || !(old->second == versions)) all.push_back({&place, known ? &old->second : nullptr, &versions});
+    if (!known || !(old->second == versions))
+      all.push_back({&place, known ? &old->second : nullptr, &versions});
     if (known) ++old;
   }
   for (; old != before.end(); ++old) all.push_back({&old->first, &old->second, nullptr});
   return all;
 }
 
-void Invariants::follow(Keys& keys, const std::vector<Change>& changes) {
-  for (const Change& change : changes)
+void Invariants::apply_changes(Keys& keys, const std::vector<KeyChange>& changes) {
+  for (const KeyChange& change : changes)
     if (change.now) keys[*change.place] = *change.now;
     else keys.erase(keys.find(*change.place));
 }
 
 // Guarantee 2, for the values that a node stores, whether it wrote them or received them.
-std::string Invariants::check_keys(const Replica& node, const std::vector<Change>& changes) const {
+std::string Invariants::check_keys(const Replica& node,
+                                   const std::vector<KeyChange>& changes) const {
   if (facts_.by_clock) return "";
-  for (const Change& change : changes) {
+  for (const KeyChange& change : changes) {
     if (!change.now) continue;
     const std::string& key = change.place->second;
-    const auto server = dropped(*change.now, change.before, deleted(key));
+    const auto server = find_lost_write(*change.now, change.before, deleted_context(key));
     if (!server) continue;
-    const std::string whose = *server == core::kNobody ? "" : " of node " + node.name_of(*server & ((1u << kNameBits) - 1));
-    return "no value is dropped that no write has replaced: " + name(node) + " does not have a write" + whose + " to " + key +
+    const std::string whose = *server == core::kNobody
+                                  ? ""
+                                  : " of node " + node.name_of(*server & ((1u << kNameBits) - 1));
+    return "no value is dropped that no write has replaced: " + name(node) +
+           " does not have a write" + whose + " to " + key +
            " any more, and none of its values supersedes it";
   }
   return "";
 }
 
-bool Invariants::has_or_had(const Replica& node, const std::string& key, const Versions& versions) const {
+bool Invariants::has_seen_versions(const Replica& node, const std::string& key,
+                                   const Versions& versions) const {
   clocks::VectorClock known;
-  if (const auto it = facts_.given_up.find({node.id(), key}); it != facts_.given_up.end()) known = it->second;
+  if (const auto it = facts_.given_up.find({node.id(), key}); it != facts_.given_up.end())
+    known = it->second;
   if (const Versions* kept = node.find(key)) known.merge(kept->context());
   return known.covers(versions.context());
 }
 
-clocks::VectorClock Invariants::deleted(const std::string& key) const {
+clocks::VectorClock Invariants::deleted_context(const std::string& key) const {
   const auto it = facts_.deleted.find(key);
   return it == facts_.deleted.end() ? clocks::VectorClock{} : it->second;
 }
@@ -139,18 +158,22 @@ clocks::VectorClock Invariants::deleted(const std::string& key) const {
 // A reader need not see deleted values whose tombstones are gone.
 void Invariants::note_deletion(const std::string& key, const clocks::VectorClock& deleted) {
   facts_.deleted[key].merge(deleted);
-  const auto forget = [&deleted](Facts::Acknowledged& acknowledged) {
-    for (auto& one : acknowledged)
-      std::erase_if(one.second.counts, [&deleted](const auto& count) { return count.second <= deleted.of(count.first); });
+  const auto forget = [&deleted](ClusterHistory::AcknowledgedWrites& acknowledged) {
+    for (auto& entry : acknowledged)
+      std::erase_if(entry.second.counts, [&deleted](const auto& count) {
+        return count.second <= deleted.of(count.first);
+      });
   };
-  if (const auto it = facts_.acknowledged.find(key); it != facts_.acknowledged.end()) forget(it->second);
+  if (const auto it = facts_.acknowledged.find(key); it != facts_.acknowledged.end())
+    forget(it->second);
   for (auto& read : facts_.reads) forget(read.second);
 }
 
-// Guarantees 5 and 6, using the node's view of the ring. Nodes that cannot be inspected are skipped.
-std::string Invariants::check_given_up(std::span<const Replica* const> all, const Replica& node,
-                                       const std::vector<Change>& changes) {
-  for (const Change& change : changes) {
+// Guarantees 5 and 6, using the node's view of the ring. Nodes that cannot be inspected are
+// skipped.
+std::string Invariants::check_dropped_keys(std::span<const Replica* const> all, const Replica& node,
+                                           const std::vector<KeyChange>& changes) {
+  for (const KeyChange& change : changes) {
     if (change.now) continue;
     const std::string& key = change.place->second;
     const Versions& versions = *change.before;
@@ -158,70 +181,82 @@ std::string Invariants::check_given_up(std::span<const Replica* const> all, cons
     const bool deletion = is_deleted(versions);
     if (deletion) note_deletion(key, had);
     facts_.given_up[{node.id(), key}].merge(had);
-    const auto owners = node.ring().preference(change.place->first, node.settings().n);
+    const auto owners = node.ring().preference_list(change.place->first, node.settings().n);
     for (const Replica* other : all) {
-      if (!other || other == &node || !among(owners, other->id())) continue;
+      if (!other || other == &node || !contains_node(owners, other->id())) continue;
       const Versions* kept = other->find(key);
-      if (deletion && kept && has_older(*kept, had))
-        return "a deletion is forgotten only when nobody who keeps the key has anything older: " + name(node) + " forgot that " +
-               key + " was deleted, and " + name(*other) + " still has a value";
-      if (!deletion && !has_or_had(*other, key, versions))
-        return "a key is given up only when all that keep it have it: " + name(node) + " gave up " + key + ", and " +
-               name(*other) + " is missing some of its data";
+      if (deletion && kept && has_deleted_value(*kept, had))
+        return "a deletion is forgotten only when nobody who keeps the key has anything older: " +
+               name(node) + " forgot that " + key + " was deleted, and " + name(*other) +
+               " still has a value";
+      if (!deletion && !has_seen_versions(*other, key, versions))
+        return "a key is given up only when all that keep it have it: " + name(node) + " gave up " +
+               key + ", and " + name(*other) + " is missing some of its data";
     }
   }
   return "";
 }
 
 // Guarantee 3. A hint may be dropped once its target has it, or once it has expired.
-std::string Invariants::check_hints(std::span<const Replica* const> all, std::size_t stepped) const {
+std::string Invariants::check_hints(std::span<const Replica* const> all,
+                                    std::size_t stepped) const {
   const Replica& node = *all[stepped];
-  const Summary& before = summaries_[stepped];
+  const LastState& before = summaries_[stepped];
   std::uint64_t gone = 0;
   std::string example;
   for (const auto& entry : before.hints) {
     const auto& whose = entry.first;
     const auto& hint = entry.second;
     const auto now = node.hints().find(whose);
-    if (now != node.hints().end() && now->second.versions.context().covers(hint.versions.context())) continue;
-    const auto owner = std::find_if(all.begin(), all.end(), [&](const Replica* one) { return one && one->id() == whose.first; });
+    if (now != node.hints().end() && now->second.versions.context().covers(hint.versions.context()))
+      continue;
+    const auto owner = std::find_if(all.begin(), all.end(), [&](const Replica* replica) {
+      return replica && replica->id() == whose.first;
+    });
     if (owner == all.end()) continue;  // It may have had it before it went down.
-    if (has_or_had(**owner, whose.second, hint.versions)) continue;
+    if (has_seen_versions(**owner, whose.second, hint.versions)) continue;
     // A node without the deleted value need not keep an expired tombstone.
     const Versions* kept = (*owner)->find(whose.second);
-    if (is_deleted(hint.versions) && !(kept && has_older(*kept, hint.versions.context()))) continue;
+    if (is_deleted(hint.versions) && !(kept && has_deleted_value(*kept, hint.versions.context())))
+      continue;
     ++gone;
     example = whose.second + " for " + node.name_of(whose.first);
   }
-  if (gone <= node.hints_expired() - before.expired) return "";
-  return "no hint is lost before it expires: " + name(node) + " no longer has the hint for " + example;
+  if (gone <= node.expired_hint_count() - before.expired) return "";
+  return "no hint is lost before it expires: " + name(node) + " no longer has the hint for " +
+         example;
 }
 
-// Guarantee 1, and guarantee 2 for responses: a client that gets a value's context without the value will overwrite it.
-std::string Invariants::check_answer(const Replica& node, const Summary& before) {
-  if (!node.answered() || node.answered()->operation == before.answered) return "";
-  const Answer& answer = *node.answered();
+// Guarantee 1, and guarantee 2 for responses: a client that gets a value's context without the
+// value will overwrite it.
+std::string Invariants::check_answer(const Replica& node, const LastState& before) {
+  if (!node.last_reply() || node.last_reply()->operation == before.answered) return "";
+  const SentReply& answer = *node.last_reply();
   const auto read = facts_.reads.find({node.id(), answer.operation});
-  const Facts::Acknowledged must_see = read == facts_.reads.end() ? Facts::Acknowledged{} : read->second;
-  std::erase_if(facts_.reads, [&](const auto& one) {
-    return one.first.first == node.id() && (one.first.second == answer.operation || !node.request_of(one.first.second));
+  const ClusterHistory::AcknowledgedWrites must_see =
+      read == facts_.reads.end() ? ClusterHistory::AcknowledgedWrites{} : read->second;
+  std::erase_if(facts_.reads, [&](const auto& entry) {
+    return entry.first.first == node.id() &&
+           (entry.first.second == answer.operation || !node.request_of(entry.first.second));
   });
   if (answer.reply.status != Status::ok) return "";
   const std::string& key = answer.request.key;
   const clocks::VectorClock context = answer.reply.versions.context();
-  if (!facts_.by_clock && dropped(answer.reply.versions, nullptr, deleted(key)))
-    return "a context covers only what comes with it: " + name(node) + " answered a request for " + key +
-           " without a value that its context covers";
-  if (node.settings().quorum != Quorum::strict) return "";
+  if (!facts_.by_clock && find_lost_write(answer.reply.versions, nullptr, deleted_context(key)))
+    return "a context covers only what comes with it: " + name(node) + " answered a request for " +
+           key + " without a value that its context covers";
+  if (node.settings().quorum != QuorumMode::strict) return "";
   if (answer.request.function != Function::get) {
     facts_.acknowledged[key][{answer.ring, answer.n, answer.needed}].merge(context);
     return "";
   }
   for (const auto& [quorum, seen] : must_see) {
     const auto& [ring, n, w] = quorum;
-    if (ring != answer.ring || n != answer.n || answer.needed + w <= n || context.covers(seen)) continue;
+    if (ring != answer.ring || n != answer.n || answer.needed + w <= n || context.covers(seen))
+      continue;
     return "with R + W > N a read sees every acknowledged write: " + name(node) + " read " + key +
-           " with R = " + std::to_string(answer.needed) + " and missed a write with W = " + std::to_string(w);
+           " with R = " + std::to_string(answer.needed) +
+           " and missed a write with W = " + std::to_string(w);
   }
   return "";
 }

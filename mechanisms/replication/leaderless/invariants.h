@@ -1,6 +1,7 @@
-// The guarantees of a leaderless cluster (replica.h, 1 to 3, 5 and 6), checked after every step of any node. Facts accumulates
-// what clients were told and what each node stores, whether up or down. A node in the middle of a durable write cannot be
-// inspected, but may already have sent messages; when that leaves doubt, no violation is reported.
+// The guarantees of a leaderless cluster (replica.h, 1 to 3, 5 and 6), checked after every step of
+// any node. Facts accumulates what clients were told and what each node stores, whether up or down.
+// A node in the middle of a durable write cannot be inspected, but may already have sent messages;
+// when that leaves doubt, no violation is reported.
 #pragma once
 #include <map>
 #include <set>
@@ -14,33 +15,36 @@
 
 namespace leaderless {
 
-struct Facts {
-  // Some node has used last-write-wins. Guarantee 2 no longer holds from then on, even if the setting is changed back: any write
-  // may replace what was written in the meantime.
+struct ClusterHistory {
+  // Some node has used last-write-wins. Guarantee 2 no longer holds from then on, even if the
+  // setting is changed back: any write may replace what was written in the meantime.
   bool by_clock = false;
   // For one key, per ring, N and W: the acknowledged writes and everything they had seen.
-  using Acknowledged = std::map<std::tuple<std::uint64_t, std::uint32_t, std::uint32_t>, clocks::VectorClock>;
+  using AcknowledgedWrites =
+      std::map<std::tuple<std::uint64_t, std::uint32_t, std::uint32_t>, clocks::VectorClock>;
   // By key. Only for writes with strict quorums.
-  std::map<std::string, Acknowledged> acknowledged;
+  std::map<std::string, AcknowledgedWrites> acknowledged;
   // What had been acknowledged when a read began, by the read's coordinator and number.
-  std::map<std::pair<core::NodeId, std::uint64_t>, Acknowledged> reads;
+  std::map<std::pair<core::NodeId, std::uint64_t>, AcknowledgedWrites> reads;
   // A node's versions of a key when it dropped the key or removed its tombstone.
   std::map<std::pair<core::NodeId, std::string>, clocks::VectorClock> given_up;
-  // By key: deleted versions whose tombstone at least one node has removed. Later writes need not have seen them.
+  // By key: deleted versions whose tombstone at least one node has removed. Later writes need not
+  // have seen them.
   std::map<std::string, clocks::VectorClock> deleted;
 };
 
 class Invariants {
  public:
-  // `all` is in cluster order, with null for a node that is down or in the middle of a durable write. Returns a description of
-  // the invariant that the step of `all[stepped]` violated, or an empty string.
+  // `all` is in cluster order, with null for a node that is down or in the middle of a durable
+  // write. Returns a description of the invariant that the step of `all[stepped]` violated, or an
+  // empty string.
   std::string after(std::span<const Replica* const> all, std::size_t stepped);
 
-  const Facts& facts() const { return facts_; }
+  const ClusterHistory& cluster_history() const { return facts_; }
 
  private:
   // A node's state at its last check.
-  struct Summary {
+  struct LastState {
     bool up = false;
     Keys keys;
     Hints hints;
@@ -50,25 +54,27 @@ class Invariants {
     bool missed = false;           // Other nodes took steps while it could not be inspected.
   };
   // A key that was added to, changed on or removed from a node. Null: absent before, or absent now.
-  struct Change {
+  struct KeyChange {
     const Keys::key_type* place;
     const Versions* before;
     const Versions* now;
   };
   // In ring order. Most steps change only one of many keys.
-  static std::vector<Change> changes(const Keys& before, const Keys& now);
-  static void follow(Keys& keys, const std::vector<Change>& changes);
-  std::string check_keys(const Replica& node, const std::vector<Change>& changes) const;
-  std::string check_answer(const Replica& node, const Summary& before);
+  static std::vector<KeyChange> diff_keys(const Keys& before, const Keys& now);
+  static void apply_changes(Keys& keys, const std::vector<KeyChange>& changes);
+  std::string check_keys(const Replica& node, const std::vector<KeyChange>& changes) const;
+  std::string check_answer(const Replica& node, const LastState& before);
   std::string check_hints(std::span<const Replica* const> all, std::size_t stepped) const;
-  std::string check_given_up(std::span<const Replica* const> all, const Replica& node, const std::vector<Change>& changes);
+  std::string check_dropped_keys(std::span<const Replica* const> all, const Replica& node,
+                                 const std::vector<KeyChange>& changes);
   void note_deletion(const std::string& key, const clocks::VectorClock& deleted);
-  clocks::VectorClock deleted(const std::string& key) const;
-  bool has_or_had(const Replica& node, const std::string& key, const Versions& versions) const;
-  void note_reads(const Replica& node, const Summary& before);
+  clocks::VectorClock deleted_context(const std::string& key) const;
+  bool has_seen_versions(const Replica& node, const std::string& key,
+                         const Versions& versions) const;
+  void note_reads(const Replica& node, const LastState& before);
 
-  Facts facts_;
-  std::vector<Summary> summaries_;
+  ClusterHistory facts_;
+  std::vector<LastState> summaries_;
 };
 
 }  // namespace leaderless

@@ -9,8 +9,8 @@
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/time.h"
-#include "mechanisms/replication/leaderless/merkle.h"
-#include "mechanisms/time/clocks/dotted.h"
+#include "mechanisms/replication/leaderless/merkle_tree.h"
+#include "mechanisms/time/clocks/dotted_version_set.h"
 
 namespace leaderless {
 
@@ -18,23 +18,27 @@ struct Value {
   std::string text;
   bool gone{};         // A tombstone: kept as long as other nodes may have the deleted value.
   core::Time stamp{};  // By the clock of the node that coordinated the write.
-  // What its client had read. The protocol needs only the dots; this records what the write was entitled to replace.
+  // What its client had read. The protocol needs only the dots; this records what the write was
+  // entitled to replace.
   clocks::VectorClock seen{};
   FIELDS(Value, text, gone, stamp, seen)
 };
 // The state of one key: its values, and what each write had seen.
-using Versions = clocks::Dotted<Value>;
+using Versions = clocks::DottedVersionSet<Value>;
 
 // Whether all values are tombstones.
 inline bool is_deleted(const Versions& versions) {
   bool any = false, all = true;
   for (const auto& [server, writes] : versions.by_server)
-    for (const Value& value : writes.values) any = true, all = all && value.gone;
+    for (const Value& value : writes.values) {
+      any = true;
+      all = all && value.gone;
+    }
   return any && all;
 }
 
 // The number of values beyond the first.
-inline std::uint64_t siblings_of(const Versions& versions) {
+inline std::uint64_t sibling_count(const Versions& versions) {
   std::uint64_t values = 0;
   for (const auto& [server, writes] : versions.by_server) values += writes.values.size();
   return values > 1 ? values - 1 : 0;
@@ -45,20 +49,24 @@ constexpr auto names(Function) { return std::array<std::string_view, 3>{"get", "
 
 enum class Status : std::uint8_t {
   ok,
-  refused,      // Nothing was done; `why` gives the reason.
-  unavailable,  // Too few nodes responded. A write may or may not have been applied, and may appear later.
+  refused,  // Nothing was done; `why` gives the reason.
+  // Too few nodes responded. A write may or may not have been applied, and may appear later.
+  unavailable,
 };
-constexpr auto names(Status) { return std::array<std::string_view, 3>{"ok", "refused", "unavailable"}; }
+constexpr auto names(Status) {
+  return std::array<std::string_view, 3>{"ok", "refused", "unavailable"};
+}
 
 // From a client to any node. n, r or w of 0: use the node's setting.
 struct Request {
   std::uint64_t id{};
   Function function{};
   std::string key, value;
-  clocks::VectorClock context;  // What the client has seen of the key: a write replaces exactly that.
+  // What the client has seen of the key: a write replaces exactly that.
+  clocks::VectorClock context;
   std::uint32_t n{}, r{}, w{};
   FIELDS(Request, id, function, key, value, context, n, r, w)
-  core::Call call() const { return {id, id, false}; }
+  core::CallIds call() const { return {id, id, false}; }
 };
 struct Reply {
   std::uint64_t id{};
@@ -66,8 +74,10 @@ struct Reply {
   std::string why;
   Versions versions;  // Of a read.
   FIELDS(Reply, id, status, why, versions)
-  core::Traffic traffic() const { return status != Status::ok ? core::Traffic::failed : core::Traffic::ordinary; }
-  core::Call call() const { return {0, id, true}; }
+  core::TrafficClass traffic() const {
+    return status != Status::ok ? core::TrafficClass::failed : core::TrafficClass::ordinary;
+  }
+  core::CallIds call() const { return {0, id, true}; }
 };
 // A node that does not store the key forwards the request to one that does (section 5).
 struct Forward {
@@ -75,7 +85,8 @@ struct Forward {
   Request request;
   FIELDS(Forward, client, request)
 };
-// From the coordinator to the nodes that should store a write. `owner`: the node that a stand-in holds it for; 0: the receiver.
+// From the coordinator to the nodes that should store a write. `owner`: the node that a stand-in
+// holds it for; 0: the receiver.
 struct Store {
   std::uint64_t operation{};
   std::string key;
@@ -122,11 +133,12 @@ struct Pong {
   FIELDS(Pong)
 };
 
-// Anti-entropy (section 4.7). Each side replies with the children of the differing parts, or with the keys at the leaves.
+// Anti-entropy (section 4.7). Each side replies with the children of the differing parts, or with
+// the keys at the leaves.
 struct Compare {
   partitioning::Arc arc;
   std::uint32_t level{};
-  std::vector<Merkle::Part> parts;
+  std::vector<MerkleTree::NodeDigest> parts;
   FIELDS(Compare, arc, level, parts)
 };
 struct KeyDigest {
@@ -140,23 +152,26 @@ struct LeafKeys {
   std::vector<KeyDigest> keys;
   FIELDS(LeafKeys, arc, leaves, keys)
 };
-struct Want {
+struct RequestKeys {
   std::vector<std::string> keys;
-  FIELDS(Want, keys)
+  FIELDS(RequestKeys, keys)
 };
 
-// Ring membership (section 4.8). A node changes only its own entry and numbers the changes, so the higher number wins.
-enum class Standing : std::uint8_t {
+// Ring membership (section 4.8). A node changes only its own entry and numbers the changes, so the
+// higher number wins.
+enum class MemberState : std::uint8_t {
   out,      // It stands by.
   joining,  // Receives writes and takes over its keys, but serves no reads yet.
   in,
   leaving,  // Keeps its keys until other nodes have all of them.
 };
-constexpr auto names(Standing) { return std::array<std::string_view, 4>{"out", "joining", "in", "leaving"}; }
+constexpr auto names(MemberState) {
+  return std::array<std::string_view, 4>{"out", "joining", "in", "leaving"};
+}
 struct Member {
   core::NodeId node{};
   std::uint64_t change{};  // 0: as given by the settings.
-  Standing standing{};
+  MemberState standing{};
   FIELDS(Member, node, change, standing)
 };
 // A node's view of the membership. A receiver with a newer view replies with it.
@@ -165,15 +180,17 @@ struct Members {
   FIELDS(Members, history)
 };
 
-// Asks a future owner whether it has these keys. (Section 4.9: keys move only after the receiver confirms that it needs them.)
-struct Offered {
+// Asks a future owner whether it has these keys. (Section 4.9: keys move only after the receiver
+// confirms that it needs them.)
+struct OfferedKey {
   std::string key;
   Digest digest{};
-  bool gone{};  // A tombstone that the sender wants to remove: a node without the key does not need it.
-  FIELDS(Offered, key, digest, gone)
+  // A tombstone that the sender wants to remove: a node without the key does not need it.
+  bool gone{};
+  FIELDS(OfferedKey, key, digest, gone)
 };
 struct Offer {
-  std::vector<Offered> keys;
+  std::vector<OfferedKey> keys;
   FIELDS(Offer, keys)
 };
 // The keys that the receiver already has in that version, and those it needs.

@@ -1,26 +1,36 @@
-// Leaderless replication: every key is stored on N nodes, and any node accepts any request. A write succeeds when W of them have
-// it, and a read when R of them have responded. The others catch up later.
+// Leaderless replication: every key is stored on N nodes, and any node accepts any request. A write
+// succeeds when W of them have it, and a read when R of them have responded. The others catch up
+// later.
 //
-// Based on DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (SOSP 2007), which section numbers in comments
-// refer to. Read messages.h first, then coordinate.cc (4.4, 4.5, 5), handoff.cc (4.6: suspicion, hints), entropy.cc (4.7),
-// membership.cc (4.8: ring membership) and offers.cc (4.9: how keys move, and when they are dropped).
+// Based on DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store (SOSP 2007), which
+// section numbers in comments refer to. Read messages.h first, then coordinate.cc (4.4, 4.5, 5),
+// handoff.cc (4.6: suspicion, hints), entropy.cc (4.7), membership.cc (4.8: ring membership) and
+// offers.cc (4.9: how keys move, and when they are dropped).
 //
 // Guarantees, provided that disks do not lose synced writes:
-//   1. With strict quorums and R + W > N, a read sees every write acknowledged before it began, if their coordinators had the
-//      same view of the ring. Views may differ while a node joins or leaves.
-//   2. With siblings, no write replaces a value that its client had not read, and no node drops a value that was not replaced.
+//   1. With strict quorums and R + W > N, a read sees every write acknowledged before it began, if
+//      their coordinators had the same view of the ring. Views may differ while a node joins or
+//      leaves.
+//   2. With siblings, no write replaces a value that its client had not read, and no node drops a
+//      value that was not replaced.
 //   3. A hint is discarded only when its target node has it, or when it expires.
-//   4. While nodes are up, connected and undisturbed, anti-entropy makes all replicas of a key converge.
-//   5. A node drops a key only when all N current replicas have its versions, so joining and leaving lose no data.
-//   6. A tombstone is removed only after `tombstone_grace`, and when no replica of the key has anything older (Cassandra's
-//      gc_grace_seconds). A node that was off the ring for longer may still resurrect deleted data.
-//   Without R + W > N, with a sloppy quorum, or with last write wins, an acknowledged write may be missed or lost for good. That
-//   is the price of their lower latency and higher availability.
-// invariants.h checks all but 4 after every step. Tests cover 4, since a cluster may never be undisturbed for long enough.
+//   4. While nodes are up, connected and undisturbed, anti-entropy makes all replicas of a key
+//      converge.
+//   5. A node drops a key only when all N current replicas have its versions, so joining and
+//      leaving lose no data.
+//   6. A tombstone is removed only after `tombstone_grace`, and when no replica of the key has
+//      anything older (Cassandra's gc_grace_seconds). A node that was off the ring for longer may
+//      still resurrect deleted data.
 //
-// Not implemented: clock truncation (section 4.4), which is unnecessary because dots grow with nodes, not clients; an agreed
-// order of ring changes (concurrent joins or leaves may briefly break quorum overlap); removal of a permanently dead node
-// (restart it and let it leave).
+// Without R + W > N, with a sloppy quorum, or with last write wins, an acknowledged write may be
+// missed or lost for good. That is the price of their lower latency and higher availability.
+//
+// invariants.h checks all but 4 after every step. Tests cover 4, since a cluster may never be
+// undisturbed for long enough.
+//
+// Not implemented: clock truncation (section 4.4), which is unnecessary because dots grow with
+// nodes, not clients; an agreed order of ring changes (concurrent joins or leaves may briefly break
+// quorum overlap); removal of a permanently dead node (restart it and let it leave).
 #pragma once
 #include <array>
 #include <map>
@@ -31,9 +41,9 @@
 
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/durable.h"
+#include "mechanisms/replication/leaderless/in_flight.h"
 #include "mechanisms/replication/leaderless/metrics.h"
 #include "mechanisms/replication/leaderless/settings.h"
-#include "mechanisms/replication/leaderless/work.h"
 
 namespace leaderless {
 
@@ -41,9 +51,10 @@ class Invariants;  // invariants.h
 
 class Replica {
  public:
-  using Messages = core::Types<Request, Forward, Store, Stored, Fetch, Fetched, Repair, Handoff, HandedOff, Ping, Pong, Compare,
-                               LeafKeys, Want, Members, Offer, Accept, HandedOver>;
-  using Alarms = core::Types<Alarm>;
+  using Messages =
+      core::Types<Request, Forward, Store, Stored, Fetch, Fetched, Repair, Handoff, HandedOff, Ping,
+                  Pong, Compare, LeafKeys, RequestKeys, Members, Offer, Accept, HandedOver>;
+  using Timers = core::Types<TimerKind>;
   using Durable = leaderless::Durable;
   using Settings = leaderless::Settings;
   using Insides = leaderless::Insides;
@@ -54,10 +65,26 @@ class Replica {
       core::AdminCommand{"handoff", "Offer hints to their target nodes now."},
       core::AdminCommand{"join", "Join the ring and take over a share of the keys."},
       core::AdminCommand{"leave", "Hand all keys over to other nodes and leave the ring."}};
-  static constexpr std::array kMetrics{
-      &kCoordinatedReads, &kCoordinatedWrites, &kUnavailable,  &kSuspected,   &kKeys,       &kSiblings,  &kHints,
-      &kHintsCreated,     &kHintsDelivered,    &kHintsExpired, &kReadRepairs, &kSyncRounds, &kSyncBytes, &kSyncKeys,
-      &kOnRing,           &kOffered,           &kHandedOver,   &kGivenUp,     &kTombstones, &kCollected};
+  static constexpr std::array kMetrics{&kCoordinatedReads,
+                                       &kCoordinatedWrites,
+                                       &kUnavailable,
+                                       &kSuspected,
+                                       &kKeys,
+                                       &kSiblings,
+                                       &kHints,
+                                       &kHintsCreated,
+                                       &kHintsDelivered,
+                                       &kHintsExpired,
+                                       &kReadRepairs,
+                                       &kSyncRounds,
+                                       &kSyncBytes,
+                                       &kSyncKeys,
+                                       &kOnRing,
+                                       &kOffered,
+                                       &kHandedOver,
+                                       &kGivenUp,
+                                       &kTombstones,
+                                       &kCollected};
 
   Replica(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -74,16 +101,18 @@ class Replica {
   void on_message(Step& step, core::NodeId from, const Pong& m);
   void on_message(Step& step, core::NodeId from, const Compare& m);
   void on_message(Step& step, core::NodeId from, const LeafKeys& m);
-  void on_message(Step& step, core::NodeId from, const Want& m);
+  void on_message(Step& step, core::NodeId from, const RequestKeys& m);
   void on_message(Step& step, core::NodeId from, const Members& m);
   void on_message(Step& step, core::NodeId from, const Offer& m);
   void on_message(Step& step, core::NodeId from, const Accept& m);
   void on_message(Step& step, core::NodeId from, const HandedOver& m);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const;
-  core::RoleInfo role_info() const { return {standing() == Standing::in ? "replica" : core::name_of(standing()), 0}; }
+  core::RoleInfo role_info() const {
+    return {member_state() == MemberState::in ? "replica" : core::name_of(member_state()), 0};
+  }
 
   // For the invariants and the tests.
   core::NodeId id() const { return id_; }
@@ -92,99 +121,107 @@ class Replica {
   const Keys& keys() const { return keys_; }
   const Hints& hints() const { return hints_; }
   const partitioning::Ring& ring() const { return ring_; }
-  Standing standing() const { return members_.at(id_).standing; }
+  MemberState member_state() const { return members_.at(id_).standing; }
   bool suspects(core::NodeId peer) const { return suspicions_.count(peer) != 0; }
-  std::uint64_t hints_expired() const { return hints_expired_; }
-  std::uint64_t changes() const { return changes_; }  // Incremented whenever keys or hints change.
-  // The last operation that it started, and the request of a pending operation (null once it has ended).
-  std::uint64_t operations() const { return operations_made_; }
+  std::uint64_t expired_hint_count() const { return hints_expired_; }
+  // Incremented whenever keys or hints change.
+  std::uint64_t change_count() const { return changes_; }
+  // The last operation that it started, and the request of a pending operation (null once it has
+  // ended).
+  std::uint64_t last_operation_number() const { return operations_made_; }
   const Request* request_of(std::uint64_t operation) const {
     const auto it = open_.find(operation);
     return it == open_.end() ? nullptr : &it->second.request;
   }
-  const std::optional<Answer>& answered() const { return answered_; }
+  const std::optional<SentReply>& last_reply() const { return answered_; }
   const Versions* find(const std::string& key) const;
   friend bool operator==(const Replica&, const Replica&) = default;
 
  private:
-  using Confirmed = std::map<core::NodeId, Digest>;  // The versions that each node has confirmed it has.
+  // The versions that each node has confirmed it has.
+  using ConfirmedDigests = std::map<core::NodeId, Digest>;
 
   // coordinate.cc
   void coordinate(Step& step, core::NodeId client, const Request& request, bool forwarded);
-  std::string impossible(const Request& request) const;
-  void note_width(Step& step, std::uint32_t n);
-  bool came_before(core::NodeId client, std::uint64_t request);
-  bool heard_lately(core::Time now, core::NodeId peer) const;
-  bool pass_on(Step& step, core::NodeId client, const Request& request, const std::vector<core::NodeId>& preferred);
+  std::string validate_request(const Request& request) const;
+  void update_max_replicas(Step& step, std::uint32_t n);
+  bool is_duplicate(core::NodeId client, std::uint64_t request);
+  bool has_recent_contact(core::Time now, core::NodeId peer) const;
+  bool forward_request(Step& step, core::NodeId client, const Request& request,
+                       const std::vector<core::NodeId>& preferred);
   // Whether this node coordinates for the N replicas without being one of them.
-  bool only_coordinates(const std::vector<core::NodeId>& preferred) const {
-    return settings_.coordinators == Coordinators::any && !among(preferred, id_);
+  bool is_coordinator_only(const std::vector<core::NodeId>& preferred) const {
+    return settings_.coordinators == CoordinatorPolicy::any && !contains_node(preferred, id_);
   }
-  void mint(Step& step, Operation& operation);
-  void stamp(core::Time now, Versions& versions, Value value);
+  void create_version(Step& step, Operation& operation);
+  void add_stamped_value(core::Time now, Versions& versions, Value value);
   void choose_targets(Operation& operation);
-  core::NodeId stand_in(const Operation& operation) const;
-  void ask(Step& step, std::uint64_t number, Operation& operation, core::NodeId target);
-  bool counts(const Target& target) const;
-  Versions known(const std::string& key) const;
-  void count_answers(Step& step, std::uint64_t number);
+  core::NodeId pick_fallback_node(const Operation& operation) const;
+  void send_to_target(Step& step, std::uint64_t number, Operation& operation, core::NodeId target);
+  bool counts_toward_quorum(const Target& target) const;
+  Versions local_versions(const std::string& key) const;
+  void check_quorum(Step& step, std::uint64_t number);
   void reply_to_client(Step& step, std::uint64_t number, Operation& operation, Reply reply);
   void time_out(Step& step, std::uint64_t number);
   void finish(Step& step, std::uint64_t number);
-  void repair_readers(Step& step, const Operation& operation);
-  bool is_write(const Operation& operation) const { return operation.request.function != Function::get; }
+  void read_repair(Step& step, const Operation& operation);
+  bool is_write(const Operation& operation) const {
+    return operation.request.function != Function::get;
+  }
 
   // handoff.cc
-  void heard(Step& step, core::NodeId peer);
+  void on_peer_contact(Step& step, core::NodeId peer);
   void suspect(Step& step, core::NodeId peer);
-  void watch(Step& step, core::NodeId peer);
+  void ping_peer(Step& step, core::NodeId peer);
   void probe(Step& step, core::NodeId peer);
-  void keep_hint(Step& step, core::NodeId owner, const std::string& key, const Versions& versions);
-  void hand_off(Step& step, core::NodeId owner);
+  void store_hint(Step& step, core::NodeId owner, const std::string& key, const Versions& versions);
+  void deliver_hints(Step& step, core::NodeId owner);
   void expire_hints(Step& step);
 
   // membership.cc
-  void draw_rings();
-  std::size_t on_ring() const;
-  std::string change_standing(Step& step, bool join);
-  void set_standing(Step& step, Standing standing);
-  Members history() const;
-  void arm_gossip(Step& step);
+  void rebuild_rings();
+  std::size_t ring_member_count() const;
+  std::string join_or_leave(Step& step, bool join);
+  void set_member_state(Step& step, MemberState standing);
+  Members membership_history() const;
+  void schedule_gossip(Step& step);
   void gossip(Step& step);
-  std::set<core::NodeId> sources() const;
-  void complete_change(Step& step);
+  std::set<core::NodeId> transfer_sources() const;
+  void maybe_finish_join_or_leave(Step& step);
 
   // offers.cc
-  Errand errand_of(const Place& place, const Versions& versions, core::Time now) const;
-  std::vector<core::NodeId> lacking(const Place& place, const Confirmed& confirmed, const Errand& errand) const;
-  bool settle(Step& step, std::map<Place, Confirmed>::iterator offer);
-  bool is_forgettable(const Versions& versions, core::Time now) const;
-  std::set<core::NodeId> review_offers(Step& step);
+  TransferPlan transfer_plan(const RingKey& place, const Versions& versions, core::Time now) const;
+  std::vector<core::NodeId> unconfirmed_nodes(const RingKey& place,
+                                              const ConfirmedDigests& confirmed,
+                                              const TransferPlan& errand) const;
+  bool try_finish_offer(Step& step, std::map<RingKey, ConfirmedDigests>::iterator offer);
+  bool is_tombstone_expired(const Versions& versions, core::Time now) const;
+  std::set<core::NodeId> finish_ready_offers(Step& step);
   void offer_keys(Step& step);
-  void offer_more(Step& step, core::NodeId peer);
-  void send_offers(Step& step, core::NodeId peer, Place from);
-  void confirm(Step& step, core::NodeId peer, const std::string& key, Digest digest);
-  void drop(Step& step, const Place& place, bool collected);
-  core::NodeId write_name() const { return id_ | minted_.name << kNameBits; }
+  void send_next_offer_batch(Step& step, core::NodeId peer);
+  void send_offers(Step& step, core::NodeId peer, RingKey from);
+  void on_key_confirmed(Step& step, core::NodeId peer, const std::string& key, Digest digest);
+  void drop(Step& step, const RingKey& place, bool collected);
+  core::NodeId writer_id() const { return id_ | minted_.name << kNameBits; }
 
   // entropy.cc
-  bool keep(Step& step, const std::string& key, const Versions& versions);
-  void show_key(const std::string& key, const Versions& versions);
-  void plant_trees();
-  Merkle* tree_of(partitioning::Position at);
-  void compare_with(Step& step, core::NodeId peer);
+  bool merge_versions(Step& step, const std::string& key, const Versions& versions);
+  void report_key(const std::string& key, const Versions& versions);
+  void build_merkle_trees();
+  MerkleTree* tree_of(partitioning::Position at);
+  void start_anti_entropy(Step& step, core::NodeId peer);
   template <class M>
   void send_counted(Step& step, core::NodeId to, const M& message) {
     step.send(to, message);
     step.count(kSyncBytes, step.sends.back().message.end - step.sends.back().message.begin);
   }
-  std::vector<Place> places_in(const partitioning::Arc& arc) const;
-  void sample(Step& step);
-  void arm_entropy(Step& step);
+  std::vector<RingKey> keys_in_arc(const partitioning::Arc& arc) const;
+  void report_metrics(Step& step);
+  void schedule_anti_entropy(Step& step);
 
   core::NodeId id_;
   std::vector<core::NodeId> peers_;  // The others.
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
   std::uint32_t points_;
 
@@ -192,33 +229,36 @@ class Replica {
   Keys keys_;
   Hints hints_;
   std::map<core::NodeId, Member> members_;  // Of all nodes.
-  Minted minted_;
+  WriterIdentity minted_;
   std::uint32_t widest_ = 0;
 
   // Volatile: lost in a crash.
-  partitioning::Ring ring_, next_;  // Current ownership, and ownership once pending joins and leaves complete.
+  // Current ownership, and ownership once pending joins and leaves complete.
+  partitioning::Ring ring_, next_;
   std::uint64_t ring_digest_ = 0, members_digest_ = 0;
-  std::map<Place, Confirmed> offers_;  // Keys that other nodes must confirm, and all tombstones.
-  std::map<core::NodeId, Batch> batches_;
-  std::map<std::string, core::Time> asked_for_;     // Offered keys that it has requested.
-  std::set<core::NodeId> handed_over_;              // Nodes that have finished handing keys over to this one.
-  bool named_ = true;                               // It may have written under its current name.
-  std::map<partitioning::Position, Merkle> trees_;  // One per arc that it stores, by the arc's end.
+  // Keys that other nodes must confirm, and all tombstones.
+  std::map<RingKey, ConfirmedDigests> offers_;
+  std::map<core::NodeId, OfferBatch> batches_;
+  std::map<std::string, core::Time> requested_keys_;  // Offered keys that it has requested.
+  std::set<core::NodeId> handed_over_;  // Nodes that have finished handing keys over to this one.
+  bool named_ = true;                   // It may have written under its current name.
+  // One per arc that it stores, by the arc's end.
+  std::map<partitioning::Position, MerkleTree> trees_;
   std::map<std::uint64_t, Operation> open_;
   std::uint64_t operations_made_ = 0;
   std::map<core::NodeId, core::Duration> suspicions_;  // How long each suspected node is skipped.
-  std::set<core::NodeId> watched_;                     // Nodes that were probed and are not suspected yet.
-  std::map<core::NodeId, core::Time> heard_at_;
-  std::vector<Passing> passing_;
+  std::set<core::NodeId> watched_;  // Nodes that were probed and are not suspected yet.
+  std::map<core::NodeId, core::Time> last_contact_;
+  std::vector<PendingForward> passing_;
   std::map<core::NodeId, std::set<std::uint64_t>> requests_;  // Each client's most recent requests.
   core::Time last_stamp_{};
   std::uint64_t siblings_ = 0, tombstones_ = 0;
   std::uint64_t hints_expired_ = 0;
   std::uint64_t changes_ = 0;
-  std::optional<Answer> answered_;
+  std::optional<SentReply> answered_;
   // Cached for display, because it is read after every step.
   std::vector<core::KeyState> newest_;
-  partitioning::Owners owners_;
+  partitioning::KeyOwnership owners_;
 };
 
 }  // namespace leaderless

@@ -9,10 +9,11 @@ inline constexpr core::Descriptor kQuorumStore{
     .title = "Raft store",
     .summary = "A store behind a service: every write goes through Raft or Multi-Paxos.",
     .products = "etcd, Consul",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .common = true,
     .nodes = 3,
-    .guarantees = {"Linearizable for each key", "No acknowledged write is lost", core::kNeedsMajority},
+    .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
+                   core::kNeedsMajority},
     .usual_role = "follower",
 };
 

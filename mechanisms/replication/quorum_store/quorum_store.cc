@@ -5,47 +5,51 @@
 namespace serving {
 
 QuorumStore::QuorumStore(const core::Roster& roster, const Settings& settings, Durable durable)
-    : StoreFront(settings.requests),
-      guess_(partitioning::even_table(partitioning::Order::hash, 1, roster.peers, roster.peers.size() - 1)) {
+    : StoreFrontend(settings.requests),
+      guess_(partitioning::even_table(partitioning::KeyOrder::hash, 1, roster.peers,
+                                      roster.peers.size() - 1)) {
   guess_.shards[0].id = 0;
-  store_.put(0, StoreCopy(roster, settings.of_copy(), durable.store.take(0)));
+  store_.put(0, StoreCopy(roster, settings.copy_settings(), durable.store.take(0)));
 }
 
-void QuorumStore::on_timer(Step& step, core::Timer<QueueAlarm> timer) {
-  if (timer.kind == QueueAlarm::measure) {
+void QuorumStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
+  if (timer.kind == QueueTimer::measure) {
     partitioning::Table led = table();
-    led.shards[0].owner = copy().server().leader();
-    leaders_ = partitioning::owners_of(led);
+    led.shards[0].owner = local_copy().server().leader();
+    leaders_ = partitioning::ownership_of(led);
   }
   if (ready_request(step, timer) == nullptr) return;
-  consensus::Command command = begin(step, timer.key, 0, copy());
-  store_.act(step, 0, [&](StoreCopy& store) { store.ask(step, std::move(command)); });
-  answer_all(step);
+  consensus::Command command = begin(step, timer.key, 0, local_copy());
+  store_.with_part(step, 0, [&](StoreCopy& store) { store.submit(step, std::move(command)); });
+  drain_replies(step);
 }
 
 void QuorumStore::on_settings(Step& step, const Settings& settings) {
   queue_.set(step, settings.requests);
-  store_.act(step, 0, [&](StoreCopy& store) { store.on_settings(step, settings.of_copy()); });
+  store_.with_part(step, 0,
+                   [&](StoreCopy& store) { store.on_settings(step, settings.copy_settings()); });
 }
 
 std::string QuorumStore::on_admin_command(Step& step, std::string_view words) {
   std::string refused;
-  store_.act(step, 0, [&](StoreCopy& store) { refused = store.on_admin_command(step, words); });
-  answer_all(step);
+  store_.with_part(step, 0,
+                   [&](StoreCopy& store) { refused = store.on_admin_command(step, words); });
+  drain_replies(step);
   return refused;
 }
 
-void QuorumStore::answer_all(Step& step) {
-  for (const auto& answer : store_.find(0)->take_answers()) finish(step, copy(), answer, leader());
+void QuorumStore::drain_replies(Step& step) {
+  for (const auto& answer : store_.find(0)->drain_replies())
+    finish(step, local_copy(), answer, leader());
 }
 
 std::optional<partitioning::Shard> QuorumStore::leader() const {
-  return consensus::leader_of(0, copy().shape(), copy().server());
+  return consensus::leader_of(0, local_copy().shape(), local_copy().server());
 }
 
 partitioning::Table QuorumStore::table() const {
   partitioning::Table known = guess_;
-  if (const auto shard = leader()) known.absorb(*shard);
+  if (const auto shard = leader()) known.merge_newer(*shard);
   return known;
 }
 

@@ -1,5 +1,6 @@
-// Applying the log. A replica's workers take entries in log order, several at a time if they change different keys. Results also
-// become visible in log order, so readers never see a state that no primary had.
+// Applying the log. A replica's workers take entries in log order, several at a time if they change
+// different keys. Results also become visible in log order, so readers never see a state that no
+// primary had.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -11,7 +12,7 @@ namespace single_leader {
 namespace {
 
 template <class Visit>
-void each_key(const Entry& entry, const Visit& visit) {
+void for_each_key(const Entry& entry, const Visit& visit) {
   const auto* command = std::get_if<Command>(&entry.payload);
   if (command == nullptr) return;
   visit(command->key);
@@ -21,48 +22,53 @@ void each_key(const Entry& entry, const Visit& visit) {
 }  // namespace
 
 // A primary has already executed its own entries, when its clients sent them.
-core::Duration Replica::cost_of(const Entry& entry) const {
-  if (leads() && entry.epoch == epoch_) return {};
-  return settings_.apply_cost * static_cast<core::Duration::rep>(changes_of(entry));
+core::Duration Replica::apply_cost(const Entry& entry) const {
+  if (is_primary() && entry.epoch == epoch_) return {};
+  return settings_.apply_cost * static_cast<core::Duration::rep>(changed_key_count(entry));
 }
 
-// An entry must wait if another worker is changing one of its keys. An entry that touches key ranges waits for all workers.
-bool Replica::conflicts(const Entry& entry) const {
+// An entry must wait if another worker is changing one of its keys. An entry that touches key
+// ranges waits for all workers.
+bool Replica::conflicts_with_workers(const Entry& entry) const {
   if (at_work_.empty()) return false;
   if (!std::holds_alternative<Command>(entry.payload)) return true;
   std::set<std::string> keys;
-  each_key(entry, [&](const std::string& key) { keys.insert(key); });
+  for_each_key(entry, [&](const std::string& key) { keys.insert(key); });
   bool found = false;
   for (const auto& [index, done] : at_work_)
-    if (!done) each_key(log_.at(index), [&](const std::string& key) { found = found || keys.count(key) != 0; });
+    if (!done)
+      for_each_key(log_.at(index),
+                   [&](const std::string& key) { found = found || keys.count(key) != 0; });
   return found;
 }
 
-void Replica::pump(Step& step) {
+void Replica::run_apply_workers(Step& step) {
   for (;;) {
     while (!at_work_.empty() && at_work_.begin()->second) {
       const Index index = at_work_.begin()->first;
       at_work_.erase(at_work_.begin());
       apply_one(step, index);
     }
-    // A primary exposes what it may acknowledge, and applies entries from earlier epochs like any replica.
-    const Index limit = leads() ? std::max(commit_, std::get<Leading>(role_).begins - 1) : log_.last();
+    // A primary exposes what it may acknowledge, and applies entries from earlier epochs like any
+    // replica.
+    const Index limit =
+        is_primary() ? std::max(commit_, std::get<PrimaryState>(role_).begins - 1) : log_.last();
     if (next_ > limit) return;
-    const core::Duration cost = cost_of(log_.at(next_));
+    const core::Duration cost = apply_cost(log_.at(next_));
     if (cost == core::Duration{} && at_work_.empty()) {
       apply_one(step, next_++);
       continue;
     }
-    const auto busy =
-        static_cast<std::size_t>(std::count_if(at_work_.begin(), at_work_.end(), [](const auto& w) { return !w.second; }));
+    const auto busy = static_cast<std::size_t>(
+        std::count_if(at_work_.begin(), at_work_.end(), [](const auto& w) { return !w.second; }));
     if (busy >= settings_.workers) return;
-    if (cost == core::Duration{} || conflicts(log_.at(next_))) {
+    if (cost == core::Duration{} || conflicts_with_workers(log_.at(next_))) {
       if (!std::exchange(conflict_counted_, true)) step.count(kConflicts);
       return;
     }
     conflict_counted_ = false;
     at_work_[next_] = false;
-    step.set_timer(Alarm::apply, next_, cost);
+    step.set_timer(TimerKind::apply, next_, cost);
     ++next_;
   }
 }
@@ -70,21 +76,23 @@ void Replica::pump(Step& step) {
 void Replica::apply_one(Step& step, Index index) {
   CHECK(index == applied_ + 1);
   const Entry& entry = log_.at(index);
-  Store::Answer answer;
-  const bool skips = settings_.flaws.skip_entry && !leads() && index % 7 == 3;
+  CachedReply answer;
+  const bool skips = settings_.flaws.skip_entry && !is_primary() && index % 7 == 3;
   if (!skips) answer = store_.apply(index, entry);
   if (const auto* command = std::get_if<Command>(&entry.payload)) {
     clients::report_applied(step, *command, store_.data());
-    for (const auto& [key, value] : command->also) step.stored(key, clients::value_of(store_.data(), key));
+    for (const auto& [key, value] : command->also)
+      step.report_stored(key, clients::value_of(store_.data(), key));
   }
   applied_ = index;
-  if (const auto* sums = std::get_if<Checksums>(&entry.payload)) compare(step, *sums);
-  auto* leading = std::get_if<Leading>(&role_);
+  if (const auto* sums = std::get_if<ChecksumEntry>(&entry.payload)) verify_checksums(step, *sums);
+  auto* leading = std::get_if<PrimaryState>(&role_);
   if (leading == nullptr) return;
   const auto waiting = leading->waiting.find(index);
   if (waiting == leading->waiting.end()) return;
   acknowledged_ = std::max(acknowledged_, index);
-  if (answered_.empty() || answered_.back().second != 1 + needed()) answered_.emplace_back(index, 1 + needed());
+  if (answered_.empty() || answered_.back().second != 1 + required_acks())
+    answered_.emplace_back(index, 1 + required_acks());
   answered_.back().first = index;
   if (answered_.size() > 8) answered_.erase(answered_.begin());
   reply(step, waiting->second, answer.result, {log_.epoch(answer.index), answer.index});
@@ -93,42 +101,43 @@ void Replica::apply_one(Step& step, Index index) {
 }
 
 // Stops the workers and discards their unfinished work.
-void Replica::forget_queue(Step& step) {
-  for (const auto& [index, done] : at_work_) step.cancel_timer(Alarm::apply, index);
+void Replica::reset_apply_queue(Step& step) {
+  for (const auto& [index, done] : at_work_) step.cancel_timer(TimerKind::apply, index);
   at_work_.clear();
   next_ = applied_ + 1;
 }
 
-void Replica::on_timer(Step& step, core::Timer<Alarm> timer) {
+void Replica::on_timer(Step& step, core::Timer<TimerKind> timer) {
   switch (timer.kind) {
-    case Alarm::heartbeat:
+    case TimerKind::heartbeat:
       return heartbeat(step);
-    case Alarm::ack:
-      return fall_back(step);
-    case Alarm::apply:
+    case TimerKind::ack:
+      return fall_back_to_async(step);
+    case TimerKind::apply:
       if (const auto it = at_work_.find(timer.key); it != at_work_.end()) it->second = true;
-      pump(step);
+      run_apply_workers(step);
       answer_parked(step);
-      do_chores(step);
-      return keep_short(step);
-    case Alarm::behind:
+      propose_maintenance(step);
+      return trim_log(step);
+    case TimerKind::behind:
       for (std::size_t i = 0; i < parked_.size(); ++i)
         if (parked_[i].number == timer.key) {
           step.count(kRejected);
-          reply(step, parked_[i].client, {Status::behind, {}}, applied_at());
+          reply(step, parked_[i].client, {Status::behind, {}}, applied_position());
           parked_.erase(parked_.begin() + static_cast<std::ptrdiff_t>(i));
           return;
         }
       return;
-    case Alarm::verify:
-      if (auto* leading = std::get_if<Leading>(&role_); leading != nullptr && settings_.verify_every > core::Duration{}) {
+    case TimerKind::verify:
+      if (auto* leading = std::get_if<PrimaryState>(&role_);
+          leading != nullptr && settings_.verify_every > core::Duration{}) {
         leading->verify = true;
-        step.set_timer(Alarm::verify, settings_.verify_every);
-        do_chores(step);
+        step.set_timer(TimerKind::verify, settings_.verify_every);
+        propose_maintenance(step);
       }
       return;
-    case Alarm::hand_over:
-      return go_on(step);
+    case TimerKind::hand_over:
+      return abort_handover(step);
   }
 }
 

@@ -5,48 +5,57 @@
 
 namespace single_leader {
 
-void ClientProtocol::begin(core::Step& step, Open& session) const {
-  if (session.process == 0) session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
-  Own& own = session.own;
+void ClientProtocol::begin(core::Step& step, ClientSession& session) const {
+  if (session.process == 0)
+    session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
+  SessionState& own = session.own;
   ++own.serial;
   if (session.wants.function != Function::get) ++own.writes;
-  session.operation = clients::operation_of(session.process, own.serial);
-  const bool pinned = settings.session == Session::sticky && own.written.index > 0 && step.now - own.wrote_at < settings.pin;
-  own.anywhere = session.wants.function == Function::get && settings.reads_at != ReadsAt::primary && !pinned;
-  if (own.anywhere && settings.session == Session::sticky && own.home == core::kNobody) own.home = any_replica(step);
+  session.operation = clients::make_operation_id(session.process, own.serial);
+  const bool pinned = settings.session == Session::sticky && own.written.index > 0 &&
+                      step.now - own.wrote_at < settings.pin;
+  own.anywhere = session.wants.function == Function::get &&
+                 settings.read_from != ReadPreference::primary && !pinned;
+  if (own.anywhere && settings.session == Session::sticky && own.home == core::kNobody)
+    own.home = random_replica(step);
 }
 
-core::NodeId ClientProtocol::target(core::Step& step, const Open& session) const {
-  if (settings.load.only != 0) return settings.load.only;
-  if (session.target != core::kNobody) return clients::next_of(nodes_, session.target, *step.rng);
-  if (!session.own.anywhere) return primary_ != core::kNobody ? primary_ : nodes_[step.rng->below(nodes_.size())];
-  return settings.session == Session::sticky ? session.own.home : any_replica(step);
+core::NodeId ClientProtocol::target(core::Step& step, const ClientSession& session) const {
+  if (settings.load.only_server != 0) return settings.load.only_server;
+  if (session.target != core::kNobody)
+    return clients::next_server(nodes_, session.target, *step.rng);
+  if (!session.own.anywhere)
+    return primary_ != core::kNobody ? primary_ : nodes_[step.rng->below(nodes_.size())];
+  return settings.session == Session::sticky ? session.own.home : random_replica(step);
 }
 
-core::NodeId ClientProtocol::any_replica(core::Step& step) const {
+core::NodeId ClientProtocol::random_replica(core::Step& step) const {
   std::vector<core::NodeId> some = nodes_;
-  if (settings.reads_at == ReadsAt::replicas && some.size() > 1) std::erase(some, primary_);
+  if (settings.read_from == ReadPreference::replicas && some.size() > 1) std::erase(some, primary_);
   return some[step.rng->below(some.size())];
 }
 
-Request ClientProtocol::request(const Open& session) const {
+Request ClientProtocol::request(const ClientSession& session) const {
   const auto& o = session.wants;
-  const Own& own = session.own;
+  const SessionState& own = session.own;
   const bool reads = o.function == Function::get;
-  const Position token = settings.session == Session::token && reads ? std::max(own.written, own.read) : Position{};
-  return {{session.process, own.serial, reads ? 0 : own.writes, o.function, o.key, o.value, o.expected, o.also},
+  const Position token =
+      settings.session == Session::token && reads ? std::max(own.written, own.read) : Position{};
+  return {{session.process, own.serial, reads ? 0 : own.writes, o.function, o.key, o.value,
+           o.expected, o.also},
           token,
           own.anywhere,
           0};
 }
 
-bool ClientProtocol::asks_again(Open& session) {
+bool ClientProtocol::can_retry(ClientSession& session) {
   if (session.target == primary_) primary_ = core::kNobody;
   session.own.home = core::kNobody;
   return true;
 }
 
-clients::Heard ClientProtocol::hear(core::Step&, core::NodeId from, const Reply& m, Open& session) {
+clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
+                                                ClientSession& session) {
   switch (m.result.status) {
     case Status::ok:
     case Status::mismatch:
@@ -54,33 +63,35 @@ clients::Heard ClientProtocol::hear(core::Step&, core::NodeId from, const Reply&
       if (m.primary != core::kNobody) primary_ = m.primary;
       session.own.told = m.at;
       const bool ok = m.result.status == Status::ok;
-      auto heard = clients::Heard::end(ok ? core::Outcome::ok : core::Outcome::failed, m.result.value);
-      heard.result.version = in_words(m.at);
+      auto heard =
+          clients::ReplyAction::end(ok ? core::Outcome::ok : core::Outcome::failed, m.result.value);
+      heard.result.version = format_position(m.at);
       return heard;
     }
     case Status::expired:
-      return clients::Heard::end(core::Outcome::unknown);
+      return clients::ReplyAction::end(core::Outcome::unknown);
     case Status::not_primary:
     case Status::no_lease:
     case Status::behind:
       break;
   }
   if (primary_ == from && m.result.status != Status::behind) primary_ = core::kNobody;
-  return {clients::Heard::Next::elsewhere, m.primary, {}};
+  return {clients::ReplyAction::Next::elsewhere, m.primary, {}};
 }
 
-void ClientProtocol::answered(core::Step& step, Open& session) {
-  PlainProtocol::answered(step, session);
-  Own& own = session.own;
-  seen_ = std::max(seen_, own.told);
+void ClientProtocol::on_answered(core::Step& step, ClientSession& session) {
+  ProtocolBase::on_answered(step, session);
+  SessionState& own = session.own;
+  highest_position_ = std::max(highest_position_, own.told);
   if (session.wants.function == Function::get) return check_read(step, own);
-  step.timing(kWriteLatency, core::in_ms(step.now - session.began));
+  step.timing(kWriteLatency, core::to_ms(step.now - session.began));
   own.written = std::max(own.written, own.told);
   own.wrote_at = step.now;
 }
 
-// Counts violations of the session guarantees: missing its own last write, or reading older data than before.
-void ClientProtocol::check_read(core::Step& step, Own& own) {
+// Counts violations of the session guarantees: missing its own last write, or reading older data
+// than before.
+void ClientProtocol::check_read(core::Step& step, SessionState& own) {
   const bool missed = own.told < own.written, back = own.told < own.read;
   if (missed) step.count(kOldReads);
   if (back) step.count(kBackwards);
@@ -91,15 +102,20 @@ void ClientProtocol::check_read(core::Step& step, Own& own) {
   own.read = std::max(own.read, own.told);
 }
 
-std::optional<std::string> ClientProtocol::read(const std::vector<std::string>& words, clients::KvOperation& wants) const {
+std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& words,
+                                                         clients::KvOperation& wants) const {
   std::uint64_t count = 0, bytes = 0;
-  if (words.size() != 3 || words[0] != "transaction" || !core::parse(words[1], count) || !core::parse(words[2], bytes))
+  if (words.size() != 3 || words[0] != "transaction" || !core::parse(words[1], count) ||
+      !core::parse(words[2], bytes))
     return std::nullopt;
   if (count < 1 || count > 10000 || bytes > 64 * 1024 || count * bytes > 16 * 1024 * 1024)
-    return "a transaction must have 1 to 10000 keys of at most 64 KiB each, and at most 16 MiB in total";
+    return "a transaction must have 1 to 10000 keys of at most 64 KiB each, and at most 16 MiB in "
+           "total";
   wants.function = Function::put;
-  wants.key = "batch-0", wants.value = std::string(bytes, '-');
-  for (std::uint64_t i = 1; i < count; ++i) wants.also.emplace_back("batch-" + std::to_string(i), wants.value);
+  wants.key = "batch-0";
+  wants.value = std::string(bytes, '-');
+  for (std::uint64_t i = 1; i < count; ++i)
+    wants.also.emplace_back("batch-" + std::to_string(i), wants.value);
   return "";
 }
 

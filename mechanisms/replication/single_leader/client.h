@@ -1,7 +1,7 @@
-// Clients of a replicated store. They write to the primary, read from the primary or from replicas, and report the log position
-// that served them. To get session guarantees (Terry et al., 1994), a session either sends a token, the highest position it has
-// seen, or relies on always reading from the same replica. The rest is the generic store client:
-// mechanisms/traffic/clients/client.h.
+// Clients of a replicated store. They write to the primary, read from the primary or from replicas,
+// and report the log position that served them. To get session guarantees (Terry et al., 1994), a
+// session either sends a token, the highest position it has seen, or relies on always reading from
+// the same replica. The rest is the generic store client: mechanisms/traffic/clients/client.h.
 #pragma once
 #include <array>
 #include <string>
@@ -14,8 +14,10 @@
 
 namespace single_leader {
 
-enum class ReadsAt : std::uint8_t { primary, replicas, any };
-constexpr auto names(ReadsAt) { return std::array<std::string_view, 3>{"primary", "replicas", "any"}; }
+enum class ReadPreference : std::uint8_t { primary, replicas, any };
+constexpr auto names(ReadPreference) {
+  return std::array<std::string_view, 3>{"primary", "replicas", "any"};
+}
 
 enum class Session : std::uint8_t {
   none,    // Each read goes to any replica.
@@ -25,71 +27,84 @@ enum class Session : std::uint8_t {
 constexpr auto names(Session) { return std::array<std::string_view, 3>{"none", "token", "sticky"}; }
 
 struct ClientSettings {
-  clients::Load load;
-  clients::Changes changes;
-  ReadsAt reads_at = ReadsAt::primary;
+  clients::LoadSettings load;
+  clients::OperationMix changes;
+  ReadPreference read_from = ReadPreference::primary;
   Session session = Session::none;
   core::Duration pin{};
-  FIELDS(ClientSettings, load, changes, reads_at, session, pin)
+  FIELDS(ClientSettings, load, changes, read_from, session, pin)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"reads_at", "", "", "", "Whether gets go to the primary, to replicas, or to any node."},
-      core::Setting{"session", "", "", "", "How a session ensures that it reads its own writes and never goes back in time."},
-      core::Setting{"pin", "0", "1h", "", "With sticky sessions: reads go to the primary for this long after a write."}};
-  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
+      core::Setting{"read_from", "", "", "",
+                    "Whether gets go to the primary, to replicas, or to any node."},
+      core::Setting{
+          "session", "", "", "",
+          "How a session ensures that it reads its own writes and never goes back in time."},
+      core::Setting{"pin", "0", "1h", "",
+                    "With sticky sessions: reads go to the primary for this long after a write."}};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source_model()}; }
 };
 
-class ClientProtocol : public clients::PlainProtocol {
+class ClientProtocol : public clients::ProtocolBase {
  public:
   using Settings = ClientSettings;
   using Request = single_leader::Request;
   using Reply = single_leader::Reply;
-  struct Own {
+  struct SessionState {
     std::uint64_t serial = 0, writes = 0;  // Counts of all its operations, and of its writes.
     bool anywhere = false;                 // A replica may serve the pending operation.
     core::NodeId home = core::kNobody;     // Sticky: the replica it reads from.
-    core::Time wrote_at{};                 // When its last write was acknowledged; valid if `written` is set.
-    Position written, read;                // The highest positions returned to it,
-    Position told;                         // and the last.
-    friend bool operator==(const Own&, const Own&) = default;
+    core::Time wrote_at{};   // When its last write was acknowledged; valid if `written` is set.
+    Position written, read;  // The highest positions returned to it,
+    Position told;           // and the last.
+    friend bool operator==(const SessionState&, const SessionState&) = default;
   };
-  using Open = clients::Session<Own>;
+  using ClientSession = clients::Session<SessionState>;
   struct Insides {
     std::uint64_t open{}, answered{}, unknown{};
     core::NodeId primary{};
     Position seen;  // The highest position that any of its sessions has seen.
     FIELDS(Insides, open, answered, unknown, primary, seen)
-    friend core::Picture picture(const Insides& shown) { return clients::outcomes_picture(shown.answered, shown.unknown); }
+    friend core::Picture picture(const Insides& shown) {
+      return clients::outcomes_picture(shown.answered, shown.unknown);
+    }
   };
-  static constexpr auto kAdminCommands = clients::every_operation_and(
-      core::AdminCommand{"transaction COUNT BYTES", "Write COUNT keys of BYTES each in one log entry; not part of the history."});
-  static constexpr std::array kMetrics{&clients::kOperations, &clients::kUnknown, &clients::kRetries,
-                                       &clients::kLatency,    &kWriteLatency,     &kOldReads,
-                                       &kBackwards,           &kOldShare,         &kBackwardsShare};
+  static constexpr auto kAdminCommands = clients::operation_commands_with(core::AdminCommand{
+      "transaction COUNT BYTES",
+      "Write COUNT keys of BYTES each in one log entry; not part of the history."});
+  static constexpr std::array kMetrics{
+      &clients::kOperations, &clients::kUnknown, &clients::kRetries,
+      &clients::kLatency,    &kWriteLatency,     &kOldReads,
+      &kBackwards,           &kOldShare,         &kBackwardsShare};
 
-  ClientProtocol(const core::Roster& roster, const Settings& s) : settings(s), id_(roster.self), nodes_(roster.servers()) {}
-  void begin(core::Step& step, Open& session) const;
-  core::NodeId target(core::Step& step, const Open& session) const;
-  Request request(const Open& session) const;
-  bool answers(const Reply& m, const Open& session) const {
+  ClientProtocol(const core::Roster& roster, const Settings& s)
+      : settings(s), id_(roster.self), nodes_(roster.servers()) {}
+  void begin(core::Step& step, ClientSession& session) const;
+  core::NodeId target(core::Step& step, const ClientSession& session) const;
+  Request request(const ClientSession& session) const;
+  bool matches_reply(const Reply& m, const ClientSession& session) const {
     return m.session == session.process && m.serial == session.own.serial;
   }
-  clients::Heard hear(core::Step& step, core::NodeId from, const Reply& m, Open& session);
-  bool asks_again(Open& session);
-  void answered(core::Step& step, Open& session);
-  std::optional<std::string> read(const std::vector<std::string>& words, clients::KvOperation& wants) const;
-  Insides insides(const clients::Counts& counts) const { return {counts.open, counts.answered, counts.unknown, primary_, seen_}; }
+  clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const Reply& m,
+                                  ClientSession& session);
+  bool can_retry(ClientSession& session);
+  void on_answered(core::Step& step, ClientSession& session);
+  std::optional<std::string> parse_command(const std::vector<std::string>& words,
+                                           clients::KvOperation& wants) const;
+  Insides insides(const clients::OperationCounts& counts) const {
+    return {counts.open, counts.answered, counts.unknown, primary_, highest_position_};
+  }
   friend bool operator==(const ClientProtocol&, const ClientProtocol&) = default;
 
   Settings settings;
 
  private:
-  core::NodeId any_replica(core::Step& step) const;
-  void check_read(core::Step& step, Own& session);
+  core::NodeId random_replica(core::Step& step) const;
+  void check_read(core::Step& step, SessionState& session);
 
   core::NodeId id_;
   std::vector<core::NodeId> nodes_;
   core::NodeId primary_ = core::kNobody;      // As far as known.
-  Position seen_;                             // The highest position returned to any session.
+  Position highest_position_;                 // The highest position returned to any session.
   std::uint64_t missed_ = 0, went_back_ = 0;  // A bit for each of the last 64 gets.
 };
 

@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kReplica{
     .title = "Primary and replicas",
     .summary = "A node in a group where one primary replicates its log to replicas.",
     .products = "PostgreSQL, MySQL, Redis",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 3,
     .guarantees = {"One primary in each epoch", "Replicas apply the primary's writes in its order",
                    "An acknowledged write has as many copies as the mode requires"},
@@ -20,7 +20,7 @@ inline constexpr core::Descriptor kReplicaClient{
     .name = "replica-client",
     .title = "Replica clients",
     .summary = "Clients of a primary and its replicas.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 inline constexpr core::Descriptor kMonitor{
@@ -28,7 +28,7 @@ inline constexpr core::Descriptor kMonitor{
     .title = "Failover monitor",
     .summary = "Monitors a primary and promotes a replica when the primary fails.",
     .products = "Patroni, Orchestrator, Redis Sentinel",
-    .purpose = core::Purpose::coordination,
+    .purpose = core::NodeCategory::coordination,
     .usual_role = "follower",
 };
 

@@ -1,8 +1,8 @@
-// A replica's durable state: the latest epoch it has seen, whether it is that epoch's primary, its log, and a snapshot of its
-// data.
+// A replica's durable state: the latest epoch it has seen, whether it is that epoch's primary, its
+// log, and a snapshot of its data.
 #pragma once
 #include "mechanisms/core/step.h"
-#include "mechanisms/membership/agent.h"
+#include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/replication/single_leader/log.h"
 
 namespace single_leader {
@@ -28,7 +28,7 @@ struct SaveSnapshot {
   std::vector<EpochStart> history;  // Of the log up to `index`.
   core::Bytes store;                // An encoded Store.
   bool by_hand{};                   // The data was changed outside the log.
-  bool replaces{};                  // It came from the primary, and replaces the entire previous log.
+  bool replaces{};  // It came from the primary, and replaces the entire previous log.
   FIELDS(SaveSnapshot, index, base, base_bytes, history, store, by_hand, replaces)
 };
 
@@ -37,7 +37,7 @@ struct Durable {
   SaveSnapshot snapshot;       // index 0 and no store: none.
   std::vector<Entry> entries;  // The entries after the snapshot's base.
   Index acknowledged = 0;
-  membership::Agent::Saved swim{};
+  membership::SwimAgent::DurableMembers swim{};
   static constexpr std::tuple kParts{&Durable::swim};
 
   using Writes = core::Types<SaveEpoch, SaveEntries, SaveSnapshot>;
@@ -54,19 +54,22 @@ struct Durable {
       acknowledged = 0;
     } else {
       CHECK(newer.base >= snapshot.base && newer.base - snapshot.base <= entries.size());
-      entries.erase(entries.begin(), entries.begin() + static_cast<std::ptrdiff_t>(newer.base - snapshot.base));
+      entries.erase(entries.begin(),
+                    entries.begin() + static_cast<std::ptrdiff_t>(newer.base - snapshot.base));
     }
     snapshot = newer;
     snapshot.replaces = false;
   }
-  void image(core::Step& step) const {
+  void write_snapshot(core::Step& step) const {
     step.persist(epoch);
     if (!snapshot.store.empty()) {
       SaveSnapshot whole = snapshot;
       whole.replaces = true;
       step.persist(whole);
     }
-    if (!entries.empty() || acknowledged > 0) step.persist(SaveEntries{snapshot.base + 1, entries, acknowledged});
+    if (!entries.empty() || acknowledged > 0)
+      step.persist(SaveEntries{
+          .first = snapshot.base + 1, .entries = entries, .acknowledged = acknowledged});
   }
 };
 

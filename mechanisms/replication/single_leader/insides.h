@@ -5,7 +5,7 @@
 
 namespace single_leader {
 
-enum class Alarm : std::uint8_t {
+enum class TimerKind : std::uint8_t {
   heartbeat,  // A primary sends heartbeats; a replica measures its staleness.
   ack,        // The oldest write has timed out waiting for replicas.
   apply,      // Per entry: a worker has finished applying it.
@@ -13,8 +13,9 @@ enum class Alarm : std::uint8_t {
   verify,     // Checksums are due.
   hand_over,  // The successor has not caught up in time.
 };
-constexpr auto names(Alarm) {
-  return std::array<std::string_view, 6>{"heartbeat", "ack", "apply", "behind", "verify", "hand_over"};
+constexpr auto names(TimerKind) {
+  return std::array<std::string_view, 6>{"heartbeat", "ack",    "apply",
+                                         "behind",    "verify", "hand_over"};
 }
 
 struct ReplicaInsides {
@@ -39,10 +40,10 @@ struct Insides {
   std::vector<EpochStart> epochs;        // The last ones, at most four.
   std::vector<ReplicaInsides> replicas;  // Of a primary.
   std::vector<std::string> entries;      // Descriptions of the last log entries.
-  FIELDS(Insides, epoch, primary, first, last, applied, commit, waiting, asynchronous, at_work, keys, changed_by_hand, epochs,
-         replicas, entries)
+  FIELDS(Insides, epoch, primary, first, last, applied, commit, waiting, asynchronous, at_work,
+         keys, changed_by_hand, epochs, replicas, entries)
   friend core::Picture picture(const Insides& shown) {
-    core::Entries log{shown.last.index, shown.applied, {}, shown.entries};
+    core::LogTail log{shown.last.index, shown.applied, {}, shown.entries};
     for (std::size_t i = 0; i < shown.entries.size(); ++i) {
       std::uint64_t epoch = 0;
       for (const EpochStart& start : shown.epochs)

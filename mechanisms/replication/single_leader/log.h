@@ -1,4 +1,5 @@
-// The log: the entries after a base, the start of each epoch, and the cumulative size at each entry.
+// The log: the entries after a base, the start of each epoch, and the cumulative size at each
+// entry.
 #pragma once
 #include <algorithm>
 #include <array>
@@ -16,9 +17,9 @@ class Log {
   Index base() const { return base_; }  // Entries up to here are discarded; 0: none are.
   Index last() const { return base_ + entries_.size(); }
   Position end() const { return {epoch(last()), last()}; }
-  bool holds(Index i) const { return i > base_ && i <= last(); }
+  bool has_entry(Index i) const { return i > base_ && i <= last(); }
   const Entry& at(Index i) const {
-    CHECK(holds(i));
+    CHECK(has_entry(i));
     return entries_[i - base_ - 1];
   }
   // Also works for discarded entries. Index 0 is the start of the log.
@@ -29,7 +30,8 @@ class Log {
     return i == 0 ? 0 : found;
   }
   const std::vector<EpochStart>& history() const { return history_; }
-  // The total size of all entries up to this one, including discarded ones. `i` must be at or after the base.
+  // The total size of all entries up to this one, including discarded ones. `i` must be at or after
+  // the base.
   std::uint64_t bytes(Index i) const {
     CHECK(i >= base_ && i <= last());
     return i == base_ ? base_bytes_ : ends_[i - base_ - 1];
@@ -37,9 +39,10 @@ class Log {
   std::uint64_t bytes() const { return bytes(last()); }
 
   // The last entry shared with a log that has the given history and end.
-  Index common(const std::vector<EpochStart>& other, Index other_last) const {
+  Index last_common_index(const std::vector<EpochStart>& other, Index other_last) const {
     Index agreed = 0;
-    for (std::size_t k = 0; k < history_.size() && k < other.size() && history_[k] == other[k]; ++k) {
+    for (std::size_t k = 0; k < history_.size() && k < other.size() && history_[k] == other[k];
+         ++k) {
       const auto end = [&](const auto& history, Index end_of_log) {
         return k + 1 < history.size() ? history[k + 1].first - 1 : end_of_log;
       };
@@ -51,7 +54,7 @@ class Log {
   void append(Entry entry) {
     if (entry.epoch != epoch(last())) history_.push_back({entry.epoch, last() + 1});
     ends_.push_back(bytes() + size_of(entry));
-    lines_[(last() + 1) % kLines] = in_short(entry);
+    lines_[(last() + 1) % kLines] = format_entry(entry);
     entries_.push_back(std::move(entry));
     ++version_;
   }
@@ -62,11 +65,12 @@ class Log {
     entries_.resize(from - base_ - 1);
     ends_.resize(entries_.size());
     while (!history_.empty() && history_.back().first >= from) history_.pop_back();
-    for (Index i = last(); i > base_ && i + kLines > last(); --i) lines_[i % kLines] = in_short(at(i));
+    for (Index i = last(); i > base_ && i + kLines > last(); --i)
+      lines_[i % kLines] = format_entry(at(i));
     ++version_;
   }
   // Discards the entries up to `base`. They remain part of the log's history.
-  void forget(Index base) {
+  void discard_through(Index base) {
     if (base <= base_) return;
     base_bytes_ = bytes(base);
     const auto gone = static_cast<std::ptrdiff_t>(base - base_);
@@ -83,15 +87,16 @@ class Log {
 
   // Short descriptions of the last entries, displayed after every step.
   static constexpr Index kLines = 8;
-  std::vector<std::string> last_lines() const {
+  std::vector<std::string> format_tail() const {
     std::vector<std::string> all;
     all.reserve(kLines);
-    for (Index i = last() - std::min<Index>(kLines, entries_.size()); i < last(); ++i) all.push_back(lines_[(i + 1) % kLines]);
+    for (Index i = last() - std::min<Index>(kLines, entries_.size()); i < last(); ++i)
+      all.push_back(lines_[(i + 1) % kLines]);
     return all;
   }
 
   // Changes on every append or truncation, so that observers can cheaply skip unchanged logs.
-  std::uint64_t version() const { return version_; }
+  std::uint64_t change_count() const { return version_; }
   friend bool operator==(const Log&, const Log&) = default;
 
  private:

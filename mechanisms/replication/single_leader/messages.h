@@ -13,16 +13,20 @@ struct Append {
   Position prev;          // The position just before the entries.
   Index last{};           // Where the primary's log ends,
   std::uint64_t bytes{};  // its total size in bytes,
-  core::Time at{};        // and the primary's clock: echoed in the reply, and used to measure a replica's staleness.
+  // and the primary's clock: echoed in the reply, and used to measure a replica's staleness.
+  core::Time at{};
   std::vector<Entry> entries;
   FIELDS(Append, epoch, prev, last, bytes, at, entries)
 };
 struct AppendReply {
   Epoch epoch{};  // If later than the Append's epoch, its sender is fenced.
   bool success{};
-  Index match{};  // On success, the log durably matches the primary's up to here. Otherwise, where this log ends,
-  std::vector<EpochStart> history;  // and where its epochs begin, so the primary can find the last common entry.
-  bool rebuild{};                   // Its snapshot has entries that are not in the primary's log, so it needs a new snapshot.
+  // On success, the log durably matches the primary's up to here. Otherwise, where this log ends,
+  Index match{};
+  // and where its epochs begin, so the primary can find the last common entry.
+  std::vector<EpochStart> history;
+  // Its snapshot has entries that are not in the primary's log, so it needs a new snapshot.
+  bool rebuild{};
   Index applied{};
   core::Time at{};  // Echoed from the Append.
   FIELDS(AppendReply, epoch, success, match, history, rebuild, applied, at)
@@ -50,17 +54,19 @@ struct SnapshotReply {
   FIELDS(SnapshotReply, epoch, index, wanted, installed, at)
 };
 
-// A replica's data does not match the primary's checksums. The primary responds with a Repair in the log.
-struct Differs {
+// A replica's data does not match the primary's checksums. The primary responds with a Repair in
+// the log.
+struct ChecksumMismatch {
   Epoch epoch{};
   std::vector<std::uint32_t> ranges;
-  FIELDS(Differs, epoch, ranges)
+  FIELDS(ChecksumMismatch, epoch, ranges)
 };
 
 // --- Failover.
 struct Health {
-  Epoch epoch{};       // The latest epoch that the monitor knows.
-  core::Time heard{};  // When the receiver sent the last reply that arrived, by its own clock: the start of the lease.
+  Epoch epoch{};  // The latest epoch that the monitor knows.
+  // When the receiver sent the last reply that arrived, by its own clock: the start of the lease.
+  core::Time heard{};
   FIELDS(Health, epoch, heard)
 };
 struct HealthReply {
@@ -74,7 +80,8 @@ struct HealthReply {
 // Asks a node to reject all earlier epochs and to report the end of its log.
 struct Fence {
   Epoch epoch{};
-  core::NodeId successor{};   // If set, this is for the primary, which first lets that node catch up,
+  // If set, this is for the primary, which first lets that node catch up,
+  core::NodeId successor{};
   core::Duration patience{};  // and resumes serving if that takes longer than this.
   FIELDS(Fence, epoch, successor, patience)
 };
@@ -99,8 +106,8 @@ struct Request {
   bool anywhere{};        // A replica may serve this get.
   core::NodeId client{};  // Where to reply; 0: the sender. Set by a replica that forwards a read.
   FIELDS(Request, command, token, anywhere, client)
-  core::Call call() const {
-    const std::uint64_t operation = clients::operation_of(command.session, command.serial);
+  core::CallIds call() const {
+    const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
     return {operation, operation, false};
   }
 };
@@ -112,13 +119,14 @@ struct Reply {
   core::NodeId primary{};  // Where to send writes, if known.
   FIELDS(Reply, session, serial, result, at, primary)
   // A redirect to a known primary is no failure.
-  core::Traffic traffic() const {
+  core::TrafficClass traffic() const {
     const Status status = result.status;
-    const bool failed = status == Status::expired || status == Status::no_lease || status == Status::behind ||
+    const bool failed = status == Status::expired || status == Status::no_lease ||
+                        status == Status::behind ||
                         (status == Status::not_primary && primary == core::kNobody);
-    return failed ? core::Traffic::failed : core::Traffic::ordinary;
+    return failed ? core::TrafficClass::failed : core::TrafficClass::ordinary;
   }
-  core::Call call() const { return {0, clients::operation_of(session, serial), true}; }
+  core::CallIds call() const { return {0, clients::make_operation_id(session, serial), true}; }
 };
 
 }  // namespace single_leader

@@ -19,88 +19,100 @@ Monitor::Monitor(const core::Roster& roster, const Settings& settings, Durable d
       consulted_(durable.watched.consulted),
       ended_(durable.watched.ended) {
   CHECK(!nodes_.empty());
-  const auto place = std::find(roster.peers.begin(), roster.peers.end(), roster.self) - roster.peers.begin();
+  const auto place =
+      std::find(roster.peers.begin(), roster.peers.end(), roster.self) - roster.peers.begin();
   stride_ = (nodes_.size() + 1) * std::max<std::size_t>(1, roster.peers.size());
   rest_ = (nodes_.size() + 1) * static_cast<std::uint64_t>(place);
   primary_ = chosen_;
-  for (const core::NodeId node : nodes_) seen_[node];
+  for (const core::NodeId node : nodes_) replica_status_[node];
 }
 
 void Monitor::start(Step& step) {
   reset_detector(step.now);
-  check(step);
+  run_check_round(step);
 }
 
 void Monitor::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
   reset_detector(step.now);
-  step.set_timer(Alarm::check, settings_.interval);
+  step.set_timer(TimerKind::check, settings_.interval);
 }
 
-void Monitor::on_timer(Step& step, core::Timer<Alarm>) { check(step); }
+void Monitor::on_timer(Step& step, core::Timer<TimerKind>) { run_check_round(step); }
 
-void Monitor::check(Step& step) {
-  step.set_timer(Alarm::check, settings_.interval);
-  swim_.recruit(step, settings_.detection, settings_.interval, settings_.interval * settings_.threshold, monitors_, nodes_);
+void Monitor::run_check_round(Step& step) {
+  step.set_timer(TimerKind::check, settings_.interval);
+  swim_.invite_members(step, settings_.detection, settings_.interval,
+                       settings_.interval * settings_.threshold, monitors_, nodes_);
   if (failover_) {
     ++failover_->rounds;
     fence_all(step);
-    return decide(step);
+    return maybe_promote(step);
   }
-  const bool asked = std::any_of(seen_.begin(), seen_.end(), [](const auto& s) { return s.second.ever; });
-  const bool answered = primary_ != core::kNobody && seen_[primary_].answered;
-  for (auto& [node, seen] : seen_) seen.answered = false;
+  const bool asked = std::any_of(replica_status_.begin(), replica_status_.end(),
+                                 [](const auto& s) { return s.second.ever; });
+  const bool answered = primary_ != core::kNobody && replica_status_[primary_].answered;
+  for (auto& [node, seen] : replica_status_) seen.answered = false;
   if (answered) {
     missed_ = 0;
-    held_back_ = false;
+    logged_deferral_ = false;
   } else if (asked) {
     // This also covers having no primary: every responding node is a replica.
     if (missed_++ == 0) first_missed_ = step.now;
     step.count(kChecksFailed);
   }
-  ask_all(step);
-  ask_to_leave(step);
+  send_health_checks(step);
+  request_step_down(step);
   if (!settings_.active || !primary_is_dead(step.now)) return;
-  if (settings_.ask_replicas && replicas_hear(step.now)) {
-    if (!std::exchange(held_back_, true)) {
+  if (settings_.ask_replicas && replicas_reach_primary(step.now)) {
+    if (!std::exchange(logged_deferral_, true)) {
       step.log("cannot reach the primary, but replicas can: no promotion");
       step.count(kHeldBack);
     }
     return;
   }
-  begin_failover(step, "has had no answer from " + (primary_ == core::kNobody ? "a primary" : names_.in_words(primary_)) +
-                           " to " + std::to_string(missed_) + " checks");
+  begin_failover(
+      step, "has had no answer from " +
+                (primary_ == core::kNobody ? "a primary" : names_.display_name(primary_)) + " to " +
+                std::to_string(missed_) + " checks");
 }
 
 void Monitor::reset_detector(core::Time now) {
-  detector_ = {settings_.detection, settings_.interval, settings_.interval * settings_.threshold, now};
+  detector_ = {settings_.detection, settings_.interval, settings_.interval * settings_.threshold,
+               now};
 }
 
-// The fixed timeout is counted in checks, so that a monitor that was paused does not blame the primary.
+// The fixed timeout is counted in checks, so that a monitor that was paused does not blame the
+// primary.
 bool Monitor::primary_is_dead(core::Time now) const {
-  if (settings_.detection.detector == membership::FailureDetector::Method::phi) return missed_ > 0 && detector_.suspects(now);
+  if (settings_.detection.detector == membership::FailureDetector::Method::phi)
+    return missed_ > 0 && detector_.suspects(now);
   if (missed_ < settings_.threshold) return false;
-  // SWIM can only excuse silence. A node that answers the checks as a replica is alive, but must be replaced all the same.
-  const auto seen = seen_.find(primary_);
-  const bool answers = seen != seen_.end() && seen->second.ever && seen->second.heard >= first_missed_;
-  return answers || !swim_.vouches_for(settings_.detection, primary_);
+  // SWIM can only excuse silence. A node that answers the checks as a replica is alive, but must be
+  // replaced all the same.
+  const auto seen = replica_status_.find(primary_);
+  const bool answers =
+      seen != replica_status_.end() && seen->second.ever && seen->second.heard >= first_missed_;
+  return answers || !swim_.considers_alive(settings_.detection, primary_);
 }
 
-void Monitor::ask_all(Step& step) {
-  for (const auto& [node, seen] : seen_) step.send(node, Health{epoch_, seen.ever ? seen.their_time : core::kStart});
+void Monitor::send_health_checks(Step& step) {
+  for (const auto& [node, seen] : replica_status_)
+    step.send(node, Health{.epoch = epoch_, .heard = seen.ever ? seen.their_time : core::kStart});
 }
 
-bool Monitor::replicas_hear(core::Time now) const {
-  return std::any_of(seen_.begin(), seen_.end(), [&](const auto& item) {
-    const Seen& seen = item.second;
-    return item.first != primary_ && seen.ever && seen.hears_primary && now - seen.heard < 2 * settings_.interval;
+bool Monitor::replicas_reach_primary(core::Time now) const {
+  return std::any_of(replica_status_.begin(), replica_status_.end(), [&](const auto& item) {
+    const ReplicaStatus& seen = item.second;
+    return item.first != primary_ && seen.ever && seen.hears_primary &&
+           now - seen.heard < 2 * settings_.interval;
   });
 }
 
 void Monitor::on_message(Step& step, core::NodeId from, const HealthReply& m) {
-  const auto it = seen_.find(from);
-  if (it == seen_.end()) return;
-  Seen& seen = it->second;
+  const auto it = replica_status_.find(from);
+  if (it == replica_status_.end()) return;
+  ReplicaStatus& seen = it->second;
   // A late reply to an earlier check must not extend a lease or restore an old position.
   if (seen.ever && m.at < seen.their_time) return;
   seen = {m.last, step.now, m.at, true, m.hears, seen.answered};
@@ -108,29 +120,34 @@ void Monitor::on_message(Step& step, core::NodeId from, const HealthReply& m) {
     // It was promoted by someone else.
     failover_.reset();
     switchover_.reset();
-    watch(step, m.epoch, from);
+    set_primary(step, m.epoch, from);
   }
   if (failover_ || m.epoch < epoch_) return;
   const bool leads = m.epoch == epoch_ && m.primary == from;
-  if (leads && primary_ != from) watch(step, m.epoch, from);
+  if (leads && primary_ != from) set_primary(step, m.epoch, from);
   if (from != primary_) return;
   if (leads) {
     seen.answered = true;
     detector_.on_heartbeat(step.now);
-    if (const auto began = std::exchange(awaited_, {})) step.timing(kFailoverTime, core::in_ms(step.now - *began));
+    if (const auto began = std::exchange(awaited_, {}))
+      step.timing(kFailoverTime, core::to_ms(step.now - *began));
   } else if (chosen_ == from && m.epoch == epoch_ && m.primary == core::kNobody) {
-    // The Promote message was lost. It is still valid: the node has left the earlier epochs and knows no other primary.
-    step.send(chosen_, Promote{epoch_, consulted_, ended_});
+    // The Promote message was lost. It is still valid: the node has left the earlier epochs and
+    // knows no other primary.
+    step.send(chosen_, Promote{.epoch = epoch_, .consulted = consulted_, .ended = ended_});
   }
 }
 
 // Records the latest known epoch and its primary.
-void Monitor::watch(Step& step, Epoch epoch, core::NodeId primary) {
+void Monitor::set_primary(Step& step, Epoch epoch, core::NodeId primary) {
   if (epoch != epoch_ || chosen_ != primary) {
-    if (primary_ != primary) step.log("watches " + names_.in_words(primary) + ", the primary of epoch " + std::to_string(epoch));
+    if (primary_ != primary)
+      step.log("watches " + names_.display_name(primary) + ", the primary of epoch " +
+               std::to_string(epoch));
     epoch_ = epoch;
     chosen_ = core::kNobody;
-    step.persist(SaveWatched{epoch_, chosen_, consulted_, ended_});
+    step.persist(
+        SavePrimary{.epoch = epoch_, .chosen = chosen_, .consulted = consulted_, .ended = ended_});
   }
   primary_ = primary;
   missed_ = 0;
@@ -143,7 +160,8 @@ void Monitor::begin_failover(Step& step, const std::string& why) {
   failover_->began = missed_ > 0 ? first_missed_ : step.now;
   epoch_ = next_epoch(epoch_, stride_, rest_);
   chosen_ = core::kNobody;
-  step.persist(SaveWatched{epoch_, chosen_, consulted_, ended_});
+  step.persist(
+      SavePrimary{.epoch = epoch_, .chosen = chosen_, .consulted = consulted_, .ended = ended_});
   step.log(why + ": fences epoch " + std::to_string(epoch_));
   fence_all(step);
 }
@@ -154,10 +172,11 @@ void Monitor::fence_all(Step& step) {
 }
 
 void Monitor::on_message(Step& step, core::NodeId from, const FenceReply& m) {
-  has_answered(step, from, m);
-  if (!failover_ || seen_.count(from) == 0) return;
+  on_step_down_reply(step, from, m);
+  if (!failover_ || replica_status_.count(from) == 0) return;
   if (m.epoch > epoch_) {
-    // The epoch is too low: a node was promoted by hand or by another monitor. Retry with a later one.
+    // The epoch is too low: a node was promoted by hand or by another monitor. Retry with a later
+    // one.
     epoch_ = m.epoch;
     const core::Time began = failover_->began;
     begin_failover(step, "epoch " + std::to_string(m.epoch) + " has already begun");
@@ -167,29 +186,34 @@ void Monitor::on_message(Step& step, core::NodeId from, const FenceReply& m) {
   if (!m.granted || m.epoch != epoch_) return;
   if (failover_->granted.emplace(from, m.last).second) failover_->order.push_back(from);
   failover_->ended = std::max(failover_->ended, m.led);
-  decide(step);
+  maybe_promote(step);
 }
 
 // Promotes a node once enough is known and the old primary can no longer be serving.
-void Monitor::decide(Step& step) {
+void Monitor::maybe_promote(Step& step) {
   Failover& failover = *failover_;
   if (failover.granted.empty() || failover.granted.size() < settings_.quorum) return;
   if (!std::exchange(failover.enough, true)) failover.fenced = step.now;
-  // A slightly slower node may have the longer log, so wait two rounds for all. No log is longer than the successor's, though.
-  if (failover.granted.size() < nodes_.size() && failover.rounds < 2 && failover.granted.count(failover.successor) == 0) return;
+  // A slightly slower node may have the longer log, so wait two rounds for all. No log is longer
+  // than the successor's, though.
+  if (failover.granted.size() < nodes_.size() && failover.rounds < 2 &&
+      failover.granted.count(failover.successor) == 0)
+    return;
   const bool old_granted = primary_ != core::kNobody && failover.granted.count(primary_) != 0;
   if (!old_granted && step.now - failover.fenced < settings_.lease) return;
 
-  core::NodeId chosen = furthest();
+  core::NodeId chosen = most_advanced_replica();
   if (settings_.flaws.promote_any) chosen = failover.order.front();
   const Position reaches = failover.granted.at(chosen);
-  std::string words =
-      "promotes " + names_.in_words(chosen) + ", whose log reaches " + in_words(reaches) + ", in epoch " + std::to_string(epoch_);
+  std::string words = "promotes " + names_.display_name(chosen) + ", whose log reaches " +
+                      format_position(reaches) + ", in epoch " + std::to_string(epoch_);
   if (primary_ != core::kNobody && !old_granted) {
-    const Position old = seen_[primary_].last;
+    const Position old = replica_status_[primary_].last;
     const Index lost = old.index > reaches.index ? old.index - reaches.index : 0;
-    words += ". That of " + names_.in_words(primary_) + " had reached " + in_words(old) + " when it last answered" +
-             (lost > 0 ? ": at least " + std::to_string(lost) + " entries are left behind with it" : "");
+    words +=
+        ". That of " + names_.display_name(primary_) + " had reached " + format_position(old) +
+        " when it last answered" +
+        (lost > 0 ? ": at least " + std::to_string(lost) + " entries are left behind with it" : "");
     step.gauge(kMayBeLost, static_cast<double>(lost));
   }
   step.log(words);
@@ -202,15 +226,17 @@ void Monitor::decide(Step& step) {
 void Monitor::promote(Step& step, core::NodeId chosen, std::uint32_t consulted, Epoch ended) {
   step.count(kFailovers);
   primary_ = chosen_ = chosen;
-  consulted_ = consulted, ended_ = ended;
+  consulted_ = consulted;
+  ended_ = ended;
   missed_ = 0;
   reset_detector(step.now);
-  step.persist(SaveWatched{epoch_, chosen_, consulted_, ended_});
-  step.send(chosen_, Promote{epoch_, consulted_, ended_});
+  step.persist(
+      SavePrimary{.epoch = epoch_, .chosen = chosen_, .consulted = consulted_, .ended = ended_});
+  step.send(chosen_, Promote{.epoch = epoch_, .consulted = consulted_, .ended = ended_});
 }
 
 // On a tie, prefers the successor, if there is one.
-core::NodeId Monitor::furthest() const {
+core::NodeId Monitor::most_advanced_replica() const {
   auto best = failover_->granted.find(failover_->successor);
   if (best == failover_->granted.end()) best = failover_->granted.begin();
   for (auto it = failover_->granted.begin(); it != failover_->granted.end(); ++it)
@@ -222,39 +248,44 @@ core::NodeId Monitor::furthest() const {
 
 std::string Monitor::begin_switchover(Step& step, std::string_view name) {
   const core::NodeId to = names_.find(name);
-  if (seen_.count(to) == 0) return "`" + std::string(name) + "` is not one of the replicas";
-  if (switchover_) return "a switchover to " + names_.in_words(switchover_->to) + " is in progress";
+  if (replica_status_.count(to) == 0)
+    return "`" + std::string(name) + "` is not one of the replicas";
+  if (switchover_)
+    return "a switchover to " + names_.display_name(switchover_->to) + " is in progress";
   if (primary_ == core::kNobody) return "there is no known primary to switch over from";
   if (primary_ == to) {
-    step.log(names_.in_words(to) + " is already the primary");
+    step.log(names_.display_name(to) + " is already the primary");
     return "";
   }
   const Epoch next = next_epoch(epoch_, stride_, rest_);
-  if (settings_.flaws.hasty_switchover) {
+  if (settings_.flaws.unchecked_switchover) {
     const Epoch ended = std::exchange(epoch_, next);
     promote(step, to, 1, ended);
     return "";
   }
-  step.log("asks " + names_.in_words(primary_) + " to leave epoch " + std::to_string(epoch_) + " when " + names_.in_words(to) +
-           " has all of its log");
+  step.log("asks " + names_.display_name(primary_) + " to leave epoch " + std::to_string(epoch_) +
+           " when " + names_.display_name(to) + " has all of its log");
   switchover_ = {to, next, step.now, step.now + settings_.switchover_timeout};
-  ask_to_leave(step);
+  request_step_down(step);
   return "";
 }
 
-void Monitor::ask_to_leave(Step& step) {
+void Monitor::request_step_down(Step& step) {
   if (!switchover_) return;
   if (step.now < switchover_->ends)
-    return step.send(primary_, Fence{switchover_->epoch, switchover_->to, switchover_->ends - step.now});
-  step.log("cancels the switchover to " + names_.in_words(switchover_->to) + ": " + names_.in_words(primary_) + " has not left");
+    return step.send(primary_, Fence{.epoch = switchover_->epoch,
+                                     .successor = switchover_->to,
+                                     .patience = switchover_->ends - step.now});
+  step.log("cancels the switchover to " + names_.display_name(switchover_->to) + ": " +
+           names_.display_name(primary_) + " has not left");
   switchover_.reset();
 }
 
 // The rest is a failover in which the old primary is the first to grant its fence.
-void Monitor::has_answered(Step& step, core::NodeId from, const FenceReply& m) {
+void Monitor::on_step_down_reply(Step& step, core::NodeId from, const FenceReply& m) {
   if (!switchover_ || from != primary_ || !m.granted || m.epoch != switchover_->epoch) return;
   const Switchover planned = *switchover_;
-  begin_failover(step, "hears that " + names_.in_words(from) + " has left");
+  begin_failover(step, "hears that " + names_.display_name(from) + " has left");
   CHECK(epoch_ == planned.epoch);
   failover_->began = planned.began;
   failover_->successor = planned.to;
@@ -275,10 +306,12 @@ Monitor::Insides Monitor::insides() const {
   shown.epoch = epoch_;
   shown.primary = primary_;
   shown.missed = missed_;
-  for (const auto& [node, seen] : seen_)
+  for (const auto& [node, seen] : replica_status_)
     if (seen.ever) shown.logs[node] = seen.last;
   if (failover_) shown.granted = failover_->order;
-  shown.successor = failover_ ? failover_->successor : switchover_ ? switchover_->to : core::kNobody;
+  shown.successor = failover_     ? failover_->successor
+                    : switchover_ ? switchover_->to
+                                  : core::kNobody;
   return shown;
 }
 

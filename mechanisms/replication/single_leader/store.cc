@@ -8,7 +8,7 @@
 namespace single_leader {
 namespace {
 
-std::uint64_t print(const std::string& key, const std::string& value) {
+std::uint64_t pair_fingerprint(const std::string& key, const std::string& value) {
   return core::fingerprint(core::fingerprint(1, key), value);
 }
 
@@ -19,44 +19,46 @@ std::uint64_t size_of(const Entry& entry) {
   if (const auto* command = std::get_if<Command>(&entry.payload)) {
     bytes += command->key.size() + command->value.size() + command->expected.size();
     for (const auto& [key, value] : command->also) bytes += key.size() + value.size();
-  } else if (const auto* repair = std::get_if<Repair>(&entry.payload)) {
+  } else if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) {
     for (const auto& [key, value] : repair->data) bytes += key.size() + value.size();
   }
   return bytes;
 }
 
-std::uint64_t changes_of(const Entry& entry) {
+std::uint64_t changed_key_count(const Entry& entry) {
   if (const auto* command = std::get_if<Command>(&entry.payload)) return 1 + command->also.size();
-  if (const auto* repair = std::get_if<Repair>(&entry.payload)) return repair->data.size();
+  if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) return repair->data.size();
   return 0;
 }
 
-std::string in_short(const Entry& entry) {
+std::string format_entry(const Entry& entry) {
   const auto* const command = std::get_if<Command>(&entry.payload);
-  return command != nullptr ? clients::in_short(command->function, command->key, command->value) : "";
+  return command != nullptr ? clients::format_write(command->function, command->key, command->value)
+                            : "";
 }
 
-Store::Answer Store::apply(Index index, const Entry& entry) {
-  if (const auto* command = std::get_if<Command>(&entry.payload)) return once(index, *command);
-  if (const auto* repair = std::get_if<Repair>(&entry.payload)) replace_range(*repair);
+CachedReply Store::apply(Index index, const Entry& entry) {
+  if (const auto* command = std::get_if<Command>(&entry.payload))
+    return apply_once(index, *command);
+  if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) replace_range(*repair);
   return {};
 }
 
-Store::Answer Store::once(Index index, const Command& command) {
+CachedReply Store::apply_once(Index index, const Command& command) {
   const auto* const known = sessions_.find(command.session);
-  // An unknown session was either evicted, or lost its first writes in a failover. This write may have been applied before, so it
-  // must not be applied now.
-  if (known == nullptr && (command.write != 1 || sessions_.may_have_forgotten(command.session)))
+  // An unknown session was either evicted, or lost its first writes in a failover. This write may
+  // have been applied before, so it must not be applied now.
+  if (known == nullptr && (command.write != 1 || sessions_.may_be_evicted(command.session)))
     return {{Status::expired, {}}, index};
   if (known != nullptr && command.write < known->serial) return {{Status::expired, {}}, index};
   if (known != nullptr && command.write == known->serial) return known->reply;
   done_ = core::fingerprint(core::fingerprint(done_, command.session), command.write);
-  const Answer answer{run(command), index};
-  sessions_.remember(command.session, command.write, answer);
+  const CachedReply answer{execute(command), index};
+  sessions_.record_reply(command.session, command.write, answer);
   return answer;
 }
 
-Result Store::run(const Command& command) {
+Result Store::execute(const Command& command) {
   struct Data {
     Store& store;
     const std::string* find(const std::string& key) const {
@@ -77,34 +79,36 @@ Result Store::read(const std::string& key) const {
   return {Status::ok, it->second};
 }
 
-std::uint32_t Store::range_of(const std::string& key) { return static_cast<std::uint32_t>(core::fingerprint(0, key) % kRanges); }
+std::uint32_t Store::range_of(const std::string& key) {
+  return static_cast<std::uint32_t>(core::fingerprint(0, key) % kRanges);
+}
 
 // Sums of fingerprints do not depend on the order of the changes, and cost one addition each.
 void Store::put(const std::string& key, const std::string& value) {
   std::uint64_t& sum = sums_[range_of(key)];
   const auto [it, fresh] = data_.try_emplace(key, value);
   if (!fresh) {
-    sum -= print(key, it->second);
+    sum -= pair_fingerprint(key, it->second);
     it->second = value;
   }
-  sum += print(key, value);
+  sum += pair_fingerprint(key, value);
 }
 
 void Store::erase(const std::string& key) {
   const auto it = data_.find(key);
   if (it == data_.end()) return;
-  sums_[range_of(key)] -= print(key, it->second);
+  sums_[range_of(key)] -= pair_fingerprint(key, it->second);
   data_.erase(it);
 }
 
-std::vector<std::pair<std::string, std::string>> Store::range(std::uint32_t range) const {
+std::vector<std::pair<std::string, std::string>> Store::rows_in_range(std::uint32_t range) const {
   std::vector<std::pair<std::string, std::string>> all;
   for (const auto& [key, value] : data_)
     if (range_of(key) == range) all.emplace_back(key, value);
   return all;
 }
 
-void Store::replace_range(const Repair& repair) {
+void Store::replace_range(const RepairEntry& repair) {
   std::erase_if(data_, [&](const auto& item) { return range_of(item.first) == repair.range; });
   sums_[repair.range % kRanges] = 0;
   for (const auto& [key, value] : repair.data) put(key, value);

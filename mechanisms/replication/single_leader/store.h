@@ -1,5 +1,5 @@
-// The state that the log is applied to: keys and values, the sessions that deduplicate retries, and a checksum per key range. The
-// same entries in the same order produce the same store everywhere.
+// The state that the log is applied to: keys and values, the sessions that deduplicate retries, and
+// a checksum per key range. The same entries in the same order produce the same store everywhere.
 #pragma once
 #include <map>
 #include <string>
@@ -10,40 +10,41 @@
 
 namespace single_leader {
 
+struct CachedReply {
+  Result result;
+  Index index = 0;  // The index at which the write was first applied.
+  FIELDS(CachedReply, result, index)
+};
+
 class Store {
  public:
-  struct Answer {
-    Result result;
-    Index index = 0;  // The index at which the write was first applied.
-    FIELDS(Answer, result, index)
-  };
-
-  // Applies the entry at `index`. For a command, returns its result, or the cached result if it was applied before.
-  Answer apply(Index index, const Entry& entry);
+  // Applies the entry at `index`. For a command, returns its result, or the cached result if it was
+  // applied before.
+  CachedReply apply(Index index, const Entry& entry);
   Result read(const std::string& key) const;
 
-  const Sums& sums() const { return sums_; }
+  const RangeChecksums& sums() const { return sums_; }
   std::uint64_t digest() const;  // Covers all data and sessions.
   static std::uint32_t range_of(const std::string& key);
-  std::vector<std::pair<std::string, std::string>> range(std::uint32_t range) const;
+  std::vector<std::pair<std::string, std::string>> rows_in_range(std::uint32_t range) const;
   const std::map<std::string, std::string>& data() const { return data_; }
-  std::size_t keys() const { return data_.size(); }
+  std::size_t key_count() const { return data_.size(); }
 
   // Changes this replica's data directly, bypassing the log.
-  void change_by_hand(const std::string& key, const std::string& value) { put(key, value); }
+  void edit_manually(const std::string& key, const std::string& value) { put(key, value); }
 
   FIELDS(Store, data_, sessions_, sums_, done_)
 
  private:
-  Answer once(Index index, const Command& command);
-  Result run(const Command& command);
+  CachedReply apply_once(Index index, const Command& command);
+  Result execute(const Command& command);
   void put(const std::string& key, const std::string& value);
   void erase(const std::string& key);
-  void replace_range(const Repair& repair);
+  void replace_range(const RepairEntry& repair);
 
   std::map<std::string, std::string> data_;
-  clients::SessionTable<Answer> sessions_;
-  Sums sums_{};
+  clients::SessionTable<CachedReply> sessions_;
+  RangeChecksums sums_{};
   std::uint64_t done_ = 0;  // A fingerprint of the applied writes.
 };
 

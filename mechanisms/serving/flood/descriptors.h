@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kFlood{
     .name = "flood",
     .title = "Random messages",
     .summary = "Forwards every message to a random peer.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
     .nodes = 3,
 };
 

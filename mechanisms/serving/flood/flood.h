@@ -1,5 +1,6 @@
-// Flood: a node that receives a message sends one to a random peer. This is the smallest node kind: read it to see what a kind
-// needs (mechanisms/core/step.h), and use it to benchmark a world, since it adds almost no cost of its own.
+// Flood: a node that receives a message sends one to a random peer. This is the smallest node kind:
+// read it to see what a kind needs (mechanisms/core/step.h), and use it to benchmark a world, since
+// it adds almost no cost of its own.
 //
 // Guarantee: the number of messages in flight is constant as long as none is lost.
 #pragma once
@@ -22,7 +23,8 @@ struct Settings {
   std::uint32_t payload_bytes = 64;
   FIELDS(Settings, tokens, payload_bytes)
   static constexpr auto kDeclared =
-      std::array{core::Setting{"tokens", "0", "1000", "messages", "How many messages each node sends when it starts."},
+      std::array{core::Setting{"tokens", "0", "1000", "messages",
+                               "How many messages each node sends when it starts."},
                  core::Setting{"payload_bytes", "0", "64KiB", "bytes", "Size of each message."}};
 };
 
@@ -34,34 +36,38 @@ struct Insides {
 class Node {
  public:
   using Messages = core::Types<Token>;
-  using Alarms = core::Types<>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<>;
+  using Durable = core::NoDurableState;
   using Settings = flood::Settings;
   using Insides = flood::Insides;
   using Step = core::Step;
 
-  Node(const core::Roster& roster, const Settings& settings, Durable) : roster_(roster), settings_(settings) {}
+  Node(const core::Roster& roster, const Settings& settings, Durable)
+      : roster_(roster), settings_(settings) {}
 
   void start(Step& step) {
-    for (std::uint32_t i = 0; i < settings_.tokens; ++i) pass(step, 0, std::string(settings_.payload_bytes, 'x'));
+    for (std::uint32_t i = 0; i < settings_.tokens; ++i)
+      forward_token(step, 0, std::string(settings_.payload_bytes, 'x'));
   }
   void on_message(Step& step, core::NodeId, const Token& token) {
     ++received_;
-    pass(step, token.hops + 1, token.payload);
+    forward_token(step, token.hops + 1, token.payload);
   }
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
   Insides insides() const { return {received_ / kShownEvery}; }
   core::RoleInfo role_info() const { return {"node", 0}; }
 
  private:
-  static constexpr std::uint64_t kShownEvery = 1000;  // The displayed state is updated only this often.
+  // The displayed state is updated only this often.
+  static constexpr std::uint64_t kShownEvery = 1000;
 
-  void pass(Step& step, std::uint64_t hops, std::string payload) {
+  void forward_token(Step& step, std::uint64_t hops, std::string payload) {
     if (roster_.peers.size() < 2) return;
     // Pick a random peer, skipping this node.
     core::NodeId to = roster_.peers[step.rng->below(roster_.peers.size() - 1)];
-    if (to >= roster_.self) to = roster_.peers[static_cast<std::size_t>(to - roster_.peers.front()) + 1];
-    step.send(to, Token{hops, std::move(payload)});
+    if (to >= roster_.self)
+      to = roster_.peers[static_cast<std::size_t>(to - roster_.peers.front()) + 1];
+    step.send(to, Token{.hops = hops, .payload = std::move(payload)});
   }
 
   core::Roster roster_;

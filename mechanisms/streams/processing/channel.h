@@ -1,5 +1,6 @@
-// An ordered, lossless channel of batches over a network that is neither. The receiver pulls: each request acknowledges what has
-// arrived and says how much more fits. This credit is how backpressure travels upstream.
+// An ordered, lossless channel of batches over a network that is neither. The receiver pulls: each
+// request acknowledges what has arrived and says how much more fits. This credit is how
+// backpressure travels upstream.
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -56,7 +57,7 @@ class Receiver {
     next_ += fresh.size();
     return fresh;
   }
-  std::uint64_t next() const { return next_; }
+  std::uint64_t next_sequence() const { return next_; }
 
  private:
   static constexpr std::chrono::milliseconds kRetry{150};

@@ -6,20 +6,24 @@
 
 namespace streams {
 
-// What the sink has published. It keeps totals and the newest windows, so it stays small however long the job runs.
-struct Output {
+// What the sink has published. It keeps totals and the newest windows, so it stays small however
+// long the job runs.
+struct OutputSummary {
   std::uint64_t rows{}, count{}, sum{};
   std::uint64_t checksum{};  // Over all rows, in any order.
   core::TimeWindows windows;
-  FIELDS(Output, rows, count, sum, checksum, windows)
+  FIELDS(OutputSummary, rows, count, sum, checksum, windows)
 
-  void add(const Row& row) {
-    ++rows, count += row.count, sum += row.sum;
+  void add(const ResultRow& row) {
+    ++rows;
+    count += row.count;
+    sum += row.sum;
     std::uint64_t hash = 0;
-    for (const auto part : std::array<std::uint64_t, 5>{row.window.key, row.window.from, row.window.until, row.count, row.sum})
+    for (const auto part : std::array<std::uint64_t, 5>{row.window.key, row.window.from,
+                                                        row.window.until, row.count, row.sum})
       hash = core::Rng(hash ^ part).next();
     checksum += hash;
-    show_window(windows, row.window, row.count);
+    add_window_to_picture(windows, row.window, row.count);
     windows.watermark = std::max<core::Duration>(windows.watermark, row.window.until * 1ms);
   }
 };
@@ -29,11 +33,13 @@ struct Checkpoint {
   std::uint64_t number{}, tasks{};
   Query query;  // What ran since the previous checkpoint.
   Snapshot snapshot;
-  Output output;
+  OutputSummary output;
   FIELDS(Checkpoint, number, tasks, query, snapshot, output)
 
   // Open windows cannot be converted to another type.
-  WindowState state_for(const Query& next) const { return next.window == query.window ? snapshot.state : WindowState{}; }
+  WindowState window_state_for(const Query& next) const {
+    return next.window == query.window ? snapshot.state : WindowState{};
+  }
 };
 
 }  // namespace streams

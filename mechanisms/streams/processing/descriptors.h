@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kStreamSource{
     .name = "stream-source",
     .title = "Event stream",
     .summary = "One partition of a stream of events, which can be replayed.",
-    .purpose = core::Purpose::streams,
+    .purpose = core::NodeCategory::streams,
     .nodes = 2,
 };
 
@@ -17,7 +17,7 @@ inline constexpr core::Descriptor kStreamWorker{
     .title = "Stream workers",
     .summary = "Reads from stream sources and aggregates its share of the keys in windows.",
     .products = "Flink",
-    .purpose = core::Purpose::streams,
+    .purpose = core::NodeCategory::streams,
     .nodes = 3,
 };
 
@@ -26,7 +26,7 @@ inline constexpr core::Descriptor kStreamJob{
     .title = "Stream job",
     .summary = "Runs a query on stream workers, takes checkpoints and publishes the results.",
     .products = "Flink",
-    .purpose = core::Purpose::streams,
+    .purpose = core::NodeCategory::streams,
     .guarantees = {"With checkpoints, every event that is not late counts exactly once"},
 };
 

@@ -11,14 +11,17 @@ std::uint64_t EventLog::end(Millis now) const {
 }
 
 Event EventLog::read(std::uint64_t offset) const {
-  const auto segment = std::find_if(segments.rbegin(), segments.rend(), [&](const Segment& one) { return one.first <= offset; });
+  const auto segment = std::find_if(segments.rbegin(), segments.rend(),
+                                    [&](const Segment& entry) { return entry.first <= offset; });
   if (segment == segments.rend() || segment->traffic.rate == 0) return {};
-  const Traffic& traffic = segment->traffic;
+  const TrafficSettings& traffic = segment->traffic;
   core::Rng rng(segment->seed + offset);
   Event event;
   if (!rng.chance(traffic.hot)) event.key = static_cast<std::uint32_t>(rng.below(traffic.keys));
-  event.time = segment->start + static_cast<Millis>((offset - segment->first) * 1000 / traffic.rate);
-  if (rng.chance(traffic.delayed)) event.time -= std::min(event.time, static_cast<Millis>(rng.below(to_millis(traffic.delay))));
+  event.time =
+      segment->start + static_cast<Millis>((offset - segment->first) * 1000 / traffic.rate);
+  if (rng.chance(traffic.delayed))
+    event.time -= std::min(event.time, static_cast<Millis>(rng.below(to_millis(traffic.delay))));
   event.amount = 1 + static_cast<std::uint32_t>(rng.below(100));
   return event;
 }

@@ -1,5 +1,6 @@
-// One partition of a job's input. It can be replayed from any offset. Each event is computed from the seed, its offset and the
-// traffic settings at the time it arrived, so a billion events take a few bytes.
+// One partition of a job's input. It can be replayed from any offset. Each event is computed from
+// the seed, its offset and the traffic settings at the time it arrived, so a billion events take a
+// few bytes.
 #pragma once
 #include <vector>
 
@@ -11,7 +12,9 @@ using namespace std::chrono_literals;
 
 // Event time, in milliseconds.
 using Millis = std::uint32_t;
-constexpr Millis to_millis(core::Duration time) { return time < 0s ? 0 : static_cast<Millis>(time / 1ms); }
+constexpr Millis to_millis(core::Duration time) {
+  return time < 0s ? 0 : static_cast<Millis>(time / 1ms);
+}
 
 struct Event {
   std::uint32_t key{};
@@ -20,16 +23,17 @@ struct Event {
   FIELDS(Event, key, time, amount)
 };
 
-struct Traffic {
+struct TrafficSettings {
   std::uint32_t rate = 1000, keys = 12;
   double hot = 0, delayed = 0;
   core::Duration delay = 1s;
-  FIELDS(Traffic, rate, keys, hot, delayed, delay)
+  FIELDS(TrafficSettings, rate, keys, hot, delayed, delay)
   static constexpr std::array kDeclared{
       core::Setting{"rate", "0", "10000000", "/s", "Events that arrive in this partition."},
       core::Setting{"keys", "1", "10000", "keys", "The number of different keys."},
       core::Setting{"hot", "0", "1", "", "The share of events that go to a single hot key."},
-      core::Setting{"delayed", "0", "1", "", "The share of events that are delayed on their way to the log."},
+      core::Setting{"delayed", "0", "1", "",
+                    "The share of events that are delayed on their way to the log."},
       core::Setting{"delay", "0s", "1m", "", "The longest delay of such an event."}};
 };
 
@@ -37,7 +41,7 @@ struct Traffic {
 struct Segment {
   std::uint64_t first{}, seed{};
   Millis start{};
-  Traffic traffic;
+  TrafficSettings traffic;
   FIELDS(Segment, first, seed, start, traffic)
 };
 

@@ -1,6 +1,6 @@
 #include "mechanisms/streams/processing/job.h"
 
-#include "mechanisms/streams/processing/single_machine.h"
+#include "mechanisms/streams/processing/batch_reference.h"
 
 namespace streams {
 
@@ -14,33 +14,36 @@ void Job::start(Step& step) {
   if (workers_.empty()) return;
   polled_at_ = step.now;
   restart(step, "the job was down");
-  step.set_timer(JobAlarm::poll, settings_.poll);
+  step.set_timer(JobTimer::poll, settings_.poll);
 }
 
 void Job::on_settings(Step& step, const Settings& settings) {
   const Settings old = std::exchange(settings_, settings);
-  if (old.query != settings.query || old.buffer != settings.buffer) restart(step, "the job was changed");
-  else if (old.checkpoint_every > 0s && settings.checkpoint_every == 0s) restart(step, "checkpoints were switched off");
+  if (old.query != settings.query || old.buffer != settings.buffer)
+    restart(step, "the job was changed");
+  else if (old.checkpoint_every > 0s && settings.checkpoint_every == 0s)
+    restart(step, "checkpoints were switched off");
 }
 
-void Job::on_timer(Step& step, core::Timer<JobAlarm>) {
+void Job::on_timer(Step& step, core::Timer<JobTimer>) {
   if (const std::string reason = reason_to_restart(); !reason.empty()) restart(step, reason);
   since_trigger_ += std::max(settings_.poll, step.now - std::exchange(polled_at_, step.now));
-  if (settings_.checkpoint_every > 0s && since_trigger_ >= settings_.checkpoint_every && triggered_ == completed_) {
+  if (settings_.checkpoint_every > 0s && since_trigger_ >= settings_.checkpoint_every &&
+      triggered_ == completed_) {
     ++triggered_;
     since_trigger_ = {};
   }
   for (auto& [id, worker] : workers_) {
     worker.silent += settings_.poll;
-    if (worker.receiver.try_request(step.now)) step.send(id, poll_for(worker));
+    if (worker.receiver.try_request(step.now)) step.send(id, make_poll_request(worker));
   }
-  step.set_timer(JobAlarm::poll, settings_.poll);
+  step.set_timer(JobTimer::poll, settings_.poll);
 }
 
 std::string Job::reason_to_restart() const {
   std::uint32_t available = 0;
   for (const auto& [id, worker] : workers_) {
-    if (worker.task && !alive(worker)) return names_.in_words(id) + " does not answer";
+    if (worker.task && !alive(worker)) return names_.display_name(id) + " does not answer";
     available += alive(worker);
   }
   return tasks_ == std::min(available, settings_.parallelism) ? "" : "rescaling";
@@ -51,12 +54,13 @@ void Job::on_message(Step& step, core::NodeId from, const AttemptFailed& m) {
   if (worker == workers_.end()) return;
   worker->second.silent = {};
   if (m.epoch < data_.epoch || !worker->second.task) return;
-  data_.epoch = m.epoch + (m.epoch > data_.epoch);  // After a wiped disk, skip the epoch that the worker is in.
-  restart(step, names_.in_words(from) + " or one of its sources lost its state");
+  // After a wiped disk, skip the epoch that the worker is in.
+  data_.epoch = m.epoch + (m.epoch > data_.epoch);
+  restart(step, names_.display_name(from) + " or one of its sources lost its state");
 }
 
 void Job::restart(Step& step, const std::string& reason) {
-  save(step, Attempt{data_.epoch + 1});
+  save(step, AttemptEpoch{data_.epoch + 1});
   tasks_ = 0;
   for (auto& [id, worker] : workers_) {
     worker = {worker.silent};
@@ -68,27 +72,32 @@ void Job::restart(Step& step, const std::string& reason) {
   after_barrier_.clear();
   if (data_.epoch == 1) return;
   step.count(metrics::kRestarts);
-  step.log("restarts from checkpoint " + std::to_string(data_.checkpoint.number) + " with parallelism " + std::to_string(tasks_) +
-           ": " + reason);
+  step.log("restarts from checkpoint " + std::to_string(data_.checkpoint.number) +
+           " with parallelism " + std::to_string(tasks_) + ": " + reason);
 }
 
-PollResults Job::poll_for(const Peer& worker) const {
-  PollResults poll{data_.epoch, worker.receiver.next(), triggered_, worker.deployed};
+PollResults Job::make_poll_request(const WorkerState& worker) const {
+  PollResults poll{.epoch = data_.epoch,
+                   .next = worker.receiver.next_sequence(),
+                   .checkpoint = triggered_,
+                   .deployed = worker.deployed};
   if (worker.deployed || !worker.task) return poll;
-  poll.task = Task{settings_.query, *worker.task, tasks_, settings_.buffer};
-  poll.restore = {data_.checkpoint.snapshot.barriers, data_.checkpoint.state_for(settings_.query)};
+  poll.task = TaskAssignment{settings_.query, *worker.task, tasks_, settings_.buffer};
+  poll.restore = {data_.checkpoint.snapshot.barriers,
+                  data_.checkpoint.window_state_for(settings_.query)};
   std::size_t tasks = tasks_;
-  if (settings_.flaws.state_stays_put) tasks = data_.checkpoint.tasks;
-  std::erase_if(poll.restore.state, [&](const auto& open) { return task_of(open.first.key, tasks) != *worker.task; });
+  if (settings_.flaws.skip_state_migration) tasks = data_.checkpoint.tasks;
+  std::erase_if(poll.restore.state,
+                [&](const auto& open) { return task_of(open.first.key, tasks) != *worker.task; });
   return poll;
 }
 
 void Job::on_message(Step& step, core::NodeId from, const WindowResults& m) {
   if (!workers_.contains(from)) return;
-  Peer& worker = workers_[from];
+  WorkerState& worker = workers_[from];
   worker.silent = {};
   if (m.epoch != data_.epoch) return;
-  if (m.first > worker.receiver.next()) return restart(step, "the job lost its disk");
+  if (m.first > worker.receiver.next_sequence()) return restart(step, "the job lost its disk");
   worker.deployed = true;
   for (const RowBatch& batch : worker.receiver.accept(m.first, m.batches)) {
     if (!batch.rows.empty()) receive_rows(step, worker, batch.rows);
@@ -98,8 +107,9 @@ void Job::on_message(Step& step, core::NodeId from, const WindowResults& m) {
   }
 }
 
-void Job::receive_rows(Step& step, const Peer& worker, const std::vector<Row>& rows) {
-  if (settings_.checkpoint_every == 0s || settings_.flaws.publish_early) return save(step, publish(step, rows));
+void Job::receive_rows(Step& step, const WorkerState& worker, const std::vector<ResultRow>& rows) {
+  if (settings_.checkpoint_every == 0s || settings_.flaws.publish_early)
+    return save(step, publish(step, rows));
   auto& waiting = worker.snapshot ? after_barrier_ : before_barrier_;
   waiting.insert(waiting.end(), rows.begin(), rows.end());
 }
@@ -107,10 +117,15 @@ void Job::receive_rows(Step& step, const Peer& worker, const std::vector<Row>& r
 void Job::commit_if_complete(Step& step) {
   for (const auto& [id, worker] : workers_)
     if (worker.task && !worker.snapshot) return;
-  Checkpoint checkpoint{data_.checkpoint.number + 1, tasks_, settings_.query, {}, publish(step, before_barrier_)};
+  Checkpoint checkpoint{.number = data_.checkpoint.number + 1,
+                        .tasks = tasks_,
+                        .query = settings_.query,
+                        .snapshot = {},
+                        .output = publish(step, before_barrier_)};
   for (auto& [id, worker] : workers_) {
     if (!worker.snapshot) continue;
-    checkpoint.snapshot.barriers = std::move(worker.snapshot->barriers);  // The same for all workers.
+    // The same for all workers.
+    checkpoint.snapshot.barriers = std::move(worker.snapshot->barriers);
     checkpoint.snapshot.state.merge(worker.snapshot->state);
     worker.snapshot.reset();
   }
@@ -118,27 +133,29 @@ void Job::commit_if_complete(Step& step) {
   before_barrier_ = std::exchange(after_barrier_, {});
   completed_ = triggered_;
   step.count(metrics::kCheckpoints);
-  step.gauge(metrics::kCheckpointTime, core::in_ms(since_trigger_));
+  step.gauge(metrics::kCheckpointTime, core::to_ms(since_trigger_));
 }
 
 // Returns the output with these rows added. They become visible when it is saved.
-Output Job::publish(Step& step, const std::vector<Row>& rows) const {
-  Output output = data_.output;
+OutputSummary Job::publish(Step& step, const std::vector<ResultRow>& rows) const {
+  OutputSummary output = data_.output;
   if (rows.empty()) return output;
   Millis oldest = rows.front().window.until;
-  for (const Row& row : rows) {
+  for (const ResultRow& row : rows) {
     output.add(row);
     oldest = std::min(oldest, row.window.until);
   }
   step.count(metrics::kRows, static_cast<double>(rows.size()));
-  step.timing(metrics::kLatency, std::max(0.0, core::in_ms(step.now - core::kStart) - oldest));
+  step.timing(metrics::kLatency, std::max(0.0, core::to_ms(step.now - core::kStart) - oldest));
   return output;
 }
 
 core::RoleInfo Job::role_info() const {
   if (workers_.empty()) return {"idle", 0};
   if (triggered_ > completed_ && since_trigger_ > settings_.timeout) return {"lagging", 0};
-  return {completed_ == 0 && data_.epoch > 1 && settings_.checkpoint_every > 0s ? "recovering" : "running", 0};
+  return {completed_ == 0 && data_.epoch > 1 && settings_.checkpoint_every > 0s ? "recovering"
+                                                                                : "running",
+          0};
 }
 
 // By induction: each checkpoint follows from the previous one, and the first from an empty state.
@@ -148,7 +165,7 @@ std::string Job::Invariants::after(std::span<const Job* const> all, std::size_t)
   const Checkpoint& latest = job->data_.checkpoint;
   const Checkpoint before = std::exchange(previous_, latest);
   if (!job->settings_.verify || latest.number != before.number + 1) return "";
-  const std::string difference = compare_with_single_machine(before, latest);
+  const std::string difference = compare_with_batch_run(before, latest);
   return difference.empty() ? "" : "Every event counts exactly once: " + difference;
 }
 

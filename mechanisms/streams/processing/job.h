@@ -1,14 +1,15 @@
-// The coordinator and sink of a stream job, in the style of Flink (Carbone and others, Lightweight Asynchronous Snapshots for
-// Distributed Dataflows, 2015).
+// The coordinator and sink of a stream job, in the style of Flink (Carbone and others, Lightweight
+// Asynchronous Snapshots for Distributed Dataflows, 2015).
 //
 //   sources: filter, map  --by key-->  workers: windows, join  -->  job: sink
 //
-// For a checkpoint each source puts a barrier into its stream. A worker snapshots its windows when it has the barriers of all
-// sources. When the job has all snapshots, it commits them together with the results that came before them. After a failure, and
-// to rescale, it divides the last checkpoint among the live workers, and the sources rewind.
+// For a checkpoint each source puts a barrier into its stream. A worker snapshots its windows when
+// it has the barriers of all sources. When the job has all snapshots, it commits them together with
+// the results that came before them. After a failure, and to rescale, it divides the last
+// checkpoint among the live workers, and the sources rewind.
 //
-// Guarantee, while checkpoints are on: the published results and the checkpointed state are what a single machine computes from
-// the same input. Only the first node of a group runs the job.
+// Guarantee, while checkpoints are on: the published results and the checkpointed state are what a
+// single machine computes from the same input. Only the first node of a group runs the job.
 #pragma once
 #include "mechanisms/core/step.h"
 #include "mechanisms/streams/processing/channel.h"
@@ -18,11 +19,13 @@
 namespace streams {
 
 struct JobFlaws {
-  bool publish_early = false, state_stays_put = false;
-  FIELDS(JobFlaws, publish_early, state_stays_put)
+  bool publish_early = false, skip_state_migration = false;
+  FIELDS(JobFlaws, publish_early, skip_state_migration)
   static constexpr std::array kDeclared{
-      core::Setting{"publish_early", "", "", "", "Publish results as they arrive, without waiting for their checkpoint."},
-      core::Setting{"state_stays_put", "", "", "", "After rescaling, leave open windows with the worker that had them before."}};
+      core::Setting{"publish_early", "", "", "",
+                    "Publish results as they arrive, without waiting for their checkpoint."},
+      core::Setting{"skip_state_migration", "", "", "",
+                    "After rescaling, leave open windows with the worker that had them before."}};
 };
 
 struct JobSettings {
@@ -33,40 +36,55 @@ struct JobSettings {
   JobFlaws flaws;
   FIELDS(JobSettings, query, parallelism, buffer, checkpoint_every, poll, timeout, verify, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"parallelism", "1", "64", "workers", "How many workers share the keys. The others are spares."},
-      core::Setting{"buffer", "10", "100000", "events", "The buffer at each end of the channel from a source to a worker."},
-      core::Setting{"checkpoint_every", "0s", "1m", "",
-                    "0s: no checkpoints. Results are published at once, and a rollback repeats them."},
+      core::Setting{"parallelism", "1", "64", "workers",
+                    "How many workers share the keys. The others are spares."},
+      core::Setting{"buffer", "10", "100000", "events",
+                    "The buffer at each end of the channel from a source to a worker."},
+      core::Setting{
+          "checkpoint_every", "0s", "1m", "",
+          "0s: no checkpoints. Results are published at once, and a rollback repeats them."},
       core::Setting{"poll", "1ms", "100ms", "", "How often batches move through the job."},
-      core::Setting{"timeout", "200ms", "1m", "", "A worker that is silent for this long is replaced."},
-      core::Setting{"verify", "", "", "", "Compare each checkpoint with what a single machine computes. This doubles the work."}};
+      core::Setting{"timeout", "200ms", "1m", "",
+                    "A worker that is silent for this long is replaced."},
+      core::Setting{
+          "verify", "", "", "",
+          "Compare each checkpoint with what a single machine computes. This doubles the work."}};
 };
 
-enum class JobAlarm : std::uint8_t { poll };
-constexpr auto names(JobAlarm) { return std::array<std::string_view, 1>{"poll"}; }
+enum class JobTimer : std::uint8_t { poll };
+constexpr auto names(JobTimer) { return std::array<std::string_view, 1>{"poll"}; }
 
 class Job {
  public:
   using Messages = core::Types<WindowResults, AttemptFailed>;
   using Requests = core::Types<PollResults>;
-  using Alarms = core::Types<JobAlarm>;
+  using Timers = core::Types<JobTimer>;
   using Settings = JobSettings;
   using Step = core::Step;
   struct Durable {
-    using Writes = core::Types<Attempt, Checkpoint, Output>;
+    using Writes = core::Types<AttemptEpoch, Checkpoint, OutputSummary>;
     std::uint64_t epoch = 0;
     Checkpoint checkpoint;
-    Output output;
-    void apply(const Attempt& write) { epoch = write.epoch; }
-    void apply(const Checkpoint& write) { checkpoint = write, output = write.output; }
-    void apply(const Output& write) { output = write; }
-    void image(Step& step) const { step.persist(Attempt{epoch}), step.persist(checkpoint), step.persist(output); }
+    OutputSummary output;
+    void apply(const AttemptEpoch& write) { epoch = write.epoch; }
+    void apply(const Checkpoint& write) {
+      checkpoint = write;
+      output = write.output;
+    }
+    void apply(const OutputSummary& write) { output = write; }
+    void write_snapshot(Step& step) const {
+      step.persist(AttemptEpoch{epoch});
+      step.persist(checkpoint);
+      step.persist(output);
+    }
   };
   struct Insides {
     std::uint64_t attempt{}, checkpoint{}, uncommitted{};
-    Output published;
+    OutputSummary published;
     FIELDS(Insides, attempt, checkpoint, uncommitted, published)
-    friend core::Picture picture(const Insides& shown) { return {.windows = shown.published.windows}; }
+    friend core::Picture picture(const Insides& shown) {
+      return {.windows = shown.published.windows};
+    }
   };
   class Invariants {
    public:
@@ -75,22 +93,24 @@ class Job {
    private:
     Checkpoint previous_;
   };
-  static constexpr std::array kMetrics{&metrics::kLatency, &metrics::kRows, &metrics::kCheckpointTime, &metrics::kCheckpoints,
+  static constexpr std::array kMetrics{&metrics::kLatency, &metrics::kRows,
+                                       &metrics::kCheckpointTime, &metrics::kCheckpoints,
                                        &metrics::kRestarts};
 
   Job(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const WindowResults& m);
   void on_message(Step& step, core::NodeId from, const AttemptFailed& m);
-  void on_timer(Step& step, core::Timer<JobAlarm>);
+  void on_timer(Step& step, core::Timer<JobTimer>);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const {
-    return {data_.epoch, data_.checkpoint.number, before_barrier_.size() + after_barrier_.size(), data_.output};
+    return {data_.epoch, data_.checkpoint.number, before_barrier_.size() + after_barrier_.size(),
+            data_.output};
   }
   core::RoleInfo role_info() const;
 
  private:
-  struct Peer {
+  struct WorkerState {
     core::Duration silent{};
     std::optional<std::uint32_t> task{};  // None: a spare.
     bool deployed = false;
@@ -98,24 +118,30 @@ class Job {
     std::optional<Snapshot> snapshot{};  // For the checkpoint in progress.
   };
 
-  bool alive(const Peer& worker) const { return worker.silent < settings_.timeout; }
+  bool alive(const WorkerState& worker) const { return worker.silent < settings_.timeout; }
   std::string reason_to_restart() const;
   void restart(Step& step, const std::string& reason);
-  PollResults poll_for(const Peer& worker) const;
-  void receive_rows(Step& step, const Peer& worker, const std::vector<Row>& rows);
+  PollResults make_poll_request(const WorkerState& worker) const;
+  void receive_rows(Step& step, const WorkerState& worker, const std::vector<ResultRow>& rows);
   void commit_if_complete(Step& step);
-  Output publish(Step& step, const std::vector<Row>& rows) const;
-  void save(Step& step, const auto& write) { step.persist(write), data_.apply(write); }
+  OutputSummary publish(Step& step, const std::vector<ResultRow>& rows) const;
+  void save(Step& step, const auto& write) {
+    step.persist(write);
+    data_.apply(write);
+  }
 
-  core::Names names_;
+  core::NodeNames names_;
   Settings settings_;
   Durable data_;
-  std::map<core::NodeId, Peer> workers_;
+  std::map<core::NodeId, WorkerState> workers_;
   std::uint32_t tasks_ = 0;
-  std::uint64_t triggered_ = 0, completed_ = 0;  // Checkpoints of this attempt. One is in progress at a time.
-  core::Duration since_trigger_{};               // Summed at each poll, so that a clock that jumps back does not matter.
+  // Checkpoints of this attempt. One is in progress at a time.
+  std::uint64_t triggered_ = 0, completed_ = 0;
+  // Summed at each poll, so that a clock that jumps back does not matter.
+  core::Duration since_trigger_{};
   core::Time polled_at_{};
-  std::vector<Row> before_barrier_, after_barrier_;  // Results that wait for the next checkpoint, and for the one after it.
+  // Results that wait for the next checkpoint, and for the one after it.
+  std::vector<ResultRow> before_barrier_, after_barrier_;
 };
 
 }  // namespace streams

@@ -1,43 +1,49 @@
-// The job polls its workers, and they fetch from the sources. Events, watermarks and barriers come back in batches, in order.
+// The job polls its workers, and they fetch from the sources. Events, watermarks and barriers come
+// back in batches, in order.
 #pragma once
 #include "mechanisms/streams/processing/query.h"
 
 namespace streams {
 
-// One attempt to run the job. Every recovery and every rescaling starts a new one, with a higher epoch.
-struct Attempt {
+// One attempt to run the job. Every recovery and every rescaling starts a new one, with a higher
+// epoch.
+struct AttemptEpoch {
   std::uint64_t epoch{};
-  FIELDS(Attempt, epoch)
+  FIELDS(AttemptEpoch, epoch)
 };
 
 // How far a source has read.
-struct Position {
+struct SourcePosition {
   std::uint64_t offset{};
   Millis watermark{};
-  FIELDS(Position, offset, watermark)
+  FIELDS(SourcePosition, offset, watermark)
 };
 
 // Separates the events that belong to a checkpoint from those after it.
 struct Barrier {
-  Position position;
+  SourcePosition position;
   EventLog input;  // Since the previous barrier. Only the invariant reads it.
   FIELDS(Barrier, position, input)
 };
 
 // One worker's share of an attempt.
-struct Task {
+struct TaskAssignment {
   static constexpr std::uint32_t kMaxTasks = 64, kMaxBuffer = 100'000;
   Query query;
   std::uint32_t index{}, count{}, buffer{};
-  FIELDS(Task, query, index, count, buffer)
-  bool valid() const { return query.valid() && index < count && count <= kMaxTasks && buffer <= kMaxBuffer; }
+  FIELDS(TaskAssignment, query, index, count, buffer)
+  bool valid() const {
+    return query.valid() && index < count && count <= kMaxTasks && buffer <= kMaxBuffer;
+  }
 };
 
 struct Snapshot {
   std::vector<Barrier> barriers;  // One for each source. Empty before the first checkpoint.
   WindowState state;
   FIELDS(Snapshot, barriers, state)
-  Position position(std::size_t source) const { return source < barriers.size() ? barriers[source].position : Position{}; }
+  SourcePosition position(std::size_t source) const {
+    return source < barriers.size() ? barriers[source].position : SourcePosition{};
+  }
 };
 
 struct EventBatch {
@@ -49,7 +55,7 @@ struct EventBatch {
 };
 
 struct RowBatch {
-  std::vector<Row> rows{};
+  std::vector<ResultRow> rows{};
   std::optional<Snapshot> snapshot{};  // The barrier, on its way from a worker to the sink.
   FIELDS(RowBatch, rows, snapshot)
   std::size_t load() const { return rows.size(); }
@@ -58,8 +64,8 @@ struct RowBatch {
 struct FetchEvents {
   std::uint64_t epoch{}, next{}, credit{};
   std::uint64_t checkpoint{};  // The newest that the job has asked for in this attempt; 0: none.
-  Task task;
-  Position start;
+  TaskAssignment task;
+  SourcePosition start;
   FIELDS(FetchEvents, epoch, next, credit, checkpoint, task, start)
 };
 struct Events {
@@ -70,9 +76,9 @@ struct Events {
 
 struct PollResults {
   std::uint64_t epoch{}, next{}, checkpoint{};
-  bool deployed{};  // The worker has replied in this epoch.
-                    // Sent until then. A spare worker gets neither.
-  std::optional<Task> task{};
+  // The worker has replied in this epoch. Sent until then. A spare worker gets neither.
+  bool deployed{};
+  std::optional<TaskAssignment> task{};
   Snapshot restore{};
   FIELDS(PollResults, epoch, next, checkpoint, deployed, task, restore)
 };
@@ -82,7 +88,8 @@ struct WindowResults {
   FIELDS(WindowResults, epoch, first, batches)
 };
 
-// The sender cannot continue this attempt or any earlier one: it has lost its state, or has joined a newer attempt.
+// The sender cannot continue this attempt or any earlier one: it has lost its state, or has joined
+// a newer attempt.
 struct AttemptFailed {
   std::uint64_t epoch{};
   FIELDS(AttemptFailed, epoch)

@@ -1,7 +1,9 @@
-// Reads one partition of the input, filters and maps its events, and routes them to the workers by key. job.h has the overview.
+// Reads one partition of the input, filters and maps its events, and routes them to the workers by
+// key. job.h has the overview.
 //
-// An event is late if it is behind the watermark of its own partition. Flink decides that at the window, where it depends on how
-// the partitions happen to interleave. Deciding it here means that a replay drops exactly the same events.
+// An event is late if it is behind the watermark of its own partition. Flink decides that at the
+// window, where it depends on how the partitions happen to interleave. Deciding it here means that
+// a replay drops exactly the same events.
 #pragma once
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/step.h"
@@ -11,62 +13,71 @@
 
 namespace streams {
 
-enum class SourceAlarm : std::uint8_t { append };
-constexpr auto names(SourceAlarm) { return std::array<std::string_view, 1>{"append"}; }
+enum class SourceTimer : std::uint8_t { append };
+constexpr auto names(SourceTimer) { return std::array<std::string_view, 1>{"append"}; }
 
 // The log holds the events that arrived up to this time.
-struct Appended {
+struct SaveLogEndTime {
   Millis until{};
-  FIELDS(Appended, until)
+  FIELDS(SaveLogEndTime, until)
 };
 
 class Source {
  public:
   using Messages = core::Types<FetchEvents>;
-  using Alarms = core::Types<SourceAlarm>;
-  using Settings = Traffic;
+  using Timers = core::Types<SourceTimer>;
+  using Settings = TrafficSettings;
   using Step = core::Step;
   struct Durable {
-    using Writes = core::Types<Segment, Appended, Attempt>;
+    using Writes = core::Types<Segment, SaveLogEndTime, AttemptEpoch>;
     EventLog log;
     Millis until = 0;
     std::uint64_t epoch = 0;
     void apply(const Segment& write) { log.segments.push_back(write); }
-    void apply(const Appended& write) { until = write.until; }
-    void apply(const Attempt& write) { epoch = write.epoch; }
-    void image(Step& step) const;
+    void apply(const SaveLogEndTime& write) { until = write.until; }
+    void apply(const AttemptEpoch& write) { epoch = write.epoch; }
+    void write_snapshot(Step& step) const;
   };
   struct Insides {
     std::uint64_t events{}, read{}, barrier{};
     FIELDS(Insides, events, read, barrier)
     friend core::Picture picture(const Insides& shown) {
-      return {.strips = {{"input", 0, shown.events, shown.events, {{"job", shown.read}, {"last barrier", shown.barrier}}}}};
+      return {.strips = {{"input",
+                          0,
+                          shown.events,
+                          shown.events,
+                          {{"job", shown.read}, {"last barrier", shown.barrier}}}}};
     }
   };
-  static constexpr std::array kMetrics{&metrics::kArrived, &metrics::kLag, &metrics::kLate, &metrics::kBackpressure,
-                                       &metrics::kReplayed};
+  static constexpr std::array kMetrics{&metrics::kArrived, &metrics::kLag, &metrics::kLate,
+                                       &metrics::kBackpressure, &metrics::kReplayed};
 
-  Source(const core::Roster&, const Settings& settings, Durable durable) : settings_(settings), data_(std::move(durable)) {}
+  Source(const core::Roster&, const Settings& settings, Durable durable)
+      : settings_(settings), data_(std::move(durable)) {}
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const FetchEvents& m);
-  void on_timer(Step& step, core::Timer<SourceAlarm>);
+  void on_timer(Step& step, core::Timer<SourceTimer>);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const { return {end(), position_.offset, barrier_offset_}; }
   core::RoleInfo role_info() const { return {"source", 0}; }
 
  private:
   std::uint64_t end() const { return data_.log.end(data_.until); }
-  bool blocked() const;
+  bool is_backpressured() const;
   void rewind(Step& step, const FetchEvents& m);
   void read_batch(Step& step);
   void inject_barrier();
-  void save(Step& step, const auto& write) { step.persist(write), data_.apply(write); }
+  void save(Step& step, const auto& write) {
+    step.persist(write);
+    data_.apply(write);
+  }
 
   Settings settings_;
   Durable data_;
-  Task task_;
-  std::vector<Outbox<EventBatch>> outboxes_;  // By task. Empty after a crash, until the next attempt.
-  Position position_;
+  TaskAssignment task_;
+  // By task. Empty after a crash, until the next attempt.
+  std::vector<Outbox<EventBatch>> outboxes_;
+  SourcePosition position_;
   std::uint64_t checkpoint_ = 0, barrier_offset_ = 0;  // For the last barrier.
 };
 

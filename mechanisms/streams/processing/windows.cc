@@ -25,15 +25,18 @@ void add_to_session(WindowState& state, Millis gap, std::size_t source, const Ev
 
 }  // namespace
 
-void add_to_windows(WindowState& state, const Query& query, std::size_t source, const Event& event) {
-  if (query.window == WindowType::session) return add_to_session(state, to_millis(query.gap), source, event);
-  const Millis size = to_millis(query.size), slide = query.window == WindowType::sliding ? to_millis(query.slide) : size;
+void add_to_windows(WindowState& state, const Query& query, std::size_t source,
+                    const Event& event) {
+  if (query.window == WindowType::session)
+    return add_to_session(state, to_millis(query.gap), source, event);
+  const Millis size = to_millis(query.size),
+               slide = query.window == WindowType::sliding ? to_millis(query.slide) : size;
   for (Millis age = event.time % slide; age < size && age <= event.time; age += slide)
     state[{event.key, event.time - age, event.time - age + size}].add(source, event.amount);
 }
 
-std::vector<Row> close_windows(WindowState& state, const Query& query, Millis watermark) {
-  std::vector<Row> rows;
+std::vector<ResultRow> close_windows(WindowState& state, const Query& query, Millis watermark) {
+  std::vector<ResultRow> rows;
   std::erase_if(state, [&](const auto& open) {
     if (open.first.until > watermark) return false;
     if (const auto row = open.second.result(open.first, query.join)) rows.push_back(*row);
@@ -42,13 +45,15 @@ std::vector<Row> close_windows(WindowState& state, const Query& query, Millis wa
   return rows;
 }
 
-void show_window(core::TimeWindows& picture, const Window& window, std::uint64_t events) {
+void add_window_to_picture(core::TimeWindows& picture, const Window& window, std::uint64_t events) {
   constexpr std::size_t kShown = 10;
   const core::Duration from = window.from * 1ms, until = window.until * 1ms;
   auto& shown = picture.newest;
-  auto at = std::find_if(shown.begin(), shown.end(),
-                         [&](const auto& one) { return std::tie(one.from, one.until) >= std::tie(from, until); });
-  if (at == shown.end() || at->from != from || at->until != until) at = shown.insert(at, {from, until, 0});
+  auto at = std::find_if(shown.begin(), shown.end(), [&](const auto& item) {
+    return std::tie(item.from, item.until) >= std::tie(from, until);
+  });
+  if (at == shown.end() || at->from != from || at->until != until)
+    at = shown.insert(at, {from, until, 0});
   at->events += events;
   if (shown.size() > kShown) shown.erase(shown.begin());
 }

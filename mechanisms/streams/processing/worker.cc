@@ -3,27 +3,33 @@
 namespace streams {
 
 void Worker::on_message(Step& step, core::NodeId from, const PollResults& m) {
-  if (m.task && !m.task->valid()) core::malformed("an invalid task");
+  if (m.task && !m.task->valid()) core::throw_malformed("an invalid task");
   if (m.epoch > epoch_ && m.deployed) failed_ = std::max(failed_, m.epoch);  // Its disk was wiped.
   if (m.epoch <= failed_) return step.send(from, AttemptFailed{failed_});
   if (m.epoch > epoch_) deploy(step, m);
   outbox_.acknowledge(m.next);
   if (!inputs_.empty()) process(step);
-  report(step);
-  step.send(from, WindowResults{epoch_, outbox_.first(), outbox_.peek()});
+  report_metrics(step);
+  step.send(from,
+            WindowResults{.epoch = epoch_, .first = outbox_.first(), .batches = outbox_.peek()});
   for (std::size_t i = 0; i < inputs_.size(); ++i) {
-    Input& input = inputs_[i];
+    InputChannel& input = inputs_[i];
     const std::size_t credit = task_.buffer - std::min<std::size_t>(task_.buffer, input.load);
     if (input.receiver.try_request(step.now))
-      step.send(sources_[i], FetchEvents{epoch_, input.receiver.next(), credit, m.checkpoint, task_, input.start});
+      step.send(sources_[i], FetchEvents{.epoch = epoch_,
+                                         .next = input.receiver.next_sequence(),
+                                         .credit = credit,
+                                         .checkpoint = m.checkpoint,
+                                         .task = task_,
+                                         .start = input.start});
   }
 }
 
 void Worker::deploy(Step& step, const PollResults& m) {
-  step.persist(Attempt{m.epoch});
+  step.persist(AttemptEpoch{m.epoch});
   epoch_ = m.epoch;
   failed_ = epoch_ - 1;
-  task_ = m.task.value_or(Task{});
+  task_ = m.task.value_or(TaskAssignment{});
   state_ = m.restore.state;
   outbox_ = {};
   closed_ = {};
@@ -34,9 +40,10 @@ void Worker::deploy(Step& step, const PollResults& m) {
 }
 
 void Worker::on_message(Step&, core::NodeId from, const Events& m) {
-  const auto source = static_cast<std::size_t>(std::find(sources_.begin(), sources_.end(), from) - sources_.begin());
+  const auto source = static_cast<std::size_t>(std::find(sources_.begin(), sources_.end(), from) -
+                                               sources_.begin());
   if (m.epoch != epoch_ || source >= inputs_.size()) return;
-  Input& input = inputs_[source];
+  InputChannel& input = inputs_[source];
   for (const EventBatch& batch : input.receiver.accept(m.first, m.batches)) {
     input.queue.push_back(batch);
     input.load += batch.load();
@@ -45,11 +52,12 @@ void Worker::on_message(Step&, core::NodeId from, const Events& m) {
 
 // Does the work that its capacity allows for the time since the last poll.
 void Worker::process(Step& step) {
-  const auto elapsed = std::clamp<core::Duration>(step.now - std::exchange(processed_at_, step.now), 0s, 250ms);
-  budget_ = std::min(budget_, 0.0) + core::in_ms(elapsed) * settings_.capacity / 1000;
+  const auto elapsed =
+      std::clamp<core::Duration>(step.now - std::exchange(processed_at_, step.now), 0s, 250ms);
+  budget_ = std::min(budget_, 0.0) + core::to_ms(elapsed) * settings_.capacity / 1000;
   double processed = 0;
   for (auto source = next_input(); source && processed < budget_; source = next_input()) {
-    Input& input = inputs_[*source];
+    InputChannel& input = inputs_[*source];
     const EventBatch& batch = input.queue.front();
     for (const Event& event : batch.events) add_to_windows(state_, task_.query, *source, event);
     processed += static_cast<double>(batch.events.size());
@@ -57,7 +65,7 @@ void Worker::process(Step& step) {
     if (batch.barrier) input.barrier = batch.barrier;
     input.load -= batch.load();
     input.queue.pop_front();
-    if (barriers() == inputs_.size()) take_snapshot();
+    if (barrier_count() == inputs_.size()) take_snapshot();
   }
   budget_ -= processed;
   if (processed > 0) step.count(metrics::kProcessed, processed);
@@ -68,20 +76,24 @@ void Worker::process(Step& step) {
 std::optional<std::size_t> Worker::next_input() const {
   std::optional<std::size_t> next;
   for (std::size_t i = 0; i < inputs_.size(); ++i) {
-    // Events after a barrier are replayed on recovery, so the snapshot must not contain them (section 4.2).
+    // Events after a barrier are replayed on recovery, so the snapshot must not contain them
+    // (section 4.2).
     if (inputs_[i].barrier && !settings_.flaws.skip_alignment) continue;
-    if (!inputs_[i].queue.empty() && (!next || inputs_[i].watermark < inputs_[*next].watermark)) next = i;
+    if (!inputs_[i].queue.empty() && (!next || inputs_[i].watermark < inputs_[*next].watermark))
+      next = i;
   }
   return next;
 }
 
-std::size_t Worker::barriers() const {
-  return std::count_if(inputs_.begin(), inputs_.end(), [](const Input& input) { return input.barrier.has_value(); });
+std::size_t Worker::barrier_count() const {
+  return std::count_if(inputs_.begin(), inputs_.end(),
+                       [](const InputChannel& input) { return input.barrier.has_value(); });
 }
 
 Millis Worker::watermark() const {
-  const auto [oldest, newest] = std::minmax_element(inputs_.begin(), inputs_.end(),
-                                                    [](const Input& a, const Input& b) { return a.watermark < b.watermark; });
+  const auto [oldest, newest] = std::minmax_element(
+      inputs_.begin(), inputs_.end(),
+      [](const InputChannel& a, const InputChannel& b) { return a.watermark < b.watermark; });
   if (settings_.flaws.fastest_watermark) return newest->watermark;
   return oldest->watermark;
 }
@@ -90,25 +102,29 @@ void Worker::emit_closed_windows() {
   const Millis now = watermark();
   closed_.watermark = now * 1ms;
   for (const auto& [window, contents] : state_)
-    if (window.until <= now) show_window(closed_, window, contents.events());
-  if (auto rows = close_windows(state_, task_.query, now); !rows.empty()) outbox_.push({std::move(rows)});
+    if (window.until <= now) add_window_to_picture(closed_, window, contents.events());
+  if (auto rows = close_windows(state_, task_.query, now); !rows.empty())
+    outbox_.push({std::move(rows)});
 }
 
 void Worker::take_snapshot() {
   emit_closed_windows();
-  Snapshot snapshot{{}, state_};
-  for (Input& input : inputs_) snapshot.barriers.push_back(*std::exchange(input.barrier, std::nullopt));
+  Snapshot snapshot{.barriers = {}, .state = state_};
+  for (InputChannel& input : inputs_)
+    snapshot.barriers.push_back(*std::exchange(input.barrier, std::nullopt));
   outbox_.push({{}, std::move(snapshot)});
 }
 
-void Worker::report(Step& step) {
+void Worker::report_metrics(Step& step) {
   shown_ = closed_;
-  for (const auto& [window, contents] : state_) show_window(shown_, window, contents.events());
+  for (const auto& [window, contents] : state_)
+    add_window_to_picture(shown_, window, contents.events());
   std::size_t buffered = 0;
-  for (const Input& input : inputs_) buffered += input.load;
+  for (const InputChannel& input : inputs_) buffered += input.load;
   step.gauge(metrics::kBuffered, static_cast<double>(buffered));
   step.gauge(metrics::kOpenWindows, static_cast<double>(state_.size()));
-  step.gauge(metrics::kWatermarkLag, inputs_.empty() ? 0 : core::in_ms(step.now - core::kStart - shown_.watermark));
+  step.gauge(metrics::kWatermarkLag,
+             inputs_.empty() ? 0 : core::to_ms(step.now - core::kStart - shown_.watermark));
 }
 
 }  // namespace streams

@@ -1,5 +1,6 @@
-// Keeps the open windows for its share of the keys, in memory. It closes them as the watermark passes, and takes a snapshot once
-// the barriers of all sources have arrived. job.h has the overview.
+// Keeps the open windows for its share of the keys, in memory. It closes them as the watermark
+// passes, and takes a snapshot once the barriers of all sources have arrived. job.h has the
+// overview.
 #pragma once
 #include <deque>
 
@@ -15,55 +16,64 @@ struct WorkerFlaws {
   bool skip_alignment = false, fastest_watermark = false;
   FIELDS(WorkerFlaws, skip_alignment, fastest_watermark)
   static constexpr std::array kDeclared{
-      core::Setting{"skip_alignment", "", "", "", "Keep reading from a source after its barrier, while waiting for the others."},
-      core::Setting{"fastest_watermark", "", "", "", "Follow the source with the newest watermark instead of the oldest."}};
+      core::Setting{"skip_alignment", "", "", "",
+                    "Keep reading from a source after its barrier, while waiting for the others."},
+      core::Setting{"fastest_watermark", "", "", "",
+                    "Follow the source with the newest watermark instead of the oldest."}};
 };
 
 struct WorkerSettings {
   std::uint32_t capacity = 1'000'000;
   WorkerFlaws flaws;
   FIELDS(WorkerSettings, capacity, flaws)
-  static constexpr std::array kDeclared{core::Setting{"capacity", "10", "100000000", "/s", "Events that a worker can process."}};
+  static constexpr std::array kDeclared{
+      core::Setting{"capacity", "10", "100000000", "/s", "Events that a worker can process."}};
 };
 
 class Worker {
  public:
   using Messages = core::Types<PollResults, Events, AttemptFailed>;
   using Requests = core::Types<FetchEvents>;
-  using Awaits = core::Types<PollResults>;  // From the job.
-  using Alarms = core::Types<>;
+  using StartupMessages = core::Types<PollResults>;  // From the job.
+  using Timers = core::Types<>;
   using Settings = WorkerSettings;
   using Step = core::Step;
   struct Durable {
-    using Writes = core::Types<Attempt>;
-    Attempt attempt;  // So that it cannot rejoin an attempt whose state it lost in a crash.
-    void apply(const Attempt& write) { attempt = write; }
-    void image(Step& step) const { step.persist(attempt); }
+    using Writes = core::Types<AttemptEpoch>;
+    AttemptEpoch attempt;  // So that it cannot rejoin an attempt whose state it lost in a crash.
+    void apply(const AttemptEpoch& write) { attempt = write; }
+    void write_snapshot(Step& step) const { step.persist(attempt); }
   };
   struct Insides {
     std::uint64_t open_windows{}, barriers{};
     core::TimeWindows windows;
     FIELDS(Insides, open_windows, barriers, windows)
     friend core::Picture picture(const Insides& shown) {
-      return shown.windows.newest.empty() ? core::Picture{} : core::Picture{.windows = shown.windows};
+      return shown.windows.newest.empty() ? core::Picture{}
+                                          : core::Picture{.windows = shown.windows};
     }
   };
-  static constexpr std::array kMetrics{&metrics::kProcessed, &metrics::kWatermarkLag, &metrics::kBuffered,
-                                       &metrics::kOpenWindows};
+  static constexpr std::array kMetrics{&metrics::kProcessed, &metrics::kWatermarkLag,
+                                       &metrics::kBuffered, &metrics::kOpenWindows};
 
   Worker(const core::Roster& roster, const Settings& settings, Durable durable)
-      : sources_(roster.servers()), settings_(settings), epoch_(durable.attempt.epoch), failed_(epoch_) {}
+      : sources_(roster.servers()),
+        settings_(settings),
+        epoch_(durable.attempt.epoch),
+        failed_(epoch_) {}
   void start(Step&) {}
   void on_message(Step& step, core::NodeId from, const PollResults& m);
   void on_message(Step& step, core::NodeId from, const Events& m);
-  void on_message(Step&, core::NodeId, const AttemptFailed& m) { failed_ = std::max(failed_, m.epoch); }
+  void on_message(Step&, core::NodeId, const AttemptFailed& m) {
+    failed_ = std::max(failed_, m.epoch);
+  }
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
-  Insides insides() const { return {state_.size(), barriers(), shown_}; }
+  Insides insides() const { return {state_.size(), barrier_count(), shown_}; }
   core::RoleInfo role_info() const { return {inputs_.empty() ? "spare" : "active", 0}; }
 
  private:
-  struct Input {
-    Position start;
+  struct InputChannel {
+    SourcePosition start;
     Millis watermark = 0;
     Receiver receiver{};
     std::deque<EventBatch> queue{};
@@ -74,18 +84,18 @@ class Worker {
   void deploy(Step& step, const PollResults& m);
   void process(Step& step);
   std::optional<std::size_t> next_input() const;
-  std::size_t barriers() const;
+  std::size_t barrier_count() const;
   Millis watermark() const;
   void emit_closed_windows();
   void take_snapshot();
-  void report(Step& step);
+  void report_metrics(Step& step);
 
   std::vector<core::NodeId> sources_;
   Settings settings_;
   std::uint64_t epoch_;
   std::uint64_t failed_;  // Attempts up to this epoch cannot continue.
-  Task task_;
-  std::vector<Input> inputs_;  // By source. Empty while it is a spare.
+  TaskAssignment task_;
+  std::vector<InputChannel> inputs_;  // By source. Empty while it is a spare.
   WindowState state_;
   Outbox<RowBatch> outbox_;
   core::Time processed_at_{};

@@ -9,23 +9,23 @@ namespace {
 constexpr std::uint32_t kMissesForBias = 5;
 constexpr double kRounding = 1e-6;
 
-std::string in_tenths(double value) { return core::text(std::round(value * 10) / 10); }
-std::string with_error_bar(const Estimate& estimate) {
-  return in_tenths(estimate.mean) + " ± " + in_tenths(estimate.margin) + " ms";
+std::string format_tenths(double value) { return core::text(std::round(value * 10) / 10); }
+std::string format_estimate(const Estimate& estimate) {
+  return format_tenths(estimate.mean) + " ± " + format_tenths(estimate.margin) + " ms";
 }
 
 }  // namespace
 
 void Collector::on_message(core::Step&, core::NodeId, const TraceReport& m) {
   for (const Stratum& stratum : m.strata)
-    if (stratum.kept.size() > stratum.seen) core::malformed("more traces than requests");
+    if (stratum.kept.size() > stratum.seen) core::throw_malformed("more traces than requests");
   if (reports_.insert(m.id).second) strata_.insert(strata_.end(), m.strata.begin(), m.strata.end());
 }
 
-void Collector::on_timer(core::Step& step, core::Timer<Alarm>) {
-  step.set_timer(Alarm::period, kPeriod);
+void Collector::on_timer(core::Step& step, core::Timer<TimerKind>) {
+  step.set_timer(TimerKind::period, kPeriod);
   estimate_ = estimate_mean(strata_, settings_.weighted);
-  tolerated_ = settings_.weighted ? std::optional(largest_chance_error(strata_)) : std::nullopt;
+  tolerated_ = settings_.weighted ? std::optional(hoeffding_bound(strata_)) : std::nullopt;
   strata_.clear();
   reports_.clear();
   if (!estimate_) return;
@@ -34,8 +34,8 @@ void Collector::on_timer(core::Step& step, core::Timer<Alarm>) {
   too_low_ = -error > estimate_->margin + kRounding ? too_low_ + 1 : 0;
   const std::uint32_t misses = std::max(too_high_, too_low_);
   if (misses == kMissesForBias)
-    step.log("the sample is biased: it says " + with_error_bar(*estimate_) + ", the counters say " + in_tenths(estimate_->truth) +
-             " ms");
+    step.log("the sample is biased: it says " + format_estimate(*estimate_) +
+             ", the counters say " + format_tenths(estimate_->truth) + " ms");
   step.gauge(metrics::kMean, estimate_->mean);
   step.gauge(metrics::kTruth, estimate_->truth);
   step.gauge(metrics::kMargin, estimate_->margin);
@@ -43,18 +43,20 @@ void Collector::on_timer(core::Step& step, core::Timer<Alarm>) {
   step.gauge(metrics::kBiased, misses >= kMissesForBias);
 }
 
-std::string Collector::Invariants::after(std::span<const Collector* const> all, std::size_t stepped) {
+std::string Collector::Invariants::after(std::span<const Collector* const> all,
+                                         std::size_t stepped) {
   const Collector* const collector = all[stepped];
   if (collector == nullptr || !collector->estimate_ || !collector->tolerated_) return "";
   const Estimate& estimate = *collector->estimate_;
   if (std::abs(estimate.mean - estimate.truth) <= *collector->tolerated_) return "";
-  return "A weighted sample is unbiased: the estimate is " + with_error_bar(estimate) + ", but the true mean is " +
-         in_tenths(estimate.truth) + " ms";
+  return "A weighted sample is unbiased: the estimate is " + format_estimate(estimate) +
+         ", but the true mean is " + format_tenths(estimate.truth) + " ms";
 }
 
 core::Picture picture(const Collector::Insides& shown) {
   if (!shown.estimate) return {};
-  return {.estimate = core::ErrorBar{shown.estimate->mean, shown.estimate->margin, shown.estimate->truth, "ms"}};
+  return {.estimate = core::ErrorBar{shown.estimate->mean, shown.estimate->margin,
+                                     shown.estimate->truth, "ms"}};
 }
 
 }  // namespace sampling

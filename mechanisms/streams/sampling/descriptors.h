@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kTracedService{
     .name = "traced-service",
     .title = "Traced services",
     .summary = "Reports a sample of its traces: head, tail or reservoir.",
-    .purpose = core::Purpose::streams,
+    .purpose = core::NodeCategory::streams,
     .nodes = 2,
 };
 
@@ -17,7 +17,7 @@ inline constexpr core::Descriptor kTraceCollector{
     .title = "Trace collector",
     .summary = "Estimates latency from sampled traces, with an error bar.",
     .products = "Jaeger, OpenTelemetry",
-    .purpose = core::Purpose::streams,
+    .purpose = core::NodeCategory::streams,
     .guarantees = {"A weighted estimate is unbiased"},
 };
 

@@ -24,7 +24,8 @@ Moments moments_of(const std::vector<std::uint32_t>& sample, double population) 
 
 Moments pooled_moments(std::span<const Stratum> strata, double population) {
   std::vector<std::uint32_t> all;
-  for (const Stratum& stratum : strata) all.insert(all.end(), stratum.kept.begin(), stratum.kept.end());
+  for (const Stratum& stratum : strata)
+    all.insert(all.end(), stratum.kept.begin(), stratum.kept.end());
   return moments_of(all, population);
 }
 
@@ -45,14 +46,19 @@ Moments weighted_moments(std::span<const Stratum> strata) {
 
 std::optional<Estimate> estimate_mean(std::span<const Stratum> strata, bool weighted) {
   std::uint64_t kept = 0, seen = 0, total = 0;
-  for (const Stratum& stratum : strata) kept += stratum.kept.size(), seen += stratum.seen, total += stratum.total;
+  for (const Stratum& stratum : strata) {
+    kept += stratum.kept.size();
+    seen += stratum.seen;
+    total += stratum.total;
+  }
   if (kept == 0) return std::nullopt;
   const auto population = static_cast<double>(seen);
   const Moments moments = weighted ? weighted_moments(strata) : pooled_moments(strata, population);
-  return Estimate{moments.mean, 1.96 * std::sqrt(moments.variance_of_mean), static_cast<double>(total) / population, kept, seen};
+  return Estimate{moments.mean, 1.96 * std::sqrt(moments.variance_of_mean),
+                  static_cast<double>(total) / population, kept, seen};
 }
 
-double largest_chance_error(std::span<const Stratum> strata) {
+double hoeffding_bound(std::span<const Stratum> strata) {
   constexpr double kExponent = 24;  // 2 exp(-24) < 1e-10
   double seen = 0, squares = 0;
   for (const Stratum& stratum : strata) {

@@ -1,4 +1,5 @@
-// Estimating a mean from a stratified sample, with its error bar (Cochran, Sampling Techniques, 1977, chapter 5).
+// Estimating a mean from a stratified sample, with its error bar (Cochran, Sampling Techniques,
+// 1977, chapter 5).
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -12,7 +13,8 @@ namespace sampling {
 // Requests that all had the same chance of being sampled. Latencies are in milliseconds.
 struct Stratum {
   std::uint32_t seen{};
-  std::uint64_t total{};    // The latencies of all that were seen. Only for the true mean: the estimate does not use it.
+  // The latencies of all that were seen. Only for the true mean: the estimate does not use it.
+  std::uint64_t total{};
   std::uint32_t slowest{};  // Among all that were seen.
   std::vector<std::uint32_t> kept{};
   FIELDS(Stratum, seen, total, slowest, kept)
@@ -26,11 +28,13 @@ struct Estimate {
   FIELDS(Estimate, mean, margin, truth, kept, seen)
 };
 
-// `weighted`: a trace counts for as many requests as it represents; otherwise all count the same. Nothing if there are no traces.
+// `weighted`: a trace counts for as many requests as it represents; otherwise all count the same.
+// Nothing if there are no traces.
 std::optional<Estimate> estimate_mean(std::span<const Stratum> strata, bool weighted);
 
-// An error that the weighted mean of a fair sample exceeds less than once in ten billion times, whatever the distribution
-// (Hoeffding, 1963, theorems 2 and 4). Unlike the error bar, it does not rely on the sample's own variance.
-double largest_chance_error(std::span<const Stratum> strata);
+// An error that the weighted mean of a fair sample exceeds less than once in ten billion times,
+// whatever the distribution (Hoeffding, 1963, theorems 2 and 4). Unlike the error bar, it does not
+// rely on the sample's own variance.
+double hoeffding_bound(std::span<const Stratum> strata);
 
 }  // namespace sampling

@@ -3,7 +3,7 @@
 namespace sampling {
 
 void Sampler::offer(std::uint32_t latency, core::Rng& rng) {
-  const bool must_keep = policy_.method == Method::tail && policy_.slow(latency);
+  const bool must_keep = policy_.method == Method::tail && policy_.is_slow(latency);
   Stratum& stratum = strata_[must_keep];
   ++stratum.seen;
   stratum.total += latency;
@@ -14,7 +14,8 @@ void Sampler::offer(std::uint32_t latency, core::Rng& rng) {
   }
   if (stratum.kept.size() < policy_.reservoir) return stratum.kept.push_back(latency);
   if (policy_.flaws.keep_first) return;
-  // The n-th request gets in with probability k/n, which leaves every earlier one with the same chance.
+  // The n-th request gets in with probability k/n, which leaves every earlier one with the same
+  // chance.
   std::uint64_t slot = rng.below(stratum.seen);
   if (policy_.flaws.always_replace) slot %= policy_.reservoir;
   if (slot < policy_.reservoir) stratum.kept[slot] = latency;

@@ -1,8 +1,10 @@
 // Decides which requests keep their trace.
 //
-//   head       at random, before the outcome is known (Sigelman and others, Dapper, 2010, section 4.4)
+//   head       at random, before the outcome is known (Sigelman and others, Dapper, 2010, section
+//              4.4)
 //   tail       once the request has ended: all slow ones, and a random share of the others
-//   reservoir  a fixed number, however many there are (Vitter, Random Sampling with a Reservoir, 1985, algorithm R)
+//   reservoir  a fixed number, however many there are (Vitter, Random Sampling with a Reservoir,
+//              1985, algorithm R)
 #pragma once
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
@@ -11,14 +13,17 @@
 namespace sampling {
 
 enum class Method : std::uint8_t { head, tail, reservoir };
-constexpr auto names(Method) { return std::array<std::string_view, 3>{"head", "tail", "reservoir"}; }
+constexpr auto names(Method) {
+  return std::array<std::string_view, 3>{"head", "tail", "reservoir"};
+}
 
 struct Flaws {
   bool keep_first = false, always_replace = false;
   FIELDS(Flaws, keep_first, always_replace)
   static constexpr std::array kDeclared{
       core::Setting{"keep_first", "", "", "", "A full reservoir accepts no more traces."},
-      core::Setting{"always_replace", "", "", "", "Every new trace replaces a random one in the reservoir."}};
+      core::Setting{"always_replace", "", "", "",
+                    "Every new trace replaces a random one in the reservoir."}};
 };
 
 struct Policy {
@@ -28,18 +33,25 @@ struct Policy {
   std::uint32_t reservoir = 100;
   Flaws flaws;
   FIELDS(Policy, method, share, threshold, reservoir, flaws)
-  static constexpr bool kNameless = true;
+  static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
-      core::Setting{"method", "", "", "", "Sample at random (head), keep all slow requests too (tail), or keep a fixed number."},
-      core::Setting{"share", "0", "1", "", "The share of traces that head and tail sampling keep at random."},
+      core::Setting{
+          "method", "", "", "",
+          "Sample at random (head), keep all slow requests too (tail), or keep a fixed number."},
+      core::Setting{"share", "0", "1", "",
+                    "The share of traces that head and tail sampling keep at random."},
       core::Setting{"threshold", "1ms", "1s", "", "A request that takes this long is slow."},
-      core::Setting{"reservoir", "1", "10000", "traces", "The size of the reservoir, which is emptied for each report."}};
-  bool slow(std::uint32_t latency) const { return std::chrono::milliseconds(latency) >= threshold; }
+      core::Setting{"reservoir", "1", "10000", "traces",
+                    "The size of the reservoir, which is emptied for each report."}};
+  bool is_slow(std::uint32_t latency) const {
+    return std::chrono::milliseconds(latency) >= threshold;
+  }
 };
 
 class Sampler {
  public:
-  explicit Sampler(const Policy& policy) : policy_(policy), strata_(policy.method == Method::tail ? 2 : 1) {}
+  explicit Sampler(const Policy& policy)
+      : policy_(policy), strata_(policy.method == Method::tail ? 2 : 1) {}
   void offer(std::uint32_t latency, core::Rng& rng);
   const std::vector<Stratum>& strata() const { return strata_; }
 

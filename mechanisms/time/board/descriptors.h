@@ -7,8 +7,9 @@ namespace descriptors {
 inline constexpr core::Descriptor kBoard{
     .name = "board",
     .title = "Message board",
-    .summary = "A message board of questions and answers. Every post carries timestamps from four clocks.",
-    .purpose = core::Purpose::time,
+    .summary =
+        "A message board of questions and answers. Every post carries timestamps from four clocks.",
+    .purpose = core::NodeCategory::time,
     .nodes = 3,
     .guarantees = {"Every post reaches every board"},
 };

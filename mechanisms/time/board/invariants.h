@@ -1,4 +1,5 @@
-// The boards' guarantees (board.h), checked after every step of any board. Posts must never change, so all are remembered here.
+// The boards' guarantees (board.h), checked after every step of any board. Posts must never change,
+// so all are remembered here.
 #pragma once
 #include <map>
 #include <set>
@@ -12,24 +13,26 @@ namespace board {
 
 using Posts = std::map<PostId, Post>;
 
-// Checks a post against all posts ever made: its stamps are greater than those of every post its author had seen (guarantees 2
-// and 3), and its hybrid stamp is not behind its author's clock (guarantee 4).
-std::string stamps_follow(const Post& post, const Posts& all);
+// Checks a post against all posts ever made: its stamps are greater than those of every post its
+// author had seen (guarantees 2 and 3), and its hybrid stamp is not behind its author's clock
+// (guarantee 4).
+std::string check_timestamps(const Post& post, const Posts& all);
 // Checks that this post may be shown next on a board that shows `seen` (guarantee 1).
-std::string shows_after_causes(const Post& post, const std::set<PostId>& seen);
+std::string check_causal_order(const Post& post, const std::set<PostId>& seen);
 
 class Invariants {
  public:
-  // `all` is in group order, with null for a board that is down or in the middle of a durable write.
+  // `all` is in group order, with null for a board that is down or in the middle of a durable
+  // write.
   std::string after(std::span<const Board* const> all, std::size_t stepped);
 
  private:
-  struct Summary {
+  struct LastState {
     bool known = false;  // false: not checked since it lost posts that it had shown.
     std::set<PostId> seen;
   };
   Posts posts_;  // Every post that any board has shown.
-  std::vector<Summary> summaries_;
+  std::vector<LastState> summaries_;
 };
 
 }  // namespace board

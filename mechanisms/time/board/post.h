@@ -8,7 +8,7 @@
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/time.h"
-#include "mechanisms/time/clocks/hybrid.h"
+#include "mechanisms/time/clocks/hybrid_clock.h"
 #include "mechanisms/time/clocks/vector_clock.h"
 
 namespace board {
@@ -27,13 +27,15 @@ struct Post {
   core::Time physical{};  // The author's physical clock.
   std::uint64_t lamport{};
   clocks::HybridStamp hybrid{};
-  clocks::VectorClock vector{};  // Per author, the number of posts that this post's author had seen, including this one.
+  // Per author, the number of posts that this post's author had seen, including this one.
+  clocks::VectorClock vector{};
   FIELDS(Post, id, answers, text, physical, lamport, hybrid, vector)
 };
-// The number of posts that the sender has from each author. A board that has more sends them, which recovers lost posts.
-struct Have {
+// The number of posts that the sender has from each author. A board that has more sends them, which
+// recovers lost posts.
+struct PostCounts {
   clocks::VectorClock posts{};
   clocks::VectorClock shown{};  // Those of them that are on its disk.
-  FIELDS(Have, posts, shown)
+  FIELDS(PostCounts, posts, shown)
 };
 }  // namespace board

@@ -16,11 +16,11 @@ bool VectorClock::covers(const VectorClock& other) const {
                      [this](const auto& entry) { return of(entry.first) >= entry.second; });
 }
 
-Order compare(const VectorClock& a, const VectorClock& b) {
+CausalOrder compare(const VectorClock& a, const VectorClock& b) {
   const bool knows_b = a.covers(b), knows_a = b.covers(a);
-  if (knows_a && knows_b) return Order::equal;
-  if (knows_a) return Order::before;
-  return knows_b ? Order::after : Order::concurrent;
+  if (knows_a && knows_b) return CausalOrder::equal;
+  if (knows_a) return CausalOrder::before;
+  return knows_b ? CausalOrder::after : CausalOrder::concurrent;
 }
 
 }  // namespace clocks

@@ -1,8 +1,9 @@
-// Vector clocks: one event counter per node, so that comparing two stamps shows whether one event happened before the other
-// (Fidge 1988; Mattern: Virtual Time and Global States of Distributed Systems, 1989).
+// Vector clocks: one event counter per node, so that comparing two stamps shows whether one event
+// happened before the other (Fidge 1988; Mattern: Virtual Time and Global States of Distributed
+// Systems, 1989).
 //
-// Guarantee: a < b if and only if a's event happened before b's. Stamps that are neither smaller, greater nor equal are
-// concurrent: no chain of messages connects their events.
+// Guarantee: a < b if and only if a's event happened before b's. Stamps that are neither smaller,
+// greater nor equal are concurrent: no chain of messages connects their events.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -13,8 +14,10 @@
 
 namespace clocks {
 
-enum class Order : std::uint8_t { equal, before, after, concurrent };
-constexpr auto names(Order) { return std::array<std::string_view, 4>{"equal", "before", "after", "concurrent"}; }
+enum class CausalOrder : std::uint8_t { equal, before, after, concurrent };
+constexpr auto names(CausalOrder) {
+  return std::array<std::string_view, 4>{"equal", "before", "after", "concurrent"};
+}
 
 struct VectorClock {
   std::map<core::NodeId, std::uint64_t> counts;  // Never 0: nodes without events are omitted.
@@ -33,6 +36,6 @@ struct VectorClock {
 };
 
 // The causal relation of a's event to b's.
-Order compare(const VectorClock& a, const VectorClock& b);
+CausalOrder compare(const VectorClock& a, const VectorClock& b);
 
 }  // namespace clocks

@@ -15,45 +15,50 @@ Client::Client(const core::Roster& roster, const Settings& settings, Durable dur
 
 void Client::start(Step& step) {
   last_ = step.now;
-  discipline_.retune(step.now, settings_);
-  for (std::size_t i = 0; i < servers_.size(); ++i) on_timer(step, {Alarm::poll, i});
+  discipline_.reconfigure(step.now, settings_);
+  for (std::size_t i = 0; i < servers_.size(); ++i) on_timer(step, {TimerKind::poll, i});
 }
 
-void Client::on_timer(Step& step, core::Timer<Alarm> timer) {
+void Client::on_timer(Step& step, core::Timer<TimerKind> timer) {
   last_ = step.now;
-  Server& server = servers_.at(timer.key);
-  step.set_timer(Alarm::poll, timer.key, settings_.poll);
+  ServerState& server = servers_.at(timer.key);
+  step.set_timer(TimerKind::poll, timer.key, settings_.poll);
   server.reach = static_cast<std::uint8_t>(server.reach << 1);
   server.asked = step.now;
   step.send(server.id, Request{step.now});
   if (server.reach == 0 && !server.filter.empty()) {
     // Eight polls without a reply: discard its old samples (section 13).
     server.filter = {};
-    compare_servers(step);
+    select_servers(step);
   }
-  publish(step);
+  report_metrics(step);
 }
 
 void Client::on_message(Step& step, core::NodeId from, const Reply& m) {
   last_ = step.now;
-  const auto server = std::find_if(servers_.begin(), servers_.end(), [&](const Server& one) { return one.id == from; });
+  const auto server =
+      std::find_if(servers_.begin(), servers_.end(),
+                   [&](const ServerState& server_state) { return server_state.id == from; });
   if (server == servers_.end()) return;
-  // A duplicate reply, or a reply to an earlier request, would give a bogus delay (section 8, packet tests 1 and 2).
-  auto sample = server->asked == m.origin ? measure(m, step.now, max_drift_ppb()) : std::nullopt;
+  // A duplicate reply, or a reply to an earlier request, would give a bogus delay (section 8,
+  // packet tests 1 and 2).
+  auto sample =
+      server->asked == m.origin ? compute_sample(m, step.now, max_drift_ppb()) : std::nullopt;
   if (!sample) return step.count(kBogus);
   server->asked.reset();
   server->reach |= 1;
   if (settings_.flaws.ignore_delay) sample->offset = m.transmit - step.now;
   server->filter.add(*sample, settings_.filter);
-  // The clock filter may keep choosing a sample that was already used, which adds no information (section 10).
-  if (const core::Time taken = chosen(*server).taken; taken != server->used) {
+  // The clock filter may keep choosing a sample that was already used, which adds no information
+  // (section 10).
+  if (const core::Time taken = chosen_sample(*server).taken; taken != server->used) {
     server->used = taken;
-    compare_servers(step);
+    select_servers(step);
   }
-  publish(step);
+  report_metrics(step);
 }
 
-const Sample& Client::chosen(const Server& server) const {
+const Sample& Client::chosen_sample(const ServerState& server) const {
   return settings_.flaws.trust_first ? server.filter.newest() : server.filter.best();
 }
 
@@ -63,75 +68,86 @@ std::int64_t Client::max_drift_ppb() const {
   return (ppm * kMillion * kThousand + (kMillion - ppm) - 1) / (kMillion - ppm);
 }
 
-core::Duration Client::growth(core::Duration passed) const {
+core::Duration Client::error_growth(core::Duration passed) const {
   // The drift estimate may be wrong, and a wrong correction adds to the clock's own drift.
   const std::int64_t ppb = max_drift_ppb() + std::abs(discipline_.drift_ppb());
-  return scaled(std::max(passed, core::Duration{}), ppb);
+  return scale_ppb(std::max(passed, core::Duration{}), ppb);
 }
 
 std::optional<core::Duration> Client::error_bound(core::Time own) const {
   if (!bound_) return {};
-  return *bound_ + growth(own - updated_) + std::chrono::abs(discipline_.left(own));
+  return *bound_ + error_growth(own - updated_) +
+         std::chrono::abs(discipline_.remaining_offset(own));
 }
 
-bool Client::believes(core::NodeId server) const {
-  return std::any_of(believed_.begin(), believed_.end(), [&](const Candidate& one) { return one.server == server; });
+bool Client::is_survivor(core::NodeId server) const {
+  return std::any_of(believed_.begin(), believed_.end(),
+                     [&](const Candidate& candidate) { return candidate.server == server; });
 }
 
-void Client::compare_servers(Step& step) {
+void Client::select_servers(Step& step) {
   candidates_.clear();
-  for (const Server& server : servers_) {
+  for (const ServerState& server : servers_) {
     if (server.filter.empty()) continue;
-    const Sample& sample = chosen(server);
+    const Sample& sample = chosen_sample(server);
     const core::Duration age = step.now - sample.taken;
-    candidates_.push_back({server.id, sample.offset + scaled(age, discipline_.drift_ppb()), sample.distance() + growth(age)});
+    candidates_.push_back({server.id, sample.offset + scale_ppb(age, discipline_.drift_ppb()),
+                           sample.distance() + error_growth(age)});
   }
   const bool agreed = !believed_.empty();
-  const std::vector<Candidate> before =
-      std::exchange(believed_, settings_.flaws.believe_liar ? candidates_ : select(candidates_));
-  for (const Candidate& one : before)
-    if (!believes(one.server) && !believed_.empty())
-      step.log("no longer trusts " + names_.of(one.server) + ": a majority of the servers contradicts it, or it is silent");
+  const std::vector<Candidate> before = std::exchange(
+      believed_, settings_.flaws.keep_falsetickers ? candidates_ : select_survivors(candidates_));
+  for (const Candidate& candidate : before)
+    if (!is_survivor(candidate.server) && !believed_.empty())
+      step.log("no longer trusts " + names_.of(candidate.server) +
+               ": a majority of the servers contradicts it, or it is silent");
   if (believed_.empty()) {
     if (agreed) step.log("no majority of the servers agrees: lets its clock run free");
     return;
   }
-  const Combined all = combine(believed_);
+  const CombinedOffset all = combine_offsets(believed_);
   offset_ = all.offset - discipline_.correction(step.now);
   if (discipline_.update(step.now, all.offset, settings_)) {
     ++steps_;
     step.count(kSteps);
-    step.log("steps its clock by " + core::text(std::chrono::duration_cast<std::chrono::microseconds>(offset_)));
+    step.log("steps its clock by " +
+             core::text(std::chrono::duration_cast<std::chrono::microseconds>(offset_)));
   }
-  if (discipline_.learned_drift()) step.persist(KeepDrift{discipline_.drift_ppb()});
+  if (discipline_.learned_drift()) step.persist(SaveDrift{discipline_.drift_ppb()});
   bound_ = all.bound;
   updated_ = step.now;
 }
 
-void Client::publish(Step& step) {
+void Client::report_metrics(Step& step) {
   const core::Time now = step.now;
-  if (const auto bound = error_bound(now)) step.gauge(kErrorBound, core::in_ms(*bound));
+  if (const auto bound = error_bound(now)) step.gauge(kErrorBound, core::to_ms(*bound));
   if (!bound_) return;
-  step.gauge(kOffset, core::in_ms(offset_));
-  step.gauge(kCorrection, core::in_ms(discipline_.correction(now)));
+  step.gauge(kOffset, core::to_ms(offset_));
+  step.gauge(kCorrection, core::to_ms(discipline_.correction(now)));
   step.gauge(kDrift, -static_cast<double>(discipline_.drift_ppb()) / 1e3);
   step.gauge(kSelected, static_cast<double>(believed_.size()));
   step.gauge(kFalsetickers, static_cast<double>(candidates_.size() - believed_.size()));
-  const Server* nearest = nullptr;
-  for (const Server& server : servers_)
-    if (believes(server.id) && (!nearest || chosen(server).delay < chosen(*nearest).delay)) nearest = &server;
+  const ServerState* nearest = nullptr;
+  for (const ServerState& server : servers_)
+    if (is_survivor(server.id) &&
+        (!nearest || chosen_sample(server).delay < chosen_sample(*nearest).delay))
+      nearest = &server;
   if (nearest == nullptr) return;
-  step.gauge(kDelay, core::in_ms(chosen(*nearest).delay));
-  step.gauge(kJitter, core::in_ms(nearest->filter.jitter(chosen(*nearest))));
+  step.gauge(kDelay, core::to_ms(chosen_sample(*nearest).delay));
+  step.gauge(kJitter, core::to_ms(nearest->filter.jitter(chosen_sample(*nearest))));
 }
 
 void Client::on_settings(Step& step, const Settings& settings) {
   last_ = step.now;
   // Keep the growth accumulated under the old settings.
-  if (bound_) *bound_ += growth(step.now - updated_), updated_ = step.now;
+  if (bound_) {
+    *bound_ += error_growth(step.now - updated_);
+    updated_ = step.now;
+  }
   settings_ = settings;
-  discipline_.retune(step.now, settings_);
-  for (std::size_t i = 0; i < servers_.size(); ++i) step.set_timer(Alarm::poll, i, settings_.poll);
+  discipline_.reconfigure(step.now, settings_);
+  for (std::size_t i = 0; i < servers_.size(); ++i)
+    step.set_timer(TimerKind::poll, i, settings_.poll);
 }
 
 core::RoleInfo Client::role_info() const {
@@ -146,17 +162,18 @@ Client::Insides Client::insides() const {
                 steps_,
                 {},
                 {}};
-  for (const Server& server : servers_) {
+  for (const ServerState& server : servers_) {
     const bool heard = !server.filter.empty();
-    const Sample sample = heard ? chosen(server) : Sample{};
+    const Sample sample = heard ? chosen_sample(server) : Sample{};
     shown.servers.push_back({names_.of(server.id),
-                             !heard                ? "silent"
-                             : believes(server.id) ? "believed"
-                                                   : "falseticker",
+                             !heard                   ? "silent"
+                             : is_survivor(server.id) ? "believed"
+                                                      : "falseticker",
                              sample.offset, sample.delay});
     // A server does not count as silent before the first samples.
     if (!heard && bound_) shown.doubted.push_back({server.id, core::Belief::dead});
-    if (heard && !believed_.empty() && !believes(server.id)) shown.doubted.push_back({server.id, core::Belief::suspected});
+    if (heard && !believed_.empty() && !is_survivor(server.id))
+      shown.doubted.push_back({server.id, core::Belief::suspected});
   }
   return shown;
 }

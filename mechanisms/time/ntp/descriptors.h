@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kNtpServer{
     .title = "NTP server",
     .summary = "An NTP server. Its local clock is the time reference.",
     .products = "ntpd, chrony",
-    .purpose = core::Purpose::time,
+    .purpose = core::NodeCategory::time,
     .nodes = 3,
 };
 
@@ -18,8 +18,9 @@ inline constexpr core::Descriptor kNtpClient{
     .title = "NTP client",
     .summary = "Synchronizes its clock with NTP servers.",
     .products = "ntpd, chrony",
-    .purpose = core::Purpose::time,
-    .guarantees = {"The clock stays within its reported error bound", "The clock never runs backwards"},
+    .purpose = core::NodeCategory::time,
+    .guarantees = {"The clock stays within its reported error bound",
+                   "The clock never runs backwards"},
 };
 
 }  // namespace descriptors

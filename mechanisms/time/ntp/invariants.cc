@@ -6,149 +6,167 @@
 
 namespace ntp {
 
-std::string believes_only_a_majority(const Client& client) {
+std::string check_majority_agrees(const Client& client) {
   const auto& all = client.candidates();
-  // The interval in which a majority could be right. select() looks for the largest agreement; this only needs a majority.
+  // The interval in which a majority could be right. select() looks for the largest agreement; this
+  // only needs a majority.
   core::Duration low = core::Duration::max(), high = core::Duration::min();
-  for (const Candidate& one : all)
-    for (const core::Duration point : {one.low(), one.high()}) {
-      const auto holds = [&](const Candidate& other) { return other.low() <= point && point <= other.high(); };
-      if (2 * std::count_if(all.begin(), all.end(), holds) <= static_cast<std::ptrdiff_t>(all.size())) continue;
-      low = std::min(low, point), high = std::max(high, point);
+  for (const Candidate& candidate : all)
+    for (const core::Duration point : {candidate.low(), candidate.high()}) {
+      const auto holds = [&](const Candidate& other) {
+        return other.low() <= point && point <= other.high();
+      };
+      if (2 * std::count_if(all.begin(), all.end(), holds) <=
+          static_cast<std::ptrdiff_t>(all.size()))
+        continue;
+      low = std::min(low, point);
+      high = std::max(high, point);
     }
-  for (const Candidate& one : client.believed())
-    if (one.low() > high || one.high() < low)
-      return "Majority: it trusts server " + std::to_string(one.server) + ", which " +
+  for (const Candidate& candidate : client.survivors())
+    if (candidate.low() > high || candidate.high() < low)
+      return "Majority: it trusts server " + std::to_string(candidate.server) + ", which " +
              (low > high ? "no majority agrees with" : "a majority contradicts");
   return "";
 }
 
-std::string chooses_least_delay(const Client& client) {
+std::string check_best_sample(const Client& client) {
   for (const auto& server : client.servers()) {
     if (server.filter.empty()) continue;
-    const core::Duration chosen = client.chosen(server).delay;
+    const core::Duration chosen = client.chosen_sample(server).delay;
     for (const Sample& sample : server.filter.samples())
       if (sample.delay < chosen)
-        return "Clock filter: for server " + std::to_string(server.id) + " it uses a sample with delay " + core::text(chosen) +
-               " although it has one with " + core::text(sample.delay);
+        return "Clock filter: for server " + std::to_string(server.id) +
+               " it uses a sample with delay " + core::text(chosen) + " although it has one with " +
+               core::text(sample.delay);
   }
   return "";
 }
 
-std::string runs_on(const Reading& before, const Reading& after) {
+std::string check_clock_rate(const ClockReadings& before, const ClockReadings& after) {
   const core::Duration own = after.own - before.own;
   // If the local clock was set back externally, the adjusted clock follows it.
   if (!before.known || before.steps != after.steps || own < core::Duration{}) return "";
   const core::Duration gained = (after.kept - before.kept) - own;
   const core::Duration most =
-      scaled(own, std::max(before.slew_ppb, after.slew_ppb) + std::max(std::abs(before.drift_ppb), std::abs(after.drift_ppb)));
+      scale_ppb(own, std::max(before.slew_ppb, after.slew_ppb) +
+                         std::max(std::abs(before.drift_ppb), std::abs(after.drift_ppb)));
   // Divisions round by a nanosecond each.
   if (std::chrono::abs(gained) <= most + core::Duration(4)) return "";
-  return "Slewing: in " + core::text(own) + " of local time the adjusted clock advanced " + core::text(own + gained) +
-         " without a step";
+  return "Slewing: in " + core::text(own) + " of local time the adjusted clock advanced " +
+         core::text(own + gained) + " without a step";
 }
 
 namespace {
 
-Premises::Clock server_clock(core::NodeId id, const core::GroundTruth& truth) {
-  return {truth.times_set(id), std::chrono::abs(truth.clock(id) - truth.now())};
+AssumptionTracker::ClockSample server_clock(core::NodeId id, const core::GroundTruth& truth) {
+  return {truth.clock_change_count(id), std::chrono::abs(truth.clock(id) - truth.now())};
 }
 
-// The dispersion that the server claimed; measure() added the rest. A server takes no time, so the delay is the elapsed time.
-core::Duration said_by_server(const Sample& sample, std::int64_t max_drift_ppb) {
-  return sample.dispersion - scaled(sample.delay, max_drift_ppb) - core::Duration(2);
+// The dispersion that the server claimed; measure() added the rest. A server takes no time, so the
+// delay is the elapsed time.
+core::Duration server_dispersion(const Sample& sample, std::int64_t max_drift_ppb) {
+  return sample.dispersion - scale_ppb(sample.delay, max_drift_ppb) - core::Duration(2);
 }
 
 }  // namespace
 
-void Premises::look_at_clock(const core::GroundTruth& truth) {
-  const std::uint64_t times_set = truth.times_set(id_);
+void AssumptionTracker::observe_clock(const core::GroundTruth& truth) {
+  const std::uint64_t times_set = truth.clock_change_count(id_);
   epoch_ += times_set != times_set_;
   times_set_ = times_set;
 }
 
-void Premises::look(const Client& client, const core::GroundTruth& truth) {
-  if (id_ == core::kNobody) id_ = client.id(), max_drift_ppb_ = client.max_drift_ppb();
-  look_at_clock(truth);
+void AssumptionTracker::observe(const Client& client, const core::GroundTruth& truth) {
+  if (id_ == core::kNobody) {
+    id_ = client.id();
+    max_drift_ppb_ = client.max_drift_ppb();
+  }
+  observe_clock(truth);
   epoch_ += client.max_drift_ppb() != max_drift_ppb_;
   max_drift_ppb_ = client.max_drift_ppb();
-  for (const auto& server : client.servers()) look_at(server, truth);
+  for (const auto& server : client.servers()) observe_server(server, truth);
 
   // While no server is trusted, the previous bound keeps growing.
-  if (client.believed().empty()) return;
+  if (client.survivors().empty()) return;
   std::size_t exact = 0;
-  for (const Candidate& one : client.candidates()) {
-    const auto server =
-        std::find_if(client.servers().begin(), client.servers().end(), [&](const auto& s) { return s.id == one.server; });
-    const auto& samples = lines_.at(one.server).samples;
+  for (const Candidate& candidate : client.candidates()) {
+    const auto server = std::find_if(client.servers().begin(), client.servers().end(),
+                                     [&](const auto& s) { return s.id == candidate.server; });
+    const auto& samples = lines_.at(candidate.server).samples;
     const auto heard = samples.find(server->used);
     exact += heard != samples.end() && heard->second.exact && heard->second.epoch == epoch_;
   }
-  sound_ =
-      2 * exact > client.candidates().size() && std::abs(truth.drift_ppm(id_)) <= std::int64_t{client.settings().max_drift_ppm};
+  sound_ = 2 * exact > client.candidates().size() &&
+           std::abs(truth.drift_ppm(id_)) <= std::int64_t{client.settings().max_drift_ppm};
   sound_since_ = epoch_;
 }
 
 // A restarted client has no samples, but the state before its first request is kept here.
-void Premises::forget(const core::GroundTruth& truth) {
+void AssumptionTracker::on_client_down(const core::GroundTruth& truth) {
   sound_ = false;
   if (id_ == core::kNobody) return;
-  look_at_clock(truth);
+  observe_clock(truth);
   for (auto& [server, line] : lines_) line = {server_clock(server, truth), epoch_, {}, {}, 0, {}};
 }
 
-void Premises::look_at(const Client::Server& server, const core::GroundTruth& truth) {
-  Line& line = lines_[server.id];
-  const Clock now = server_clock(server.id, truth);
+void AssumptionTracker::observe_server(const Client::ServerState& server,
+                                       const core::GroundTruth& truth) {
+  ServerState& line = lines_[server.id];
+  const ClockSample now = server_clock(server.id, truth);
   if (server.filter.empty()) line.samples.clear();
   if (!server.filter.empty() && line.samples.count(server.filter.newest().taken) == 0) {
     const Sample& sample = server.filter.newest();
-    const core::Duration said = said_by_server(sample, max_drift_ppb_);
+    const core::Duration said = server_dispersion(sample, max_drift_ppb_);
     // A request that was not observed being sent was sent since the client's last check.
-    const Clock& before = line.asked ? line.before : line.last;
+    const ClockSample& before = line.asked ? line.before : line.last;
     const bool exact = before.times_set == now.times_set && before.off <= said && now.off <= said;
     line.samples[sample.taken] = {exact, line.asked ? line.before_epoch : line.last_epoch};
     const core::Time oldest = server.filter.samples().front().taken;
-    std::erase_if(line.samples, [&](const auto& one) { return one.first < oldest; });
+    std::erase_if(line.samples, [&](const auto& entry) { return entry.first < oldest; });
   }
-  if (server.asked && server.asked != line.asked) line.before = line.last, line.before_epoch = line.last_epoch;
+  if (server.asked && server.asked != line.asked) {
+    line.before = line.last;
+    line.before_epoch = line.last_epoch;
+  }
   line.asked = server.asked;
-  line.last = now, line.last_epoch = epoch_;
+  line.last = now;
+  line.last_epoch = epoch_;
 }
 
-std::string within_bound(const Client& client, const core::GroundTruth& truth) {
+std::string check_error_bound(const Client& client, const core::GroundTruth& truth) {
   const core::Time own = truth.clock(client.id());
-  const core::Duration off = std::chrono::abs(client.kept(own) - truth.now());
+  const core::Duration off = std::chrono::abs(client.adjusted_time(own) - truth.now());
   const auto bound = client.error_bound(own);
   // Clocks and divisions round by a nanosecond each.
   if (!bound || off <= *bound + core::Duration(8)) return "";
-  return "Error bound: the adjusted clock is " + core::text(off) + " from the true time, but claims to be off by " +
-         core::text(*bound) + " at most";
+  return "Error bound: the adjusted clock is " + core::text(off) +
+         " from the true time, but claims to be off by " + core::text(*bound) + " at most";
 }
 
-std::string Invariants::after(std::span<const Client* const> all, std::size_t stepped, const core::GroundTruth& truth) {
+std::string Invariants::after(std::span<const Client* const> all, std::size_t stepped,
+                              const core::GroundTruth& truth) {
   watched_.resize(all.size());
-  Reading& before = watched_[stepped].reading;
-  Premises& premises = watched_[stepped].premises;
+  ClockReadings& before = watched_[stepped].reading;
+  AssumptionTracker& premises = watched_[stepped].premises;
   const Client* client = all[stepped];
   if (client == nullptr) {
     before = {};
-    premises.forget(truth);
+    premises.on_client_down(truth);
     return "";
   }
-  const core::Time own = client->last_seen();
-  const Reading now{true,
-                    own,
-                    client->kept(own),
-                    client->steps(),
-                    std::int64_t{client->settings().slew_ppm} * 1000,
-                    client->discipline().drift_ppb()};
-  std::string broken = runs_on(before, now);
+  const core::Time own = client->last_local_time();
+  const ClockReadings now{true,
+                          own,
+                          client->adjusted_time(own),
+                          client->clock_step_count(),
+                          std::int64_t{client->settings().slew_ppm} * 1000,
+                          client->discipline().drift_ppb()};
+  std::string broken = check_clock_rate(before, now);
   before = now;
-  if (broken.empty()) broken = believes_only_a_majority(*client);
-  if (broken.empty()) broken = chooses_least_delay(*client);
-  premises.look(*client, truth);
-  if (broken.empty() && premises.hold()) broken = within_bound(*client, truth);
+  if (broken.empty()) broken = check_majority_agrees(*client);
+  if (broken.empty()) broken = check_best_sample(*client);
+  premises.observe(*client, truth);
+  if (broken.empty() && premises.assumptions_hold()) broken = check_error_bound(*client, truth);
   return broken;
 }
 

@@ -1,4 +1,5 @@
-// Messages between an NTP client and its servers: the four timestamps, and the server's own error bound (RFC 5905, section 7.3).
+// Messages between an NTP client and its servers: the four timestamps, and the server's own error
+// bound (RFC 5905, section 7.3).
 #pragma once
 #include <variant>
 

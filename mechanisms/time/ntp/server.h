@@ -1,7 +1,8 @@
-// A stratum 1 NTP server: its local clock is the time reference. It keeps no per-client state (RFC 5905, section 5). Skew its
-// clock, and it becomes an unwitting falseticker.
+// A stratum 1 NTP server: its local clock is the time reference. It keeps no per-client state (RFC
+// 5905, section 5). Skew its clock, and it becomes an unwitting falseticker.
 //
-// Not implemented: servers that are clients of other servers (higher strata; a client here is a leaf), and symmetric peers.
+// Not implemented: servers that are clients of other servers (higher strata; a client here is a
+// leaf), and symmetric peers.
 #pragma once
 #include <array>
 
@@ -19,11 +20,11 @@ class Server {
     std::uint64_t answered{};
     FIELDS(Insides, answered)
     // It takes its own clock for the truth: no correction, no error.
-    friend core::Picture picture(const Insides&) { return {.clock = core::ClockReading{}}; }
+    friend core::Picture picture(const Insides&) { return {.clock = core::ClockCorrection{}}; }
   };
   using Messages = core::Types<Request>;
-  using Alarms = core::Types<>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<>;
+  using Durable = core::NoDurableState;
   using Settings = ServerSettings;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kRequests};
@@ -34,8 +35,12 @@ class Server {
   void on_message(Step& step, core::NodeId from, const Request& m) {
     ++answered_;
     step.count(kRequests);
-    // A step takes no time on the node's clock, so T2 equals T3. A slow node adds to the outbound delay.
-    step.send(from, Reply{m.origin, step.now, step.now, settings_.dispersion});
+    // A step takes no time on the node's clock, so T2 equals T3. A slow node adds to the outbound
+    // delay.
+    step.send(from, Reply{.origin = m.origin,
+                          .receive = step.now,
+                          .transmit = step.now,
+                          .root_dispersion = settings_.dispersion});
   }
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
   Insides insides() const { return {answered_}; }

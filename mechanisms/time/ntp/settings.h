@@ -12,12 +12,16 @@ namespace ntp {
 struct Flaws {
   bool trust_first{};
   bool ignore_delay{};
-  bool believe_liar{};
-  FIELDS(Flaws, trust_first, ignore_delay, believe_liar)
+  bool keep_falsetickers{};
+  FIELDS(Flaws, trust_first, ignore_delay, keep_falsetickers)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"trust_first", "", "", "", "Uses the newest sample regardless of its delay: no clock filter."},
-      core::Setting{"ignore_delay", "", "", "", "Treats the server's timestamp as the current time, ignoring the reply's delay."},
-      core::Setting{"believe_liar", "", "", "", "Averages over all servers, including those that a majority contradicts."}};
+      core::Setting{"trust_first", "", "", "",
+                    "Uses the newest sample regardless of its delay: no clock filter."},
+      core::Setting{
+          "ignore_delay", "", "", "",
+          "Treats the server's timestamp as the current time, ignoring the reply's delay."},
+      core::Setting{"keep_falsetickers", "", "", "",
+                    "Averages over all servers, including those that a majority contradicts."}};
 };
 
 struct ClientSettings {
@@ -29,24 +33,29 @@ struct ClientSettings {
   bool compensate_drift = true;
   core::Duration drift_interval = std::chrono::seconds(16);
   Flaws flaws;
-  FIELDS(ClientSettings, poll, filter, step_threshold, slew_ppm, max_drift_ppm, compensate_drift, drift_interval, flaws)
+  FIELDS(ClientSettings, poll, filter, step_threshold, slew_ppm, max_drift_ppm, compensate_drift,
+         drift_interval, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"poll", "10ms", "1h", "", "How often each server is polled."},
-      core::Setting{"filter", "1", "64", "samples",
-                    "The clock filter picks the lowest-delay sample from this many samples per server."},
-      core::Setting{"step_threshold", "0", "1h", "", "Larger offsets are corrected by a step, smaller ones by slewing."},
+      core::Setting{
+          "filter", "1", "64", "samples",
+          "The clock filter picks the lowest-delay sample from this many samples per server."},
+      core::Setting{"step_threshold", "0", "1h", "",
+                    "Larger offsets are corrected by a step, smaller ones by slewing."},
       core::Setting{"slew_ppm", "1", "100000", "ppm",
                     "How much faster or slower the adjusted clock may run to correct an offset."},
       core::Setting{"max_drift_ppm", "0", "100000", "ppm",
-                    "Assumed maximum drift of the local clock. The error bound grows at this rate between samples."},
-      core::Setting{"compensate_drift", "", "", "", "Estimate the drift of the local clock, and correct for it between samples."},
+                    "Assumed maximum drift of the local clock. The error bound grows at this rate "
+                    "between samples."},
+      core::Setting{"compensate_drift", "", "", "",
+                    "Estimate the drift of the local clock, and correct for it between samples."},
       core::Setting{"drift_interval", "10ms", "1h", "",
                     "Minimum interval over which drift is measured from the change in offset."}};
 
   std::string conflict() const {
     if (compensate_drift && drift_interval < poll)
-      return "drift_interval (" + core::text(drift_interval) + ") must not be shorter than poll (" + core::text(poll) +
-             "): measuring drift takes two samples";
+      return "drift_interval (" + core::text(drift_interval) + ") must not be shorter than poll (" +
+             core::text(poll) + "): measuring drift takes two samples";
     return "";
   }
 };
@@ -55,7 +64,8 @@ struct ServerSettings {
   core::Duration dispersion = std::chrono::microseconds(100);
   FIELDS(ServerSettings, dispersion)
   static constexpr auto kDeclared =
-      std::array{core::Setting{"dispersion", "0", "16s", "", "The maximum error that the server reports for its own clock."}};
+      std::array{core::Setting{"dispersion", "0", "16s", "",
+                               "The maximum error that the server reports for its own clock."}};
 };
 
 }  // namespace ntp

@@ -1,4 +1,5 @@
-// How clients with numbered sessions number their operations, so that servers and observers derive the same number.
+// How clients with numbered sessions number their operations, so that servers and observers derive
+// the same number.
 #pragma once
 #include <cstdint>
 
@@ -8,7 +9,10 @@ namespace clients {
 inline constexpr int kSessionBits = 24;
 constexpr std::uint64_t client_of(std::uint64_t session) { return session >> kSessionBits; }
 
-// Unique within a run, assuming fewer than 2^24 sessions per client and 2^20 operations per session.
-constexpr std::uint64_t operation_of(std::uint64_t session, std::uint64_t serial) { return session << 20 | (serial & 0xfffff); }
+// Unique within a run, assuming fewer than 2^24 sessions per client and 2^20 operations per
+// session.
+constexpr std::uint64_t make_operation_id(std::uint64_t session, std::uint64_t serial) {
+  return session << 20 | (serial & 0xfffff);
+}
 
 }  // namespace clients

@@ -1,7 +1,8 @@
-// What a server remembers of its clients' sessions, so that a retried request takes effect only once (Ongaro, Consensus:
-// Bridging Theory and Practice, 2014, section 6.3). The table is bounded: the sessions that were idle longest are forgotten,
-// and from then on their requests must be refused, because they may be retries. It uses no clock, so replicas that make the same
-// calls forget the same sessions.
+// What a server remembers of its clients' sessions, so that a retried request takes effect only
+// once (Ongaro, Consensus: Bridging Theory and Practice, 2014, section 6.3). The table is bounded:
+// the sessions that were idle longest are forgotten, and from then on their requests must be
+// refused, because they may be retries. It uses no clock, so replicas that make the same calls
+// forget the same sessions.
 #pragma once
 #include <algorithm>
 #include <map>
@@ -12,9 +13,10 @@
 
 namespace clients {
 
-inline constexpr std::uint32_t kMostSessions = 1024;
+inline constexpr std::uint32_t kMaxSessions = 1024;
 
-// A session has one request open at a time, each with a higher serial number, so only the last reply is kept.
+// A session has one request open at a time, each with a higher serial number, so only the last
+// reply is kept.
 template <class Reply>
 class SessionTable {
  public:
@@ -30,56 +32,58 @@ class SessionTable {
     const auto it = sessions_.find(session);
     return it == sessions_.end() ? nullptr : &it->second;
   }
-  // A client numbers its sessions in order, so one number for each client covers all that were forgotten.
-  bool may_have_forgotten(std::uint64_t session) const {
+  // A client numbers its sessions in order, so one number for each client covers all that were
+  // forgotten.
+  bool may_be_evicted(std::uint64_t session) const {
     const auto it = forgotten_.find(client_of(session));
     return it != forgotten_.end() && session <= it->second && !sessions_.contains(session);
   }
   // The serial number of the session's last request; 0: none is known.
-  std::uint64_t serial(std::uint64_t session) const {
+  std::uint64_t last_serial(std::uint64_t session) const {
     const Session* const known = find(session);
     return known != nullptr ? known->serial : 0;
   }
   std::size_t size() const { return sessions_.size(); }
 
   // Does nothing if a later request of the session is known.
-  void remember(std::uint64_t session, std::uint64_t serial, Reply reply) {
+  void record_reply(std::uint64_t session, std::uint64_t serial, Reply reply) {
     Session& known = sessions_[session];
     if (serial >= known.serial) known = {serial, std::move(reply), ++uses_};
-    forget_idle();
+    evict_idle();
   }
   void touch(std::uint64_t session) { sessions_.at(session).used = ++uses_; }
-  void limit(std::uint32_t most) {
-    most_ = most;
-    forget_idle();
+  void set_capacity(std::uint32_t most) {
+    capacity_ = most;
+    evict_idle();
   }
 
-  // For a server that takes over another's keys. If either has forgotten a session, the other's entry may not be its last.
+  // For a server that takes over another's keys. If either has forgotten a session, the other's
+  // entry may not be its last.
   void merge(const SessionTable& other) {
-    std::erase_if(sessions_, [&](const auto& one) { return other.may_have_forgotten(one.first); });
+    std::erase_if(sessions_, [&](const auto& entry) { return other.may_be_evicted(entry.first); });
     for (const auto& [session, theirs] : other.sessions_)
-      if (!may_have_forgotten(session) && serial(session) < theirs.serial)
+      if (!may_be_evicted(session) && last_serial(session) < theirs.serial)
         sessions_[session] = {theirs.serial, theirs.reply, ++uses_};
-    for (const auto& [client, session] : other.forgotten_) note_forgotten(session);
-    forget_idle();
+    for (const auto& [client, session] : other.forgotten_) note_evicted(session);
+    evict_idle();
   }
 
-  FIELDS(SessionTable, sessions_, forgotten_, uses_, most_)
+  FIELDS(SessionTable, sessions_, forgotten_, uses_, capacity_)
 
  private:
   // Forgets an eighth of the sessions at a time, so that the search for them is rare.
-  void forget_idle() {
-    if (sessions_.size() <= most_) return;
+  void evict_idle() {
+    if (sessions_.size() <= capacity_) return;
     std::vector<std::pair<std::uint64_t, std::uint64_t>> by_use;
     for (const auto& [session, known] : sessions_) by_use.emplace_back(known.used, session);
     std::sort(by_use.begin(), by_use.end());
-    by_use.resize(sessions_.size() - (most_ - most_ / 8));
+    by_use.resize(sessions_.size() - (capacity_ - capacity_ / 8));
     for (const auto& [used, session] : by_use) {
-      note_forgotten(session);
+      note_evicted(session);
       sessions_.erase(session);
     }
   }
-  void note_forgotten(std::uint64_t session) {
+  void note_evicted(std::uint64_t session) {
     std::uint64_t& latest = forgotten_[client_of(session)];
     latest = std::max(latest, session);
   }
@@ -87,7 +91,7 @@ class SessionTable {
   std::map<std::uint64_t, Session> sessions_;
   std::map<std::uint64_t, std::uint64_t> forgotten_;  // By client: its latest forgotten session.
   std::uint64_t uses_ = 0;
-  std::uint32_t most_ = kMostSessions;
+  std::uint32_t capacity_ = kMaxSessions;
 };
 
 }  // namespace clients

@@ -1,45 +1,52 @@
-// Deadlocks across databases. Each one sees only its own edges of the wait-for graph, so a transaction that has waited for a
-// while sends a probe along them (Chandy, Misra and Haas, Distributed Deadlock Detection, 1983). If the probe comes back, there
-// is a cycle. Probes pass through older transactions only, so that exactly one member of a cycle finds it and aborts: the
+// Deadlocks across databases. Each one sees only its own edges of the wait-for graph, so a
+// transaction that has waited for a while sends a probe along them (Chandy, Misra and Haas,
+// Distributed Deadlock Detection, 1983). If the probe comes back, there is a cycle. Probes pass
+// through older transactions only, so that exactly one member of a cycle finds it and aborts: the
 // youngest (Sinha and Natarajan, A Priority Based Distributed Deadlock Detection Algorithm, 1985).
 #include "mechanisms/transactions/database/database.h"
 
 namespace transactions {
 
-void Database::start_probe(Step& step, Id id) {
+void Database::start_deadlock_probe(Step& step, TransactionId id) {
   const auto it = branches_.find(id);
-  if (it == branches_.end() || !it->second.waiting || settings_.deadlocks != Deadlocks::detect) return;
-  step.set_timer(Alarm::probe, id, settings_.ask_again);  // It may get lost, or the cycle may close later.
+  if (it == branches_.end() || !it->second.waiting || settings_.deadlocks != DeadlockPolicy::detect)
+    return;
+  // It may get lost, or the cycle may close later.
+  step.set_timer(TimerKind::probe, id, settings_.resend);
   probe_blockers(step, {{id}, it->second.age, step.now, false});
 }
 
 void Database::probe_blockers(Step& step, const Probe& probe) {
-  for (const Id blocker : locks_.waits_for(probe.path.back())) {
+  for (const TransactionId blocker : locks_.waits_for(probe.path.back())) {
     const Branch& branch = branches_.at(blocker);
-    const bool visited = std::find(probe.path.begin() + 1, probe.path.end(), blocker) != probe.path.end();
+    const bool visited =
+        std::find(probe.path.begin() + 1, probe.path.end(), blocker) != probe.path.end();
     if (visited || branch.age > probe.age) continue;
     Probe next = probe;
     next.path.push_back(blocker);
     next.to_coordinator = true;
-    tell(step, branch.coordinator, next);
+    send_to(step, branch.coordinator, next);
   }
 }
 
-void Database::take(Step& step, core::NodeId, const Probe& m) {
+void Database::handle(Step& step, core::NodeId, const Probe& m) {
   if (m.path.empty()) throw core::Malformed("a probe without a path");
   if (!m.to_coordinator) return probe_blockers(step, m);
   const auto it = running_.find(m.path.back());
-  if (it == running_.end() || it->second.seen.size() == it->second.accesses.size()) return;  // It needs no more locks.
+  // It needs no more locks.
+  if (it == running_.end() || it->second.seen.size() == it->second.accesses.size()) return;
   if (m.path.back() == m.path.front()) {
     std::string cycle;
-    for (const Id id : m.path) cycle += (cycle.empty() ? "" : " -> ") + name_of(id);
+    for (const TransactionId id : m.path) cycle += (cycle.empty() ? "" : " -> ") + name_of(id);
     step.count(metrics::kDeadlocks);
-    return give_up(step, m.path.front(), "a deadlock across databases, " + cycle);
+    return abort_transaction(step, m.path.front(), "a deadlock across databases, " + cycle);
   }
-  Running& t = it->second;
+  ActiveTransaction& t = it->second;
   const auto [last, fresh] = t.probed.try_emplace(m.path.front(), m.started);
-  if (!fresh && std::exchange(last->second, m.started) == m.started) return;  // It has come by another path already.
-  tell(step, place_of(t.accesses[t.seen.size()].key, roster_.peers), Probe{m.path, m.age, m.started, false});
+  // It has come by another path already.
+  if (!fresh && std::exchange(last->second, m.started) == m.started) return;
+  send_to(step, database_for_key(t.accesses[t.seen.size()].key, roster_.peers),
+          Probe{.path = m.path, .age = m.age, .started = m.started, .to_coordinator = false});
 }
 
 }  // namespace transactions

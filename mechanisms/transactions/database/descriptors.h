@@ -9,7 +9,7 @@ inline constexpr core::Descriptor kDatabase{
     .title = "Database",
     .summary = "A database with transactions over several keys, also over several databases.",
     .products = "PostgreSQL, MySQL",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .guarantees = {"Committed transactions survive a crash", "Aborted transactions change nothing",
                    "Serializable, unless set otherwise"},
     .usual_role = "follower",
@@ -19,7 +19,7 @@ inline constexpr core::Descriptor kTransactionClient{
     .name = "transaction-client",
     .title = "Transaction clients",
     .summary = "Clients that run transactions: transfers between accounts, audits, lists.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

@@ -26,22 +26,27 @@ struct TransactionInsides {
   FIELDS(TransactionInsides, name, client, steps, waits_for)
 };
 struct Insides {
-  core::Workers work;  // Transactions that run here, and those of them that wait.
+  core::WorkerStats work;  // Transactions that run here, and those of them that wait.
   std::uint64_t in_doubt{}, versions{};
   std::int64_t accounts_sum{};
-  std::vector<core::Lock> locks;
+  std::vector<core::LockRow> locks;
   std::vector<KeyInsides> keys;                  // The first in their order.
   std::vector<TransactionInsides> transactions;  // The oldest that this database coordinates.
-  std::vector<core::Wait> waits;
+  std::vector<core::WaitEdge> waits;
   core::Tree index;                    // Of its keys.
   std::vector<core::KeyState> chains;  // With control=mvcc: the versions of some keys,
-  std::vector<core::Strip> snapshots;  // and as of which commits the oldest transactions read.
-  FIELDS(Insides, work, in_doubt, versions, accounts_sum, locks, keys, transactions, waits, index, chains, snapshots)
+  std::vector<core::LogOverview>
+      snapshots;  // and as of which commits the oldest transactions read.
+  FIELDS(Insides, work, in_doubt, versions, accounts_sum, locks, keys, transactions, waits, index,
+         chains, snapshots)
 };
 inline core::Picture picture(const Insides& shown) {
-  core::Picture all{
-      .workers = shown.work, .tree = shown.index, .locks = shown.locks, .waits = shown.waits, .strips = shown.snapshots};
-  if (!shown.chains.empty()) all.keys = core::Keys{shown.index.keys, shown.chains};
+  core::Picture all{.workers = shown.work,
+                    .tree = shown.index,
+                    .locks = shown.locks,
+                    .waits = shown.waits,
+                    .strips = shown.snapshots};
+  if (!shown.chains.empty()) all.keys = core::KeysSummary{shown.index.keys, shown.chains};
   return all;
 }
 

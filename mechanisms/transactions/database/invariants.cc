@@ -4,20 +4,21 @@ namespace transactions {
 
 std::string DatabaseInvariants::after(std::span<const Database* const> all, std::size_t stepped) {
   committed_.resize(all.size());
-  const Database* const one = all[stepped];
-  if (one == nullptr) return "";
-  const std::string name = one->roster().names.in_words(one->roster().self);
-  if (one->last() < committed_[stepped])
-    return "Durability: " + name + " has forgotten commits " + std::to_string(one->last() + 1) + " to " +
-           std::to_string(committed_[stepped]);
-  committed_[stepped] = one->last();
-  for (const auto& [id, commit] : one->outcomes())
+  const Database* const database = all[stepped];
+  if (database == nullptr) return "";
+  const std::string name = database->roster().names.display_name(database->roster().self);
+  if (database->last() < committed_[stepped])
+    return "Durability: " + name + " has forgotten commits " +
+           std::to_string(database->last() + 1) + " to " + std::to_string(committed_[stepped]);
+  committed_[stepped] = database->last();
+  for (const auto& [id, commit] : database->last_step_outcomes())
     if (const auto [it, fresh] = outcomes_.emplace(id, commit); it->second != commit)
-      return "Atomicity: " + name + " has " + (commit ? "committed" : "aborted") + " a transaction that another database has " +
-             (commit ? "aborted" : "committed");
-  if (one->keeps_sum() && one->accounts_sum() != one->expected_sum())
+      return "Atomicity: " + name + " has " + (commit ? "committed" : "aborted") +
+             " a transaction that another database has " + (commit ? "aborted" : "committed");
+  if (database->preserves_total() && database->accounts_sum() != database->expected_sum())
     return "The sum of all accounts changes only by what transactions add: at " + name + " it is " +
-           std::to_string(one->accounts_sum()) + " and should be " + std::to_string(one->expected_sum());
+           std::to_string(database->accounts_sum()) + " and should be " +
+           std::to_string(database->expected_sum());
   return "";
 }
 

@@ -11,13 +11,13 @@ namespace transactions {
 
 class DatabaseInvariants {
  public:
-  // `all` is in group order, with null for a database that is down. Describes the invariant that the step of `all[stepped]`
-  // violated, or returns an empty string.
+  // `all` is in group order, with null for a database that is down. Describes the invariant that
+  // the step of `all[stepped]` violated, or returns an empty string.
   std::string after(std::span<const Database* const> all, std::size_t stepped);
 
  private:
-  std::map<Id, bool> outcomes_;       // For distributed transactions.
-  std::vector<Timestamp> committed_;  // By database, the last commit that was seen there.
+  std::map<TransactionId, bool> outcomes_;  // For distributed transactions.
+  std::vector<Timestamp> committed_;        // By database, the last commit that was seen there.
 };
 
 }  // namespace transactions

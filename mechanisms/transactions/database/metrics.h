@@ -5,21 +5,28 @@
 namespace transactions::metrics {
 
 using Kind = core::Metric::Kind;
-using core::Better;
+using core::BetterDirection;
 inline constexpr core::Metric kCommits{"database_commits_total", Kind::counter, "transactions",
-                                       "Transactions that were committed.", Better::higher};
+                                       "Transactions that were committed.",
+                                       BetterDirection::higher};
 inline constexpr core::Metric kAborts{"database_aborts_total", Kind::counter, "transactions",
-                                      "Aborted attempts. Most are retried.", Better::lower};
+                                      "Aborted attempts. Most are retried.",
+                                      BetterDirection::lower};
 inline constexpr core::Metric kDeadlocks{"database_deadlocks_total", Kind::counter, "",
-                                         "Cycles of transactions waiting for each other.", Better::lower};
-inline constexpr core::Metric kWaiting{"database_lock_waiting", Kind::gauge, "transactions", "Transactions waiting for a lock.",
-                                       Better::lower};
-inline constexpr core::Metric kInDoubt{"database_in_doubt", Kind::gauge, "transactions",
-                                       "Transactions that voted yes and do not know the decision. They keep their locks.",
-                                       Better::lower};
-inline constexpr core::Metric kVersions{"database_versions", Kind::gauge, "versions", "Versions of keys that are kept."};
+                                         "Cycles of transactions waiting for each other.",
+                                         BetterDirection::lower};
+inline constexpr core::Metric kWaiting{"database_lock_waiting", Kind::gauge, "transactions",
+                                       "Transactions waiting for a lock.", BetterDirection::lower};
+inline constexpr core::Metric kInDoubt{
+    "database_in_doubt", Kind::gauge, "transactions",
+    "Transactions that voted yes and do not know the decision. They keep their locks.",
+    BetterDirection::lower};
+inline constexpr core::Metric kVersions{"database_versions", Kind::gauge, "versions",
+                                        "Versions of keys that are kept."};
 inline constexpr core::Metric kLogWrites{"database_log_writes_total", Kind::counter, "writes",
-                                         "Records forced to the write-ahead log.", Better::lower};
-inline constexpr core::Metric kAccounts{"database_accounts_sum", Kind::gauge, "coins", "The total balance of all accounts here."};
+                                         "Records forced to the write-ahead log.",
+                                         BetterDirection::lower};
+inline constexpr core::Metric kAccounts{"database_accounts_sum", Kind::gauge, "coins",
+                                        "The total balance of all accounts here."};
 
 }  // namespace transactions::metrics

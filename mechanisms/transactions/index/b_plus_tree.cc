@@ -9,20 +9,22 @@ using Offset = std::ptrdiff_t;
 
 template <class T>
 void move_tail(std::vector<T>& from, std::size_t begin, std::vector<T>& to) {
-  to.insert(to.end(), std::make_move_iterator(from.begin() + static_cast<Offset>(begin)), std::make_move_iterator(from.end()));
+  to.insert(to.end(), std::make_move_iterator(from.begin() + static_cast<Offset>(begin)),
+            std::make_move_iterator(from.end()));
   from.resize(begin);
 }
 
 }  // namespace
 
-BPlusTree::BPlusTree(std::size_t most) : most_(std::max<std::size_t>(3, most)), nodes_(1) {}
+BPlusTree::BPlusTree(std::size_t most) : max_keys_(std::max<std::size_t>(3, most)), nodes_(1) {}
 
-BPlusTree::Way BPlusTree::way_to(const std::string& key) const {
-  Way way;
-  Place at = root_;
-  while (!nodes_[at].leaf()) {
+BPlusTree::Path BPlusTree::path_to(const std::string& key) const {
+  Path way;
+  NodeIndex at = root_;
+  while (!nodes_[at].is_leaf()) {
     const auto& keys = nodes_[at].keys;
-    const auto child = static_cast<std::size_t>(std::upper_bound(keys.begin(), keys.end(), key) - keys.begin());
+    const auto child =
+        static_cast<std::size_t>(std::upper_bound(keys.begin(), keys.end(), key) - keys.begin());
     way.emplace_back(at, child);
     at = nodes_[at].children[child];
   }
@@ -30,25 +32,25 @@ BPlusTree::Way BPlusTree::way_to(const std::string& key) const {
   return way;
 }
 
-BPlusTree::Place BPlusTree::make(Node node) {
+BPlusTree::NodeIndex BPlusTree::allocate_node(Node node) {
   if (free_.empty()) {
     nodes_.push_back(std::move(node));
-    return static_cast<Place>(nodes_.size() - 1);
+    return static_cast<NodeIndex>(nodes_.size() - 1);
   }
-  const Place place = free_.back();
+  const NodeIndex place = free_.back();
   free_.pop_back();
   nodes_[place] = std::move(node);
   return place;
 }
 
 bool BPlusTree::contains(const std::string& key) const {
-  const auto& keys = nodes_[way_to(key).back().first].keys;
+  const auto& keys = nodes_[path_to(key).back().first].keys;
   return std::binary_search(keys.begin(), keys.end(), key);
 }
 
 std::vector<std::string> BPlusTree::range(const std::string& from, const std::string& until) const {
   std::vector<std::string> all;
-  for (Place at = way_to(from).back().first; at != kNone; at = nodes_[at].next)
+  for (NodeIndex at = path_to(from).back().first; at != kNone; at = nodes_[at].next)
     for (const std::string& key : nodes_[at].keys) {
       if (!until.empty() && key >= until) return all;
       if (key >= from) all.push_back(key);
@@ -57,7 +59,7 @@ std::vector<std::string> BPlusTree::range(const std::string& from, const std::st
 }
 
 bool BPlusTree::insert(const std::string& key) {
-  Way way = way_to(key);
+  Path way = path_to(key);
   auto& keys = nodes_[way.back().first].keys;
   const auto at = std::lower_bound(keys.begin(), keys.end(), key);
   if (at != keys.end() && *at == key) return false;
@@ -68,23 +70,26 @@ bool BPlusTree::insert(const std::string& key) {
 }
 
 // Split overfull nodes, from the leaf up.
-void BPlusTree::split(Way way) {
-  while (!way.empty() && nodes_[way.back().first].keys.size() > most_) {
-    const Place left = way.back().first;
+void BPlusTree::split(Path way) {
+  while (!way.empty() && nodes_[way.back().first].keys.size() > max_keys_) {
+    const NodeIndex left = way.back().first;
     way.pop_back();
     ++splits_;
     Node right;
     const std::size_t middle = nodes_[left].keys.size() / 2;
     std::string up = nodes_[left].keys[middle];
     // The middle key is copied up from a leaf, but moved up from an inner node.
-    const bool leaf = nodes_[left].leaf();
+    const bool leaf = nodes_[left].is_leaf();
     move_tail(nodes_[left].keys, leaf ? middle : middle + 1, right.keys);
-    if (!leaf) nodes_[left].keys.pop_back(), move_tail(nodes_[left].children, middle + 1, right.children);
+    if (!leaf) {
+      nodes_[left].keys.pop_back();
+      move_tail(nodes_[left].children, middle + 1, right.children);
+    }
     right.next = nodes_[left].next;
-    const Place other = make(std::move(right));
+    const NodeIndex other = allocate_node(std::move(right));
     if (leaf) nodes_[left].next = other;
     if (way.empty()) {
-      root_ = make({{std::move(up)}, {left, other}, kNone});
+      root_ = allocate_node({{std::move(up)}, {left, other}, kNone});
       return;
     }
     Node& parent = nodes_[way.back().first];
@@ -95,56 +100,64 @@ void BPlusTree::split(Way way) {
 }
 
 bool BPlusTree::erase(const std::string& key) {
-  Way way = way_to(key);
+  Path way = path_to(key);
   auto& keys = nodes_[way.back().first].keys;
   const auto at = std::lower_bound(keys.begin(), keys.end(), key);
   if (at == keys.end() || *at != key) return false;
   keys.erase(at);
   --size_;
-  refill(std::move(way));
+  fix_underflow(std::move(way));
   return true;
 }
 
 // Fix underfull nodes, from the leaf up.
-void BPlusTree::refill(Way way) {
+void BPlusTree::fix_underflow(Path way) {
   for (way.pop_back(); !way.empty(); way.pop_back()) {
     const auto [parent, child] = way.back();
     const auto& children = nodes_[parent].children;
-    const std::size_t least = most_ / 2;
+    const std::size_t least = max_keys_ / 2;
     if (nodes_[children[child]].keys.size() >= least) return;
-    if (child > 0 && nodes_[children[child - 1]].keys.size() > least) return borrow(parent, child - 1, true);
-    if (child + 1 < children.size() && nodes_[children[child + 1]].keys.size() > least) return borrow(parent, child, false);
+    if (child > 0 && nodes_[children[child - 1]].keys.size() > least)
+      return borrow(parent, child - 1, true);
+    if (child + 1 < children.size() && nodes_[children[child + 1]].keys.size() > least)
+      return borrow(parent, child, false);
     merge(parent, child > 0 ? child - 1 : child);
   }
-  if (nodes_[root_].leaf() || !nodes_[root_].keys.empty()) return;
+  if (nodes_[root_].is_leaf() || !nodes_[root_].keys.empty()) return;
   free_.push_back(root_);
   root_ = std::exchange(nodes_[root_], {}).children.front();
 }
 
 // Moves one key between two siblings; `left` is the first of them.
-void BPlusTree::borrow(Place parent, std::size_t left, bool from_left) {
+void BPlusTree::borrow(NodeIndex parent, std::size_t left, bool from_left) {
   std::string& between = nodes_[parent].keys[left];
   Node &a = nodes_[nodes_[parent].children[left]], &b = nodes_[nodes_[parent].children[left + 1]];
   if (from_left) {
-    b.keys.insert(b.keys.begin(), a.leaf() ? a.keys.back() : between);
+    b.keys.insert(b.keys.begin(), a.is_leaf() ? a.keys.back() : between);
     between = a.keys.back();
     a.keys.pop_back();
-    if (!a.leaf()) b.children.insert(b.children.begin(), a.children.back()), a.children.pop_back();
+    if (!a.is_leaf()) {
+      b.children.insert(b.children.begin(), a.children.back());
+      a.children.pop_back();
+    }
     return;
   }
-  a.keys.push_back(a.leaf() ? b.keys.front() : between);
-  between = a.leaf() ? b.keys[1] : b.keys.front();
+  a.keys.push_back(a.is_leaf() ? b.keys.front() : between);
+  between = a.is_leaf() ? b.keys[1] : b.keys.front();
   b.keys.erase(b.keys.begin());
-  if (!a.leaf()) a.children.push_back(b.children.front()), b.children.erase(b.children.begin());
+  if (!a.is_leaf()) {
+    a.children.push_back(b.children.front());
+    b.children.erase(b.children.begin());
+  }
 }
 
 // Merges two siblings.
-void BPlusTree::merge(Place parent, std::size_t left) {
+void BPlusTree::merge(NodeIndex parent, std::size_t left) {
   ++merges_;
   Node& above = nodes_[parent];
-  const Place gone = above.children[left + 1];
+  const NodeIndex gone = above.children[left + 1];
   Node &a = nodes_[above.children[left]], &b = nodes_[gone];
-  if (!a.leaf()) a.keys.push_back(above.keys[left]);
+  if (!a.is_leaf()) a.keys.push_back(above.keys[left]);
   move_tail(b.keys, 0, a.keys);
   move_tail(b.children, 0, a.children);
   a.next = b.next;
@@ -154,14 +167,14 @@ void BPlusTree::merge(Place parent, std::size_t left) {
   free_.push_back(gone);
 }
 
-std::size_t BPlusTree::height() const { return way_to("").size(); }
+std::size_t BPlusTree::height() const { return path_to("").size(); }
 
 std::vector<BPlusTree::Level> BPlusTree::levels(std::size_t widest) const {
   std::vector<Level> all;
-  for (std::vector<Place> level{root_}; !level.empty();) {
-    std::vector<Place> below;
+  for (std::vector<NodeIndex> level{root_}; !level.empty();) {
+    std::vector<NodeIndex> below;
     Level& now = all.emplace_back();
-    for (const Place place : level) {
+    for (const NodeIndex place : level) {
       now.push_back(nodes_[place].keys);
       below.insert(below.end(), nodes_[place].children.begin(), nodes_[place].children.end());
     }
@@ -171,24 +184,29 @@ std::vector<BPlusTree::Level> BPlusTree::levels(std::size_t widest) const {
   return all;
 }
 
-std::string BPlusTree::trouble() const {
+std::string BPlusTree::check_structure() const {
   const auto all = range("");
-  if (all.size() != size_ || !std::is_sorted(all.begin(), all.end())) return "the leaves are not in order";
-  return trouble_below(root_, nullptr, nullptr, height());
+  if (all.size() != size_ || !std::is_sorted(all.begin(), all.end()))
+    return "the leaves are not in order";
+  return check_subtree(root_, nullptr, nullptr, height());
 }
 
-std::string BPlusTree::trouble_below(Place place, const std::string* least, const std::string* greatest,
-                                     std::size_t depth) const {
+std::string BPlusTree::check_subtree(NodeIndex place, const std::string* least,
+                                     const std::string* greatest, std::size_t depth) const {
   const Node& node = nodes_[place];
-  if (node.leaf() != (depth == 1)) return "a leaf is not as deep as the others";
-  if (node.keys.size() > most_ || (place != root_ && node.keys.size() < most_ / 2)) return "a node is too full or too empty";
+  if (node.is_leaf() != (depth == 1)) return "a leaf is not as deep as the others";
+  if (node.keys.size() > max_keys_ || (place != root_ && node.keys.size() < max_keys_ / 2))
+    return "a node is too full or too empty";
   for (const std::string& key : node.keys)
-    if ((least != nullptr && key < *least) || (greatest != nullptr && key >= *greatest)) return key + " is in the wrong node";
-  if (!node.leaf() && node.children.size() != node.keys.size() + 1) return "a node has too few children";
+    if ((least != nullptr && key < *least) || (greatest != nullptr && key >= *greatest))
+      return key + " is in the wrong node";
+  if (!node.is_leaf() && node.children.size() != node.keys.size() + 1)
+    return "a node has too few children";
   for (std::size_t i = 0; i < node.children.size(); ++i) {
     const std::string* const from = i == 0 ? least : &node.keys[i - 1];
     const std::string* const to = i == node.keys.size() ? greatest : &node.keys[i];
-    if (const std::string why = trouble_below(node.children[i], from, to, depth - 1); !why.empty()) return why;
+    if (const std::string why = check_subtree(node.children[i], from, to, depth - 1); !why.empty())
+      return why;
   }
   return "";
 }

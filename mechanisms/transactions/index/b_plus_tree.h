@@ -1,6 +1,7 @@
-// A database index: a B+ tree (Comer, The Ubiquitous B-Tree, 1979). All entries are in the leaves, in order, and each leaf links
-// to the next for range scans. An overfull node splits and passes a key to its parent; an underfull node borrows from a sibling
-// or merges with it. All leaves therefore stay at the same depth.
+// A database index: a B+ tree (Comer, The Ubiquitous B-Tree, 1979). All entries are in the leaves,
+// in order, and each leaf links to the next for range scans. An overfull node splits and passes a
+// key to its parent; an underfull node borrows from a sibling or merges with it. All leaves
+// therefore stay at the same depth.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -25,41 +26,43 @@ class BPlusTree {
 
   std::size_t size() const { return size_; }
   std::size_t height() const;  // Nodes from the root to a leaf: the number read per lookup.
-  std::uint64_t splits() const { return splits_; }
-  std::uint64_t merges() const { return merges_; }
+  std::uint64_t split_count() const { return splits_; }
+  std::uint64_t merge_count() const { return merges_; }
 
   // Its nodes and their keys, level by level from the root, up to a limit per level.
   using Level = std::vector<std::vector<std::string>>;
   std::vector<Level> levels(std::size_t widest = SIZE_MAX) const;
   core::Tree picture() const { return {size_, levels(6)}; }
   // For tests: describes a structural defect, or returns an empty string.
-  std::string trouble() const;
+  std::string check_structure() const;
   friend bool operator==(const BPlusTree&, const BPlusTree&) = default;
 
  private:
-  using Place = std::uint32_t;  // An index into nodes_.
-  static constexpr Place kNone = ~Place{0};
+  using NodeIndex = std::uint32_t;  // An index into nodes_.
+  static constexpr NodeIndex kNone = ~NodeIndex{0};
   struct Node {
-    std::vector<std::string> keys;  // In an inner node: the smallest key under each child except the first.
-    std::vector<Place> children;    // Empty for a leaf.
-    Place next = kNone;             // Leaves only.
-    bool leaf() const { return children.empty(); }
+    // In an inner node: the smallest key under each child except the first.
+    std::vector<std::string> keys;
+    std::vector<NodeIndex> children;  // Empty for a leaf.
+    NodeIndex next = kNone;           // Leaves only.
+    bool is_leaf() const { return children.empty(); }
     friend bool operator==(const Node&, const Node&) = default;
   };
   // The path to a key's leaf: each node, and the child taken.
-  using Way = std::vector<std::pair<Place, std::size_t>>;
-  Way way_to(const std::string& key) const;
-  Place make(Node node);
-  void split(Way way);
-  void refill(Way way);
-  void borrow(Place parent, std::size_t left, bool from_left);
-  void merge(Place parent, std::size_t left);
-  std::string trouble_below(Place place, const std::string* least, const std::string* greatest, std::size_t depth) const;
+  using Path = std::vector<std::pair<NodeIndex, std::size_t>>;
+  Path path_to(const std::string& key) const;
+  NodeIndex allocate_node(Node node);
+  void split(Path way);
+  void fix_underflow(Path way);
+  void borrow(NodeIndex parent, std::size_t left, bool from_left);
+  void merge(NodeIndex parent, std::size_t left);
+  std::string check_subtree(NodeIndex place, const std::string* least, const std::string* greatest,
+                            std::size_t depth) const;
 
-  std::size_t most_;
+  std::size_t max_keys_;
   std::vector<Node> nodes_;
-  std::vector<Place> free_;
-  Place root_ = 0;
+  std::vector<NodeIndex> free_;
+  NodeIndex root_ = 0;
   std::size_t size_ = 0;
   std::uint64_t splits_ = 0, merges_ = 0;
 };

@@ -1,5 +1,6 @@
-// Clients of an indexed table. After each write, a session looks up its row by value, like a page that lists what was just saved.
-// The rest is the generic client: mechanisms/traffic/clients/client.h.
+// Clients of an indexed table. After each write, a session looks up its row by value, like a page
+// that lists what was just saved. The rest is the generic client:
+// mechanisms/traffic/clients/client.h.
 #pragma once
 #include "mechanisms/traffic/clients/client.h"
 #include "mechanisms/traffic/clients/leader_cache.h"
@@ -10,60 +11,77 @@
 namespace indexes {
 
 struct ClientSettings {
-  clients::Load load;
+  clients::LoadSettings load;
   std::uint32_t values = 20;
   FIELDS(ClientSettings, load, values)
-  static constexpr std::array kDeclared{
-      core::Setting{"values", "1", "100000", "values", "They write the values v1, v2, .. up to this one."}};
-  core::LoadModel load_model(std::size_t) const { return {.source = load.source()}; }
+  static constexpr std::array kDeclared{core::Setting{
+      "values", "1", "100000", "values", "They write the values v1, v2, .. up to this one."}};
+  core::LoadModel load_model(std::size_t) const { return {.source = load.source_model()}; }
 };
 
-class ClientProtocol : public clients::PlainProtocol {
+class ClientProtocol : public clients::ProtocolBase {
  public:
   using Settings = ClientSettings;
   using Request = Query;
   using Reply = QueryReply;
-  struct Own {
+  struct SessionState {
     std::uint64_t serial = 0;
-    friend bool operator==(const Own&, const Own&) = default;
+    friend bool operator==(const SessionState&, const SessionState&) = default;
   };
-  using Session = clients::Session<Own>;
+  using Session = clients::Session<SessionState>;
   struct Insides {
     std::uint64_t open{}, answered{}, unknown{};
     FIELDS(Insides, open, answered, unknown)
-    friend core::Picture picture(const Insides& shown) { return clients::outcomes_picture(shown.answered, shown.unknown); }
+    friend core::Picture picture(const Insides& shown) {
+      return clients::outcomes_picture(shown.answered, shown.unknown);
+    }
   };
-  static constexpr std::array kAdminCommands{clients::kGet, clients::kPut,
-                                             core::AdminCommand{"find V", "Find the rows that have this value."}};
-  static constexpr std::array kMetrics{&metrics::kFindTime, &metrics::kWriteTime, &metrics::kMissed, &clients::kOperations,
-                                       &clients::kUnknown,  &clients::kRetries,   &clients::kLatency};
+  static constexpr std::array kAdminCommands{
+      clients::kGet, clients::kPut,
+      core::AdminCommand{"find V", "Find the rows that have this value."}};
+  static constexpr std::array kMetrics{
+      &metrics::kFindTime, &metrics::kWriteTime, &metrics::kMissed, &clients::kOperations,
+      &clients::kUnknown,  &clients::kRetries,   &clients::kLatency};
 
   ClientProtocol(const core::Roster& roster, const Settings& s)
       : settings(s), id_(roster.self), shards_(roster.servers()), leaders_(roster) {}
   void begin(core::Step& step, Session& session) const;
-  core::NodeId target(core::Step&, const Session& s) const { return leaders_.of(home(s)); }
-  bool asks_again(const Session& session) {
-    leaders_.timed_out(home(session), session.target, shards_);
+  core::NodeId target(core::Step&, const Session& s) const {
+    return leaders_.leader_of(home_node(s));
+  }
+  bool can_retry(const Session& session) {
+    leaders_.on_timeout(home_node(session), session.target, shards_);
     return true;
   }
   Query request(const Session& session) const;
-  bool answers(const QueryReply& m, const Session& session) const { return m.operation == session.operation; }
-  clients::Heard hear(core::Step& step, core::NodeId from, const QueryReply& m, Session& session);
-  std::optional<core::Duration> follows_up(const Session& session) const;
-  clients::KvOperation draw(const Settings& now, core::Step& step, clients::Source&, const Session& session, std::uint64_t);
-  std::optional<std::string> read(const std::vector<std::string>& words, clients::KvOperation& into) const;
-  bool knows(const clients::KvOperation& wants) const;
+  bool matches_reply(const QueryReply& m, const Session& session) const {
+    return m.operation == session.operation;
+  }
+  clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const QueryReply& m,
+                                  Session& session);
+  std::optional<core::Duration> follow_up_delay(const Session& session) const;
+  clients::KvOperation draw(const Settings& now, core::Step& step, clients::OperationGenerator&,
+                            const Session& session, std::uint64_t);
+  std::optional<std::string> parse_command(const std::vector<std::string>& words,
+                                           clients::KvOperation& into) const;
+  bool supports(const clients::KvOperation& wants) const;
   static bool is_recorded(const clients::KvOperation& wants) { return !is_find(wants); }
-  Insides insides(const clients::Counts& counts) const { return {counts.open, counts.answered, counts.unknown}; }
+  Insides insides(const clients::OperationCounts& counts) const {
+    return {counts.open, counts.answered, counts.unknown};
+  }
   friend bool operator==(const ClientProtocol&, const ClientProtocol&) = default;
 
   Settings settings;
 
  private:
   // A find is a get by value. Its key, if it has one, is the row that it should return.
-  static bool is_find(const clients::KvOperation& wants) { return wants.function == core::Function::get && !wants.value.empty(); }
+  static bool is_find(const clients::KvOperation& wants) {
+    return wants.function == core::Function::get && !wants.value.empty();
+  }
 
-  core::NodeId home(const Session& session) const { return home_of(request(session), shards_); }
+  core::NodeId home_node(const Session& session) const {
+    return home_shard(request(session), shards_);
+  }
 
   core::NodeId id_;
   std::vector<core::NodeId> shards_;

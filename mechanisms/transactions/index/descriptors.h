@@ -9,16 +9,17 @@ inline constexpr core::Descriptor kTable{
     .title = "Indexed table",
     .summary = "A shard of a table with a secondary index, local or global.",
     .products = "DynamoDB secondary indexes",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 4,
-    .guarantees = {"Linearizable for each key", "The index agrees with the rows, unless it is asynchronous"},
+    .guarantees = {"Linearizable for each key",
+                   "The index agrees with the rows, unless it is asynchronous"},
 };
 
 inline constexpr core::Descriptor kTableClient{
     .name = "table-client",
     .title = "Table clients",
     .summary = "Clients that write rows of a table and find them by value.",
-    .purpose = core::Purpose::traffic,
+    .purpose = core::NodeCategory::traffic,
 };
 
 }  // namespace descriptors

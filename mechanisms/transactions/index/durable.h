@@ -1,4 +1,5 @@
-// What a shard of an indexed table keeps on its disk. Its B+ tree is derived from this, and can be rebuilt.
+// What a shard of an indexed table keeps on its disk. Its B+ tree is derived from this, and can be
+// rebuilt.
 #pragma once
 #include <map>
 
@@ -14,19 +15,21 @@ struct Row {
 };
 
 // One record, so that a torn write cannot separate rows from their index updates.
-struct Update {
+struct SaveChanges {
   std::map<std::string, Row> rows{};
   std::vector<SetEntry> outbox{};
-  std::map<std::string, Query> prepared{};            // By key: writes that commit once their entries are locked.
-  std::map<std::uint64_t, std::uint64_t> sessions{};  // The serial of each one's last committed write.
-  std::uint64_t version{};                            // The last one used.
-  FIELDS(Update, rows, outbox, prepared, sessions, version)
+  // By key: writes that commit once their entries are locked.
+  std::map<std::string, Query> prepared{};
+  // The serial of each one's last committed write.
+  std::map<std::uint64_t, std::uint64_t> sessions{};
+  std::uint64_t version{};  // The last one used.
+  FIELDS(SaveChanges, rows, outbox, prepared, sessions, version)
 };
 
 // Compacted: each session's last committed write. A write has no result.
-struct Sessions {
+struct SaveSessions {
   clients::SessionTable<bool> table;
-  FIELDS(Sessions, table)
+  FIELDS(SaveSessions, table)
 };
 
 struct Durable {
@@ -35,24 +38,30 @@ struct Durable {
   std::map<std::string, Query> prepared;
   clients::SessionTable<bool> sessions;
   std::uint64_t version = 0;
-  std::map<Entry, SetEntry> entries;  // Its share of the global index. Absent ones stay, for their versions.
+  // Its share of the global index. Absent ones stay, for their versions.
+  std::map<Entry, SetEntry> entries;
 
-  using Writes = core::Types<Update, SetEntry, EntrySet, Sessions>;
-  void apply(const Update& update) {
-    for (const auto& [key, row] : update.rows) rows[key] = row, prepared.erase(key);
-    for (const SetEntry& one : update.outbox) outbox[one.entry] = one;
+  using Writes = core::Types<SaveChanges, SetEntry, SetEntryAck, SaveSessions>;
+  void apply(const SaveChanges& update) {
+    for (const auto& [key, row] : update.rows) {
+      rows[key] = row;
+      prepared.erase(key);
+    }
+    for (const SetEntry& set_entry : update.outbox) outbox[set_entry.entry] = set_entry;
     for (const auto& [key, query] : update.prepared) prepared[key] = query;
-    for (const auto& [session, serial] : update.sessions) sessions.remember(session, serial, true);
+    for (const auto& [session, serial] : update.sessions)
+      sessions.record_reply(session, serial, true);
     version = update.version;
   }
-  void apply(const Sessions& all) { sessions = all.table; }
+  void apply(const SaveSessions& all) { sessions = all.table; }
   void apply(const SetEntry& set) { entries[set.entry] = set; }
-  void apply(const EntrySet& acknowledged) { outbox.erase(acknowledged.entry); }
-  void image(core::Step& step) const {
-    Update all{rows, {}, prepared, {}, version};
+  void apply(const SetEntryAck& acknowledged) { outbox.erase(acknowledged.entry); }
+  void write_snapshot(core::Step& step) const {
+    SaveChanges all{
+        .rows = rows, .outbox = {}, .prepared = prepared, .sessions = {}, .version = version};
     for (const auto& [entry, set] : outbox) all.outbox.push_back(set);
     step.persist(all);
-    step.persist(Sessions{sessions});
+    step.persist(SaveSessions{sessions});
     for (const auto& [entry, set] : entries) step.persist(set);
   }
 };

@@ -6,64 +6,71 @@
 namespace indexes {
 namespace {
 
-constexpr std::size_t kMostFinds = 1000;  // Limit on open finds. Clients may have given up on the oldest.
+// Limit on open finds. Clients may have given up on the oldest.
+constexpr std::size_t kMaxFinds = 1000;
 
 }  // namespace
 
 void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
   switch (m.statement) {
-    case Statement::get: {
-      QueryReply reply{m.operation()};
-      if (const auto row = data_.rows.find(m.key); row != data_.rows.end()) reply.found = {row->second.value};
+    case QueryType::get: {
+      QueryReply reply{m.operation_id()};
+      if (const auto row = data_.rows.find(m.key); row != data_.rows.end())
+        reply.found = {row->second.value};
       return step.send(from, reply);
     }
-    case Statement::put:
+    case QueryType::put:
       return put(step, from, m);
-    case Statement::find:
-      if (finds_.size() >= kMostFinds) finds_.erase(finds_.begin());
-      return begin(step, finds_[m.operation()] = {from, m});
+    case QueryType::find:
+      if (finds_.size() >= kMaxFinds) finds_.erase(finds_.begin());
+      return begin(step, finds_[m.operation_id()] = {from, m});
   }
 }
 
-void Shard::begin(Step& step, Find& find) {
-  const Search asked{find.query.operation(), find.query.value};
+void Shard::begin(Step& step, PendingFind& find) {
+  const Search asked{.operation = find.query.operation_id(), .value = find.query.value};
   find.blocked = false;
-  if (!global()) {
+  if (!has_global_index()) {
     find.awaited.insert(roster_.peers.begin(), roster_.peers.end());
     for (const core::NodeId shard : roster_.peers) step.send(shard, asked);
     return;
   }
-  for (auto it = data_.entries.lower_bound({asked.value, ""}); it != data_.entries.end() && it->first.value == asked.value; ++it)
+  for (auto it = data_.entries.lower_bound({asked.value, ""});
+       it != data_.entries.end() && it->first.value == asked.value; ++it)
     find.blocked |= it->second.state == EntryState::locked;
   if (find.blocked) return;
   find.awaited = {roster_.self};
   search(step, roster_.self, asked, true);
 }
 
-void Shard::on_message(Step& step, core::NodeId from, const Search& m) { search(step, from, m, settings_.index == Index::local); }
+void Shard::on_message(Step& step, core::NodeId from, const Search& m) {
+  search(step, from, m, settings_.index == IndexType::local);
+}
 
 void Shard::search(Step& step, core::NodeId from, const Search& asked, bool in_tree) {
-  if (searches_.size() >= kMostFinds) return step.refuse("too many searches are waiting");
-  SearchReply reply{asked.operation, {}};
+  if (searches_.size() >= kMaxFinds) return step.refuse("too many searches are waiting");
+  SearchReply reply{.operation = asked.operation, .keys = {}};
   if (in_tree) {
-    for (const std::string& text : tree_.range(asked.value + '/', asked.value + static_cast<char>('/' + 1)))
+    for (const std::string& text :
+         tree_.range(asked.value + '/', asked.value + static_cast<char>('/' + 1)))
       reply.keys.push_back(text.substr(asked.value.size() + 1));
   } else {
     for (const auto& [key, row] : data_.rows)
       if (row.value == asked.value) reply.keys.push_back(key);
   }
-  const auto read = static_cast<std::int64_t>(in_tree ? tree_.height() + reply.keys.size() : data_.rows.size());
+  const auto read =
+      static_cast<std::int64_t>(in_tree ? tree_.height() + reply.keys.size() : data_.rows.size());
   step.count(metrics::kRead, static_cast<double>(read));
   searches_.push_back({from, std::move(reply), settings_.read_cost * read});
-  if (searches_.size() == 1) step.set_timer(Alarm::search, searches_.front().takes);
+  if (searches_.size() == 1) step.set_timer(TimerKind::search, searches_.front().takes);
 }
 
-void Shard::on_timer(Step& step, core::Timer<Alarm> timer) {
-  if (timer.kind == Alarm::outbox) return send_outbox(step);
+void Shard::on_timer(Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::outbox) return send_outbox(step);
   if (searches_.empty()) return;
   const QueuedSearch done = std::move(searches_.front());
   searches_.erase(searches_.begin());
-  if (!searches_.empty()) step.set_timer(Alarm::search, searches_.front().takes);
+  if (!searches_.empty()) step.set_timer(TimerKind::search, searches_.front().takes);
   if (done.from == roster_.self) on_message(step, done.from, done.reply);
   else step.send(done.from, done.reply);
 }
@@ -71,7 +78,7 @@ void Shard::on_timer(Step& step, core::Timer<Alarm> timer) {
 void Shard::on_message(Step& step, core::NodeId from, const SearchReply& m) {
   const auto it = finds_.find(m.operation);
   if (it == finds_.end() || it->second.awaited.erase(from) == 0) return;
-  Find& find = it->second;
+  PendingFind& find = it->second;
   find.keys.insert(find.keys.end(), m.keys.begin(), m.keys.end());
   if (!find.awaited.empty()) return;
   step.send(find.client, QueryReply{m.operation, std::move(find.keys)});
@@ -81,9 +88,9 @@ void Shard::on_message(Step& step, core::NodeId from, const SearchReply& m) {
 // What the tree must hold.
 std::vector<std::string> Shard::tree_keys() const {
   std::vector<std::string> keys;
-  if (settings_.index == Index::local)
+  if (settings_.index == IndexType::local)
     for (const auto& [key, row] : data_.rows) keys.push_back(Entry{row.value, key}.text());
-  if (global())
+  if (has_global_index())
     for (const auto& [entry, set] : data_.entries)
       if (set.state == EntryState::present) keys.push_back(entry.text());
   return keys;
@@ -95,16 +102,20 @@ void Shard::rebuild_tree() {
 }
 
 std::string Shard::on_admin_command(Step& step, std::string_view words) {
-  if (words != "damage" && words != "verify" && words != "reindex") return "expected damage, verify or reindex";
+  if (words != "damage" && words != "verify" && words != "reindex")
+    return "expected damage, verify or reindex";
   const auto keys = tree_keys();
   if (words == "damage") {
     for (std::size_t i = 0; i < keys.size(); i += 2) tree_.erase(keys[i]);
     return "";
   }
   if (words == "reindex") rebuild_tree();
-  const auto missing = std::count_if(keys.begin(), keys.end(), [&](const std::string& key) { return !tree_.contains(key); });
+  const auto missing = std::count_if(keys.begin(), keys.end(),
+                                     [&](const std::string& key) { return !tree_.contains(key); });
   step.gauge(metrics::kCorrupt, static_cast<double>(missing));
-  step.log(missing == 0 ? "the index is intact" : "the index is corrupt: " + std::to_string(missing) + " entries are missing");
+  step.log(missing == 0
+               ? "the index is intact"
+               : "the index is corrupt: " + std::to_string(missing) + " entries are missing");
   return "";
 }
 

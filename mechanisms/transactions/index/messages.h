@@ -17,31 +17,32 @@ inline core::NodeId shard_of(const std::string& word, const std::vector<core::No
   return shards[core::fingerprint(0, word) % shards.size()];
 }
 
-enum class Statement : std::uint8_t {
+enum class QueryType : std::uint8_t {
   get,  // The value of a key.
   put,
   find,  // The keys of all rows that have a value.
 };
-constexpr auto names(Statement) { return std::array<std::string_view, 3>{"get", "put", "find"}; }
+constexpr auto names(QueryType) { return std::array<std::string_view, 3>{"get", "put", "find"}; }
 
 struct Query {
   std::uint64_t session{}, serial{};
-  Statement statement{};
+  QueryType statement{};
   std::string key, value;
   FIELDS(Query, session, serial, statement, key, value)
-  std::uint64_t operation() const { return clients::operation_of(session, serial); }
-  core::Call call() const { return {operation(), operation(), false}; }
+  std::uint64_t operation_id() const { return clients::make_operation_id(session, serial); }
+  core::CallIds call() const { return {operation_id(), operation_id(), false}; }
 };
 // A find goes to the shard of its value, which has all its entries if the index is global.
-inline core::NodeId home_of(const Query& m, const std::vector<core::NodeId>& shards) {
-  return shard_of(m.statement == Statement::find ? m.value : m.key, shards);
+inline core::NodeId home_shard(const Query& m, const std::vector<core::NodeId>& shards) {
+  return shard_of(m.statement == QueryType::find ? m.value : m.key, shards);
 }
 struct QueryReply {
   std::uint64_t operation{};
   std::vector<std::string> found{};
-  bool expired{};  // The write's session is forgotten, so it was not done now, but it may have been before.
+  // The write's session is forgotten, so it was not done now, but it may have been before.
+  bool expired{};
   FIELDS(QueryReply, operation, found, expired)
-  core::Call call() const { return {0, operation, true}; }
+  core::CallIds call() const { return {0, operation, true}; }
 };
 
 // Scatter and gather: which of your rows have this value?
@@ -64,7 +65,9 @@ struct Entry {
   std::string text() const { return value + "/" + key; }
 };
 enum class EntryState : std::uint8_t { absent, present, locked };
-constexpr auto names(EntryState) { return std::array<std::string_view, 3>{"absent", "present", "locked"}; }
+constexpr auto names(EntryState) {
+  return std::array<std::string_view, 3>{"absent", "present", "locked"};
+}
 
 // From a row's shard to that of its entry in the global index, until it is acknowledged.
 struct SetEntry {
@@ -74,10 +77,10 @@ struct SetEntry {
   bool deferred{};          // It is not part of the transaction that changed the row.
   FIELDS(SetEntry, entry, state, version, deferred)
 };
-struct EntrySet {
+struct SetEntryAck {
   Entry entry;
   std::uint64_t version{};
-  FIELDS(EntrySet, entry, version)
+  FIELDS(SetEntryAck, entry, version)
 };
 
 }  // namespace indexes

@@ -4,51 +4,61 @@
 namespace indexes {
 
 void Shard::start(Step& step) {
-  Update initial;
+  SaveChanges initial;
   for (std::uint32_t i = 0; i < settings_.rows && data_.rows.empty(); ++i)
-    if (const std::string key = "r" + std::to_string(i + 1); shard_of(key, roster_.peers) == roster_.self)
+    if (const std::string key = "r" + std::to_string(i + 1);
+        shard_of(key, roster_.peers) == roster_.self)
       initial.rows[key] = {"v" + std::to_string(i % settings_.values + 1), false};
-  publish(step, std::move(initial));
+  reconcile_global_index(step, std::move(initial));
   for (const auto& [key, query] : std::map(data_.prepared)) commit_if_locked(step, key);
 }
 
 void Shard::on_settings(Step& step, const Settings& settings) {
-  if (std::exchange(settings_, settings).index != settings.index) publish(step, {});
+  if (std::exchange(settings_, settings).index != settings.index) reconcile_global_index(step, {});
 }
 
 // Adds these rows, and fills or empties the global index, whichever the settings call for.
-void Shard::publish(Step& step, Update update) {
+void Shard::reconcile_global_index(Step& step, SaveChanges update) {
   for (const auto& [key, row] : data_.rows)
-    if (row.published != global() && !data_.prepared.contains(key)) update.rows[key] = row;
+    if (row.published != has_global_index() && !data_.prepared.contains(key))
+      update.rows[key] = row;
   for (auto& [key, row] : update.rows)
-    if (std::exchange(row.published, global()) != global())
-      update.outbox.push_back({{row.value, key}, global() ? EntryState::present : EntryState::absent, 0, true});
+    if (std::exchange(row.published, has_global_index()) != has_global_index())
+      update.outbox.push_back({{row.value, key},
+                               has_global_index() ? EntryState::present : EntryState::absent,
+                               0,
+                               true});
   save(step, std::move(update));
   rebuild_tree();
   send_outbox(step);
 }
 
 void Shard::put(Step& step, core::NodeId client, const Query& query) {
-  if (data_.sessions.may_have_forgotten(query.session))
-    return step.send(client, QueryReply{.operation = query.operation(), .expired = true});
-  if (query.serial <= data_.sessions.serial(query.session)) return step.send(client, QueryReply{query.operation()});
+  if (data_.sessions.may_be_evicted(query.session))
+    return step.send(client, QueryReply{.operation = query.operation_id(), .expired = true});
+  if (query.serial <= data_.sessions.last_serial(query.session))
+    return step.send(client, QueryReply{query.operation_id()});
   if (data_.prepared.contains(query.key)) return;  // The row is locked. The client will retry.
   writers_[query.key] = client;
-  if (settings_.index != Index::global || settings_.flaws.skip_locks) return commit(step, query);
-  Update prepare{.prepared = {{query.key, query}}};
-  // Until the lock arrives, a deferred update that it replaces in the outbox is still missing from the index.
-  for (const Entry& entry : entries_of(query)) {
+  if (settings_.index != IndexType::global || settings_.flaws.skip_locks)
+    return commit(step, query);
+  SaveChanges prepare{.prepared = {{query.key, query}}};
+  // Until the lock arrives, a deferred update that it replaces in the outbox is still missing from
+  // the index.
+  for (const Entry& entry : affected_entries(query)) {
     const auto replaced = data_.outbox.find(entry);
-    prepare.outbox.push_back({entry, EntryState::locked, 0, replaced != data_.outbox.end() && replaced->second.deferred});
+    prepare.outbox.push_back({entry, EntryState::locked, 0,
+                              replaced != data_.outbox.end() && replaced->second.deferred});
   }
   save(step, std::move(prepare));
 }
 
 // The new entry, and the old one if there is one.
-std::vector<Entry> Shard::entries_of(const Query& write) const {
+std::vector<Entry> Shard::affected_entries(const Query& write) const {
   std::vector<Entry> entries{{write.value, write.key}};
   const auto old = data_.rows.find(write.key);
-  if (old != data_.rows.end() && old->second.value != write.value && !settings_.flaws.keep_old_entry)
+  if (old != data_.rows.end() && old->second.value != write.value &&
+      !settings_.flaws.keep_old_entry)
     entries.push_back({old->second.value, write.key});
   return entries;
 }
@@ -56,7 +66,7 @@ std::vector<Entry> Shard::entries_of(const Query& write) const {
 void Shard::commit_if_locked(Step& step, const std::string& key) {
   const auto write = data_.prepared.find(key);
   if (write == data_.prepared.end()) return;
-  for (const Entry& entry : entries_of(write->second))
+  for (const Entry& entry : affected_entries(write->second))
     if (data_.outbox.contains(entry)) return;
   commit(step, Query(write->second));
 }
@@ -65,58 +75,67 @@ void Shard::commit(Step& step, const Query& query) {
   const auto old = data_.rows.find(query.key);
   changed_ = {{query.value, query.key}};
   if (old != data_.rows.end()) changed_.push_back({old->second.value, query.key});
-  Update update{.rows = {{query.key, {query.value, global()}}}, .sessions = {{query.session, query.serial}}};
-  for (const Entry& entry : entries_of(query)) {
+  SaveChanges update{.rows = {{query.key, {query.value, has_global_index()}}},
+                     .sessions = {{query.session, query.serial}}};
+  for (const Entry& entry : affected_entries(query)) {
     const bool is_new = entry.value == query.value;
     // Locks are released even if the index was dropped in the meantime.
-    if (global() || data_.prepared.contains(query.key))
+    if (has_global_index() || data_.prepared.contains(query.key))
       update.outbox.push_back(
-          {entry, is_new && global() ? EntryState::present : EntryState::absent, 0, settings_.index != Index::global});
-    if (settings_.index != Index::local) continue;
+          {entry, is_new && has_global_index() ? EntryState::present : EntryState::absent, 0,
+           settings_.index != IndexType::global});
+    if (settings_.index != IndexType::local) continue;
     is_new ? tree_.insert(entry.text()) : tree_.erase(entry.text());
     step.count(metrics::kWritten);
   }
   save(step, std::move(update));
-  if (const auto writer = writers_.extract(query.key)) step.send(writer.mapped(), QueryReply{query.operation()});
+  if (const auto writer = writers_.extract(query.key))
+    step.send(writer.mapped(), QueryReply{query.operation_id()});
 }
 
-void Shard::save(Step& step, Update update) {
+void Shard::save(Step& step, SaveChanges update) {
   update.version = data_.version + 1;
   for (SetEntry& set : update.outbox) {
     set.version = update.version;
     if (!set.deferred) step.send(shard_of(set.entry.value, roster_.peers), set);
   }
   step.persist(update);
-  for (const auto& [key, row] : update.rows) step.stored(key, row.value);
+  for (const auto& [key, row] : update.rows) step.report_stored(key, row.value);
   data_.apply(update);
   step.gauge(metrics::kBacklog, static_cast<double>(data_.outbox.size()));
   if (!update.outbox.empty() && !std::exchange(outbox_armed_, true))
-    step.set_timer(Alarm::outbox, settings_.index == Index::global_async ? settings_.lag : settings_.resend);
+    step.set_timer(TimerKind::outbox,
+                   settings_.index == IndexType::global_async ? settings_.lag : settings_.resend);
 }
 
 void Shard::send_outbox(Step& step) {
-  for (const auto& [entry, set] : data_.outbox) step.send(shard_of(entry.value, roster_.peers), set);
+  for (const auto& [entry, set] : data_.outbox)
+    step.send(shard_of(entry.value, roster_.peers), set);
   outbox_armed_ = !data_.outbox.empty();
   if (outbox_armed_)
-    step.set_timer(Alarm::outbox,
-                   std::max(settings_.resend, settings_.index == Index::global_async ? settings_.lag : core::Duration{}));
+    step.set_timer(
+        TimerKind::outbox,
+        std::max(settings_.resend,
+                 settings_.index == IndexType::global_async ? settings_.lag : core::Duration{}));
 }
 
 void Shard::on_message(Step& step, core::NodeId from, const SetEntry& m) {
-  step.send(from, EntrySet{m.entry, m.version});
+  step.send(from, SetEntryAck{.entry = m.entry, .version = m.version});
   const auto known = data_.entries.find(m.entry);
-  if (known != data_.entries.end() && known->second.version >= m.version && !settings_.flaws.ignore_versions) return;
+  if (known != data_.entries.end() && known->second.version >= m.version &&
+      !settings_.flaws.ignore_versions)
+    return;
   step.persist(m);
   step.count(metrics::kWritten);
   data_.apply(m);
   changed_ = {m.entry};
-  if (global() && m.state == EntryState::present) tree_.insert(m.entry.text());
-  if (global() && m.state == EntryState::absent) tree_.erase(m.entry.text());
+  if (has_global_index() && m.state == EntryState::present) tree_.insert(m.entry.text());
+  if (has_global_index() && m.state == EntryState::absent) tree_.erase(m.entry.text());
   for (auto& [operation, find] : finds_)
     if (find.blocked && find.query.value == m.entry.value) begin(step, find);
 }
 
-void Shard::on_message(Step& step, core::NodeId, const EntrySet& m) {
+void Shard::on_message(Step& step, core::NodeId, const SetEntryAck& m) {
   const auto sent = data_.outbox.find(m.entry);
   if (sent == data_.outbox.end() || sent->second.version != m.version) return;
   step.persist(m);
@@ -136,14 +155,21 @@ std::string Shard::Invariants::after(std::span<const Shard* const> all, std::siz
     if (table == nullptr || index == nullptr) continue;
     const auto row = table->data_.rows.find(entry.key);
     const bool matches = row != table->data_.rows.end() && row->second.value == entry.value;
-    const std::string wrong = "An index agrees with its table: " + entry.key + (matches ? " has" : " does not have") +
-                              " the value " + entry.value + ", but the index says otherwise";
-    if (table->settings_.index == Index::local && !matches && table->tree_.contains(entry.text())) return wrong;
+    const std::string wrong = "An index agrees with its table: " + entry.key +
+                              (matches ? " has" : " does not have") + " the value " + entry.value +
+                              ", but the index says otherwise";
+    if (table->settings_.index == IndexType::local && !matches &&
+        table->tree_.contains(entry.text()))
+      return wrong;
     const auto set = index->data_.entries.find(entry), unsent = table->data_.outbox.find(entry);
-    const EntryState state = set == index->data_.entries.end() ? EntryState::absent : set->second.state;
-    if (state == EntryState::locked && unsent == table->data_.outbox.end() && !table->data_.prepared.contains(entry.key))
+    const EntryState state =
+        set == index->data_.entries.end() ? EntryState::absent : set->second.state;
+    if (state == EntryState::locked && unsent == table->data_.outbox.end() &&
+        !table->data_.prepared.contains(entry.key))
       return "A lock ends with its write: the index entry " + entry.text() + " stays locked";
-    if (state == EntryState::locked || (unsent != table->data_.outbox.end() && unsent->second.deferred)) continue;
+    if (state == EntryState::locked ||
+        (unsent != table->data_.outbox.end() && unsent->second.deferred))
+      continue;
     if ((state == EntryState::present) != (matches && row->second.published)) return wrong;
   }
   return "";

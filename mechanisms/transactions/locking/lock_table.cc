@@ -7,8 +7,10 @@ namespace transactions {
 namespace {
 
 // Gray and others, table 1.
-constexpr bool kTogether[4][4] = {
-    {true, true, true, false}, {true, true, false, false}, {true, false, true, false}, {false, false, false, false}};
+constexpr bool kTogether[4][4] = {{true, true, true, false},
+                                  {true, true, false, false},
+                                  {true, false, true, false},
+                                  {false, false, false, false}};
 
 // Whether holding `held` covers everything that `wanted` permits.
 bool covers(LockMode held, LockMode wanted) {
@@ -17,31 +19,35 @@ bool covers(LockMode held, LockMode wanted) {
 
 }  // namespace
 
-bool LockTable::allows(const std::vector<Request>& others, const Request& wanted) {
-  return std::all_of(others.begin(), others.end(), [&](const Request& one) {
-    return one.id == wanted.id || kTogether[static_cast<int>(one.mode)][static_cast<int>(wanted.mode)];
+bool LockTable::is_compatible(const std::vector<Request>& others, const Request& wanted) {
+  return std::all_of(others.begin(), others.end(), [&](const Request& request) {
+    return request.id == wanted.id ||
+           kTogether[static_cast<int>(request.mode)][static_cast<int>(wanted.mode)];
   });
 }
 
 bool LockTable::lock(Id id, const std::string& what, LockMode mode) {
   Queue& queue = queues_[what];
-  const auto its = [&](const Request& one) { return one.id == id; };
+  const auto its = [&](const Request& request) { return request.id == id; };
   const bool has_some = std::any_of(queue.held.begin(), queue.held.end(), its);
-  if (std::any_of(queue.held.begin(), queue.held.end(), [&](const Request& one) { return its(one) && covers(one.mode, mode); }))
+  if (std::any_of(queue.held.begin(), queue.held.end(), [&](const Request& request) {
+        return its(request) && covers(request.mode, mode);
+      }))
     return true;
-  if (allows(queue.held, {id, mode}) && (has_some || !fair_ || queue.waiting.empty())) {
+  if (is_compatible(queue.held, {id, mode}) && (has_some || !fair_ || queue.waiting.empty())) {
     queue.held.push_back({id, mode});
     return true;
   }
-  // An upgrade goes first: the others are waiting for this holder, so queueing behind them would deadlock.
+  // An upgrade goes first: the others are waiting for this holder, so queueing behind them would
+  // deadlock.
   queue.waiting.insert(has_some ? queue.waiting.begin() : queue.waiting.end(), {id, mode});
   waits_at_[id] = what;
   return false;
 }
 
-void LockTable::serve(Queue& queue, std::vector<Id>& served) {
+void LockTable::grant_waiters(Queue& queue, std::vector<Id>& served) {
   for (auto it = queue.waiting.begin(); it != queue.waiting.end();) {
-    if (!allows(queue.held, *it)) {
+    if (!is_compatible(queue.held, *it)) {
       if (fair_) return;
       ++it;
       continue;
@@ -55,11 +61,13 @@ void LockTable::serve(Queue& queue, std::vector<Id>& served) {
 
 std::vector<LockTable::Id> LockTable::release(Id id) {
   std::vector<Id> served;
-  ages_.erase(id), waits_at_.erase(id);
+  ages_.erase(id);
+  waits_at_.erase(id);
   for (auto it = queues_.begin(); it != queues_.end();) {
     Queue& queue = it->second;
-    const auto its = [&](const Request& one) { return one.id == id; };
-    if (std::erase_if(queue.held, its) + std::erase_if(queue.waiting, its) > 0) serve(queue, served);
+    const auto its = [&](const Request& request) { return request.id == id; };
+    if (std::erase_if(queue.held, its) + std::erase_if(queue.waiting, its) > 0)
+      grant_waiters(queue, served);
     it = queue.held.empty() && queue.waiting.empty() ? queues_.erase(it) : std::next(it);
   }
   return served;
@@ -69,16 +77,17 @@ std::vector<LockTable::Id> LockTable::waits_for(Id id) const {
   const auto at = waits_at_.find(id);
   if (at == waits_at_.end()) return {};
   const Queue& queue = queues_.at(at->second);
-  const auto place = std::find_if(queue.waiting.begin(), queue.waiting.end(), [&](const Request& one) { return one.id == id; });
+  const auto place = std::find_if(queue.waiting.begin(), queue.waiting.end(),
+                                  [&](const Request& request) { return request.id == id; });
   std::set<Id> all;
   for (const Request& held : queue.held)
-    if (!allows({held}, *place)) all.insert(held.id);
+    if (!is_compatible({held}, *place)) all.insert(held.id);
   if (fair_)
     for (auto before = queue.waiting.begin(); before != place; ++before) all.insert(before->id);
   return {all.begin(), all.end()};
 }
 
-std::vector<LockTable::Id> LockTable::circle(Id id) const {
+std::vector<LockTable::Id> LockTable::find_cycle(Id id) const {
   std::map<Id, Id> came_from;
   std::vector<Id> next{id};
   for (std::size_t i = 0; i < next.size(); ++i)
@@ -98,33 +107,36 @@ std::uint64_t LockTable::age(Id id) const {
   return it == ages_.end() ? id : it->second;
 }
 
-std::vector<LockTable::Id> LockTable::victims(Id id, Deadlocks way) const {
+std::vector<LockTable::Id> LockTable::choose_victims(Id id, DeadlockPolicy way) const {
   const auto younger = [&](Id a, Id b) { return std::pair(age(a), a) > std::pair(age(b), b); };
-  if (way == Deadlocks::detect) {
-    const auto all = circle(id);
+  if (way == DeadlockPolicy::detect) {
+    const auto all = find_cycle(id);
     if (all.empty()) return {};
     return {*std::max_element(all.begin(), all.end(), [&](Id a, Id b) { return younger(b, a); })};
   }
   const auto at = waits_at_.find(id);
-  if (way == Deadlocks::ignore || at == waits_at_.end()) return {};
+  if (way == DeadlockPolicy::ignore || at == waits_at_.end()) return {};
   // Check every waiter: a request that jumps the queue makes the others wait for it.
   std::set<Id> all;
   for (const Request& waiting : queues_.at(at->second).waiting)
     for (const Id other : waits_for(waiting.id)) {
-      if (way == Deadlocks::wound_wait && younger(other, waiting.id)) all.insert(other);
-      if (way == Deadlocks::wait_die && younger(waiting.id, other)) all.insert(waiting.id);
+      if (way == DeadlockPolicy::wound_wait && younger(other, waiting.id)) all.insert(other);
+      if (way == DeadlockPolicy::wait_die && younger(waiting.id, other)) all.insert(waiting.id);
     }
   return {all.begin(), all.end()};
 }
 
-void LockTable::show(std::vector<core::Lock>& locks, std::vector<core::Wait>& waits) const {
+void LockTable::add_to_picture(std::vector<core::LockRow>& locks,
+                               std::vector<core::WaitEdge>& waits) const {
   constexpr std::size_t kShown = 16;
-  const auto label = [](const Request& one) { return name_of(one.id) + " " + std::string(core::name_of(one.mode)); };
+  const auto label = [](const Request& request) {
+    return name_of(request.id) + " " + std::string(core::name_of(request.mode));
+  };
   for (const auto& [key, queue] : queues_) {
     if (locks.size() >= kShown) break;
-    core::Lock& lock = locks.emplace_back(core::Lock{key, {}, {}});
-    for (const Request& one : queue.held) lock.held.push_back(label(one));
-    for (const Request& one : queue.waiting) lock.waiting.push_back(label(one));
+    core::LockRow& lock = locks.emplace_back(core::LockRow{key, {}, {}});
+    for (const Request& request : queue.held) lock.held.push_back(label(request));
+    for (const Request& request : queue.waiting) lock.waiting.push_back(label(request));
   }
   for (const auto& [waiter, key] : waits_at_) {
     if (waits.size() >= kShown) break;

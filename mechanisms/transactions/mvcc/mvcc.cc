@@ -7,16 +7,17 @@
 
 namespace transactions {
 
-std::optional<std::string> changed(std::optional<std::string> value, const std::vector<Change>& changes) {
+std::optional<std::string> apply_changes(std::optional<std::string> value,
+                                         const std::vector<Change>& changes) {
   for (const Change& change : changes) switch (change.does) {
-      case Change::Does::put:
+      case Change::Op::put:
         value = change.value;
         break;
-      case Change::Does::append:
+      case Change::Op::append:
         value = value && !value->empty() ? *value + " " + change.value : change.value;
         break;
-      case Change::Does::add:
-        value = clients::sum(value.value_or("0"), change.value);
+      case Change::Op::add:
+        value = clients::add_counters(value.value_or("0"), change.value);
         if (!value) return std::nullopt;
         break;
     }
@@ -37,9 +38,11 @@ std::map<Mvcc::Id, Timestamp> Mvcc::snapshots() const {
 }
 
 // Whether neither could have seen all that the other did.
-bool Mvcc::together(const Transaction& t, const Transaction& other) const { return other.ended == 0 || other.ended > t.began; }
+bool Mvcc::are_concurrent(const Transaction& t, const Transaction& other) const {
+  return other.ended == 0 || other.ended > t.began;
+}
 
-void Mvcc::miss(Id reader_id, Transaction& reader, Id writer_id, Transaction& writer) {
+void Mvcc::add_rw_conflict(Id reader_id, Transaction& reader, Id writer_id, Transaction& writer) {
   reader.missed.insert(writer_id);
   writer.missed_by.insert(reader_id);
   if (writer.ended != 0 && writer.missed_earlier) reader.doomed = true;
@@ -49,52 +52,58 @@ void Mvcc::miss(Id reader_id, Transaction& reader, Id writer_id, Transaction& wr
 bool Mvcc::is_pivot(const Transaction& t) const {
   std::uint64_t first = ~std::uint64_t{0};
   for (const Id id : t.missed)
-    if (const auto it = finished_.find(id); it != finished_.end()) first = std::min(first, it->second.ended);
+    if (const auto it = finished_.find(id); it != finished_.end())
+      first = std::min(first, it->second.ended);
   return std::any_of(t.missed_by.begin(), t.missed_by.end(), [&](Id id) {
     const auto it = finished_.find(id);
-    return first != ~std::uint64_t{0} && (it != finished_.end() ? it->second.ended >= first : active_.count(id) > 0);
+    return first != ~std::uint64_t{0} &&
+           (it != finished_.end() ? it->second.ended >= first : active_.count(id) > 0);
   });
 }
 
-Mvcc::Found Mvcc::peek(Id id, const std::string& key) const {
+Mvcc::ReadResult Mvcc::peek(Id id, const std::string& key) const {
   const Transaction& t = active_.at(id);
   const Version* const version = store_.read(key, has_snapshots() ? t.snapshot : last_);
-  Found found;
+  ReadResult found;
   if (version != nullptr) found = {version->value, version->writer};
-  if (const auto own = t.changes.find(key); own != t.changes.end()) return {changed(found.value, own->second), 0, true, 0};
+  if (const auto own = t.changes.find(key); own != t.changes.end())
+    return {apply_changes(found.value, own->second), 0, true, 0};
   if (isolation_ != Isolation::read_uncommitted) return found;
   for (const auto& [other_id, other] : active_)
     if (const auto dirty = other.changes.find(key); dirty != other.changes.end())
-      return {changed(found.value, dirty->second), 0, false, other_id};
+      return {apply_changes(found.value, dirty->second), 0, false, other_id};
   return found;
 }
 
 bool Mvcc::Transaction::has_read(const std::string& key) const {
-  return reads.count(key) > 0 ||
-         std::any_of(scans.begin(), scans.end(), [&](const auto& prefix) { return key.starts_with(prefix); });
+  return reads.count(key) > 0 || std::any_of(scans.begin(), scans.end(), [&](const auto& prefix) {
+           return key.starts_with(prefix);
+         });
 }
 
-std::vector<std::pair<std::string, Mvcc::Found>> Mvcc::scan(Id id, const std::string& prefix) {
-  const auto committed = store_.keys_with(prefix);
+std::vector<std::pair<std::string, Mvcc::ReadResult>> Mvcc::scan(Id id, const std::string& prefix) {
+  const auto committed = store_.keys_with_prefix(prefix);
   std::set<std::string> keys(committed.begin(), committed.end());
   for (const auto& [other_id, other] : active_)
-    for (auto it = other.changes.lower_bound(prefix); it != other.changes.end() && it->first.starts_with(prefix); ++it)
+    for (auto it = other.changes.lower_bound(prefix);
+         it != other.changes.end() && it->first.starts_with(prefix); ++it)
       keys.insert(it->first);
-  std::vector<std::pair<std::string, Found>> all;
+  std::vector<std::pair<std::string, ReadResult>> all;
   for (const auto& key : keys)
-    if (Found found = read(id, key); found.value) all.emplace_back(key, std::move(found));
+    if (ReadResult found = read(id, key); found.value) all.emplace_back(key, std::move(found));
   if (isolation_ == Isolation::serializable) active_.at(id).scans.insert(prefix);
   return all;
 }
 
-Mvcc::Found Mvcc::read(Id id, const std::string& key) {
-  Found found = peek(id, key);
+Mvcc::ReadResult Mvcc::read(Id id, const std::string& key) {
+  ReadResult found = peek(id, key);
   if (isolation_ != Isolation::serializable || found.own) return found;
   Transaction& t = active_.at(id);
   t.reads.insert(key);
   for (auto* all : {&active_, &finished_})
     for (auto& [other_id, other] : *all)
-      if (other_id != id && other.changes.count(key) > 0 && together(t, other)) miss(id, t, other_id, other);
+      if (other_id != id && other.changes.count(key) > 0 && are_concurrent(t, other))
+        add_rw_conflict(id, t, other_id, other);
   return found;
 }
 
@@ -104,24 +113,28 @@ void Mvcc::write(Id id, const std::string& key, Change change) {
   if (isolation_ != Isolation::serializable) return;
   for (auto* all : {&active_, &finished_})
     for (auto& [other_id, other] : *all)
-      if (other_id != id && other.has_read(key) && together(t, other)) miss(other_id, other, id, t);
+      if (other_id != id && other.has_read(key) && are_concurrent(t, other))
+        add_rw_conflict(other_id, other, id, t);
 }
 
-bool Mvcc::overwritten(Id id, const std::string& key) const {
+bool Mvcc::has_write_conflict(Id id, const std::string& key) const {
   const Version* const newest = store_.newest(key);
-  return has_snapshots() && !flaws_.last_writer_wins && newest != nullptr && newest->at > active_.at(id).snapshot;
+  return has_snapshots() && !flaws_.last_writer_wins && newest != nullptr &&
+         newest->at > active_.at(id).snapshot;
 }
 
 std::string Mvcc::conflict(Id id) const {
   const Transaction& t = active_.at(id);
   for (const auto& [key, changes] : t.changes) {
     const Version* const newest = store_.newest(key);
-    if (overwritten(id, key)) return "another transaction has changed " + key + " since this one began";
-    if (!changed(newest != nullptr ? std::optional(newest->value) : std::nullopt, changes))
+    if (has_write_conflict(id, key))
+      return "another transaction has changed " + key + " since this one began";
+    if (!apply_changes(newest != nullptr ? std::optional(newest->value) : std::nullopt, changes))
       return key + " is not a number, or is too large";
   }
   if (isolation_ == Isolation::serializable && !flaws_.ignore_pivots && (t.doomed || is_pivot(t)))
-    return "it did not see what another transaction wrote, and its own writes were not seen: there may be no order that explains "
+    return "it did not see what another transaction wrote, and its own writes were not seen: there "
+           "may be no order that explains "
            "both";
   return "";
 }
@@ -131,8 +144,12 @@ Mvcc::Writes Mvcc::writes(Id id) const {
   for (const auto& [key, changes] : active_.at(id).changes) {
     const Version* const newest = store_.newest(key);
     // With the flaw, it writes the value computed from its snapshot.
-    const Version* const before = flaws_.last_writer_wins && has_snapshots() ? store_.read(key, active_.at(id).snapshot) : newest;
-    all[key] = changed(before != nullptr ? std::optional(before->value) : std::nullopt, changes).value_or("");
+    const Version* const before = flaws_.last_writer_wins && has_snapshots()
+                                      ? store_.read(key, active_.at(id).snapshot)
+                                      : newest;
+    all[key] =
+        apply_changes(before != nullptr ? std::optional(before->value) : std::nullopt, changes)
+            .value_or("");
   }
   return all;
 }
@@ -143,14 +160,15 @@ void Mvcc::commit(Id id, std::uint64_t writer) {
   CHECK(done);
   Transaction& t = done.mapped();
   t.ended = ++moments_;
-  t.missed_earlier = std::any_of(t.missed.begin(), t.missed.end(), [&](Id other) { return finished_.count(other) > 0; });
+  t.missed_earlier = std::any_of(t.missed.begin(), t.missed.end(),
+                                 [&](Id other) { return finished_.count(other) > 0; });
   if (isolation_ == Isolation::serializable) finished_.insert(std::move(done));
-  forget_finished();
+  prune_finished();
 }
 
 void Mvcc::abort(Id id) {
   active_.erase(id);
-  forget_finished();
+  prune_finished();
 }
 
 void Mvcc::install(const Writes& writes, std::uint64_t writer) {
@@ -164,18 +182,21 @@ void Mvcc::put_version(const std::string& key, Version version) {
   store_.write(key, std::move(version));
 }
 
-Timestamp Mvcc::oldest() const {
+Timestamp Mvcc::oldest_snapshot() const {
   Timestamp oldest = last_;
   for (const auto& [id, t] : active_) oldest = std::min(oldest, t.snapshot);
   return oldest;
 }
 
-void Mvcc::forget_finished() {
+void Mvcc::prune_finished() {
   std::uint64_t since = moments_;
   for (const auto& [id, t] : active_) since = std::min(since, t.began);
-  std::erase_if(finished_, [&](const auto& one) { return active_.empty() || one.second.ended < since; });
+  std::erase_if(finished_,
+                [&](const auto& entry) { return active_.empty() || entry.second.ended < since; });
 }
 
-void Mvcc::collect() { store_.collect(flaws_.collect_read_versions ? last_ : oldest()); }
+void Mvcc::collect_garbage() {
+  store_.collect_garbage(flaws_.collect_read_versions ? last_ : oldest_snapshot());
+}
 
 }  // namespace transactions

@@ -2,15 +2,18 @@
 //
 //   read_uncommitted A read sees the latest write, committed or not.
 //   read_committed   A read sees the latest committed write.
-//   snapshot         All reads see what was committed when the transaction began. If two concurrent transactions write the
-//                    same key, the first to commit wins and the other aborts (Berenson and others, A Critique of ANSI SQL
-//                    Isolation Levels, 1995, section 4.2).
-//   serializable     The same, and no pivot: if T1 missed T2's write, T2 missed T3's, and T3 committed first, there may be
-//                    no serial order for the three, so T2 or T1 aborts (Cahill, Röhm and Fekete, Serializable Isolation for
-//                    Snapshot Databases, 2008).
+//   snapshot         All reads see what was committed when the transaction began. If two concurrent
+//                    transactions write the same key, the first to commit wins and the other aborts
+//                    (Berenson and others, A Critique of ANSI SQL Isolation Levels, 1995, section
+//                    4.2).
+//   serializable     The same, and no pivot: if T1 missed T2's write, T2 missed T3's, and T3
+//                    committed first, there may be no serial order for the three, so T2 or T1
+//                    aborts (Cahill, Röhm and Fekete, Serializable Isolation for Snapshot
+//                    Databases, 2008).
 //
-// Writes are buffered until the commit. Under read_committed, a change such as `add` then applies to the current value, like an
-// SQL UPDATE. A value that the application computed from an earlier read is written as is.
+// Writes are buffered until the commit. Under read_committed, a change such as `add` then applies
+// to the current value, like an SQL UPDATE. A value that the application computed from an earlier
+// read is written as is.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -22,39 +25,43 @@
 #include <vector>
 
 #include "mechanisms/core/settings.h"
-#include "mechanisms/transactions/mvcc/versions.h"
+#include "mechanisms/transactions/mvcc/version_store.h"
 
 namespace transactions {
 
 enum class Isolation : std::uint8_t { read_uncommitted, read_committed, snapshot, serializable };
 constexpr auto names(Isolation) {
-  return std::array<std::string_view, 4>{"read-uncommitted", "read-committed", "snapshot", "serializable"};
+  return std::array<std::string_view, 4>{"read-uncommitted", "read-committed", "snapshot",
+                                         "serializable"};
 }
 
 struct MvccFlaws {
   bool last_writer_wins{}, ignore_pivots{}, collect_read_versions{};
   FIELDS(MvccFlaws, last_writer_wins, ignore_pivots, collect_read_versions)
-  static constexpr bool kNameless = true;
+  static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
-      core::Setting{"last_writer_wins", "", "", "", "Overwrites what others have committed since the snapshot."},
-      core::Setting{"ignore_pivots", "", "", "", "Serializable transactions are not checked for writes that they missed."},
+      core::Setting{"last_writer_wins", "", "", "",
+                    "Overwrites what others have committed since the snapshot."},
+      core::Setting{"ignore_pivots", "", "", "",
+                    "Serializable transactions are not checked for writes that they missed."},
       core::Setting{"collect_read_versions", "", "", "",
                     "Garbage collection ignores transactions that still read old versions."}};
 };
 
 struct Change {
-  enum class Does : std::uint8_t { put, append, add };
-  Does does{};
+  enum class Op : std::uint8_t { put, append, add };
+  Op does{};
   std::string value;
   friend bool operator==(const Change&, const Change&) = default;
 };
 // A key's value after these changes. Empty if an operand is not a number, or is too large.
-std::optional<std::string> changed(std::optional<std::string> before, const std::vector<Change>& changes);
+std::optional<std::string> apply_changes(std::optional<std::string> before,
+                                         const std::vector<Change>& changes);
 
 class Mvcc {
  public:
   using Id = std::uint64_t;  // A transaction id.
-  struct Found {
+  struct ReadResult {
     std::optional<std::string> value;
     std::uint64_t writer = 0;  // The writer of this version; 0: none.
     bool own = false;          // The transaction has changed it itself.
@@ -65,17 +72,20 @@ class Mvcc {
   explicit Mvcc(Isolation isolation = Isolation::serializable, const MvccFlaws& flaws = {})
       : isolation_(isolation), flaws_(flaws) {}
 
-  void set(Isolation isolation, const MvccFlaws& flaws) { isolation_ = isolation, flaws_ = flaws; }
+  void set(Isolation isolation, const MvccFlaws& flaws) {
+    isolation_ = isolation;
+    flaws_ = flaws;
+  }
   void begin(Id id);
-  bool knows(Id id) const { return active_.count(id) > 0; }
-  Found read(Id id, const std::string& key);
+  bool is_active(Id id) const { return active_.count(id) > 0; }
+  ReadResult read(Id id, const std::string& key);
   // All keys with this prefix. Serializable transactions also detect keys inserted later.
-  std::vector<std::pair<std::string, Found>> scan(Id id, const std::string& prefix);
+  std::vector<std::pair<std::string, ReadResult>> scan(Id id, const std::string& prefix);
   // The same, without side effects.
-  Found peek(Id id, const std::string& key) const;
+  ReadResult peek(Id id, const std::string& key) const;
   void write(Id id, const std::string& key, Change change);
   // Another transaction has committed a write to this key since the snapshot.
-  bool overwritten(Id id, const std::string& key) const;
+  bool has_write_conflict(Id id, const std::string& key) const;
   // Why it must abort; empty if it may commit now.
   std::string conflict(Id id) const;
   // The values that its changes would produce now.
@@ -86,19 +96,20 @@ class Mvcc {
   void install(const Writes& writes, std::uint64_t writer);
   void put_version(const std::string& key, Version version);
   // Drops versions that no snapshot needs.
-  void collect();
+  void collect_garbage();
 
   const VersionStore& store() const { return store_; }
   Timestamp last() const { return last_; }
   // As of which commit each running transaction reads; none below snapshot isolation.
   std::map<Id, Timestamp> snapshots() const;
-  std::size_t running() const { return active_.size(); }
+  std::size_t active_count() const { return active_.size(); }
   friend bool operator==(const Mvcc&, const Mvcc&) = default;
 
  private:
   struct Transaction {
     Timestamp snapshot = 0;
-    std::uint64_t began = 0, ended = 0;  // From a counter of all begins and ends. `ended` is 0 while it runs.
+    // From a counter of all begins and ends. `ended` is 0 while it runs.
+    std::uint64_t began = 0, ended = 0;
     std::set<std::string> reads, scans;
     bool has_read(const std::string& key) const;
     std::map<std::string, std::vector<Change>> changes;
@@ -108,11 +119,11 @@ class Mvcc {
     friend bool operator==(const Transaction&, const Transaction&) = default;
   };
   bool has_snapshots() const { return isolation_ >= Isolation::snapshot; }
-  bool together(const Transaction& t, const Transaction& other) const;
-  static void miss(Id reader_id, Transaction& reader, Id writer_id, Transaction& writer);
+  bool are_concurrent(const Transaction& t, const Transaction& other) const;
+  static void add_rw_conflict(Id reader_id, Transaction& reader, Id writer_id, Transaction& writer);
   bool is_pivot(const Transaction& t) const;
-  void forget_finished();
-  Timestamp oldest() const;
+  void prune_finished();
+  Timestamp oldest_snapshot() const;
 
   Isolation isolation_;
   MvccFlaws flaws_;
@@ -120,7 +131,8 @@ class Mvcc {
   Timestamp last_ = 0;
   std::uint64_t moments_ = 0;
   std::map<Id, Transaction> active_;
-  std::map<Id, Transaction> finished_;  // Committed, but kept while concurrent transactions may still miss their writes.
+  // Committed, but kept while concurrent transactions may still miss their writes.
+  std::map<Id, Transaction> finished_;
 };
 
 }  // namespace transactions

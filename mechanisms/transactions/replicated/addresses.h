@@ -1,5 +1,5 @@
-// A group of n nodes has n shards, numbered like their ranges. To a shard and its clients, the address of shard i is that of node
-// i, where it starts out, whichever node runs it now.
+// A group of n nodes has n shards, numbered like their ranges. To a shard and its clients, the
+// address of shard i is that of node i, where it starts out, whichever node runs it now.
 #pragma once
 #include <algorithm>
 #include <optional>
@@ -14,23 +14,26 @@ namespace replicated {
 using consensus::RangeId;
 
 // A store's only range has the number 0.
-inline std::size_t place_of(RangeId shard) { return shard == 0 ? 0 : static_cast<std::size_t>(shard - 1); }
+inline std::size_t shard_index(RangeId shard) {
+  return shard == 0 ? 0 : static_cast<std::size_t>(shard - 1);
+}
 
-inline std::optional<RangeId> shard_at(core::NodeId address, const std::vector<core::NodeId>& nodes) {
+inline std::optional<RangeId> shard_at(core::NodeId address,
+                                       const std::vector<core::NodeId>& nodes) {
   const auto at = std::find(nodes.begin(), nodes.end(), address);
   if (at == nodes.end()) return std::nullopt;
   return nodes.size() == 1 ? 0 : static_cast<RangeId>(at - nodes.begin()) + 1;
 }
 
 // What a shard knows of the world. In its notes, its peers are called `shard 2` instead of `D2`.
-inline core::Roster roster_of(RangeId shard, core::Roster roster) {
+inline core::Roster shard_roster(RangeId shard, core::Roster roster) {
   std::vector<std::string> names;
   for (core::NodeId id = 1; roster.names.of(id) != std::to_string(id); ++id) {
     const auto other = shard_at(id, roster.peers);
     names.push_back(other ? core::part_name("shard", *other) : roster.names.of(id));
   }
-  roster.self = roster.peers[place_of(shard)];
-  roster.names = core::Names(std::move(names));
+  roster.self = roster.peers[shard_index(shard)];
+  roster.names = core::NodeNames(std::move(names));
   return roster;
 }
 

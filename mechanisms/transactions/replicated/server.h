@@ -1,17 +1,22 @@
-// Runs a sharded mechanism (a database, saga services, an indexed table) on the store's replicated ranges, without changing it.
+// Runs a sharded mechanism (a database, saga services, an indexed table) on the store's replicated
+// ranges, without changing it.
 //
-// Each shard has a range, whose log takes the place of the shard's disk. The range's leader runs the shard. The shard's writes
-// become log entries, and its messages leave only once those are committed. If it has written nothing, they leave once a majority
-// has confirmed the leader, so a deposed leader cannot serve stale reads. A new leader starts the shard from the log. To the
-// mechanism that is a crash and a quick restart, which it already survives (primary-backup with output commit: Strom and Yemini,
-// Optimistic Recovery in Distributed Systems, 1985).
+// Each shard has a range, whose log takes the place of the shard's disk. The range's leader runs
+// the shard. The shard's writes become log entries, and its messages leave only once those are
+// committed. If it has written nothing, they leave once a majority has confirmed the leader, so a
+// deposed leader cannot serve stale reads. A new leader starts the shard from the log. To the
+// mechanism that is a crash and a quick restart, which it already survives (primary-backup with
+// output commit: Strom and Yemini, Optimistic Recovery in Distributed Systems, 1985).
 //
 // Guarantees, while a majority of each range's nodes can communicate
-//   1. Those of the mechanism. Its own invariants are checked on the replicated states of its shards (invariants.h).
-//   2. Losing a node loses no write that anyone was told about, and stops only the shards that it led, until the next election.
+//   1. Those of the mechanism. Its own invariants are checked on the replicated states of its
+//      shards (invariants.h).
+//   2. Losing a node loses no write that anyone was told about, and stops only the shards that it
+//      led, until the next election.
 //
-// Leaders are balanced, and copies move and are replaced, as in any store of ranges. Shards do not split or merge, because these
-// mechanisms place keys by a fixed rule. There are as many shards as nodes (addresses.h).
+// Leaders are balanced, and copies move and are replaced, as in any store of ranges. Shards do not
+// split or merge, because these mechanisms place keys by a fixed rule. There are as many shards as
+// nodes (addresses.h).
 #pragma once
 #include <set>
 #include <string>
@@ -25,22 +30,23 @@
 
 namespace replicated {
 
-enum class Alarm : std::uint8_t {
+enum class TimerKind : std::uint8_t {
   resume,  // Per shard: take the inputs that arrived during its last sync.
   revive,  // Per shard: a handover has stopped it, but this node may still lead.
 };
-constexpr auto names(Alarm) { return std::array<std::string_view, 2>{"resume", "revive"}; }
+constexpr auto names(TimerKind) { return std::array<std::string_view, 2>{"resume", "revive"}; }
 
 struct Insides {
   std::uint64_t copies{};
-  std::vector<core::Strip> shards;  // The logs of those that run here.
+  std::vector<core::LogOverview> shards;  // The logs of those that run here.
   FIELDS(Insides, copies, shards)
   friend core::Picture picture(const Insides& shown) { return {.strips = shown.shards}; }
 };
 
 inline constexpr std::array kShardCommands{
     core::AdminCommand{"move SHARD FROM TO", "Move a copy of a shard from one node to another.."},
-    core::AdminCommand{"transfer SHARD NODE", "Hand a shard that this node leads over to another node that has a copy."}};
+    core::AdminCommand{"transfer SHARD NODE",
+                       "Hand a shard that this node leads over to another node that has a copy."}};
 
 template <class Node>
 constexpr auto admin_commands_of() {
@@ -56,7 +62,8 @@ constexpr auto admin_commands_of() {
 template <class Node, class Request>
 class Invariants;  // invariants.h
 
-// `Request` is what clients send. `home_of(request, addresses)`, declared next to it, says which shard it is for.
+// `Request` is what clients send. `home_shard(request, addresses)`, declared next to it, says which
+// shard it is for.
 template <class Node, class Request>
 class Server {
  public:
@@ -69,78 +76,91 @@ class Server {
 
  public:
   static constexpr std::tuple kParts{&Server::shards_, &Server::ranges_};
-  struct Durable : core::Nothing {
+  struct Durable : core::NoDurableState {
     core::DurableParts<Shard<Node>, "shard"> shards;  // Always empty: their state is in the ranges.
     core::DurableParts<Ranges, ""> ranges;
     static constexpr std::tuple kParts{&Durable::shards, &Durable::ranges};
   };
-  using Messages = decltype(core::united(core::Types<Request>{}, decltype(addressed(typename Node::Messages{})){}));
-  using Commands = core::Types<Batch<typename Node::Durable>>;
-  using Alarms = core::Types<Alarm>;
+  using Messages = decltype(core::type_union(
+      core::Types<Request>{}, decltype(shard_envelope_types(typename Node::Messages{})){}));
+  using Commands = core::Types<WriteBatch<typename Node::Durable>>;
+  using Timers = core::Types<TimerKind>;
   using Settings = replicated::Settings<typename Node::Settings>;
   using Insides = replicated::Insides;
   using Invariants = replicated::Invariants<Node, Request>;
   using Step = core::Step;
   static constexpr bool kForwards = true;
   static constexpr auto kAdminCommands = admin_commands_of<Node>();
-  static constexpr auto kMetrics = core::joined(
-      Node::kMetrics, std::array{&consensus::metrics::kRangesLed, &consensus::metrics::kRangeCopies, &consensus::metrics::kMoves},
+  static constexpr auto kMetrics = core::concat_metrics(
+      Node::kMetrics,
+      std::array{&consensus::metrics::kRangesLed, &consensus::metrics::kRangeCopies,
+                 &consensus::metrics::kMoves},
       consensus::AnyServer::kMetrics);
   static constexpr std::string_view kLeadingRole = consensus::AnyServer::kLeadingRole,
                                     kEpochWord = consensus::AnyServer::kEpochWord;
 
-  Server(const core::Roster& roster, const Settings& settings, Durable durable) : roster_(roster), settings_(settings) {
-    ranges_.put(0, Ranges(roster, settings.of_ranges(roster.peers.size()), settings.of_log(), durable.ranges.take(0)));
+  Server(const core::Roster& roster, const Settings& settings, Durable durable)
+      : roster_(roster), settings_(settings) {
+    ranges_.put(0, Ranges(roster, settings.range_settings(roster.peers.size()),
+                          settings.log_settings(), durable.ranges.take(0)));
   }
   void start(Step& step) {
     ranges_.start(step);
     // In a new group, each node campaigns for its own shard at once.
     const RangeId own = *shard_at(roster_.self, roster_.peers);
     if (const ShardLog* const log = ranges().find(own); log != nullptr && log->server().term() == 0)
-      on_log(step, own, [&](ShardLog& one) { one.on_admin_command(step, "campaign"); });
-    settle(step);
+      with_shard_log(step, own,
+                     [&](ShardLog& shard_log) { shard_log.on_admin_command(step, "campaign"); });
+    process_changed_shards(step);
   }
-  // Any node takes any request, and passes it on if need be. The client learns the leader from the reply.
+  // Any node takes any request, and passes it on if need be. The client learns the leader from the
+  // reply.
   void on_message(Step& step, core::NodeId from, const Request& m) {
-    const RangeId shard = *shard_at(home_of(m, roster_.peers), roster_.peers);
+    const RangeId shard = *shard_at(home_shard(m, roster_.peers), roster_.peers);
     if (shards_.find(shard) != nullptr) return receive(step, shard, from, m);
     if (const core::NodeId leader = leader_of(shard); leader != roster_.self)
-      step.send(leader, Addressed<Request>{shard, from, m});
+      step.send(leader, ShardEnvelope<Request>{shard, from, m});
   }
   // Never passed on. If the shard has moved, this is a lost message.
   template <class M>
-  void on_message(Step& step, core::NodeId, const Addressed<M>& m) {
-    if (m.from == core::kNobody) core::malformed("it names node 0");
+  void on_message(Step& step, core::NodeId, const ShardEnvelope<M>& m) {
+    if (m.from == core::kNobody) core::throw_malformed("it names node 0");
     if (shards_.find(m.shard) != nullptr) receive(step, m.shard, m.from, m.message);
   }
-  void on_timer(Step& step, core::Timer<Alarm> timer) {
-    if (timer.kind == Alarm::revive) handing_over_.erase(timer.key);
+  void on_timer(Step& step, core::Timer<TimerKind> timer) {
+    if (timer.kind == TimerKind::revive) handing_over_.erase(timer.key);
     else if (Shard<Node>* const shard = shards_.find(timer.key)) shard->resume();
-    serve(step, timer.key);
+    run_shard(step, timer.key);
   }
-  void on_part(Step& step, Shards&, RangeId shard) { serve(step, shard); }
-  void on_part(Step& step, core::Parts<Ranges, "">&, std::uint64_t) { settle(step); }
+  void on_part(Step& step, Shards&, RangeId shard) { run_shard(step, shard); }
+  void on_part(Step& step, core::Parts<Ranges, "">&, std::uint64_t) {
+    process_changed_shards(step);
+  }
   void on_settings(Step& step, const Settings& settings) {
     settings_ = settings;
-    ranges_.act(step, 0,
-                [&](Ranges& all) { all.on_settings(step, settings.of_ranges(roster_.peers.size()), settings.of_log()); });
-    settle(step);
-    on_each_shard(step, [&](Node& node) { node.on_settings(step, settings.shard); });
+    ranges_.with_part(step, 0, [&](Ranges& all) {
+      all.on_settings(step, settings.range_settings(roster_.peers.size()), settings.log_settings());
+    });
+    process_changed_shards(step);
+    for_each_shard(step, [&](Node& node) { node.on_settings(step, settings.shard); });
   }
   // The mechanism's own commands go to every shard that runs here.
   std::string on_admin_command(Step& step, std::string_view words) {
     std::string refused = "expected move SHARD FROM TO or transfer SHARD NODE";
     const auto said = core::split_words(words);
     if (words.starts_with("move ")) {
-      ranges_.act(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
-      settle(step);
-    } else if (RangeId shard = 0; said.size() == 3 && said[0] == "transfer" && core::parse(said[1], shard)) {
+      ranges_.with_part(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+      process_changed_shards(step);
+    } else if (RangeId shard = 0;
+               said.size() == 3 && said[0] == "transfer" && core::parse(said[1], shard)) {
       if (ranges().find(shard) == nullptr) return "this node has no copy of shard " + said[1];
-      on_log(step, shard, [&](ShardLog& log) { refused = log.on_admin_command(step, "transfer " + said[2]); });
-      settle(step);
+      with_shard_log(step, shard, [&](ShardLog& log) {
+        refused = log.on_admin_command(step, "transfer " + said[2]);
+      });
+      process_changed_shards(step);
     } else if constexpr (requires { Node::kAdminCommands; }) {
       refused = "this node leads no shard";
-      on_each_shard(step, [&](Node& node) { refused = node.on_admin_command(step, words); });
+      for_each_shard(step, [&](Node& node) { refused = node.on_admin_command(step, words); });
     }
     return refused;
   }
@@ -148,7 +168,8 @@ class Server {
     Insides shown{ranges().numbers().size(), {}};
     for (const RangeId shard : shards_.numbers()) {
       const consensus::AnyServer& log = ranges().find(shard)->server();
-      shown.shards.push_back({core::part_name(Shards::kWord, shard), log.compacted(), log.applied(), log.last(), {}});
+      shown.shards.push_back(
+          {core::part_name(Shards::kWord, shard), log.compacted(), log.applied(), log.last(), {}});
     }
     return shown;
   }
@@ -160,81 +181,98 @@ class Server {
 
   const Ranges& ranges() const { return *ranges_.find(0); }
   template <class Action>
-  void on_log(Step& step, RangeId shard, const Action& action) {
-    ranges_.act(step, 0, [&](Ranges& all) { all.act(step, shard, action); });
+  void with_shard_log(Step& step, RangeId shard, const Action& action) {
+    ranges_.with_part(step, 0, [&](Ranges& all) { all.with_replica(step, shard, action); });
   }
   template <class Action>
-  void on_each_shard(Step& step, const Action& action) {
+  void for_each_shard(Step& step, const Action& action) {
     for (const RangeId number : shards_.numbers()) {
-      shards_.act(step, number, [&](Shard<Node>& shard) { shard.run(step, action); });
-      serve(step, number);
+      shards_.with_part(step, number,
+                        [&](Shard<Node>& shard) { shard.run_and_capture_output(step, action); });
+      run_shard(step, number);
     }
   }
   void receive(Step& step, RangeId number, core::NodeId from, const core::Packed& message) {
-    shards_.act(step, number, [&](Shard<Node>& shard) { shard.receive(step, from, message); });
-    serve(step, number);
+    shards_.with_part(step, number,
+                      [&](Shard<Node>& shard) { shard.receive(step, from, message); });
+    run_shard(step, number);
   }
   // By its own copy, unless the directory knows of a later term.
   core::NodeId leader_of(RangeId shard) const {
     const partitioning::Table& table = ranges().directory().table();
-    const auto reported =
-        std::find_if(table.shards.begin(), table.shards.end(), [&](const auto& one) { return one.id == shard; });
+    const auto reported = std::find_if(table.shards.begin(), table.shards.end(),
+                                       [&](const auto& item) { return item.id == shard; });
     const auto own = ranges().leader_of(shard);
     if (reported == table.shards.end()) return own ? own->owner : roster_.self;
     return own && own->epoch >= reported->epoch ? own->owner : reported->owner;
   }
 
-  void settle(Step& step) {
-    for (const RangeId range : ranges_.find(0)->take_touched()) {
-      if (const ShardLog* const log = ranges().find(range); log != nullptr && log->server().wants_snapshot(step)) {
-        const core::Packed image = image_of(recover<typename Node::Durable>(step, log->records()));
-        on_log(step, range, [&](ShardLog& one) { one.compact(step, image); });
+  void process_changed_shards(Step& step) {
+    for (const RangeId range : ranges_.find(0)->take_changed_ranges()) {
+      if (const ShardLog* const log = ranges().find(range);
+          log != nullptr && log->server().wants_snapshot(step)) {
+        const core::Packed image =
+            snapshot_batch(recover_durable_state<typename Node::Durable>(step, log->records()));
+        with_shard_log(step, range, [&](ShardLog& shard_log) { shard_log.compact(step, image); });
       }
-      serve(step, range);
+      run_shard(step, range);
     }
   }
   // Stops or starts the shard as leadership demands, and lets it work if its log is ready.
-  void serve(Step& step, RangeId number) {
+  void run_shard(Step& step, RangeId number) {
     const ShardLog* const log = ranges().find(number);
-    const bool leads = log != nullptr && log->server().leads();
-    if (const auto* const shard = shards_.find(number); shard != nullptr && !(leads && shard->term() == log->server().term()))
+    const bool leads = log != nullptr && log->server().is_leader();
+    if (const auto* const shard = shards_.find(number);
+        shard != nullptr && !(leads && shard->term() == log->server().term()))
       shards_.remove(step, number);
     if (!leads) return void(handing_over_.erase(number));
     if (shards_.find(number) == nullptr) {
-      if (!log->up_to_date() || handing_over_.contains(number) || place_of(number) >= roster_.peers.size()) return;
+      if (!log->is_caught_up_leader() || handing_over_.contains(number) ||
+          shard_index(number) >= roster_.peers.size())
+        return;
       step.log("runs " + core::part_name(Shards::kWord, number));
-      Node node(roster_of(number, roster_), settings_.shard, recover<typename Node::Durable>(step, log->records()));
+      Node node(shard_roster(number, roster_), settings_.shard,
+                recover_durable_state<typename Node::Durable>(step, log->records()));
       shards_.add(step, number, {std::move(node), log->server().term()});
     }
     Shard<Node>& shard = *shards_.find(number);
-    if (shard.phase() == Phase::ready && shard.waiting() > 0) shards_.act(step, number, [&](auto& one) { one.work(step); });
-    if (shard.phase() == Phase::ready && shard.has_output() && !sync(step, number)) return;
-    if (shard.phase() != Phase::syncing || log->syncing()) return;
-    for (const Held& message : shard.end_sync()) send(step, number, message);
-    step.set_timer(Alarm::resume, number, core::Duration{});
+    if (shard.phase() == Phase::ready && shard.inbox_size() > 0)
+      shards_.with_part(step, number, [&](auto& item) { item.process_inbox(step); });
+    if (shard.phase() == Phase::ready && shard.has_output() &&
+        !replicate_shard_output(step, number))
+      return;
+    if (shard.phase() != Phase::syncing || log->is_syncing()) return;
+    for (const DeferredMessage& message : shard.end_sync()) send(step, number, message);
+    step.set_timer(TimerKind::resume, number, core::Duration{});
   }
-  // False: the log refused because of a handover. The shard is now ahead of its log, so it is stopped.
-  bool sync(Step& step, RangeId number) {
+  // False: the log refused because of a handover. The shard is now ahead of its log, so it is
+  // stopped.
+  bool replicate_shard_output(Step& step, RangeId number) {
     bool taken = false;
-    on_log(step, number, [&](ShardLog& log) { taken = log.sync(step, shards_.find(number)->begin_sync()); });
+    with_shard_log(step, number, [&](ShardLog& log) {
+      taken = log.sync(step, shards_.find(number)->begin_sync());
+    });
     if (taken) return true;
     shards_.remove(step, number);
     handing_over_.insert(number);
-    step.set_timer(Alarm::revive, number, settings_.of_log().raft.election_timeout.high);
+    step.set_timer(TimerKind::revive, number, settings_.log_settings().raft.election_timeout.high);
     return false;
   }
-  void send(Step& step, RangeId from, const Held& held) const {
-    if (held.to == core::kNobody) return step.refuse("drops a message to node 0, which only a forged log entry can name");
+  void send(Step& step, RangeId from, const DeferredMessage& held) const {
+    if (held.to == core::kNobody)
+      return step.refuse("drops a message to node 0, which only a forged log entry can name");
     const auto shard = shard_at(held.to, roster_.peers);
     if (!shard) return held.send(step);
     Node::Messages::find(held.type, [&]<class M>(std::type_identity<M>) {
-      step.send(leader_of(*shard), Addressed<M>{*shard, roster_.peers[place_of(from)], core::decode<M>(held.bytes)});
+      step.send(leader_of(*shard), ShardEnvelope<M>{*shard, roster_.peers[shard_index(from)],
+                                                    core::decode<M>(held.bytes)});
     });
   }
 
   core::Roster roster_;
   Settings settings_;
-  std::set<RangeId> handing_over_;  // Shards that are not started again before their `revive` timer.
+  // Shards that are not started again before their `revive` timer.
+  std::set<RangeId> handing_over_;
 };
 
 }  // namespace replicated

@@ -1,4 +1,5 @@
-// The settings of a replicated group (server.h): those of the node that it runs, and how its shards are replicated.
+// The settings of a replicated group (server.h): those of the node that it runs, and how its shards
+// are replicated.
 #pragma once
 #include <array>
 #include <string>
@@ -9,7 +10,8 @@
 
 namespace replicated {
 
-// A database already has the settings of a log, for its replicated decisions. They are used for its shards instead.
+// A database already has the settings of a log, for its replicated decisions. They are used for its
+// shards instead.
 template <class OfShard>
 concept HasLogSettings = std::is_same_v<decltype(OfShard::log), consensus::AnySettings>;
 struct NoSettings {
@@ -21,36 +23,41 @@ template <class OfShard>
 struct Settings {
   OfShard shard;
   std::uint32_t copies = 3;
-  core::Duration return_leads = std::chrono::seconds(1);
+  core::Duration rebalance_leaders = std::chrono::seconds(1);
   core::Duration replace_after = std::chrono::seconds(5);
   std::conditional_t<HasLogSettings<OfShard>, NoSettings, consensus::AnySettings> log;
-  FIELDS(Settings, shard, copies, return_leads, replace_after, log)
+  FIELDS(Settings, shard, copies, rebalance_leaders, replace_after, log)
   static constexpr std::array kDeclared{
-      core::Setting{"copies", "1", "15", "nodes", "How many nodes hold a copy of each shard. Read at startup."},
-      core::Setting{"return_leads", "0", "1h", "",
-                    "How often nodes that lead more shards than others transfer some leaderships; 0: never."},
+      core::Setting{"copies", "1", "15", "nodes",
+                    "How many nodes hold a copy of each shard. Read at startup."},
+      core::Setting{
+          "rebalance_leaders", "0", "1h", "",
+          "How often nodes that lead more shards than others transfer some leaderships; 0: never."},
       core::Setting{"replace_after", "0", "24h", "",
-                    "When a node has been silent for this long, its copies are replaced on other nodes; 0: never."}};
+                    "When a node has been silent for this long, its copies are replaced on other "
+                    "nodes; 0: never."}};
 
-  const consensus::AnySettings& of_log() const {
+  const consensus::AnySettings& log_settings() const {
     if constexpr (HasLogSettings<OfShard>) return shard.log;
     else return log;
   }
-  consensus::RangeSettings of_ranges(std::size_t shards) const {
+  consensus::RangeSettings range_settings(std::size_t shards) const {
     consensus::RangeSettings all;
-    all.ranges = static_cast<std::uint32_t>(shards), all.copies = copies;
-    all.return_leads = return_leads, all.replace_after = replace_after;
+    all.ranges = static_cast<std::uint32_t>(shards);
+    all.copies = copies;
+    all.rebalance_leaders = rebalance_leaders;
+    all.replace_after = replace_after;
     all.rebalance = std::chrono::milliseconds(200);
     return all;
   }
   std::string conflict() const {
     if constexpr (requires { shard.conflict_when_replicated(); })
       if (std::string why = shard.conflict_when_replicated(); !why.empty()) return why;
-    if (replace_after != core::Duration{} && replace_after < 2 * of_ranges(1).rebalance)
+    if (replace_after != core::Duration{} && replace_after < 2 * range_settings(1).rebalance)
       return "nodes report to each other every 200 ms: set `replace_after` to at least 400ms";
     return "";
   }
-  core::LoadModel load_model(std::size_t nodes) const { return of_log().load_model(nodes); }
+  core::LoadModel load_model(std::size_t nodes) const { return log_settings().load_model(nodes); }
 };
 
 }  // namespace replicated

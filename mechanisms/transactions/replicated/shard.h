@@ -1,6 +1,7 @@
-// A running shard: an unchanged node, as a part of the node that leads its range (server.h). This class stands in for the node's
-// host. It collects the node's writes, holds its messages back until the writes are replicated, and queues its inputs meanwhile.
-// Timers, notes and metrics pass through.
+// A running shard: an unchanged node, as a part of the node that leads its range (server.h). This
+// class stands in for the node's host. It collects the node's writes, holds its messages back until
+// the writes are replicated, and queues its inputs meanwhile. Timers, notes and metrics pass
+// through.
 #pragma once
 #include <algorithm>
 #include <deque>
@@ -15,17 +16,18 @@
 namespace replicated {
 
 // A message that has not left yet.
-struct Held {
+struct DeferredMessage {
   core::NodeId to;
   core::TypeId type = 0;
   std::string_view name;
-  core::Traffic traffic = core::Traffic::ordinary;
+  core::TrafficClass traffic = core::TrafficClass::ordinary;
   core::Bytes bytes;
 
   void send(core::Step& step) const {
     const auto begin = static_cast<std::uint32_t>(step.bytes.size());
     step.bytes.insert(step.bytes.end(), bytes.begin(), bytes.end());
-    step.sends.push_back({to, {0, type, name, begin, static_cast<std::uint32_t>(step.bytes.size())}, traffic});
+    step.sends.push_back(
+        {to, {0, type, name, begin, static_cast<std::uint32_t>(step.bytes.size())}, traffic});
   }
 };
 
@@ -33,42 +35,47 @@ template <class Node>
 class Shard {
  public:
   using Messages = core::Types<>;
-  using Alarms = typename Node::Alarms;
-  using Durable = core::Nothing;
+  using Timers = typename Node::Timers;
+  using Durable = core::NoDurableState;
   using Insides = typename Node::Insides;
   using Step = core::Step;
   enum class Phase : std::uint8_t {
     ready,    // It takes inputs.
     syncing,  // Its last outputs wait for the log.
-    synced,   // They have left. It stays as it is for the rest of the step, so that invariants see only replicated states.
+    // They have left. It stays as it is for the rest of the step, so that invariants see only
+    // replicated states.
+    synced,
   };
 
   Shard(Node node, std::uint64_t term) : node_(std::move(node)), term_(term) {}
   void start(Step& step) {
-    batch_.emplace();  // Even without writes: its first entry rules out a late one from an earlier leader.
-    run(step, [&](Node& node) { node.start(step); });
+    // Even without writes: its first entry rules out a late one from an earlier leader.
+    batch_.emplace();
+    run_and_capture_output(step, [&](Node& node) { node.start(step); });
   }
-  template <class Alarm>
-  void on_timer(Step&, core::Timer<Alarm> timer) {
-    inbox_.push_back({core::kNobody, {}, core::alarm_id(timer.kind), timer.key});
+  template <class TimerKind>
+  void on_timer(Step&, core::Timer<TimerKind> timer) {
+    inbox_.push_back({core::kNobody, {}, core::timer_id(timer.kind), timer.key});
   }
   void receive(Step& step, core::NodeId from, core::Packed message) {
-    constexpr std::size_t kMostWaiting = 10'000;
-    if (inbox_.size() >= kMostWaiting) return step.refuse("too many messages are waiting for the log");
+    constexpr std::size_t kMaxWaiting = 10'000;
+    if (inbox_.size() >= kMaxWaiting)
+      return step.refuse("too many messages are waiting for the log");
     inbox_.push_back({from, std::move(message), 0, 0});
   }
   // Handles all waiting inputs, so that they share one log entry.
-  void work(Step& step) {
+  void process_inbox(Step& step) {
     while (!inbox_.empty()) {
       const Input input = std::move(inbox_.front());
       inbox_.pop_front();
-      run(step, [&](Node& node) { handle(step, node, input); });
+      run_and_capture_output(step, [&](Node& node) { handle(step, node, input); });
     }
   }
   // Lets the node act, and takes its writes and messages out of the step.
   template <class Action>
-  void run(Step& step, const Action& action) {
-    const std::size_t writes = step.writes.size(), sends = step.sends.size(), timers = step.timers.size();
+  void run_and_capture_output(Step& step, const Action& action) {
+    const std::size_t writes = step.writes.size(), sends = step.sends.size(),
+                      timers = step.timers.size();
     action(node_);
     ++steps_;
     if (step.writes.size() > writes && !batch_) batch_.emplace();
@@ -78,26 +85,29 @@ class Shard {
       const core::BytesView bytes = step.view(message);
       unsynced_.push_back({to, message.type, message.name, traffic, {bytes.begin(), bytes.end()}});
     }
-    step.writes.resize(writes), step.sends.resize(sends);
+    step.writes.resize(writes);
+    step.sends.resize(sends);
     // A timer that is reset or cancelled while it waits in the inbox must not ring.
     for (std::size_t i = timers; i < step.timers.size(); ++i)
-      std::erase_if(inbox_, [&](const Input& one) { return one.alarm == step.timers[i].alarm && one.key == step.timers[i].key; });
+      std::erase_if(inbox_, [&](const Input& item) {
+        return item.timer_kind == step.timers[i].timer_kind && item.key == step.timers[i].key;
+      });
   }
 
   bool has_output() const { return batch_ || !unsynced_.empty(); }
   // Returns the record for the log, if it has written anything.
   std::optional<core::Packed> begin_sync() {
     phase_ = Phase::syncing;
-    held_ = std::exchange(unsynced_, {});
+    deferred_ = std::exchange(unsynced_, {});
     if (!batch_) return std::nullopt;
     core::Packed record(*batch_);
     batch_.reset();
     return record;
   }
   // Returns the messages that may leave now.
-  std::vector<Held> end_sync() {
+  std::vector<DeferredMessage> end_sync() {
     phase_ = Phase::synced;
-    return std::exchange(held_, {});
+    return std::exchange(deferred_, {});
   }
   void resume() {
     if (phase_ == Phase::synced) phase_ = Phase::ready;
@@ -105,10 +115,12 @@ class Shard {
 
   Phase phase() const { return phase_; }
   std::uint64_t term() const { return term_; }
-  std::uint64_t steps() const { return steps_; }
-  std::size_t waiting() const { return inbox_.size(); }
+  std::uint64_t step_count() const { return steps_; }
+  std::size_t inbox_size() const { return inbox_.size(); }
   // Null while it has done something that is not replicated yet.
-  const Node* settled() const { return phase_ == Phase::syncing || has_output() ? nullptr : &node_; }
+  const Node* node_if_synced() const {
+    return phase_ == Phase::syncing || has_output() ? nullptr : &node_;
+  }
   Insides insides() const { return node_.insides(); }
   core::RoleInfo role_info() const { return node_.role_info(); }
 
@@ -116,13 +128,15 @@ class Shard {
   struct Input {
     core::NodeId from;  // kNobody: it is a timer.
     core::Packed message;
-    core::TypeId alarm = 0;
+    core::TypeId timer_kind = 0;
     std::uint64_t key = 0;
   };
 
   static void handle(Step& step, Node& node, const Input& input) {
     if (input.from == core::kNobody) {
-      Alarms::find_alarm(input.alarm, [&]<class Alarm>(Alarm kind) { node.on_timer(step, core::Timer<Alarm>{kind, input.key}); });
+      Timers::find_timer_kind(input.timer_kind, [&]<class TimerKind>(TimerKind kind) {
+        node.on_timer(step, core::Timer<TimerKind>{kind, input.key});
+      });
       return;
     }
     try {
@@ -139,9 +153,9 @@ class Shard {
   std::uint64_t term_;  // Of the leader that started it.
   Phase phase_ = Phase::ready;
   std::deque<Input> inbox_;
-  std::optional<Batch<typename Node::Durable>> batch_;  // Writes that are not in the log yet,
-  std::vector<Held> unsynced_;                          // and the messages that came with them.
-  std::vector<Held> held_;                              // Messages that wait for the current sync.
+  std::optional<WriteBatch<typename Node::Durable>> batch_;  // Writes that are not in the log yet,
+  std::vector<DeferredMessage> unsynced_;  // and the messages that came with them.
+  std::vector<DeferredMessage> deferred_;  // Messages that wait for the current sync.
   std::uint64_t steps_ = 0;
 };
 

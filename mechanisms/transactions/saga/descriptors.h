@@ -7,11 +7,13 @@ namespace descriptors {
 inline constexpr core::Descriptor kSaga{
     .name = "saga",
     .title = "Services with sagas",
-    .summary = "Services that change several accounts step by step, and undo the steps when one fails.",
+    .summary =
+        "Services that change several accounts step by step, and undo the steps when one fails.",
     .products = "Temporal",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 3,
-    .guarantees = {"A saga that fails is undone step by step, exactly once", "Others can see it half done"},
+    .guarantees = {"A saga that fails is undone step by step, exactly once",
+                   "Others can see it half done"},
 };
 
 }  // namespace descriptors

@@ -1,5 +1,6 @@
-// Services that change several accounts without a shared transaction. A saga is a sequence of local transactions, one per
-// service. If one fails, the earlier ones are undone by compensations, in reverse order (Garcia-Molina and Salem, Sagas, 1987).
+// Services that change several accounts without a shared transaction. A saga is a sequence of local
+// transactions, one per service. If one fails, the earlier ones are undone by compensations, in
+// reverse order (Garcia-Molina and Salem, Sagas, 1987).
 //
 // Guarantees, once a saga has ended:
 //   1. All of its steps were done, or each that was done was undone, exactly once.
@@ -25,11 +26,11 @@ namespace saga {
 
 class ServiceInvariants;  // invariants.h
 
-enum class Alarm : std::uint8_t {
+enum class TimerKind : std::uint8_t {
   go_on,     // Per saga that it leads: take the next step, or resend the last message.
   patience,  // Per step: it has timed out.
 };
-constexpr auto names(Alarm) { return std::array<std::string_view, 2>{"go_on", "patience"}; }
+constexpr auto names(TimerKind) { return std::array<std::string_view, 2>{"go_on", "patience"}; }
 
 struct AccountInsides {
   std::string key;
@@ -44,30 +45,32 @@ struct SagaInsides {
   FIELDS(SagaInsides, name, done, of, turned_back)
 };
 struct Insides {
-  core::Workers work;  // Sagas that it leads.
+  core::WorkerStats work;  // Sagas that it leads.
   std::int64_t accounts_sum{};
   std::vector<SagaInsides> leads;
   std::vector<AccountInsides> accounts;
   FIELDS(Insides, work, accounts_sum, leads, accounts)
 };
-// Each saga that it leads is a bar that fills step by step, and empties as steps are undone. Semantic locks are a lock table.
+// Each saga that it leads is a bar that fills step by step, and empties as steps are undone.
+// Semantic locks are a lock table.
 core::Picture picture(const Insides& shown);
 
 class Service {
  public:
-  using Messages = core::Types<transactions::TransactionRequest, DoStep, StepReply, Compensate, Compensated, Close, Closed,
-                               HandOver, TakenOver>;
-  using Alarms = core::Types<Alarm>;
+  using Messages = core::Types<transactions::TransactionRequest, DoStep, StepReply, Compensate,
+                               Compensated, Close, Closed, HandOver, TakenOver>;
+  using Timers = core::Types<TimerKind>;
   using Durable = saga::Durable;
   using Settings = saga::Settings;
   using Insides = saga::Insides;
   using Invariants = ServiceInvariants;
   using Step = core::Step;
-  static constexpr std::array kMetrics{&metrics::kCompleted, &metrics::kCompensated, &metrics::kOpen, &metrics::kAccounts};
+  static constexpr std::array kMetrics{&metrics::kCompleted, &metrics::kCompensated,
+                                       &metrics::kOpen, &metrics::kAccounts};
 
   Service(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   void on_message(Step& step, core::NodeId from, const transactions::TransactionRequest& m);
   // --- Handlers of a saga's leader.
@@ -85,82 +88,84 @@ class Service {
   core::RoleInfo role_info() const { return {"service", 0}; }
 
   // For invariants: what it has done, numbered across restarts.
-  struct News {
-    enum class What : std::uint8_t { done, undone, completed, compensated } what{};
+  struct SagaEvent {
+    enum class EventType : std::uint8_t { done, undone, completed, compensated } what{};
     std::uint64_t number = 0;
-    Id id = 0;
+    SagaId id = 0;
     std::uint32_t place = 0;
     std::int64_t change = 0;
-    friend bool operator==(const News&, const News&) = default;
+    friend bool operator==(const SagaEvent&, const SagaEvent&) = default;
   };
-  const std::deque<News>& news() const { return news_; }
+  const std::deque<SagaEvent>& events() const { return notifications_; }
   const auto& steps() const { return state_.steps; }
-  std::uint64_t life() const { return state_.life; }
+  std::uint64_t start_count() const { return state_.life; }
   const core::Roster& roster() const { return roster_; }
-  bool always_locked() const { return always_locked_; }
+  bool always_used_locks() const { return always_locked_; }
   std::int64_t accounts_sum() const;
-  std::int64_t first_sum() const { return first_sum_; }
-  std::string below_zero() const;  // An overdrawn account; empty if there is none.
+  std::int64_t initial_sum() const { return first_sum_; }
+  std::string overdrawn_account() const;  // An overdrawn account; empty if there is none.
 
  private:
   template <class M>
-  void tell(Step& step, core::NodeId to, const M& message) {
-    if (to == roster_.self) own_.push_back(message);
+  void send_to(Step& step, core::NodeId to, const M& message) {
+    if (to == roster_.self) local_messages_.push_back(message);
     else step.send(to, message);
   }
   template <class M>
-  void hear(Step& step, core::NodeId from, const M& message);
-  void settle(Step& step);
+  void handle_message(Step& step, core::NodeId from, const M& message);
+  void drain_local_messages(Step& step);
   // Applies the change and persists it.
   template <class W>
   void save(Step& step, const W& write) {
     step.persist(write);
     state_.apply(write);
   }
-  void publish_news(News::What what, Id id, std::uint32_t place = 0, std::int64_t change = 0);
+  void record_event(SagaEvent::EventType what, SagaId id, std::uint32_t place = 0,
+                    std::int64_t change = 0);
 
   // service.cc
-  void take(Step& step, core::NodeId from, const transactions::TransactionRequest& m);
-  void take(Step& step, core::NodeId from, const StepReply& m);
-  void take(Step& step, core::NodeId from, const Compensated& m);
-  void take(Step& step, core::NodeId from, const Closed& m);
-  void take(Step& step, core::NodeId from, const HandOver& m);
-  void take(Step& step, core::NodeId from, const TakenOver& m);
-  void go_on(Step& step, Id id);
-  void forward(Step& step, Led& saga);
-  void backward(Step& step, Led& saga);
-  bool passes_on(Step& step, Led& saga, core::NodeId to);
-  void turn_back(Step& step, Led& saga, const std::string& why);
-  void end(Step& step, Led& saga);
-  void answer(Step& step, core::NodeId client, std::uint64_t session) const;
-  core::NodeId place_of_step(const Progress& progress, std::size_t step) const;
-  std::uint32_t undone_next(const Progress& progress) const;
-  std::set<core::NodeId> others_of(const Progress& progress) const;
-  bool holds(const Progress& progress, const Access& requirement) const;
-  Led* leading(Id id);
-  std::string name_of(Id id) const;
+  void handle(Step& step, core::NodeId from, const transactions::TransactionRequest& m);
+  void handle(Step& step, core::NodeId from, const StepReply& m);
+  void handle(Step& step, core::NodeId from, const Compensated& m);
+  void handle(Step& step, core::NodeId from, const Closed& m);
+  void handle(Step& step, core::NodeId from, const HandOver& m);
+  void handle(Step& step, core::NodeId from, const TakenOver& m);
+  void advance_saga(Step& step, SagaId id);
+  void run_next_step(Step& step, CoordinatedSaga& saga);
+  void compensate_next_step(Step& step, CoordinatedSaga& saga);
+  bool try_hand_over(Step& step, CoordinatedSaga& saga, core::NodeId to);
+  void begin_compensation(Step& step, CoordinatedSaga& saga, const std::string& why);
+  void end(Step& step, CoordinatedSaga& saga);
+  void reply_to_client(Step& step, core::NodeId client, std::uint64_t session) const;
+  core::NodeId service_for_step(const SagaProgress& progress, std::size_t step) const;
+  std::uint32_t next_step_to_undo(const SagaProgress& progress) const;
+  std::set<core::NodeId> other_participants(const SagaProgress& progress) const;
+  bool meets_requirement(const SagaProgress& progress, const Access& requirement) const;
+  CoordinatedSaga* find_coordinated_saga(SagaId id);
+  std::string name_of(SagaId id) const;
 
   // steps.cc
-  void take(Step& step, core::NodeId from, const DoStep& m);
-  void take(Step& step, core::NodeId from, const Compensate& m);
-  void take(Step& step, core::NodeId from, const Close& m);
+  void handle(Step& step, core::NodeId from, const DoStep& m);
+  void handle(Step& step, core::NodeId from, const Compensate& m);
+  void handle(Step& step, core::NodeId from, const Close& m);
   StepReply do_step(Step& step, const DoStep& m);
   std::int64_t balance(const std::string& key) const;
   bool is_account(const std::string& key) const;
-  Id locked_by(const std::string& key, Id but) const;
-  Ticket new_ticket(core::Time now) const;
-  bool has_ended(Id id) const;
-  bool over(Id id, const Ticket& ticket) const;
+  SagaId locked_by(const std::string& key, SagaId but) const;
+  LaneTicket new_ticket(core::Time now) const;
+  bool has_ended(SagaId id) const;
+  bool is_late_message(SagaId id, const LaneTicket& ticket) const;
 
   core::Roster roster_;
   Settings settings_;
   Durable state_;
   std::int64_t first_sum_ = 0;
-  bool always_locked_ = false;                    // Semantic locks were on for all changes that are still visible.
-  std::map<Id, std::set<core::NodeId>> closing_;  // Ended sagas, and the services that do not know yet.
-  std::deque<News> news_;
+  bool always_locked_ = false;  // Semantic locks were on for all changes that are still visible.
+  // Ended sagas, and the services that do not know yet.
+  std::map<SagaId, std::set<core::NodeId>> closing_;
+  std::deque<SagaEvent> notifications_;
   std::uint64_t last_news_ = 0;
-  std::vector<core::Packed> own_;  // Messages to itself in this step.
+  std::vector<core::Packed> local_messages_;  // Messages to itself in this step.
 };
 
 }  // namespace saga

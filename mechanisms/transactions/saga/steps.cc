@@ -1,22 +1,25 @@
-// A service's work on its own accounts: a step, its compensation, and the semantic lock held in between.
+// A service's work on its own accounts: a step, its compensation, and the semantic lock held in
+// between.
 #include "mechanisms/core/text.h"
 #include "mechanisms/transactions/database/database.h"
 #include "mechanisms/transactions/saga/service.h"
 
 namespace saga {
 
-using transactions::Does;
+using transactions::Op;
 
 bool Service::is_account(const std::string& key) const {
   std::uint64_t which = 0;
-  return key.size() > 1 && key[0] == 'a' && key[1] != '0' && core::parse(std::string_view(key).substr(1), which) && which >= 1 &&
+  return key.size() > 1 && key[0] == 'a' && key[1] != '0' &&
+         core::parse(std::string_view(key).substr(1), which) && which >= 1 &&
          which <= settings_.accounts && key == "a" + std::to_string(which) &&
-         transactions::place_of(key, roster_.peers) == roster_.self;
+         transactions::database_for_key(key, roster_.peers) == roster_.self;
 }
 
 std::int64_t Service::balance(const std::string& key) const {
   const auto it = state_.accounts.find(key);
-  return (is_account(key) ? settings_.balance : 0) + (it == state_.accounts.end() ? 0 : it->second.change);
+  return (is_account(key) ? settings_.balance : 0) +
+         (it == state_.accounts.end() ? 0 : it->second.change);
 }
 
 std::int64_t Service::accounts_sum() const {
@@ -25,35 +28,37 @@ std::int64_t Service::accounts_sum() const {
   return sum;
 }
 
-std::string Service::below_zero() const {
+std::string Service::overdrawn_account() const {
   for (const auto& [key, account] : state_.accounts)
     if (balance(key) < 0) return key;
   return "";
 }
 
 // The number grows with the clock, so that a service that has lost its disk does not start over.
-Ticket Service::new_ticket(core::Time now) const {
+LaneTicket Service::new_ticket(core::Time now) const {
   std::set<std::uint64_t> busy;
   for (const auto& [id, saga] : state_.led) busy.insert(saga.progress.ticket.lane);
   std::uint64_t lane = std::uint64_t{roster_.self} << 32;
   while (busy.contains(lane)) ++lane;
   const auto last = state_.over.find(lane);
   const std::uint64_t next = last == state_.over.end() ? 1 : last->second + 1;
-  return {lane, std::max(next, static_cast<std::uint64_t>(std::max(core::in_ms(now - core::kStart), 0.0)))};
+  return {
+      lane,
+      std::max(next, static_cast<std::uint64_t>(std::max(core::to_ms(now - core::kStart), 0.0)))};
 }
 
-bool Service::has_ended(Id id) const {
+bool Service::has_ended(SagaId id) const {
   const auto* const last = state_.ended.find(session_of(id));
   return last != nullptr && last->serial >= serial_of(id);
 }
 
-bool Service::over(Id id, const Ticket& ticket) const {
+bool Service::is_late_message(SagaId id, const LaneTicket& ticket) const {
   const auto last = state_.over.find(ticket.lane);
   return has_ended(id) || (last != state_.over.end() && last->second >= ticket.number);
 }
 
 // The saga that has changed this account and may still undo that; 0: none.
-Id Service::locked_by(const std::string& key, Id but) const {
+SagaId Service::locked_by(const std::string& key, SagaId but) const {
   if (!settings_.semantic_locks || settings_.flaws.early_unlock) return 0;
   for (const auto& [id, steps] : state_.steps)
     for (const auto& [place, one] : steps)
@@ -61,63 +66,84 @@ Id Service::locked_by(const std::string& key, Id but) const {
   return 0;
 }
 
-void Service::take(Step& step, core::NodeId from, const DoStep& m) {
-  const bool here = transactions::place_of(m.access.key, roster_.peers) == roster_.self;
-  if (over(m.id, m.ticket) || !here || (m.access.does != Does::get && m.access.does != Does::add)) return;
+void Service::handle(Step& step, core::NodeId from, const DoStep& m) {
+  const bool here = transactions::database_for_key(m.access.key, roster_.peers) == roster_.self;
+  if (is_late_message(m.id, m.ticket) || !here ||
+      (m.access.does != Op::get && m.access.does != Op::add))
+    return;
   const auto steps = state_.steps.find(m.id);
   if (steps != state_.steps.end())
     if (const auto known = steps->second.find(m.place); known != steps->second.end()) {
-      if (!known->second.undone) return tell(step, from, StepReply{m.id, m.place, Answer::done, known->second.seen, ""});
+      if (!known->second.undone)
+        return send_to(step, from,
+                       StepReply{.id = m.id,
+                                 .place = m.place,
+                                 .answer = StepStatus::done,
+                                 .seen = known->second.seen,
+                                 .why = ""});
       if (!settings_.flaws.late_steps) return;
     }
-  tell(step, from, do_step(step, m));
+  send_to(step, from, do_step(step, m));
 }
 
 StepReply Service::do_step(Step& step, const DoStep& m) {
   const std::string& key = m.access.key;
-  StepReply reply{m.id, m.place, Answer::done, {m.access, false, "", 0, {}}, ""};
+  StepReply reply{.id = m.id,
+                  .place = m.place,
+                  .answer = StepStatus::done,
+                  .seen = {m.access, false, "", 0, {}},
+                  .why = ""};
   if (locked_by(key, m.id) != 0) {
-    reply.answer = Answer::locked;
+    reply.answer = StepStatus::locked;
     return reply;
   }
-  const std::int64_t now = balance(key), change = m.access.does == Does::add ? transactions::number(m.access.value) : 0;
+  const std::int64_t now = balance(key), change = m.access.does == Op::add
+                                                      ? transactions::parse_balance(m.access.value)
+                                                      : 0;
   std::int64_t then = 0;
   // Reads of an overdrawn account and deposits into it are not refused.
   if (__builtin_add_overflow(now, change, &then) || (change < 0 && then < 0)) {
-    reply.answer = Answer::refused, reply.why = key + " has only " + std::to_string(now);
+    reply.answer = StepStatus::refused;
+    reply.why = key + " has only " + std::to_string(now);
     return reply;
   }
   const auto account = state_.accounts.find(key);
-  const Id before = account == state_.accounts.end() ? 0 : account->second.by;
-  if (m.access.does == Does::get)
-    reply.seen = {m.access, is_account(key) || account != state_.accounts.end(), std::to_string(now), before, {}};
-  const StepDone done{m.id, m.place, reply.seen, change, before};
+  const SagaId before = account == state_.accounts.end() ? 0 : account->second.by;
+  if (m.access.does == Op::get)
+    reply.seen = {m.access,
+                  is_account(key) || account != state_.accounts.end(),
+                  std::to_string(now),
+                  before,
+                  {}};
+  const SaveStepDone done{
+      .id = m.id, .place = m.place, .seen = reply.seen, .change = change, .before = before};
   if (settings_.flaws.unlogged_steps) state_.apply(done);
   else save(step, done);
-  publish_news(News::What::done, m.id, m.place, change);
+  record_event(SagaEvent::EventType::done, m.id, m.place, change);
   return reply;
 }
 
 // Idempotent: the step is undone once. A step that has not arrived yet must never run.
-void Service::take(Step& step, core::NodeId from, const Compensate& m) {
-  if (!over(m.id, m.ticket)) {
+void Service::handle(Step& step, core::NodeId from, const Compensate& m) {
+  if (!is_late_message(m.id, m.ticket)) {
     const StepState known = state_.steps[m.id][m.place];
     if (!known.undone) {
-      save(step, StepUndone{m.id, m.place});
-      publish_news(News::What::undone, m.id, m.place, known.change);
+      save(step, SaveStepUndone{.id = m.id, .place = m.place});
+      record_event(SagaEvent::EventType::undone, m.id, m.place, known.change);
     } else if (settings_.flaws.compensate_again && known.change != 0) {
-      Changed account = state_.accounts[known.seen.access.key];
+      StoredAccount account = state_.accounts[known.seen.access.key];
       account.change -= known.change;
       save(step, account);
-      publish_news(News::What::undone, m.id, m.place, known.change);
+      record_event(SagaEvent::EventType::undone, m.id, m.place, known.change);
     }
   }
-  tell(step, from, Compensated{m.id, m.place});
+  send_to(step, from, Compensated{.id = m.id, .place = m.place});
 }
 
-void Service::take(Step& step, core::NodeId from, const Close& m) {
-  if (!over(m.id, m.ticket) || state_.steps.contains(m.id)) save(step, Over{m.id, m.ticket});
-  tell(step, from, Closed{m.id});
+void Service::handle(Step& step, core::NodeId from, const Close& m) {
+  if (!is_late_message(m.id, m.ticket) || state_.steps.contains(m.id))
+    save(step, SaveSagaEnded{.id = m.id, .ticket = m.ticket});
+  send_to(step, from, Closed{m.id});
 }
 
 }  // namespace saga

@@ -7,9 +7,11 @@ namespace descriptors {
 inline constexpr core::Descriptor kSpanner{
     .name = "spanner",
     .title = "Spanner database",
-    .summary = "A database over many Raft or Paxos groups, whose timestamps come from clocks with a known error.",
+    .summary =
+        "A database over many Raft or Paxos groups, whose timestamps come from clocks with a known "
+        "error.",
     .products = "Spanner, CockroachDB",
-    .purpose = core::Purpose::data,
+    .purpose = core::NodeCategory::data,
     .nodes = 3,
     .guarantees = {"Strictly serializable, as long as every clock stays within its error bound",
                    "No committed transaction is lost", core::kNeedsMajority},

@@ -17,40 +17,41 @@ using transactions::TransactionRequest;
 
 enum class Phase : std::uint8_t { locking, preparing, committing };
 
-struct Touched {
+struct BranchWrites {
   std::string key;  // The first one there.
   Writes writes;
-  friend bool operator==(const Touched&, const Touched&) = default;
+  friend bool operator==(const BranchWrites&, const BranchWrites&) = default;
 };
 
-struct Running {
+struct ActiveTransaction {
   core::NodeId client = core::kNobody;
   TransactionRequest request;
-  Id age = 0;
+  TransactionId age = 0;
   std::uint32_t attempts = 1;
   Phase phase = Phase::locking;
-  std::vector<Seen> seen;
-  std::map<Id, Touched> branches;
-  std::set<Id> awaited;  // The branches whose votes are missing.
-  AskCommit commit;
-  friend bool operator==(const Running&, const Running&) = default;
+  std::vector<AccessResult> seen;
+  std::map<TransactionId, BranchWrites> branches;
+  std::set<TransactionId> awaited;  // The branches whose votes are missing.
+  CommitRequest commit;
+  friend bool operator==(const ActiveTransaction&, const ActiveTransaction&) = default;
 };
 
-struct Reading {  // One that only reads.
+struct ReadOnlyTransaction {  // One that only reads.
   core::NodeId client = core::kNobody;
   TransactionRequest request;
   Timestamp at = 0, limit = 0;
   std::uint32_t attempts = 1;
-  std::map<std::uint32_t, Found> found;  // By access.
-  friend bool operator==(const Reading&, const Reading&) = default;
+  std::map<std::uint32_t, ReadResult> found;  // By access.
+  friend bool operator==(const ReadOnlyTransaction&, const ReadOnlyTransaction&) = default;
 };
 
 // --- At a range's leader.
 
 struct Branch {  // What a transaction has here.
   core::NodeId gateway = core::kNobody;
-  Id id = 0;               // 0: it was taken over from an earlier leader.
-  std::uint32_t next = 0;  // Of its accesses, those before this one came already: a copy of their message does not count.
+  TransactionId id = 0;  // 0: it was taken over from an earlier leader.
+  // Of its accesses, those before this one came already: a copy of their message does not count.
+  std::uint32_t next = 0;
   std::optional<Lock> waiting;
   bool voted = false;         // It may not be aborted by others any more.
   bool deciding = false;      // This range coordinates, and its decision is under way.
@@ -60,25 +61,27 @@ struct Branch {  // What a transaction has here.
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 
-struct Lead {
+struct LeaderState {
   transactions::LockTable locks;
-  std::map<Id, Branch> branches;
-  std::map<Id, Timestamp> open;        // Those that have a timestamp, and may not be seen yet.
-  Timestamp last = 0;                  // No commit gets a timestamp up to this.
+  std::map<TransactionId, Branch> branches;
+  std::map<TransactionId, Timestamp> open;  // Those that have a timestamp, and may not be seen yet.
+  Timestamp last = 0;                       // No commit gets a timestamp up to this.
   std::optional<core::Packed> change;  // A split or freeze: no locks are granted until it is done,
   core::Time give_up{};                // or until then.
   Timestamp horizon = 0;               // The last one that it has proposed.
-  bool resigned = false;               // The change is in the log, and nothing may follow it under this lease.
-  bool decides(Id id) const { return branches.contains(id) && branches.at(id).deciding; }
-  friend bool operator==(const Lead&, const Lead&) = default;
+  bool resigned = false;  // The change is in the log, and nothing may follow it under this lease.
+  bool is_deciding(TransactionId id) const {
+    return branches.contains(id) && branches.at(id).deciding;
+  }
+  friend bool operator==(const LeaderState&, const LeaderState&) = default;
 };
 
 // A read that a copy cannot answer yet.
-struct Waiting {
+struct PendingRead {
   core::NodeId from = core::kNobody;
   ReadKey read;
   core::Time since{};
-  friend bool operator==(const Waiting&, const Waiting&) = default;
+  friend bool operator==(const PendingRead&, const PendingRead&) = default;
 };
 
 }  // namespace spanner

@@ -1,8 +1,9 @@
-// Messages between nodes. The node that receives a client's request is the transaction's gateway. It takes the locks one by one,
-// and then asks the coordinator, the range of the first key written, to commit. The receiver finds the range by the key.
+// Messages between nodes. The node that receives a client's request is the transaction's gateway.
+// It takes the locks one by one, and then asks the coordinator, the range of the first key written,
+// to commit. The receiver finds the range by the key.
 //
-// The locks that a transaction holds at one leader form a branch with its own id. A branch does not survive a leader change, a
-// split or a merge: its id is then unknown, and the transaction aborts.
+// The locks that a transaction holds at one leader form a branch with its own id. A branch does not
+// survive a leader change, a split or a merge: its id is then unknown, and the transaction aborts.
 #pragma once
 #include <optional>
 #include <string>
@@ -14,92 +15,93 @@
 namespace spanner {
 
 struct Lock {
-  Id id{};
-  Id age{};                // The first attempt's id. Older transactions have priority.
+  TransactionId id{};
+  TransactionId age{};     // The first attempt's id. Older transactions have priority.
   std::uint32_t number{};  // The number of the access.
   std::string key;
   bool write{};
   FIELDS(Lock, id, age, number, key, write)
 };
 struct Locked {
-  Id id{};
+  TransactionId id{};
   std::uint32_t number{};
-  Found found;
+  ReadResult found;
   std::string refused;  // Why the transaction cannot go on; empty: it can.
-  Id branch{};
+  TransactionId branch{};
   FIELDS(Locked, id, number, found, refused, branch)
 };
-// This node cannot grant the lock now: it does not serve the key, or the range is about to split or merge.
+// This node cannot grant the lock now: it does not serve the key, or the range is about to split or
+// merge.
 struct TryLater {
-  Id id{};
+  TransactionId id{};
   std::uint32_t number{};
   FIELDS(TryLater, id, number)
 };
 
 // To a range that is not the coordinator. Without writes it only has to keep its locks.
-struct AskPrepare {
-  Id id{};
+struct PrepareRequest {
+  TransactionId id{};
   std::string key;
-  Id branch{};
+  TransactionId branch{};
   std::string anchor;  // The coordinator's key.
   Writes writes;
   std::uint64_t writer{};
-  FIELDS(AskPrepare, id, key, branch, anchor, writes, writer)
+  FIELDS(PrepareRequest, id, key, branch, anchor, writes, writer)
 };
 struct Prepared {
-  Id id{};
+  TransactionId id{};
   std::string key;
   bool yes{};
   Timestamp at{}, until{};  // The commit must not be earlier, nor later.
-  Id branch{};
+  TransactionId branch{};
   FIELDS(Prepared, id, key, yes, at, until, branch)
 };
-struct AskCommit {
-  Decide decide;  // Without its timestamp.
+struct CommitRequest {
+  DecideCommand decide;  // Without its timestamp.
   std::string anchor;
-  Id branch{};
+  TransactionId branch{};
   Timestamp after{}, until{};
   std::int64_t deposit{};  // What the transaction adds to the sum of all accounts.
-  FIELDS(AskCommit, decide, anchor, branch, after, until, deposit)
+  FIELDS(CommitRequest, decide, anchor, branch, after, until, deposit)
 };
 struct Committed {
-  Id id{};
+  TransactionId id{};
   Outcome outcome;
-  Answer earlier;  // The earlier reply to the same request. Serial 0: none.
+  CachedReply earlier;  // The earlier reply to the same request. Serial 0: none.
   FIELDS(Committed, id, outcome, earlier)
 };
 // To a range that has locks, or has prepared.
 struct Finish {
-  Id id{};
+  TransactionId id{};
   std::string key;
   Outcome outcome;
   FIELDS(Finish, id, key, outcome)
 };
 // To the coordinator, from a prepared range that has received no decision.
 struct Inquire {
-  Id id{};
+  TransactionId id{};
   std::string anchor, key;
   FIELDS(Inquire, id, anchor, key)
 };
 
 struct ReadKey {
-  Id id{};
+  TransactionId id{};
   std::uint32_t number{};
   std::string key;
   Timestamp at{}, limit{};  // The uncertainty interval: a write in it may have preceded the read.
   FIELDS(ReadKey, id, number, key, at, limit)
 };
-struct ReadFound {
-  Id id{};
+struct ReadReply {
+  TransactionId id{};
   std::uint32_t number{};
   Timestamp at{};
-  Found found;
+  ReadResult found;
   Timestamp restart{};  // Retry the read at this timestamp; 0: this is the result.
-  FIELDS(ReadFound, id, number, at, found, restart)
+  FIELDS(ReadReply, id, number, at, found, restart)
 };
 // The versions that this read needs have been collected.
 struct TooOld {
-  Id id{};
+  TransactionId id{};
   FIELDS(TooOld, id)
 };
 // From a gateway to all nodes, while it has an open read whose versions could soon be collected.
@@ -108,11 +110,12 @@ struct OldestRead {
   FIELDS(OldestRead, at)
 };
 
-// From a leader, to all nodes: no transaction with a timestamp up to `at` is still prepared on these keys.
-struct Complete {
+// From a leader, to all nodes: no transaction with a timestamp up to `at` is still prepared on
+// these keys.
+struct ResolvedTimestamp {
   partitioning::Range span;
   Timestamp at{};
-  FIELDS(Complete, span, at)
+  FIELDS(ResolvedTimestamp, span, at)
 };
 
 // Nothing more will commit at or before `at`, and everything that has is in the log up to `index`.
@@ -122,9 +125,9 @@ struct ClosedRange {
   consensus::Index index{};
   FIELDS(ClosedRange, range, at, index)
 };
-struct Closed {
+struct ClosedTimestamps {
   std::vector<ClosedRange> ranges;
-  FIELDS(Closed, ranges)
+  FIELDS(ClosedTimestamps, ranges)
 };
 
 }  // namespace spanner

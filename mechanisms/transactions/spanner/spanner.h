@@ -1,19 +1,23 @@
-// A database over many Raft or Paxos groups, following Corbett and others, Spanner: Google's Globally-Distributed Database (2012); section
-// numbers in comments refer to that paper. Read-write transactions take locks on the leaders of their ranges and use two-phase
-// commit, with every step in a replicated log. Timestamps come from clocks with a known error bound, and a commit is acknowledged
-// only once its timestamp is certainly past. So read-only transactions need no locks: they read at a timestamp, on the leader or
-// on any copy.
+// A database over many Raft or Paxos groups, following Corbett and others, Spanner: Google's
+// Globally-Distributed Database (2012); section numbers in comments refer to that paper. Read-write
+// transactions take locks on the leaders of their ranges and use two-phase commit, with every step
+// in a replicated log. Timestamps come from clocks with a known error bound, and a commit is
+// acknowledged only once its timestamp is certainly past. So read-only transactions need no locks:
+// they read at a timestamp, on the leader or on any copy.
 //
 // Guarantees, as long as no clock is further off than it says
-//   1. Transactions are strictly serializable, also those that only read (except reads of the past: `as-of`, `staleness`).
-//   2. With hybrid clocks (Taft and others, CockroachDB: The Resilient Geo-Distributed SQL Database, 2020) they are serializable.
-//   3. No commit is lost or partly applied while a majority of each range's nodes survives. A client that retries gets
-//      the original outcome.
+//   1. Transactions are strictly serializable, also those that only read (except reads of the past:
+//      `as-of`, `staleness`).
+//   2. With hybrid clocks (Taft and others, CockroachDB: The Resilient Geo-Distributed SQL
+//      Database, 2020) they are serializable.
+//   3. No commit is lost or partly applied while a majority of each range's nodes survives. A
+//      client that retries gets the original outcome.
 //
 // All of this holds while ranges split, merge and move. Left out: collecting old decisions.
 //
-// gateway.cc is the side of the node that a client asks, leader.cc that of a range's leader, snapshots.cc reads without locks,
-// reshaping.cc splits and merges, collection.cc drops old versions.
+// gateway.cc is the side of the node that a client asks, leader.cc that of a range's leader,
+// snapshots.cc reads without locks, reshaping.cc splits and merges, collection.cc drops old
+// versions.
 #pragma once
 #include <map>
 #include <optional>
@@ -38,27 +42,29 @@ using consensus::RangeId;
 using transactions::Access;
 using transactions::TransactionReply;
 
-enum class Alarm : std::uint8_t {
+enum class TimerKind : std::uint8_t {
   tick,      // Renew leases and update the other copies.
   step,      // Per transaction: the application's think time is over.
   patience,  // Per transaction: it is making no progress.
   wait,      // Per commit: its timestamp should be in the past.
 };
-constexpr auto names(Alarm) { return std::array<std::string_view, 4>{"tick", "step", "patience", "commit_wait"}; }
+constexpr auto names(TimerKind) {
+  return std::array<std::string_view, 4>{"tick", "step", "patience", "commit_wait"};
+}
 
 // No transaction gets an id below this again.
 struct ReserveIds {
-  Id until{};
+  TransactionId until{};
   FIELDS(ReserveIds, until)
 };
 
 // TrueTime (section 3): the true time is between the first and the last.
-struct Interval {
+struct TrueTimeInterval {
   Timestamp earliest{}, middle{}, latest{};
 };
 
 // Whether the numbers that a transaction has read add up to what the application requires.
-bool is_met(const Access& requirement, const std::vector<Seen>& seen);
+bool meets_requirement(const Access& requirement, const std::vector<AccessResult>& seen);
 
 class Spanner {
  public:
@@ -74,27 +80,31 @@ class Spanner {
     core::DurableParts<Ranges, ""> ranges;
     core::DurableParts<ntp::Client, ""> clock;
     static constexpr std::tuple kParts{&Durable::ranges, &Durable::clock};
-    Id reserved = 0;
+    TransactionId reserved = 0;
     using Writes = core::Types<ReserveIds>;
     void apply(const ReserveIds& write) { reserved = write.until; }
-    void image(core::Step& step) const { step.persist(ReserveIds{reserved}); }
+    void write_snapshot(core::Step& step) const { step.persist(ReserveIds{reserved}); }
   };
-  using Messages = core::Types<TransactionRequest, Lock, Locked, TryLater, AskPrepare, Prepared, AskCommit, Committed, Finish,
-                               Inquire, ReadKey, ReadFound, Closed, TooOld, OldestRead, Complete, serving::AskTable>;
+  using Messages =
+      core::Types<TransactionRequest, Lock, Locked, TryLater, PrepareRequest, Prepared,
+                  CommitRequest, Committed, Finish, Inquire, ReadKey, ReadReply, ClosedTimestamps,
+                  TooOld, OldestRead, ResolvedTimestamp, serving::AskTable>;
   using Requests = core::Types<ntp::Request>;
-  static constexpr bool kUpstreamIsOptional = true;  // Without NTP servers, it trusts its own clock.
+  // Without NTP servers, it trusts its own clock.
+  static constexpr bool kUpstreamIsOptional = true;
   static constexpr bool kForwards = true;
-  using Alarms = core::Types<Alarm>;
+  using Timers = core::Types<TimerKind>;
   using Settings = spanner::Settings;
   struct Insides {
     core::Duration clock_correction{}, clock_error{};
     std::uint64_t ranges{}, led{}, keys{}, running{}, prepared{}, locks{};
-    std::vector<core::Lock> contended;  // The lock tables of ranges with a waiting transaction.
-    std::vector<core::Wait> waits;
-    FIELDS(Insides, clock_correction, clock_error, ranges, led, keys, running, prepared, locks, contended, waits)
+    std::vector<core::LockRow> contended;  // The lock tables of ranges with a waiting transaction.
+    std::vector<core::WaitEdge> waits;
+    FIELDS(Insides, clock_correction, clock_error, ranges, led, keys, running, prepared, locks,
+           contended, waits)
     friend core::Picture picture(const Insides& shown) {
-      return {.clock = core::ClockReading{shown.clock_correction, shown.clock_error},
-              .keys = core::Keys{shown.keys},
+      return {.clock = core::ClockCorrection{shown.clock_correction, shown.clock_error},
+              .keys = core::KeysSummary{shown.keys},
               .locks = shown.contended,
               .waits = shown.waits};
     }
@@ -102,10 +112,11 @@ class Spanner {
   using Invariants = spanner::Invariants;
   using Step = core::Step;
   static constexpr auto& kAdminCommands = consensus::kRangeAndRaftCommands;
-  static constexpr auto kMetrics =
-      core::joined(std::array{&metrics::kCommits, &metrics::kAborts, &metrics::kCommitWait, &metrics::kClockError,
-                              &metrics::kSnapshotReads, &metrics::kLocalReads, &metrics::kRestarts, &metrics::kCollected},
-                   consensus::kRangeMetrics, consensus::AnyServer::kMetrics, ntp::Client::kMetrics);
+  static constexpr auto kMetrics = core::concat_metrics(
+      std::array{&metrics::kCommits, &metrics::kAborts, &metrics::kCommitWait,
+                 &metrics::kClockError, &metrics::kSnapshotReads, &metrics::kLocalReads,
+                 &metrics::kRestarts, &metrics::kCollected},
+      consensus::kRangeMetrics, consensus::AnyServer::kMetrics, ntp::Client::kMetrics);
   static constexpr std::string_view kLeadingRole = consensus::AnyServer::kLeadingRole,
                                     kEpochWord = consensus::AnyServer::kEpochWord;
 
@@ -113,13 +124,13 @@ class Spanner {
   void start(Step& step);
   template <class M>
   void on_message(Step& step, core::NodeId from, const M& message) {
-    take(step, from, message);
-    settle(step);
+    handle(step, from, message);
+    drain_local_work(step);
   }
-  void on_timer(Step& step, core::Timer<Alarm> timer);
+  void on_timer(Step& step, core::Timer<TimerKind> timer);
   template <class Part>
   void on_part(Step& step, Part&, std::uint64_t) {
-    settle(step);
+    drain_local_work(step);
   }
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view words);
@@ -128,96 +139,101 @@ class Spanner {
 
   const Ranges& ranges() const { return *ranges_.find(0); }  // For invariants, too.
   core::NodeId id() const { return id_; }
-  // For each range that it serves: up to which timestamp its copy has every commit that there will ever be.
-  std::map<RangeId, Timestamp> complete() const;
+  // For each range that it serves: up to which timestamp its copy has every commit that there will
+  // ever be.
+  std::map<RangeId, Timestamp> resolved_timestamps() const;
 
  private:
   // --- The gateway's.
-  void take(Step& step, core::NodeId from, const TransactionRequest& m);
-  void take(Step& step, core::NodeId from, const serving::AskTable&) { step.send(from, ranges().directory().table()); }
-  void take(Step& step, core::NodeId from, const Locked& m);
-  void take(Step& step, core::NodeId from, const TryLater& m);
-  void take(Step& step, core::NodeId from, const Prepared& m);
-  void take(Step& step, core::NodeId from, const Committed& m);
-  void begin(Step& step, Running transaction, core::Duration after);
-  void advance_after(Step& step, Id id, core::Duration pause);
-  void advance(Step& step, Id id);
-  bool use(Running& t, const Locked& m);
-  void prepare(Step& step, Id id);
-  void ask_commit(Step& step, Id id);
-  void refuse(Step& step, Id id);
-  void give_up(Step& step, Id id, const std::string& why);
-  void finish(Step& step, Id id, const Running& t, Outcome outcome);
-  void on_patience(Step& step, Id id);
+  void handle(Step& step, core::NodeId from, const TransactionRequest& m);
+  void handle(Step& step, core::NodeId from, const serving::AskTable&) {
+    step.send(from, ranges().directory().table());
+  }
+  void handle(Step& step, core::NodeId from, const Locked& m);
+  void handle(Step& step, core::NodeId from, const TryLater& m);
+  void handle(Step& step, core::NodeId from, const Prepared& m);
+  void handle(Step& step, core::NodeId from, const Committed& m);
+  void begin(Step& step, ActiveTransaction transaction, core::Duration after);
+  void advance_after(Step& step, TransactionId id, core::Duration pause);
+  void advance(Step& step, TransactionId id);
+  bool apply_lock_result(ActiveTransaction& t, const Locked& m);
+  void prepare(Step& step, TransactionId id);
+  void request_commit(Step& step, TransactionId id);
+  void fail_transaction(Step& step, TransactionId id);
+  void abort_attempt(Step& step, TransactionId id, const std::string& why);
+  void finish(Step& step, TransactionId id, const ActiveTransaction& t, Outcome outcome);
+  void on_transaction_timeout(Step& step, TransactionId id);
 
   // --- Of leaders.
-  void take(Step& step, core::NodeId from, const Lock& m);
-  void take(Step& step, core::NodeId from, const AskPrepare& m);
-  void take(Step& step, core::NodeId from, const AskCommit& m);
-  void take(Step& step, core::NodeId from, const Finish& m);
-  void take(Step& step, core::NodeId from, const Inquire& m);
-  Lead* serving(Step& step, RangeId range);
-  Lead* serving(Step& step, RangeId range, const std::string& key);
-  void drain(Step& step, RangeId range);
+  void handle(Step& step, core::NodeId from, const Lock& m);
+  void handle(Step& step, core::NodeId from, const PrepareRequest& m);
+  void handle(Step& step, core::NodeId from, const CommitRequest& m);
+  void handle(Step& step, core::NodeId from, const Finish& m);
+  void handle(Step& step, core::NodeId from, const Inquire& m);
+  LeaderState* leader_state(Step& step, RangeId range);
+  LeaderState* leader_state(Step& step, RangeId range, const std::string& key);
+  void drain_for_reshape(Step& step, RangeId range);
   void count_load(Step& step, const std::string& key, bool reads);
-  void on_range(Step& step, RangeId range);
+  void on_range_changed(Step& step, RangeId range);
   void on_applied(Step& step, RangeId range, const core::Packed& command);
-  void lead(Step& step, RangeId range);
+  void become_leader(Step& step, RangeId range);
   void renew_lease(Step& step, RangeId range);
-  void look_after(Step& step, RangeId range);
-  void grant(Step& step, RangeId range, Id id);
-  void abort(Step& step, RangeId range, Id id, const std::string& why);
-  void release(Step& step, RangeId range, Id id);
-  void commit_wait(Step& step, Id id);
-  Timestamp assign(Step& step, RangeId range, Timestamp after);
+  void resolve_stalled(Step& step, RangeId range);
+  void grant_lock(Step& step, RangeId range, TransactionId id);
+  void abort(Step& step, RangeId range, TransactionId id, const std::string& why);
+  void release_locks(Step& step, RangeId range, TransactionId id);
+  void commit_wait(Step& step, TransactionId id);
+  Timestamp assign_timestamp(Step& step, RangeId range, Timestamp after);
 
   // --- Reads without locks.
-  void take(Step& step, core::NodeId from, const ReadKey& m);
-  void take(Step& step, core::NodeId from, const ReadFound& m);
-  void take(Step& step, core::NodeId from, const Closed& m);
-  void begin_reading(Step& step, Id id);
-  void ask_reads(Step& step, Id id);
-  bool serve(Step& step, const Waiting& one);
+  void handle(Step& step, core::NodeId from, const ReadKey& m);
+  void handle(Step& step, core::NodeId from, const ReadReply& m);
+  void handle(Step& step, core::NodeId from, const ClosedTimestamps& m);
+  void begin_read_only(Step& step, TransactionId id);
+  void send_reads(Step& step, TransactionId id);
+  bool try_serve_read(Step& step, const PendingRead& pending_read);
   void serve_reads(Step& step);
-  void close(Step& step);
+  void close_timestamps(Step& step);
 
   // --- Garbage collection.
-  void take(Step& step, core::NodeId from, const TooOld& m);
-  void take(Step& step, core::NodeId from, const OldestRead& m);
+  void handle(Step& step, core::NodeId from, const TooOld& m);
+  void handle(Step& step, core::NodeId from, const OldestRead& m);
   void report_oldest_read(Step& step, Timestamp now);
-  void take(Step& step, core::NodeId from, const Complete& m);
-  void report_complete(Step& step);
-  Timestamp complete_everywhere() const;
-  void collect(Step& step);
+  void handle(Step& step, core::NodeId from, const ResolvedTimestamp& m);
+  void broadcast_resolved(Step& step);
+  Timestamp min_resolved_timestamp() const;
+  void collect_garbage(Step& step);
 
-  void settle(Step& step);
+  void drain_local_work(Step& step);
   template <class M>
-  void tell(Step& step, core::NodeId to, const M& message) {
-    if (to == id_) own_.push_back(message);
+  void send_to(Step& step, core::NodeId to, const M& message) {
+    if (to == id_) local_messages_.push_back(message);
     else if (to != core::kNobody) step.send(to, message);
   }
-  std::optional<Interval> now(const Step& step) const;
+  std::optional<TrueTimeInterval> true_time_now(const Step& step) const;
   RangeId range_of(const std::string& key) const;
   core::NodeId leader_of(const std::string& key) const;
-  const Tablet* copy(RangeId range) const { return ranges().find(range); }
+  const Tablet* find_tablet(RangeId range) const { return ranges().find(range); }
   bool propose(Step& step, RangeId range, const core::Packed& command);
-  Id new_id(Step& step);
+  TransactionId new_id(Step& step);
 
   core::NodeId id_;
   std::vector<core::NodeId> peers_;
   Settings settings_;
-  Id reserved_ = 0, last_id_ = 0;
-  std::map<Id, Running> running_;
-  std::map<Id, Reading> reading_;
-  std::map<RangeId, Lead> leads_;
-  std::map<Id, std::pair<RangeId, core::Time>> waits_;  // Commits in commit wait, and since when.
-  std::vector<Waiting> reads_;
+  TransactionId reserved_ = 0, last_id_ = 0;
+  std::map<TransactionId, ActiveTransaction> running_;
+  std::map<TransactionId, ReadOnlyTransaction> reading_;
+  std::map<RangeId, LeaderState> leads_;
+  // Commits in commit wait, and since when.
+  std::map<TransactionId, std::pair<RangeId, core::Time>> waits_;
+  std::vector<PendingRead> reads_;
   std::map<RangeId, ClosedRange> closed_;
-  std::map<core::NodeId, std::pair<Timestamp, core::Time>> oldest_reads_;  // By gateway, and when it was reported.
-  std::map<std::string, Complete> complete_;                               // As reported, by the start of the span.
-  core::Time reported_{};                                                  // When this node last reported its own.
-  Timestamp hybrid_ = 0;                                                   // The latest timestamp that it has seen.
-  std::vector<core::Packed> own_;                                          // Messages to itself.
+  // By gateway, and when it was reported.
+  std::map<core::NodeId, std::pair<Timestamp, core::Time>> oldest_reads_;
+  std::map<std::string, ResolvedTimestamp> complete_;  // As reported, by the start of the span.
+  core::Time reported_{};                              // When this node last reported its own.
+  Timestamp hybrid_ = 0;                               // The latest timestamp that it has seen.
+  std::vector<core::Packed> local_messages_;           // Messages to itself.
 };
 
 }  // namespace spanner

@@ -1,5 +1,5 @@
-// The replicated state of a range: the versions of its keys, its prepared transactions, the decisions for those that it
-// coordinates, and its leader's lease.
+// The replicated state of a range: the versions of its keys, its prepared transactions, the
+// decisions for those that it coordinates, and its leader's lease.
 #pragma once
 #include <array>
 #include <map>
@@ -9,20 +9,20 @@
 #include "mechanisms/consensus/store/shape.h"
 #include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/traffic/clients/session_table.h"
-#include "mechanisms/transactions/mvcc/versions.h"
+#include "mechanisms/transactions/mvcc/version_store.h"
 
 namespace spanner {
 
-using transactions::Seen;
-using transactions::Timestamp;  // Nanoseconds, by the nodes' clocks.
-using Id = std::uint64_t;       // Identifies one attempt at a transaction.
+using transactions::AccessResult;
+using transactions::Timestamp;        // Nanoseconds, by the nodes' clocks.
+using TransactionId = std::uint64_t;  // Identifies one attempt at a transaction.
 using Writes = std::map<std::string, std::string>;
 
-struct Found {
+struct ReadResult {
   bool there{};
   std::string value;
   std::uint64_t writer{};
-  FIELDS(Found, there, value, writer)
+  FIELDS(ReadResult, there, value, writer)
 };
 struct Outcome {
   bool commit{};
@@ -30,15 +30,16 @@ struct Outcome {
   FIELDS(Outcome, commit, at)
 };
 // The reply to a client's request, kept so that a retry does not run it again.
-struct Answer {
+struct CachedReply {
   static constexpr std::uint64_t kExpired = ~std::uint64_t{0};
   std::uint64_t serial{};
   bool commit{};
-  std::vector<Seen> seen;
-  FIELDS(Answer, serial, commit, seen)
+  std::vector<AccessResult> seen;
+  FIELDS(CachedReply, serial, commit, seen)
 };
 
-// A coordinator's decision. Once every range is complete up to `until`, no participant can still ask for it.
+// A coordinator's decision. Once every range is complete up to `until`, no participant can still
+// ask for it.
 struct Decision {
   Outcome outcome;
   Timestamp until{};
@@ -47,72 +48,80 @@ struct Decision {
 
 // --- The commands in its log.
 
-struct Prepare {
-  Id id{};
+struct PrepareCommand {
+  TransactionId id{};
   Timestamp at{};
   std::string anchor;
   Writes writes;
   std::uint64_t writer{};
-  std::vector<std::string> reads;  // Keys that it has only read: the next leader must keep them locked, too.
-  FIELDS(Prepare, id, at, anchor, writes, writer, reads)
+  // Keys that it has only read: the next leader must keep them locked, too.
+  std::vector<std::string> reads;
+  FIELDS(PrepareCommand, id, at, anchor, writes, writer, reads)
 };
 // Logged by the coordinator. The first decision for a transaction wins.
-struct Decide {
-  Id id{};
+struct DecideCommand {
+  TransactionId id{};
   Outcome outcome;
   Writes writes;  // The coordinator's own writes.
   std::uint64_t writer{};
   std::uint64_t session{};  // 0: the client is not told, and the transaction runs again.
-  Answer answer;
-  FIELDS(Decide, id, outcome, writes, writer, session, answer)
+  CachedReply answer;
+  FIELDS(DecideCommand, id, outcome, writes, writer, session, answer)
 };
-struct Resolve {
-  Id id{};
+struct ResolveCommand {
+  TransactionId id{};
   Outcome outcome;
-  FIELDS(Resolve, id, outcome)
+  FIELDS(ResolveCommand, id, outcome)
 };
-// The leader of this term may serve until then. A later term gets a lease only after this one expires.
+// The leader of this term may serve until then. A later term gets a lease only after this one
+// expires.
 struct TakeLease {
   std::uint64_t term{};
   Timestamp until{};
   FIELDS(TakeLease, term, until)
 };
-// The leader gives its lease back, before a split or a merge. It has used no timestamp after `last`.
-struct Resign {
+// The leader gives its lease back, before a split or a merge. It has used no timestamp after
+// `last`.
+struct ReleaseLease {
   Timestamp last{};
-  FIELDS(Resign, last)
+  FIELDS(ReleaseLease, last)
 };
-// The decision about a transaction that changes the sum of all accounts. Only the invariants read the amount.
-struct Deposit {
-  Id id{};
+// The decision about a transaction that changes the sum of all accounts. Only the invariants read
+// the amount.
+struct DecideDepositCommand {
+  TransactionId id{};
   std::int64_t amount{};
-  Decide decide{};
-  FIELDS(Deposit, id, amount, decide)
+  DecideCommand decide{};
+  FIELDS(DecideDepositCommand, id, amount, decide)
 };
 
-// Drops the versions that no read at or after `horizon` can see, and the decisions that nobody will ask for.
-struct Collect {
+// Drops the versions that no read at or after `horizon` can see, and the decisions that nobody will
+// ask for.
+struct CollectGarbage {
   Timestamp horizon{};
   Timestamp complete{};  // No range has a prepared transaction up to then.
-  FIELDS(Collect, horizon, complete)
+  FIELDS(CollectGarbage, horizon, complete)
 };
 
 // Accounts are the keys a1, a2, ..
 bool is_account(const std::string& key);
 // 0: it is not a number.
-std::int64_t number_in(const std::string& text);
+std::int64_t parse_balance(const std::string& text);
 
 class TabletState {
  public:
   explicit TabletState(consensus::Shape shape) : shape_(std::move(shape)) {}
 
-  void apply(const Prepare& command);
-  void apply(const Decide& command);
-  void apply(const Resolve& command);
+  void apply(const PrepareCommand& command);
+  void apply(const DecideCommand& command);
+  void apply(const ResolveCommand& command);
   void apply(const TakeLease& command) { lease_ = command; }
-  void apply(const Resign& command);
-  void apply(const Collect& command);
-  void apply(const Deposit& command) { deposits_.emplace(command.id, command.amount), apply(command.decide); }
+  void apply(const ReleaseLease& command);
+  void apply(const CollectGarbage& command);
+  void apply(const DecideDepositCommand& command) {
+    deposits_.emplace(command.id, command.amount);
+    apply(command.decide);
+  }
 
   const consensus::Shape& shape() const { return shape_; }
   // Returns the right part.
@@ -120,36 +129,39 @@ class TabletState {
   void freeze() { shape_.frozen = true; }
   void absorb(consensus::RangeId id, const TabletState& right);
   // The point that has half of the keys before it; empty: there are too few.
-  std::string middle() const;
+  std::string median_point() const;
 
-  Found read(const std::string& key, Timestamp at) const;
+  ReadResult read(const std::string& key, Timestamp at) const;
   // The first version in between; 0: there is none.
-  Timestamp written_between(const std::string& key, Timestamp after, Timestamp until) const;
-  Timestamp newest() const { return newest_; }
-  Timestamp horizon() const { return horizon_; }  // A read before it may miss a version.
-  const transactions::VersionStore& versions() const { return versions_; }
-  const std::map<Id, Prepare>& prepared() const { return prepared_; }
-  const Outcome* outcome(Id id) const;
+  Timestamp first_write_between(const std::string& key, Timestamp after, Timestamp until) const;
+  Timestamp newest_timestamp() const { return newest_; }
+  Timestamp gc_horizon() const { return horizon_; }  // A read before it may miss a version.
+  const transactions::VersionStore& version_store() const { return versions_; }
+  const std::map<TransactionId, PrepareCommand>& prepared() const { return prepared_; }
+  const Outcome* outcome(TransactionId id) const;
   bool has_outcomes() const { return !outcomes_.empty(); }
   // The serial number is 0 if the session is new, and kExpired if it is forgotten.
-  Answer answer(std::uint64_t session) const;
+  CachedReply cached_reply(std::uint64_t session) const;
   const TakeLease& lease() const { return lease_; }
 
   // For the invariants: the latest transaction outcomes, and their total count.
-  struct Heard {
-    Id id = 0;
+  struct RecentOutcome {
+    TransactionId id = 0;
     bool commit = false;
-    friend bool operator==(const Heard&, const Heard&) = default;
+    friend bool operator==(const RecentOutcome&, const RecentOutcome&) = default;
   };
-  std::uint64_t decisions() const { return decisions_; }
-  const Heard& decision(std::uint64_t number) const { return heard_[number % heard_.size()]; }
+  std::uint64_t outcome_count() const { return decisions_; }
+  const RecentOutcome& recent_outcome(std::uint64_t number) const {
+    return recent_outcomes_[number % recent_outcomes_.size()];
+  }
   static constexpr std::size_t kRemembered = 16;
-  // What transactions have added to the accounts: those whose decisions are kept, and the sum of the others.
-  const std::map<Id, std::int64_t>& deposits() const { return deposits_; }
-  std::int64_t deposited() const { return deposited_; }
+  // What transactions have added to the accounts: those whose decisions are kept, and the sum of
+  // the others.
+  const std::map<TransactionId, std::int64_t>& deposits() const { return deposits_; }
+  std::int64_t settled_deposit_total() const { return deposited_; }
 
-  core::Bytes image() const;
-  static TabletState from(core::BytesView image);
+  core::Bytes write_snapshot() const;
+  static TabletState from_snapshot(core::BytesView image);
   friend bool operator==(const TabletState&, const TabletState&) = default;
 
  private:
@@ -157,15 +169,15 @@ class TabletState {
 
   consensus::Shape shape_;
   transactions::VersionStore versions_;
-  std::map<Id, Prepare> prepared_;
-  std::map<Id, Decision> outcomes_;
-  Id forgotten_ = 0;  // The highest transaction whose decision was dropped.
-  clients::SessionTable<Answer> answers_;
-  std::map<Id, std::int64_t> deposits_;
+  std::map<TransactionId, PrepareCommand> prepared_;
+  std::map<TransactionId, Decision> outcomes_;
+  TransactionId forgotten_ = 0;  // The highest transaction whose decision was dropped.
+  clients::SessionTable<CachedReply> answers_;
+  std::map<TransactionId, std::int64_t> deposits_;
   std::int64_t deposited_ = 0;
   TakeLease lease_;
   Timestamp newest_ = 0, horizon_ = 0;
-  std::array<Heard, kRemembered> heard_{};
+  std::array<RecentOutcome, kRemembered> recent_outcomes_{};
   std::uint64_t decisions_ = 0;
 };
 

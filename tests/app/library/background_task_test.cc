@@ -14,7 +14,8 @@ int run_until_cancelled(Task& task) {
 
 TEST(BackgroundTask, RunsOnAnotherThreadAndWakesItsOwner) {
   int wakes = 0;
-  BackgroundTask<std::thread::id> task([](Task&) { return std::this_thread::get_id(); }, [&] { ++wakes; });
+  BackgroundTask<std::thread::id> task([](Task&) { return std::this_thread::get_id(); },
+                                       [&] { ++wakes; });
   task.wait();
   EXPECT_TRUE(task.done());
   EXPECT_EQ(wakes, 1);

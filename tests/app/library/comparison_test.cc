@@ -7,7 +7,7 @@ namespace library {
 namespace {
 
 using namespace std::chrono_literals;
-using compare::Parting;
+using compare::Divergence;
 using compare::Row;
 
 const Row* find_row(const std::vector<Row>& rows, const std::string& name) {
@@ -16,7 +16,8 @@ const Row* find_row(const std::vector<Row>& rows, const std::string& name) {
   return nullptr;
 }
 
-// Three runs of one lab: two with the same seed, one of them with a fault at 1 s, and one with another seed.
+// Three runs of one lab: two with the same seed, one of them with a fault at 1 s, and one with
+// another seed.
 struct Three {
   record::Folder folder;
   Three() {
@@ -24,8 +25,9 @@ struct Three {
     record_raft(folder / "b.run", 5, 2s, {{1s, "partition leader | rest"}});
     record_raft(folder / "c.run", 6, 2s, {{500ms, "crash S1"}});
   }
-  std::vector<Comparison::Wanted> wanted() const {
-    return {{folder / "a.run", "calm"}, {folder / "b.run", "cut"}, {folder / "c.run", "other seed"}};
+  std::vector<Comparison::RunSource> wanted() const {
+    return {
+        {folder / "a.run", "calm"}, {folder / "b.run", "cut"}, {folder / "c.run", "other seed"}};
   }
 };
 
@@ -33,16 +35,16 @@ TEST(Comparison, RunsWithOneSeedDivergeAtTheirFirstDifferentCommand) {
   const Three three;
   Comparison comparison(three.wanted(), {});
   comparison.wait();
-  const auto known = comparison.known();
+  const auto known = comparison.latest_result();
   ASSERT_TRUE(known->whole);
   ASSERT_EQ(known->runs.size(), 3u);
   for (const auto& run : known->runs) EXPECT_EQ(run->trouble, "");
-  const Parting& parting = known->parting[1];
+  const Divergence& parting = known->parting[1];
   EXPECT_EQ(parting.why_not, "");
   EXPECT_EQ(parting.at, core::kStart + 1s);
   EXPECT_NE(parting.other.find("partition leader"), std::string::npos) << parting.other;
   EXPECT_NE(known->parting[2].why_not.find("seed"), std::string::npos);
-  EXPECT_FALSE(comparison.work().has_value());
+  EXPECT_FALSE(comparison.job_status().has_value());
 }
 
 TEST(Comparison, IdenticalRunsNeverDivergeOrDiffer) {
@@ -50,11 +52,11 @@ TEST(Comparison, IdenticalRunsNeverDivergeOrDiffer) {
   record_raft(three.folder / "again.run", 5, 2s, {});
   Comparison comparison({{three.folder / "a.run", "one"}, {three.folder / "again.run", "two"}}, {});
   comparison.wait();
-  const auto known = comparison.known();
+  const auto known = comparison.latest_result();
   EXPECT_EQ(known->parting[1].row, timeline::kNone);
   EXPECT_EQ(known->parting[1].why_not, "");
-  EXPECT_TRUE(compare::only_different(compare::figure_rows(*known, 0)).empty());
-  EXPECT_TRUE(compare::only_different(compare::origin_rows(*known, 0)).empty());
+  EXPECT_TRUE(compare::differing_rows(compare::figure_rows(*known, 0)).empty());
+  EXPECT_TRUE(compare::differing_rows(compare::input_rows(*known, 0)).empty());
   EXPECT_GT(compare::figure_rows(*known, 0).size(), 10u);
 }
 
@@ -62,7 +64,7 @@ TEST(Comparison, BetterOrWorseDependsOnWhatAFigureMeasures) {
   const Three three;
   Comparison comparison(three.wanted(), {});
   comparison.wait();
-  const auto known = comparison.known();
+  const auto known = comparison.latest_result();
   const auto rows = compare::figure_rows(*known, 0);
   const Row* const dropped = find_row(rows, "messages dropped");
   ASSERT_NE(dropped, nullptr);
@@ -83,9 +85,9 @@ TEST(Comparison, AlignsByAnEventOrSaysThatThereIsNone) {
   const Three three;
   Comparison comparison(three.wanted(), {});
   const auto aligned = [&](const std::string& words) {
-    comparison.align(words);
+    comparison.set_alignment(words);
     comparison.wait();
-    return comparison.known()->aligned;
+    return comparison.latest_result()->aligned;
   };
   EXPECT_EQ(aligned("start"), (std::vector<std::optional<core::Time>>(3, core::kStart)));
   const auto partition = aligned("first partition");
@@ -100,15 +102,18 @@ TEST(Comparison, AlignsByAnEventOrSaysThatThereIsNone) {
   EXPECT_EQ(aligned("CRASH s1")[2], core::kStart + 500ms);
   EXPECT_FALSE(aligned("")[0].has_value());
   EXPECT_FALSE(aligned("term>=")[0].has_value());
-  EXPECT_NE(comparison.known()->trouble, "");
+  EXPECT_NE(comparison.latest_result()->trouble, "");
 }
 
 TEST(Comparison, ADamagedRunIsNamedAndTheOthersAreCompared) {
   const Three three;
   std::ofstream(three.folder / "bad.run") << "nothing";
-  Comparison comparison({{three.folder / "a.run", "a"}, {three.folder / "bad.run", "bad"}, {three.folder / "b.run", "b"}}, {});
+  Comparison comparison({{three.folder / "a.run", "a"},
+                         {three.folder / "bad.run", "bad"},
+                         {three.folder / "b.run", "b"}},
+                        {});
   comparison.wait();
-  const auto known = comparison.known();
+  const auto known = comparison.latest_result();
   ASSERT_TRUE(known->whole);
   EXPECT_NE(known->runs[1]->trouble.find("bad.run"), std::string::npos);
   EXPECT_NE(known->parting[1].why_not, "");
@@ -125,24 +130,28 @@ TEST(Comparison, CancellingStopsItAndKeepsWhatWasRead) {
   // Cancel as soon as it starts on the second run.
   Comparison comparison(three.wanted(), [&] {
     const std::lock_guard wait(made);
-    if (const auto work = running->work(); work && work->words == "Reading cut" && !cancel.exchange(true)) running->cancel();
+    if (const auto work = running->job_status();
+        work && work->words == "Reading cut" && !cancel.exchange(true))
+      running->cancel();
   });
   running = &comparison;
   made.unlock();
   comparison.wait();
   EXPECT_TRUE(cancel);
-  EXPECT_FALSE(comparison.known()->whole);
-  EXPECT_EQ(comparison.known()->runs.size(), 1u);
-  EXPECT_FALSE(comparison.work().has_value());
+  EXPECT_FALSE(comparison.latest_result()->whole);
+  EXPECT_EQ(comparison.latest_result()->runs.size(), 1u);
+  EXPECT_FALSE(comparison.job_status().has_value());
 }
 
 TEST(Comparison, SettingsAndCommandsThatDifferAreListed) {
   const Three three;
   record_raft(three.folder / "d.run", 5, 1s, {}, {"raft.heartbeat=20ms"});
-  Comparison comparison({{three.folder / "a.run", "a"}, {three.folder / "d.run", "d"}, {three.folder / "b.run", "b"}}, {});
+  Comparison comparison(
+      {{three.folder / "a.run", "a"}, {three.folder / "d.run", "d"}, {three.folder / "b.run", "b"}},
+      {});
   comparison.wait();
-  const auto known = comparison.known();
-  const auto rows = compare::only_different(compare::origin_rows(*known, 0));
+  const auto known = comparison.latest_result();
+  const auto rows = compare::differing_rows(compare::input_rows(*known, 0));
   const Row* const heartbeat = find_row(rows, "raft.heartbeat");
   ASSERT_NE(heartbeat, nullptr);
   EXPECT_EQ(heartbeat->cells[0].text, "50ms, as the lab says");
@@ -154,12 +163,13 @@ TEST(Comparison, SettingsAndCommandsThatDifferAreListed) {
 }
 
 TEST(Comparison, TheTableIsCsvThatASpreadsheetReads) {
-  Compared compared;
+  RunComparison compared;
   for (const char* name : {"=calm", "b, \"c\""}) {
     auto run = std::make_shared<compare::Run>();
     run->name = name;
-    run->figures = {{"events", "", name[0] == '=' ? 12345.0 : 6.5},
-                    {"x_ms p50", "ms", name[0] == '=' ? std::optional<double>(1.25) : std::nullopt}};
+    run->figures = {
+        {"events", "", name[0] == '=' ? 12345.0 : 6.5},
+        {"x_ms p50", "ms", name[0] == '=' ? std::optional<double>(1.25) : std::nullopt}};
     compared.runs.push_back(run);
   }
   EXPECT_EQ(compare::table_csv(compared, compare::figure_rows(compared, 0)),

@@ -10,19 +10,21 @@ namespace {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
-ExportResult finished(const ExportJob& job) {
+ExportResult finished(const ExportJobSpec& job) {
   Task task;
   return run_export(job, task);
 }
 
-ExportJob job_of(const record::Folder& folder, const std::string& to, bool force = false) {
-  ExportJob job;
-  job.from_path = folder / "a.run", job.to_path = to, job.force = force;
+ExportJobSpec job_of(const record::Folder& folder, const std::string& to, bool force = false) {
+  ExportJobSpec job;
+  job.from_path = folder / "a.run";
+  job.to_path = to;
+  job.force = force;
   if (to.ends_with(".json")) job.format = exports::find_format("json");
   return job;
 }
 
-TEST(ExportJob, WritesARunAndReportsTheCount) {
+TEST(ExportJobSpec, WritesARunAndReportsTheCount) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
   const auto done = finished(job_of(folder, folder / "a"));
@@ -31,7 +33,7 @@ TEST(ExportJob, WritesARunAndReportsTheCount) {
   EXPECT_TRUE(content(folder / "a/events.csv").starts_with("t_ns,id,kind"));
 }
 
-TEST(ExportJob, OverwritesOnlyWhenForced) {
+TEST(ExportJobSpec, OverwritesOnlyWhenForced) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
   std::ofstream(folder / "a.json") << "mine";
@@ -43,18 +45,19 @@ TEST(ExportJob, OverwritesOnlyWhenForced) {
   EXPECT_NE(content(folder / "a.json"), "mine");
 }
 
-TEST(ExportJob, ReportsErrors) {
+TEST(ExportJobSpec, ReportsErrors) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 3);
-  EXPECT_EQ(finished(job_of(folder, folder / "none/a.json")).error, "No such folder: " + (folder / "none") + ".");
-  ExportJob damaged = job_of(folder, folder / "b.json");
+  EXPECT_EQ(finished(job_of(folder, folder / "none/a.json")).error,
+            "No such folder: " + (folder / "none") + ".");
+  ExportJobSpec damaged = job_of(folder, folder / "b.json");
   std::ofstream(folder / "bad.run") << "nothing";
   damaged.from_path = folder / "bad.run";
   EXPECT_NE(finished(damaged).error.find("bad.run cannot be opened"), std::string::npos);
   EXPECT_FALSE(fs::exists(folder / "b.json"));
 }
 
-TEST(ExportJob, ACancelledExportLeavesNoFile) {
+TEST(ExportJobSpec, ACancelledExportLeavesNoFile) {
   const record::Folder folder;
   write_run(folder / "a.run", 5s, 0, 1, "lab", 50'000);
   Task task([&task] {
@@ -63,27 +66,31 @@ TEST(ExportJob, ACancelledExportLeavesNoFile) {
   const ExportResult result = run_export(job_of(folder, folder / "a.json"), task);
   EXPECT_TRUE(task.cancelled());
   EXPECT_EQ(result.error, "Export cancelled. Nothing was written.");
-  EXPECT_EQ(std::distance(fs::directory_iterator(folder.path()), fs::directory_iterator()), 1) << "only the run is there";
+  EXPECT_EQ(std::distance(fs::directory_iterator(folder.path()), fs::directory_iterator()), 1)
+      << "only the run is there";
 }
 
-TEST(ExportJob, OnlyTheRangeAskedForIsWritten) {
+TEST(ExportJobSpec, OnlyTheRangeAskedForIsWritten) {
   const record::Folder folder;
   write_run(folder / "a.run", 4s, 3);  // Commands at 1, 2, 3 s.
-  ExportJob job = job_of(folder, folder / "a.jsonl");
-  job.format = exports::find_format("json"), job.range = {core::kStart + 1500ms, core::kStart + 3500ms};
+  ExportJobSpec job = job_of(folder, folder / "a.jsonl");
+  job.format = exports::find_format("json");
+  job.range = {core::kStart + 1500ms, core::kStart + 3500ms};
   EXPECT_EQ(finished(job).events, 2u);
   EXPECT_EQ(content(folder / "a.jsonl").find("mark 0"), std::string::npos);
 }
 
-TEST(ExportJob, FileNamesAreSanitized) {
-  EXPECT_EQ(export_name("Split votes, at night", *exports::find_format("csv")), "Split-votes-at-night");
-  EXPECT_EQ(export_name("../../etc/passwd", *exports::find_format("json")), "etc-passwd.jsonl");
-  EXPECT_EQ(export_name("", *exports::find_format("csv")), "run");
-  EXPECT_EQ(export_name("\xe2\x80\xae"
-                        "gnp.exe",
-                        *exports::find_format("csv")),
+TEST(ExportJobSpec, FileNamesAreSanitized) {
+  EXPECT_EQ(export_file_name("Split votes, at night", *exports::find_format("csv")),
+            "Split-votes-at-night");
+  EXPECT_EQ(export_file_name("../../etc/passwd", *exports::find_format("json")),
+            "etc-passwd.jsonl");
+  EXPECT_EQ(export_file_name("", *exports::find_format("csv")), "run");
+  EXPECT_EQ(export_file_name("\xe2\x80\xae"
+                             "gnp.exe",
+                             *exports::find_format("csv")),
             "gnp.exe");
-  EXPECT_LT(export_name(std::string(5000, 'x'), *exports::find_format("csv")).size(), 200u);
+  EXPECT_LT(export_file_name(std::string(5000, 'x'), *exports::find_format("csv")).size(), 200u);
 }
 
 }  // namespace

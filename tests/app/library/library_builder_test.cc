@@ -17,7 +17,8 @@ class BackgroundBuilderTest : public testing::Test {
 
   // The script runs in the folder, and logs the library's name first.
   void start(const std::string& script, const std::vector<std::string>& libraries) {
-    const std::string command = folder_.file("build", "#!/bin/sh\ncd \"${0%/*}\"\necho $1 >>log\n" + script + "\n", true);
+    const std::string command =
+        folder_.file("build", "#!/bin/sh\ncd \"${0%/*}\"\necho $1 >>log\n" + script + "\n", true);
     builder_ = std::make_unique<library::BackgroundBuilder>(command, libraries);
   }
   bool reaches(const std::string& name, State state) const {
@@ -55,7 +56,10 @@ TEST_F(BackgroundBuilderTest, ReportsProgress) {
 }
 
 TEST_F(BackgroundBuilderTest, KeepsTheErrorAndRetriesOnlyWhenAsked) {
-  start("[ $1 = b ] || [ -e go ] || { printf '10 %%  building\\na.cc: error\\nThe disk is full.\\n' >&2; exit 1; }", {"a", "b"});
+  start(
+      "[ $1 = b ] || [ -e go ] || { printf '10 %%  building\\na.cc: error\\nThe disk is full.\\n' "
+      ">&2; exit 1; }",
+      {"a", "b"});
   ASSERT_TRUE(reaches("b", State::built));
   EXPECT_EQ(builder_->status("a").error, "a.cc: error\nThe disk is full.");
   EXPECT_EQ(builder_->request("a"), "the `a` mechanisms could not be built: The disk is full.");
@@ -66,7 +70,8 @@ TEST_F(BackgroundBuilderTest, KeepsTheErrorAndRetriesOnlyWhenAsked) {
 }
 
 TEST_F(BackgroundBuilderTest, AMissingCommandIsAFailure) {
-  builder_ = std::make_unique<library::BackgroundBuilder>(folder_ / "absent", std::vector<std::string>{"a"});
+  builder_ = std::make_unique<library::BackgroundBuilder>(folder_ / "absent",
+                                                          std::vector<std::string>{"a"});
   ASSERT_TRUE(reaches("a", State::failed));
   EXPECT_TRUE(program::has(builder_->status("a").error, "absent"));
 }

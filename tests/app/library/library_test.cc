@@ -25,7 +25,9 @@ unsigned mode_of(const std::string& path) {
   return ::stat(path.c_str(), &info) == 0 ? info.st_mode & 0777u : 0;
 }
 
-void write_text(const std::string& path, const std::string& text) { std::ofstream(path, std::ios::binary) << text; }
+void write_text(const std::string& path, const std::string& text) {
+  std::ofstream(path, std::ios::binary) << text;
+}
 
 Preferences with_theme(const std::string& theme) {
   Preferences preferences;
@@ -44,8 +46,8 @@ TEST(Library, FoldersAndFilesArePrivate) {
   const std::string run = made.library.new_run_path("raft-elections");
   write_run(run, 5s, 1);
   made.library.close_run(run);
-  made.library.keep_progress("raft-elections", {});
-  made.library.keep_preferences(with_theme("light"));
+  made.library.save_progress("raft-elections", {});
+  made.library.save_preferences(with_theme("light"));
   made.library.rename(run, "a name");
   EXPECT_EQ(mode_of(made.folders().data), 0700u);
   EXPECT_EQ(mode_of(made.folders().data + "/runs"), 0700u);
@@ -59,20 +61,21 @@ TEST(Library, FoldersAndFilesArePrivate) {
 TEST(Library, WarnsAndWorksInMemoryIfNothingIsWritable) {
   record::Folder folder;
   write_text(folder / "file", "");
-  for (const Folders& folders : {Folders{folder / "file/data", folder / "file/config"}, Folders{}}) {
+  for (const Folders& folders :
+       {Folders{folder / "file/data", folder / "file/config"}, Folders{}}) {
     Library library(folders);
-    EXPECT_NE(library.trouble(), "");
+    EXPECT_NE(library.storage_error(), "");
     EXPECT_EQ(library.new_run_path("raft-elections"), "");
-    library.keep_preferences(with_theme("light"));
+    library.save_preferences(with_theme("light"));
     EXPECT_EQ(library.load_preferences().theme, "light");
-    library.keep_progress("lab", with_steps(3));
+    library.save_progress("lab", with_steps(3));
     EXPECT_EQ(library.progress().at("lab").steps_done, 3u);
-    library.opened({"x.run", true, "x"});
-    EXPECT_EQ(library.recent().size(), 1u);
-    library.list_runs();
+    library.add_recent({"x.run", true, "x"});
+    EXPECT_EQ(library.recent_items().size(), 1u);
+    library.rescan_runs();
     library.wait();
     EXPECT_TRUE(library.runs().empty());
-    EXPECT_THROW(library.remove("x.run"), Refused);
+    EXPECT_THROW(library.remove("x.run"), StorageError);
   }
 }
 
@@ -100,8 +103,10 @@ TEST(Library, RunPathsNeverCollide) {
   MadeLibrary made;
   Library other(made.folders(), [&] { return made.now; });
   std::set<std::string> paths;
-  for (int i = 0; i < 5; ++i)
-    paths.insert(made.library.new_run_path("../../etc/a b\n")), paths.insert(other.new_run_path("../../etc/a b\n"));
+  for (int i = 0; i < 5; ++i) {
+    paths.insert(made.library.new_run_path("../../etc/a b\n"));
+    paths.insert(other.new_run_path("../../etc/a b\n"));
+  }
   EXPECT_EQ(paths.size(), 10u);
   for (const auto& path : paths) {
     EXPECT_EQ(fs::path(path).parent_path(), made.folders().data + "/runs");
@@ -129,8 +134,8 @@ TEST(Library, NamesNotesAndTagsOutliveTheWindow) {
   write_run(made.in_runs("a.run"), 5s, 1);
   made.list();
   made.library.rename(made.in_runs("a.run"), "The \"split\" vote \xff");
-  made.library.note(made.in_runs("a.run"), "S3 twice\nleads");
-  made.library.tag(made.in_runs("a.run"), {"odd", "", "odd", "for class"});
+  made.library.set_note(made.in_runs("a.run"), "S3 twice\nleads");
+  made.library.set_tags(made.in_runs("a.run"), {"odd", "", "odd", "for class"});
   EXPECT_EQ(made.library.runs()[0].note, "S3 twice\nleads") << "it shows at once";
   Library later(made.folders());
   MadeLibrary::list(later);
@@ -144,12 +149,14 @@ TEST(Library, NamesNotesAndTagsOutliveTheWindow) {
 
 TEST(Library, AnUnnamedRunIsNamedAfterItsLabAndStartTime) {
   MadeLibrary made;
-  const std::string path = made.in_runs("raft-elections-20261121-142234-2.run"), foreign = made.in_runs("from-a-friend.run");
+  const std::string path = made.in_runs("raft-elections-20261121-142234-2.run"),
+                    foreign = made.in_runs("from-a-friend.run");
   write_run(path, 5s, 1);
   write_run(foreign, 5s, 1);
   made.list();
   EXPECT_EQ(made.library.find(path)->name, "Lab, 14:22:34 (2)");
-  EXPECT_EQ(made.library.find(foreign)->name, "from-a-friend") << "a file from elsewhere keeps its name";
+  EXPECT_EQ(made.library.find(foreign)->name, "from-a-friend")
+      << "a file from elsewhere keeps its name";
   made.library.rename(path, "Mine");
   made.library.rename(path, "");
   EXPECT_EQ(made.library.find(path)->name, "Lab, 14:22:34 (2)");
@@ -160,15 +167,16 @@ TEST(Library, ADeletedRunIsRestoredWithItsMetadata) {
   const std::string run = made.in_runs("a.run");
   write_run(run, 5s, 1);
   made.list();
-  made.library.note(run, "mine");
+  made.library.set_note(run, "mine");
   made.library.remove(run);
   EXPECT_FALSE(fs::exists(run));
   EXPECT_TRUE(made.library.runs().empty());
   made.library.restore(run);
-  made.library.wait(), made.library.poll();
+  made.library.wait();
+  made.library.poll();
   ASSERT_EQ(made.library.runs().size(), 1u);
   EXPECT_EQ(made.library.runs()[0].note, "mine");
-  EXPECT_THROW(made.library.restore(run), Refused) << "it is not in the trash any more";
+  EXPECT_THROW(made.library.restore(run), StorageError) << "it is not in the trash any more";
 }
 
 TEST(Library, TheTrashIsEmptiedAfterThirtyDays) {
@@ -208,19 +216,21 @@ TEST(Library, AnotherWindowsRunIsRecordingUntilThatWindowDies) {
   EXPECT_TRUE(made.library.runs()[0].recording);
   EXPECT_FALSE(made.library.runs()[0].cut_off);
   EXPECT_EQ(made.library.runs()[0].lab, "lab");
-  EXPECT_THROW(made.library.remove(path), Refused);
-  EXPECT_THROW(made.library.take_over(path), Refused);
+  EXPECT_THROW(made.library.remove(path), StorageError);
+  EXPECT_THROW(made.library.recover_run(path), StorageError);
   ::kill(child, SIGKILL);
   ::waitpid(child, nullptr, 0);
   made.list();
   ASSERT_EQ(made.library.runs().size(), 1u);
   EXPECT_TRUE(made.library.runs()[0].cut_off);
   EXPECT_FALSE(made.library.runs()[0].recording);
-  made.library.take_over(path);
-  made.library.wait(), made.library.poll();
+  made.library.recover_run(path);
+  made.library.wait();
+  made.library.poll();
   EXPECT_FALSE(made.library.runs()[0].cut_off);
-  EXPECT_FALSE(fs::exists(marker_of(path)));
-  ::close(ready[0]), ::close(ready[1]);
+  EXPECT_FALSE(fs::exists(recording_marker_path(path)));
+  ::close(ready[0]);
+  ::close(ready[1]);
 }
 
 TEST(Library, AnInterruptedRunIsRecoveredWhenItIsTakenOver) {
@@ -228,13 +238,22 @@ TEST(Library, AnInterruptedRunIsRecoveredWhenItIsTakenOver) {
   const std::string path = made.in_runs("cut.run");
   const pid_t child = ::fork();
   if (child == 0) {
-    record::RunHeader header{"test", "lab", "# Lab", "simulated", 7, {}, record::Level::bodies, {{1, "S1", "raft", "servers"}}};
+    record::RunHeader header{"test",
+                             "lab",
+                             "# Lab",
+                             "simulated",
+                             7,
+                             {},
+                             record::DetailLevel::bodies,
+                             {{1, "S1", "raft", "servers"}}};
     record::Recording recording(header);
-    hold_marker(path);
+    create_recording_marker(path);
     record::RunStore store(recording, path);
     for (std::uint64_t i = 1; i <= 1000; ++i)
-      recording.on_event({core::kStart + std::chrono::milliseconds(i), i, record::EventKind::restart, 1, 0, 0, 0, 0}, {});
-    while (store.stored() < 1000) ::usleep(1000);
+      recording.on_event({core::kStart + std::chrono::milliseconds(i), i,
+                          record::EventKind::restart, 1, 0, 0, 0, 0},
+                         {});
+    while (store.stored_rows() < 1000) ::usleep(1000);
     ::kill(::getpid(), SIGKILL);
   }
   ::waitpid(child, nullptr, 0);
@@ -243,10 +262,11 @@ TEST(Library, AnInterruptedRunIsRecoveredWhenItIsTakenOver) {
   ASSERT_EQ(made.library.runs().size(), 1u);
   EXPECT_TRUE(made.library.runs()[0].cut_off);
   EXPECT_EQ(made.library.runs()[0].events, 1000u) << "what is only in the log counts, too";
-  made.library.take_over(path);
+  made.library.recover_run(path);
   EXPECT_FALSE(fs::exists(path + "-wal"));
-  EXPECT_FALSE(fs::exists(marker_of(path)));
-  made.library.wait(), made.library.poll();
+  EXPECT_FALSE(fs::exists(recording_marker_path(path)));
+  made.library.wait();
+  made.library.poll();
   EXPECT_EQ(made.library.runs()[0].events, 1000u);
 }
 
@@ -260,7 +280,7 @@ TEST(Library, DamagedRunsAreListedWithAReasonAndDamagedIndexesAreSetAside) {
   write_text(made.folders().config + "/preferences.json", std::string(100'000, '['));
   Library library(made.folders());
   EXPECT_EQ(library.load_preferences(), Preferences{});
-  library.recent();
+  library.recent_items();
   MadeLibrary::list(library);
   ASSERT_EQ(library.runs().size(), 3u);
   for (const RunEntry& run : library.runs())
@@ -268,9 +288,9 @@ TEST(Library, DamagedRunsAreListedWithAReasonAndDamagedIndexesAreSetAside) {
   EXPECT_TRUE(fs::exists(made.folders().data + "/runs.json.damaged-1"));
   EXPECT_TRUE(fs::exists(made.folders().config + "/preferences.json.damaged-1"));
   std::string said;
-  for (const auto& words : library.take_said()) said += words + "\n";
+  for (const auto& words : library.take_notices()) said += words + "\n";
   EXPECT_NE(said.find("preferences.json was damaged; it was moved to"), std::string::npos) << said;
-  EXPECT_EQ(library.trouble(), "");
+  EXPECT_EQ(library.storage_error(), "");
 }
 
 TEST(Library, AFileWithAnyByteChangedIsListedOrNamedAsDamaged) {
@@ -278,7 +298,9 @@ TEST(Library, AFileWithAnyByteChangedIsListedOrNamedAsDamaged) {
   write_run(made.in_runs("good.run"), 5s, 20);
   const std::string whole = content(made.in_runs("good.run"));
   std::uint32_t seed = 99;
-  const auto chance = [&](std::size_t below) { return ((seed = seed * 1664525u + 1013904223u) >> 8) % below; };
+  const auto chance = [&](std::size_t below) {
+    return ((seed = seed * 1664525u + 1013904223u) >> 8) % below;
+  };
   for (int i = 0; i < 200; ++i) {
     std::string mutant = whole;
     for (int byte = 0; byte < 1 + i % 20; ++byte)
@@ -295,9 +317,11 @@ TEST(Library, AFileWithAnyByteChangedIsListedOrNamedAsDamaged) {
 
 TEST(Library, OddButWellFormedFilesKeepTheirDefaults) {
   MadeLibrary made;
-  write_text(made.folders().config + "/preferences.json",
-             R"({"scale": 1e30, "theme": 7, "width": -5, "left": "wide", "plots": {"a": [1]}, "newer": {"x": 1}})");
-  write_text(made.folders().data + "/progress.json", R"({"lab": 3, "other": {"answers": [[1], [0, 0, 2]], "steps_done": -1}})");
+  write_text(
+      made.folders().config + "/preferences.json",
+      R"({"scale": 1e30, "theme": 7, "width": -5, "left": "wide", "plots": {"a": [1]}, "newer": {"x": 1}})");
+  write_text(made.folders().data + "/progress.json",
+             R"({"lab": 3, "other": {"answers": [[1], [0, 0, 2]], "steps_done": -1}})");
   write_text(made.folders().data + "/runs.json", R"({"runs": "none", "trash": 5})");
   write_run(made.in_runs("a.run"), 5s, 1);
   Library library(made.folders());
@@ -315,8 +339,9 @@ TEST(Library, OddButWellFormedFilesKeepTheirDefaults) {
   library.restore(made.in_runs("a.run"));
   Preferences changed = preferences;
   changed.theme = "light";
-  library.keep_preferences(changed);
-  EXPECT_NE(content(made.folders().config + "/preferences.json").find("\"newer\""), std::string::npos)
+  library.save_preferences(changed);
+  EXPECT_NE(content(made.folders().config + "/preferences.json").find("\"newer\""),
+            std::string::npos)
       << "what a newer program wrote stays";
 }
 
@@ -325,14 +350,15 @@ TEST(Library, TheLastPositionIsKeptAndAnInvalidOneMeansTheStart) {
   Preferences there = made.library.load_preferences();
   there.last = {"/runs/a.run", "Elections", core::kStart + 12'480ms, "S3", "node:S3"};
   there.report_seen = "crash-20261121-170400-7.txt";
-  made.library.keep_preferences(there);
+  made.library.save_preferences(there);
   EXPECT_EQ(Library(made.folders()).load_preferences(), there);
-  write_text(made.folders().config + "/preferences.json", R"({"last": {"run": 5, "at": -7, "title": "T"}, "report_seen": []})");
+  write_text(made.folders().config + "/preferences.json",
+             R"({"last": {"run": 5, "at": -7, "title": "T"}, "report_seen": []})");
   const Preferences odd = Library(made.folders()).load_preferences();
-  EXPECT_EQ(odd.last, (LastLook{"", "T", core::kStart, "", ""}));
+  EXPECT_EQ(odd.last, (LastView{"", "T", core::kStart, "", ""}));
   EXPECT_EQ(odd.report_seen, "");
   write_text(made.folders().config + "/preferences.json", R"({"last": [1]})");
-  EXPECT_EQ(Library(made.folders()).load_preferences().last, LastLook{});
+  EXPECT_EQ(Library(made.folders()).load_preferences().last, LastView{});
 }
 
 TEST(Library, OnlyUserLabsAndRunsGoToTheTrash) {
@@ -346,9 +372,9 @@ TEST(Library, OnlyUserLabsAndRunsGoToTheTrash) {
   made.library.restore(mine);
   EXPECT_EQ(content(mine), "# Mine\n");
   write_text(labs + "/notes.txt", "");
-  for (const std::string& other :
-       {labs + "/notes.txt", made.folders().data + "/progress.json", std::string("raft-elections"), labs + "/../labs/mine.md"})
-    EXPECT_THROW(made.library.remove_lab(other), Refused) << other;
+  for (const std::string& other : {labs + "/notes.txt", made.folders().data + "/progress.json",
+                                   std::string("raft-elections"), labs + "/../labs/mine.md"})
+    EXPECT_THROW(made.library.remove_lab(other), StorageError) << other;
   // After 30 days it is gone.
   made.library.remove_lab(mine);
   made.now += 31 * 86'400;
@@ -365,16 +391,17 @@ TEST(Library, ARunReportsItsStartTimeAndLab) {
                                  "simulated",
                                  1,
                                  {},
-                                 record::Level::bodies,
+                                 record::DetailLevel::bodies,
                                  {{1, "S1", "raft", "servers"}}});
-    recording.began(record::WallTime(std::chrono::seconds(1'795'281'852)));
+    recording.wall_start(record::WallTime(std::chrono::seconds(1'795'281'852)));
     const record::RunStore store(recording, made.in_runs("a.run"));
   }
   write_run(made.in_runs("before.run"), 5s, 1);
   made.list();
   EXPECT_EQ(made.library.find(made.in_runs("a.run"))->began, 1'795'281'852);
   EXPECT_EQ(made.library.find(made.in_runs("a.run"))->lab_title, "Electing a leader");
-  EXPECT_EQ(made.library.find(made.in_runs("before.run"))->began, 0) << "its file is of before that was kept";
+  EXPECT_EQ(made.library.find(made.in_runs("before.run"))->began, 0)
+      << "its file is of before that was kept";
 }
 
 TEST(Library, TwoWindowsDoNotUndoEachOther) {
@@ -383,14 +410,16 @@ TEST(Library, TwoWindowsDoNotUndoEachOther) {
   write_run(made.in_runs("a.run"), 5s, 1);
   write_run(made.in_runs("b.run"), 5s, 1);
   Preferences mine = made.library.load_preferences(), theirs = other.load_preferences();
-  mine.theme = "light", made.library.keep_preferences(mine);
-  theirs.left = 0.5f, other.keep_preferences(theirs);
-  made.library.keep_progress("x", with_steps(1));
-  other.keep_progress("y", with_steps(2));
+  mine.theme = "light";
+  made.library.save_preferences(mine);
+  theirs.left = 0.5f;
+  other.save_preferences(theirs);
+  made.library.save_progress("x", with_steps(1));
+  other.save_progress("y", with_steps(2));
   made.library.rename(made.in_runs("a.run"), "A");
   other.rename(made.in_runs("b.run"), "B");
-  made.library.opened({"a", true, "A"});
-  other.opened({"b", true, "B"});
+  made.library.add_recent({"a", true, "A"});
+  other.add_recent({"b", true, "B"});
   Library third(made.folders());
   EXPECT_EQ(third.load_preferences().theme, "light");
   EXPECT_EQ(third.load_preferences().left, 0.5f);
@@ -399,7 +428,7 @@ TEST(Library, TwoWindowsDoNotUndoEachOther) {
   std::set<std::string> names;
   for (const auto& run : third.runs()) names.insert(run.name);
   EXPECT_EQ(names, (std::set<std::string>{"A", "B"}));
-  EXPECT_EQ(third.recent(), (std::vector<Recent>{{"b", true, "B"}, {"a", true, "A"}}));
+  EXPECT_EQ(third.recent_items(), (std::vector<RecentItem>{{"b", true, "B"}, {"a", true, "A"}}));
 }
 
 TEST(Library, AThousandRunsAreListedFromTheCache) {
@@ -430,17 +459,20 @@ TEST(Library, AFileFromElsewhereIsCopiedAndARefusedOneIsNamed) {
   MadeLibrary made;
   write_run(made.folder / "friend.run", 5s, 1, 9);
   write_text(made.folder / "song.mp3", "la la la");
-  made.library.import({made.folder / "friend.run", made.folder / "song.mp3", made.folder / "nothing"});
-  made.library.wait(), made.library.poll();
+  made.library.import(
+      {made.folder / "friend.run", made.folder / "song.mp3", made.folder / "nothing"});
+  made.library.wait();
+  made.library.poll();
   ASSERT_EQ(made.library.runs().size(), 1u);
   EXPECT_EQ(made.library.runs()[0].seed, 9u);
   EXPECT_EQ(mode_of(made.library.runs()[0].path), 0600u);
   EXPECT_TRUE(fs::exists(made.folder / "friend.run"));
-  const auto said = made.library.take_said();
+  const auto said = made.library.take_notices();
   ASSERT_EQ(said.size(), 2u);
   EXPECT_NE(said[0].find("song.mp3"), std::string::npos) << said[0];
   made.library.import({made.folder / "friend.run"});
-  made.library.wait(), made.library.poll();
+  made.library.wait();
+  made.library.poll();
   EXPECT_EQ(made.library.runs().size(), 2u) << "never over one that is there";
 }
 
@@ -448,23 +480,27 @@ TEST(Library, ACopyThatIsCancelledLeavesNothing) {
   record::Folder folder;
   write_text(folder / "large", std::string(5 << 20, 'x'));
   int told = 0;
-  EXPECT_THROW(copy_file(folder / "large", folder / "copy", [&](double) { return ++told < 3; }), Refused);
+  EXPECT_THROW(copy_file(folder / "large", folder / "copy", [&](double) { return ++told < 3; }),
+               StorageError);
   EXPECT_EQ(told, 3);
 }
 
 TEST(Library, RecentKeepsTheLastTwelveWithoutDuplicates) {
   MadeLibrary made;
-  for (int i = 0; i < 20; ++i) made.library.opened({std::to_string(i % 15), true, "n"});
-  const auto recent = made.library.recent();
+  for (int i = 0; i < 20; ++i) made.library.add_recent({std::to_string(i % 15), true, "n"});
+  const auto recent = made.library.recent_items();
   ASSERT_EQ(recent.size(), 12u);
   EXPECT_EQ(recent[0].path, "4");
-  EXPECT_EQ(std::count_if(recent.begin(), recent.end(), [](const Recent& r) { return r.path == "4"; }), 1);
+  EXPECT_EQ(std::count_if(recent.begin(), recent.end(),
+                          [](const RecentItem& r) { return r.path == "4"; }),
+            1);
 }
 
-// field.md, section 8: kill -9 while settings are being saved, 100 times. They always load, and no partial file replaces them.
+// field.md, section 8: kill -9 while settings are being saved, 100 times. They always load, and no
+// partial file replaces them.
 TEST(Library, SettingsLoadAfterAKillAtAnyMoment) {
   MadeLibrary made;
-  made.library.keep_preferences(with_theme("before"));
+  made.library.save_preferences(with_theme("before"));
   std::uint32_t seed = 12345;
   int changed = 0;
   for (int kill = 0; kill < 100; ++kill) {
@@ -473,9 +509,10 @@ TEST(Library, SettingsLoadAfterAKillAtAnyMoment) {
       Library theirs(made.folders());
       Preferences preferences = theirs.load_preferences();
       for (int i = 0;; ++i) {
-        preferences.theme = "theme-" + std::to_string(i), preferences.width = 1000 + i % 1000;
-        theirs.keep_preferences(preferences);
-        theirs.keep_progress("lab", with_steps(static_cast<std::size_t>(i)));
+        preferences.theme = "theme-" + std::to_string(i);
+        preferences.width = 1000 + i % 1000;
+        theirs.save_preferences(preferences);
+        theirs.save_progress("lab", with_steps(static_cast<std::size_t>(i)));
       }
     }
     seed = seed * 1664525u + 1013904223u;
@@ -486,8 +523,8 @@ TEST(Library, SettingsLoadAfterAKillAtAnyMoment) {
     const Preferences loaded = after.load_preferences();
     EXPECT_TRUE(loaded.theme == "before" || loaded.theme.starts_with("theme-")) << loaded.theme;
     changed += loaded.theme.starts_with("theme-") ? 1 : 0;
-    EXPECT_TRUE(after.take_said().empty());
-    EXPECT_EQ(after.trouble(), "");
+    EXPECT_TRUE(after.take_notices().empty());
+    EXPECT_EQ(after.storage_error(), "");
   }
   EXPECT_GT(changed, 10) << "the kills came too early to try anything";
 }

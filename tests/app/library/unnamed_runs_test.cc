@@ -24,12 +24,15 @@ struct UnnamedRuns : testing::Test {
     one = made.library.runs()[0].bytes;
   }
   void age(std::size_t i) const {
-    std::filesystem::last_write_time(runs[i], std::filesystem::file_time_type::clock::now() - 1h + i * 1min);
+    std::filesystem::last_write_time(runs[i],
+                                     std::filesystem::file_time_type::clock::now() - 1h + i * 1min);
   }
-  // Scans the folder and then prunes it, as the window does. Returns which runs are left, such as 011.
+  // Scans the folder and then prunes it, as the window does. Returns which runs are left, such as
+  // 011.
   std::string left(std::uint64_t limit, const std::vector<std::string>& open = {}) {
     made.list();
-    const std::size_t before = made.library.runs().size(), deleted = made.library.limit_unnamed(limit, open);
+    const std::size_t before = made.library.runs().size(),
+                      deleted = made.library.prune_unnamed_runs(limit, open);
     std::string all;
     for (const auto& run : runs) all += std::filesystem::exists(run) ? '1' : '0';
     EXPECT_EQ(made.library.runs().size(), before - deleted);
@@ -57,9 +60,9 @@ TEST_F(UnnamedRuns, WithoutALimitAllStay) {
 TEST_F(UnnamedRuns, NamedAnnotatedTaggedBookmarkedAndOpenRunsStay) {
   make(7);
   made.library.rename(runs[0], "the one with the bug");
-  made.library.note(runs[1], "look at 3 s");
-  made.library.tag(runs[2], {"raft"});
-  record::keep_bookmarks(runs[3], {{core::kStart + 1s, "here", false}});
+  made.library.set_note(runs[1], "look at 3 s");
+  made.library.set_tags(runs[2], {"raft"});
+  record::save_bookmarks(runs[3], {{core::kStart + 1s, "here", false}});
   age(3);
   EXPECT_EQ(left(1, {runs[4]}), "1111101");
   EXPECT_EQ(bytes_of_unnamed(made.library.runs()), one * 2);
@@ -67,15 +70,16 @@ TEST_F(UnnamedRuns, NamedAnnotatedTaggedBookmarkedAndOpenRunsStay) {
 
 TEST_F(UnnamedRuns, AnotherWindowsBookmarkCountsEvenIfNewerThanTheList) {
   make(3);
-  record::keep_bookmarks(runs[0], {{core::kStart + 1s, "here", false}});
-  made.library.limit_unnamed(1, {});
+  record::save_bookmarks(runs[0], {{core::kStart + 1s, "here", false}});
+  made.library.prune_unnamed_runs(1, {});
   EXPECT_TRUE(std::filesystem::exists(runs[0]));
   EXPECT_FALSE(std::filesystem::exists(runs[1]));
 }
 
 TEST_F(UnnamedRuns, RecordingAndInterruptedRunsStay) {
   make(2);
-  const std::string now = made.library.new_run_path("raft-elections"), cut = made.in_runs("raft-elections-20261224-000000.run");
+  const std::string now = made.library.new_run_path("raft-elections"),
+                    cut = made.in_runs("raft-elections-20261224-000000.run");
   write_run(now, 5s, 2);
   write_run(cut, 5s, 2);
   std::ofstream(cut + ".open") << "1\n";
@@ -104,7 +108,7 @@ TEST_F(UnnamedRuns, RunsWhoseNamesWereLostStay) {
   EXPECT_EQ(left(1), "111");
   Library next(made.folders());
   MadeLibrary::list(next);
-  EXPECT_EQ(next.limit_unnamed(1, {}), 0u) << "nor by the next window";
+  EXPECT_EQ(next.prune_unnamed_runs(1, {}), 0u) << "nor by the next window";
 }
 
 }  // namespace

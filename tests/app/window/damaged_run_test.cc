@@ -1,7 +1,8 @@
-// Runs whose file turns out to be damaged or invalid only when it is read: the window reports it and keeps working.
+// Runs whose file turns out to be damaged or invalid only when it is read: the window reports it
+// and keeps working.
 #include <atomic>
 
-#include "app/window/platform/stage.h"
+#include "app/window/platform/headless_ui.h"
 #include "app/window/shell/shell.h"
 #include "imgui.h"
 #include "labs/engine/record/open_run.h"
@@ -14,10 +15,12 @@ namespace {
 // A file that is valid until the test damages it.
 class Torn : public record::ChunkSource {
  public:
-  Torn(std::shared_ptr<const record::Recording> whole, const std::atomic<bool>& torn) : whole_(std::move(whole)), torn_(torn) {}
+  Torn(std::shared_ptr<const record::Recording> whole, const std::atomic<bool>& torn)
+      : whole_(std::move(whole)), torn_(torn) {}
   std::shared_ptr<const record::Chunk> load(std::size_t index) override {
     if (torn_)
-      throw record::BadRun("torn.run is damaged: event " + std::to_string(index * record::kChunkRows) + " cannot be read");
+      throw record::BadRun("torn.run is damaged: event " +
+                           std::to_string(index * record::kChunkRows) + " cannot be read");
     return whole_->chunk_of(index * record::kChunkRows);
   }
 
@@ -28,14 +31,22 @@ class Torn : public record::ChunkSource {
 
 // More chunks than are cached, and no memory to keep them in.
 std::shared_ptr<const record::Recording> run_of(const std::atomic<bool>& is_torn) {
-  const record::RunHeader header{
-      "test", "raft-elections", "# Lab", "simulated", 1, {}, record::Level::bodies, {{1, "S1", "raft", "servers"}}};
+  const record::RunHeader header{"test",
+                                 "raft-elections",
+                                 "# Lab",
+                                 "simulated",
+                                 1,
+                                 {},
+                                 record::DetailLevel::bodies,
+                                 {{1, "S1", "raft", "servers"}}};
   auto whole = std::make_shared<record::Recording>(header);
   std::vector<core::Time> times;
   const std::size_t rows = 12 * record::kChunkRows;
   for (std::size_t i = 0; i < rows; ++i) {
     record::Event event;
-    event.at = core::kStart + std::chrono::microseconds(i), event.id = i + 1, event.kind = record::EventKind::note,
+    event.at = core::kStart + std::chrono::microseconds(i);
+    event.id = i + 1;
+    event.kind = record::EventKind::note;
     event.node = 1;
     if (i % record::kChunkRows == 0) times.push_back(event.at);
     whole->on_event(event, {});
@@ -45,7 +56,7 @@ std::shared_ptr<const record::Recording> run_of(const std::atomic<bool>& is_torn
 }
 
 // Text that stays on the screen for a while.
-bool says(const Stage& stage, const std::string& words) {
+bool says(const HeadlessUi& stage, const std::string& words) {
   for (const auto& probe : stage.probes())
     if (probe.name.starts_with("said:") && probe.name.find(words) != std::string::npos) return true;
   return false;
@@ -53,20 +64,21 @@ bool says(const Stage& stage, const std::string& words) {
 
 TEST(DamagedRun, IsClosedWithAMessageWhenAFrameCannotReadIt) {
   std::atomic<bool> is_torn{false};
-  Stage stage(1600, 1000);
+  HeadlessUi stage(1600, 1000);
   Shell shell({[] {}, {}, {}, "test", {}});
   const auto frame = [&] { stage.frame([&] { shell.draw(1.0 / 60); }); };
   shell.open(std::make_unique<session::Session>(run_of(is_torn)));
   for (int i = 0; i < 2000 && (shell.player()->view().indexed < 1 || shell.busy()); ++i) frame();
   ASSERT_NE(shell.player(), nullptr);
   is_torn = true;
-  shell.want(Show{"events"});
+  shell.enqueue(ShowPanel{"events"});
   for (int i = 0; i < 20 && shell.player() != nullptr; ++i) {
-    shell.want(Seek{core::kStart + std::chrono::milliseconds(10 * i)});
+    shell.enqueue(Seek{core::kStart + std::chrono::milliseconds(10 * i)});
     frame();
   }
   EXPECT_EQ(shell.player(), nullptr);
-  for (int i = 0; i < 3; ++i) frame();  // All windows, groups and colours were ended: ImGui would complain.
+  // All windows, groups and colors were ended: ImGui would complain.
+  for (int i = 0; i < 3; ++i) frame();
   EXPECT_TRUE(says(stage, "torn.run is damaged"));
 }
 
@@ -80,14 +92,19 @@ TEST(DamagedRun, NamesItsInvalidCommand) {
                                  "simulated",
                                  1,
                                  {},
-                                 record::Level::bodies,
+                                 record::DetailLevel::bodies,
                                  {{1, "S1", "raft", "servers"}}});
     record::RunStore store(recording, folder / "odd.run");
     record::Event event;
-    event.id = 1, event.kind = record::EventKind::command;
+    event.id = 1;
+    event.kind = record::EventKind::command;
     const std::string words = "frobnicate %s ## \x01";
-    recording.on_event(event, core::BytesView(reinterpret_cast<const std::uint8_t*>(words.data()), words.size()));
-    event.id = 2, event.at = core::kStart + 1s, event.kind = record::EventKind::note, event.node = 1;
+    recording.on_event(
+        event, core::BytesView(reinterpret_cast<const std::uint8_t*>(words.data()), words.size()));
+    event.id = 2;
+    event.at = core::kStart + 1s;
+    event.kind = record::EventKind::note;
+    event.node = 1;
     recording.on_event(event, {});
   }
   Playing play(std::make_unique<session::Session>(record::open_run(folder / "odd.run")));
@@ -95,9 +112,10 @@ TEST(DamagedRun, NamesItsInvalidCommand) {
   ASSERT_EQ(play.said.size(), 1u);
   EXPECT_NE(play.said.front().find("frobnicate"), std::string::npos) << play.said.front();
   // A branch that cannot be created reports an error, and cannot be branched from.
-  play.want(GuideRestart{1});
+  play.want(GuideRestartStep{1});
   play.rest();
-  EXPECT_NE(play.view().status.trouble.find("frobnicate"), std::string::npos) << play.view().status.trouble;
+  EXPECT_NE(play.view().status.trouble.find("frobnicate"), std::string::npos)
+      << play.view().status.trouble;
   play.want(Fork{core::kStart + 1s});
   EXPECT_NE(play.said.back().find("frobnicate"), std::string::npos) << play.said.back();
 }

@@ -1,9 +1,8 @@
 // No input is lost, however low the frame rate.
-#include "app/window/platform/input.h"
-
 #include <gtest/gtest.h>
 
-#include "app/window/platform/stage.h"
+#include "app/window/platform/headless_ui.h"
+#include "app/window/platform/input_queue.h"
 #include "app/window/widgets/widgets.h"
 #include "imgui.h"
 
@@ -12,7 +11,7 @@ namespace {
 
 class AButton {
  public:
-  explicit AButton(Stage& stage) : stage_(stage) {}
+  explicit AButton(HeadlessUi& stage) : stage_(stage) {}
   void frame() {
     stage_.frame([this] {
       ImGui::SetNextWindowPos({0, 0});
@@ -27,36 +26,42 @@ class AButton {
   int pressed = 0, f5 = 0;
 
  private:
-  Stage& stage_;
+  HeadlessUi& stage_;
 };
 
 // Draws frames until all input and its effects have been processed.
-void see_all(Stage& stage, AButton& window) {
-  while (stage.input.waiting()) window.frame();
+void see_all(HeadlessUi& stage, AButton& window) {
+  while (stage.input.has_pending()) window.frame();
   window.frame();
 }
 
-TEST(Input, ClicksWithinOneFrameAreAllFound) {
-  Stage stage(300, 200);
+TEST(InputQueue, ClicksWithinOneFrameAreAllFound) {
+  HeadlessUi stage(300, 200);
   AButton window(stage);
   window.frame();
   stage.input.move(40, 30);
-  for (int i = 0; i < 20; ++i) stage.input.button(0, true), stage.input.button(0, false);
+  for (int i = 0; i < 20; ++i) {
+    stage.input.button(0, true);
+    stage.input.button(0, false);
+  }
   see_all(stage, window);
   EXPECT_EQ(window.pressed, 20);
 }
 
-TEST(Input, AKeyThatGoesDownAndUpBetweenTwoFramesIsFound) {
-  Stage stage(300, 200);
+TEST(InputQueue, AKeyThatGoesDownAndUpBetweenTwoFramesIsFound) {
+  HeadlessUi stage(300, 200);
   AButton window(stage);
   window.frame();
-  for (int i = 0; i < 20; ++i) stage.input.key(kF5, true), stage.input.key(kF5, false);
+  for (int i = 0; i < 20; ++i) {
+    stage.input.key(kF5, true);
+    stage.input.key(kF5, false);
+  }
   see_all(stage, window);
   EXPECT_EQ(window.f5, 20);
 }
 
-TEST(Input, AClickKeepsItsPositionAfterTheMouseMovesOn) {
-  Stage stage(300, 200);
+TEST(InputQueue, AClickKeepsItsPositionAfterTheMouseMovesOn) {
+  HeadlessUi stage(300, 200);
   AButton window(stage);
   window.frame();
   for (int i = 0; i < 10; ++i) {
@@ -65,13 +70,13 @@ TEST(Input, AClickKeepsItsPositionAfterTheMouseMovesOn) {
     stage.input.button(0, false);
     stage.input.move(250, 180);
   }
-  while (stage.input.waiting()) window.frame();
+  while (stage.input.has_pending()) window.frame();
   EXPECT_EQ(window.pressed, 10);
 }
 
 // Letters, and keys that change the text, in the order in which they were pressed.
-TEST(Input, WhatIsTypedWithinOneFrameIsTypedInOrder) {
-  Stage stage(300, 200);
+TEST(InputQueue, WhatIsTypedWithinOneFrameIsTypedInOrder) {
+  HeadlessUi stage(300, 200);
   char text[20] = "";
   const auto frame = [&] {
     stage.frame([&] {
@@ -81,24 +86,29 @@ TEST(Input, WhatIsTypedWithinOneFrameIsTypedInOrder) {
       ImGui::End();
     });
   };
-  frame(), frame();
+  frame();
+  frame();
   const auto type = [&](int key, unsigned int character) {
     stage.input.key(key, true);
     if (character != 0) stage.input.character(character);
     stage.input.key(key, false);
   };
-  type(kX, 'x'), type(kBackspace, 0), type(kY, 'y'), type(kLeft, 0), type(kZ, 'z');
-  while (stage.input.waiting()) frame();
+  type(kX, 'x');
+  type(kBackspace, 0);
+  type(kY, 'y');
+  type(kLeft, 0);
+  type(kZ, 'z');
+  while (stage.input.has_pending()) frame();
   frame();
   EXPECT_STREQ(text, "zy");
 }
 
-TEST(Input, LosingFocusReleasesEverything) {
-  Stage stage(300, 200);
+TEST(InputQueue, LosingFocusReleasesEverything) {
+  HeadlessUi stage(300, 200);
   AButton window(stage);
   stage.input.key(kCtrl, true);
   stage.input.button(0, true);
-  while (stage.input.waiting()) window.frame();
+  while (stage.input.has_pending()) window.frame();
   EXPECT_TRUE(ImGui::GetIO().KeyCtrl);
   stage.input.release_all();
   window.frame();

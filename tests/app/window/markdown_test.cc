@@ -11,15 +11,19 @@ using guide::read_markdown;
 using Style = Span::Style;
 
 // Every letter is 10 pixels wide.
-Measures letters() {
-  Measures measures;
-  measures.width = [](std::string_view words, Style) { return 10.0f * static_cast<float>(words.size()); };
-  measures.line = 20, measures.paragraph = 12, measures.indent = 20;
+TextMetrics letters() {
+  TextMetrics measures;
+  measures.width = [](std::string_view words, Style) {
+    return 10.0f * static_cast<float>(words.size());
+  };
+  measures.line = 20;
+  measures.paragraph = 12;
+  measures.indent = 20;
   return measures;
 }
 
 TEST(Markdown, BreaksLinesBetweenWordsAndNoPieceReachesBeyondTheEdge) {
-  const Prose prose = lay_out(read_markdown("aaa bbb ccc dddddddddddd"), 75, letters());
+  const TextLayout prose = lay_out(read_markdown("aaa bbb ccc dddddddddddd"), 75, letters());
   for (const auto& piece : prose.pieces) EXPECT_LE(piece.x + piece.width, 75) << piece.words;
   ASSERT_GE(prose.pieces.size(), 5u);
   EXPECT_EQ(prose.pieces[1].x, 40);             // After `aaa` and a space.
@@ -29,7 +33,7 @@ TEST(Markdown, BreaksLinesBetweenWordsAndNoPieceReachesBeyondTheEdge) {
 }
 
 TEST(Markdown, AddsNoExtraSpaces) {
-  const Prose prose = lay_out(read_markdown("say `heal`, then"), 500, letters());
+  const TextLayout prose = lay_out(read_markdown("say `heal`, then"), 500, letters());
   ASSERT_EQ(prose.pieces.size(), 4u);
   EXPECT_EQ(prose.pieces[2].words, ",");
   EXPECT_EQ(prose.pieces[2].x, prose.pieces[1].x + prose.pieces[1].width);
@@ -37,24 +41,25 @@ TEST(Markdown, AddsNoExtraSpaces) {
 }
 
 TEST(Markdown, KeepsCodeInOnePieceWhereItFitsIntoALine) {
-  const Prose prose = lay_out(read_markdown("give `isolate leader` now"), 180, letters());
+  const TextLayout prose = lay_out(read_markdown("give `isolate leader` now"), 180, letters());
   ASSERT_EQ(prose.pieces.size(), 3u);
   EXPECT_EQ(prose.pieces[1].words, "isolate leader");
   EXPECT_EQ(prose.pieces[1].y, 20);
 }
 
 TEST(Markdown, PunctuationStaysWithItsCode) {
-  const Prose prose = lay_out(read_markdown("say `heal`."), 80, letters());
+  const TextLayout prose = lay_out(read_markdown("say `heal`."), 80, letters());
   ASSERT_EQ(prose.pieces.size(), 3u);
   EXPECT_EQ(prose.pieces[2].y, prose.pieces[1].y);
-  const Prose brackets = lay_out(read_markdown("say (`heal`)"), 80, letters());
+  const TextLayout brackets = lay_out(read_markdown("say (`heal`)"), 80, letters());
   for (std::size_t i = 1; i < 4; ++i) EXPECT_EQ(brackets.pieces.at(i).y, 20) << i;
 }
 
 TEST(Markdown, BreaksLongCodeBetweenItsNames) {
   const auto lines = [](float width) {
     std::string all;
-    for (const Piece& piece : lay_out(read_markdown("`set raft.flaw.forget_the_log=0.25`"), width, letters()).pieces)
+    for (const TextRun& piece :
+         lay_out(read_markdown("`set raft.flaw.forget_the_log=0.25`"), width, letters()).pieces)
       all += piece.words + "|";
     return all;
   };
@@ -64,8 +69,8 @@ TEST(Markdown, BreaksLongCodeBetweenItsNames) {
 }
 
 TEST(Markdown, TextIsNotTreatedAsAFormatString) {
-  Stage stage(400, 300);
-  Tester tester(stage, [] { markdown("100%s **of %n** and `set x=%d`"); });
+  HeadlessUi stage(400, 300);
+  Tester tester(stage, [] { draw_markdown("100%s **of %n** and `set x=%d`"); });
   tester.frame();
   EXPECT_TRUE(tester.sees("text:100%s")) << tester.all();
   EXPECT_TRUE(tester.sees("text:set x=%d")) << tester.all();
@@ -74,14 +79,14 @@ TEST(Markdown, TextIsNotTreatedAsAFormatString) {
 
 TEST(Markdown, ACommandThatTakesSeveralLinesCanBeClickedOnEachOfThem) {
   const std::string command = "set servers.flaw.vote_for_shorter_log=on";
-  Stage stage(200, 300);
+  HeadlessUi stage(200, 300);
   std::string clicked;
-  Tester tester(stage, [&] { clicked += markdown("Click `" + command + "`.", 0, true); });
+  Tester tester(stage, [&] { clicked += draw_markdown("Click `" + command + "`.", 0, true); });
   tester.frame();
-  std::vector<Probe> pieces = stage.probes();
-  std::erase_if(pieces, [&](const Probe& probe) { return probe.name != "command:" + command; });
+  std::vector<TestProbe> pieces = stage.probes();
+  std::erase_if(pieces, [&](const TestProbe& probe) { return probe.name != "command:" + command; });
   ASSERT_GE(pieces.size(), 2u) << tester.all();
-  for (const Probe& piece : pieces) {
+  for (const TestProbe& piece : pieces) {
     tester.click(ImVec2(piece.least.x + 5, piece.least.y + 5));
     EXPECT_EQ(std::exchange(clicked, ""), command);
   }

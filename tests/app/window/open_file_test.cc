@@ -7,7 +7,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-FileContent opened(const std::string& path, bool cancelled = false) { return open_file(path, cancelled); }
+FileContent opened(const std::string& path, bool cancelled = false) {
+  return open_file(path, cancelled);
+}
 
 std::string refusal(const std::string& path) {
   const auto answer = opened(path);
@@ -41,8 +43,10 @@ TEST(OpenFile, AnythingElseIsRejectedByName) {
   const record::Folder folder;
   std::ofstream(folder / "song.mp3") << "la";
   std::ofstream(folder / "empty.run");
-  std::ofstream(folder / "other.db") << std::string("SQLite format 3\0", 16) << std::string(5000, 'x');
-  EXPECT_EQ(refusal(folder / "song.mp3"), "song.mp3 is not a run (.run), lab (.md), theme (.toml) or sweep.");
+  std::ofstream(folder / "other.db")
+      << std::string("SQLite format 3\0", 16) << std::string(5000, 'x');
+  EXPECT_EQ(refusal(folder / "song.mp3"),
+            "song.mp3 is not a run (.run), lab (.md), theme (.toml) or sweep.");
   EXPECT_NE(refusal(folder / "empty.run").find("cannot be opened"), std::string::npos);
   EXPECT_NE(refusal(folder / "other.db").find("cannot be opened"), std::string::npos);
   EXPECT_EQ(refusal(folder / "nothing.run"), "No such file: " + (folder / "nothing.run") + ".");

@@ -1,11 +1,12 @@
-// Pictures of every panel, dialog and page, at both sizes and in both themes, for manual review: build/pictures/. The automatic
-// checks are that no text is clipped or overlaps other text, and that nothing is empty without an explanation.
+// Pictures of every panel, dialog and page, at both sizes and in both themes, for manual review:
+// build/pictures/. The automatic checks are that no text is clipped or overlaps other text, and
+// that nothing is empty without an explanation.
 #include "tests/app/window/pictures.h"
 
 #include <algorithm>
 #include <fstream>
 
-#include "app/window/platform/off_screen.h"
+#include "app/window/platform/headless_shell.h"
 #include "tests/app/library/made_runs.h"
 #include "tests/app/window/playing.h"
 #include "tests/support/wait.h"
@@ -13,46 +14,55 @@
 namespace window {
 namespace {
 
-constexpr float kTouch = 1.5f;  // Letters do not fill their rectangles, so this much overlap is allowed.
+// Letters do not fill their rectangles, so this much overlap is allowed.
+constexpr float kTouch = 1.5f;
 
 struct Way {
   const char* name;
   float scale;
   const char* theme;
 };
-constexpr Way kWays[]{{"dark", 1, "dark"}, {"light", 1, "light"}, {"dark-2x", 2, "dark"}, {"light-2x", 2, "light"}};
+constexpr Way kWays[]{
+    {"dark", 1, "dark"}, {"light", 1, "light"}, {"dark-2x", 2, "dark"}, {"light-2x", 2, "light"}};
 
-bool is_text(const Probe& p) { return p.name.starts_with("text:") || p.name.starts_with("empty:"); }
+bool is_text(const TestProbe& p) {
+  return p.name.starts_with("text:") || p.name.starts_with("empty:");
+}
 
 // Opaque: it hides any text beneath it.
-bool is_plate(const Probe& p) {
+bool is_plate(const TestProbe& p) {
   return p.name.starts_with("node:") || p.name.starts_with("group:") || p.name.starts_with("cut:");
 }
 
-bool within(const Probe& inner, const Probe& outer) {
+bool within(const TestProbe& inner, const TestProbe& outer) {
   constexpr float kSlack = 3;
   return inner.least.x >= outer.least.x - kSlack && inner.least.y >= outer.least.y - kSlack &&
-         inner.greatest.x <= outer.greatest.x + kSlack && inner.greatest.y <= outer.greatest.y + kSlack;
+         inner.greatest.x <= outer.greatest.x + kSlack &&
+         inner.greatest.y <= outer.greatest.y + kSlack;
 }
 
-bool is_node(const Probe& p) { return p.name.starts_with("node:") || p.name.starts_with("group:"); }
-
-bool same(const Probe& a, const Probe& b) {
-  return a.name == b.name && a.least.x == b.least.x && a.least.y == b.least.y && a.greatest.x == b.greatest.x &&
-         a.greatest.y == b.greatest.y;
+bool is_node(const TestProbe& p) {
+  return p.name.starts_with("node:") || p.name.starts_with("group:");
 }
 
-bool collide(const Probe& a, const Probe& b, float scale) {
+bool same(const TestProbe& a, const TestProbe& b) {
+  return a.name == b.name && a.least.x == b.least.x && a.least.y == b.least.y &&
+         a.greatest.x == b.greatest.x && a.greatest.y == b.greatest.y;
+}
+
+bool collide(const TestProbe& a, const TestProbe& b, float scale) {
   const float touch = kTouch * scale;
   return std::min(a.greatest.x, b.greatest.x) - std::max(a.least.x, b.least.x) > touch &&
          std::min(a.greatest.y, b.greatest.y) - std::max(a.least.y, b.least.y) > 2 * touch;
 }
 
-// Problems with the texts added by the last change. Those that were there `before` lie beneath them.
-std::string faults_of(const Stage& stage, const std::vector<Probe>& before) {
-  std::vector<Probe> texts;
-  for (const Probe& p : stage.probes())
-    if (is_text(p) && std::none_of(before.begin(), before.end(), [&](const Probe& old) { return same(old, p); }))
+// Problems with the texts added by the last change. Those that were there `before` lie beneath
+// them.
+std::string faults_of(const HeadlessUi& stage, const std::vector<TestProbe>& before) {
+  std::vector<TestProbe> texts;
+  for (const TestProbe& p : stage.probes())
+    if (is_text(p) && std::none_of(before.begin(), before.end(),
+                                   [&](const TestProbe& old) { return same(old, p); }))
       texts.push_back(p);
   if (texts.empty()) return "\n  there is not a word";
   std::string faults;
@@ -61,13 +71,15 @@ std::string faults_of(const Stage& stage, const std::vector<Probe>& before) {
     for (std::size_t k = 0; k < i; ++k)
       if (collide(texts[i], texts[k], stage.scale) && !same(texts[i], texts[k]))
         faults += "\n  over each other: " + texts[k].name + " | " + texts[i].name;
-    for (const Probe& plate : stage.probes())
-      if (before.empty() && is_plate(plate) && collide(texts[i], plate, stage.scale) && !within(texts[i], plate))
+    for (const TestProbe& plate : stage.probes())
+      if (before.empty() && is_plate(plate) && collide(texts[i], plate, stage.scale) &&
+          !within(texts[i], plate))
         faults += "\n  partly under: " + texts[i].name + " | " + plate.name;
   }
-  for (const Probe& a : stage.probes())
-    for (const Probe& b : stage.probes())
-      if (is_plate(a) && (is_node(a) || before.empty()) && is_node(b) && a.name < b.name && collide(a, b, stage.scale))
+  for (const TestProbe& a : stage.probes())
+    for (const TestProbe& b : stage.probes())
+      if (is_plate(a) && (is_node(a) || before.empty()) && is_node(b) && a.name < b.name &&
+          collide(a, b, stage.scale))
         faults += "\n  over each other: " + a.name + " | " + b.name;
   return faults;
 }
@@ -77,16 +89,20 @@ std::unique_ptr<session::Session> broken_cluster() {
   auto session = lab_session("raft-losing-the-leader");
   const auto until = [&](core::Duration at) {
     session->run_until(core::kStart + at);
-    while (session->status().working || session->status().now < core::kStart + at) std::this_thread::sleep_for(1ms);
+    while (session->status().working || session->status().now < core::kStart + at)
+      std::this_thread::sleep_for(1ms);
   };
   const auto give = [&](const std::string& command) {
     const auto before = session->status().own_commands;
-    session->give(world::parse_command(command));
+    session->submit(world::parse_command(command));
     while (session->status().own_commands == before) std::this_thread::sleep_for(1ms);
   };
   session->stop_at_violation(false);
-  until(2s), give("isolate leader"), give("skew S2 +180ms");
-  until(3s), give("crash S4");
+  until(2s);
+  give("isolate leader");
+  give("skew S2 +180ms");
+  until(3s);
+  give("crash S4");
   until(4500ms);
   return session;
 }
@@ -94,24 +110,30 @@ std::unique_ptr<session::Session> broken_cluster() {
 struct Shown {
   Shown(const Way& how, int width, int height, library::Folders folders = {})
       : way(how), screen(setup(how, width, height, std::move(folders))) {}
-  static OffScreen::Setup setup(const Way& way, int width, int height, library::Folders folders) {
-    OffScreen::Setup s;
-    s.width = width, s.height = height, s.scale = way.scale, s.theme = way.theme;
-    s.outside.program = "faultline test", s.outside.folders = std::move(folders);
+  static HeadlessShell::Setup setup(const Way& way, int width, int height,
+                                    library::Folders folders) {
+    HeadlessShell::Setup s;
+    s.width = width;
+    s.height = height;
+    s.scale = way.scale;
+    s.theme = way.theme;
+    s.outside.program = "faultline test";
+    s.outside.folders = std::move(folders);
     return s;
   }
   void settle(int times = 6) {
-    for (int i = 0; i < times; ++i) screen.settle();
+    for (int i = 0; i < times; ++i) screen.draw_until_stable();
   }
   void open() {
     screen.shell().open(broken_cluster());
-    screen.shell().select("S1");
+    screen.shell().select_node("S1");
     settle();
   }
   // Waits until background work, such as the library or a comparison, is idle.
   void rest() {
     const auto patience = std::chrono::steady_clock::now() + kWaitLimit;
-    for (settle(); screen.shell().busy() && std::chrono::steady_clock::now() < patience; screen.settle())
+    for (settle(); screen.shell().busy() && std::chrono::steady_clock::now() < patience;
+         screen.draw_until_stable())
       std::this_thread::sleep_for(2ms);
     settle();
   }
@@ -120,8 +142,8 @@ struct Shown {
     save_picture(screen.stage(), name + "-" + way.name);
   }
   Way way;
-  OffScreen screen;
-  std::vector<Probe> before;  // What a dialog covers.
+  HeadlessShell screen;
+  std::vector<TestProbe> before;  // What a dialog covers.
 };
 
 struct Pictures : testing::TestWithParam<Way> {};
@@ -130,9 +152,9 @@ TEST_P(Pictures, OfEveryPanel) {
   const int scale = static_cast<int>(GetParam().scale);
   Shown shown(GetParam(), 800 * scale, 560 * scale);
   shown.open();
-  for (const char* panel :
-       {"topology", "plots", "space-time", "events", "inspector", "guide", "settings", "checks", "scrubber"}) {
-    shown.screen.shell().only(panel);
+  for (const char* panel : {"topology", "plots", "space-time", "events", "inspector", "guide",
+                            "settings", "checks", "scrubber"}) {
+    shown.screen.shell().show_only_panel(panel);
     shown.rest();
     shown.picture(panel);
   }
@@ -146,8 +168,9 @@ TEST(PicturesOfSizes, OfTheBenchInEverySize) {
     int width, height;
   };
   for (const Size& size :
-       {Size{"75", 0.75f, 1600, 1000}, Size{"150", 1.5f, 1600, 1000}, Size{"250", 2.5f, 1600, 1000}, Size{"1280", 1, 1280, 720},
-        Size{"1280-150", 1.5f, 1280, 720}, Size{"2560", 1, 2560, 1440}, Size{"2560-200", 2, 2560, 1440}}) {
+       {Size{"75", 0.75f, 1600, 1000}, Size{"150", 1.5f, 1600, 1000}, Size{"250", 2.5f, 1600, 1000},
+        Size{"1280", 1, 1280, 720}, Size{"1280-150", 1.5f, 1280, 720}, Size{"2560", 1, 2560, 1440},
+        Size{"2560-200", 2, 2560, 1440}}) {
     Shown shown(Way{size.name, size.scale, "dark"}, size.width, size.height);
     shown.open();
     shown.picture("bench");
@@ -158,21 +181,26 @@ TEST(PicturesOfSizes, OfTheBenchInEverySize) {
 TEST(PicturesOfSizes, OfClustersOfEverySize) {
   for (const std::size_t count : {3u, 7u, 30u, 100u})
     for (const float scale : {1.0f, 2.0f}) {
-      session::Origin origin;
+      session::SessionConfig origin;
       origin.lab = catalog::load_lab("raft-losing-the-leader");
       origin.lab.system.groups.front().count = count;
-      origin.seed = 1, origin.program = "faultline test";
+      origin.seed = 1;
+      origin.program = "faultline test";
       auto session = std::make_unique<session::Session>(std::move(origin));
       const auto at = [&](core::Duration when) {
         session->run_until(core::kStart + when);
-        while (session->status().working || session->status().now < core::kStart + when) std::this_thread::sleep_for(1ms);
+        while (session->status().working || session->status().now < core::kStart + when)
+          std::this_thread::sleep_for(1ms);
       };
       session->stop_at_violation(false);
-      at(1s), session->give(world::parse_command("isolate leader")), at(1600ms);
+      at(1s);
+      session->submit(world::parse_command("isolate leader"));
+      at(1600ms);
       const std::string name = std::to_string(count) + (scale > 1 ? "-2x" : "");
-      Shown shown(Way{name.c_str(), scale, "dark"}, static_cast<int>(800 * scale), static_cast<int>(560 * scale));
+      Shown shown(Way{name.c_str(), scale, "dark"}, static_cast<int>(800 * scale),
+                  static_cast<int>(560 * scale));
       shown.screen.shell().open(std::move(session));
-      shown.screen.shell().only("topology");
+      shown.screen.shell().show_only_panel("topology");
       shown.rest();
       shown.picture("topology");
     }
@@ -184,7 +212,7 @@ TEST_P(Pictures, OfTheBenchAndEveryDialog) {
   shown.picture("bench");
   for (const char* dialog : {"palette", "help", "preferences", "export", "what if"}) {
     shown.before = shown.screen.stage().probes();
-    shown.screen.shell().want(Ask{dialog});
+    shown.screen.shell().enqueue(OpenDialog{dialog});
     shown.rest();
     shown.picture(dialog);
     shown.screen.stage().input.key(kEscape, true);
@@ -192,7 +220,7 @@ TEST_P(Pictures, OfTheBenchAndEveryDialog) {
     shown.settle();
   }
   shown.before.clear();
-  shown.screen.shell().want(Ask{"new"});
+  shown.screen.shell().enqueue(OpenDialog{"new"});
   shown.settle();
   shown.picture("canvas");
 }
@@ -204,30 +232,35 @@ TEST_P(Pictures, OfGalleryRunsAndComparison) {
   {
     library::Library library(folders);
     library::LabProgress begun;
-    begun.steps_done = 2, begun.steps = 4, begun.when = 1;
-    library.keep_progress("raft-elections", begun);
+    begun.steps_done = 2;
+    begun.steps = 4;
+    begun.when = 1;
+    library.save_progress("raft-elections", begun);
     begun.steps_done = 4;
-    library.keep_progress("raft-losing-the-leader", begun);
+    library.save_progress("raft-losing-the-leader", begun);
     for (const char* name : {"a calm one", "the leader cut off", "cut off by a crash"}) {
       paths.push_back(library.new_run_path("raft-elections"));
       std::vector<std::pair<core::Duration, std::string>> commands{{300ms, "skew S2 +20ms"}};
       if (paths.size() == 2) commands = {{400ms, "partition leader | rest"}};
       library::record_raft(paths.back(), paths.size(), 1s, commands);
       library.close_run(paths.back());
-      library.list_runs(), library.wait(), library.poll();
+      library.rescan_runs();
+      library.wait();
+      library.poll();
       library.rename(paths.back(), name);
     }
   }
   // The marker left by a window that did not exit cleanly.
   std::ofstream(paths[2] + ".open").close();
   Shown shown(GetParam(), 1600, 1000, folders);
-  shown.screen.shell().preferences.scale = GetParam().scale, shown.screen.shell().preferences.theme = GetParam().theme;
+  shown.screen.shell().preferences.scale = GetParam().scale;
+  shown.screen.shell().preferences.theme = GetParam().theme;
   shown.rest();
   shown.picture("gallery");
-  shown.screen.shell().want(GoTo{Place::runs});
+  shown.screen.shell().enqueue(GoToPage{Page::runs});
   shown.rest();
   shown.picture("runs");
-  shown.screen.shell().want(CompareRuns{{paths[0], paths[1]}});
+  shown.screen.shell().enqueue(CompareRuns{{paths[0], paths[1]}});
   shown.rest();
   shown.picture("compare");
 }

@@ -6,9 +6,10 @@
 namespace window {
 namespace {
 
-std::vector<std::string> given(const View& view) {
+std::vector<std::string> given(const RunView& view) {
   std::vector<std::string> all;
-  for (const auto& command : session::commands_of(view.run)) all.push_back(world::command_text(command.command));
+  for (const auto& command : session::commands_of(view.run))
+    all.push_back(world::command_text(command.command));
   return all;
 }
 
@@ -65,15 +66,15 @@ TEST(Player, StepsThroughEventsOneByOneAndBack) {
   Playing play;
   play.play_to(2s);
   play.want(Seek{core::kStart + 1s});
-  const std::size_t first = play.view().line.row_at(core::kStart + 1s);
+  const std::size_t first = play.view().line.first_row_after(core::kStart + 1s);
   for (std::size_t i = 0; i < 5; ++i) {
-    play.want(StepForward{session::Session::Unit::event});
+    play.want(StepForward{session::Session::StepUnit::event});
     EXPECT_EQ(play.selection.row, first + i);
     EXPECT_EQ(play.view().at, play.view().run.at(first + i).event.at);
   }
-  play.want(StepBack{session::Session::Unit::event});
+  play.want(StepBack{session::Session::StepUnit::event});
   EXPECT_EQ(play.selection.row, first + 3);
-  play.want(StepForward{session::Session::Unit::message});
+  play.want(StepForward{session::Session::StepUnit::message});
   EXPECT_EQ(play.view().run.at(play.selection.row).event.kind, record::EventKind::deliver);
 }
 
@@ -81,7 +82,7 @@ TEST(Player, AStepAtTheEndLetsTheWorldMakeOneEvent) {
   Playing play;
   play.play_to(1s);
   const auto events = play.view().status.events;
-  play.want(StepForward{session::Session::Unit::event});
+  play.want(StepForward{session::Session::StepUnit::event});
   play.rest();
   EXPECT_GT(play.view().status.events, events);
   EXPECT_TRUE(play.view().live);
@@ -92,7 +93,7 @@ TEST(Player, ACommandInThePastBranchesAndKeepsTheOriginal) {
   play.play_to(3s);
   const auto rows = play.view().run.size();
   play.want(Seek{core::kStart + 1s});
-  play.want(Give{"crash leader"});
+  play.want(IssueCommand{"crash leader"});
   play.rest();
   EXPECT_EQ(play.view().branches.size(), 2u);
   EXPECT_EQ(play.view().branch, 1u);
@@ -108,7 +109,7 @@ TEST(Player, ACommandInThePastBranchesAndKeepsTheOriginal) {
 TEST(Player, UndoRerunsWithoutTheCommandAndRedoRestoresIt) {
   Playing play;
   play.play_to(1s);
-  play.want(Give{"crash leader"});
+  play.want(IssueCommand{"crash leader"});
   play.play_to(2s);
   const auto digest = play.view().run.digest();
   const auto end = play.view().end;
@@ -120,8 +121,9 @@ TEST(Player, UndoRerunsWithoutTheCommandAndRedoRestoresIt) {
   EXPECT_FALSE(play.view().can_undo);
   EXPECT_EQ(play.view().end, end) << "the world is as far as it was";
   const auto& marks = play.view().line.marks();
-  EXPECT_TRUE(
-      std::none_of(marks.begin(), marks.end(), [](const auto& mark) { return mark.kind == timeline::Mark::Kind::crash; }));
+  EXPECT_TRUE(std::none_of(marks.begin(), marks.end(), [](const auto& mark) {
+    return mark.kind == timeline::Mark::Kind::crash;
+  }));
   play.want(Redo{});
   play.rest();
   EXPECT_EQ(given(play.view()), std::vector<std::string>{"crash leader"});
@@ -132,8 +134,8 @@ TEST(Player, UndoRerunsWithoutTheCommandAndRedoRestoresIt) {
 TEST(Player, AGesturesCommandsAreUndoneTogetherEvenInAFork) {
   Playing play;
   play.play_to(1s);
-  play.want(Give{"crash S1"});
-  play.want(GiveTogether{{"partition S2 | S3", "partition S4 | S5"}});
+  play.want(IssueCommand{"crash S1"});
+  play.want(IssueCommands{{"partition S2 | S3", "partition S4 | S5"}});
   play.rest();
   const auto all = session::commands_of(play.view().run);
   ASSERT_EQ(all.size(), 3u);
@@ -154,7 +156,7 @@ TEST(Player, AGesturesCommandsAreUndoneTogetherEvenInAFork) {
 TEST(Player, AGestureWithAnInvalidCommandAppliesNothing) {
   Playing play;
   play.play_to(1s);
-  play.want(GiveTogether{{"crash S1", "no such thing"}});
+  play.want(IssueCommands{{"crash S1", "no such thing"}});
   play.rest();
   EXPECT_TRUE(given(play.view()).empty());
   EXPECT_FALSE(play.said.empty());
@@ -163,22 +165,22 @@ TEST(Player, AGestureWithAnInvalidCommandAppliesNothing) {
 TEST(Player, ANewCommandClearsRedo) {
   Playing play;
   play.play_to(1s);
-  play.want(Give{"crash leader"});
+  play.want(IssueCommand{"crash leader"});
   play.rest();
   play.want(Undo{});
   play.rest();
   EXPECT_TRUE(play.view().can_redo);
-  play.want(Give{"crash 1"});
+  play.want(IssueCommand{"crash 1"});
   play.rest();
   EXPECT_FALSE(play.view().can_redo);
 }
 
 TEST(Player, ExplainsWhyACommandIsRejected) {
   Playing play;
-  play.want(Give{"partitoin 1 | 2"});
+  play.want(IssueCommand{"partitoin 1 | 2"});
   ASSERT_FALSE(play.said.empty());
   EXPECT_NE(play.said.back().find("partition"), std::string::npos) << play.said.back();
-  play.want(Give{"crash S9"});
+  play.want(IssueCommand{"crash S9"});
   play.rest();
   ASSERT_EQ(play.said.size(), 2u);
   EXPECT_NE(play.said.back().find("S9"), std::string::npos) << play.said.back();
@@ -190,15 +192,17 @@ TEST(Player, PausesWhereAPromiseBroke) {
   play.want(Play{true});
   // A restart without its log soon loses what was acknowledged.
   for (int i = 0; i < 40 && !play.view().status.violated; ++i) {
-    ASSERT_TRUE(play.until(
-        [&] { return play.view().status.violated || play.view().status.now >= core::kStart + std::chrono::seconds(i + 1); }));
-    play.want(Give{"crash all"});
-    play.want(Give{"restart all"});
+    ASSERT_TRUE(play.until([&] {
+      return play.view().status.violated ||
+             play.view().status.now >= core::kStart + std::chrono::seconds(i + 1);
+    }));
+    play.want(IssueCommand{"crash all"});
+    play.want(IssueCommand{"restart all"});
   }
   ASSERT_TRUE(play.until([&] { return play.view().status.violated.has_value(); }));
   ASSERT_TRUE(play.until([&] { return !play.view().playing; }));
   EXPECT_EQ(play.view().at, *play.view().status.violated);
-  EXPECT_NE(play.said.back().find("promise"), std::string::npos);
+  EXPECT_NE(play.said.back().find("guarantee"), std::string::npos);
 }
 
 TEST(Player, ABookmarkMarksTheCurrentMomentAndABranchInheritsEarlierOnes) {
@@ -211,7 +215,8 @@ TEST(Player, ABookmarkMarksTheCurrentMomentAndABranchInheritsEarlierOnes) {
   }
   ASSERT_EQ(play.view().run.bookmarks()->size(), 2u);
   EXPECT_EQ(play.view().run.bookmarks()->at(1).at, core::kStart + 2s);
-  play.want(SetBookmarks{{{core::kStart + 1s, "before", true}, {core::kStart + 2s, "after", false}}});
+  play.want(
+      SetBookmarks{{{core::kStart + 1s, "before", true}, {core::kStart + 2s, "after", false}}});
   EXPECT_EQ(play.view().run.bookmarks()->at(0).text, "before");
   play.want(Fork{core::kStart + 1500ms});
   play.rest();
@@ -232,7 +237,7 @@ TEST(Player, PlaysALoadedRunAndForksIt) {
   ASSERT_TRUE(play.until([&] { return !play.view().playing; }));
   EXPECT_EQ(play.view().at, play.view().end);
   play.want(Seek{core::kStart + 1s});
-  play.want(Give{"crash 1"});
+  play.want(IssueCommand{"crash 1"});
   play.rest();
   EXPECT_TRUE(play.view().status.live);
   EXPECT_EQ(given(play.view()), std::vector<std::string>{"crash 1"});
@@ -246,9 +251,10 @@ TEST(Player, RestartsAStepFromItsInitialState) {
   const auto done = play.view().status.guide.done_at[0];
   ASSERT_TRUE(done);
   play.want(GuideNext{});
-  play.want(GuideDo{});
-  ASSERT_TRUE(play.until([&] { return play.view().status.guide.step == 1 && play.view().status.guide.step_done; }));
-  play.want(GuideRestart{1});
+  play.want(GuideSolveStep{});
+  ASSERT_TRUE(play.until(
+      [&] { return play.view().status.guide.step == 1 && play.view().status.guide.step_done; }));
+  play.want(GuideRestartStep{1});
   play.rest();
   EXPECT_EQ(play.view().status.guide.step, 1u);
   EXPECT_FALSE(play.view().status.guide.step_done);
@@ -259,7 +265,7 @@ TEST(Player, RestartsAStepFromItsInitialState) {
 TEST(Player, RedoBringsBackWhatWasUndoneInThisBranchAndInNoOther) {
   Playing play;
   play.play_to(1s);
-  play.want(Give{"crash leader"});
+  play.want(IssueCommand{"crash leader"});
   play.rest();
   play.want(Fork{core::kStart + 500ms});
   play.rest();
@@ -270,29 +276,31 @@ TEST(Player, RedoBringsBackWhatWasUndoneInThisBranchAndInNoOther) {
   EXPECT_FALSE(play.view().can_redo);
   const auto rows = play.view().run.size();
   ActionQueue answers;
-  play.player.act(Redo{}, play.selection, answers);
+  play.player.handle_action(Redo{}, play.selection, answers);
   EXPECT_EQ(play.view().run.size(), rows) << "the other branch's past came here";
   play.want(SwitchBranch{0});
   EXPECT_TRUE(play.view().can_redo);
   play.want(Redo{});
   EXPECT_EQ(given(play.view()), std::vector<std::string>{"crash leader"});
-  EXPECT_EQ(play.view().moment.rows, play.view().line.row_at(play.view().at)) << "the moment is still the other past's";
+  EXPECT_EQ(play.view().moment.rows, play.view().line.first_row_after(play.view().at))
+      << "the moment is still the other past's";
 }
 
 TEST(Player, UndoKeepsTheSpeed) {
-  session::Origin origin;
+  session::SessionConfig origin;
   origin.lab = catalog::load_lab("raft-elections");
   origin.lab.steps.clear();  // So that no finished step pauses it.
   Playing play(std::make_unique<session::Session>(std::move(origin)));
   play.play_to(1s);
-  play.want(Give{"crash leader"});
+  play.want(IssueCommand{"crash leader"});
   play.rest();
   play.want(SetSpeed{0});
   play.want(Play{true});
   play.want(Undo{});
   const auto later = play.view().end + 3s;
   EXPECT_TRUE(play.view().playing);
-  ASSERT_TRUE(play.until([&] { return play.view().end >= later || !play.view().playing; })) << "it plays, and nothing happens";
+  ASSERT_TRUE(play.until([&] { return play.view().end >= later || !play.view().playing; }))
+      << "it plays, and nothing happens";
 }
 
 // Without its log on disk a restarted server forgets what was acknowledged.
@@ -302,23 +310,26 @@ TEST(Player, ResumesAfterTheRerunOfAnUndoPausedAtABrokenPromise) {
   play.want(SetSpeed{8});
   play.want(Play{true});
   for (int i = 0; i < 40 && !play.view().status.violated; ++i) {
-    ASSERT_TRUE(play.until([&] { return play.view().status.now >= core::kStart + std::chrono::seconds(i + 1); }));
-    play.want(Give{"crash all"});
-    play.want(Give{"restart all"});
-    play.want(Give{"mark one"});
-    play.want(Give{"mark two"});
+    ASSERT_TRUE(play.until(
+        [&] { return play.view().status.now >= core::kStart + std::chrono::seconds(i + 1); }));
+    play.want(IssueCommand{"crash all"});
+    play.want(IssueCommand{"restart all"});
+    play.want(IssueCommand{"mark one"});
+    play.want(IssueCommand{"mark two"});
   }
   play.want(Play{false});
   play.rest();
   ASSERT_TRUE(play.view().status.violated);
-  // The undone command makes no difference: the re-run also breaks the promise before it catches up.
+  // The undone command makes no difference: the re-run also breaks the promise before it catches
+  // up.
   play.play_to(play.view().end - core::kStart + 1s);
   const auto end = play.view().end;
   for (const bool stops : {false, true}) {
     play.want(StopAtViolation{stops});
     play.want(Undo{});
     play.rest();
-    EXPECT_TRUE(stops || play.view().end >= end) << "it stood at " << core::text(play.view().end.time_since_epoch());
+    EXPECT_TRUE(stops || play.view().end >= end)
+        << "it stood at " << core::text(play.view().end.time_since_epoch());
     play.want(GoLive{});
     play.want(SetSpeed{8});
     const auto before = play.view().end;

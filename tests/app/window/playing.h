@@ -1,4 +1,5 @@
-// A player for tests: it runs without a window, on simulated frames, and waits for the world's thread when needed.
+// A player for tests: it runs without a window, on simulated frames, and waits for the world's
+// thread when needed.
 #pragma once
 #include <gtest/gtest.h>
 
@@ -14,8 +15,9 @@ namespace window {
 
 using namespace std::chrono_literals;
 
-inline std::unique_ptr<session::Session> lab_session(const std::string& lab, const std::vector<std::string>& settings = {}) {
-  session::Origin origin;
+inline std::unique_ptr<session::Session> lab_session(
+    const std::string& lab, const std::vector<std::string>& settings = {}) {
+  session::SessionConfig origin;
   origin.lab = catalog::load_lab(lab);
   guide::apply_settings(origin.lab.system, settings);
   origin.seed = origin.lab.seed;
@@ -27,7 +29,8 @@ inline std::unique_ptr<session::Session> lab_session(const std::string& lab, con
 class Playing {
  public:
   explicit Playing(const std::string& lab = "raft-elections") : Playing(lab_session(lab)) {}
-  explicit Playing(std::unique_ptr<session::Session> session) : player(std::move(session), leaving, {}, [] {}) {}
+  explicit Playing(std::unique_ptr<session::Session> session)
+      : player(std::move(session), leaving, {}, [] {}) {}
 
   // Runs frames of this duration until `done`.
   bool until(const std::function<bool()>& done, double seconds = 0.05) {
@@ -38,27 +41,28 @@ class Playing {
   }
   void frame(double seconds = 0.05) {
     player.tick(seconds);
-    for (auto& action : player.take_said()) take(action);
+    for (auto& action : player.take_notices()) take(action);
   }
   // Waits until the world's thread has reached its limit and the window has noticed.
   void rest() {
     ASSERT_TRUE(until(
         [&] {
           const auto status = player.session().status();
-          return !status.working && status.rebuilding >= 1 && player.view().status.version == status.version &&
-                 player.view().indexed >= 1;
+          return !status.working && status.rebuilding >= 1 &&
+                 player.view().status.version == status.version && player.view().indexed >= 1;
         },
         0));
     frame(0);
   }
   void want(const RunAction& action) {
     ActionQueue answers;
-    player.act(action, selection, answers);
+    player.handle_action(action, selection, answers);
     for (auto& answer : answers.take()) take(answer);
   }
   // Runs to exactly this moment, however busy the machine is.
   void run_to(core::Duration end) {
-    const_cast<session::Session&>(player.session()).run_until(core::kStart + end);  // No button does this.
+    // No button does this.
+    const_cast<session::Session&>(player.session()).run_until(core::kStart + end);
     EXPECT_TRUE(until([&] { return player.view().at >= core::kStart + end; }));
     rest();
   }
@@ -70,7 +74,7 @@ class Playing {
     want(Play{false});
     rest();
   }
-  View view() const { return player.view(); }
+  RunView view() const { return player.view(); }
 
   BackgroundCloser leaving;
   Player player;
@@ -79,7 +83,7 @@ class Playing {
 
  private:
   void take(const UiAction& action) {
-    if (const auto* say = std::get_if<Say>(&action)) said.push_back(say->text);
+    if (const auto* say = std::get_if<ShowToast>(&action)) said.push_back(say->text);
     if (const auto* play = std::get_if<Play>(&action)) want(*play);
   }
 };

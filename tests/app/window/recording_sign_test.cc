@@ -1,6 +1,5 @@
 // What the window shows about the file a run is recorded to, especially when the disk is full.
-#include "app/window/shell/recording_sign.h"
-
+#include "app/window/shell/recording_indicator.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/whole.h"
 
@@ -9,12 +8,13 @@ namespace {
 
 using record::MadeDisk;
 
-session::Origin recorded(const std::string& path, MadeDisk& disk) {
-  session::Origin origin;
+session::SessionConfig recorded(const std::string& path, MadeDisk& disk) {
+  session::SessionConfig origin;
   origin.lab = catalog::load_lab("raft-elections");
   origin.seed = origin.lab.seed;
   origin.program = "faultline test";
-  origin.path = path, origin.disk_space = disk.space();
+  origin.path = path;
+  origin.disk_space = disk.space();
   return origin;
 }
 
@@ -25,7 +25,7 @@ struct SignOfFullDisk : testing::Test {
 
 TEST_F(SignOfFullDisk, AppearsImmediatelyAndClearsIfNothingIsLost) {
   Playing playing(std::make_unique<session::Session>(recorded(folder / "a.run", disk)));
-  const auto sign = [&] { return recording_sign(playing.view().status); };
+  const auto sign = [&] { return recording_indicator(playing.view().status); };
   playing.want(Play{true});
   ASSERT_TRUE(playing.until([&] { return sign().saved; }));
   EXPECT_EQ(sign().label, "REC");
@@ -43,7 +43,7 @@ TEST_F(SignOfFullDisk, AppearsImmediatelyAndClearsIfNothingIsLost) {
 }
 
 TEST_F(SignOfFullDisk, SaysHowMuchIsLostAndTheTimelineShowsWhereItWas) {
-  session::Origin origin = recorded(folder / "a.run", disk);
+  session::SessionConfig origin = recorded(folder / "a.run", disk);
   origin.memory = 4 << 20;
   Whole whole;
   whole.shell().open(std::make_unique<session::Session>(std::move(origin)));
@@ -53,22 +53,23 @@ TEST_F(SignOfFullDisk, SaysHowMuchIsLostAndTheTimelineShowsWhereItWas) {
   const float fork = whole.window().stage().find("button:Fork here")->least.x;
   disk.free = 0;
   ASSERT_TRUE(whole.until([&] { return whole.sees("recording:Losing events"); }));
-  EXPECT_NE(recording_sign(whole.view().status).tip.find("are lost so far"), std::string::npos);
+  EXPECT_NE(recording_indicator(whole.view().status).tip.find("are lost so far"),
+            std::string::npos);
   EXPECT_EQ(whole.window().stage().find("button:Fork here")->least.x, fork) << "nothing moves";
   disk.free = std::uint64_t{100} << 30;
   ASSERT_TRUE(whole.until([&] { return whole.sees("recording:REC"); }));
   ASSERT_TRUE(whole.until([&] { return whole.sees("gap"); })) << whole.all();
 }
 
-TEST(RecordingSign, PersistsForARemovedFile) {
+TEST(RecordingIndicator, PersistsForARemovedFile) {
   record::Folder folder;
   MadeDisk disk;
   Playing playing(std::make_unique<session::Session>(recorded(folder / "a.run", disk)));
   playing.want(Play{true});
-  ASSERT_TRUE(playing.until([&] { return recording_sign(playing.view().status).saved; }));
+  ASSERT_TRUE(playing.until([&] { return recording_indicator(playing.view().status).saved; }));
   std::filesystem::remove(folder / "a.run");
-  ASSERT_TRUE(playing.until([&] { return recording_sign(playing.view().status).trouble; }));
-  EXPECT_NE(recording_sign(playing.view().status).tip.find("deleted"), std::string::npos);
+  ASSERT_TRUE(playing.until([&] { return recording_indicator(playing.view().status).trouble; }));
+  EXPECT_NE(recording_indicator(playing.view().status).tip.find("deleted"), std::string::npos);
 }
 
 }  // namespace

@@ -23,57 +23,59 @@ struct ShellPlaces : testing::Test, Whole {
 
 TEST_F(ShellPlaces, ADialogBlocksKeysFromWhatIsBelowIt) {
   const std::string path = run("mine");
-  want(GoTo{Place::runs});
+  want(GoToPage{Page::runs});
   click("run:mine");
-  want(Ask{"preferences"});
+  want(OpenDialog{"preferences"});
   key({kDelete});
   key({kF2});
   EXPECT_TRUE(std::filesystem::exists(path));
   EXPECT_FALSE(sees("field:edit Name")) << all();
   key({kEscape});
   key({kDelete});
-  EXPECT_TRUE(until([&] { return !std::filesystem::exists(path); })) << "closed, the list has its keys again";
+  EXPECT_TRUE(until([&] { return !std::filesystem::exists(path); }))
+      << "closed, the list has its keys again";
 }
 
 TEST_F(ShellPlaces, TheEscapeThatClosesADialogClosesNothingElse) {
-  want(Ask{"new"});
+  want(OpenDialog{"new"});
   ASSERT_TRUE(sees("field:title")) << all();
-  want(Ask{"help"});
+  want(OpenDialog{"help"});
   key({kEscape});
   EXPECT_TRUE(sees("field:title"));
   key({kEscape});
   EXPECT_FALSE(sees("field:title"));
   want(OpenLab{"raft-elections", {}, false, {}});
   want(SelectNode{2});
-  want(Ask{"help"});
+  want(OpenDialog{"help"});
   key({kEscape});
   EXPECT_EQ(shell().selection().node, 2u);
 }
 
 TEST_F(ShellPlaces, AClickBesideADialogOnlyClosesIt) {
   for (const char* dialog : {"preferences", "help", "palette"}) {
-    want(GoTo{Place::labs});
-    want(Ask{dialog});
+    want(GoToPage{Page::labs});
+    want(OpenDialog{dialog});
     click("choice:Runs");
-    EXPECT_EQ(shell().place, Place::labs) << dialog;
+    EXPECT_EQ(shell().current_page(), Page::labs) << dialog;
     click("choice:Runs");
-    EXPECT_EQ(shell().place, Place::runs) << dialog << " is gone, and the next click is for what was below";
+    EXPECT_EQ(shell().current_page(), Page::runs)
+        << dialog << " is gone, and the next click is for what was below";
   }
 }
 
 TEST_F(ShellPlaces, UndoIsOfferedWithTheDeletionNoticeButNotWithLaterOnes) {
   run("one", 1);
   const std::string path = run("two", 2);
-  want(GoTo{Place::runs});
+  want(GoToPage{Page::runs});
   click("run:two");
   key({kDelete});
   ASSERT_TRUE(until([&] { return sees("button:Undo"); })) << all();
   const auto undos = [&] {
     return std::count_if(window().stage().probes().begin(), window().stage().probes().end(),
-                         [](const Probe& p) { return p.name == "button:Undo"; });
+                         [](const TestProbe& p) { return p.name == "button:Undo"; });
   };
-  want(Say{"Something else."});
-  window().settle();
+  want(ShowToast{"Something else."});
+  window().draw_until_stable();
   EXPECT_EQ(undos(), 1);
   key({kCtrl, kZ});
   EXPECT_TRUE(until([&] { return std::filesystem::exists(path) && sees("run:two"); })) << all();
@@ -83,14 +85,15 @@ TEST_F(ShellPlaces, UndoIsOfferedWithTheDeletionNoticeButNotWithLaterOnes) {
 std::size_t own_labs(const std::string& folder) {
   std::error_code none;
   std::size_t count = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, none)) count += entry.path().extension() == ".md";
+  for (const auto& entry : std::filesystem::directory_iterator(folder, none))
+    count += entry.path().extension() == ".md";
   return count;
 }
 
 TEST_F(ShellPlaces, AnExperimentKeepsOneFileAcrossStartsAndANewTitleMakesAnother) {
   const std::string labs = data("labs");
   const auto start = [&](const std::string& button) {
-    want(Ask{"new"});
+    want(OpenDialog{"new"});
     click("button:" + button);
   };
   start("Run");
@@ -111,30 +114,31 @@ TEST_F(ShellPlaces, AnExperimentKeepsOneFileAcrossStartsAndANewTitleMakesAnother
 }
 
 TEST_F(ShellPlaces, OnlySaveWritesAPersonsFile) {
-  want(Ask{"new"});
+  want(OpenDialog{"new"});
   click("button:Save as lab");
   const std::string file = data("labs/my-system.md"), saved = library::content(file);
   click("button:Run");
   ASSERT_TRUE(until([&] { return shell().player() != nullptr; }));
-  want(Ask{"edit"});
+  want(OpenDialog{"edit"});
   click("template:Empty");
   click("part:flood");
   click("button:Apply");
   ASSERT_TRUE(until([&] { return view().lab.system.groups.size() == 1; }));
   EXPECT_EQ(library::content(file), saved);
-  want(Ask{"edit"});
+  want(OpenDialog{"edit"});
   click("button:Save as lab");
-  EXPECT_EQ(library::content(file), saved) << "a system begun from nothing is another lab, whatever its title";
+  EXPECT_EQ(library::content(file), saved)
+      << "a system begun from nothing is another lab, whatever its title";
   EXPECT_EQ(own_labs(data("labs")), 2u);
 }
 
 TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
-  want(Ask{"new"});
+  want(OpenDialog{"new"});
   click("part:flood");
   click("template:Empty");
   click("part:kv-client");  // It has no servers.
   start_again();
-  want(Ask{"new"});
+  want(OpenDialog{"new"});
   EXPECT_TRUE(sees("box:kv-client") && !sees("box:flood")) << all();
   click("fold:other drafts");
   click("draft:My system");
@@ -144,11 +148,12 @@ TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
 
 TEST_F(ShellPlaces, WhatALabIsAboutIsCheckedAsItRuns) {
   want(OpenLab{"acks-and-loss", {}, false, {}, 3});  // After the step that loses a message.
-  ASSERT_TRUE(until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 3; }));
+  ASSERT_TRUE(
+      until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 3; }));
   for (int frame = 0; frame < 20; ++frame) window().frame(0.05);  // The guide scrolls to the step.
   click("button:Skip");
   EXPECT_TRUE(until([&] { return sees("checks:broken"); })) << all();
-  want(Show{"checks"});
+  want(ShowPanel{"checks"});
   EXPECT_TRUE(until([&] { return sees("verdict:not lossless"); })) << all();
 }
 
@@ -159,9 +164,10 @@ TEST_F(ShellPlaces, ALabResumesAtTheStepWhereItWasLeft) {
   ASSERT_TRUE(until([&] { return view().status.guide.step_done; }));
   want(GuideNext{});
   ASSERT_TRUE(until([&] { return view().status.guide.step == 1; }));
-  want(GoTo{Place::labs});
+  want(GoToPage{Page::labs});
   click("action:Continue:raft-losing-the-leader");
-  ASSERT_TRUE(until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 1; })) << all();
+  ASSERT_TRUE(until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 1; }))
+      << all();
   EXPECT_TRUE(view().status.guide.done_at[0]);
   EXPECT_FALSE(view().status.guide.step_done);
   EXPECT_TRUE(until([&] { return view().playing && view().at > view().status.guide.began; }));
@@ -191,10 +197,11 @@ TEST_F(ShellPlaces, ARunThatWasClosedIsListedAsFinished) {
   want(SetSpeed{8});
   ASSERT_TRUE(until([&] { return shell().player()->view().at > core::kStart + 2s; }));
   want(OpenLab{"raft-split-votes", {}, false, {}});
-  want(GoTo{Place::runs});
+  want(GoToPage{Page::runs});
   EXPECT_TRUE(until([&] {
     std::size_t markers = 0;
-    for (const auto& entry : std::filesystem::directory_iterator(data("runs"))) markers += entry.path().extension() == ".open";
+    for (const auto& entry : std::filesystem::directory_iterator(data("runs")))
+      markers += entry.path().extension() == ".open";
     return markers == 1;
   })) << "only what is still recorded has a marker";
 }
@@ -209,40 +216,41 @@ TEST_F(ShellPlaces, TheNextStartOffersToResumeWithTheSameMomentAndSelection) {
   want(Seek{core::kStart + 1500ms});
   want(SelectNode{3});
   shell().selection().filter = "node:S3";
-  window().settle();
+  window().draw_until_stable();
   start_again();
   EXPECT_EQ(shell().player(), nullptr) << "it is offered, and not forced";
   click("button:Continue");
-  ASSERT_TRUE(until([&] { return shell().player() != nullptr && view().at == core::kStart + 1500ms && view().indexed >= 1; }))
-      << all();
+  ASSERT_TRUE(until([&] {
+    return shell().player() != nullptr && view().at == core::kStart + 1500ms && view().indexed >= 1;
+  })) << all();
   EXPECT_EQ(view().lab.name, "raft-elections");
-  EXPECT_EQ(shell().place, Place::workbench);
+  EXPECT_EQ(shell().current_page(), Page::workbench);
   EXPECT_EQ(shell().selection().node, 3u);
   EXPECT_EQ(shell().selection().filter, "node:S3");
   // After it is reopened and left again, it is offered again, unless its file is gone.
   start_again();
   EXPECT_TRUE(until([&] { return sees("button:Continue"); }));
   std::filesystem::remove(shell().preferences.last.run);
-  window().settle();
+  window().draw_until_stable();
   EXPECT_FALSE(sees("button:Continue"));
 }
 
 TEST_F(ShellPlaces, AUserLabGoesToTheTrashAndIsRestored) {
-  want(Ask{"new"});
+  want(OpenDialog{"new"});
   click("button:Save as lab");
   key({kEscape});
-  want(GoTo{Place::labs});
+  want(GoToPage{Page::labs});
   ASSERT_EQ(own_labs(data("labs")), 1u);
   const std::string path = std::filesystem::directory_iterator(data("labs"))->path().string();
   ASSERT_TRUE(until([&] { return sees("delete:" + path); })) << all();
   want(DeleteLab{path});
   EXPECT_EQ(own_labs(data("labs")), 0u);
   EXPECT_EQ(own_labs(data("trash")), 1u);
-  window().settle();
+  window().draw_until_stable();
   EXPECT_FALSE(sees("lab:" + path));
   want(RestoreLab{path});
   EXPECT_EQ(own_labs(data("labs")), 1u);
-  window().settle();
+  window().draw_until_stable();
   EXPECT_TRUE(sees("lab:" + path)) << all();
   want(DeleteLab{data("progress.json")});
   EXPECT_TRUE(std::filesystem::exists(data("progress.json")) ||
@@ -266,36 +274,36 @@ TEST_F(ShellPlaces, ACrashReportIsShownUntilItIsDismissed) {
 
 TEST_F(ShellPlaces, AThemeFileIsChosenInThePreferences) {
   std::ofstream(data("mine.toml")) << "accent = \"#654321\"\n";
-  want(Ask{"preferences"});
+  want(OpenDialog{"preferences"});
   click("field:theme file");
   type(data("mine.toml"));
   click("button:Use");
-  window().settle();
-  EXPECT_EQ(shell().colours().accent, rgb(0x654321));
+  window().draw_until_stable();
+  EXPECT_EQ(shell().current_theme().accent, rgb(0x654321));
   key({kEscape});
   // When reopened, the dialog shows the chosen theme.
-  want(Ask{"preferences"});
+  want(OpenDialog{"preferences"});
   click("choice:light");
-  window().settle();
-  EXPECT_EQ(&shell().colours(), &light_theme());
+  window().draw_until_stable();
+  EXPECT_EQ(&shell().current_theme(), &light_theme());
 }
 
 TEST_F(ShellPlaces, AThemeIsLoadedFromAFileAndABadOneKeepsThePrevious) {
   std::ofstream(data("mine.toml")) << "base = \"light\"\naccent = \"#123456\"\n";
   want(SetTheme{data("mine.toml")});
-  window().settle();
-  EXPECT_EQ(shell().colours().accent, rgb(0x123456));
-  EXPECT_EQ(shell().colours().ground, light_theme().ground);
+  window().draw_until_stable();
+  EXPECT_EQ(shell().current_theme().accent, rgb(0x123456));
+  EXPECT_EQ(shell().current_theme().ground, light_theme().ground);
   std::ofstream(data("bad.toml")) << "accent = \"#123456\"\ngrond = \"#000000\"\n";
   want(SetTheme{data("bad.toml")});
-  window().settle();
+  window().draw_until_stable();
   EXPECT_EQ(shell().preferences.theme, data("mine.toml"));
-  EXPECT_EQ(shell().colours().accent, rgb(0x123456));
-  EXPECT_TRUE(
-      sees("said:The theme was not changed: " + data("bad.toml") + ", line 2: unknown colour `grond`, did you mean `ground`?."))
+  EXPECT_EQ(shell().current_theme().accent, rgb(0x123456));
+  EXPECT_TRUE(sees("said:The theme was not changed: " + data("bad.toml") +
+                   ", line 2: unknown color `grond`, did you mean `ground`?."))
       << all();
   want(SetTheme{"dark"});
-  EXPECT_EQ(&shell().colours(), &dark_theme());
+  EXPECT_EQ(&shell().current_theme(), &dark_theme());
 }
 
 }  // namespace

@@ -22,11 +22,11 @@ TEST(Whole, TheUsersCommandsAreCopiedAsAScript) {
   Standing whole;
   whole.key({kCtrl, kShift, kC});
   EXPECT_TRUE(whole.sees("said:You have not given any command in this run yet."));
-  whole.shell().want(Give{"isolate leader"});
+  whole.shell().enqueue(IssueCommand{"isolate leader"});
   EXPECT_TRUE(whole.until([&] { return whole.view().status.own_commands == 1; }));
   whole.key({kCtrl, kShift, kC});
-  const auto script = world::parse_script(whole.window().copied());
-  ASSERT_EQ(script.size(), 1u) << whole.window().copied();
+  const auto script = world::parse_script(whole.window().clipboard_text());
+  ASSERT_EQ(script.size(), 1u) << whole.window().clipboard_text();
   EXPECT_EQ(world::command_text(script[0].command), "partition leader | rest");
   EXPECT_EQ(core::kStart + script[0].wait, session::commands_of(whole.view().run).front().at);
 }
@@ -40,8 +40,8 @@ TEST(Whole, AnEventIsFoundByTheKeyboardAlone) {
   whole.key({kN});
   EXPECT_EQ(whole.shell().selection().row, timeline::kNone);
   whole.key({kEnter});
-  whole.shell().want(Seek{core::kStart});
-  whole.window().settle();
+  whole.shell().enqueue(Seek{core::kStart});
+  whole.window().draw_until_stable();
   std::size_t last = 0;
   for (int i = 0; i < 3; ++i) {
     whole.key({kN});

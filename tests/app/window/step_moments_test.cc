@@ -1,7 +1,7 @@
-// A step's four moments in a real run: what waits for the prediction, where time slows down, and what the explanation links to.
-#include "app/window/shell/step_moments.h"
-
-#include "app/window/panels/guide/page.h"
+// A step's four moments in a real run: what waits for the prediction, where time slows down, and
+// what the explanation links to.
+#include "app/window/panels/guide/guide_page.h"
+#include "app/window/shell/step_milestones.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/whole.h"
@@ -72,8 +72,8 @@ ops ok > 5
 )";
 
 std::unique_ptr<session::Session> lost_requests() {
-  session::Origin origin;
-  origin.lab = guide::read_lab("lost-requests", kLostRequests, catalog::all_kinds());
+  session::SessionConfig origin;
+  origin.lab = guide::read_lab("lost-requests", kLostRequests, catalog::kind_resolver());
   return std::make_unique<session::Session>(std::move(origin));
 }
 
@@ -91,17 +91,19 @@ std::vector<std::string> slowed_for(Playing& play, const std::function<bool()>& 
 
 TEST(StepMoments, TimeSlowsDownBeforeWhatTheStepWaitsFor) {
   Playing play(lost_requests());
-  play.want(SlowDown{true});
+  play.want(SetSlowMotion{true});
   play.run_to(1s);
-  play.want(Give{"loss C1 -> S1 99%"});
+  play.want(IssueCommand{"loss C1 -> S1 99%"});
   const auto first = slowed_for(play, [&] { return !play.view().slowed.empty(); });
-  EXPECT_EQ(first, std::vector<std::string>{"1/20 speed \u00b7 next: first message lost on the network"});
-  const View view = play.view();
-  const std::size_t drop = event_of(view.lab, view.status.guide.moments.at(1), view.run);
+  EXPECT_EQ(first,
+            std::vector<std::string>{"1/20 speed \u00b7 next: first message lost on the network"});
+  const RunView view = play.view();
+  const std::size_t drop = milestone_event(view.lab, view.status.guide.moments.at(1), view.run);
   ASSERT_NE(drop, timeline::kNone);
   EXPECT_LT(view.at, view.run.at(drop).event.at) << "it is still to be seen";
   // Not for the sixth lost message, nor for the time that has passed.
-  auto rest = slowed_for(play, [&] { return play.view().status.guide.step_done && play.view().slowed.empty(); });
+  auto rest = slowed_for(
+      play, [&] { return play.view().status.guide.step_done && play.view().slowed.empty(); });
   std::erase_if(rest, [](const std::string& words) { return words.find("next: ") != words.npos; });
   EXPECT_EQ(rest, (std::vector<std::string>{"1/20 speed \u00b7 first message lost on the network",
                                             "1/20 speed \u00b7 requests that failed: at least 1"}));
@@ -110,15 +112,15 @@ TEST(StepMoments, TimeSlowsDownBeforeWhatTheStepWaitsFor) {
 TEST(StepMoments, ABranchKeepsThoseOfEarlierSteps) {
   Playing play(lost_requests());
   play.run_to(1s);
-  play.want(Give{"loss C1 -> S1 99%"});
+  play.want(IssueCommand{"loss C1 -> S1 99%"});
   play.run_to(4s);
   const std::size_t before = play.view().status.guide.moments.size();
   ASSERT_EQ(before, 4u);
   play.want(GuideNext{});
-  play.want(Give{"loss C1 -> S1 off"});
+  play.want(IssueCommand{"loss C1 -> S1 off"});
   play.run_to(5s);
   ASSERT_GT(play.view().status.guide.moments.size(), before);
-  play.want(GuideRestart{1});
+  play.want(GuideRestartStep{1});
   play.rest();
   EXPECT_EQ(play.view().status.guide.moments.size(), before);
 }
@@ -126,49 +128,52 @@ TEST(StepMoments, ABranchKeepsThoseOfEarlierSteps) {
 TEST(StepMoments, TimeSlowsDownBeforeAPromiseBreaksAndThenPauses) {
   Playing play(lab_session("raft-elections", {"raft.flaw.forget_log=on"}));
   play.run_to(2s);
-  play.want(Give{"crash servers"});
-  play.want(Give{"restart servers"});
+  play.want(IssueCommand{"crash servers"});
+  play.want(IssueCommand{"restart servers"});
   play.rest();
-  play.want(SlowDown{true});
+  play.want(SetSlowMotion{true});
   bool early = false;
   const auto said = slowed_for(play, [&] {
-    const View view = play.view();
+    const RunView view = play.view();
     early = early || (view.slowed.ends_with("about to break") && view.at < view.status.violated);
     return !view.playing;
   });
   EXPECT_TRUE(early) << testing::PrintToString(said);
   EXPECT_EQ(play.view().at, play.view().status.violated);
-  EXPECT_TRUE(play.said.back().starts_with("A promise was broken"));
+  EXPECT_TRUE(play.said.back().starts_with("A guarantee was broken"));
 }
 
 TEST(SlowMotion, ACueComesOnceEvenRightAfterAnotherMoment) {
-  const std::vector<Cue> cues{{core::kStart + 1s, 100ms, "soon", "now"}, {core::kStart + 2s, 100ms, "again", "again"}};
-  const charts::DecisiveMoments none;
+  const std::vector<SlowMotionCue> cues{{core::kStart + 1s, 100ms, "soon", "now"},
+                                        {core::kStart + 2s, 100ms, "again", "again"}};
+  const charts::TurningPoints none;
   SlowMotion motion;
   motion.allowed = true;
-  EXPECT_EQ(motion.take_cue(cues, core::kStart + 899ms, 1), std::nullopt);
-  EXPECT_EQ(motion.take_cue(cues, core::kStart + 1010ms, 1), core::kStart + 900ms);
+  EXPECT_EQ(motion.consume_cue(cues, core::kStart + 899ms, 1), std::nullopt);
+  EXPECT_EQ(motion.consume_cue(cues, core::kStart + 1010ms, 1), core::kStart + 900ms);
   EXPECT_EQ(motion.text(core::kStart + 999ms), "1/20 speed \u00b7 soon");
   EXPECT_EQ(motion.text(core::kStart + 1s), "1/20 speed \u00b7 now");
-  motion.watch(none, core::kStart + 1100ms, 1, 3);
+  motion.find_trigger(none, core::kStart + 1100ms, 1, 3);
   EXPECT_FALSE(motion.on());
-  EXPECT_EQ(motion.take_cue(cues, core::kStart + 1100ms, 1), std::nullopt);
-  EXPECT_EQ(motion.take_cue(cues, core::kStart + 2s, 25), std::nullopt) << "not at high speed";
-  EXPECT_EQ(motion.take_cue(cues, core::kStart + 2s, 1), core::kStart + 1900ms);
+  EXPECT_EQ(motion.consume_cue(cues, core::kStart + 1100ms, 1), std::nullopt);
+  EXPECT_EQ(motion.consume_cue(cues, core::kStart + 2s, 25), std::nullopt) << "not at high speed";
+  EXPECT_EQ(motion.consume_cue(cues, core::kStart + 2s, 1), core::kStart + 1900ms);
 }
 
 void run_whole_to(Whole& whole, core::Duration end) {
   const_cast<session::Session&>(whole.shell().player()->session()).run_until(core::kStart + end);
-  ASSERT_TRUE(whole.until([&] { return whole.view().at >= core::kStart + end && !whole.shell().busy(); }));
-  whole.window().settle_all();
+  ASSERT_TRUE(
+      whole.until([&] { return whole.view().at >= core::kStart + end && !whole.shell().busy(); }));
+  whole.window().draw_until_idle();
 }
 
 // The question is in the second step, so the cluster has something to show.
 void open_at_the_question(Whole& whole) {
   std::string text = kLostRequests;
   text.insert(text.find("## A bad link"), "## Warm up\n\n```until\nelapsed >= 2s\n```\n\n");
-  session::Origin origin;
-  origin.lab = guide::read_lab("lost-requests", text, catalog::all_kinds()), origin.first_step = 1;
+  session::SessionConfig origin;
+  origin.lab = guide::read_lab("lost-requests", text, catalog::kind_resolver());
+  origin.first_step = 1;
   whole.shell().open(std::make_unique<session::Session>(std::move(origin)));
   run_whole_to(whole, 3s);
 }
@@ -176,12 +181,13 @@ void open_at_the_question(Whole& whole) {
 TEST(StepMoments, NumbersEventsAndTheInspectorWaitForThePrediction) {
   Whole whole;
   open_at_the_question(whole);
-  whole.shell().select("C1");
-  whole.want(Show{"events"});
+  whole.shell().select_node("C1");
+  whole.want(ShowPanel{"events"});
   const auto waiting = [&] {
     const auto& probes = whole.window().stage().probes();
-    return std::count_if(probes.begin(), probes.end(),
-                         [](const Probe& p) { return p.name.ends_with("Lock it in, or skip it."); });
+    return std::count_if(probes.begin(), probes.end(), [](const TestProbe& p) {
+      return p.name.ends_with("Lock it in, or skip it.");
+    });
   };
   EXPECT_EQ(waiting(), 2) << whole.all();
   EXPECT_TRUE(whole.sees("node:C1"));
@@ -195,39 +201,44 @@ TEST(StepMoments, TheMomentIsNamedBesideTheNodeWhereItHappens) {
   Whole whole;
   open_at_the_question(whole);
   whole.click("button:Skip");
-  whole.want(SlowDown{true});
-  whole.want(Give{"loss C1 -> S1 99%"});
+  whole.want(SetSlowMotion{true});
+  whole.want(IssueCommand{"loss C1 -> S1 99%"});
   whole.want(Play{true});
   const std::string name = "moment at C1:first message lost on the network";
   ASSERT_TRUE(whole.until([&] { return whole.sees(name); })) << whole.all();
   whole.want(Play{false});
   ASSERT_TRUE(whole.sees(name)) << "it stays while one takes a closer look";
-  EXPECT_FALSE(wants_flow(whole.view(), whole.shell().workbench().topology.places(), {})) << "single messages, not their flow";
+  EXPECT_FALSE(
+      should_draw_flows(whole.view(), whole.shell().workbench().topology.cluster_layout(), {}))
+      << "single messages, not their flow";
   const auto box = [&](const std::string& probe) {
-    return Box{pt(whole.window().stage().find(probe)->least), pt(whole.window().stage().find(probe)->greatest)};
+    return Box{to_point(whole.window().stage().find(probe)->least),
+               to_point(whole.window().stage().find(probe)->greatest)};
   };
   EXPECT_FALSE(overlap(box(name), box("node:C1")) || overlap(box(name), box("node:S1")));
-  EXPECT_LT(distance(box(name).middle(), box("node:C1").middle()), distance(box(name).middle(), box("node:S1").middle()));
+  EXPECT_LT(distance(box(name).center(), box("node:C1").center()),
+            distance(box(name).center(), box("node:S1").center()));
 }
 
 TEST(StepMoments, PlotsAndChecksWaitForThePrediction) {
   Whole whole;
   open_at_the_question(whole);
-  whole.want(Show{"checks"});
+  whole.want(ShowPanel{"checks"});
   whole.want(AddPlot{"user_latency_ms"});
   whole.want(AddPlot{"user_errors_total"});
   save_picture(whole.window().stage(), "step-predict");
   EXPECT_TRUE(whole.sees("veiled:user_latency_ms")) << whole.all();
-  EXPECT_TRUE(veil_of(whole.view().lab, whole.view().status.guide, {}, {}).metrics.contains("user_errors_total"));
+  EXPECT_TRUE(make_spoiler_mask(whole.view().lab, whole.view().status.guide, {}, {})
+                  .metrics.contains("user_errors_total"));
   EXPECT_NE(whole.all().find("area:"), std::string::npos) << "other plots are shown";
-  EXPECT_FALSE(whole.sees("text:PROMISES OF THE NODES"));
+  EXPECT_FALSE(whole.sees("text:GUARANTEES OF THE NODES"));
   EXPECT_EQ(whole.all().find("checks:"), std::string::npos) << "nor the mark on their tab";
   whole.click("radio:Yes");
   whole.click("button:Lock it in");
   EXPECT_EQ(whole.all().find("veiled:"), std::string::npos);
-  EXPECT_TRUE(whole.sees("text:PROMISES OF THE NODES"));
+  EXPECT_TRUE(whole.sees("text:GUARANTEES OF THE NODES"));
   whole.click("button:Hint");
-  whole.window().settle();
+  whole.window().draw_until_stable();
   EXPECT_TRUE(whole.sees("text:Loss")) << whole.all();
   save_picture(whole.window().stage(), "step-act");
 }
@@ -236,8 +247,9 @@ TEST(StepMoments, TheExplanationLinksToTheEventsOfThisRun) {
   Whole whole;
   whole.shell().open(lost_requests());
   run_whole_to(whole, 1s);
-  EXPECT_TRUE(whole.sees("moment:Act")) << "who starts the cluster has skipped the first prediction";
-  whole.want(Give{"loss C1 -> S1 99%"});
+  EXPECT_TRUE(whole.sees("moment:Act"))
+      << "who starts the cluster has skipped the first prediction";
+  whole.want(IssueCommand{"loss C1 -> S1 99%"});
   run_whole_to(whole, 4s);
   const auto follow = [&](const std::string& words) {
     if (whole.sees("happened:" + words)) whole.click("happened:" + words);
@@ -246,7 +258,8 @@ TEST(StepMoments, TheExplanationLinksToTheEventsOfThisRun) {
     EXPECT_EQ(whole.view().at, event.at);
     return event;
   };
-  const record::Event command = follow(world::command_text(whole.view().lab.steps[0].commands[0].command));
+  const record::Event command =
+      follow(world::command_text(whole.view().lab.steps[0].commands[0].command));
   EXPECT_EQ(command.kind, record::EventKind::command);
   EXPECT_EQ(command.at, core::kStart + 1s);
   const record::Event first = follow("First message lost on the network"),

@@ -15,11 +15,12 @@ void open_broken(Whole& whole, core::Duration length = 4s) {
   std::filesystem::create_directories(whole.data(""));
   auto recipe = compare::forgetful();
   recipe.end = core::kStart + length;
-  replay::make(recipe, path, compare::kNobody);
+  replay::record_recipe(recipe, path, compare::kNobody);
   whole.want(OpenRun{path});
-  ASSERT_TRUE(whole.until([&] { return whole.shell().player() != nullptr && whole.view().indexed >= 1; }));
+  ASSERT_TRUE(
+      whole.until([&] { return whole.shell().player() != nullptr && whole.view().indexed >= 1; }));
   whole.want(Seek{whole.view().end});
-  whole.want(Show{"checks"});
+  whole.want(ShowPanel{"checks"});
 }
 
 TEST(Shrinking, CancellingLeavesTheRunUnchangedAndNoFile) {
@@ -38,14 +39,16 @@ TEST(Shrinking, AButtonLeavesARunOfTheCommandsThatBreakIt) {
   Whole whole;
   open_broken(whole);
   whole.click("button:Shrink");
-  ASSERT_TRUE(whole.until([&] { return whole.view().run.end() < core::kStart + 3s; })) << whole.all();
+  ASSERT_TRUE(whole.until([&] { return whole.view().run.end() < core::kStart + 3s; }))
+      << whole.all();
   const auto given = session::commands_of(whole.view().run);
   ASSERT_EQ(given.size(), 2u);
   EXPECT_EQ(world::command_text(given[0].command), "crash all");
   EXPECT_EQ(world::command_text(given[1].command), "restart all");
   ASSERT_TRUE(whole.until([&] { return whole.view().indexed >= 1; }));
   bool breaks = false;
-  for (const auto& mark : whole.view().line.marks()) breaks = breaks || mark.kind == timeline::Mark::Kind::violation;
+  for (const auto& mark : whole.view().line.marks())
+    breaks = breaks || mark.kind == timeline::Mark::Kind::violation;
   EXPECT_TRUE(breaks);
   EXPECT_EQ(whole.view().run.header().program, "faultline test") << "it is a run of this program";
   // It is kept with the others.
@@ -60,17 +63,18 @@ TEST(ChanceDialog, AsksWhenItWasDecidedAndDrawsTheShareOfEachMoment) {
   open_broken(whole);
   whole.click("button:Chance");
   ASSERT_TRUE(whole.sees("field:bad end")) << whole.all();
-  whole.click("button:Ask");
+  whole.click("button:Bisect");
   ASSERT_TRUE(whole.until([&] { return whole.sees("fate:20 of 20"); })) << whole.all();
   EXPECT_NE(whole.all().find("text:Decided from the start"), std::string::npos) << whole.all();
-  whole.window().settle();
+  whole.window().draw_until_stable();
   save_picture(whole.window().stage(), "chance-decided");
   // An outcome that did not happen is reported.
   whole.click("field:bad end");
   whole.type(" for 9s");
-  whole.click("button:Ask");
-  ASSERT_TRUE(whole.until([&] { return whole.all().find("it cannot have a `for` duration") != std::string::npos; }))
-      << whole.all();
+  whole.click("button:Bisect");
+  ASSERT_TRUE(whole.until([&] {
+    return whole.all().find("it cannot have a `for` duration") != std::string::npos;
+  })) << whole.all();
   EXPECT_FALSE(whole.sees("fate:20 of 20"));
   whole.key({kEscape});
   whole.key({kEscape});
@@ -80,10 +84,11 @@ TEST(ChanceDialog, AsksWhenItWasDecidedAndDrawsTheShareOfEachMoment) {
 TEST(ChanceDialog, MarksTheRunAmongTheOthers) {
   Whole whole;
   open_broken(whole);
-  whole.want(Ask{"chance"});
+  whole.want(OpenDialog{"chance"});
   whole.click("choice:Among others");
-  whole.click("button:Ask");
-  ASSERT_TRUE(whole.until([&] { return whole.all().find("marker:") != std::string::npos; })) << whole.all();
+  whole.click("button:Rank");
+  ASSERT_TRUE(whole.until([&] { return whole.all().find("marker:") != std::string::npos; }))
+      << whole.all();
   EXPECT_FALSE(whole.sees("marker:length")) << "what is the same in all does not come first";
   whole.click("standing:events");
   EXPECT_TRUE(whole.sees("marker:events")) << whole.all();
@@ -95,7 +100,7 @@ TEST(ChanceDialog, MarksTheRunAmongTheOthers) {
 TEST(Shrinking, IsNotOfferedWhenNothingBreaks) {
   Whole whole;
   whole.want(OpenLab{"raft-elections", {}, false, {}});
-  whole.want(Show{"checks"});
+  whole.want(ShowPanel{"checks"});
   EXPECT_FALSE(whole.sees("button:Shrink")) << whole.all();
 }
 

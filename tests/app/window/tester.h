@@ -1,5 +1,6 @@
-// Simulated input for window tests. It finds widgets by the names they report (look.h), then clicks, drags and types, and the
-// panels respond with actions. Everything runs in-process, without a display.
+// Simulated input for window tests. It finds widgets by the names they report (look.h), then
+// clicks, drags and types, and the panels respond with actions. Everything runs in-process, without
+// a display.
 #pragma once
 #include <gtest/gtest.h>
 
@@ -7,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "app/window/platform/stage.h"
+#include "app/window/platform/headless_ui.h"
 #include "app/window/shell/player.h"
 #include "imgui.h"
 
@@ -16,13 +17,13 @@ namespace window {
 class Tester {
  public:
   // `draw` is called for each frame, in a borderless ImGui window as large as the stage.
-  Tester(Stage& stage, std::function<void()> draw) : stage_(stage), draw_(std::move(draw)) {}
+  Tester(HeadlessUi& stage, std::function<void()> draw) : stage_(stage), draw_(std::move(draw)) {}
 
   void frame(int count = 1) {
-    for (int i = 0; i < count; ++i) stage_.settle([this] { whole(); });
+    for (int i = 0; i < count; ++i) stage_.draw_until_stable([this] { whole(); });
   }
-  ImVec2 centre(const std::string& name) {
-    const Probe* const probe = stage_.find(name);
+  ImVec2 center(const std::string& name) {
+    const TestProbe* const probe = stage_.find(name);
     if (probe == nullptr) {
       ADD_FAILURE() << name << " is not on the screen:" << all();
       return {-1, -1};
@@ -40,14 +41,15 @@ class Tester {
     stage_.input.button(button, false);
     frame();
   }
-  void click(const std::string& name, int button = 0) { click(centre(name), button); }
+  void click(const std::string& name, int button = 0) { click(center(name), button); }
   void drag(const std::vector<ImVec2>& path, int button = 0) {
     move(path.front());
     stage_.input.button(button, true);
     for (std::size_t i = 1; i < path.size(); ++i)
       for (int part = 1; part <= 8; ++part) {
         const float t = static_cast<float>(part) / 8;
-        stage_.input.move(path[i - 1].x + (path[i].x - path[i - 1].x) * t, path[i - 1].y + (path[i].y - path[i - 1].y) * t);
+        stage_.input.move(path[i - 1].x + (path[i].x - path[i - 1].x) * t,
+                          path[i - 1].y + (path[i].y - path[i - 1].y) * t);
         frame();
       }
     stage_.input.button(button, false);
@@ -86,12 +88,14 @@ class Tester {
     ImGui::SetNextWindowPos({0, 0});
     ImGui::SetNextWindowSize(ImGui::GetIO().DisplaySize);
     ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
-    ImGui::Begin("stage", nullptr, ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings);
+    ImGui::Begin(
+        "stage", nullptr,
+        ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove | ImGuiWindowFlags_NoSavedSettings);
     ImGui::PopStyleVar();
     draw_();
     ImGui::End();
   }
-  Stage& stage_;
+  HeadlessUi& stage_;
   std::function<void()> draw_;
 };
 

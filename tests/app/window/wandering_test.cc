@@ -1,5 +1,5 @@
-// A monkey test: random clicks, drags, keys and text on the whole window, at sizes from tiny to full screen. The program must not
-// crash, and must still be able to open a lab afterwards.
+// A monkey test: random clicks, drags, keys and text on the whole window, at sizes from tiny to
+// full screen. The program must not crash, and must still be able to open a lab afterwards.
 //
 //   FAULTLINE_WANDER=20 build/tests/app_test --gtest_filter=Wandering.*        runs 20 wanderers
 //   FAULTLINE_WANDER=17..17 ..                                                 repeats one of them
@@ -21,7 +21,8 @@ constexpr int kInputs = 800;  // Per wanderer.
 
 class Wanderer {
  public:
-  Wanderer(Whole& whole, std::uint64_t seed) : whole_(whole), rng_(core::derive_seed(seed, "wanderer")) {}
+  Wanderer(Whole& whole, std::uint64_t seed)
+      : whole_(whole), rng_(core::derive_seed(seed, "wanderer")) {}
 
   void step() {
     // Most inputs target a widget.
@@ -29,11 +30,13 @@ class Wanderer {
     if (what < 45) click(something());
     else if (what < 55) click(anywhere());
     else if (what < 65) drag();
-    else if (what < 75) tester().move(anywhere().x, anywhere().y), tester().wheel(0, static_cast<float>(rng_.below(9)) - 4);
-    else if (what < 90) press_key();
+    else if (what < 75) {
+      tester().move(anywhere().x, anywhere().y);
+      tester().wheel(0, static_cast<float>(rng_.below(9)) - 4);
+    } else if (what < 90) press_key();
     else if (what < 97) type();
     else resize();
-    whole_.window().settle(static_cast<double>(1 + rng_.below(300)) / 1000);
+    whole_.window().draw_until_stable(static_cast<double>(1 + rng_.below(300)) / 1000);
   }
   // Restores the default window.
   void calm_down() {
@@ -43,22 +46,26 @@ class Wanderer {
   }
 
  private:
-  Input& tester() { return whole_.window().stage().input; }
+  InputQueue& tester() { return whole_.window().stage().input; }
   ImVec2 anywhere() {
     const ImVec2 size = ImGui::GetIO().DisplaySize;
-    const float x = static_cast<float>(rng_.unit()) * size.x;
-    return {x, static_cast<float>(rng_.unit()) * size.y};
+    const float x = static_cast<float>(rng_.uniform01()) * size.x;
+    return {x, static_cast<float>(rng_.uniform01()) * size.y};
   }
   ImVec2 something() {
     const auto& probes = whole_.window().stage().probes();
     if (probes.empty()) return anywhere();
-    const Probe& one = probes[rng_.below(probes.size())];
-    return {(one.least.x + one.greatest.x) / 2, (one.least.y + one.greatest.y) / 2};
+    const TestProbe& test_probe = probes[rng_.below(probes.size())];
+    return {(test_probe.least.x + test_probe.greatest.x) / 2,
+            (test_probe.least.y + test_probe.greatest.y) / 2};
   }
   void click(ImVec2 at) {
     const int button = rng_.chance(0.85) ? 0 : 1;
     tester().move(at.x, at.y);
-    for (int times = rng_.chance(0.1) ? 2 : 1; times > 0; --times) tester().button(button, true), tester().button(button, false);
+    for (int times = rng_.chance(0.1) ? 2 : 1; times > 0; --times) {
+      tester().button(button, true);
+      tester().button(button, false);
+    }
   }
   void drag() {
     const ImVec2 from = rng_.chance(0.7) ? something() : anywhere();
@@ -74,9 +81,11 @@ class Wanderer {
   void press_key() {
     const int held[] = {kCtrl, kShift, kAlt};
     const int holds = rng_.chance(0.4) ? held[rng_.below(3)] : 0;
-    const int key = rng_.chance(0.5) ? static_cast<int>(kSpace + rng_.below(64)) : static_cast<int>(kEscape + rng_.below(46));
+    const int key = rng_.chance(0.5) ? static_cast<int>(kSpace + rng_.below(64))
+                                     : static_cast<int>(kEscape + rng_.below(46));
     if (holds != 0) tester().key(holds, true);
-    tester().key(key, true), tester().key(key, false);
+    tester().key(key, true);
+    tester().key(key, false);
     if (holds != 0) tester().key(holds, false);
   }
   void type() {
@@ -103,9 +112,9 @@ Range wanderers() {
   if (words == nullptr) return range;
   const std::string_view text = words;
   const auto dots = text.find("..");
-  EXPECT_TRUE(dots == text.npos
-                  ? core::parse(text, range.last)
-                  : core::parse(text.substr(0, dots), range.first) && core::parse(text.substr(dots + 2), range.last));
+  EXPECT_TRUE(dots == text.npos ? core::parse(text, range.last)
+                                : core::parse(text.substr(0, dots), range.first) &&
+                                      core::parse(text.substr(dots + 2), range.last));
   return range;
 }
 
@@ -126,13 +135,14 @@ TEST(Wandering, TheWindowSurvivesRandomInput) {
     Wanderer wanderer(whole, seed);
     for (int i = 0; i < kInputs; ++i) {
       wanderer.step();
-      if (whole.shell().quit()) whole.start_again();
+      if (whole.shell().should_quit()) whole.start_again();
     }
     wanderer.calm_down();
-    whole.want(GoTo{Place::labs});
+    whole.want(GoToPage{Page::labs});
     EXPECT_TRUE(whole.until([&] { return !whole.window().stage().probes().empty(); }));
     whole.want(OpenLab{"raft-elections", {}, false, {}});
-    EXPECT_TRUE(whole.until([&] { return whole.sees("node:S1"); })) << "wanderer " << seed << whole.all();
+    EXPECT_TRUE(whole.until([&] { return whole.sees("node:S1"); }))
+        << "wanderer " << seed << whole.all();
   }
 }
 
@@ -150,11 +160,12 @@ TEST(Wandering, ClosedRunsUseNoMemory) {
       whole.want(OpenLab{i % 2 == 0 ? "sync-versus-async" : "replication-lag", {}, false, {}});
       EXPECT_TRUE(whole.until([&] {
         if (whole.shell().player() == nullptr) return false;
-        if (!whole.view().playing) whole.want(Play{true});  // The world is paused while the lab asks for a prediction.
+        // The world is paused while the lab asks for a prediction.
+        if (!whole.view().playing) whole.want(Play{true});
         return whole.view().end > core::kStart + std::chrono::seconds(2 + i % 3);
       }));
     }
-    whole.want(GoTo{Place::labs});
+    whole.want(GoToPage{Page::labs});
     EXPECT_TRUE(whole.until([&] { return !whole.shell().busy(); }));
     return megabytes_taken();
   };

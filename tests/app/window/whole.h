@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "app/window/platform/off_screen.h"
+#include "app/window/platform/headless_shell.h"
 #include "tests/labs/engine/record/made_run.h"
 #include "tests/support/wait.h"
 
@@ -17,7 +17,7 @@ namespace window {
 
 class Whole {
  public:
-  Whole() { window().settle(); }
+  Whole() { window().draw_until_stable(); }
 
   // Draws frames until the condition holds, giving other threads time to run.
   bool until(const std::function<bool()>& is_so) {
@@ -27,27 +27,28 @@ class Whole {
     });
   }
   void want(UiAction action) {
-    shell().want(std::move(action));
-    window().settle();
+    shell().enqueue(std::move(action));
+    window().draw_until_stable();
   }
   // Modifiers first: key({kCtrl, kK}).
   void key(const std::vector<int>& chord) {
     for (const int k : chord) window().stage().input.key(k, true);
-    window().settle();
+    window().draw_until_stable();
     for (auto k = chord.rbegin(); k != chord.rend(); ++k) window().stage().input.key(*k, false);
-    window().settle();
+    window().draw_until_stable();
   }
   void type(const std::string& words) {
     for (const char c : words) window().stage().input.character(static_cast<unsigned char>(c));
-    window().settle();
+    window().draw_until_stable();
   }
   void click(const std::string& name) {
     ASSERT_TRUE(until([&] { return sees(name); })) << name << " is not on the screen:" << all();
-    const Probe at = *window().stage().find(name);
-    Input& input = window().stage().input;
+    const TestProbe at = *window().stage().find(name);
+    InputQueue& input = window().stage().input;
     input.move((at.least.x + at.greatest.x) / 2, (at.least.y + at.greatest.y) / 2);
-    input.button(0, true), input.button(0, false);
-    window().settle();
+    input.button(0, true);
+    input.button(0, false);
+    window().draw_until_stable();
   }
   bool sees(const std::string& name) { return window().stage().find(name) != nullptr; }
   std::string all() {
@@ -55,26 +56,26 @@ class Whole {
     for (const auto& probe : window().stage().probes()) names += "\n  " + probe.name;
     return names;
   }
-  View view() { return shell().player()->view(); }
+  RunView view() { return shell().player()->view(); }
   Shell& shell() { return window().shell(); }
-  OffScreen& window() { return *window_; }
+  HeadlessShell& window() { return *window_; }
   // Closed, and opened again with the same folders.
   void start_again() {
     window_.reset();
-    window_ = std::make_unique<OffScreen>(setup(folder_.path()));
-    window().settle();
+    window_ = std::make_unique<HeadlessShell>(setup(folder_.path()));
+    window().draw_until_stable();
   }
   std::string data(const std::string& below) const { return folder_ / ("data/" + below); }
 
  private:
-  static OffScreen::Setup setup(const std::string& home) {
-    OffScreen::Setup setup;
+  static HeadlessShell::Setup setup(const std::string& home) {
+    HeadlessShell::Setup setup;
     setup.outside.program = "faultline test";
     setup.outside.folders = {home + "/data", home + "/config"};
     return setup;
   }
   record::Folder folder_;
-  std::unique_ptr<OffScreen> window_ = std::make_unique<OffScreen>(setup(folder_.path()));
+  std::unique_ptr<HeadlessShell> window_ = std::make_unique<HeadlessShell>(setup(folder_.path()));
 };
 
 }  // namespace window

@@ -6,25 +6,25 @@ namespace window {
 namespace {
 
 TEST(Tooltip, HoldsTheBeginningOfATextHoweverLongItIs) {
-  Stage stage(400, 200);
+  HeadlessUi stage(400, 200);
   const std::string whole_log(50'000, 'x');
   Tester tester(stage, [&] {
     button("It");
     tooltip(whole_log);
   });
   tester.frame(2);
-  tester.move(tester.centre("button:It"));
+  tester.move(tester.center("button:It"));
   tester.frame(3);
-  EXPECT_LT(beginning(whole_log).size(), 3000u);
-  EXPECT_EQ(beginning("short"), "short");
+  EXPECT_LT(truncate_for_tooltip(whole_log).size(), 3000u);
+  EXPECT_EQ(truncate_for_tooltip("short"), "short");
 }
 
 // ImGui aborts on a zero-sized button, which a panel in a tiny window could produce.
 TEST(HitArea, IsAtLeastAPixel) {
-  Stage stage(400, 200);
+  HeadlessUi stage(400, 200);
   ImVec2 size;
   Tester tester(stage, [&] {
-    hit_area("nothing", {0, 0});
+    invisible_button("nothing", {0, 0});
     size = ImGui::GetItemRectSize();
   });
   tester.frame();
@@ -37,7 +37,7 @@ struct Slid {
   Slid() { tester.frame(2); }
   double value = 1;
   int released = 0;
-  Stage stage{400, 200};
+  HeadlessUi stage{400, 200};
   Tester tester{stage, [this] {
                   bool let_go = false;
                   slider("Scale", value, 0.5, 2.5, "", false, let_go);
@@ -47,7 +47,7 @@ struct Slid {
 
 TEST(Slider, IsGrabbedByItsKnobWithoutAJumpAndReportsTheRelease) {
   Slid s;
-  const ImVec2 knob = s.tester.centre("slider:Scale");
+  const ImVec2 knob = s.tester.center("slider:Scale");
   s.tester.click(ImVec2(knob.x + 3, knob.y));
   EXPECT_EQ(s.value, 1) << "a click on the knob changes nothing";
   EXPECT_EQ(s.released, 0);
@@ -68,7 +68,7 @@ TEST(Slider, GoesToWhereItsTrackIsClicked) {
 TEST(Tooltip, CutsNoLetterInTwo) {
   std::string letters;
   while (letters.size() < 10'000) letters += "\u00e9";
-  const std::string cut = beginning("x" + letters);
+  const std::string cut = truncate_for_tooltip("x" + letters);
   ASSERT_TRUE(cut.ends_with("\u2026"));
   EXPECT_EQ((cut.size() - 4) % 2, 0u);
 }

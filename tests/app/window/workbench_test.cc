@@ -1,10 +1,11 @@
-// The workbench as a whole: what is visible in a small window, what the stage shows, and what its fault menu does.
+// The workbench as a whole: what is visible in a small window, what the stage shows, and what its
+// fault menu does.
 #include "app/window/shell/workbench.h"
 
 #include <gtest/gtest.h>
 
 #include "app/window/panels/topology/overload.h"
-#include "app/window/platform/off_screen.h"
+#include "app/window/platform/headless_shell.h"
 #include "labs/engine/catalog/kinds.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
@@ -13,34 +14,40 @@ namespace window {
 namespace {
 
 struct OpenWorkbench {
-  OpenWorkbench(int width, int height, float scale = 1) : screen(setup(width, height, scale)) { screen.settle_all(); }
-  static OffScreen::Setup setup(int width, int height, float scale) {
-    OffScreen::Setup s;
-    s.width = width, s.height = height, s.scale = scale;
+  OpenWorkbench(int width, int height, float scale = 1) : screen(setup(width, height, scale)) {
+    screen.draw_until_idle();
+  }
+  static HeadlessShell::Setup setup(int width, int height, float scale) {
+    HeadlessShell::Setup s;
+    s.width = width;
+    s.height = height;
+    s.scale = scale;
     s.outside.program = "faultline test";
     return s;
   }
   void open(const std::string& lab, core::Duration until) {
     auto session = lab_session(lab);
     session->run_until(core::kStart + until);
-    while (session->status().working || session->status().now < core::kStart + until) std::this_thread::sleep_for(1ms);
+    while (session->status().working || session->status().now < core::kStart + until)
+      std::this_thread::sleep_for(1ms);
     screen.shell().open(std::move(session));
-    screen.settle_all();
+    screen.draw_until_idle();
   }
-  const Probe* find(const std::string& prefix) {
-    for (const Probe& probe : screen.stage().probes())
+  const TestProbe* find(const std::string& prefix) {
+    for (const TestProbe& probe : screen.stage().probes())
       if (probe.name.starts_with(prefix)) return &probe;
     return nullptr;
   }
   void click(const std::string& prefix, int button = 0) {
-    const Probe* const at = find(prefix);
+    const TestProbe* const at = find(prefix);
     ASSERT_NE(at, nullptr) << prefix;
-    Input& input = screen.stage().input;
+    InputQueue& input = screen.stage().input;
     input.move((at->least.x + at->greatest.x) / 2, (at->least.y + at->greatest.y) / 2);
-    input.button(button, true), input.button(button, false);
-    screen.settle_all();
+    input.button(button, true);
+    input.button(button, false);
+    screen.draw_until_idle();
   }
-  OffScreen screen;
+  HeadlessShell screen;
 };
 
 TEST(Workbench, InASmallWindowStagePlotsAndTaskAreAllVisible) {
@@ -49,9 +56,9 @@ TEST(Workbench, InASmallWindowStagePlotsAndTaskAreAllVisible) {
   // Even after the user has dragged the columns across the whole window.
   for (const float column : {0.2f, 0.6f}) {
     shown.screen.shell().preferences.left = shown.screen.shell().preferences.right = column;
-    shown.screen.settle_all();
-    const Probe *const node = shown.find("node:S1"), *const plot = shown.find("area:"),
-                       *const goal = shown.find("button:Next step");
+    shown.screen.draw_until_idle();
+    const TestProbe *const node = shown.find("node:S1"), *const plot = shown.find("area:"),
+                           *const goal = shown.find("button:Next step");
     ASSERT_TRUE(node != nullptr && plot != nullptr && goal != nullptr) << column;
     EXPECT_GT(node->least.x, goal->greatest.x);
     EXPECT_LT(node->greatest.x, plot->least.x);
@@ -78,25 +85,28 @@ TEST(Workbench, HelpAndPreferencesAreInTheTopBar) {
     OpenWorkbench shown(width, 800);
     shown.click("button:Help");
     EXPECT_NE(shown.find("text:Keys"), nullptr);
-    shown.screen.stage().input.key(kEscape, true), shown.screen.stage().input.key(kEscape, false);
-    shown.screen.settle_all();
+    shown.screen.stage().input.key(kEscape, true);
+    shown.screen.stage().input.key(kEscape, false);
+    shown.screen.draw_until_idle();
     shown.click("button:Preferences");
     EXPECT_NE(shown.find("text:Size limit"), nullptr);
   }
 }
 
-std::string words_of(const View& view) {
+std::string words_of(const RunView& view) {
   std::string all;
-  for (const auto& group : legend_of(view))
+  for (const auto& group : build_legend(view))
     for (const auto& row : group.rows) all += row.words + "\n";
   return all;
 }
 
 TEST(StageLegend, SaysWhatThisRunCanShowAndNothingElse) {
   Playing raft("raft-elections"), storm("retry-storm");
-  raft.run_to(1s), storm.run_to(1s);
+  raft.run_to(1s);
+  storm.run_to(1s);
   const std::string of_raft = words_of(raft.view()), of_storm = words_of(storm.view());
-  for (const char* words : {"leader of a past term", "follower", "candidate", "log entry, committed", "timer"})
+  for (const char* words :
+       {"leader of a past term", "follower", "candidate", "log entry, committed", "timer"})
     EXPECT_NE(of_raft.find(words), std::string::npos) << words << " in\n" << of_raft;
   EXPECT_EQ(of_raft.find("workers"), std::string::npos);
   EXPECT_NE(of_storm.find("workers"), std::string::npos) << of_storm;
@@ -113,20 +123,23 @@ TEST(StageLegend, OpensOnTheStage) {
 
 // For the first node of a group, with the current settings.
 OverloadCommand overload_of(Playing& playing, const std::string& node) {
-  const View view = playing.view();
-  const Places places = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
+  const RunView view = playing.view();
+  const ClusterLayout places = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
   SettingsTracker settings;
   const auto& now = settings.at(view);
   for (const auto& info : view.run.header().nodes)
-    if (info.name == node) return overload_command(view, places, {info.id}, now, settings.first());
+    if (info.name == node)
+      return overload_command(view, places, {info.id}, now, settings.initial_values());
   return {};
 }
 
-double answered(const View& view, const std::string& metric, const std::string& node) {
+double answered(const RunView& view, const std::string& metric, const std::string& node) {
   for (const auto& info : view.run.header().nodes)
-    if (const auto* series = view.line.find(info.id, name_id(view.run, metric)); info.name == node && series != nullptr) {
+    if (const auto* series = view.line.find(info.id, name_id(view.run, metric));
+        info.name == node && series != nullptr) {
       double now = 0, before = 0;
-      series->samples.value_at(view.at, now), series->samples.value_at(view.at - 1s, before);
+      series->samples.value_at(view.at, now);
+      series->samples.value_at(view.at - 1s, before);
       return now - before;
     }
   return -1;
@@ -138,9 +151,10 @@ TEST(Overload, FillsTheQueueOfANodeWithWorkersAndThenEnds) {
   const auto command = overload_of(playing, "S1");
   EXPECT_TRUE(command.give.starts_with("set S1 time=")) << command.give;
   EXPECT_EQ(command.relax, "");
-  playing.want(Give{command.give});
+  playing.want(IssueCommand{command.give});
   playing.run_to(7s);
-  const auto* const queue = playing.view().line.find(1, name_id(playing.view().run, "request_queue_length"));
+  const auto* const queue =
+      playing.view().line.find(1, name_id(playing.view().run, "request_queue_length"));
   double length = 0;
   ASSERT_NE(queue, nullptr);
   queue->samples.value_at(playing.view().at, length);
@@ -153,11 +167,12 @@ TEST(Overload, SlowsANodeWithoutWorkers) {
   playing.run_to(2s);
   std::string leader;
   for (const auto& info : playing.view().run.header().nodes)
-    if (playing.view().run.name(playing.view().moment.nodes[info.id - 1].spell.role) == "leader") leader = info.name;
+    if (playing.view().run.name(playing.view().moment.nodes[info.id - 1].spell.role) == "leader")
+      leader = info.name;
   const double before = answered(playing.view(), "client_operations_total", "C1");
   const auto command = overload_of(playing, leader);
   EXPECT_TRUE(command.give.starts_with("slow " + leader + " ")) << command.give;
-  playing.want(Give{command.give});
+  playing.want(IssueCommand{command.give});
   playing.run_to(3200ms);
   EXPECT_LT(answered(playing.view(), "client_operations_total", "C1"), before * 0.6);
   EXPECT_EQ(overload_of(playing, leader).relax, "slow " + leader + " off");

@@ -1,5 +1,6 @@
-// Replaces kinds.cc and libraries.cc of labs/engine/catalog in sanitizer builds, which are linked statically and load nothing. Two
-// node kinds are enough to read labs and runs, and the others take minutes to compile.
+// Replaces kinds.cc and libraries.cc of labs/engine/catalog in sanitizer builds, which are linked
+// statically and load nothing. Two node kinds are enough to read labs and runs, and the others take
+// minutes to compile.
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/libraries.h"
 #include "labs/engine/world/kind_of.h"
@@ -24,7 +25,8 @@ const world::Kind* find_kind(std::string_view name) {
 }
 
 const core::Metric* find_metric(std::string_view name) {
-  if (const auto part = name.rfind(core::kInside); part != name.npos) name.remove_prefix(part + core::kInside.size());
+  if (const auto part = name.rfind(core::kInside); part != name.npos)
+    name.remove_prefix(part + core::kInside.size());
   for (const world::Kind* kind : kinds())
     for (const core::Metric* metric : kind->metrics)
       if (metric->name == name) return metric;
@@ -32,16 +34,22 @@ const core::Metric* find_metric(std::string_view name) {
 }
 
 const std::vector<Library>& libraries() {
-  static const std::vector<Library> all{{.name = "consensus", .path = "", .kinds = {"raft", "kv-client"}}};
+  static const std::vector<Library> all{
+      {.name = "consensus", .path = "", .kinds = {"raft", "kv-client"}}};
   return all;
 }
 
-const Library* family_of(std::string_view kind) { return find_kind(kind) == nullptr ? nullptr : &libraries().front(); }
+const Library* family_of(std::string_view kind) {
+  return find_kind(kind) == nullptr ? nullptr : &libraries().front();
+}
 
-std::string why_not_ready(std::string_view library) { return "the library `" + std::string(library) + "` is not in this build"; }
+std::string why_not_ready(std::string_view library) {
+  return "the library `" + std::string(library) + "` is not in this build";
+}
 
 void* find_symbol(std::string_view library, const char* symbol) {
-  if (std::string_view(symbol) != "faultline_open_gateway") throw NotReady(why_not_ready(library));
+  if (std::string_view(symbol) != "faultline_open_gateway")
+    throw LibraryNotReady(why_not_ready(library));
   return reinterpret_cast<void*>(&gateways::faultline_open_gateway);
 }
 

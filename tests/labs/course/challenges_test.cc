@@ -3,15 +3,16 @@
 
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/attempt.h"
+#include "labs/guide/challenge_attempt.h"
 
 namespace {
 
-guide::AttemptResult play(const guide::Lab& lab, const guide::Challenge& challenge, std::uint64_t seed, bool act) {
+guide::AttemptResult play(const guide::Lab& lab, const guide::Challenge& challenge,
+                          std::uint64_t seed, bool act) {
   world::System system = lab.system;
   guide::apply_settings(system, guide::settings_of(challenge, seed));
   world::SimulatedWorld world(system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   guide::RunOptions options;
   options.do_commands = act;
@@ -29,7 +30,8 @@ std::string story(const guide::AttemptResult& result) {
 
 TEST(Challenges, ThereAreAtLeastTwentyFive) {
   std::size_t count = 0;
-  for (const auto& file : catalog::lab_files()) count += catalog::load_lab(std::string(file.name)).challenges.size();
+  for (const auto& file : catalog::lab_files())
+    count += catalog::load_lab(std::string(file.name)).challenges.size();
   EXPECT_GE(count, 25u);
 }
 
@@ -46,7 +48,9 @@ TEST(Challenges, EachIsWonByItsSolutionAndNotByDoingNothing) {
         const auto result = play(lab, challenge, seed, true);
         EXPECT_TRUE(result.won()) << "seed " << seed << ": " << story(result);
         if (idle_always_wins) idle_always_wins = play(lab, challenge, seed, false).won();
-        if (challenge.bugs.empty()) { EXPECT_FALSE(idle_always_wins) << "seed " << seed << ": doing nothing wins it"; }
+        if (challenge.bugs.empty()) {
+          EXPECT_FALSE(idle_always_wins) << "seed " << seed << ": doing nothing wins it";
+        }
       }
       EXPECT_FALSE(idle_always_wins) << "doing nothing finds every bug";
     }

@@ -1,5 +1,5 @@
-// Every built-in lab: its own commands solve it with every seed, and doing nothing does not; its remedies really help; and its
-// text names only things that exist.
+// Every built-in lab: its own commands solve it with every seed, and doing nothing does not; its
+// remedies really help; and its text names only things that exist.
 #include "labs/engine/catalog/labs.h"
 
 #include <gtest/gtest.h>
@@ -37,7 +37,7 @@ struct Outcome {
 Outcome walk(const guide::Lab& lab, std::uint64_t seed, bool do_commands = true,
              core::Duration slice = std::chrono::milliseconds(10)) {
   world::SimulatedWorld world(lab.system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   Roles roles;
   world.listen(&facts);
   world.listen(&roles);
@@ -66,16 +66,20 @@ class CatalogLab : public testing::TestWithParam<std::string> {
   const guide::Lab lab = catalog::load_lab(GetParam());
 };
 
-void expect_conditions_name_existing_nodes_and_roles(const guide::Lab& lab, const Outcome& outcome) {
+void expect_conditions_name_existing_nodes_and_roles(const guide::Lab& lab,
+                                                     const Outcome& outcome) {
   const auto check_node = [&](const std::string& word, const guide::Condition& condition) {
-    const bool node =
-        std::any_of(outcome.nodes.begin(), outcome.nodes.end(), [&](const auto& info) { return info.name == word; });
-    EXPECT_TRUE(node || outcome.roles.count(word) != 0) << "line " << condition.line << ": nobody is `" << word << "`";
+    const bool node = std::any_of(outcome.nodes.begin(), outcome.nodes.end(),
+                                  [&](const auto& info) { return info.name == word; });
+    EXPECT_TRUE(node || outcome.roles.count(word) != 0)
+        << "line " << condition.line << ": nobody is `" << word << "`";
   };
   for (const auto& step : lab.steps)
     for (const auto& condition : step.until) {
-      if (condition.kind == guide::Condition::Kind::is_role)
-        check_node(condition.node, condition), check_node(condition.what, condition);
+      if (condition.kind == guide::Condition::Kind::is_role) {
+        check_node(condition.node, condition);
+        check_node(condition.what, condition);
+      }
       for (const auto* side : {&condition.left, &condition.right}) {
         if (!side->node.empty()) check_node(side->node, condition);
         if (side->term == guide::Condition::Term::count) check_node(side->what, condition);
@@ -95,10 +99,12 @@ TEST_P(CatalogLab, ItsOwnCommandsSolveItWithAnySeed) {
 }
 
 TEST_P(CatalogLab, ItsVerdictDoesNotDependOnThePollingInterval) {
-  for (const auto slice : {std::chrono::milliseconds(1), std::chrono::milliseconds(17), std::chrono::milliseconds(60)})
+  for (const auto slice :
+       {std::chrono::milliseconds(1), std::chrono::milliseconds(17), std::chrono::milliseconds(60)})
     for (std::uint64_t seed = 21; seed <= 20 + trials(1, 3); ++seed) {
       const auto result = walk(lab, seed, true, slice).result;
-      EXPECT_TRUE(result.passed()) << "seed " << seed << ", every " << core::text(core::Duration(slice)) << ": " << story(result);
+      EXPECT_TRUE(result.passed()) << "seed " << seed << ", every "
+                                   << core::text(core::Duration(slice)) << ": " << story(result);
     }
 }
 
@@ -117,15 +123,17 @@ TEST_P(CatalogLab, NoStepPassesWithoutItsCommands) {
   }
 }
 
-// The lab with its `without` settings from start to end: where its own commands set one of them, they set it to that value.
+// The lab with its `without` settings from start to end: where its own commands set one of them,
+// they set it to that value.
 guide::Lab without_help(guide::Lab lab) {
   guide::apply_settings(lab.system, lab.without);
   for (auto& step : lab.steps)
     for (auto& line : step.commands) {
-      auto* const set = std::get_if<world::Set>(&line.command);
+      auto* const set = std::get_if<world::SetCommand>(&line.command);
       for (const std::string& setting : lab.without) {
         const std::string name = setting.substr(0, setting.find('='));
-        if (set != nullptr && ("." + name).ends_with("." + set->name)) set->value = setting.substr(name.size() + 1);
+        if (set != nullptr && ("." + name).ends_with("." + set->name))
+          set->value = setting.substr(name.size() + 1);
       }
     }
   return lab;
@@ -133,21 +141,23 @@ guide::Lab without_help(guide::Lab lab) {
 
 const std::set<std::string> kLabsWithNothingToTakeAway{
     // These show a problem or measure something. No step tries a remedy.
-    "first-message", "four-fallacies", "four-more-fallacies", "how-long-to-wait", "address-that-was-gone", "slow-consumer",
-    "lease-and-slow-clock",
+    "first-message", "four-fallacies", "four-more-fallacies", "how-long-to-wait",
+    "address-that-was-gone", "slow-consumer", "lease-and-slow-clock",
     // The remedy is a command, not a setting: see NoStepPassesWithoutItsCommands.
-    "cascade-and-recovery", "celebrity-key", "hot-shard", "majority-is-gone", "money-between-shards", "raft-membership",
-    "replay-yesterday", "ring-versus-modulo",
+    "cascade-and-recovery", "celebrity-key", "hot-shard", "majority-is-gone",
+    "money-between-shards", "raft-membership", "replay-yesterday", "ring-versus-modulo",
     // The remedy is part of the mechanism, and has no switch.
     "clock-drift", "raft-log-repair", "replica-catches-up"};
 
 TEST_P(CatalogLab, ItFailsWithoutItsRemedy) {
   if (lab.without.empty()) {
-    EXPECT_TRUE(kLabsWithNothingToTakeAway.contains(lab.name)) << "say in `without` which setting takes away what helps";
+    EXPECT_TRUE(kLabsWithNothingToTakeAway.contains(lab.name))
+        << "say in `without` which setting takes away what helps";
     return;
   }
   const guide::Lab worse = without_help(lab);
-  for (std::uint64_t seed = 1; seed <= trials(1, 3); ++seed) EXPECT_FALSE(walk(worse, seed).result.passed()) << "seed " << seed;
+  for (std::uint64_t seed = 1; seed <= trials(1, 3); ++seed)
+    EXPECT_FALSE(walk(worse, seed).result.passed()) << "seed " << seed;
 }
 
 TEST_P(CatalogLab, ItHasTwoToFiveSteps) {
@@ -156,7 +166,7 @@ TEST_P(CatalogLab, ItHasTwoToFiveSteps) {
 }
 
 bool enables_flaw(const world::ScriptLine& line) {
-  const auto* set = std::get_if<world::Set>(&line.command);
+  const auto* set = std::get_if<world::SetCommand>(&line.command);
   return set != nullptr && set->name.find("flaw.") != std::string::npos && set->value == "on";
 }
 
@@ -169,7 +179,8 @@ bool offers_flaw(const guide::LabStep& step) {
 
 const std::set<std::string> kLabsWithoutFlaw{
     // Basics: plain clients and servers.
-    "first-message", "first-retry", "done-twice", "late-message", "four-fallacies", "four-more-fallacies", "amdahl",
+    "first-message", "first-retry", "done-twice", "late-message", "four-fallacies",
+    "four-more-fallacies", "amdahl",
     // Bulkheads, backoff, rate limits and connection balancing have no flaws.
     "bulkhead-holds", "jitter", "rate-limits", "rate-limit-bursts", "long-lived-connections",
     // Nor do eviction, expiry, cache warm-up and near caches.
@@ -195,9 +206,12 @@ TEST_P(CatalogLab, EveryAnswerHasItsOwnExplanation) {
       std::set<std::string> choices;
       for (const auto& choice : ask.choices) {
         EXPECT_TRUE(choices.insert(choice.text).second) << "twice: " << choice.text;
-        EXPECT_TRUE(explanations.insert(choice.explanation).second) << "the same words for two answers: " << choice.explanation;
+        EXPECT_TRUE(explanations.insert(choice.explanation).second)
+            << "the same words for two answers: " << choice.explanation;
         EXPECT_GT(choice.explanation.size(), 40u) << choice.explanation;
-        if (!choice.right) { EXPECT_FALSE(choice.explanation.starts_with("Yes")) << choice.explanation; }
+        if (!choice.right) {
+          EXPECT_FALSE(choice.explanation.starts_with("Yes")) << choice.explanation;
+        }
       }
     }
   EXPECT_FALSE(explanations.empty()) << "a lab asks for at least one prediction";
@@ -207,7 +221,8 @@ TEST_P(CatalogLab, EveryAnswerHasItsOwnExplanation) {
 std::vector<std::string> code_in(const std::string& prose) {
   static const std::regex code("`([^`\n]+)`");
   std::vector<std::string> all;
-  for (auto it = std::sregex_iterator(prose.begin(), prose.end(), code); it != std::sregex_iterator(); ++it)
+  for (auto it = std::sregex_iterator(prose.begin(), prose.end(), code);
+       it != std::sregex_iterator(); ++it)
     all.push_back((*it)[1]);
   return all;
 }
@@ -224,34 +239,41 @@ std::set<std::string> declared_by(const guide::Lab& lab) {
 }
 
 void check_code(const guide::Lab& lab, const std::string& code) {
-  static const std::regex name("(consensus|client)_[a-z_]+|[A-Z][a-z]+[A-Z][A-Za-z]+|[a-z]+_[a-z_]+");
+  static const std::regex name(
+      "(consensus|client)_[a-z_]+|[A-Z][a-z]+[A-Z][A-Za-z]+|[a-z]+_[a-z_]+");
   if (std::regex_match(code, name)) {
     EXPECT_EQ(declared_by(lab).count(code), 1u) << "no node of this lab has `" << code << "`";
     return;
   }
   const auto words = core::split_words(code);
-  const auto& forms = world::command_forms();
-  if (words.size() < 2 || std::none_of(forms.begin(), forms.end(), [&](const auto& form) { return form.verb == words[0]; }))
+  const auto& forms = world::command_syntaxes();
+  if (words.size() < 2 || std::none_of(forms.begin(), forms.end(),
+                                       [&](const auto& form) { return form.verb == words[0]; }))
     return;
   try {
     const auto command = world::parse_command(code);
     world::SimulatedWorld world(lab.system, 1);
     world.run_for(std::chrono::seconds(2));
-    if (const auto* set = std::get_if<world::Set>(&command)) world.apply(*set);  // The setting must exist, and take this value.
+    // The setting must exist, and take this value.
+    if (const auto* set = std::get_if<world::SetCommand>(&command)) world.apply(*set);
     if (const auto* tell = std::get_if<world::NodeCommand>(&command)) {
       const std::string verb = core::split_words(tell->words)[0];
       bool known = false;
       for (const auto& group : lab.system.groups)
-        for (const auto& one : group.kind->admin_commands) known = known || core::split_words(one.form)[0] == verb;
-      EXPECT_TRUE(known) << "nobody can be told `" << tell->words << "`";
+        for (const auto& admin_command : group.kind->admin_commands)
+          known = known || core::split_words(admin_command.form)[0] == verb;
+      EXPECT_TRUE(known) << "no node accepts `" << tell->words << "`";
     }
-  } catch (const world::BadCommand& bad) { ADD_FAILURE() << "the text shows `" << code << "`: " << bad.what(); }
+  } catch (const world::BadCommand& bad) {
+    ADD_FAILURE() << "the text shows `" << code << "`: " << bad.what();
+  }
 }
 
 TEST_P(CatalogLab, ItsTextNamesOnlyExistingCommandsSettingsAndMetrics) {
   std::string all = lab.prose;
   for (const auto& step : lab.steps) {
-    all += step.prose + "\n" + step.act + "\n" + step.watch + "\n" + step.explain + "\n" + step.hint + "\n";
+    all += step.prose + "\n" + step.act + "\n" + step.watch + "\n" + step.explain + "\n" +
+           step.hint + "\n";
     for (const auto& ask : step.asks)
       for (const auto& choice : ask.choices) all += choice.text + "\n" + choice.explanation + "\n";
   }
@@ -266,10 +288,13 @@ TEST_P(CatalogLab, ItReadsWellAsAPage) {
   std::set<std::string> titles;
   for (const auto& step : lab.steps) {
     EXPECT_TRUE(titles.insert(step.title).second) << "two steps are called " << step.title;
-    EXPECT_GT(step.prose.size() + step.act.size() + step.watch.size(), 40u) << step.title << ": say what to do and what to watch";
+    EXPECT_GT(step.prose.size() + step.act.size() + step.watch.size(), 40u)
+        << step.title << ": say what to do and what to watch";
     EXPECT_EQ(step.prose.find("```"), std::string::npos) << step.title << ": a block that is none";
-    EXPECT_TRUE(!step.until.empty() || !step.asks.empty()) << step.title << ": nothing to do and nothing to think of";
-    EXPECT_TRUE(step.commands.empty() || !step.until.empty()) << step.title << ": commands whose end nobody waits for";
+    EXPECT_TRUE(!step.until.empty() || !step.asks.empty())
+        << step.title << ": nothing to do and nothing to think of";
+    EXPECT_TRUE(step.commands.empty() || !step.until.empty())
+        << step.title << ": commands whose end nobody waits for";
   }
   EXPECT_EQ(lab.prose.find("```"), std::string::npos) << "a block that is none";
   int number = 0;
@@ -281,23 +306,28 @@ TEST_P(CatalogLab, ItReadsWellAsAPage) {
     ++number;
     explains = line.starts_with("    ");  // An explanation is one line, however long.
     const bool wide = explains || line.starts_with("[") || line.find("settings = {") != line.npos;
-    if (!wide) { EXPECT_LE(line.size(), 125u) << "line " << number; }
+    if (!wide) {
+      EXPECT_LE(line.size(), 125u) << "line " << number;
+    }
     EXPECT_FALSE(line.ends_with(' ') || line.find('\t') != line.npos) << "line " << number;
   }
 }
 
-// "Try the bug" restarts a step with a flaw that its explanation names. No `do` block proves what that does.
+// "Try the bug" restarts a step with a flaw that its explanation names. No `do` block proves what
+// that does.
 TEST(Catalog, ABugThatAnExplanationOffersDoesWhatItSays) {
   struct Offer {
     const char* lab;
     std::size_t step;
-    std::string bug, first;  // `first`: what the explanation says to do before the step's own commands.
-    bool violates;           // Otherwise the step's goal is out of reach.
+    // `first`: what the explanation says to do before the step's own commands.
+    std::string bug, first;
+    bool violates;  // Otherwise the step's goal is out of reach.
   };
   for (const Offer& offer :
        {Offer{"cap-choice", 4, "set dynamo.flaw.count_hint_as_w=on", "", true},
         Offer{"disk-that-lies", 0, "set raft.flaw.forget_log=on", "", true},
-        Offer{"raft-losing-the-leader", 3, "set raft.flaw.forget_log=on", "crash servers\nrestart servers", true},
+        Offer{"raft-losing-the-leader", 3, "set raft.flaw.forget_log=on",
+              "crash servers\nrestart servers", true},
         Offer{"swim-suspicion", 2, "set nodes.flaw.no_refutation=on", "", false}}) {
     guide::Lab lab = catalog::load_lab(offer.lab);
     lab.steps.resize(offer.step + 1);
@@ -305,7 +335,7 @@ TEST(Catalog, ABugThatAnExplanationOffersDoesWhatItSays) {
     EXPECT_NE(step.explain.find(offer.bug), std::string::npos) << offer.lab;
     const auto before = world::parse_script(offer.bug + "\n" + offer.first);
     step.commands.insert(step.commands.begin(), before.begin(), before.end());
-    if (offer.violates) step.until = {guide::read_condition("violation", 1)};
+    if (offer.violates) step.until = {guide::parse_condition_line("violation", 1)};
     const auto result = walk(lab, lab.seed).result;
     EXPECT_EQ(result.steps.back().done, offer.violates) << offer.lab << ": " << story(result);
   }
@@ -313,9 +343,11 @@ TEST(Catalog, ABugThatAnExplanationOffersDoesWhatItSays) {
 
 TEST(Catalog, TheLabsAreInTeachingOrder) {
   std::vector<guide::Lab> labs;
-  for (const auto& file : catalog::lab_files()) labs.push_back(catalog::load_lab(std::string(file.name)));
-  for (std::size_t i = 1; i < labs.size(); ++i) EXPECT_GT(labs[i].number, labs[i - 1].number) << labs[i].name;
-  for (const auto& mistake : guide::course_mistakes(labs)) ADD_FAILURE() << mistake;
+  for (const auto& file : catalog::lab_files())
+    labs.push_back(catalog::load_lab(std::string(file.name)));
+  for (std::size_t i = 1; i < labs.size(); ++i)
+    EXPECT_GT(labs[i].number, labs[i - 1].number) << labs[i].name;
+  for (const auto& mistake : guide::validate_course(labs)) ADD_FAILURE() << mistake;
 }
 
 std::vector<std::string> names_of_all() {
@@ -334,7 +366,8 @@ INSTANTIATE_TEST_SUITE_P(Catalog, CatalogLab, testing::ValuesIn(names_of_all()),
 
 TEST(Catalog, ALabIsFoundByNameOrPathAndATypoGetsASuggestion) {
   EXPECT_EQ(catalog::load_lab("raft-elections").title, "How a cluster finds a leader");
-  EXPECT_EQ(catalog::load_lab(source_path("labs/course/consensus/raft-elections.md")).title, "How a cluster finds a leader");
+  EXPECT_EQ(catalog::load_lab(source_path("labs/course/consensus/raft-elections.md")).title,
+            "How a cluster finds a leader");
   try {
     catalog::load_lab("raft-election");
     FAIL() << "it was found";

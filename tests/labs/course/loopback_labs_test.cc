@@ -1,4 +1,5 @@
-// Labs that support it also run over real sockets and synced files, with the same commands and conditions.
+// Labs that support it also run over real sockets and synced files, with the same commands and
+// conditions.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/labs.h"
@@ -26,7 +27,7 @@ std::string what_is_left(const guide::LabResult& result) {
 
 guide::LabResult walk(const guide::Lab& lab, bool do_commands) {
   world::LoopbackWorld world(lab.system, lab.seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   guide::RunOptions options;
   options.do_commands = do_commands;
@@ -44,12 +45,13 @@ TEST_P(LoopbackLab, IsNotSolvedByDoingNothing) {
   EXPECT_FALSE(walk(lab, false).passed());
 }
 
-INSTANTIATE_TEST_SUITE_P(Catalog, LoopbackLab, testing::ValuesIn(loopback_labs()), [](const auto& param) {
-  std::string name = param.param;
-  for (char& c : name)
-    if (c == '-') c = '_';
-  return name;
-});
+INSTANTIATE_TEST_SUITE_P(Catalog, LoopbackLab, testing::ValuesIn(loopback_labs()),
+                         [](const auto& param) {
+                           std::string name = param.param;
+                           for (char& c : name)
+                             if (c == '-') c = '_';
+                           return name;
+                         });
 
 TEST(LoopbackLabs, AreAtLeastTwo) { EXPECT_GE(loopback_labs().size(), 2u); }
 

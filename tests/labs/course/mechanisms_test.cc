@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/templates.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace {
 
@@ -28,19 +28,20 @@ TEST(Mechanisms, PromisesNameTheNodesThatTheyNeed) {
 
 // Every system that is offered must run.
 TEST(Templates, EachServesItsClientsUnmodified) {
-  for (const auto& one : catalog::templates()) {
-    const world::System system = catalog::system_of(one);
-    EXPECT_EQ(world::misfit(system, catalog::kinds()), "") << one.title;
+  for (const auto& item : catalog::templates()) {
+    const world::System system = catalog::system_of(item);
+    EXPECT_EQ(world::connection_error(system, catalog::kinds()), "") << item.title;
     world::SimulatedWorld world(system, 1);
-    guide::Facts facts(world.nodes());
+    guide::RunStats facts(world.nodes());
     world.listen(&facts);
     world.run_for(std::chrono::seconds(3));
     facts.begin_step();
     world.run_for(std::chrono::seconds(3));
-    const auto ok = facts.operations(core::Outcome::ok), failed = facts.operations(core::Outcome::failed);
-    EXPECT_GT(ok, 50u) << one.title;
-    EXPECT_LT(failed * 50, ok) << one.title;
-    EXPECT_FALSE(world.violated()) << one.title;
+    const auto ok = facts.operation_count(core::Outcome::ok),
+               failed = facts.operation_count(core::Outcome::failed);
+    EXPECT_GT(ok, 50u) << item.title;
+    EXPECT_LT(failed * 50, ok) << item.title;
+    EXPECT_FALSE(world.has_violation()) << item.title;
   }
 }
 
@@ -49,7 +50,8 @@ TEST(Kinds, EverySettingTakesTheEndsOfItsOwnRange) {
     for (const core::SettingInfo& setting : kind->settings)
       for (const std::string& bound : {setting.low, setting.high}) {
         if (bound.empty() || setting.type == core::SettingInfo::Type::text) continue;
-        const std::string value = setting.type == core::SettingInfo::Type::span ? bound + ".." + bound : bound;
+        const std::string value =
+            setting.type == core::SettingInfo::Type::span ? bound + ".." + bound : bound;
         EXPECT_EQ(kind->check_setting(setting.name, value), "") << kind->name;
       }
 }

@@ -13,8 +13,11 @@ namespace {
 using namespace std::chrono_literals;
 
 bool has_a_word(const core::Picture& p) {
-  return p.workers || p.log || p.clock || p.keys || p.tree || p.windows || p.estimate || (p.ring && !p.ring->shares.empty()) ||
-         p.switches.size() + p.members.size() + p.results.size() + p.gates.size() + p.locks.size() + p.strips.size() > 0;
+  return p.workers || p.log || p.clock || p.keys || p.tree || p.windows || p.estimate ||
+         (p.ring && !p.ring->shares.empty()) ||
+         p.switches.size() + p.members.size() + p.results.size() + p.gates.size() + p.locks.size() +
+                 p.strips.size() >
+             0;
 }
 
 // Crosses off the kinds that show a picture.
@@ -23,15 +26,18 @@ struct Undrawn : record::Listener {
   void on_event(const record::Event& e, core::BytesView body) override {
     if (e.kind != record::EventKind::show) return;
     const std::string& kind = nodes[e.node - 1].kind;
-    if (kinds.contains(kind) && has_a_word(catalog::find_kind(kind)->picture(body, true))) kinds.erase(kind);
+    if (kinds.contains(kind) && has_a_word(catalog::find_kind(kind)->picture(body, true)))
+      kinds.erase(kind);
   }
   // Null if every kind of this system was drawn.
   const record::NodeInfo* last_undrawn() const {
-    const auto found = std::find_if(nodes.rbegin(), nodes.rend(), [&](const auto& node) { return kinds.contains(node.kind); });
+    const auto found = std::find_if(nodes.rbegin(), nodes.rend(),
+                                    [&](const auto& node) { return kinds.contains(node.kind); });
     return found == nodes.rend() ? nullptr : &*found;
   }
   void play(const world::System& system) {
-    if (std::none_of(system.groups.begin(), system.groups.end(), [&](const auto& g) { return kinds.contains(g.kind->name); }))
+    if (std::none_of(system.groups.begin(), system.groups.end(),
+                     [&](const auto& g) { return kinds.contains(g.kind->name); }))
       return;
     world::SimulatedWorld world(system, 1);
     nodes = world.nodes();
@@ -40,7 +46,8 @@ struct Undrawn : record::Listener {
       world.run_for(100ms);
       // The first node of each larger group crashes, so that the others have a node to suspect.
       for (std::size_t n = 1; i == 15 && n < nodes.size(); ++n)
-        if (nodes[n - 1].group == nodes[n].group && (n == 1 || nodes[n - 2].group != nodes[n].group))
+        if (nodes[n - 1].group == nodes[n].group &&
+            (n == 1 || nodes[n - 2].group != nodes[n].group))
           world.apply("crash " + nodes[n - 1].name);
     }
   }
@@ -53,17 +60,21 @@ TEST(KindPictures, EveryKindDrawsItsInsides) {
   Undrawn undrawn;
   for (const auto* kind : catalog::kinds()) undrawn.kinds.insert(kind->name);
   // These two only pass messages on, and keep nothing to draw.
-  undrawn.kinds.erase("flood"), undrawn.kinds.erase("log-relay");
-  for (const auto& file : catalog::lab_files()) undrawn.play(catalog::load_lab(std::string(file.name)).system);
+  undrawn.kinds.erase("flood");
+  undrawn.kinds.erase("log-relay");
+  for (const auto& file : catalog::lab_files())
+    undrawn.play(catalog::load_lab(std::string(file.name)).system);
   // Kinds that no lab uses.
   for (const auto& name : std::set(undrawn.kinds)) {
     world::System system;
     system.groups.push_back({"nodes", catalog::find_kind(name), 3, {}, {}});
-    if (system.groups[0].kind->requests.empty() && system.groups[0].kind->awaits.empty()) undrawn.play(system);
+    if (system.groups[0].kind->requests.empty() && system.groups[0].kind->awaits.empty())
+      undrawn.play(system);
   }
   world::System service_and_clients;
   service_and_clients.groups.push_back({"service", catalog::find_kind("service"), 1, {}, {}});
-  service_and_clients.groups.push_back({"clients", catalog::find_kind("service-client"), 1, {"service"}, {}});
+  service_and_clients.groups.push_back(
+      {"clients", catalog::find_kind("service-client"), 1, {"service"}, {}});
   undrawn.play(service_and_clients);
   EXPECT_EQ(undrawn.kinds, std::set<std::string>{});
 }

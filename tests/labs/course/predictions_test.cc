@@ -1,4 +1,5 @@
-// Predictions are worth making: the text does not give the answer away, and the right choice is not always in the same position.
+// Predictions are worth making: the text does not give the answer away, and the right choice is not
+// always in the same position.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -13,20 +14,24 @@ bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')
 
 // The stems of the content words: `copied rows` -> copi, row. Numbers count as well.
 std::set<std::string> telling_words(std::string_view text) {
-  static const std::set<std::string> kCommon{"that",  "this",   "with",  "from",   "they",  "them",    "their", "there", "then",
-                                             "than",  "when",   "what",  "which",  "have",  "been",    "were",  "will",  "would",
-                                             "could", "should", "after", "before", "about", "because", "other", "only",  "also",
-                                             "more",  "most",   "some",  "each",   "into",  "over",    "under", "does",  "doing",
-                                             "done",  "very",   "much",  "many",   "still", "same",    "your"};
+  static const std::set<std::string> kCommon{
+      "that",  "this",   "with",  "from",   "they",  "them",    "their", "there", "then",
+      "than",  "when",   "what",  "which",  "have",  "been",    "were",  "will",  "would",
+      "could", "should", "after", "before", "about", "because", "other", "only",  "also",
+      "more",  "most",   "some",  "each",   "into",  "over",    "under", "does",  "doing",
+      "done",  "very",   "much",  "many",   "still", "same",    "your"};
   std::set<std::string> words;
   std::string word;
   for (std::size_t i = 0; i <= text.size(); ++i) {
-    const char c = i < text.size() ? static_cast<char>(std::tolower(static_cast<unsigned char>(text[i]))) : ' ';
+    const char c = i < text.size()
+                       ? static_cast<char>(std::tolower(static_cast<unsigned char>(text[i])))
+                       : ' ';
     if (is_letter(c)) {
       word += c;
       continue;
     }
-    const bool number = !word.empty() && std::all_of(word.begin(), word.end(), [](char d) { return d >= '0' && d <= '9'; });
+    const bool number = !word.empty() && std::all_of(word.begin(), word.end(),
+                                                     [](char d) { return d >= '0' && d <= '9'; });
     if (number || (word.size() > 3 && kCommon.count(word) == 0)) {
       for (const std::string_view end : {"ing", "ed", "es", "s"})
         if (word.ends_with(end) && word.size() > end.size() + 3) {
@@ -52,7 +57,7 @@ std::vector<std::string> sentences(const std::string& text) {
 }
 
 // The words of the right choice that are neither in the question nor in another choice.
-std::set<std::string> own_words(const guide::Ask& ask) {
+std::set<std::string> own_words(const guide::Question& ask) {
   std::set<std::string> tell, other = telling_words(ask.question);
   for (const auto& choice : ask.choices) {
     const auto words = telling_words(choice.text);
@@ -63,20 +68,24 @@ std::set<std::string> own_words(const guide::Ask& ask) {
 }
 
 // A title is short and stands out, so a third of these words is too much.
-bool title_gives_away(const std::string& title, const guide::Ask& ask) {
+bool title_gives_away(const std::string& title, const guide::Question& ask) {
   const auto tell = own_words(ask), words = telling_words(title);
-  const auto said = std::count_if(tell.begin(), tell.end(), [&](const std::string& word) { return words.count(word) > 0; });
+  const auto said = std::count_if(tell.begin(), tell.end(),
+                                  [&](const std::string& word) { return words.count(word) > 0; });
   return said > 0 && static_cast<std::size_t>(said) * 3 >= tell.size();
 }
 
-// A sentence that a person reads before the question, and that says what only the right choice says; empty: none does.
-std::string gives_away(const std::string& seen, const guide::Ask& ask) {
+// A sentence that a person reads before the question, and that says what only the right choice
+// says; empty: none does.
+std::string gives_away(const std::string& seen, const guide::Question& ask) {
   const std::set<std::string> tell = own_words(ask);
   if (tell.size() < 3) return {};  // Two words may match by chance.
   for (const auto& sentence : sentences(seen)) {
     const auto words = telling_words(sentence);
-    const auto said = std::count_if(tell.begin(), tell.end(), [&](const std::string& word) { return words.count(word) > 0; });
-    if (said >= 3 && static_cast<double>(said) >= 0.75 * static_cast<double>(tell.size())) return sentence;
+    const auto said = std::count_if(tell.begin(), tell.end(),
+                                    [&](const std::string& word) { return words.count(word) > 0; });
+    if (said >= 3 && static_cast<double>(said) >= 0.75 * static_cast<double>(tell.size()))
+      return sentence;
   }
   return {};
 }
@@ -86,16 +95,20 @@ TEST(Predictions, NoEarlierTextGivesTheAnswerAway) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
     for (std::size_t i = 0; i < lab.steps.size(); ++i)
       for (const auto& ask : lab.steps[i].asks) {
-        const std::string told =
-            gives_away((i == 0 ? lab.prose + "\n" : "") + lab.steps[i].title + ".\n" + lab.steps[i].prose, ask);
+        const std::string told = gives_away(
+            (i == 0 ? lab.prose + "\n" : "") + lab.steps[i].title + ".\n" + lab.steps[i].prose,
+            ask);
         EXPECT_EQ(told, "") << lab.name << ", " << lab.steps[i].title << ": " << ask.question;
-        EXPECT_FALSE(title_gives_away(lab.steps[i].title, ask)) << lab.name << ": rename the step " << lab.steps[i].title;
+        EXPECT_FALSE(title_gives_away(lab.steps[i].title, ask))
+            << lab.name << ": rename the step " << lab.steps[i].title;
       }
   }
 }
 
 TEST(Predictions, TheTestDetectsAnAnswerThatIsGivenAway) {
-  const guide::Ask ask{"What does it do?", {{"The client retries after 200 ms", "", true}, {"It gives up", "", false}}};
+  const guide::Question ask{
+      "What does it do?",
+      {{"The client retries after 200 ms", "", true}, {"It gives up", "", false}}};
   EXPECT_NE(gives_away("Nobody answers. Then the client retries after 200 ms.", ask), "");
   EXPECT_EQ(gives_away("Clients wait 200 ms for an answer.", ask), "");
   EXPECT_TRUE(title_gives_away("The client retries", ask));
@@ -111,7 +124,10 @@ TEST(Predictions, TheRightChoiceIsInEachPositionAboutEquallyOften) {
     for (const auto& step : lab.steps)
       for (const auto& ask : step.asks)
         for (std::size_t i = 0; i < ask.choices.size() && ask.choices.size() == 3; ++i)
-          if (ask.choices[i].right) ++places[i], ++count;
+          if (ask.choices[i].right) {
+            ++places[i];
+            ++count;
+          }
   }
   for (std::size_t i = 0; i < 3; ++i) {
     EXPECT_GT(places[i] / count, 0.22) << "place " << i + 1;

@@ -1,4 +1,5 @@
-// Whatever a person types, in any lab: a command may be refused and a guarantee may break, but the program itself never fails.
+// Whatever a person types, in any lab: a command may be refused and a guarantee may break, but the
+// program itself never fails.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -6,7 +7,7 @@
 
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/core/text.h"
 #include "tests/support/trials.h"
 
@@ -20,8 +21,8 @@ class Typist {
   std::string command() {
     // Most failures need a node that has lost its memory or its disk.
     if (rng_.chance(0.3)) return one_of({"crash " + nodes(), "restart all", "restart all wipe"});
-    if (rng_.chance(0.3)) return command(one_of({"set", "tell"}));
-    return command(std::string(any(world::command_forms()).verb));
+    if (rng_.chance(0.3)) return command(one_of({"set", "send"}));
+    return command(std::string(any(world::command_syntaxes()).verb));
   }
   core::Duration pause() { return rng_.exponential(std::chrono::milliseconds(100)); }
 
@@ -46,11 +47,12 @@ class Typist {
         {"skew", nodes() + one_of({" +2s", " -2s", " off"})},
         {"drift", nodes() + one_of({" +20%", " -20%"})},
         {"jump", nodes() + one_of({" +1h", " -1h", " -100ms"})},
-        {"disk", nodes() + one_of({" slow 10ms", " full", " failing 5%", " torn", " lossy", " ok"})},
+        {"disk",
+         nodes() + one_of({" slow 10ms", " full", " failing 5%", " torn", " lossy", " ok"})},
         {"lie", node().name + one_of({" silent", " equivocate", " forge", " replay", " off"})},
         {"load", one_of({"300", "off"})},
         {"set", setting(node())},
-        {"tell", admin_command(node())},
+        {"send", admin_command(node())},
         {"mark", "here"},
         {"flap", node().name + " | rest every 100ms for 1s"},
         {"strobe-skews", "200ms every 100ms for 1s"},
@@ -76,13 +78,15 @@ class Typist {
   std::string setting(const record::NodeInfo& of) {
     const auto& settings = world_.kind(of.id).settings;
     if (settings.empty()) return "none=1";
-    const core::SettingInfo& one = any(settings);
+    const core::SettingInfo& setting_info = any(settings);
     using Type = core::SettingInfo::Type;
-    const std::string value = one.type == Type::toggle   ? one_of({"on", "off"})
-                              : one.type == Type::choice ? any(one.choices)
-                              : one.type == Type::text   ? one_of({"k1", "1", one.initial})
-                                                         : one_of({one.low, "1", "3", "50", "0.5", "7ms", "2s", "5ms..9ms"});
-    return one_of({of.name, of.group}) + " " + one.name + "=" + value;
+    const std::string value =
+        setting_info.type == Type::toggle   ? one_of({"on", "off"})
+        : setting_info.type == Type::choice ? any(setting_info.choices)
+        : setting_info.type == Type::text
+            ? one_of({"k1", "1", setting_info.initial})
+            : one_of({setting_info.low, "1", "3", "50", "0.5", "7ms", "2s", "5ms..9ms"});
+    return one_of({of.name, of.group}) + " " + setting_info.name + "=" + value;
   }
 
   // `move SHARD NODE` becomes `move 2 S3`.
@@ -122,9 +126,9 @@ struct Typed {
 
 Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
   constexpr int kCommands = 40;
-  constexpr std::uint64_t kMostEvents = 60'000;
+  constexpr std::uint64_t kMaxEvents = 60'000;
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   FailedChecks failed;
   world.listen(&facts);
   world.listen(&failed);
@@ -132,7 +136,7 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
   Typed typed;
   try {
     for (int i = 0; i < kCommands; ++i) {
-      const std::uint64_t enough = world.events() + kMostEvents / kCommands;
+      const std::uint64_t enough = world.events() + kMaxEvents / kCommands;
       world.run_until(world.now() + typist.pause(), [&] { return world.events() > enough; });
       const std::string line = typist.command();
       try {
@@ -141,14 +145,16 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
         typed.verbs.insert(line.substr(0, line.find(' ')));
       } catch (const world::BadCommand&) {}
     }
-  } catch (const std::exception& error) { typed.error = error.what(); }
-  if (!failed.all.empty() && !world.violated()) typed.error += *failed.all.begin();
+  } catch (const std::exception& error) {
+    typed.error = error.what();
+  }
+  if (!failed.all.empty() && !world.has_violation()) typed.error += *failed.all.begin();
   return typed;
 }
 
 TEST(RandomCommands, NodesThatLoseTheirDisksUseNoProcessOrOperationTwice) {
   world::SimulatedWorld world(catalog::load_lab("raft-log-replication").system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   for (int life = 0; life < 3; ++life) {
     world.run_for(std::chrono::seconds(1));
@@ -156,7 +162,8 @@ TEST(RandomCommands, NodesThatLoseTheirDisksUseNoProcessOrOperationTwice) {
     world.apply("restart all wipe");
   }
   std::set<std::uint64_t> ids;
-  for (const check::Operation& operation : facts.history().operations()) EXPECT_TRUE(ids.insert(operation.id).second);
+  for (const check::Operation& operation : facts.history().operations())
+    EXPECT_TRUE(ids.insert(operation.id).second);
   EXPECT_GT(ids.size(), 10u);
 }
 
@@ -166,11 +173,12 @@ TEST(RandomCommands, EndInNoInternalErrorInAnyLab) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
     for (std::uint64_t seed = 1; seed <= trials(2, 20, 200); ++seed) {
       const Typed typed = type_into(lab, seed);
-      EXPECT_EQ(typed.error, "") << "lab " << lab.name << ", seed " << seed << ":\n" << typed.script;
+      EXPECT_EQ(typed.error, "") << "lab " << lab.name << ", seed " << seed << ":\n"
+                                 << typed.script;
       verbs.insert(typed.verbs.begin(), typed.verbs.end());
     }
   }
-  for (const world::CommandForm& form : world::command_forms())
+  for (const world::CommandSyntax& form : world::command_syntaxes())
     EXPECT_TRUE(verbs.contains(std::string(form.verb))) << "never accepted: " << form.verb;
 }
 

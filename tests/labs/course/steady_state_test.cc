@@ -1,5 +1,5 @@
-// Under a steady load on a few keys, no kind of node keeps growing, in memory or on its disk. Clients restart often, so that servers
-// see ever new sessions.
+// Under a steady load on a few keys, no kind of node keeps growing, in memory or on its disk.
+// Clients restart often, so that servers see ever new sessions.
 #include <gtest/gtest.h>
 #include <malloc.h>
 
@@ -16,7 +16,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A load on few keys, without lists that grow, and limits that a short run reaches. Each applies to the settings whose names end like this.
+// A load on few keys, without lists that grow, and limits that a short run reaches. Each applies to
+// the settings whose names end like this.
 const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
                                                       {"snapshot_after", "50"},
                                                       {"keep_entries", "50"},
@@ -39,8 +40,10 @@ world::System with_small_limits(world::System system) {
   for (world::Group& group : system.groups)
     for (const core::SettingInfo& setting : group.kind->settings) {
       const auto limit = kSmallLimits.find(setting.name.substr(setting.name.rfind('.') + 1));
-      if (limit == kSmallLimits.end() || !group.kind->check_setting(setting.name, limit->second).empty()) continue;
-      std::erase_if(group.settings, [&](const auto& one) { return one.first == setting.name; });
+      if (limit == kSmallLimits.end() ||
+          !group.kind->check_setting(setting.name, limit->second).empty())
+        continue;
+      std::erase_if(group.settings, [&](const auto& entry) { return entry.first == setting.name; });
       group.settings.emplace_back(setting.name, limit->second);
     }
   return system;
@@ -56,7 +59,8 @@ std::size_t size_of(const world::World& world, core::NodeId id) {
   const std::size_t before = bytes_allocated();
   const auto copy = world.node(id)->clone();
   std::size_t bytes = bytes_allocated() - std::min(before, bytes_allocated());
-  for (const core::Bytes& write : world.kind(id).compact(world.disk(id).writes())) bytes += write.size();
+  for (const core::Bytes& write : world.kind(id).compact(world.disk(id).writes()))
+    bytes += write.size();
   return bytes;
 }
 
@@ -66,7 +70,8 @@ class Restarts : public record::Listener {
   explicit Restarts(const world::System& system) {
     // A Dynamo client that has lost its contexts writes siblings, and those are data.
     for (const world::Group& group : system.groups)
-      if (group.kind->takes_operations && group.kind->name != "dynamo-client") clients_ += " " + group.name;
+      if (group.kind->takes_operations && group.kind->name != "dynamo-client")
+        clients_ += " " + group.name;
   }
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView) override {
@@ -86,7 +91,8 @@ class Restarts : public record::Listener {
 };
 
 // The largest size of all nodes of each kind, in each half of a run.
-std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& system, std::uint64_t events) {
+std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& system,
+                                                           std::uint64_t events) {
   constexpr std::uint64_t kSamples = 40;
   world::SimulatedWorld world(system, 1);
   Restarts restarts(system);
@@ -95,7 +101,8 @@ std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& 
   for (std::uint64_t sample = 0; sample < kSamples; ++sample) {
     const core::Time end = world.now() + 1h;
     const auto enough = [&] { return world.events() > (sample + 1) * events / kSamples; };
-    while (!world.run_until(end, [&] { return enough() || restarts.is_due(); }) && !enough()) restarts.restart(world);
+    while (!world.run_until(end, [&] { return enough() || restarts.is_due(); }) && !enough())
+      restarts.restart(world);
     std::map<std::string, std::size_t> sizes;
     for (const record::NodeInfo& node : world.nodes())
       if (world.node(node.id) != nullptr) sizes[node.kind] += size_of(world, node.id);
@@ -111,46 +118,51 @@ struct Trial {
   std::string lab;
   std::uint64_t events = 400'000;
   std::string instead_of{}, kind{};  // Replaces a kind by one that no lab has.
+  world::SettingValues settings{};   // For the first group.
 };
-constexpr std::uint64_t kFillsSessions = 3'000'000;  // Enough events to fill the servers' session tables in the first half.
+// Enough events to fill the servers' session tables in the first half.
+constexpr std::uint64_t kFillsSessions = 3'000'000;
 
-const std::vector<Trial> kTrials{{"a-sample-that-lies"},
-                                 {"acks-and-loss"},
-                                 {"actors"},
-                                 {"address-that-was-gone"},
-                                 {"bully-and-ring"},
-                                 {"cascade-and-recovery", kFillsSessions},
-                                 {"causality-not-chronology", 200'000},
-                                 {"celebrity-post"},
-                                 {"clock-skew-and-ntp"},
-                                 {"commit-wait", 2 * kFillsSessions},
-                                 {"failover-and-lost-writes"},
-                                 {"first-message", 400'000, "users", "service-client"},
-                                 {"five-broadcasts"},
-                                 {"hot-shard"},
-                                 {"late-events"},
-                                 {"lost-update", kFillsSessions},
-                                 {"many-ranges", kFillsSessions},
-                                 {"nobody-wins"},
-                                 {"one-decree"},
-                                 {"outbox", kFillsSessions},
-                                 {"poison-message"},
-                                 {"quorum-table"},
-                                 {"quota-stops-the-cluster"},
-                                 {"rebalance-stops-the-world"},
-                                 {"rebuilding-a-projection"},
-                                 {"rumours-spread"},
-                                 {"rumours-spread", 400'000, "gossip", "flood"},
-                                 {"saga-half-done", kFillsSessions},
-                                 {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},
-                                 {"lost-update", 4 * kFillsSessions, "database", "replicated-database"},
-                                 {"slow-subscriber"},
-                                 {"stragglers"},
-                                 {"the-liar", kFillsSessions},
-                                 {"two-hold-the-lock"},
-                                 {"who-is-dead"},
-                                 {"wrong-index", kFillsSessions},
-                                 {"wrong-index", 2 * kFillsSessions, "table", "replicated-table"}};
+const std::vector<Trial> kTrials{
+    {"a-sample-that-lies"},
+    {"acks-and-loss"},
+    {"actors"},
+    {"address-that-was-gone"},
+    {"bully-and-ring"},
+    {"cascade-and-recovery", kFillsSessions},
+    {.lab = "causality-not-chronology",
+     .events = 200'000,
+     .settings = {{"sync", "1s"}, {"question_every", "200ms"}}},
+    {"celebrity-post"},
+    {"clock-skew-and-ntp"},
+    {"commit-wait", 2 * kFillsSessions},
+    {"failover-and-lost-writes"},
+    {"first-message", 400'000, "users", "service-client"},
+    {"five-broadcasts"},
+    {"hot-shard"},
+    {"late-events"},
+    {"lost-update", kFillsSessions},
+    {"many-ranges", kFillsSessions},
+    {"nobody-wins"},
+    {"one-decree"},
+    {.lab = "outbox", .events = kFillsSessions, .settings = {{"rate", "200"}}},
+    {"poison-message"},
+    {"quorum-table"},
+    {"quota-stops-the-cluster"},
+    {"rebalance-stops-the-world"},
+    {"rebuilding-a-projection"},
+    {"rumors-spread"},
+    {"rumors-spread", 400'000, "gossip", "flood"},
+    {"saga-half-done", kFillsSessions},
+    {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},
+    {"lost-update", 4 * kFillsSessions, "database", "replicated-database"},
+    {"slow-subscriber"},
+    {"stragglers"},
+    {"the-liar", kFillsSessions},
+    {"two-hold-the-lock"},
+    {"who-is-dead"},
+    {"wrong-index", kFillsSessions},
+    {"wrong-index", 2 * kFillsSessions, "table", "replicated-table"}};
 
 world::System system_of(const Trial& trial) {
   world::System system = catalog::load_lab(trial.lab).system;
@@ -158,7 +170,14 @@ world::System system_of(const Trial& trial) {
     if (group.kind->name != trial.instead_of) continue;
     group.kind = catalog::find_kind(trial.kind);
     if (trial.kind.starts_with("replicated")) group.count = 3;
-    std::erase_if(group.settings, [&](const auto& one) { return !group.kind->check_setting(one.first, one.second).empty(); });
+    std::erase_if(group.settings, [&](const auto& entry) {
+      return !group.kind->check_setting(entry.first, entry.second).empty();
+    });
+  }
+  world::SettingValues& first = system.groups.front().settings;
+  for (const auto& setting : trial.settings) {
+    std::erase_if(first, [&](const auto& old) { return old.first == setting.first; });
+    first.push_back(setting);
   }
   return with_small_limits(system);
 }
@@ -175,8 +194,8 @@ TEST_P(SteadyState, IsNoLargerInTheSecondHalf) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(, SteadyState, testing::ValuesIn(kTrials), [](const auto& one) {
-  std::string name = one.param.kind.empty() ? one.param.lab : one.param.kind;
+INSTANTIATE_TEST_SUITE_P(, SteadyState, testing::ValuesIn(kTrials), [](const auto& item) {
+  std::string name = item.param.kind.empty() ? item.param.lab : item.param.kind;
   std::ranges::replace(name, '-', '_');
   return name;
 });
@@ -185,7 +204,8 @@ TEST(SteadyStateTrials, CoverEveryKind) {
   std::set<const world::Kind*> covered;
   for (const Trial& trial : kTrials)
     for (const world::Group& group : system_of(trial).groups) covered.insert(group.kind);
-  for (const world::Kind* kind : catalog::kinds()) EXPECT_TRUE(covered.contains(kind)) << "add a trial for " << kind->name;
+  for (const world::Kind* kind : catalog::kinds())
+    EXPECT_TRUE(covered.contains(kind)) << "add a trial for " << kind->name;
 }
 
 }  // namespace

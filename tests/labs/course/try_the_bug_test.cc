@@ -1,4 +1,5 @@
-// What the explanations of labs promise for *Try the bug*: the step, started again with that flaw, ends in a violation.
+// What the explanations of labs promise for *Try the bug*: the step, started again with that flaw,
+// ends in a violation.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/labs.h"
@@ -7,22 +8,25 @@
 
 namespace {
 
-// The violation after the step's commands and then `more`, with or without the flaw that the step offers.
-std::string violation_in_step(guide::Lab lab, std::size_t place, const std::string& bug, const std::string& more,
-                              std::uint64_t seed) {
+// The violation after the step's commands and then `more`, with or without the flaw that the step
+// offers.
+std::string violation_in_step(guide::Lab lab, std::size_t place, const std::string& bug,
+                              const std::string& more, std::uint64_t seed) {
   lab.steps.resize(place + 1);
   guide::LabStep& step = lab.steps[place];
-  const auto first = world::parse_script(bug), last = world::parse_script(more + "\nwait 3s\nmark done");
+  const auto first = world::parse_script(bug),
+             last = world::parse_script(more + "\nwait 3s\nmark done");
   step.commands.insert(step.commands.begin(), first.begin(), first.end());
   step.commands.insert(step.commands.end(), last.begin(), last.end());
   step.until.clear();
   world::SimulatedWorld world(lab.system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   return guide::run_lab(lab, world, facts, {}).violation;
 }
 
-void expect_bug_breaks_step(const std::string& name, std::size_t place, const std::string& bug, const std::string& more = "") {
+void expect_bug_breaks_step(const std::string& name, std::size_t place, const std::string& bug,
+                            const std::string& more = "") {
   const guide::Lab lab = catalog::load_lab(name);
   ASSERT_NE(lab.steps.at(place).explain.find("`" + bug + "`"), std::string::npos);
   int broken = 0;
@@ -33,7 +37,9 @@ void expect_bug_breaks_step(const std::string& name, std::size_t place, const st
   EXPECT_GE(broken, 4) << "in most runs";
 }
 
-TEST(TryTheBug, SmallQuorumsLetOneLiarBreakPbft) { expect_bug_breaks_step("the-liar", 0, "set replicas.flaw.small_quorums=on"); }
+TEST(TryTheBug, SmallQuorumsLetOneLiarBreakPbft) {
+  expect_bug_breaks_step("the-liar", 0, "set replicas.flaw.small_quorums=on");
+}
 
 TEST(TryTheBug, TrustingTheServicesClockGivesTwoLeaders) {
   expect_bug_breaks_step("lease-and-slow-clock", 2, "set workers.flaw.trust_service_clock=on");
@@ -41,7 +47,7 @@ TEST(TryTheBug, TrustingTheServicesClockGivesTwoLeaders) {
 
 TEST(TryTheBug, AWitnessThatVotesForAnyCandidateLosesWrites) {
   expect_bug_breaks_step("majority-is-gone", 0, "set servers.flaw.vote_for_shorter_log=on",
-                         "wait 1s\ncrash S1\nheal\ntell S2 campaign");
+                         "wait 1s\ncrash S1\nheal\nsend S2 campaign");
 }
 
 }  // namespace

@@ -1,9 +1,10 @@
-// What keeps real clients from filling the memory, piece by piece. tests/system/clients/gateway_memory_test.cc tests the whole.
+// What keeps real clients from filling the memory, piece by piece.
+// tests/system/clients/gateway_memory_test.cc tests the whole.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/record/recording.h"
-#include "labs/gateways/resp/resp_words.h"
+#include "labs/gateways/resp/resp_codec.h"
 #include "tests/labs/gateways/visitor.h"
 
 namespace {
@@ -13,7 +14,9 @@ using namespace std::chrono_literals;
 // Counts the events of one kind that have this name.
 struct EventCount : record::Listener {
   EventCount(record::EventKind of, std::string called) : kind(of), name(std::move(called)) {}
-  void on_name(record::NameId id, std::string_view word) override { type = word == name ? id : type; }
+  void on_name(record::NameId id, std::string_view word) override {
+    type = word == name ? id : type;
+  }
   void on_event(const record::Event& event, core::BytesView) override {
     count += event.kind == kind && type != 0 && event.type == type;
   }
@@ -25,9 +28,10 @@ struct EventCount : record::Listener {
 
 TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
   world::System system;
-  system.groups = {{"brokers", catalog::find_kind("broker"), 3, {}, {}},
-                   {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
-                   {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
+  system.groups = {
+      {"brokers", catalog::find_kind("broker"), 3, {}, {}},
+      {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
+      {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
   system.disk.files = false;
   EventCount polls(record::EventKind::send, "Poll");
   visits::Town town(system, 1ms);
@@ -40,7 +44,8 @@ TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
     return probe.hear_bytes(1) == "$";
   }));
   std::vector<visits::Visitor> readers;
-  for (int i = 0; i < 100; ++i) readers.emplace_back(town.visitor(port)).say("XREAD BLOCK 0 STREAMS s 0\r\n");
+  for (int i = 0; i < 100; ++i)
+    readers.emplace_back(town.visitor(port)).say("XREAD BLOCK 0 STREAMS s 0\r\n");
   town.world.run_for(500ms);
   polls.count = 0;
   town.world.run_for(500ms);
@@ -58,14 +63,19 @@ TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
 TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   world::System system;
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
-                   {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}, {"timeout", "1h"}}}};
+                   {"clients",
+                    catalog::find_kind("kv-client"),
+                    1,
+                    {"servers"},
+                    {{"active", "off"}, {"timeout", "1h"}}}};
   system.disk.files = false;
   EventCount dropped(record::EventKind::drop, "link full");
   world::LoopbackWorld world(system, 1);
   world.listen(&dropped);
   world.run_for(1ms);
   const auto send_megabytes = [&](int count) {
-    for (int i = 0; i < count; ++i) world.ask(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
+    for (int i = 0; i < count; ++i)
+      world.submit_operation(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
     world.run_for(300ms);
   };
   world.apply("pause S1");
@@ -80,15 +90,21 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
 TEST(Backpressure, ASlowReceiverSlowsItsSenderAndLosesNothing) {
   world::System system;
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
-                   {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}, {"timeout", "1h"}}}};
+                   {"clients",
+                    catalog::find_kind("kv-client"),
+                    1,
+                    {"servers"},
+                    {{"active", "off"}, {"timeout", "1h"}}}};
   system.disk.files = false;
-  EventCount dropped(record::EventKind::drop, "link full"), sent(record::EventKind::send, "ClientRequest");
+  EventCount dropped(record::EventKind::drop, "link full"),
+      sent(record::EventKind::send, "ClientRequest");
   world::LoopbackWorld world(system, 1);
   world.listen(&dropped);
   world.listen(&sent);
   world.run_for(1ms);
   world.apply("slow S1 5ms");
-  for (int i = 0; i < 20; ++i) world.ask(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
+  for (int i = 0; i < 20; ++i)
+    world.submit_operation(2, {core::Function::put, "k", std::string(1 << 20, 'x'), ""});
   EXPECT_EQ(sent.count, 4u);
   for (int i = 0; i < 1000 && sent.count < 20; ++i) world.run_for(10ms);
   EXPECT_GE(sent.count, 20u);
@@ -101,8 +117,10 @@ TEST(Backpressure, ARecordingOfRealClientsStaysWithinItsBudget) {
   record::Recording recording(header);
   const core::Bytes megabyte(1 << 20);
   for (std::uint64_t id = 1; id <= 400; ++id)
-    recording.on_event({.id = id, .kind = id % 2 == 0 ? record::EventKind::send : record::EventKind::invoke}, megabyte);
-  EXPECT_LT(recording.memory(), 40u << 20);
+    recording.on_event(
+        {.id = id, .kind = id % 2 == 0 ? record::EventKind::send : record::EventKind::invoke},
+        megabyte);
+  EXPECT_LT(recording.memory_usage(), 40u << 20);
   EXPECT_FALSE(recording.gaps().empty()) << "it says what it has left out";
 }
 

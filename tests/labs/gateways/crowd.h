@@ -27,20 +27,23 @@ enum class Habit {
 class Crowd {
  public:
   // Each connection sends the greeting once, and then the requests over and over.
-  Crowd(std::uint16_t port, Habit habit, std::size_t count, const std::string& requests, const std::string& greeting = "")
+  Crowd(std::uint16_t port, Habit habit, std::size_t count, const std::string& requests,
+        const std::string& greeting = "")
       : habit_(habit), greeting_(greeting.size()), requests_(greeting + requests), members_(count) {
     rlimit limit{};
     ::getrlimit(RLIMIT_NOFILE, &limit);
     limit.rlim_cur = limit.rlim_max;
     ::setrlimit(RLIMIT_NOFILE, &limit);
-    where_.sin_family = AF_INET, where_.sin_port = htons(port), where_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    where_.sin_family = AF_INET;
+    where_.sin_port = htons(port);
+    where_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     thread_ = std::thread([this] { work(); });
   }
   ~Crowd() {
     over_ = true;
     thread_.join();
-    for (const Member& one : members_)
-      if (one.socket >= 0) ::close(one.socket);
+    for (const Member& member : members_)
+      if (member.socket >= 0) ::close(member.socket);
   }
   std::uint64_t sent() const { return sent_; }          // In bytes.
   std::uint64_t received() const { return received_; }  // In bytes.
@@ -54,40 +57,44 @@ class Crowd {
   void work() {
     while (!over_) {
       const std::uint64_t before = sent_ + received_;
-      for (Member& one : members_)
-        if (!over_) turn(one);
+      for (Member& member : members_)
+        if (!over_) turn(member);
       // A client that cannot send yields the CPU.
-      std::this_thread::sleep_for(std::chrono::microseconds(sent_ + received_ > before ? 500 : 10'000));
+      std::this_thread::sleep_for(
+          std::chrono::microseconds(sent_ + received_ > before ? 500 : 10'000));
     }
   }
 
-  void turn(Member& one) {
-    if (one.socket < 0) {
-      one.socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-      one.at = 0;
-      ::connect(one.socket, reinterpret_cast<const sockaddr*>(&where_), sizeof where_);
+  void turn(Member& member) {
+    if (member.socket < 0) {
+      member.socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+      member.at = 0;
+      ::connect(member.socket, reinterpret_cast<const sockaddr*>(&where_), sizeof where_);
       return;
     }
     char bytes[16384];
-    std::string_view wanted = std::string_view(requests_).substr(one.at, sizeof bytes);
+    std::string_view wanted = std::string_view(requests_).substr(member.at, sizeof bytes);
     if (habit_ == Habit::babbling) {
-      for (char& c : bytes) c = rng_.chance(0.5) ? static_cast<char>(rng_.below(256)) : requests_[rng_.below(requests_.size())];
+      for (char& c : bytes)
+        c = rng_.chance(0.5) ? static_cast<char>(rng_.below(256))
+                             : requests_[rng_.below(requests_.size())];
       wanted = {bytes, 1 + rng_.below(sizeof bytes)};
     }
-    const ssize_t sent = ::send(one.socket, wanted.data(), wanted.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::send(member.socket, wanted.data(), wanted.size(), MSG_NOSIGNAL);
     if (sent > 0) {
-      one.at += static_cast<std::size_t>(sent);
+      member.at += static_cast<std::size_t>(sent);
       sent_ += static_cast<std::uint64_t>(sent);
     }
-    if (one.at >= requests_.size()) one.at = greeting_;
+    if (member.at >= requests_.size()) member.at = greeting_;
     bool gone = sent < 0 && errno != EAGAIN && errno != ENOTCONN;
     while (!gone && habit_ != Habit::deaf) {
-      const ssize_t more = ::recv(one.socket, bytes, sizeof bytes, 0);
+      const ssize_t more = ::recv(member.socket, bytes, sizeof bytes, 0);
       if (more > 0) received_ += static_cast<std::uint64_t>(more);
       gone = more == 0;
       if (more <= 0) break;
     }
-    if (gone || (habit_ == Habit::restless && rng_.chance(0.05))) ::close(std::exchange(one.socket, -1));
+    if (gone || (habit_ == Habit::restless && rng_.chance(0.05)))
+      ::close(std::exchange(member.socket, -1));
   }
 
   const Habit habit_;

@@ -15,7 +15,8 @@ using visits::Visitor;
 std::string http(const std::string& method, const std::string& path, const std::string& body = "",
                  const std::string& headers = "") {
   return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers +
-         (body.empty() ? "" : "Content-Length: " + std::to_string(body.size()) + "\r\n") + "\r\n" + body;
+         (body.empty() ? "" : "Content-Length: " + std::to_string(body.size()) + "\r\n") + "\r\n" +
+         body;
 }
 // Reads one response: its status, and a body of the declared length.
 struct Heard {
@@ -28,7 +29,8 @@ Heard hear_http(Visitor& visitor) {
   if (heard.head.size() < 12) return heard;
   heard.status = std::stoi(heard.head.substr(9, 3));
   const auto length = heard.head.find("Content-Length: ");
-  if (length != heard.head.npos) heard.body = visitor.hear_bytes(std::stoul(heard.head.substr(length + 16)));
+  if (length != heard.head.npos)
+    heard.body = visitor.hear_bytes(std::stoul(heard.head.substr(length + 16)));
   return heard;
 }
 Heard ask_http(Visitor& visitor, const std::string& request) {
@@ -42,7 +44,7 @@ class HttpGateway : public ::testing::TestWithParam<bool> {
   std::uint16_t port = town.open("http");
 };
 INSTANTIATE_TEST_SUITE_P(Worlds, HttpGateway, ::testing::Bool(),
-                         [](const auto& one) { return one.param ? "Raft" : "ServingPath"; });
+                         [](const auto& world) { return world.param ? "Raft" : "ServingPath"; });
 
 TEST_P(HttpGateway, KeysAreWrittenReadAppendedToAndRemoved) {
   Visitor visitor = town.visitor(port);
@@ -80,7 +82,8 @@ TEST_P(HttpGateway, AnOversizedRequestIsRejectedWhileItIsStillBeingSent) {
 TEST_P(HttpGateway, PipelinedRequestsRunAndAreAnsweredInOrder) {
   Visitor visitor = town.visitor(port);
   std::string all;
-  for (int i = 0; i < 50; ++i) all += http("PUT", "/kv/k", "v" + std::to_string(i)) + http("GET", "/kv/k");
+  for (int i = 0; i < 50; ++i)
+    all += http("PUT", "/kv/k", "v" + std::to_string(i)) + http("GET", "/kv/k");
   visitor.say(all);
   for (int i = 0; i < 50; ++i) {
     EXPECT_EQ(hear_http(visitor).status, 204) << i;
@@ -96,9 +99,11 @@ TEST_P(HttpGateway, ThePagesDescribeTheGatewayAndItsHealth) {
   EXPECT_EQ(ask_http(visitor, http("GET", "/healthz")).status, 200);
   EXPECT_EQ(ask_http(visitor, http("GET", "/nowhere")).status, 404);
   const auto head = visitor.ask(http("HEAD", "/"), "\r\n\r\n");
-  EXPECT_NE(head.find("Content-Length: " + std::to_string(front.body.size())), std::string::npos) << head;
-  EXPECT_EQ(ask_http(visitor, http("GET", "/healthz")).status, 200) << "no body came after the head";
-  town.world.apply("crash " + town.gateways.seen().front().node);
+  EXPECT_NE(head.find("Content-Length: " + std::to_string(front.body.size())), std::string::npos)
+      << head;
+  EXPECT_EQ(ask_http(visitor, http("GET", "/healthz")).status, 200)
+      << "no body came after the head";
+  town.world.apply("crash " + town.gateways.status().front().node);
   const auto down = ask_http(visitor, http("GET", "/healthz"));
   EXPECT_EQ(down.status, 503);
   const auto value = ask_http(visitor, http("GET", "/kv/a"));
@@ -119,12 +124,15 @@ TEST_P(HttpGateway, AnUnreachableClusterGives504ForWritesAndThenRecovers) {
 
 TEST_P(HttpGateway, KeepAliveFollowsTheClientsVersionAndHeaders) {
   Visitor old = town.visitor(port);
-  EXPECT_NE(old.ask("GET /healthz HTTP/1.0\r\n\r\n", "is up\n").find("Connection: close"), std::string::npos);
+  EXPECT_NE(old.ask("GET /healthz HTTP/1.0\r\n\r\n", "is up\n").find("Connection: close"),
+            std::string::npos);
   EXPECT_EQ(old.hear_out(), "");
   EXPECT_FALSE(old.is_here());
   Visitor bench = town.visitor(port);  // Like ab.
   for (int i = 0; i < 3; ++i)
-    EXPECT_NE(bench.ask("GET /healthz HTTP/1.0\r\nConnection: Keep-Alive\r\nHost: 127.0.0.1\r\n\r\n", "is up\n")
+    EXPECT_NE(bench
+                  .ask("GET /healthz HTTP/1.0\r\nConnection: Keep-Alive\r\nHost: 127.0.0.1\r\n\r\n",
+                       "is up\n")
                   .find("Connection: keep-alive"),
               std::string::npos);
   EXPECT_TRUE(bench.is_here());
@@ -141,7 +149,8 @@ TEST_P(HttpGateway, KeepAliveFollowsTheClientsVersionAndHeaders) {
 
 TEST_P(HttpGateway, AClientThatExpects100ContinueGetsIt) {
   Visitor visitor = town.visitor(port);
-  visitor.say("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n");
+  visitor.say(
+      "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n");
   EXPECT_EQ(visitor.hear("\r\n\r\n"), "HTTP/1.1 100 Continue\r\n\r\n");
   EXPECT_EQ(ask_http(visitor, "abc").status, 204);
   EXPECT_EQ(ask_http(visitor, http("GET", "/kv/a")).body, "abc");
@@ -152,29 +161,37 @@ TEST_P(HttpGateway, ForeignHostsAndPagesAreRefusedAndCounted) {
   const std::string here = "Host: localhost:" + std::to_string(port) + "\r\n";
   const auto answer_to = [&](const std::string& headers) {
     Visitor visitor = town.visitor(port);
-    const std::string words = visitor.ask("PUT /kv/page HTTP/1.1\r\n" + headers + "Content-Length: 1\r\n\r\nx", "\r\n");
+    const std::string words =
+        visitor.ask("PUT /kv/page HTTP/1.1\r\n" + headers + "Content-Length: 1\r\n\r\nx", "\r\n");
     return words.substr(0, 12) +
-           (words.starts_with("HTTP/1.1 403") ? visitor.hear_out().substr(0, 0) + (visitor.is_here() ? " stays" : "") : "");
+           (words.starts_with("HTTP/1.1 403")
+                ? visitor.hear_out().substr(0, 0) + (visitor.is_here() ? " stays" : "")
+                : "");
   };
-  const std::string refused = "HTTP/1.1 403", done = "HTTP/1.1 204", other = std::to_string(port ^ 1);
-  for (const std::string host :
-       {"evil.example", "localhost.evil.example", "127.0.0.1.nip.io", "127.0.0.2", "0.0.0.0", "[::2]", ""})
+  const std::string refused = "HTTP/1.1 403", done = "HTTP/1.1 204",
+                    other = std::to_string(port ^ 1);
+  for (const std::string host : {"evil.example", "localhost.evil.example", "127.0.0.1.nip.io",
+                                 "127.0.0.2", "0.0.0.0", "[::2]", ""})
     EXPECT_EQ(answer_to("Host: " + host + "\r\n"), refused) << host;
   EXPECT_EQ(answer_to("Host: localhost:" + other + "\r\n"), refused);
-  for (const char* origin : {"http://evil.example", "https://localhost", "null", "http://localhost", "http://localhost:"})
+  for (const char* origin : {"http://evil.example", "https://localhost", "null", "http://localhost",
+                             "http://localhost:"})
     EXPECT_EQ(answer_to(here + "Origin: " + origin + "\r\n"), refused) << origin;
   EXPECT_EQ(answer_to(here + "Origin: http://localhost:" + other + "\r\n"), refused);
   for (const char* site : {"cross-site", "same-site", "what"})
     EXPECT_EQ(answer_to(here + "Sec-Fetch-Site: " + site + "\r\n"), refused) << site;
-  EXPECT_EQ(town.gateways.seen().front().refused, 17u);
-  EXPECT_EQ(town.gateways.seen().front().asked, 0u);
+  EXPECT_EQ(town.gateways.status().front().refused, 17u);
+  EXPECT_EQ(town.gateways.status().front().asked, 0u);
   for (const char* host : {"localhost", "LOCALHOST", "127.0.0.1", "[::1]"}) {
     EXPECT_EQ(answer_to("Host: " + std::string(host) + "\r\n"), done) << host;
-    EXPECT_EQ(answer_to("Host: " + std::string(host) + ":" + std::to_string(port) + "\r\n"), done) << host;
+    EXPECT_EQ(answer_to("Host: " + std::string(host) + ":" + std::to_string(port) + "\r\n"), done)
+        << host;
   }
-  EXPECT_EQ(answer_to(here + "Origin: http://localhost:" + std::to_string(port) + "\r\nSec-Fetch-Site: same-origin\r\n"), done);
+  EXPECT_EQ(answer_to(here + "Origin: http://localhost:" + std::to_string(port) +
+                      "\r\nSec-Fetch-Site: same-origin\r\n"),
+            done);
   EXPECT_EQ(answer_to(here + "Sec-Fetch-Site: none\r\n"), done);
-  EXPECT_EQ(town.gateways.seen().front().refused, 17u);
+  EXPECT_EQ(town.gateways.status().front().refused, 17u);
 }
 
 TEST_P(HttpGateway, AnInvalidRequestIsRejectedWithAReason) {
@@ -191,7 +208,7 @@ TEST_P(HttpGateway, AnInvalidRequestIsRejectedWithAReason) {
   EXPECT_EQ(answer_to(http("GET", "/kv/%4")).status, 400);
   EXPECT_EQ(answer_to(http("GET", "/kv/" + std::string(1025, 'k'))).status, 414);
   EXPECT_EQ(answer_to(http("PUT", "/kv/a", "x", "If-None-Match: *\r\n")).status, 501);
-  EXPECT_EQ(town.gateways.seen().front().asked, 0u);
+  EXPECT_EQ(town.gateways.status().front().asked, 0u);
   for (const std::string request : {"PING\r\n", "get a\r\n", "\x80\x01\n"}) {
     const auto heard = answer_to(request);
     EXPECT_EQ(heard.status, 400) << request;
@@ -203,8 +220,11 @@ TEST_P(HttpGateway, AnInvalidRequestIsRejectedWithAReason) {
 TEST(HttpGatewayOfDynamo, AStoreThatCannotAppendIs501AndSiblingsAre300) {
   world::System system;
   system.groups.push_back({"nodes", catalog::find_kind("dynamo"), 3, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("dynamo-client"), 2, {"nodes"}, {{"active", "false"}, {"give_up", "2s"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("dynamo-client"),
+                           2,
+                           {"nodes"},
+                           {{"active", "false"}, {"give_up", "2s"}}});
   system.disk.files = false;
   Town town(system);
   const std::string first = town.world.nodes()[3].name, second = town.world.nodes()[4].name;

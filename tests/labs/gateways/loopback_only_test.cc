@@ -1,4 +1,5 @@
-// As SECURITY.md promises: with every gateway open, the kernel reports that this process listens only on 127.0.0.1.
+// As SECURITY.md promises: with every gateway open, the kernel reports that this process listens
+// only on 127.0.0.1.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -28,11 +29,12 @@ std::map<std::uint16_t, std::string> listening() {
     std::ifstream in(table);
     std::string line, slot, local, remote, state, queues, timer, retransmits, user, timeout, inode;
     std::getline(in, line);
-    while (in >> slot >> local >> remote >> state >> queues >> timer >> retransmits >> user >> timeout >> inode &&
+    while (in >> slot >> local >> remote >> state >> queues >> timer >> retransmits >> user >>
+               timeout >> inode &&
            std::getline(in, line))
       if (state == "0A" && own.contains(inode))
-        all[static_cast<std::uint16_t>(std::stoul(local.substr(local.find(':') + 1), nullptr, 16))] =
-            local.substr(0, local.find(':'));
+        all[static_cast<std::uint16_t>(std::stoul(local.substr(local.find(':') + 1), nullptr,
+                                                  16))] = local.substr(0, local.find(':'));
   }
   return all;
 }
@@ -45,7 +47,8 @@ TEST(LoopbackOnly, ARunWithAllItsGatewaysListensAt127001AndNowhereElse) {
   system.groups.push_back({"via", catalog::find_kind("log-relay"), 1, {"brokers"}, {}});
   system.groups.push_back({"topics", catalog::find_kind("topic-broker"), 1, {}, {}});
   system.groups.push_back({"publishers", catalog::find_kind("topic-client"), 1, {"topics"}, {}});
-  system.groups.push_back({"guests", catalog::find_kind("coordination-client"), 1, {"locks"}, {{"active", "false"}}});
+  system.groups.push_back(
+      {"guests", catalog::find_kind("coordination-client"), 1, {"locks"}, {{"active", "false"}}});
   system.groups.push_back({"registry", catalog::find_kind("registry"), 1, {}, {}});
   visits::Town town{system};
   std::set<std::uint16_t> gateways;
@@ -60,8 +63,10 @@ TEST(LoopbackOnly, ARunWithAllItsGatewaysListensAt127001AndNowhereElse) {
 TEST(LoopbackOnly, NoGatewayOpensAnywhereElse) {
   for (const std::string address : {"0.0.0.0", "192.168.1.2", "[::]", "::", "*", "", "example.org"})
     for (const auto& protocol : gateways::protocols())
-      EXPECT_THROW(gateways::parse_request(protocol.name + ":" + address + ":7000"), world::BadCommand) << address;
-  EXPECT_EQ(gateways::parse_request("resp:127.0.0.1:7000").port, 7000);
+      EXPECT_THROW(gateways::parse_open_request(protocol.name + ":" + address + ":7000"),
+                   world::BadCommand)
+          << address;
+  EXPECT_EQ(gateways::parse_open_request("resp:127.0.0.1:7000").port, 7000);
 }
 
 }  // namespace

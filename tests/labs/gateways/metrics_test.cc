@@ -11,7 +11,8 @@ using namespace std::chrono_literals;
 using visits::Town;
 using visits::Visitor;
 
-std::string scrape(Town& town, std::uint16_t port, const std::string& headers = "", const std::string& request = "GET /metrics") {
+std::string scrape(Town& town, std::uint16_t port, const std::string& headers = "",
+                   const std::string& request = "GET /metrics") {
   town.world.run_for(25ms);  // The page is regenerated every 20 ms.
   Visitor visitor = town.visitor(port);
   visitor.say(request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + headers + "\r\n");
@@ -43,25 +44,38 @@ TEST_F(MetricsGateway, ReportsEveryNodesMetrics) {
   EXPECT_TRUE(page.starts_with("HTTP/1.1 200 OK\r\n")) << page.substr(0, 200);
   EXPECT_NE(page.find("\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\n"), page.npos);
   EXPECT_GE(value_of(page, R"(consensus_term{node="S1",kind="raft",group="servers"})"), 1);
-  const double done = value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})");
+  const double done =
+      value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})");
   EXPECT_GT(done, 10) << page;
-  EXPECT_EQ(value_of(page, R"(client_latency_seconds_count{node="C1",kind="kv-client",group="clients"})"), done);
-  EXPECT_EQ(value_of(page, R"(client_latency_seconds_bucket{node="C1",kind="kv-client",group="clients",le="+Inf"})"), done);
+  EXPECT_EQ(
+      value_of(page, R"(client_latency_seconds_count{node="C1",kind="kv-client",group="clients"})"),
+      done);
+  EXPECT_EQ(
+      value_of(
+          page,
+          R"(client_latency_seconds_bucket{node="C1",kind="kv-client",group="clients",le="+Inf"})"),
+      done);
   EXPECT_NE(page.find("\n# TYPE client_latency_seconds histogram\n"), page.npos);
   EXPECT_NE(page.find("\n# HELP client_operations_total "), page.npos);
   EXPECT_EQ(page.find("# EOF"), page.npos);
   town->world.run_for(300ms);
-  EXPECT_GT(value_of(scrape(*town, port), R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"), done);
+  EXPECT_GT(value_of(scrape(*town, port),
+                     R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"),
+            done);
 }
 
 TEST_F(MetricsGateway, ServesOpenMetricsOnRequest) {
-  const std::string page =
-      scrape(*town, port, "Accept: application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5\r\n");
-  EXPECT_NE(page.find("\r\nContent-Type: application/openmetrics-text; version=1.0.0; charset=utf-8\r\n"), page.npos);
+  const std::string page = scrape(
+      *town, port,
+      "Accept: application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5\r\n");
+  EXPECT_NE(
+      page.find("\r\nContent-Type: application/openmetrics-text; version=1.0.0; charset=utf-8\r\n"),
+      page.npos);
   EXPECT_TRUE(page.ends_with("\n# EOF\n"));
   EXPECT_NE(page.find("\n# TYPE client_operations counter\n"), page.npos);
   EXPECT_NE(page.find("\n# UNIT client_latency_seconds seconds\n"), page.npos);
-  EXPECT_GT(value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"), 10);
+  EXPECT_GT(
+      value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"), 10);
 }
 
 TEST_F(MetricsGateway, ACrashedNodesMetricsDisappear) {
@@ -83,13 +97,16 @@ TEST_F(MetricsGateway, CountsGatewayTraffic) {
   Visitor visitor = town->visitor(http);
   visitor.ask("PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx", "\r\n\r\n");
   scrape(*town, http, "", "GET http://evil.example/kv/a");
-  const std::string page = scrape(*town, port), gateway = R"({gateway="http",address="127.0.0.1:)" + std::to_string(http) + "\"}";
+  const std::string page = scrape(*town, port), gateway = R"({gateway="http",address="127.0.0.1:)" +
+                                                          std::to_string(http) + "\"}";
   EXPECT_EQ(value_of(page, "faultline_gateway_operations_total" + gateway), 1) << page;
   EXPECT_EQ(value_of(page, "faultline_gateway_connections" + gateway), 1);
   EXPECT_EQ(value_of(page, "faultline_gateway_refused_total" + gateway), 1);
   EXPECT_EQ(value_of(page, "faultline_gateway_cut_off_total" + gateway), 0);
   EXPECT_EQ(
-      value_of(page, R"(faultline_gateway_connections{gateway="metrics",address="127.0.0.1:)" + std::to_string(port) + "\"}"), 1)
+      value_of(page, R"(faultline_gateway_connections{gateway="metrics",address="127.0.0.1:)" +
+                         std::to_string(port) + "\"}"),
+      1)
       << "who asks";
 }
 
@@ -100,18 +117,19 @@ TEST_F(MetricsGateway, IsReadOnlyAndForThisMachineOnly) {
   EXPECT_NE(post.find("\r\nAllow: GET, HEAD\r\n"), post.npos);
   EXPECT_TRUE(scrape(*town, port, "", "GET /kv/a").starts_with("HTTP/1.1 404 "));
   EXPECT_TRUE(scrape(*town, port, "", "GET /").starts_with("HTTP/1.1 200 "));
-  EXPECT_TRUE(scrape(*town, port, "", "GET http://evil.example/metrics").starts_with("HTTP/1.1 403 "));
+  EXPECT_TRUE(
+      scrape(*town, port, "", "GET http://evil.example/metrics").starts_with("HTTP/1.1 403 "));
   EXPECT_TRUE(scrape(*town, port, "Sec-Fetch-Site: cross-site\r\n").starts_with("HTTP/1.1 403 "));
-  EXPECT_EQ(town->gateways.seen().front().refused, 2u);
+  EXPECT_EQ(town->gateways.status().front().refused, 2u);
 }
 
 TEST(MetricsGatewayAlone, NeedsNoClientNode) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   Town town(system, 0ms);
-  const auto seen = town.gateways.open(gateways::parse_request("metrics"));
+  const auto seen = town.gateways.open(gateways::parse_open_request("metrics"));
   EXPECT_EQ(seen.node, "");
-  EXPECT_THROW(town.gateways.open(gateways::parse_request("http")), world::BadCommand);
+  EXPECT_THROW(town.gateways.open(gateways::parse_open_request("http")), world::BadCommand);
 }
 
 }  // namespace

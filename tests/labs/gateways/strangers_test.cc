@@ -1,5 +1,5 @@
-// Hostile clients on the HTTP, metrics and memcached gateways: whatever they send or withhold, and for however long, other
-// clients are served and the cluster keeps running.
+// Hostile clients on the HTTP, metrics and memcached gateways: whatever they send or withhold, and
+// for however long, other clients are served and the cluster keeps running.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -8,7 +8,7 @@
 #include "labs/gateways/http/http.h"
 #include "labs/gateways/memcached/memcached.h"
 #include "labs/gateways/metrics/metrics.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"
 
@@ -22,9 +22,11 @@ struct Spoken {
   std::string protocol, request, answer;  // A valid request, and the start of its response.
 };
 void PrintTo(const Spoken& of, std::ostream* out) { *out << of.protocol; }
-const Spoken kSpoken[] = {{"http", "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx", "HTTP/1.1 204 "},
-                          {"metrics", "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200 "},
-                          {"memcached", "set k 0 0 1\r\nx\r\n", "STORED\r\n"}};
+const Spoken kSpoken[] = {
+    {"http", "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx",
+     "HTTP/1.1 204 "},
+    {"metrics", "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200 "},
+    {"memcached", "set k 0 0 1\r\nx\r\n", "STORED\r\n"}};
 
 // A gateway in front of a Raft cluster, with limits short enough for a test.
 class Strangers : public ::testing::TestWithParam<Spoken> {
@@ -32,13 +34,15 @@ class Strangers : public ::testing::TestWithParam<Spoken> {
   void open(std::chrono::milliseconds slow) {
     gateways::Limits limits;
     limits.stall = slow;
-    const gateways::House house{town.world, 4, town.gateways};
+    const gateways::GatewayContext house{town.world, 4, town.gateways};
     if (GetParam().protocol == "http") gateway = gateways::open_http(house, 0, limits);
     if (GetParam().protocol == "metrics") gateway = gateways::open_metrics(house, 0, limits);
     if (GetParam().protocol == "memcached") gateway = gateways::open_memcached(house, 0, limits);
     port = gateway->ports().front();
   }
-  bool is_served(Visitor& visitor) { return visitor.ask(GetParam().request, GetParam().answer).ends_with(GetParam().answer); }
+  bool is_served(Visitor& visitor) {
+    return visitor.ask(GetParam().request, GetParam().answer).ends_with(GetParam().answer);
+  }
   bool somebody_is_served() {
     Visitor visitor = town.visitor(port);
     return is_served(visitor);
@@ -48,7 +52,8 @@ class Strangers : public ::testing::TestWithParam<Spoken> {
   std::unique_ptr<gateways::Gateway> gateway;
   std::uint16_t port = 0;
 };
-INSTANTIATE_TEST_SUITE_P(Gateways, Strangers, ::testing::ValuesIn(kSpoken), [](const auto& one) { return one.param.protocol; });
+INSTANTIATE_TEST_SUITE_P(Gateways, Strangers, ::testing::ValuesIn(kSpoken),
+                         [](const auto& gateway) { return gateway.param.protocol; });
 
 TEST_P(Strangers, RandomBytesAndBrokenRequestsDoNoHarm) {
   open(10s);
@@ -63,11 +68,14 @@ TEST_P(Strangers, RandomBytesAndBrokenRequestsDoNoHarm) {
       for (char& c : words) c = static_cast<char>(rng.below(256));
     } else {
       words = good + good;
-      for (int change = 0; change < 3; ++change) words[rng.below(words.size())] = static_cast<char>(rng.below(256));
+      for (int change = 0; change < 3; ++change)
+        words[rng.below(words.size())] = static_cast<char>(rng.below(256));
     }
     stranger.say(words);
     if (rng.chance(0.3)) stranger.says_no_more();
-    if (i % 30 == 0) { EXPECT_TRUE(is_served(regular)) << i; }
+    if (i % 30 == 0) {
+      EXPECT_TRUE(is_served(regular)) << i;
+    }
   }
   EXPECT_TRUE(is_served(regular));
   for (int i = 0; i < 100 && gateway->clients() > 1; ++i) town.world.run_for(20ms);
@@ -87,20 +95,22 @@ TEST_P(Strangers, EveryPartialRequestIsWaitedForUntilATimeout) {
   EXPECT_TRUE(somebody_is_served());
   town.world.run_for(900ms);
   EXPECT_EQ(gateway->clients(), 0u);
-  EXPECT_EQ(gateway->cut_off(), many.size());
+  EXPECT_EQ(gateway->dropped_count(), many.size());
 }
 
 TEST_P(Strangers, AClientThatTricklesBytesIsCutOff) {
   open(300ms);
   std::vector<Visitor> many;
   for (int i = 0; i < 200; ++i) many.push_back(town.visitor(port));
-  Visitor idle = town.visitor(port);  // Sends nothing, like a keep-alive connection or wrk's first one.
+  // Sends nothing, like a keep-alive connection or wrk's first one.
+  Visitor idle = town.visitor(port);
   for (int tick = 0; tick < 20; ++tick) {
-    for (auto& one : many) one.say(GetParam().request.substr(static_cast<std::size_t>(tick) % 8, 1));
+    for (auto& item : many)
+      item.say(GetParam().request.substr(static_cast<std::size_t>(tick) % 8, 1));
     town.world.run_for(40ms);
   }
   EXPECT_EQ(gateway->clients(), 1u);
-  EXPECT_EQ(gateway->cut_off(), 200u);
+  EXPECT_EQ(gateway->dropped_count(), 200u);
   EXPECT_TRUE(is_served(idle));
 }
 
@@ -109,22 +119,25 @@ TEST_P(Strangers, EndlessInputIsCutOff) {
   const bool memcached = GetParam().protocol == "memcached";
   const std::string put = "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\n";
   const std::vector<std::pair<std::string, std::string>> endless =
-      memcached
-          ? std::vector<std::pair<std::string, std::string>>{{"get ", "kkkkkkkkkkkkkkkk"}, {"get", " k"}, {"", "a"}}
-          : std::vector<std::pair<std::string, std::string>>{{"GET /", "aaaaaaaa"},
-                                                             {put, "X: y\r\n"},
-                                                             {put + "X: ", "aaaaaaaa"},
-                                                             {"", "\r\n"},
-                                                             {put + "Transfer-Encoding: chunked\r\n\r\n", "00000000"},
-                                                             {put + "Transfer-Encoding: chunked\r\n\r\n", "1;a=b\r\nx\r\n"},
-                                                             {put + "Transfer-Encoding: chunked\r\n\r\n0\r\n", "Trailer: x\r\n"}};
+      memcached ? std::vector<std::pair<std::string, std::string>>{{"get ", "kkkkkkkkkkkkkkkk"},
+                                                                   {"get", " k"},
+                                                                   {"", "a"}}
+                : std::vector<std::pair<std::string, std::string>>{
+                      {"GET /", "aaaaaaaa"},
+                      {put, "X: y\r\n"},
+                      {put + "X: ", "aaaaaaaa"},
+                      {"", "\r\n"},
+                      {put + "Transfer-Encoding: chunked\r\n\r\n", "00000000"},
+                      {put + "Transfer-Encoding: chunked\r\n\r\n", "1;a=b\r\nx\r\n"},
+                      {put + "Transfer-Encoding: chunked\r\n\r\n0\r\n", "Trailer: x\r\n"}};
   for (const auto& [begin, more] : endless) {
     Visitor stranger = town.visitor(port);
     std::string flood;
     while (flood.size() < 60'000) flood += more;
     stranger.say(begin);
     std::size_t taken = 0;
-    for (int i = 0; i < 1000 && stranger.say(flood) && stranger.is_here(); ++i) taken += flood.size();
+    for (int i = 0; i < 1000 && stranger.say(flood) && stranger.is_here(); ++i)
+      taken += flood.size();
     EXPECT_LT(taken, 16u << 20) << begin;
     EXPECT_FALSE(stranger.is_here()) << begin;
     EXPECT_TRUE(somebody_is_served());
@@ -141,7 +154,8 @@ TEST_P(Strangers, AClientThatRequestsMuchAndReadsNothingIsCutOff) {
     const bool http = GetParam().protocol == "http";
     const std::string length = std::to_string(value.size());
     const std::string done =
-        writer.ask(http ? "PUT /kv/l HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + length + "\r\n\r\n" + value
+        writer.ask(http ? "PUT /kv/l HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + length +
+                              "\r\n\r\n" + value
                         : "set l 0 0 " + length + "\r\n" + value + "\r\n",
                    GetParam().answer);
     ASSERT_TRUE(done.ends_with(GetParam().answer));
@@ -151,21 +165,21 @@ TEST_P(Strangers, AClientThatRequestsMuchAndReadsNothingIsCutOff) {
   while (all.size() < 60'000 * wanted.size() && all.size() < 200'000) all += wanted;
   Visitor stranger = town.visitor(port);
   Visitor regular = town.visitor(port);
-  for (int i = 0; i < 50 && gateway->cut_off() == 0; ++i) {
+  for (int i = 0; i < 50 && gateway->dropped_count() == 0; ++i) {
     if (i < 20) stranger.says(all);
     town.world.run_for(100ms);
     EXPECT_TRUE(is_served(regular));
   }
-  EXPECT_EQ(gateway->cut_off(), 1u);
+  EXPECT_EQ(gateway->dropped_count(), 1u);
 }
 
 TEST_P(Strangers, ThreeThousandAtOnceAreServedAndTheClusterGoesOn) {
   open(10s);
-  guide::Facts facts(town.world.nodes());
+  guide::RunStats facts(town.world.nodes());
   town.world.listen(&facts);
   const auto role_changes = [&] {
     double sum = 0;
-    if (const auto* all = facts.metric("consensus_leader_elections_total"))
+    if (const auto* all = facts.latest_values("consensus_leader_elections_total"))
       for (const auto& [node, count] : *all) sum += count;
     return sum;
   };
@@ -175,34 +189,41 @@ TEST_P(Strangers, ThreeThousandAtOnceAreServedAndTheClusterGoesOn) {
     many.push_back(town.visitor(port));
     if (i % 100 == 0) town.world.run_for(1ms);
   }
-  while (gateway->clients() < many.size() && town.world.now() < core::Time(60s)) town.world.run_for(10ms);
+  while (gateway->clients() < many.size() && town.world.now() < core::Time(60s))
+    town.world.run_for(10ms);
   ASSERT_EQ(gateway->clients(), 3000u);
-  for (auto& one : many) one.say(GetParam().request);
+  for (auto& item : many) item.say(GetParam().request);
   std::size_t served = 0;
-  for (auto& one : many) served += one.hear(GetParam().answer).ends_with(GetParam().answer);
+  for (auto& item : many) served += item.hear(GetParam().answer).ends_with(GetParam().answer);
   EXPECT_EQ(served, 3000u);
   EXPECT_EQ(role_changes(), before) << "nobody lost his leader over it";
   many.clear();
   town.world.run_for(300ms);
   EXPECT_EQ(gateway->clients(), 0u);
-  town.world.stop_listening(&facts);
+  town.world.remove_listener(&facts);
 }
 
-// Requests that the gateway answers by itself at full speed, so the loop always has client work to do.
+// Requests that the gateway answers by itself at full speed, so the loop always has client work to
+// do.
 TEST_P(Strangers, EndlessLocalRequestsDoNotStarveTheCluster) {
   open(10s);
-  guide::Facts facts(town.world.nodes());
+  guide::RunStats facts(town.world.nodes());
   town.world.listen(&facts);
   std::string cheap;
   for (int i = 0; i < 200; ++i)
-    cheap += GetParam().protocol == "memcached" ? "version\r\n" : "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    cheap += GetParam().protocol == "memcached" ? "version\r\n"
+                                                : "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
   std::atomic<bool> over{false};
   std::vector<Visitor> many;
   for (int i = 0; i < 20; ++i) many.push_back(town.visitor(port));
   std::thread asking([&] {
-    const auto end = std::chrono::steady_clock::now() + 4s;  // So that the test ends even if the world is starved.
+    // So that the test ends even if the world is starved.
+    const auto end = std::chrono::steady_clock::now() + 4s;
     while (!over && std::chrono::steady_clock::now() < end)
-      for (auto& one : many) one.says(cheap), one.forgets_what_came();
+      for (auto& item : many) {
+        item.says(cheap);
+        item.forgets_what_came();
+      }
   });
   const auto began = std::chrono::steady_clock::now();
   town.world.run_for(1s);
@@ -210,12 +231,14 @@ TEST_P(Strangers, EndlessLocalRequestsDoNotStarveTheCluster) {
   over = true;
   asking.join();
   EXPECT_LT(took, 2500ms) << "a second of the world";
-  EXPECT_EQ(facts.metric("consensus_leader_elections_total"), nullptr) << "nobody lost his leader over it";
-  town.world.stop_listening(&facts);
+  EXPECT_EQ(facts.latest_values("consensus_leader_elections_total"), nullptr)
+      << "nobody lost his leader over it";
+  town.world.remove_listener(&facts);
 }
 
 class NoReplies : public Strangers {};
-INSTANTIATE_TEST_SUITE_P(Gateways, NoReplies, ::testing::Values(kSpoken[2]), [](const auto& one) { return one.param.protocol; });
+INSTANTIATE_TEST_SUITE_P(Gateways, NoReplies, ::testing::Values(kSpoken[2]),
+                         [](const auto& gateway) { return gateway.param.protocol; });
 
 TEST_P(NoReplies, AFloodOfNoreplyWritesRunsOneByOneWhileOthersAreServed) {
   open(10s);

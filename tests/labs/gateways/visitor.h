@@ -25,7 +25,9 @@ class Visitor {
   Visitor(world::LoopbackWorld& world, std::uint16_t port)
       : world_(world), socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in where{};
-    where.sin_family = AF_INET, where.sin_port = htons(port), where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    where.sin_family = AF_INET;
+    where.sin_port = htons(port);
+    where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     here_ = ::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where) == 0;
     ::fcntl(socket_, F_SETFL, O_NONBLOCK);
   }
@@ -33,7 +35,10 @@ class Visitor {
     if (socket_ >= 0) ::close(socket_);
   }
   Visitor(Visitor&& other) noexcept
-      : world_(other.world_), socket_(std::exchange(other.socket_, -1)), here_(other.here_), heard_(std::move(other.heard_)) {}
+      : world_(other.world_),
+        socket_(std::exchange(other.socket_, -1)),
+        here_(other.here_),
+        heard_(std::move(other.heard_)) {}
   Visitor(const Visitor&) = delete;
   Visitor& operator=(const Visitor&) = delete;
 
@@ -50,7 +55,8 @@ class Visitor {
   }
   // Sends as much as is accepted without blocking.
   void says(std::string_view words) {
-    [[maybe_unused]] const ssize_t ignored = ::send(socket_, words.data(), words.size(), MSG_NOSIGNAL);
+    [[maybe_unused]] const ssize_t ignored =
+        ::send(socket_, words.data(), words.size(), MSG_NOSIGNAL);
   }
   // Never waits, so another thread may call it.
   void forgets_what_came() {
@@ -115,15 +121,24 @@ class Visitor {
 inline world::System raft_of_three() {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "false"}, {"give_up", "1s"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("kv-client"),
+                           1,
+                           {"servers"},
+                           {{"active", "false"}, {"give_up", "1s"}}});
   system.disk.files = false;
   return system;
 }
 // A coordination service of three nodes, and one client that generates no load of its own.
 inline world::System coordination_of_three() {
   world::System system;
-  system.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
-  system.groups.push_back({"clients", catalog::find_kind("coordination-client"), 1, {"servers"}, {{"active", "false"}}});
+  system.groups.push_back(
+      {"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("coordination-client"),
+                           1,
+                           {"servers"},
+                           {{"active", "false"}}});
   system.disk.files = false;
   return system;
 }
@@ -131,28 +146,36 @@ inline world::System coordination_of_three() {
 inline world::System users_before_a_cache() {
   world::System system;
   system.groups.push_back({"store", catalog::find_kind("service"), 1, {}, {{"time", "100us"}}});
-  system.groups.push_back(
-      {"cache", catalog::find_kind("cache"), 1, {"store"}, {{"mode", "write_through"}, {"ttl", "1h"}, {"time", "10us"}}});
-  system.groups.push_back(
-      {"users", catalog::find_kind("users"), 1, {"cache"}, {{"active", "false"}, {"patience", "1s"}, {"call.timeout", "1s"}}});
+  system.groups.push_back({"cache",
+                           catalog::find_kind("cache"),
+                           1,
+                           {"store"},
+                           {{"mode", "write_through"}, {"ttl", "1h"}, {"time", "10us"}}});
+  system.groups.push_back({"users",
+                           catalog::find_kind("users"),
+                           1,
+                           {"cache"},
+                           {{"active", "false"}, {"deadline", "1s"}, {"call.timeout", "1s"}}});
   system.disk.files = false;
   return system;
 }
 
 // A world with its gateways that has been running briefly.
 struct Town {
-  explicit Town(const world::System& system, std::chrono::milliseconds moment = std::chrono::milliseconds(600))
+  explicit Town(const world::System& system,
+                std::chrono::milliseconds moment = std::chrono::milliseconds(600))
       : world(system, 1), gateways(world) {
     world.run_for(moment);
   }
   std::uint16_t open(const std::string& wish) {
-    const auto seen = gateways.open(gateways::parse_request(wish));
-    return static_cast<std::uint16_t>(std::stoi(seen.addresses.front().substr(seen.addresses.front().rfind(':') + 1)));
+    const auto seen = gateways.open(gateways::parse_open_request(wish));
+    return static_cast<std::uint16_t>(
+        std::stoi(seen.addresses.front().substr(seen.addresses.front().rfind(':') + 1)));
   }
   Visitor visitor(std::uint16_t port) { return Visitor(world, port); }
   // Isolates the first gateway's client node until `heal`.
   void cut_off_the_client() {
-    const std::string client = gateways.seen().front().node;
+    const std::string client = gateways.status().front().node;
     std::string others;
     for (const auto& node : world.nodes())
       if (node.name != client) others += " " + node.name;

@@ -45,23 +45,30 @@ std::vector<std::string> replay(const std::vector<std::string>& script, const Co
   return now;
 }
 
-std::string difference(const std::vector<std::string>& expected, const std::vector<std::string>& actual) {
+std::string difference(const std::vector<std::string>& expected,
+                       const std::vector<std::string>& actual) {
   const std::size_t n = expected.size(), m = actual.size();
   // common[i][j]: how many lines expected[i..] and actual[j..] have in common, in order.
   std::vector<std::vector<std::size_t>> common(n + 1, std::vector<std::size_t>(m + 1, 0));
   for (std::size_t i = n; i-- > 0;)
     for (std::size_t j = m; j-- > 0;)
-      common[i][j] = expected[i] == actual[j] ? common[i + 1][j + 1] + 1 : std::max(common[i + 1][j], common[i][j + 1]);
+      common[i][j] = expected[i] == actual[j] ? common[i + 1][j + 1] + 1
+                                              : std::max(common[i + 1][j], common[i][j + 1]);
   std::vector<std::string> all;
   for (std::size_t i = 0, j = 0; i < n || j < m;) {
-    if (i < n && j < m && expected[i] == actual[j]) all.push_back("  " + expected[i]), ++i, ++j;
-    else if (i < n && (j == m || common[i + 1][j] >= common[i][j + 1])) all.push_back("- " + expected[i++]);
+    if (i < n && j < m && expected[i] == actual[j]) {
+      all.push_back("  " + expected[i]);
+      ++i;
+      ++j;
+    } else if (i < n && (j == m || common[i + 1][j] >= common[i][j + 1]))
+      all.push_back("- " + expected[i++]);
     else all.push_back("+ " + actual[j++]);
   }
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i) {
     bool near = false;
-    for (std::size_t k = i < 2 ? 0 : i - 2; k <= i + 2 && k < all.size(); ++k) near = near || all[k][0] != ' ';
+    for (std::size_t k = i < 2 ? 0 : i - 2; k <= i + 2 && k < all.size(); ++k)
+      near = near || all[k][0] != ' ';
     if (near) text += all[i] + "\n";
   }
   return text;

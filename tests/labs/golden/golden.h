@@ -6,8 +6,8 @@
 //   ----
 //   what they printed
 //
-// An empty line ends the output. FAULTLINE_REWRITE=1 writes the actual outputs into the files. Review the diff before you commit
-// it: a golden file that records a bug is worse than none.
+// An empty line ends the output. FAULTLINE_REWRITE=1 writes the actual outputs into the files.
+// Review the diff before you commit it: a golden file that records a bug is worse than none.
 #pragma once
 #include <filesystem>
 #include <functional>
@@ -25,7 +25,8 @@ std::string read_file(const std::filesystem::path& path);
 // The script with its current outputs.
 std::vector<std::string> replay(const std::vector<std::string>& script, const Command& run);
 // The lines that differ, with two lines of context.
-std::string difference(const std::vector<std::string>& expected, const std::vector<std::string>& actual);
+std::string difference(const std::vector<std::string>& expected,
+                       const std::vector<std::string>& actual);
 
 // The scripts of a folder, by name.
 std::vector<std::string> scripts_in(const std::filesystem::path& folder);

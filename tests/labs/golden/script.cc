@@ -45,7 +45,8 @@ std::vector<std::string> Script::run(const std::string& line) {
   if (quiet) words.erase(words.begin());
   by_hand_ = commanded_ = false;
   if (!own_word(words)) give(quiet ? line.substr(6) : line);
-  if (quiet) std::erase_if(printed_, [](const std::string& text) { return !text.starts_with("***"); });
+  if (quiet)
+    std::erase_if(printed_, [](const std::string& text) { return !text.starts_with("***"); });
   return printed_;
 }
 
@@ -53,12 +54,15 @@ bool Script::own_word(const Words& words) {
   const std::string& verb = words[0];
   core::Duration time{};
   if (verb == "group") add_group(words);
-  else if (verb == "wait" && words.size() == 2 && core::parse(words[1], time)) world().run_for(time);
+  else if (verb == "wait" && words.size() == 2 && core::parse(words[1], time))
+    world().run_for(time);
   else if (verb == "deliver" && words.size() == 1) deliver_all();
   else if (verb == "talk" && words.size() == 3) {
     const auto between = [&](const std::string& a, const std::string& b) {
       const std::size_t before = sent_.size();
-      if (std::none_of(sent_.begin(), sent_.end(), [&](const auto& one) { return one.second.starts_with(a + " -> " + b + " "); }))
+      if (std::none_of(sent_.begin(), sent_.end(), [&](const auto& entry) {
+            return entry.second.starts_with(a + " -> " + b + " ");
+          }))
         return false;
       give("deliver " + a + " " + b);
       return before != 0;
@@ -70,7 +74,8 @@ bool Script::own_word(const Words& words) {
     deliver_all();
   } else if (verb == "ask") ask(words);
   else if (verb == "show") show(words);
-  else if (verb == "disk" && words.size() == 3 && words[2] != "full" && words[2] != "ok") disk(words);
+  else if (verb == "disk" && words.size() == 3 && words[2] != "full" && words[2] != "ok")
+    disk(words);
   else if (verb == "messages") {
     for (const auto& [id, text] : sent_) print(text);
     if (sent_.empty()) print("nothing is on its way");
@@ -88,11 +93,13 @@ void Script::add_group(Words words) {
     std::uint64_t count = 0;
     if (words[i] == "->") to = true;
     else if (to) group.to.push_back(words[i]);
-    else if (equals != std::string::npos) group.settings.emplace_back(words[i].substr(0, equals), words[i].substr(equals + 1));
+    else if (equals != std::string::npos)
+      group.settings.emplace_back(words[i].substr(0, equals), words[i].substr(equals + 1));
     else if (core::parse(words[i], count)) group.count = count;
     else ADD_FAILURE() << "what is `" << words[i] << "`?";
   }
-  for (const auto& [name, value] : group.settings) EXPECT_EQ(group.kind->check_setting(name, value), "");
+  for (const auto& [name, value] : group.settings)
+    EXPECT_EQ(group.kind->check_setting(name, value), "");
   system_.groups.push_back(std::move(group));
 }
 
@@ -104,10 +111,10 @@ world::SimulatedWorld& Script::world() {
   return *world_;
 }
 
-core::Names Script::names() const {
+core::NodeNames Script::names() const {
   std::vector<std::string> all;
   for (const auto& info : world_->nodes()) all.push_back(info.name);
-  return core::Names(std::move(all));
+  return core::NodeNames(std::move(all));
 }
 
 core::NodeId Script::one(const std::string& who) { return world().select({who}).at(0); }
@@ -122,17 +129,21 @@ void Script::give(const std::string& command) {
     settle();
   } catch (const world::BadCommand& bad) {
     // If no message is held there, nothing is delivered.
-    if (printed_.size() == before && !command.starts_with("deliver") && !command.starts_with("drop")) print(bad.what());
+    if (printed_.size() == before && !command.starts_with("deliver") &&
+        !command.starts_with("drop"))
+      print(bad.what());
   }
 }
 
-// The world's own `deliver` covers only the messages held now. Messages that they cause may be held again.
+// The world's own `deliver` covers only the messages held now. Messages that they cause may be held
+// again.
 void Script::deliver_all() {
   for (settle(); !sent_.empty();) {
     const std::size_t before = sent_.size();
     const std::uint64_t first = sent_.begin()->first;
     give("deliver");
-    if (!sent_.empty() && sent_.size() == before && sent_.begin()->first == first) return;  // On links that are not clogged.
+    // On links that are not clogged.
+    if (!sent_.empty() && sent_.size() == before && sent_.begin()->first == first) return;
   }
 }
 
@@ -144,22 +155,24 @@ void Script::ask(const Words& words) {
   });
   ASSERT_NE(client, nodes.end()) << "there is no client";
   const std::string only = std::to_string(one(words.at(1)));
-  if (world_->kind(client->id).check_setting("only", "1").empty() && world_->setting(client->id, "only") != only)
-    give("set " + client->name + " only=" + only);
-  give("tell " + client->name + " " + joined(words, named ? 4 : 2));
+  if (world_->kind(client->id).check_setting("only_server", "1").empty() &&
+      world_->setting(client->id, "only_server") != only)
+    give("set " + client->name + " only_server=" + only);
+  give("send " + client->name + " " + joined(words, named ? 4 : 2));
 }
 
 void Script::show(const Words& words) {
   std::vector<std::string> members;
-  world::Who who;
+  world::NodeSelector who;
   for (std::size_t i = 1; i < words.size(); ++i) {
     const auto& all = world().nodes();
-    const bool node =
-        std::any_of(all.begin(), all.end(), [&](const auto& n) { return n.name == words[i] || n.group == words[i]; });
+    const bool node = std::any_of(all.begin(), all.end(), [&](const auto& n) {
+      return n.name == words[i] || n.group == words[i];
+    });
     (node ? who : members).push_back(words[i]);
   }
   for (const core::NodeId id : world().select(who)) {
-    const world::Hosted* node = world_->node(id);
+    const world::AnyNode* node = world_->node(id);
     if (node == nullptr) {
       print(name(id) + ": down");
       continue;
@@ -174,11 +187,13 @@ void Script::show(const Words& words) {
       for (const auto& member : members) {
         const std::regex wanted("(^| )" + member + R"(=(\[[^\]]*\]|\w+\{[^}]*\}|[^ ]*))");
         std::smatch found;
-        if (std::regex_search(text, found, wanted)) some += (some.empty() ? "" : " ") + member + "=" + found[2].str();
+        if (std::regex_search(text, found, wanted))
+          some += (some.empty() ? "" : " ") + member + "=" + found[2].str();
       }
       text = some;
     }
-    print(name(id) + ": " + std::string(node->role_info().role) + (text.empty() ? "" : ", " + text));
+    print(name(id) + ": " + std::string(node->role_info().role) +
+          (text.empty() ? "" : ", " + text));
   }
 }
 
@@ -203,8 +218,8 @@ void Script::on_event(const record::Event& e, core::BytesView body) {
   const std::string who = e.node == core::kNobody ? "" : name(e.node);
   switch (e.kind) {
     case EventKind::send:
-      sent_[e.id] =
-          who + " -> " + name(e.peer) + " " + in_short(world_->kind(e.peer).message_text(type, body, names()).value_or(type));
+      sent_[e.id] = who + " -> " + name(e.peer) + " " +
+                    in_short(world_->kind(e.peer).message_text(type, body, names()).value_or(type));
       break;
     case EventKind::deliver:
       if (by_hand_) print(sent_[e.ref]);
@@ -215,18 +230,21 @@ void Script::on_event(const record::Event& e, core::BytesView body) {
       sent_.erase(e.ref);
       break;
     case EventKind::persist:
-      written_[e.node].push_back(in_short(world_->kind(e.node).write_text(type, body, names()).value_or(type)));
+      written_[e.node].push_back(
+          in_short(world_->kind(e.node).disk_write_text(type, body, names()).value_or(type)));
       break;
     case EventKind::note:
     case EventKind::refuse:
       print("    " + who + ": " + text);
       break;
     case EventKind::show: {
-      const std::string epoch = e.value > 0 ? " of " + std::string(world_->kind(e.node).epoch_word) + " " +
-                                                  core::text(static_cast<std::uint64_t>(e.value))
-                                            : "";
+      const std::string epoch = e.value > 0
+                                    ? " of " + std::string(world_->kind(e.node).epoch_word) + " " +
+                                          core::text(static_cast<std::uint64_t>(e.value))
+                                    : "";
       std::string& role = roles_[e.node];
-      if (role != type + epoch && (!role.empty() || by_hand_)) print("    " + who + ": " + type + epoch);
+      if (role != type + epoch && (!role.empty() || by_hand_))
+        print("    " + who + ": " + type + epoch);
       role = type + epoch;
       break;
     }
@@ -236,9 +254,11 @@ void Script::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::complete: {
       if (asked_.count(e.ref) == 0) break;  // The client issued this on its own, not the script.
       const auto done = core::decode<core::Completion>(body);
-      std::string result = std::string(core::name_of(done.outcome)) + (done.value ? " " + *done.value : "");
+      std::string result =
+          std::string(core::name_of(done.outcome)) + (done.value ? " " + *done.value : "");
       for (const auto& sibling : done.siblings) result += " | " + sibling;
-      print(who + ": " + asked_[e.ref] + ": " + result + (done.version.empty() ? "" : " at " + done.version));
+      print(who + ": " + asked_[e.ref] + ": " + result +
+            (done.version.empty() ? "" : " at " + done.version));
       asked_.erase(e.ref);
       break;
     }

@@ -1,15 +1,21 @@
-// The interpreter for golden scripts (golden.h): cluster scenarios written in the product's own commands (labs/engine/world/command.h),
-// on a simulated network without delay. The first lines define the system; the world starts at the first other command.
+// The interpreter for golden scripts (golden.h): cluster scenarios written in the product's own
+// commands (labs/engine/world/command.h), on a simulated network without delay. The first lines
+// define the system; the world starts at the first other command.
 //
-//   group NAME KIND [COUNT] [SETTING=VALUE ..] [-> GROUP ..]     a group of nodes, and the groups they call
+//   group NAME KIND [COUNT] [SETTING=VALUE ..] [-> GROUP ..]
+//       a group of nodes, and the groups they call
+//
 //   wait 500ms                  advances time; only what nodes log meanwhile is printed
 //   clog servers                links hold messages until they are delivered by hand:
-//   deliver [A B [COUNT]]       delivers those, or all and any that they cause. Each message is printed
+//   deliver [A B [COUNT]]       delivers those, or all and any that they cause. Each message is
+//                               printed
 //   talk A B                    delivers all between the two, and any that they cause between them
-//   fire A TIMER, elect A       fires a timer; elect fires the election timer after a silence that ends leader stickiness
+//   fire A TIMER, elect A       fires a timer; elect fires the election timer after a silence that
+//                               ends leader stickiness
 //   ask A [by C2] put x 1       a client's operation at this node
 //   show A.. [WORDS]            the nodes' state; WORDS selects members, such as `commit`
-//   disk A WORD                 its last durable write of this name, or that has this word as a key or value
+//   disk A WORD                 its last durable write of this name, or that has this word as a key
+//                               or value
 //   messages                    what has not arrived yet
 //   quiet COMMAND               prints nothing but broken promises
 //
@@ -47,7 +53,7 @@ class Script final : record::Listener {
   void disk(const Words& words);
 
   std::string name(core::NodeId id) const { return world_->nodes()[id - 1].name; }
-  core::Names names() const;
+  core::NodeNames names() const;
   core::NodeId one(const std::string& who);
   void print(const std::string& text) { printed_.push_back(text); }
 

@@ -1,4 +1,5 @@
-// Every form in the condition language: how it is parsed, when it holds, and the error when it is invalid.
+// Every form in the condition language: how it is parsed, when it holds, and the error when it is
+// invalid.
 #include "labs/guide/condition.h"
 
 #include <gtest/gtest.h>
@@ -13,8 +14,10 @@ using namespace std::chrono_literals;
 
 std::string refusal(std::string_view line) {
   try {
-    guide::read_condition(line, 7);
-  } catch (const guide::BadLab& bad) { return bad.what(); }
+    guide::parse_condition_line(line, 7);
+  } catch (const guide::BadLab& bad) {
+    return bad.what();
+  }
   return "";
 }
 
@@ -33,12 +36,13 @@ TEST(Condition, CountCountsOnlyNodesThatAreUpAndShowTheRole) {
 }
 
 TEST(Condition, EachComparisonMeansWhatItSays) {
-  const std::pair<const char*, std::array<bool, 3>> forms[] = {{"==", {false, true, false}}, {"!=", {true, false, true}},
-                                                               {"<", {false, false, true}},  {"<=", {false, true, true}},
-                                                               {">", {true, false, false}},  {">=", {true, true, false}}};
+  const std::pair<const char*, std::array<bool, 3>> forms[] = {
+      {"==", {false, true, false}}, {"!=", {true, false, true}}, {"<", {false, false, true}},
+      {"<=", {false, true, true}},  {">", {true, false, false}}, {">=", {true, true, false}}};
   for (const auto& [op, holds] : forms)
     for (const int value : {2, 3, 4})
-      EXPECT_EQ(Told().show(1, "x").show(2, "x").show(3, "x").holds("count(x) " + std::string(op) + " " + std::to_string(value)),
+      EXPECT_EQ(Told().show(1, "x").show(2, "x").show(3, "x").holds("count(x) " + std::string(op) +
+                                                                    " " + std::to_string(value)),
                 holds[static_cast<std::size_t>(value - 2)])
           << op << " " << value;
 }
@@ -89,8 +93,9 @@ TEST(Condition, SumMaxMinAndOfLookAtTheLastValueOfEachNode) {
 
 TEST(Condition, AnUnmeasuredMetricIsNeitherSmallNorLarge) {
   Told told;
-  for (const char* line : {"sum(lag) < 5", "sum(lag) >= 5", "max(lag) == 0", "min(lag) == 0", "lag of S1 == 0",
-                           "p50(client_latency_ms) < 5", "p99(client_latency_ms) >= 0"}) {
+  for (const char* line :
+       {"sum(lag) < 5", "sum(lag) >= 5", "max(lag) == 0", "min(lag) == 0", "lag of S1 == 0",
+        "p50(client_latency_ms) < 5", "p99(client_latency_ms) >= 0"}) {
     EXPECT_FALSE(told.holds(line)) << line;
     EXPECT_EQ(told.judge(line).now, "nothing yet") << line;
   }
@@ -100,7 +105,8 @@ TEST(Condition, AnUnmeasuredMetricIsNeitherSmallNorLarge) {
 
 TEST(Condition, GainedCountsFromTheStartOfTheStep) {
   Told told;
-  told.metric(1, "consensus_leader_elections_total", 2).metric(2, "consensus_leader_elections_total", 1);
+  told.metric(1, "consensus_leader_elections_total", 2)
+      .metric(2, "consensus_leader_elections_total", 1);
   EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 3"));
   told.step();
   EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 0"));
@@ -114,10 +120,12 @@ TEST(Condition, ACounterThatResetsOnRestartLosesNothing) {
   told.crash(1).restart(1).metric(1, "consensus_leader_elections_total", 1);
   EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 1"))
       << "the first count after the restart equals the last before it";
-  told.metric(1, "consensus_leader_elections_total", 2).metric(1, "consensus_leader_elections_total", 3);
+  told.metric(1, "consensus_leader_elections_total", 2)
+      .metric(1, "consensus_leader_elections_total", 3);
   EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 3"));
   told.crash(1).restart(1).metric(1, "consensus_leader_elections_total", 5);
-  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 8")) << "it may also come back higher";
+  EXPECT_TRUE(told.holds("gained(consensus_leader_elections_total) == 8"))
+      << "it may also come back higher";
 }
 
 TEST(Condition, PercentilesCoverOnlyTheStepsSamples) {
@@ -154,14 +162,15 @@ TEST(Condition, OneTermCanBeComparedWithAnother) {
 TEST(Condition, OperationsMessagesAndDropsCountFromTheStartOfTheStep) {
   Told told;
   told.ok(3).send("Vote").drop("loss").step();
-  for (const char* line : {"ops ok == 0", "sent(Vote) == 0", "sent(any) == 0", "dropped(loss) == 0", "dropped(any) == 0"})
+  for (const char* line : {"ops ok == 0", "sent(Vote) == 0", "sent(any) == 0", "dropped(loss) == 0",
+                           "dropped(any) == 0"})
     EXPECT_TRUE(told.holds(line)) << line;
   told.ok(2)
       .operation(1, core::Function::put, "k", "v", core::Outcome::failed)
       .operation(2, core::Function::put, "k", "v", core::Outcome::unknown);
   told.send("Vote").send("Vote").send("Append").drop("loss").drop("partition");
-  for (const char* line : {"ops ok == 2", "ops failed == 1", "ops unknown == 1", "sent(Vote) == 2", "sent(any) == 3",
-                           "dropped(loss) == 1", "dropped(any) == 2"})
+  for (const char* line : {"ops ok == 2", "ops failed == 1", "ops unknown == 1", "sent(Vote) == 2",
+                           "sent(any) == 3", "dropped(loss) == 1", "dropped(any) == 2"})
     EXPECT_TRUE(told.holds(line)) << line;
 }
 
@@ -180,7 +189,8 @@ TEST(Condition, ReadMatchesTheWholeOfTheLatestValueReadInTheStep) {
   told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "red").step();
   EXPECT_FALSE(told.holds("read /red/"));
   told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "blue").ok();
-  told.operation(1, core::Function::cas, "k", "", core::Outcome::failed, "the reason for a refusal");
+  told.operation(1, core::Function::cas, "k", "", core::Outcome::failed,
+                 "the reason for a refusal");
   EXPECT_TRUE(told.holds("read /blue/"));
   told.operation(1, core::Function::get, "k", "", core::Outcome::ok, "blue,blue");
   EXPECT_FALSE(told.holds("read /blue/"));
@@ -191,8 +201,8 @@ TEST(Condition, AnythingBetweenSlashesIsText) {
   Told told;
   told.note("waits for 3s").note("1/2 done").note("a == b");
   EXPECT_TRUE(told.holds("heard /waits for 3s/"));
-  EXPECT_EQ(guide::read_condition("heard /waits for 3s/", 1).hold, core::Duration{});
-  EXPECT_EQ(guide::read_condition("heard /waits for 3s/ for 2s", 1).hold, 2s);
+  EXPECT_EQ(guide::parse_condition_line("heard /waits for 3s/", 1).hold, core::Duration{});
+  EXPECT_EQ(guide::parse_condition_line("heard /waits for 3s/ for 2s", 1).hold, 2s);
   EXPECT_TRUE(told.holds("heard /1/2 done/"));
   EXPECT_TRUE(told.holds("heard /a == b/"));
 }
@@ -249,26 +259,37 @@ TEST(Condition, EveryPromiseIsJudgedByItsName) {
 // --- reading
 
 TEST(Condition, ForIsReadInEveryForm) {
-  for (const char* line : {"count(leader) == 1 for 1500ms", "S1 is down for 1500ms", "S1 is not leader for 1500ms",
-                           "no violation for 1500ms", "linearizable for 1500ms", "heard /x/ for 1500ms",
-                           "min(a) == max(b) for 1500ms", "ops ok > 5 for 1500ms", "a of leader >= 2 for 1500ms"})
-    EXPECT_EQ(guide::read_condition(line, 1).hold, 1500ms) << line;
+  for (const char* line :
+       {"count(leader) == 1 for 1500ms", "S1 is down for 1500ms", "S1 is not leader for 1500ms",
+        "no violation for 1500ms", "linearizable for 1500ms", "heard /x/ for 1500ms",
+        "min(a) == max(b) for 1500ms", "ops ok > 5 for 1500ms", "a of leader >= 2 for 1500ms"})
+    EXPECT_EQ(guide::parse_condition_line(line, 1).hold, 1500ms) << line;
 }
 
 TEST(Condition, EitherSideTakesEveryTerm) {
   Told told;
-  told.show(1, "leader", 2).show(2, "follower", 2).show(3, "follower", 1).ok(3).send("Vote").drop("loss");
-  told.metric(1, "lag", 4).metric(2, "consensus_leader_elections_total", 2).metric(1, "client_latency_ms", 2).at(5ms);
+  told.show(1, "leader", 2)
+      .show(2, "follower", 2)
+      .show(3, "follower", 1)
+      .ok(3)
+      .send("Vote")
+      .drop("loss");
+  told.metric(1, "lag", 4)
+      .metric(2, "consensus_leader_elections_total", 2)
+      .metric(1, "client_latency_ms", 2)
+      .at(5ms);
   // Each has a distinct value, smallest first.
-  const std::vector<std::string> terms{"dropped(loss)", "gained(consensus_leader_elections_total)", "ops ok", "lag of S1",
-                                       "elapsed"};
+  const std::vector<std::string> terms{"dropped(loss)", "gained(consensus_leader_elections_total)",
+                                       "ops ok", "lag of S1", "elapsed"};
   for (std::size_t i = 0; i < terms.size(); ++i)
     for (std::size_t j = 0; j < terms.size(); ++j) {
       EXPECT_EQ(told.holds(terms[i] + " < " + terms[j]), i < j) << terms[i] << " < " << terms[j];
-      EXPECT_EQ(told.holds(terms[i] + " == " + terms[j] + " for 1s"), i == j) << terms[i] << " == " << terms[j];
+      EXPECT_EQ(told.holds(terms[i] + " == " + terms[j] + " for 1s"), i == j)
+          << terms[i] << " == " << terms[j];
     }
-  for (const char* line : {"count(leader) < count(follower)", "epoch of S3 < epoch of leader", "max(epoch) == epoch of S1",
-                           "sent(Vote) == dropped(any)", "p50(client_latency_ms) == p99(client_latency_ms)",
+  for (const char* line : {"count(leader) < count(follower)", "epoch of S3 < epoch of leader",
+                           "max(epoch) == epoch of S1", "sent(Vote) == dropped(any)",
+                           "p50(client_latency_ms) == p99(client_latency_ms)",
                            "sum(lag) == min(lag)", "ops unknown == ops failed"})
     EXPECT_TRUE(told.holds(line)) << line;
 }

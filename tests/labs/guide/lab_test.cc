@@ -1,4 +1,5 @@
-// Parsing lab files: what each block becomes, and that an invalid file is rejected with one clear error that names the line.
+// Parsing lab files: what each block becomes, and that an invalid file is rejected with one clear
+// error that names the line.
 #include "labs/guide/lab.h"
 
 #include <gtest/gtest.h>
@@ -9,16 +10,22 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const std::string kSystem = "```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = 3\n```\n";
+const std::string kSystem =
+    "```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = 3\n```\n";
 const std::string kTop = "# Title\n\n" + kSystem;  // Lines 1 to 8.
-const std::string kStep = kTop + "## Step\n";      // The step is line 9: what follows begins at line 10.
+// The step is line 9: what follows begins at line 10.
+const std::string kStep = kTop + "## Step\n";
 
-guide::Lab read(const std::string& text) { return guide::read_lab("test", text, catalog::all_kinds()); }
+guide::Lab read(const std::string& text) {
+  return guide::read_lab("test", text, catalog::kind_resolver());
+}
 
 std::string refusal(const std::string& text) {
   try {
     read(text);
-  } catch (const guide::BadLab& bad) { return bad.what(); }
+  } catch (const guide::BadLab& bad) {
+    return bad.what();
+  }
   return "it was read";
 }
 
@@ -33,13 +40,16 @@ void expect_refused(const std::string& text, int line, const std::string& why) {
 
 TEST(LabFile, AWholeLabIsRead) {
   const guide::Lab lab = read(
-      "# A title\n\nSome *prose*.\n\n```lab\nfamily = \"consensus\"\nnumber = 3\nsummary = \"One line.\"\nseed = "
+      "# A title\n\nSome *prose*.\n\n```lab\nfamily = \"consensus\"\nnumber = 3\nsummary = \"One "
+      "line.\"\nseed = "
       "7\nlimit = \"12s\"\n"
       "without = [\"raft.voters=1\"]\nloopback = true\n```\n" +
       kSystem +
-      "After.\n\n## First\n\nDo this.\n\n```do\ncrash leader\nwait 2s\nrestart all\n```\n\n```until\n# a "
+      "After.\n\n## First\n\nDo this.\n\n```do\ncrash leader\nwait 2s\nrestart "
+      "all\n```\n\n```until\n# a "
       "comment\ncount(leader) == 1 for 2s\n\n"
-      "no violation\n```\n\n```ask\nWhat now?\n\n[ ] Nothing\n    No.\n    Really not.\n[x] All\n    "
+      "no violation\n```\n\n```ask\nWhat now?\n\n[ ] Nothing\n    No.\n    Really not.\n[x] All\n  "
+      "  "
       "Yes.\n```\n\n```hint\nTry it.\n```\n\n"
       "Behind.\n\n## Second\n");
   EXPECT_EQ(lab.title, "A title");
@@ -73,11 +83,13 @@ TEST(LabFile, AWholeLabIsRead) {
 }
 
 TEST(LabFile, AStepHasFourMoments) {
-  const guide::Lab lab =
-      read(kStep +
-           "The situation.\n\n### Predict\n\n```ask\nWhat now?\n[ ] A\n    No.\n[x] B\n    Yes.\n```\n\n### Act\n\n"
-           "Cut it off.\n\n```do\nheal\n```\n\n```hint\nThere.\n```\n\n### Watch\n\nSee.\n\n```until\nno violation\n"
-           "```\n\n### Explain\n\nSo it is.\n\n### A heading\n\nOf the text.\n\n## Next\n\nNothing yet.\n");
+  const guide::Lab lab = read(kStep +
+                              "The situation.\n\n### Predict\n\n```ask\nWhat now?\n[ ] A\n    "
+                              "No.\n[x] B\n    Yes.\n```\n\n### Act\n\n"
+                              "Cut it off.\n\n```do\nheal\n```\n\n```hint\nThere.\n```\n\n### "
+                              "Watch\n\nSee.\n\n```until\nno violation\n"
+                              "```\n\n### Explain\n\nSo it is.\n\n### A heading\n\nOf the "
+                              "text.\n\n## Next\n\nNothing yet.\n");
   const guide::LabStep& step = lab.steps.at(0);
   EXPECT_EQ(step.prose, "The situation.\n\n\n\n");
   EXPECT_EQ(step.act, "Cut it off.");
@@ -92,8 +104,10 @@ TEST(LabFile, AStepHasFourMoments) {
 TEST(LabFile, MomentsAreInOrderAndHoldTheirOwnBlocks) {
   expect_refused(kStep + "### Watch\n### Act\n", 11, "in this order");
   expect_refused(kStep + "### Act\n### Act\n", 11, "at most once");
-  expect_refused(kStep + "### Watch\n```do\nheal\n```\n", 11, "a `do` block belongs under ### Act, not under Watch");
-  expect_refused(kStep + "### Explain\n```until\nno violation\n```\n", 11, "belongs under ### Watch");
+  expect_refused(kStep + "### Watch\n```do\nheal\n```\n", 11,
+                 "a `do` block belongs under ### Act, not under Watch");
+  expect_refused(kStep + "### Explain\n```until\nno violation\n```\n", 11,
+                 "belongs under ### Watch");
 }
 
 TEST(LabFile, OptionalFieldsHaveDefaults) {
@@ -107,7 +121,8 @@ TEST(LabFile, OptionalFieldsHaveDefaults) {
 
 TEST(LabFile, LineEndingsAndByteOrderMarksMakeNoDifference) {
   std::string windows = "\xef\xbb\xbf";
-  for (const char c : kStep + "```do\ncrash 1\n```\n") windows += c == '\n' ? std::string("\r\n") : std::string(1, c);
+  for (const char c : kStep + "```do\ncrash 1\n```\n")
+    windows += c == '\n' ? std::string("\r\n") : std::string(1, c);
   const guide::Lab lab = read(windows);
   EXPECT_EQ(lab.title, "Title");
   ASSERT_EQ(lab.steps.size(), 1u);
@@ -137,14 +152,15 @@ TEST(LabFile, BlocksInTheWrongPlaceAreRefusedAtTheirFence) {
   expect_refused(kStep + "\n```unitl\n```\n", 11, "did you mean `until`");
 }
 
-TEST(LabFile, ABlockThatIsNotClosedIsNamedNotItsNeighbour) {
+TEST(LabFile, ABlockThatIsNotClosedIsNamedNotItsNeighbor) {
   expect_refused(kStep + "```do\nheal\n", 10, "not closed");
   expect_refused(kStep + "```do\nheal\n\n```until\nno violation\n```\n", 10, "not closed");
   expect_refused("# T\n```system\n", 2, "not closed");
 }
 
 TEST(LabFile, AnEmptyBlockIsRejectedBecauseTheStepWouldPass) {
-  for (const char* info : {"do", "until", "ask", "hint"}) expect_refused(kStep + "```" + info + "\n\n```\n", 10, "is empty");
+  for (const char* info : {"do", "until", "ask", "hint"})
+    expect_refused(kStep + "```" + info + "\n\n```\n", 10, "is empty");
   expect_refused(kTop + "## \n", 9, "a step must begin with its title");
   std::string many = kTop;
   for (int i = 0; i < 101; ++i) many += "## Step\n";
@@ -152,7 +168,9 @@ TEST(LabFile, AnEmptyBlockIsRejectedBecauseTheStepWouldPass) {
 }
 
 TEST(LabFile, ABadLabBlockIsRefusedAtItsLine) {
-  const auto lab = [](const std::string& line) { return "# T\n```lab\nseed = 3\n" + line + "\n```\n"; };
+  const auto lab = [](const std::string& line) {
+    return "# T\n```lab\nseed = 3\n" + line + "\n```\n";
+  };
   expect_refused(lab("sumary = \"x\""), 4, "did you mean `summary`");
   expect_refused(lab("limit = \"soon\""), 4, "duration");
   expect_refused(lab("limit = \"0s\""), 4, "duration");
@@ -163,12 +181,16 @@ TEST(LabFile, ABadLabBlockIsRefusedAtItsLine) {
   expect_refused(lab("without = \"raft.voters=1\""), 4, "has no `without` of this type");
   expect_refused(lab("family ="), 4, "");
   expect_refused(lab("family = \"unclosed"), 4, "");
-  expect_refused("# T\n```lab\nwithout = [\"raft.votes=1\"]\n```\n" + kSystem, 3, "did you mean `voters`");
-  expect_refused("# T\n```lab\nwithout = [\"raft\"]\n```\n" + kSystem, 3, "expected KIND.SETTING=VALUE");
+  expect_refused("# T\n```lab\nwithout = [\"raft.votes=1\"]\n```\n" + kSystem, 3,
+                 "did you mean `voters`");
+  expect_refused("# T\n```lab\nwithout = [\"raft\"]\n```\n" + kSystem, 3,
+                 "expected KIND.SETTING=VALUE");
 }
 
 TEST(LabFile, ABadSystemBlockIsRefusedAtItsLine) {
-  const auto system = [](const std::string& lines) { return "# T\n```system\n" + lines + "\n```\n"; };
+  const auto system = [](const std::string& lines) {
+    return "# T\n```system\n" + lines + "\n```\n";
+  };
   const std::string group = "[[group]]\nkind = \"raft\"\n";
   expect_refused(system(""), 3, "needs at least one [[group]]");
   expect_refused(system("[link]\ndelai = \"4ms\""), 4, "did you mean `delay`");
@@ -185,19 +207,23 @@ TEST(LabFile, ABadSystemBlockIsRefusedAtItsLine) {
   expect_refused(system(group + "name = \"a\\u0007b\""), 5, "one short word");
   expect_refused(system(group + "to = \"servers\""), 5, "takes a list of groups");
   expect_refused(system(group + "to = [\"nobody\"]"), 3, "which is not a group");
-  expect_refused(system(group + "settings = { hartbeat = \"50ms\" }"), 5, "did you mean `heartbeat`");
+  expect_refused(system(group + "settings = { hartbeat = \"50ms\" }"), 5,
+                 "did you mean `heartbeat`");
   expect_refused(system(group + "settings = { heartbeat = \"fast\" }"), 5, "heartbeat");
   expect_refused(system(group + "settings = { heartbeat = [1] }"), 5, "heartbeat must be a string");
-  expect_refused(system(group + "settings = { flaw.forget_wote = true }"), 5, "did you mean `flaw.forget_vote`");
+  expect_refused(system(group + "settings = { flaw.forget_wote = true }"), 5,
+                 "did you mean `flaw.forget_vote`");
   expect_refused(system(group + group), 5, "two groups are called `raft`");
-  expect_refused(system(group + "count = 600\n" + group + "name = \"b\"\ncount = 600"), 3, "at most 1000 nodes");
+  expect_refused(system(group + "count = 600\n" + group + "name = \"b\"\ncount = 600"), 3,
+                 "at most 1000 nodes");
   expect_refused(system("link = 3\n" + group), 3, "is a section: [link]");
 }
 
 TEST(LabFile, ATomlSyntaxErrorIsRejectedAtItsLine) {
   for (const char* bad : {"[=]", "[ = ]", "[[=]]", "[\n]", "[#]"})
     for (const char* block : {"lab", "system"})
-      expect_refused("# T\n```" + std::string(block) + "\n# one\n# two\n" + bad + "\na = 1\n```\n", 5, "");
+      expect_refused("# T\n```" + std::string(block) + "\n# one\n# two\n" + bad + "\na = 1\n```\n",
+                     5, "");
 }
 
 TEST(LabFile, NestingThatCouldExhaustTheStackIsRefused) {
@@ -205,17 +231,23 @@ TEST(LabFile, NestingThatCouldExhaustTheStackIsRefused) {
     return "# T\n```" + std::string(block) + "\n" + toml + "\n```\n";
   };
   std::string brackets, braces, dots = "a";
-  for (int i = 0; i < 20000; ++i) brackets += "[", braces += "{a=", dots += ".a";
+  for (int i = 0; i < 20000; ++i) {
+    brackets += "[";
+    braces += "{a=";
+    dots += ".a";
+  }
   for (const char* block : {"lab", "system"})
     for (const auto& toml : {"a = " + brackets, "a = " + braces, dots + " = 1", "[" + dots + "]"})
       expect_refused(in(block, toml), 3, "nested too deeply");
-  expect_refused(in("lab", "summary = \"" + std::string(70000, 'x') + "\""), 3, "larger than 64 KiB");
+  expect_refused(in("lab", "summary = \"" + std::string(70000, 'x') + "\""), 3,
+                 "larger than 64 KiB");
 }
 
 TEST(LabFile, ABadCommandIsRefusedAtItsLine) {
   expect_refused(kStep + "```do\nheal\ncrsh leader\n```\n", 12, "did you mean `crash`");
   expect_refused(kStep + "```do\nwait soon\n```\n", 11, "duration");
-  expect_refused(kStep + "```do\nat 5s heal\nat 4s heal\n```\n", 12, "earlier than the previous line");
+  expect_refused(kStep + "```do\nat 5s heal\nat 4s heal\n```\n", 12,
+                 "earlier than the previous line");
   expect_refused(kStep + "```do\nwait 9000000000s\nwait 9000000000s\n```\n", 11, "at most a year");
   expect_refused(kStep + "```do\nat 9000000000s heal\n```\n", 11, "at most a year");
 }
@@ -226,9 +258,13 @@ TEST(LabFile, ABadConditionIsRefusedAtItsLine) {
 }
 
 TEST(LabFile, AnUnknownNameIsRejectedWithTheClosestMatch) {
-  const auto until = [](const std::string& line) { return kStep + "```until\n" + line + "\n```\n"; };
-  expect_refused(until("gained(consensus_leader_election_total) >= 1"), 11, "did you mean `consensus_leader_elections_total`");
-  expect_refused(until("max(consensus_term) > min(consensus_trem)"), 11, "did you mean `consensus_term`");
+  const auto until = [](const std::string& line) {
+    return kStep + "```until\n" + line + "\n```\n";
+  };
+  expect_refused(until("gained(consensus_leader_election_total) >= 1"), 11,
+                 "did you mean `consensus_leader_elections_total`");
+  expect_refused(until("max(consensus_term) > min(consensus_trem)"), 11,
+                 "did you mean `consensus_term`");
   expect_refused(until("consensus_trem of S1 > 2"), 11, "did you mean `consensus_term`");
   expect_refused(until("p99(consensus_term) > 2"), 11, "there is no timing `consensus_term`");
   expect_refused(until("sent(RequestVotes) > 2"), 11, "did you mean `RequestVote`");

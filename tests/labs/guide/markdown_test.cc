@@ -7,14 +7,17 @@ namespace {
 
 std::string spans_text(const Block& block) {
   std::string all;
-  for (const auto& span : block.spans) all += "<" + std::to_string(static_cast<int>(span.style)) + ":" + span.text + ">";
+  for (const auto& span : block.spans)
+    all += "<" + std::to_string(static_cast<int>(span.style)) + ":" + span.text + ">";
   return all;
 }
 
 TEST(Markdown, RecognizesBoldEmphasisCodeAndLinks) {
-  const auto blocks = read_markdown("An **old leader** *may* say `heal` ([paper](https://raft.github.io)).");
+  const auto blocks =
+      read_markdown("An **old leader** *may* say `heal` ([paper](https://raft.github.io)).");
   ASSERT_EQ(blocks.size(), 1u);
-  EXPECT_EQ(spans_text(blocks[0]), "<0:An ><1:old leader><0: ><2:may><0: say ><3:heal><0: (><4:paper><0:).>");
+  EXPECT_EQ(spans_text(blocks[0]),
+            "<0:An ><1:old leader><0: ><2:may><0: say ><3:heal><0: (><4:paper><0:).>");
   EXPECT_EQ(blocks[0].spans.at(7).target, "https://raft.github.io");
 }
 
@@ -45,15 +48,17 @@ TEST(Markdown, ReadsListsWithBulletsAndNumbers) {
 }
 
 TEST(Markdown, BlocksKnowTheirPlaceEvenIfTheyAreEmpty) {
-  const std::string document = "one\r\ntwo\r\n\r\n## \n```\n```\n\n```do\n# a\n\nb\n```\n- item\n\n```open";
+  const std::string document =
+      "one\r\ntwo\r\n\r\n## \n```\n```\n\n```do\n# a\n\nb\n```\n- item\n\n```open";
   std::vector<std::pair<int, std::string>> places;
   for (const Block& block : read_markdown(document)) {
     places.emplace_back(block.line, block.source);
     EXPECT_EQ(document.substr(block.offset, block.source.size()), block.source);
     EXPECT_EQ(block.closed, block.info != "open");
   }
-  const decltype(places) expected{{1, "one\r\ntwo\r\n"},         {4, "## \n"},     {5, "```\n```\n"},
-                                  {8, "```do\n# a\n\nb\n```\n"}, {13, "- item\n"}, {15, "```open"}};
+  const decltype(places) expected{{1, "one\r\ntwo\r\n"}, {4, "## \n"},
+                                  {5, "```\n```\n"},     {8, "```do\n# a\n\nb\n```\n"},
+                                  {13, "- item\n"},      {15, "```open"}};
   EXPECT_EQ(places, expected);
 }
 

@@ -12,7 +12,7 @@ namespace {
 // Whether it was parsed. Any exception other than BadLab fails the test.
 bool survives(const std::string& text) {
   try {
-    guide::read_lab("mutated", text, catalog::all_kinds());
+    guide::read_lab("mutated", text, catalog::kind_resolver());
     return true;
   } catch (const guide::BadLab& bad) {
     EXPECT_STRNE(bad.what(), "");
@@ -56,7 +56,8 @@ void mutate_bytes(std::string& text, core::Rng& rng) {
   }
 }
 
-void mutate_lines(std::vector<std::string>& lines, const std::vector<std::string>& others, core::Rng& rng) {
+void mutate_lines(std::vector<std::string>& lines, const std::vector<std::string>& others,
+                  core::Rng& rng) {
   for (std::uint64_t n = 1 + rng.below(4); n > 0 && !lines.empty(); --n) {
     const auto at = static_cast<std::ptrdiff_t>(rng.below(lines.size()));
     switch (rng.below(4)) {
@@ -104,7 +105,8 @@ TEST(MutatedLabs, DroppedDuplicatedAndShuffledLinesNeverCrashTheReader) {
   EXPECT_GT(refused, 0u);
 }
 
-// Any lab that parses can be run: commands may be rejected and nodes may crash, but the world stays up.
+// Any lab that parses can be run: commands may be rejected and nodes may crash, but the world stays
+// up.
 TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
   core::Rng rng(13);
   std::size_t run = 0;
@@ -114,16 +116,18 @@ TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
       mutate_bytes(text, rng);
       guide::Lab lab;
       try {
-        lab = guide::read_lab("mutated", text, catalog::all_kinds());
-      } catch (const guide::BadLab&) { continue; }
+        lab = guide::read_lab("mutated", text, catalog::kind_resolver());
+      } catch (const guide::BadLab&) {
+        continue;
+      }
       std::size_t nodes = 0;
       for (const auto& group : lab.system.groups) nodes += group.count;
       if (nodes > 30) continue;  // It would run, but slowly.
       world::SimulatedWorld world(lab.system, 1);
-      guide::Facts facts(world.nodes());
+      guide::RunStats facts(world.nodes());
       world.listen(&facts);
       guide::RunOptions options;
-      options.watch = [&](const guide::Facts& now) {
+      options.watch = [&](const guide::RunStats& now) {
         return now.events < 10'000 && now.now() < core::Time(std::chrono::minutes(1));
       };
       guide::run_lab(lab, world, facts, options);
@@ -132,25 +136,32 @@ TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
   EXPECT_GT(run, 20u);
 }
 
-// toml++ treats a non-ASCII character where it expects whitespace as unreachable, which the sanitizers detect.
+// toml++ treats a non-ASCII character where it expects whitespace as unreachable, which the
+// sanitizers detect.
 TEST(MutatedLabs, MisplacedNonAsciiCharactersAreRejected) {
   for (const char* letter : {"ö", "é", "\xc2\xa1", "\xd2\x80", "Ω"})
-    EXPECT_FALSE(survives("# A lab\n\n```system\n" + std::string(letter) + " [[group]]\nname = \"a\"\nkind = \"raft\"\n```\n"))
+    EXPECT_FALSE(survives("# A lab\n\n```system\n" + std::string(letter) +
+                          " [[group]]\nname = \"a\"\nkind = \"raft\"\n```\n"))
         << letter;
 }
 
 TEST(MutatedLabs, ErrorsAreShortAndOneLine) {
   const auto why = [](const std::string& system, const std::string& until) {
     try {
-      guide::read_lab("mutated", "# A lab\n\n```system\n" + system + "```\n\n## A step\n\n```until\n" + until + "\n```\n",
-                      catalog::all_kinds());
-    } catch (const guide::BadLab& bad) { return std::string(bad.what()); }
+      guide::read_lab(
+          "mutated",
+          "# A lab\n\n```system\n" + system + "```\n\n## A step\n\n```until\n" + until + "\n```\n",
+          catalog::kind_resolver());
+    } catch (const guide::BadLab& bad) {
+      return std::string(bad.what());
+    }
     return std::string();
   };
   const std::string sound = "[[group]]\nname = \"a\"\nkind = \"raft\"\n", much(50'000, 'x');
   ASSERT_EQ(why(sound, "count(leader) == 1"), "");
-  for (const std::string& said : {why(sound, "count(leader) == 1 for " + much), why(sound + "count = t\n", "count(leader) == 1"),
-                                  why(sound + much + " = 1\n", "")}) {
+  for (const std::string& said :
+       {why(sound, "count(leader) == 1 for " + much),
+        why(sound + "count = t\n", "count(leader) == 1"), why(sound + much + " = 1\n", "")}) {
     EXPECT_NE(said, "");
     EXPECT_LT(said.size(), 700u);
     EXPECT_EQ(said.find('\n'), std::string::npos) << said;
@@ -159,7 +170,8 @@ TEST(MutatedLabs, ErrorsAreShortAndOneLine) {
 
 TEST(MutatedLabs, ATruncatedFileNeverCrashesTheReader) {
   for (const auto& file : catalog::lab_files())
-    for (std::size_t end = 0; end < file.text.size(); end += trials(211, 53, 7)) survives(std::string(file.text.substr(0, end)));
+    for (std::size_t end = 0; end < file.text.size(); end += trials(211, 53, 7))
+      survives(std::string(file.text.substr(0, end)));
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/toml_text.h"
+#include "labs/guide/toml_parsing.h"
 #include "mechanisms/core/rng.h"
 #include "tests/labs/engine/world/tally_log.h"
 
@@ -15,7 +15,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-world::System system_of(std::string_view text) { return guide::read_system(text, catalog::all_kinds()); }
+world::System system_of(std::string_view text) {
+  return guide::parse_system_toml(text, catalog::kind_resolver());
+}
 
 void expect_equal(const world::System& a, const world::System& b, const std::string& text) {
   EXPECT_EQ(a.link.delay, b.link.delay) << text;
@@ -68,15 +70,17 @@ to = ["servers"]
   EXPECT_EQ(system.groups[1].name, "kv-client") << "a group without a name has its kind's";
   EXPECT_EQ(system.groups[1].count, 1u);
   EXPECT_EQ(system.groups[1].to, std::vector<std::string>{"servers"});
-  expect_equal(system, system_of(guide::write_system(system)), guide::write_system(system));
+  expect_equal(system, system_of(guide::format_system_toml(system)),
+               guide::format_system_toml(system));
 }
 
 TEST(SystemToml, EveryLabsSystemRoundTrips) {
   for (const auto& file : catalog::lab_files()) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
-    const std::string text = guide::write_system(lab.system);
+    const std::string text = guide::format_system_toml(lab.system);
     expect_equal(lab.system, system_of(text), text);
-    EXPECT_EQ(guide::write_system(system_of(text)), guide::write_system(system_of(guide::write_system(system_of(text)))));
+    EXPECT_EQ(guide::format_system_toml(system_of(text)),
+              guide::format_system_toml(system_of(guide::format_system_toml(system_of(text)))));
     world::SimulatedWorld world(system_of(text), 1);  // The saved system loads and runs.
     world.run_for(50ms);
     EXPECT_GT(world.events(), 0u);
@@ -87,15 +91,20 @@ TEST(SystemToml, EveryLabsSystemRoundTrips) {
 TEST(SystemToml, RandomSystemsRoundTrip) {
   core::Rng rng(7);
   std::size_t connected = 0;
-  const char* const names[] = {"servers", "a", "x-1", "ü", "it's", "back\\slash", "#hash", "[b]", "a=b", "true", "5"};
+  const char* const names[] = {"servers", "a",   "x-1", "ü",    "it's", "back\\slash",
+                               "#hash",   "[b]", "a=b", "true", "5"};
   for (int round = 0; round < 2000; ++round) {
     world::System system;
     system.judge = rng.chance(0.5);
-    if (rng.chance(0.7)) system.link.delay = core::Duration(static_cast<std::int64_t>(rng.below(3'600'000'000'000)));
-    else if (rng.chance(0.5)) system.link.distribution = "0.9*pareto(1ms,2.5)+0.1*exponential(20ms)";
-    if (rng.chance(0.5)) system.link.jitter = core::Duration(static_cast<std::int64_t>(rng.below(1'000)));
+    if (rng.chance(0.7))
+      system.link.delay = core::Duration(static_cast<std::int64_t>(rng.below(3'600'000'000'000)));
+    else if (rng.chance(0.5))
+      system.link.distribution = "0.9*pareto(1ms,2.5)+0.1*exponential(20ms)";
+    if (rng.chance(0.5))
+      system.link.jitter = core::Duration(static_cast<std::int64_t>(rng.below(1'000)));
     if (rng.chance(0.5)) system.link.bandwidth = 1 + rng.below(1'000'000'000);
-    if (rng.chance(0.5)) system.disk.sync = core::Duration(static_cast<std::int64_t>(rng.below(3'000'001)));
+    if (rng.chance(0.5))
+      system.disk.sync = core::Duration(static_cast<std::int64_t>(rng.below(3'000'001)));
     system.disk.files = rng.chance(0.3);
     const std::size_t groups = 1 + rng.below(4);
     for (std::size_t i = 0; i < groups; ++i) {
@@ -108,12 +117,15 @@ TEST(SystemToml, RandomSystemsRoundTrip) {
       for (const auto& setting : group.kind->settings)
         if (rng.chance(0.3)) group.settings.emplace_back(setting.name, setting.initial);
       system.groups.push_back(std::move(group));
-      if (!world::misfit(system, catalog::kinds()).empty()) system.groups.back().to.clear();
-      if (!world::misfit(system, catalog::kinds()).empty())
-        system.groups.back().kind = catalog::find_kind("flood"), system.groups.back().settings.clear();
+      if (!world::connection_error(system, catalog::kinds()).empty())
+        system.groups.back().to.clear();
+      if (!world::connection_error(system, catalog::kinds()).empty()) {
+        system.groups.back().kind = catalog::find_kind("flood");
+        system.groups.back().settings.clear();
+      }
       connected += !system.groups.back().to.empty();
     }
-    const std::string text = guide::write_system(system);
+    const std::string text = guide::format_system_toml(system);
     expect_equal(system, system_of(text), text);
   }
   EXPECT_GT(connected, 10u);
@@ -128,11 +140,13 @@ TEST(SystemToml, TextsAreQuotedAsTomlReadsThem) {
 }
 
 TEST(SystemToml, ASettingIsAppliedToAKindAGroupALinkOrADisk) {
-  world::System system =
-      system_of("[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"others\"\nkind = \"raft\"\n");
+  world::System system = system_of(
+      "[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"others\"\nkind = "
+      "\"raft\"\n");
   guide::apply_settings(system, {"raft.voters=3"});
   guide::apply_settings(system, {"servers.voters=2"});
-  EXPECT_EQ(system.groups[0].settings, (world::SettingValues{{"voters", "2"}})) << "set again, it is not there twice";
+  EXPECT_EQ(system.groups[0].settings, (world::SettingValues{{"voters", "2"}}))
+      << "set again, it is not there twice";
   EXPECT_EQ(system.groups[1].settings, (world::SettingValues{{"voters", "3"}}));
   guide::apply_settings(system, {"link.delay=5ms"});
   guide::apply_settings(system, {"link.bandwidth=64KiB"});
@@ -151,10 +165,11 @@ TEST(SystemToml, ASettingIsAppliedToAKindAGroupALinkOrADisk) {
 }
 
 TEST(SystemToml, GatewayLimitsAreInTheLabFileAndCanBeSet) {
-  world::System system = system_of("[gateway]\nmemory = \"64MiB\"\nclients = 20\n[[group]]\nkind = \"raft\"\n");
+  world::System system =
+      system_of("[gateway]\nmemory = \"64MiB\"\nclients = 20\n[[group]]\nkind = \"raft\"\n");
   EXPECT_EQ(system.gateway.memory, 64u << 20);
   guide::apply_settings(system, {"gateway.stall=3s"});
-  const world::System again = system_of(guide::write_system(system));
+  const world::System again = system_of(guide::format_system_toml(system));
   EXPECT_EQ(again.gateway.memory, 64u << 20);
   EXPECT_EQ(again.gateway.clients, 20u);
   EXPECT_EQ(again.gateway.stall, 3s);
@@ -164,17 +179,18 @@ TEST(SystemToml, GatewayLimitsAreInTheLabFileAndCanBeSet) {
 }
 
 TEST(SystemToml, IncompatibleSettingsAreRejectedOnceAllAreKnown) {
-  const guide::Kinds kinds{[](std::string_view) { return &tally::tally_kind(); },
-                           [] { return std::vector<std::string>{"tally"}; }};
+  const guide::KindResolver kinds{[](std::string_view) { return &tally::tally_kind(); },
+                                  [] { return std::vector<std::string>{"tally"}; }};
   const std::string group = "[[group]]\nname = \"servers\"\nkind = \"tally\"\n";
   try {
-    guide::read_system(group + "settings = { period = \"9s\", rate = 9 }\n", kinds, 7);
+    guide::parse_system_toml(group + "settings = { period = \"9s\", rate = 9 }\n", kinds, 7);
     FAIL() << "it was read";
   } catch (const guide::BadLab& bad) {
     EXPECT_NE(std::string(bad.what()).find("line 10"), std::string::npos) << bad.what();
     EXPECT_NE(std::string(bad.what()).find("exclude each other"), std::string::npos) << bad.what();
   }
-  world::System system = guide::read_system(group + "settings = { period = \"9s\" }\n", kinds);
+  world::System system =
+      guide::parse_system_toml(group + "settings = { period = \"9s\" }\n", kinds);
   guide::apply_settings(system, {"servers.rate=9", "servers.period=8s"});
   EXPECT_THROW(guide::apply_settings(system, {"servers.period=9s"}), guide::BadLab);
 }
@@ -183,24 +199,30 @@ std::string why_refused(const std::string& groups) {
   try {
     system_of(groups);
     return "";
-  } catch (const guide::BadLab& refused) { return refused.what(); }
+  } catch (const guide::BadLab& refused) {
+    return refused.what();
+  }
 }
 
 TEST(SystemToml, AnInvalidConnectionIsRejectedWithAlternatives) {
   const auto wrong = why_refused(
-      "[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"crowd\"\nkind = \"users\"\nto = [\"servers\"]\n");
-  EXPECT_NE(wrong.find("`crowd` (users) cannot be connected to `servers` (raft), which does not handle its Request; these "
+      "[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"crowd\"\nkind = "
+      "\"users\"\nto = [\"servers\"]\n");
+  EXPECT_NE(wrong.find("`crowd` (users) cannot be connected to `servers` (raft), which does not "
+                       "handle its Request; these "
                        "do: proxy, service, cache"),
             std::string::npos)
       << wrong;
-  const auto mute = why_refused("[[group]]\nkind = \"raft\"\n[[group]]\nkind = \"dynamo\"\ncount = 3\nto = [\"raft\"]\n");
+  const auto mute = why_refused(
+      "[[group]]\nkind = \"raft\"\n[[group]]\nkind = \"dynamo\"\ncount = 3\nto = [\"raft\"]\n");
   EXPECT_NE(mute.find("`dynamo` sends no requests"), std::string::npos) << mute;
 }
 
 TEST(SystemToml, ShardsWithoutAPlacementAreRefused) {
-  const std::string shards = "[[group]]\nkind = \"shard\"\n[[group]]\nkind = \"users\"\nto = [\"shard\"]\n";
-  EXPECT_NE(why_refused(shards).find(
-                "`shard` needs a Table, but no group sends it one: connect a group of one of these kinds to it: placement"),
+  const std::string shards =
+      "[[group]]\nkind = \"shard\"\n[[group]]\nkind = \"users\"\nto = [\"shard\"]\n";
+  EXPECT_NE(why_refused(shards).find("`shard` needs a Table, but no group sends it one: connect a "
+                                     "group of one of these kinds to it: placement"),
             std::string::npos)
       << why_refused(shards);
   EXPECT_EQ(why_refused(shards + "[[group]]\nkind = \"placement\"\nto = [\"shard\"]\n"), "");
@@ -209,13 +231,17 @@ TEST(SystemToml, ShardsWithoutAPlacementAreRefused) {
 TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
   const std::pair<std::string, std::string> cases[] = {
       {"{kind = 'broker'}, {kind = 'producer', to = ['broker']}", "kinds to it: controller"},
-      {"{kind = 'stream-source'}, {kind = 'stream-worker', to = ['stream-source']}", "kinds to it: stream-job"},
+      {"{kind = 'stream-source'}, {kind = 'stream-worker', to = ['stream-source']}",
+       "kinds to it: stream-job"},
       {"{kind = 'learner'}, {kind = 'acceptor'}", "kinds to it: acceptor"},
       {"{kind = 'raft'}, {kind = 'kv-client'}",
-       "`kv-client` is connected to nothing. Set its `to` to a group of one of these kinds: raft, paxos"},
+       "`kv-client` is connected to nothing. Set its `to` to a group of one of these kinds: raft, "
+       "paxos"},
       {"{kind = 'dynamo', count = 1}", "R = 2 and W = 2 need at least 2 nodes"},
-      {"{kind = 'locked-store'}, {kind = 'lock-client', to = ['locked-store']}", "these do: coordination"},
-      {"{name = 'a', kind = 'coordination'}, {name = 'b', kind = 'coordination'}, {kind = 'lock-client', to = ['a', 'b']}",
+      {"{kind = 'locked-store'}, {kind = 'lock-client', to = ['locked-store']}",
+       "these do: coordination"},
+      {"{name = 'a', kind = 'coordination'}, {name = 'b', kind = 'coordination'}, {kind = "
+       "'lock-client', to = ['a', 'b']}",
        "these do: locked-store"},
       {"{kind = 'controller'}", "one of these kinds: broker"},
       {"{kind = 'proxy'}, {kind = 'users', to = ['proxy']}", "`proxy` is connected to nothing"},
@@ -233,7 +259,8 @@ TEST(SystemToml, EveryFuzzDrawIsAccepted) {
   for (const auto& target : catalog::fuzz_targets())
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
       core::Rng rng(seed);
-      ASSERT_EQ(world::misfit(target.draw(rng, {}).system, catalog::kinds()), "") << target.name;
+      ASSERT_EQ(world::connection_error(target.draw(rng, {}).system, catalog::kinds()), "")
+          << target.name;
     }
 }
 
@@ -247,26 +274,28 @@ TEST(SystemToml, AGroupsSizeIsASettingLikeAnyOther) {
 }
 
 TEST(SystemToml, AnInvalidSettingIsRejectedWithAReason) {
-  const std::pair<const char*, const char*> bad[] = {{"voters=3", "expected KIND.SETTING=VALUE"},
-                                                     {"raft.voters", "expected KIND.SETTING=VALUE"},
-                                                     {"", "expected KIND.SETTING=VALUE"},
-                                                     {"rat.voters=3", "did you mean `raft`"},
-                                                     {"raft.voter=3", "did you mean `voters`"},
-                                                     {"raft.voters=x", "voters"},
-                                                     {"link.delay=-5ms", "expected a duration"},
-                                                     {"link.delay=soon", "expected a duration"},
-                                                     {"link.delay=paretto(1ms,2)", "did you mean `pareto`?"},
-                                                     {"link.dealy=5ms", "link has delay, jitter, bandwidth"},
-                                                     {"disk.speed=3", "disk has sync, files"},
-                                                     {"link.bandwidth=much", "expected bytes"},
-                                                     {"disk.files=maybe", "expected true or false"}};
+  const std::pair<const char*, const char*> bad[] = {
+      {"voters=3", "expected KIND.SETTING=VALUE"},
+      {"raft.voters", "expected KIND.SETTING=VALUE"},
+      {"", "expected KIND.SETTING=VALUE"},
+      {"rat.voters=3", "did you mean `raft`"},
+      {"raft.voter=3", "did you mean `voters`"},
+      {"raft.voters=x", "voters"},
+      {"link.delay=-5ms", "expected a duration"},
+      {"link.delay=soon", "expected a duration"},
+      {"link.delay=paretto(1ms,2)", "did you mean `pareto`?"},
+      {"link.dealy=5ms", "link has delay, jitter, bandwidth"},
+      {"disk.speed=3", "disk has sync, files"},
+      {"link.bandwidth=much", "expected bytes"},
+      {"disk.files=maybe", "expected true or false"}};
   for (const auto& [assignment, why] : bad) {
     world::System system = system_of("[[group]]\nkind = \"raft\"\n");
     try {
       guide::apply_settings(system, {assignment});
       ADD_FAILURE() << assignment << " was taken";
     } catch (const guide::BadLab& refused) {
-      EXPECT_NE(std::string(refused.what()).find(why), std::string::npos) << assignment << " -> " << refused.what();
+      EXPECT_NE(std::string(refused.what()).find(why), std::string::npos)
+          << assignment << " -> " << refused.what();
     }
     expect_equal(system, system_of("[[group]]\nkind = \"raft\"\n"), assignment);
   }

@@ -15,16 +15,22 @@ struct InvokedKeys : record::Listener {
 };
 
 const std::pair<std::string, std::string> kStoresAndClients[] = {
-    {"raft", "kv-client"}, {"dynamo", "dynamo-client"}, {"coordination", "coordination-client"}, {"service", "service-client"}};
+    {"raft", "kv-client"},
+    {"dynamo", "dynamo-client"},
+    {"coordination", "coordination-client"},
+    {"service", "service-client"}};
 
 TEST(LoadShapes, BurstsAndRampsWorkForEveryStore) {
   for (const auto& [store, client] : kStoresAndClients) {
     SCOPED_TRACE(client);
-    Scenario system({"servers " + store + " 3", "clients " + client + " 1 >servers sessions=20 rate=20 arrive.rhythm=even"});
+    Scenario system({"servers " + store + " 3",
+                     "clients " + client + " 1 >servers sessions=20 rate=20 arrive.process=even"});
     system.run("wait 2s; set clients arrive.burst_for=1s; set clients arrive.burst_every=2s");
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 20, 2);
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 100, 6);
-    system.run("set clients arrive.burst_every=0s; set clients arrive.ramp_to=60; set clients arrive.ramp_over=1s");
+    system.run(
+        "set clients arrive.burst_every=0s; set clients arrive.ramp_to=60; set clients "
+        "arrive.ramp_over=1s");
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 40, 4);
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 60, 3);
   }
@@ -33,7 +39,8 @@ TEST(LoadShapes, BurstsAndRampsWorkForEveryStore) {
 TEST(LoadShapes, SkewAndHotKeysWorkForEveryStore) {
   for (const auto& [store, client] : kStoresAndClients) {
     SCOPED_TRACE(client);
-    Scenario system({"servers " + store + " 3", "clients " + client + " 1 >servers sessions=20 rate=200 keys=100 key_skew=2"});
+    Scenario system({"servers " + store + " 3",
+                     "clients " + client + " 1 >servers sessions=20 rate=200 keys=100 key_skew=2"});
     InvokedKeys invoked;
     system.run("wait 1s").world.listen(&invoked);
     system.run("wait 1s");
@@ -47,20 +54,27 @@ TEST(LoadShapes, SkewAndHotKeysWorkForEveryStore) {
 TEST(LoadShapes, SkewAndHotKeysChooseTheAccountsAndListsOfTransactions) {
   // The share of transactions whose first step is on this key.
   const auto share = [](const std::string& settings, const std::string& key) {
-    Scenario system({"servers database 1", "clients transaction-client 1 >servers sessions=200 rate=200 audits=0 " + settings});
+    Scenario system(
+        {"servers database 1",
+         "clients transaction-client 1 >servers sessions=200 rate=200 audits=0 " + settings});
     const auto& all = system.run("wait 500ms").facts.history().operations();
-    const auto first = [&](const check::Operation& o) { return o.value.find('"' + key + '"') == o.value.find('"'); };
-    return static_cast<double>(std::count_if(all.begin(), all.end(), first)) / static_cast<double>(all.size());
+    const auto first = [&](const check::Operation& o) {
+      return o.value.find('"' + key + '"') == o.value.find('"');
+    };
+    return static_cast<double>(std::count_if(all.begin(), all.end(), first)) /
+           static_cast<double>(all.size());
   };
   EXPECT_LT(share("transfers=1", "a1"), 0.2);
   EXPECT_GT(share("transfers=1 key_skew=2", "a1"), 0.5);
   EXPECT_GT(share("transfers=1 hot_keys=k4 hot_share=0.8", "a5"), 0.7);
-  EXPECT_GT(share("transfers=0 key_skew=3", "l1"), 0.35) << "sessions move on to other lists after a while";
+  EXPECT_GT(share("transfers=0 key_skew=3", "l1"), 0.35)
+      << "sessions move on to other lists after a while";
   EXPECT_LT(share("transfers=0", "l1"), 0.15);
 }
 
 const std::string kServiceClients =
-    "clients service-client 2 >front sessions=3 think=10ms keys=5 appends=0.3 deletes=0.1 timeout=50ms give_up=500ms";
+    "clients service-client 2 >front sessions=3 think=10ms keys=5 appends=0.3 deletes=0.1 "
+    "timeout=50ms give_up=500ms";
 
 void expect_linearizable_through(Scenario system, const std::string& faults) {
   system.run("wait 2s");
@@ -73,24 +87,32 @@ void expect_linearizable_through(Scenario system, const std::string& faults) {
 // The service would apply a repeated append twice.
 TEST(ServiceClient, DrivesAServiceDirectlyOrBehindAProxyOrACache) {
   const std::string store = " service 1 time=1ms idempotent=off";
-  expect_linearizable_through(Scenario({"front" + store, kServiceClients}), "pause front; wait 1s; resume front");
-  expect_linearizable_through(Scenario({"store service 1 time=1ms", "front proxy 2 >store", kServiceClients}),
-                              "crash F1; wait 1s; restart F1");
-  expect_linearizable_through(Scenario({"store service 1 time=1ms", "front cache 1 >store mode=write_through", kServiceClients}),
-                              "wait 1s");
+  expect_linearizable_through(Scenario({"front" + store, kServiceClients}),
+                              "pause front; wait 1s; resume front");
+  expect_linearizable_through(
+      Scenario({"store service 1 time=1ms", "front proxy 2 >store", kServiceClients}),
+      "crash F1; wait 1s; restart F1");
+  expect_linearizable_through(
+      Scenario(
+          {"store service 1 time=1ms", "front cache 1 >store mode=write_through", kServiceClients}),
+      "wait 1s");
 }
 
 TEST(ServiceClient, FollowsRedirectsOfShardsAndOfRaftRanges) {
-  expect_linearizable_through(Scenario({"front shard 3 time=1ms", "placement placement 1 >front", kServiceClients}),
+  expect_linearizable_through(
+      Scenario({"front shard 3 time=1ms", "placement placement 1 >front", kServiceClients}),
+      "crash F1; wait 1s; restart F1");
+  expect_linearizable_through(Scenario({"front ranges 3 time=1ms ranges=4", kServiceClients}),
                               "crash F1; wait 1s; restart F1");
-  expect_linearizable_through(Scenario({"front ranges 3 time=1ms ranges=4", kServiceClients}), "crash F1; wait 1s; restart F1");
 }
 
 TEST(ServiceClient, UsesTheInstancesThatARegistryLists) {
-  Scenario system({"servers service 2 time=1ms", "front registry 1 >servers ttl=200ms", kServiceClients});
+  Scenario system(
+      {"servers service 2 time=1ms", "front registry 1 >servers ttl=200ms", kServiceClients});
   EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; ops unknown == 0"));
-  system.run("tell F1 deregister S1; wait 500ms; crash S1");
-  EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; gained(client_retries_total) == 0; ops unknown == 0"));
+  system.run("send F1 deregister S1; wait 500ms; crash S1");
+  EXPECT_TRUE(system.run("wait 1s").shows(
+      "ops ok > 100; gained(client_retries_total) == 0; ops unknown == 0"));
   EXPECT_TRUE(system.run("crash F1; wait 1s").shows("ops ok > 100; ops unknown == 0"));
 }
 

@@ -7,14 +7,21 @@
 namespace {
 
 bool can_connect(const world::Kind* from, const world::Kind* to) {
-  return world::misfit({"from", from, 1, {}, {}}, {"to", to, 1, {}, {}}, {}).empty();
+  return world::connection_error({"from", from, 1, {}, {}}, {"to", to, 1, {}, {}}, {}).empty();
 }
 
 // The smallest group of this kind that does something.
 world::Group group_of(std::string name, const world::Kind* kind) {
-  world::Group group{std::move(name), kind, kind->name == "pbft" ? 4u : kind->name == "dynamo" ? 3u : 1u, {}, {}};
+  world::Group group{std::move(name),
+                     kind,
+                     kind->name == "pbft"     ? 4u
+                     : kind->name == "dynamo" ? 3u
+                                              : 1u,
+                     {},
+                     {}};
   if (kind->name == "proposer") group.settings = {{"decree_every", "100ms"}};
-  if (kind->name == "cache") group.settings = {{"mode", "read_through"}};  // In aside mode it leaves its store to its callers.
+  // In aside mode it leaves its store to its callers.
+  if (kind->name == "cache") group.settings = {{"mode", "read_through"}};
   return group;
 }
 
@@ -32,7 +39,8 @@ const world::Kind* first_kind(const Fits& fits) {
 }
 
 bool sends(const world::Kind* kind, const world::Kind::Request& what) {
-  return std::any_of(kind->requests.begin(), kind->requests.end(), [&](const auto& one) { return one.type == what.type; });
+  return std::any_of(kind->requests.begin(), kind->requests.end(),
+                     [&](const auto& request) { return request.type == what.type; });
 }
 
 // The two groups, with what else they need: a caller, servers, and whoever they wait for.
@@ -40,12 +48,14 @@ world::System around_connection(const world::Kind* from, const world::Kind* to) 
   world::System system{{group_of("from", from), group_of("to", to)}, {}, {}, {}};
   system.groups[0].to = {"to"};
   system.link.delay = std::chrono::milliseconds(2);
-  if (const auto caller = first_kind([&](auto kind) { return kind->needs_upstream && can_connect(kind, from); }))
+  if (const auto caller =
+          first_kind([&](auto kind) { return kind->needs_upstream && can_connect(kind, from); }))
     helper_of(system, caller).to = {"from"};
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const world::Group group = system.groups[i];
     if (group.kind->needs_upstream && group.to.empty()) {
-      const auto server = first_kind([&](auto kind) { return !kind->needs_upstream && can_connect(group.kind, kind); });
+      const auto server = first_kind(
+          [&](auto kind) { return !kind->needs_upstream && can_connect(group.kind, kind); });
       helper_of(system, server);
       system.groups[i].to = {server->name};
     }
@@ -54,7 +64,8 @@ world::System around_connection(const world::Kind* from, const world::Kind* to) 
         return sends(other.kind, awaited) && other.to == std::vector{group.name};
       };
       if (std::none_of(system.groups.begin(), system.groups.end(), tells))
-        helper_of(system, first_kind([&](auto kind) { return sends(kind, awaited); })).to.push_back(group.name);
+        helper_of(system, first_kind([&](auto kind) { return sends(kind, awaited); }))
+            .to.push_back(group.name);
     }
   }
   return system;
@@ -72,25 +83,28 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
   int tried = 0;
   for (const world::Kind* from : catalog::kinds())
     for (const world::Kind* to : catalog::kinds()) {
-      if (!can_connect(from, to) || from->name == "log-relay") continue;  // A relay sends only what a gateway gives it.
+      // A relay sends only what a gateway gives it.
+      if (!can_connect(from, to) || from->name == "log-relay") continue;
       SCOPED_TRACE(from->name + " -> " + to->name);
       const world::System system = around_connection(from, to);
-      ASSERT_EQ(world::misfit(system, catalog::kinds()), "");
+      ASSERT_EQ(world::connection_error(system, catalog::kinds()), "");
       world::SimulatedWorld world(system, 1);
-      guide::Facts facts(world.nodes());
+      guide::RunStats facts(world.nodes());
       Deliveries delivered;
-      world.listen(&facts), world.listen(&delivered);
+      world.listen(&facts);
+      world.listen(&delivered);
       const auto has_clients =
-          std::any_of(system.groups.begin(), system.groups.end(), [](const auto& group) { return group.kind->takes_operations; });
+          std::any_of(system.groups.begin(), system.groups.end(),
+                      [](const auto& group) { return group.kind->takes_operations; });
       const auto works = [&] {
         return delivered.links.contains({core::NodeId(1), core::NodeId(2)}) &&
-               (!has_clients || facts.operations(core::Outcome::ok) >= 10);
+               (!has_clients || facts.operation_count(core::Outcome::ok) >= 10);
       };
       world.run_for(std::chrono::seconds(1));
       for (int second = 1; second < 5 && !works(); ++second) world.run_for(std::chrono::seconds(1));
-      EXPECT_TRUE(works()) << facts.operations(core::Outcome::ok) << " operations";
-      EXPECT_EQ(facts.dropped("not understood"), 0u);
-      EXPECT_EQ(facts.dropped("malformed"), 0u);
+      EXPECT_TRUE(works()) << facts.operation_count(core::Outcome::ok) << " operations";
+      EXPECT_EQ(facts.dropped_count("not understood"), 0u);
+      EXPECT_EQ(facts.dropped_count("malformed"), 0u);
       EXPECT_EQ(facts.violation(), "");
       ++tried;
     }

@@ -4,10 +4,12 @@
 namespace {
 
 TEST(Feed, EveryStrategyGivesTheSameTimelineAtItsOwnCost) {
-  for (const auto& [strategy, writes, lookups] : {std::tuple{"push", 1'000'200, 1}, {"pull", 0, 101}, {"hybrid", 200, 2}}) {
+  for (const auto& [strategy, writes, lookups] :
+       {std::tuple{"push", 1'000'200, 1}, {"pull", 0, 101}, {"hybrid", 200, 2}}) {
     SCOPED_TRACE(strategy);
     Scenario feed({std::string("feed feed 4 posts=0 reads=0 strategy=") + strategy});
-    feed.run("tell F1 post 0; tell F1 post 100; tell F2 post 101; wait 3s; tell F1 read 7; wait 1s");
+    feed.run(
+        "send F1 post 0; send F1 post 100; send F2 post 101; wait 3s; send F1 read 7; wait 1s");
     EXPECT_TRUE(feed.shows("heard /user 7 sees 2 posts/"));
     EXPECT_EQ(feed.value("gained(feed_inbox_writes_total)"), writes);
     EXPECT_EQ(feed.value("gained(feed_lookups_total)"), lookups);
@@ -16,17 +18,19 @@ TEST(Feed, EveryStrategyGivesTheSameTimelineAtItsOwnCost) {
 
 TEST(Feed, ADeliveryResumesWhereACrashInterruptedIt) {
   Scenario feed({"feed feed 4 posts=0 reads=0"});
-  feed.run("tell F1 post 0; wait 2s; tell F1 read 1; tell F1 read 999999; wait 10ms");
+  feed.run("send F1 post 0; wait 2s; send F1 read 1; send F1 read 999999; wait 10ms");
   EXPECT_TRUE(feed.shows("heard /user 1 sees 1/; heard /user 999999 sees 0/"));
-  EXPECT_TRUE(feed.run("crash all; restart all; wait 600ms; tell F1 read 999999; wait 10ms").shows("heard /sees 1/"));
+  EXPECT_TRUE(feed.run("crash all; restart all; wait 600ms; send F1 read 999999; wait 10ms")
+                  .shows("heard /sees 1/"));
 }
 
 TEST(Feed, APulledPostNeedsItsAuthorsShardUntilItIsBackfilled) {
   Scenario feed({"feed feed 4 posts=0 reads=0 strategy=pull"});
-  const std::string read = "; wait 1s; crash F1; tell F2 read 1; wait 1s";
-  EXPECT_TRUE(feed.run("tell F1 post 4" + read).shows("heard /sees 0/; gained(feed_partial_reads_total) == 1"));
-  EXPECT_TRUE(
-      feed.run("restart F1; set feed.strategy=push" + read).shows("heard /sees 1/; gained(feed_partial_reads_total) == 0"));
+  const std::string read = "; wait 1s; crash F1; send F2 read 1; wait 1s";
+  EXPECT_TRUE(feed.run("send F1 post 4" + read)
+                  .shows("heard /sees 0/; gained(feed_partial_reads_total) == 1"));
+  EXPECT_TRUE(feed.run("restart F1; set feed.strategy=push" + read)
+                  .shows("heard /sees 1/; gained(feed_partial_reads_total) == 0"));
 }
 
 TEST(ForkJoin, SpeedUpFollowsAmdahlsLaw) {

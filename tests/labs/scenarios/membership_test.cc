@@ -3,7 +3,8 @@
 
 namespace {
 
-// The timeout suits neither network: it is too long for the steady one, and too short for the uneven one.
+// The timeout suits neither network: it is too long for the steady one, and too short for the
+// uneven one.
 TEST(ChosenDetector, AnElectorWithPhiIsQuickerOnASteadyNetworkAndCalmerOnAnUnevenOne) {
   std::map<std::string, double> needless;
   for (const std::string detector : {"heartbeat", "phi"}) {
@@ -16,14 +17,16 @@ TEST(ChosenDetector, AnElectorWithPhiIsQuickerOnASteadyNetworkAndCalmerOnAnUneve
   EXPECT_GT(needless["heartbeat"], 3 * (1 + needless["phi"]));
 }
 
-// In the next three tests, one link fails in one direction. Probes through other nodes still get an answer.
+// In the next three tests, one link fails in one direction. Probes through other nodes still get an
+// answer.
 TEST(ChosenDetector, AnElectorWithSwimIsNotFooledByOneBadLink) {
   for (const std::string detector : {"heartbeat", "phi", "swim", "lifeguard"}) {
     SCOPED_TRACE(detector);
     Scenario group({"nodes elector 4 detector=" + detector});
     group.run("wait 1s").run("partition N4 -> N3; wait 3s");
     EXPECT_EQ(group.shows("heard /misses N4/"), detector == "heartbeat" || detector == "phi");
-    EXPECT_TRUE(group.run("crash N4; wait 2s").shows("N3 is leader; count(follower) == 2; no violation"));
+    EXPECT_TRUE(
+        group.run("crash N4; wait 2s").shows("N3 is leader; count(follower) == 2; no violation"));
   }
 }
 
@@ -32,17 +35,20 @@ TEST(ChosenDetector, AMonitorWithSwimIsNotFooledByOneBadLink) {
     Scenario group({"replicas replica 3", "monitor monitor 1 >replicas detector=" + detector});
     group.run("wait 1s").run("partition R1 -> M1; wait 3s");
     EXPECT_EQ(group.shows("heard /fences epoch/"), detector == "heartbeat");
-    EXPECT_TRUE(group.run("heal; wait 1s; crash primary; wait 2s").shows("count(primary) == 1; no violation"));
+    EXPECT_TRUE(group.run("heal; wait 1s; crash primary; wait 2s")
+                    .shows("count(primary) == 1; no violation"));
   }
 }
 
 TEST(ChosenDetector, ARegistryWithSwimIsNotFooledByOneBadLink) {
   for (const std::string detector : {"heartbeat", "swim"}) {
     Scenario system({"servers service 3", "registry registry 1 >servers detector=" + detector});
-    EXPECT_EQ(system.run("wait 1s; partition S1 -> R1; wait 4s").value("registry_instances of R1"), detector == "swim" ? 3 : 2);
+    EXPECT_EQ(system.run("wait 1s; partition S1 -> R1; wait 4s").value("registry_instances of R1"),
+              detector == "swim" ? 3 : 2);
     EXPECT_EQ(system.run("heal; crash S2; wait 4s").value("registry_instances of R1"), 2);
     EXPECT_TRUE(system.run("restart S2; wait 2s; partition S2 -> R1; wait 4s")
-                    .shows(std::string("no violation; registry_instances of R1 == ") + (detector == "swim" ? "3" : "2")));
+                    .shows(std::string("no violation; registry_instances of R1 == ") +
+                           (detector == "swim" ? "3" : "2")));
   }
 }
 
@@ -55,7 +61,8 @@ TEST(ChosenDetector, ALeaderThatWasPausedRefutesTheSuspicionAndStays) {
 // N3 restarts before anyone suspects it, and listens for a leader for two seconds.
 TEST(ChosenDetector, SwimDoesNotKeepAnElectorFollowingALiveNodeThatNoLongerLeads) {
   Scenario group({"nodes elector 3 detector=swim sticky=on timeout=2s"});
-  group.run("wait 3s").run("partition N3 -> N1; wait 1900ms; crash N3; restart N3; heal; wait 500ms");
+  group.run("wait 3s").run(
+      "partition N3 -> N1; wait 1900ms; crash N3; restart N3; heal; wait 500ms");
   EXPECT_TRUE(group.shows("sent(NotLeading) > 0; heard /misses N3/"));
 }
 
@@ -66,7 +73,8 @@ TEST(ChosenDetector, AMonitorWithPhiIsQuickerOnASteadyNetworkAndCalmerOnAnUneven
     EXPECT_EQ(steady.run("wait 5050ms; crash R1; wait 200ms").shows("heard /fences epoch/"), phi);
     EXPECT_TRUE(steady.run("wait 1s").shows("count(primary) == 1; no violation"));
 
-    Scenario uneven({"replicas replica 3", "monitor monitor 1 >replicas active=off detector=" + detector});
+    Scenario uneven(
+        {"replicas replica 3", "monitor monitor 1 >replicas active=off detector=" + detector});
     uneven.run("wait 1s; jitter monitor 500ms; wait 20s; set monitor.active=on").run("wait 60s");
     EXPECT_EQ(uneven.shows("heard /fences epoch/"), !phi);
   }
@@ -77,7 +85,9 @@ double storm_messages(const std::string& cure) {
   Scenario group({"nodes elector 16 " + cure});
   std::string script;
   for (int i = 0; i < 10; ++i) script += "crash N16; wait 1500ms; restart N16; wait 300ms;";
-  EXPECT_TRUE(group.run("wait 1s").run(script).shows("count(leader) == 1; count(follower) == 15; no violation")) << cure;
+  EXPECT_TRUE(group.run("wait 1s").run(script).shows(
+      "count(leader) == 1; count(follower) == 15; no violation"))
+      << cure;
   return group.value("gained(election_messages_total)");
 }
 
@@ -89,7 +99,8 @@ TEST(ElectionStorm, EachOfThreeCuresCalmsTheSameStorm) {
   EXPECT_EQ(storm_messages("sticky=on"), 120 + 105 + 15);
 }
 
-// SWIM, sections 3.1 and 4.1: the load on a member does not depend on the size of the group, and news needs O(log n) intervals.
+// SWIM, sections 3.1 and 4.1: the load on a member does not depend on the size of the group, and
+// news needs O(log n) intervals.
 TEST(LargeGroup, FiveHundredSwimMembersNoticeACrashAndARestartAtTwoMessagesAnInterval) {
   Scenario group({"nodes member 500 detector=swim interval=200ms swim.suspicion=4"});
   group.run("wait 400ms").run("wait 400ms");

@@ -1,4 +1,5 @@
-// Messaging and streams in both worlds: each test runs in the simulation, and again over sockets with real files.
+// Messaging and streams in both worlds: each test runs in the simulation, and again over sockets
+// with real files.
 #include <filesystem>
 
 #include "tests/labs/scenarios/scenario.h"
@@ -21,21 +22,25 @@ const std::string kNothingMissing = "caught-up; lossless; ordered; phantom-free;
 
 TYPED_TEST(BothWorlds, TheLogKeepsWhatItAcknowledgedWhenEveryBrokerRestarts) {
   ScenarioIn<TypeParam> s({"brokers broker 3 session_timeout=400ms segment_bytes=300",
-                           "controller controller 1 >brokers partitions=2", "producers producer 1 >brokers",
+                           "controller controller 1 >brokers partitions=2",
+                           "producers producer 1 >brokers",
                            "readers consumer 1 >brokers active=off"});
   ASSERT_TRUE(s.reaches("gained(producer_messages_total) > 30"));
   s.run("crash brokers; restart brokers; set readers active=on");
   ASSERT_TRUE(s.reaches("gained(producer_messages_total) > 30"));
   s.run("set producers active=off; mark quiet");
-  EXPECT_TRUE(s.reaches("sum(consumer_messages_total) > 60; sum(group_lag_records) == 0; " + kNothingMissing));
+  EXPECT_TRUE(s.reaches("sum(consumer_messages_total) > 60; sum(group_lag_records) == 0; " +
+                        kNothingMissing));
 }
 
 TEST(LoopbackLog, ARestartedBrokerHasExactlyWhatIsInItsFile) {
-  LoopbackScenario s({"brokers broker 1", "controller controller 1 >brokers", "producers producer 1 >brokers active=off"});
+  LoopbackScenario s({"brokers broker 1", "controller controller 1 >brokers",
+                      "producers producer 1 >brokers active=off"});
   const std::string file = s.world.disks_folder() + "/node-1.disk", backup = file + ".backup";
-  ASSERT_TRUE(s.run("tell P1 send k a; tell P1 send k b").reaches("gained(producer_messages_total) == 2"));
+  ASSERT_TRUE(
+      s.run("send P1 send k a; send P1 send k b").reaches("gained(producer_messages_total) == 2"));
   std::filesystem::copy_file(file, backup);
-  ASSERT_TRUE(s.run("tell P1 send k c").reaches("gained(producer_messages_total) == 1"));
+  ASSERT_TRUE(s.run("send P1 send k c").reaches("gained(producer_messages_total) == 1"));
   EXPECT_EQ(s.run("crash B1; restart B1").picture("B1").strips.at(0).end, 3u);
   s.run("crash B1; wait 50ms");
   std::filesystem::copy_file(backup, file, std::filesystem::copy_options::overwrite_existing);
@@ -44,12 +49,14 @@ TEST(LoopbackLog, ARestartedBrokerHasExactlyWhatIsInItsFile) {
 
 TYPED_TEST(BothWorlds, TransactionsWriteEachResultOnceWhenTheWriterCrashes) {
   ScenarioIn<TypeParam> s({"brokers broker 1 result_partitions=1 session_timeout=400ms",
-                           "controller controller 1 >brokers partitions=2", "producers producer 1 >brokers rate=50",
+                           "controller controller 1 >brokers partitions=2",
+                           "producers producer 1 >brokers rate=50",
                            "workers consumer 1 >brokers group=workers results=transactional",
                            "readers consumer 1 >brokers topic=results read_committed=on"});
   ASSERT_TRUE(s.reaches("gained(log_transaction_commits_total) > 0"));
   ASSERT_TRUE(s.run("set workers commit_every=1h").reaches("sum(log_unstable_records) > 5"));
-  s.run("set producers active=off; crash W1; restart W1; set workers commit_every=50ms; mark quiet");
+  s.run(
+      "set producers active=off; crash W1; restart W1; set workers commit_every=50ms; mark quiet");
   EXPECT_TRUE(
       s.reaches("gained(log_transaction_aborts_total) > 0; sum(group_lag_records) == 0; "
                 "consumer_messages_total of R1 >= sum(producer_messages_total); " +
@@ -57,16 +64,18 @@ TYPED_TEST(BothWorlds, TransactionsWriteEachResultOnceWhenTheWriterCrashes) {
 }
 
 TYPED_TEST(BothWorlds, AQueueRestartsWithItsJobsAndRedeliversThoseOfACrashedWorker) {
-  ScenarioIn<TypeParam> s({"queue queue 1 visibility_timeout=300ms max_attempts=1000", "producers producer 1 >queue",
-                           "workers worker 1 >queue work=1h"});
+  ScenarioIn<TypeParam> s({"queue queue 1 visibility_timeout=300ms max_attempts=1000",
+                           "producers producer 1 >queue", "workers worker 1 >queue work=1h"});
   ASSERT_TRUE(s.reaches("sum(queue_waiting) > 20; sum(queue_at_workers) == 1"));
   s.run("set producers active=off; mark quiet; crash Q1 W1; restart all; set workers work=1ms");
   EXPECT_TRUE(
-      s.reaches("gained(queue_done_total) > 20; gained(queue_redelivered_total) > 0; caught-up; phantom-free; no violation"));
+      s.reaches("gained(queue_done_total) > 20; gained(queue_redelivered_total) > 0; caught-up; "
+                "phantom-free; no violation"));
 }
 
 TYPED_TEST(BothWorlds, ADurableSubscriptionSurvivesARestartOfTheBroker) {
-  ScenarioIn<TypeParam> s({"broker topic-broker 1", "publisher topic-client 1 >broker rate=100 subscribe=off",
+  ScenarioIn<TypeParam> s({"broker topic-broker 1",
+                           "publisher topic-client 1 >broker rate=100 subscribe=off",
                            "archive topic-client 1 >broker rate=0 durable=on"});
   ASSERT_TRUE(s.reaches("gained(pubsub_received_total) > 5"));
   ASSERT_TRUE(s.run("crash A1").reaches("gained(pubsub_publishes_total) > 20"));
@@ -75,29 +84,34 @@ TYPED_TEST(BothWorlds, ADurableSubscriptionSurvivesARestartOfTheBroker) {
 }
 
 TYPED_TEST(BothWorlds, AnOrderLeavesTheOutboxAfterACrashAndCloses) {
-  ScenarioIn<TypeParam> s(
-      {"services order-service 5 >brokers rate=0 publish=outbox", "brokers broker 1", "controller controller 1 >brokers"});
-  ASSERT_TRUE(s.run("tell S1 order").reaches("gained(orders_closed_total) == 1; sum(outbox_rows) == 0"));
-  ASSERT_TRUE(s.run("crash B1; tell S1 order").reaches("sum(outbox_rows) == 1"));
-  EXPECT_TRUE(s.run("crash S1; restart all; mark quiet").reaches("gained(orders_closed_total) == 1; " + kNothingMissing));
+  ScenarioIn<TypeParam> s({"services order-service 5 >brokers rate=0 publish=outbox",
+                           "brokers broker 1", "controller controller 1 >brokers"});
+  ASSERT_TRUE(
+      s.run("send S1 order").reaches("gained(orders_closed_total) == 1; sum(outbox_rows) == 0"));
+  ASSERT_TRUE(s.run("crash B1; send S1 order").reaches("sum(outbox_rows) == 1"));
+  EXPECT_TRUE(s.run("crash S1; restart all; mark quiet")
+                  .reaches("gained(orders_closed_total) == 1; " + kNothingMissing));
 }
 
 TYPED_TEST(BothWorlds, AProjectionComesBackFromItsSnapshotAndFromTheLog) {
-  ScenarioIn<TypeParam> s(
-      {"ledger ledger 2 >brokers rate=100 snapshot_every=5", "brokers broker 1", "controller controller 1 >brokers"});
+  ScenarioIn<TypeParam> s({"ledger ledger 2 >brokers rate=100 snapshot_every=5", "brokers broker 1",
+                           "controller controller 1 >brokers"});
   ASSERT_TRUE(s.reaches("gained(ledger_commands_total) > 20; projection_sum of L2 > 0"));
-  const std::string same = "L2 is queries; projection_sum of L2 == projection_sum of L1; " + kNothingMissing;
+  const std::string same =
+      "L2 is queries; projection_sum of L2 == projection_sum of L1; " + kNothingMissing;
   ASSERT_TRUE(s.run("set ledger rate=0; mark quiet").reaches(same));
-  EXPECT_TRUE(s.run("crash L2; restart L2").reaches("projection_replayed_events of L2 < 10; " + same));
-  EXPECT_TRUE(s.run("tell L2 rebuild").reaches("projection_replayed_events of L2 > 20; " + same));
+  EXPECT_TRUE(
+      s.run("crash L2; restart L2").reaches("projection_replayed_events of L2 < 10; " + same));
+  EXPECT_TRUE(s.run("send L2 rebuild").reaches("projection_replayed_events of L2 > 20; " + same));
 }
 
 TYPED_TEST(BothWorlds, APostReachesEveryInboxAndSurvivesARestart) {
   ScenarioIn<TypeParam> s({"feed feed 3 posts=0 reads=0 users=30000 strategy=push"});
-  ASSERT_TRUE(s.run("tell F1 post 0").reaches("gained(feed_inbox_writes_total) >= 30000"));
+  ASSERT_TRUE(s.run("send F1 post 0").reaches("gained(feed_inbox_writes_total) >= 30000"));
   s.run("crash all; restart all");
   // A read that times out returns what it has, so ask until one is complete.
-  for (int i = 0; i < 100 && !s.shows("heard /user 29999 sees 1/"); ++i) s.run("tell F1 read 29999; wait 100ms");
+  for (int i = 0; i < 100 && !s.shows("heard /user 29999 sees 1/"); ++i)
+    s.run("send F1 read 29999; wait 100ms");
   EXPECT_TRUE(s.shows("heard /user 29999 sees 1/; no violation"));
 }
 
@@ -109,9 +123,12 @@ TYPED_TEST(BothWorlds, BackupTasksCoverForADeadWorker) {
 
 TYPED_TEST(BothWorlds, AnActorMovesAndKeepsItsStateThroughARestart) {
   ScenarioIn<TypeParam> s({"hosts actor-host 2 actors=1 rate=0 persistent=on"});
-  ASSERT_TRUE(s.run("tell H1 send a1; tell H1 send a1").reaches("gained(actor_processed_total) == 2"));
-  ASSERT_TRUE(s.run("tell H1 move a1 H2; tell H1 send a1").reaches("actor_processed_total of H2 == 1; count(moving) == 0"));
-  ASSERT_TRUE(s.run("crash all; restart all; tell H2 send a1").reaches("gained(actor_processed_total) == 1; no violation"));
+  ASSERT_TRUE(
+      s.run("send H1 send a1; send H1 send a1").reaches("gained(actor_processed_total) == 2"));
+  ASSERT_TRUE(s.run("send H1 move a1 H2; send H1 send a1")
+                  .reaches("actor_processed_total of H2 == 1; count(moving) == 0"));
+  ASSERT_TRUE(s.run("crash all; restart all; send H2 send a1")
+                  .reaches("gained(actor_processed_total) == 1; no violation"));
   EXPECT_EQ(s.picture("H2").keys->newest.at(0).values.at(0).text, "4");
 }
 
@@ -119,16 +136,21 @@ TYPED_TEST(BothWorlds, AnActorMovesAndKeepsItsStateThroughARestart) {
 TYPED_TEST(BothWorlds, AStreamJobResumesFromItsCheckpointAfterEveryNodeCrashed) {
   ScenarioIn<TypeParam> s({"sources stream-source 2", "workers stream-worker 2 >sources",
                            "job stream-job 1 >workers checkpoint_every=100ms size=100ms"});
-  const std::string progress = "gained(stream_checkpoints_total) >= 3; gained(stream_results_total) > 10; no violation";
+  const std::string progress =
+      "gained(stream_checkpoints_total) >= 3; gained(stream_results_total) > 10; no violation";
   ASSERT_TRUE(s.reaches(progress));
-  EXPECT_TRUE(s.run("crash all; restart all").reaches("gained(stream_restarts_total) > 0; " + progress));
+  EXPECT_TRUE(
+      s.run("crash all; restart all").reaches("gained(stream_restarts_total) > 0; " + progress));
 }
 
 TYPED_TEST(BothWorlds, ATailSampleIsBiasedUntilItIsWeighted) {
-  ScenarioIn<TypeParam> s({"services traced-service 2 >collector method=tail", "collector trace-collector 1 weighted=off"});
+  ScenarioIn<TypeParam> s({"services traced-service 2 >collector method=tail",
+                           "collector trace-collector 1 weighted=off"});
   ASSERT_TRUE(s.reaches("sampling_error_ms of C1 > 50"));
-  EXPECT_TRUE(s.run("set collector weighted=on")
-                  .reaches("sampling_error_ms of C1 < 5; sum(sampling_slow_missed_total) == 0; no violation"));
+  EXPECT_TRUE(
+      s.run("set collector weighted=on")
+          .reaches(
+              "sampling_error_ms of C1 < 5; sum(sampling_slow_missed_total) == 0; no violation"));
 }
 
 }  // namespace

@@ -20,42 +20,60 @@ const DrivenStore kDrivenStores[] = {
     {"paxos", {"servers paxos 3", "clients kv-client 1 >servers active=off"}},
     {"pbft", {"servers pbft 4", "clients pbft-client 1 >servers active=off"}},
     {"single leader", {"servers replica 3", "clients replica-client 1 >servers active=off"}},
-    {"leaderless", {"servers dynamo 3", "clients dynamo-client 1 >servers active=off"}, kNeedsOneCopy},
-    {"coordination", {"servers coordination 3", "clients coordination-client 1 >servers active=off"}},
-    {"coordination on Paxos", {"servers coordination 3 agreement=paxos", "clients coordination-client 1 >servers active=off"}},
+    {"leaderless",
+     {"servers dynamo 3", "clients dynamo-client 1 >servers active=off"},
+     kNeedsOneCopy},
+    {"coordination",
+     {"servers coordination 3", "clients coordination-client 1 >servers active=off"}},
+    {"coordination on Paxos",
+     {"servers coordination 3 agreement=paxos",
+      "clients coordination-client 1 >servers active=off"}},
     {"service", {"servers service 1", "clients service-client 1 >servers active=off"}},
     {"users of a service", {"servers service 1", "clients users 1 >servers active=off own.on=on"}},
-    {"proxy", {"servers service 1", "front proxy 1 >servers", "clients service-client 1 >front active=off"}},
-    {"registry", {"servers service 1", "front registry 1 >servers", "clients service-client 1 >front active=off"}},
+    {"proxy",
+     {"servers service 1", "front proxy 1 >servers", "clients service-client 1 >front active=off"}},
+    {"registry",
+     {"servers service 1", "front registry 1 >servers",
+      "clients service-client 1 >front active=off"}},
     {"shards", {"servers shard 2", kOneShard, "clients service-client 1 >servers active=off"}},
-    {"users of shards", {"servers shard 2", kOneShard, "clients users 1 >servers active=off call.route=table"}},
+    {"users of shards",
+     {"servers shard 2", kOneShard, "clients users 1 >servers active=off call.route=table"}},
     {"ranges", {"servers ranges 3 ranges=1", "clients service-client 1 >servers active=off"}},
     {"quorum-store", {"servers quorum-store 3", "clients service-client 1 >servers active=off"}},
     {"cache alone", {"front cache 1 ttl=1h lock=off", "clients users 1 >front active=off"}},
     {"read-through",
-     {"servers service 1", "front cache 1 >servers mode=read_through ttl=1h", "clients users 1 >front active=off"}},
+     {"servers service 1", "front cache 1 >servers mode=read_through ttl=1h",
+      "clients users 1 >front active=off"}},
     {"write-through",
-     {"servers service 1", "front cache 1 >servers mode=write_through ttl=1h", "clients users 1 >front active=off"}},
+     {"servers service 1", "front cache 1 >servers mode=write_through ttl=1h",
+      "clients users 1 >front active=off"}},
     {"write-through to Raft",
-     {"servers quorum-store 3", "front cache 1 >servers mode=write_through ttl=1h store.route=table",
+     {"servers quorum-store 3",
+      "front cache 1 >servers mode=write_through ttl=1h store.route=table",
       "clients users 1 >front active=off"}},
     {"write-back",
-     {"servers service 1", "front cache 1 >servers mode=write_back ttl=1h", "clients users 1 >front active=off"},
+     {"servers service 1", "front cache 1 >servers mode=write_back ttl=1h",
+      "clients users 1 >front active=off"},
      {"txn"}},
     {"cache-aside",
-     {"servers service 1", "memory cache 1 ttl=1h", "front service 1 >memory >servers", "clients users 1 >front active=off"}},
+     {"servers service 1", "memory cache 1 ttl=1h", "front service 1 >memory >servers",
+      "clients users 1 >front active=off"}},
     {"cache-aside with updates",
-     {"servers quorum-store 3", "memory cache 1 ttl=1h", "front service 1 >memory >servers on_write=update store.route=table",
+     {"servers quorum-store 3", "memory cache 1 ttl=1h",
+      "front service 1 >memory >servers on_write=update store.route=table",
       "clients users 1 >front active=off"}},
 };
 
 // The result of the operation; `failed` also if the client does not accept it.
 std::string result_of(Scenario& system, const std::string& operation) {
   try {
-    system.run("tell C1 " + operation + "; wait 200ms");
-  } catch (const world::BadCommand&) { return "failed"; }
+    system.run("send C1 " + operation + "; wait 200ms");
+  } catch (const world::BadCommand&) {
+    return "failed";
+  }
   const check::Operation& last = system.facts.history().operations().back();
-  return last.outcome == core::Outcome::ok ? last.result.value_or("") : std::string(core::name_of(last.outcome));
+  return last.outcome == core::Outcome::ok ? last.result.value_or("")
+                                           : std::string(core::name_of(last.outcome));
 }
 
 using Dialogue = std::vector<std::pair<std::string, std::string>>;
@@ -66,9 +84,20 @@ const std::pair<std::string, Dialogue> kDialogues[] = {
     {"delete", {{"delete p", ""}, {"get p", ""}}},
     {"append", {{"append l a", ""}, {"get l", "a"}, {"append l b", ""}, {"get l", "ab"}}},
     {"create", {{"create k 1", ""}, {"create k 2", "failed"}, {"get k", "1"}}},
-    {"cas", {{"cas k 1 2", ""}, {"get k", "2"}, {"cas k 1 3", "failed"}, {"get k", "2"}, {"cas none 1 2", "failed"}}},
-    {"add", {{"add c 5", "5"}, {"get c", "5"}, {"add c -2", "3"}, {"get c", "3"}, {"add l 1", "failed"}}},
-    {"insert", {{"insert s y", ""}, {"get s", "y"}, {"insert s x", ""}, {"insert s y", ""}, {"get s", "x y"}}},
+    {"cas",
+     {{"cas k 1 2", ""},
+      {"get k", "2"},
+      {"cas k 1 3", "failed"},
+      {"get k", "2"},
+      {"cas none 1 2", "failed"}}},
+    {"add",
+     {{"add c 5", "5"}, {"get c", "5"}, {"add c -2", "3"}, {"get c", "3"}, {"add l 1", "failed"}}},
+    {"insert",
+     {{"insert s y", ""},
+      {"get s", "y"},
+      {"insert s x", ""},
+      {"insert s y", ""},
+      {"get s", "x y"}}},
     {"txn",
      {{"txn get k put c 7 put l z", R"([[:read "k" "2"] [:write "c" "7"] [:write "l" "z"]])"},
       {"get c", "7"},
@@ -83,9 +112,11 @@ TEST(EveryStore, AnswersEveryOperationThatItHasAndRefusesTheOthers) {
     Scenario system(store.groups);
     system.run("wait 2s");
     for (const auto& [function, dialogue] : kDialogues) {
-      if (store.lacks.contains(function)) EXPECT_EQ(result_of(system, dialogue.front().first), "failed") << function;
+      if (store.lacks.contains(function))
+        EXPECT_EQ(result_of(system, dialogue.front().first), "failed") << function;
       else
-        for (const auto& [operation, result] : dialogue) EXPECT_EQ(result_of(system, operation), result) << operation;
+        for (const auto& [operation, result] : dialogue)
+          EXPECT_EQ(result_of(system, operation), result) << operation;
     }
     EXPECT_TRUE(system.shows("linearizable; no violation"));
   }
@@ -96,11 +127,13 @@ TEST(EveryStore, ThatRunsTransactionsHasTheOperationsAsSteps) {
     SCOPED_TRACE(store);
     Scenario system({"servers " + store, "clients transaction-client 1 >servers active=off"});
     system.run("wait 3s");
-    for (const char* steps : {"put k 1 add c 5 append s x", "expect k 1 put k 2 add c -2 append s y"})
+    for (const char* steps :
+         {"put k 1 add c 5 append s x", "expect k 1 put k 2 add c -2 append s y"})
       EXPECT_NE(result_of(system, std::string("txn ") + steps), "failed");
     EXPECT_EQ(result_of(system, "txn expect k 1 put k 3"), "failed");
     const std::string found = result_of(system, "txn get k get c list s");
-    for (const char* part : {R"(:is "2")", R"(:is "3")", R"(["x" "y"])"}) EXPECT_NE(found.find(part), found.npos) << found;
+    for (const char* part : {R"(:is "2")", R"(:is "3")", R"(["x" "y"])"})
+      EXPECT_NE(found.find(part), found.npos) << found;
     EXPECT_TRUE(system.shows("strict-serializable; no violation"));
   }
 }
@@ -108,60 +141,73 @@ TEST(EveryStore, ThatRunsTransactionsHasTheOperationsAsSteps) {
 // How many operations of this function succeeded.
 std::ptrdiff_t succeeded(const Scenario& system, core::Function function) {
   const auto& all = system.facts.history().operations();
-  return std::count_if(all.begin(), all.end(),
-                       [&](const auto& o) { return o.function == function && o.outcome == core::Outcome::ok; });
+  return std::count_if(all.begin(), all.end(), [&](const auto& o) {
+    return o.function == function && o.outcome == core::Outcome::ok;
+  });
 }
 
-void expect_linearizable_under(Scenario system, const std::string& faults, const std::vector<core::Function>& functions) {
+void expect_linearizable_under(Scenario system, const std::string& faults,
+                               const std::vector<core::Function>& functions) {
   system.run("wait 1500ms; duplicate all 10%; loss all 5%; jitter all 5ms; wait 1s;" + faults +
              "; wait 1s; loss all off; wait 1s");
-  for (const core::Function function : functions) EXPECT_GT(succeeded(system, function), 3) << core::name_of(function);
+  for (const core::Function function : functions)
+    EXPECT_GT(succeeded(system, function), 3) << core::name_of(function);
   EXPECT_TRUE(system.shows("linearizable; no violation"));
 }
 
-const std::vector<core::Function> kRichFunctions{core::Function::cas, core::Function::add, core::Function::insert,
-                                                 core::Function::txn};
+const std::vector<core::Function> kRichFunctions{core::Function::cas, core::Function::add,
+                                                 core::Function::insert, core::Function::txn};
 const std::string kRetryingUsers =
-    "users users 2 >front rate=0 sessions=2 think=10ms keys.count=2 mix.reads=0.3 mix.cas=0.6 mix.counters=0.2 mix.sets=0.2 "
-    "mix.transactions=0.2 patience=3s call.timeout=60ms call.retry.attempts=30 call.retry.base=5ms call.retry.cap=50ms ";
+    "users users 2 >front rate=0 sessions=2 think=10ms keys.count=2 mix.reads=0.3 mix.cas=0.6 "
+    "mix.counters=0.2 mix.sets=0.2 "
+    "mix.transactions=0.2 deadline=3s call.timeout=60ms call.retry.attempts=30 call.retry.base=5ms "
+    "call.retry.cap=50ms ";
 const std::string kRichLoad =
-    " sessions=2 think=10ms keys=2 reads=0.3 cas=0.5 counters=0.2 sets=0.2 transactions=0.2 timeout=50ms";
+    " sessions=2 think=10ms keys=2 reads=0.3 cas=0.5 counters=0.2 sets=0.2 transactions=0.2 "
+    "timeout=50ms";
 
 TEST(RichOperations, StayLinearizableOnAServiceAndThroughCaches) {
-  expect_linearizable_under(Scenario({"front service 1 time=1ms", kRetryingUsers}), "pause front; wait 200ms; resume front",
-                            kRichFunctions);
+  expect_linearizable_under(Scenario({"front service 1 time=1ms", kRetryingUsers}),
+                            "pause front; wait 200ms; resume front", kRichFunctions);
   for (const std::string mode : {"read_through", "write_through", "write_back"}) {
     SCOPED_TRACE(mode);
     const std::string cache =
-        "front cache 1 >store ttl=1h store.timeout=20ms store.retry.attempts=30 store.retry.cap=10ms store.retry.base=1ms mode=" +
+        "front cache 1 >store ttl=1h store.timeout=20ms store.retry.attempts=30 "
+        "store.retry.cap=10ms store.retry.base=1ms mode=" +
         mode;
-    expect_linearizable_under(Scenario({"store service 1 time=1ms", cache, kRetryingUsers}), "tell F1 clear",
-                              mode == "write_back"
-                                  ? std::vector<core::Function>{core::Function::cas, core::Function::add, core::Function::insert}
-                                  : kRichFunctions);
+    expect_linearizable_under(
+        Scenario({"store service 1 time=1ms", cache, kRetryingUsers}), "send F1 clear",
+        mode == "write_back" ? std::vector<core::Function>{core::Function::cas, core::Function::add,
+                                                           core::Function::insert}
+                             : kRichFunctions);
   }
 }
 
 TEST(RichOperations, StayLinearizableWhileShardsMoveAndSplit) {
   const std::string placement = "placement placement 1 >front order=key active=off";
   const std::string faults =
-      "tell P1 move 1 F2; wait 500ms; disk F2 torn; wait 200ms; restart F2; wait 500ms; tell P1 split 1 at k1";
-  expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement, kRetryingUsers + "call.route=table"}), faults,
-                            kRichFunctions);
+      "send P1 move 1 F2; wait 500ms; disk F2 torn; wait 200ms; restart F2; wait 500ms; send P1 "
+      "split 1 at k1";
   expect_linearizable_under(
-      Scenario({"front shard 2 time=1ms", placement, "clients service-client 1 >front give_up=500ms" + kRichLoad}), faults,
+      Scenario({"front shard 2 time=1ms", placement, kRetryingUsers + "call.route=table"}), faults,
       kRichFunctions);
+  expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement,
+                                      "clients service-client 1 >front give_up=500ms" + kRichLoad}),
+                            faults, kRichFunctions);
 }
 
 TEST(RichOperations, StayLinearizableOnRaftRangesAndOnACoordinationService) {
-  expect_linearizable_under(Scenario({"front quorum-store 3 time=1ms", kRetryingUsers + "call.route=table"}),
-                            "crash leader; wait 1s; restart all", kRichFunctions);
-  expect_linearizable_under(Scenario({"front coordination 3", "clients coordination-client 2 >front" + kRichLoad}),
-                            "crash leader; wait 1s; restart all", kRichFunctions);
+  expect_linearizable_under(
+      Scenario({"front quorum-store 3 time=1ms", kRetryingUsers + "call.route=table"}),
+      "crash leader; wait 1s; restart all", kRichFunctions);
+  expect_linearizable_under(
+      Scenario({"front coordination 3", "clients coordination-client 2 >front" + kRichLoad}),
+      "crash leader; wait 1s; restart all", kRichFunctions);
 }
 
 TEST(RichOperations, TheCheckerCatchesACounterThatARetryIncrementsTwice) {
-  Scenario system({"front service 1 time=1ms idempotent=off", kRetryingUsers + "mix.counters=1 mix.transactions=0"});
+  Scenario system({"front service 1 time=1ms idempotent=off",
+                   kRetryingUsers + "mix.counters=1 mix.transactions=0"});
   EXPECT_TRUE(system.run("loss all 10%; wait 1s").shows("not linearizable"));
 }
 
@@ -169,17 +215,21 @@ TEST(PathTransactions, ThatSpanShardsOrRangesFailAndWriteNothing) {
   const std::string client = "clients service-client 1 >servers active=off";
   const auto expect_refusal = [](Scenario system) {
     system.run("wait 2s");
-    EXPECT_EQ(result_of(system, "txn put a 1 put b 1 put k0 1 put k5 1 put k9 1 put z 1"), "failed");
+    EXPECT_EQ(result_of(system, "txn put a 1 put b 1 put k0 1 put k5 1 put k9 1 put z 1"),
+              "failed");
     EXPECT_TRUE(system.shows("gained(client_failed_total) == 1"));
-    for (const std::string key : {"a", "b", "k0", "k5", "k9", "z"}) EXPECT_EQ(result_of(system, "get " + key), "");
+    for (const std::string key : {"a", "b", "k0", "k5", "k9", "z"})
+      EXPECT_EQ(result_of(system, "get " + key), "");
     EXPECT_TRUE(system.shows("linearizable"));
   };
-  expect_refusal(Scenario({"servers shard 2", "placement placement 1 >servers order=hash shards=16", client}));
+  expect_refusal(
+      Scenario({"servers shard 2", "placement placement 1 >servers order=hash shards=16", client}));
   expect_refusal(Scenario({"servers ranges 3", client}));
 }
 
 TEST(PathTransactions, OnAShardSurviveATornWriteWholeOrNotAtAll) {
-  Scenario system({"servers shard 1", kOneShard, "clients service-client 1 >servers active=off give_up=100ms"});
+  Scenario system(
+      {"servers shard 1", kOneShard, "clients service-client 1 >servers active=off give_up=100ms"});
   EXPECT_EQ(result_of(system.run("wait 1s; disk S1 torn"), "txn put a 1 put b 1"), "unknown");
   system.run("restart S1; wait 1s");
   const std::string a = result_of(system, "get a");
@@ -187,8 +237,8 @@ TEST(PathTransactions, OnAShardSurviveATornWriteWholeOrNotAtAll) {
 }
 
 TEST(PathTransactions, ReachAShardsReadReplicas) {
-  Scenario system(
-      {"servers shard 2", kOneShard + " replicas=1", "clients users 1 >servers active=off call.route=table call.read_from=any"});
+  Scenario system({"servers shard 2", kOneShard + " replicas=1",
+                   "clients users 1 >servers active=off call.route=table call.read_from=any"});
   result_of(system.run("wait 3s"), "txn put a 1 put b 2");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(result_of(system, "get a"), "1");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(result_of(system, "get b"), "2");
@@ -198,7 +248,7 @@ TEST(PathTransactions, ReachAShardsReadReplicas) {
 
 TEST(CompareAndSwap, ThatIsRejectedHasFailedButSaysNothingAboutTheValue) {
   Scenario system({"servers service 1", "clients users 1 >servers active=off"});
-  system.run("tell C1 put k 1; wait 200ms; set servers errors=1");
+  system.run("send C1 put k 1; wait 200ms; set servers errors=1");
   EXPECT_EQ(result_of(system, "cas k 1 2"), "failed");
   EXPECT_EQ(result_of(system, "create other 2"), "failed");
   EXPECT_TRUE(system.shows("linearizable"));
@@ -209,14 +259,18 @@ TEST(CompareAndSwap, ThatFailsDropsTheStaleValueFromCaches) {
   const std::string store = "store service 1", writer = "writers users 1 >store active=off",
                     client = "clients users 1 >front active=off";
   const auto expect_dropped = [](Scenario system) {
-    system.run("tell W1 put k 1; wait 200ms; tell C1 get k; wait 200ms; tell W1 put k 2; wait 200ms");
+    system.run(
+        "send W1 put k 1; wait 200ms; send C1 get k; wait 200ms; send W1 put k 2; wait 200ms");
     EXPECT_EQ(result_of(system, "get k"), "1");
     EXPECT_EQ(result_of(system, "cas k 1 3"), "failed");
     EXPECT_EQ(result_of(system, "get k"), "2");
   };
-  expect_dropped(Scenario({store, writer, "front cache 1 >store mode=read_through ttl=1h", client}));
-  expect_dropped(Scenario({store, writer, "memory cache 1 ttl=1h", "front service 1 >memory >store", client}));
-  expect_dropped(Scenario({store, writer, "front proxy 1 >store", client + " own.on=on own.ttl=1h"}));
+  expect_dropped(
+      Scenario({store, writer, "front cache 1 >store mode=read_through ttl=1h", client}));
+  expect_dropped(
+      Scenario({store, writer, "memory cache 1 ttl=1h", "front service 1 >memory >store", client}));
+  expect_dropped(
+      Scenario({store, writer, "front proxy 1 >store", client + " own.on=on own.ttl=1h"}));
 }
 
 }  // namespace

@@ -5,39 +5,49 @@
 namespace {
 
 Scenario two_subscribers(const std::string& broker, const std::string& archive) {
-  return Scenario({"broker topic-broker 1 expiry=500ms " + broker, "publisher topic-client 1 >broker rate=50 subscribe=off",
-                   "dashboard topic-client 1 >broker rate=0", "archive topic-client 1 >broker rate=0 prefetch=2 " + archive});
+  return Scenario({"broker topic-broker 1 expiry=500ms " + broker,
+                   "publisher topic-client 1 >broker rate=50 subscribe=off",
+                   "dashboard topic-client 1 >broker rate=0",
+                   "archive topic-client 1 >broker rate=0 prefetch=2 " + archive});
 }
 
 TEST(PubSub, FiltersMatchAsInSection47OfMqtt) {
-  for (const char* filter : {"a/b", "a/+", "+/+", "#", "a/#", "a/b/#"}) EXPECT_TRUE(pubsub::matches(filter, "a/b")) << filter;
+  for (const char* filter : {"a/b", "a/+", "+/+", "#", "a/#", "a/b/#"})
+    EXPECT_TRUE(pubsub::topic_matches(filter, "a/b")) << filter;
   for (const char* filter : {"a", "+", "a/b/+", "a/bc", "b/#", "/a/b", ""})
-    EXPECT_FALSE(pubsub::matches(filter, "a/b")) << filter;
-  EXPECT_TRUE(pubsub::matches("a/+", "a/"));
-  EXPECT_FALSE(pubsub::matches("#", "$SYS/load"));
+    EXPECT_FALSE(pubsub::topic_matches(filter, "a/b")) << filter;
+  EXPECT_TRUE(pubsub::topic_matches("a/+", "a/"));
+  EXPECT_FALSE(pubsub::topic_matches("#", "$SYS/load"));
 }
 
 TEST(PubSub, ASubscriberGetsOnlyItsTopics) {
   auto s = two_subscribers("", "filter=weather");
   EXPECT_TRUE(
-      s.run("wait 1s").shows("pubsub_received_total of D1 > 20; sum(pubsub_received_total) == pubsub_received_total of D1"));
+      s.run("wait 1s").shows("pubsub_received_total of D1 > 20; sum(pubsub_received_total) == "
+                             "pubsub_received_total of D1"));
   s.run("set dashboard.filter=weather; wait 100ms");
-  EXPECT_TRUE(s.run("wait 1s").shows("gained(pubsub_received_total) == 0; gained(pubsub_publishes_total) > 20"));
+  EXPECT_TRUE(s.run("wait 1s").shows(
+      "gained(pubsub_received_total) == 0; gained(pubsub_publishes_total) > 20"));
 }
 
 TEST(PubSub, OnlyADurableSubscriptionSurvivesAbsenceAndRestart) {
   for (const std::string meanwhile : {"wait 1s", "wait 200ms; crash B1; restart B1"}) {
     const std::string script = "wait 1s; crash A1; " + meanwhile + "; restart A1; wait 2s";
-    EXPECT_TRUE(two_subscribers("", "durable=on").run(script).shows("lossless; pubsub_received_total of A1 > 50"));
-    EXPECT_TRUE(two_subscribers("", "durable=off").run(script).shows("not lossless; heard /not durable/; no violation"));
+    EXPECT_TRUE(two_subscribers("", "durable=on")
+                    .run(script)
+                    .shows("lossless; pubsub_received_total of A1 > 50"));
+    EXPECT_TRUE(two_subscribers("", "durable=off")
+                    .run(script)
+                    .shows("not lossless; heard /not durable/; no violation"));
   }
 }
 
 TEST(PubSub, ASlowSubscriberCostsMessagesOrThroughputOrItsSubscription) {
-  for (const auto& [policy, result] : {std::pair{"drop_oldest", "not lossless; pubsub_received_total of D1 > 120"},
-                                       {"block", "lossless; pubsub_received_total of D1 < 35"},
-                                       {"disconnect", "heard /backlog is full/; pubsub_received_total of D1 > 120"}})
-    EXPECT_TRUE(two_subscribers(std::string("room=10 when_full=") + policy, "work=200ms")
+  for (const auto& [policy, result] :
+       {std::pair{"drop_oldest", "not lossless; pubsub_received_total of D1 > 120"},
+        {"block", "lossless; pubsub_received_total of D1 < 35"},
+        {"disconnect", "heard /backlog is full/; pubsub_received_total of D1 > 120"}})
+    EXPECT_TRUE(two_subscribers(std::string("capacity=10 when_full=") + policy, "work=200ms")
                     .run("wait 4s")
                     .shows(std::string(result) + "; max(pubsub_backlog) <= 10; no violation"))
         << policy;
@@ -45,8 +55,10 @@ TEST(PubSub, ASlowSubscriberCostsMessagesOrThroughputOrItsSubscription) {
 
 TEST(PubSub, ASubscriberIsCaughtUpWithoutWhatWasPublishedBeforeItSubscribed) {
   auto s = two_subscribers("", "subscribe=off");
-  EXPECT_TRUE(s.run("wait 1s; set archive.subscribe=on; wait 1s; mark quiet; wait 100ms").shows("caught-up"));
-  EXPECT_TRUE(s.run("crash A1; wait 300ms; mark quiet; wait 100ms").shows("not caught-up; lossless"));
+  EXPECT_TRUE(s.run("wait 1s; set archive.subscribe=on; wait 1s; mark quiet; wait 100ms")
+                  .shows("caught-up"));
+  EXPECT_TRUE(
+      s.run("crash A1; wait 300ms; mark quiet; wait 100ms").shows("not caught-up; lossless"));
 }
 
 TEST(PubSub, RetriesArePublishedOnce) {

@@ -21,7 +21,7 @@ world::System system_of(std::initializer_list<std::string> groups) {
     }
   }
   guide::apply_settings(system, settings);
-  EXPECT_EQ(world::misfit(system, catalog::kinds()), "");
+  EXPECT_EQ(world::connection_error(system, catalog::kinds()), "");
   return system;
 }
 
@@ -49,10 +49,12 @@ template <class World>
 testing::AssertionResult ScenarioIn<World>::shows(const std::string& conditions) const {
   std::istringstream all(conditions);
   std::string unmet;
-  for (std::string one; std::getline(all >> std::ws, one, ';');)
-    if (const guide::State state = guide::evaluate(guide::read_condition(one, 1), facts); !state.holds)
-      unmet += one + " (now " + state.now + ") ";
-  return unmet.empty() ? testing::AssertionSuccess() : testing::AssertionFailure() << unmet << facts.violation();
+  for (std::string item; std::getline(all >> std::ws, item, ';');)
+    if (const guide::State state = guide::evaluate(guide::parse_condition_line(item, 1), facts);
+        !state.holds)
+      unmet += item + " (now " + state.now + ") ";
+  return unmet.empty() ? testing::AssertionSuccess()
+                       : testing::AssertionFailure() << unmet << facts.violation();
 }
 
 template <class World>
@@ -64,7 +66,8 @@ testing::AssertionResult ScenarioIn<World>::reaches(const std::string& condition
 
 template <class World>
 double ScenarioIn<World>::value(const std::string& term) const {
-  return guide::measure(guide::read_condition(term + " == 0", 1).left, facts).value();
+  return guide::evaluate_operand(guide::parse_condition_line(term + " == 0", 1).left, facts)
+      .value();
 }
 
 template <class World>

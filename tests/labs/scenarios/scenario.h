@@ -1,10 +1,11 @@
-// A system that a test drives in the language of labs: scripts of commands, and conditions on what happened.
+// A system that a test drives in the language of labs: scripts of commands, and conditions on what
+// happened.
 #pragma once
 #include <gtest/gtest.h>
 
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/core/picture.h"
 
 template <class World>
@@ -13,7 +14,8 @@ class ScenarioIn {
   // Each group is `NAME KIND COUNT [>GROUP ..] [SETTING=VALUE ..]`. Links take 1 ms.
   explicit ScenarioIn(std::initializer_list<std::string> groups, std::uint64_t seed = 1);
 
-  // Commands and waits, separated by semicolons. Conditions that count from the start of a step count from here.
+  // Commands and waits, separated by semicolons. Conditions that count from the start of a step
+  // count from here.
   ScenarioIn& run(std::string script);
   // Conditions (labs/guide/condition.h), separated by semicolons.
   testing::AssertionResult shows(const std::string& conditions) const;
@@ -23,7 +25,7 @@ class ScenarioIn {
   core::Picture picture(const std::string& node) const;
 
   World world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 using Scenario = ScenarioIn<world::SimulatedWorld>;
 using LoopbackScenario = ScenarioIn<world::LoopbackWorld>;

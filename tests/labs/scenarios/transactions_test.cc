@@ -3,18 +3,21 @@
 
 namespace {
 
-const std::string kBank = "databases database 3 control=locking accounts=6 ask_again=20ms pause=1ms";
+const std::string kBank = "databases database 3 control=locking accounts=6 resend=20ms pause=1ms";
 const std::string kTellers = "clients transaction-client 3 >databases active=off timeout=50ms";
 
-// Two transfers that conflict, and a fault at every millisecond of them, on the coordinator and on a participant.
+// Two transfers that conflict, and a fault at every millisecond of them, on the coordinator and on
+// a participant.
 TEST(Acid, HoldsThroughACrashATornWriteOrAFullDiskAtEveryStep) {
-  for (const std::string fault : {"crash D1", "crash D2", "disk D1 torn", "disk D2 torn", "disk D1 full", "disk D2 full"}) {
+  for (const std::string fault :
+       {"crash D1", "crash D2", "disk D1 torn", "disk D2 torn", "disk D1 full", "disk D2 full"}) {
     std::uint64_t crashes = 0;
     for (int ms = 0; ms < 25; ++ms) {
       SCOPED_TRACE(fault + " after " + std::to_string(ms) + " ms");
       Scenario bank({kBank, kTellers});
       bank.run(
-          "disk databases slow 1ms; tell C1 txn get a1 require 60 add a1 -60 add a2 60; tell C2 txn get a1 require 60 add a1 -60 "
+          "disk databases slow 1ms; send C1 txn get a1 require 60 add a1 -60 add a2 60; send C2 "
+          "txn get a1 require 60 add a1 -60 "
           "add a2 60; wait " +
           std::to_string(ms) + "ms;" + fault + "; wait 100ms; disk all ok");
       if (bank.facts.crashes > 0) bank.world.apply("restart all");
@@ -22,7 +25,8 @@ TEST(Acid, HoldsThroughACrashATornWriteOrAFullDiskAtEveryStep) {
       crashes += bank.facts.crashes;
       EXPECT_TRUE(bank.shows("ops ok == 1; ops failed == 1")) << "consistent: a1 is not overdrawn";
       EXPECT_TRUE(bank.shows("sum(database_accounts_sum) == 600; no violation")) << "atomic";
-      bank.run("crash databases; restart databases; tell C3 txn expect a1 40 expect a2 160; wait 1s");
+      bank.run(
+          "crash databases; restart databases; send C3 txn expect a1 40 expect a2 160; wait 1s");
       EXPECT_TRUE(bank.shows("ops ok == 1")) << "durable";
       EXPECT_TRUE(bank.shows("strict-serializable")) << "isolated";
     }
@@ -32,21 +36,24 @@ TEST(Acid, HoldsThroughACrashATornWriteOrAFullDiskAtEveryStep) {
 
 TEST(Acid, ADiskThatLosesSyncsBreaksDurabilityAndIsCaught) {
   Scenario bank({kBank, kTellers});
-  EXPECT_TRUE(bank.run("disk D2 lossy; tell C1 txn add a1 -60 add a2 60; wait 1s; crash D2; restart D2; wait 1s")
+  EXPECT_TRUE(bank.run("disk D2 lossy; send C1 txn add a1 -60 add a2 60; wait 1s; crash D2; "
+                       "restart D2; wait 1s")
                   .shows("ops ok == 1; violation /Durability/"));
 }
 
-// The disk starts losing syncs at each millisecond of a transfer in turn. The checks report whatever the crash then loses.
+// The disk starts losing syncs at each millisecond of a transfer in turn. The checks report
+// whatever the crash then loses.
 TEST(Acid, LostSyncsAtEveryStepAreHarmlessOrCaught) {
   for (const std::string node : {"D1", "D2"}) {
     int caught = 0, harmless = 0;
     for (int ms = 0; ms < 25; ++ms) {
       SCOPED_TRACE(node + " after " + std::to_string(ms) + " ms");
       Scenario bank({kBank, kTellers});
-      bank.run("disk databases slow 1ms; tell C1 txn add a1 -60 add a2 60; wait " + std::to_string(ms) + "ms; disk " + node +
-               " lossy; wait 200ms; crash " + node + "; disk all ok; restart " + node + "; wait 1s");
+      bank.run("disk databases slow 1ms; send C1 txn add a1 -60 add a2 60; wait " +
+               std::to_string(ms) + "ms; disk " + node + " lossy; wait 200ms; crash " + node +
+               "; disk all ok; restart " + node + "; wait 1s");
       EXPECT_TRUE(bank.shows("ops ok == 1"));
-      bank.run("tell C3 txn expect a1 40 expect a2 160; wait 1s");
+      bank.run("send C3 txn expect a1 40 expect a2 160; wait 1s");
       const bool intact = bank.shows("ops ok == 1");
       EXPECT_TRUE(bank.shows(intact ? "no violation" : "violation /Durability/"));
       ++(intact ? harmless : caught);
@@ -57,19 +64,24 @@ TEST(Acid, LostSyncsAtEveryStepAreHarmlessOrCaught) {
 }
 
 TEST(Phantoms, TwoScansOfARunningDatabaseMissEachOthersKeysUnlessItIsSerializable) {
-  const std::string both = "tell C1 txn scan x at 20ms put x1 1; tell C2 txn scan x at 20ms put x2 1; wait 1s";
+  const std::string both =
+      "send C1 txn scan x at 20ms put x1 1; send C2 txn scan x at 20ms put x2 1; wait 1s";
   EXPECT_TRUE(Scenario({"databases database 1 isolation=snapshot", kTellers})
                   .run(both)
                   .shows("ops ok == 2; snapshot-isolation; not serializable"));
-  EXPECT_TRUE(Scenario({"databases database 1", kTellers}).run(both).shows("ops ok == 2; strict-serializable"));
+  EXPECT_TRUE(Scenario({"databases database 1", kTellers})
+                  .run(both)
+                  .shows("ops ok == 2; strict-serializable"));
 }
 
 TEST(Versions, ADatabaseShowsThemInChainsAndWhoHoldsThemBack) {
-  Scenario bank({"databases database 1 accounts=2 patience=1m collect=50ms", kTellers});
-  bank.run("tell C1 txn get a2 at 1s; wait 50ms; tell C2 txn add a1 -5; wait 50ms; tell C2 txn add a1 -5; wait 200ms");
+  Scenario bank({"databases database 1 accounts=2 attempt_timeout=1m gc_interval=50ms", kTellers});
+  bank.run(
+      "send C1 txn get a2 at 1s; wait 50ms; send C2 txn add a1 -5; wait 50ms; send C2 txn add a1 "
+      "-5; wait 200ms");
   const auto chain = [&] { return bank.picture("D1").keys.value().newest.at(0).values.at(0).text; };
   EXPECT_EQ(chain(), "90 \u2190 95 \u2190 100");
-  const core::Strip commits = bank.picture("D1").strips.at(0);
+  const core::LogOverview commits = bank.picture("D1").strips.at(0);
   EXPECT_EQ(commits.end - commits.cursors.at(0).at, 2u);
   bank.run("wait 1s");
   EXPECT_EQ(chain(), "90");
@@ -77,75 +89,98 @@ TEST(Versions, ADatabaseShowsThemInChainsAndWhoHoldsThemBack) {
 }
 
 TEST(Sagas, AServiceShowsHowFarItsSagasHaveComeAndWhatTheyLock) {
-  Scenario bank({"services saga 3 pause=100ms patience=10s", "clients transaction-client 1 >services active=off"});
-  bank.run("tell C1 txn add a1 50 add a2 20 add a3 -500; wait 150ms");
-  const core::Strip forward = bank.picture("S1").strips.at(0);
-  EXPECT_EQ(std::pair(forward.readable, forward.end), (std::pair<std::uint64_t, std::uint64_t>(2, 3)));
-  EXPECT_EQ(bank.picture("S2").locks, (std::vector<core::Lock>{{"a2", {forward.name}, {}}}));
+  Scenario bank({"services saga 3 pause=100ms step_timeout=10s",
+                 "clients transaction-client 1 >services active=off"});
+  bank.run("send C1 txn add a1 50 add a2 20 add a3 -500; wait 150ms");
+  const core::LogOverview forward = bank.picture("S1").strips.at(0);
+  EXPECT_EQ(std::pair(forward.readable, forward.end),
+            (std::pair<std::uint64_t, std::uint64_t>(2, 3)));
+  EXPECT_EQ(bank.picture("S2").locks, (std::vector<core::LockRow>{{"a2", {forward.name}, {}}}));
   EXPECT_EQ(bank.run("wait 100ms").picture("S1").strips.at(0).name, "undo " + forward.name);
   bank.run("wait 2s");
   EXPECT_TRUE(bank.picture("S1").strips.empty() && bank.picture("S2").locks.empty());
 }
 
 TEST(Deadlocks, AProbeFindsACycleOverThreeDatabasesAndAbortsOneMember) {
-  Scenario bank({kBank + " patience=1m deadlocks=ignore", kTellers});
-  bank.run("tell C1 txn add a1 1 add a2 1; tell C2 txn add a2 1 add a3 1; tell C3 txn add a3 1 add a1 1; wait 1s");
+  Scenario bank({kBank + " attempt_timeout=1m deadlocks=ignore", kTellers});
+  bank.run(
+      "send C1 txn add a1 1 add a2 1; send C2 txn add a2 1 add a3 1; send C3 txn add a3 1 add a1 "
+      "1; wait 1s");
   EXPECT_TRUE(bank.shows("ops ok == 0; sum(database_lock_waiting) == 3"));
   EXPECT_EQ(bank.picture("D1").waits.size(), 1u) << "no database sees the cycle";
   EXPECT_TRUE(bank.run("set databases.deadlocks=detect; wait 1s")
-                  .shows("ops ok == 3; gained(database_deadlocks_total) == 1; gained(database_aborts_total) == 1"));
+                  .shows("ops ok == 3; gained(database_deadlocks_total) == 1; "
+                         "gained(database_aborts_total) == 1"));
 }
 
 TEST(Deadlocks, ALongWaitWithoutACycleAbortsNothing) {
   Scenario bank({kBank, kTellers});
   bank.run(
-      "tell C1 txn add a1 1 at 500ms; wait 5ms; tell C2 txn add a2 1 add a1 1; wait 5ms; tell C3 txn add a3 1 add a2 1; wait 1s");
+      "send C1 txn add a1 1 at 500ms; wait 5ms; send C2 txn add a2 1 add a1 1; wait 5ms; send C3 "
+      "txn add a3 1 add a2 1; wait 1s");
   EXPECT_TRUE(bank.shows("sent(Probe) > 10; ops ok == 3; gained(database_aborts_total) == 0"));
 }
 
 TEST(Starvation, ReadersKeepAWriterOutUntilQueuesAreFair) {
-  Scenario bank({"databases database 1 control=locking fair_queues=off patience=1m pause=5ms",
-                 "clients transaction-client 1 >databases transfers=0 audits=1 rate=200 sessions=30"});
-  EXPECT_TRUE(bank.run("wait 100ms; tell C1 txn add a1 7; wait 1s").shows("sum(database_accounts_sum) == 1000"));
-  EXPECT_TRUE(bank.run("set databases.fair_queues=on; wait 100ms").shows("sum(database_accounts_sum) == 1007"));
+  Scenario bank(
+      {"databases database 1 control=locking fair_queues=off attempt_timeout=1m pause=5ms",
+       "clients transaction-client 1 >databases transfers=0 audits=1 rate=200 sessions=30"});
+  EXPECT_TRUE(bank.run("wait 100ms; send C1 txn add a1 7; wait 1s")
+                  .shows("sum(database_accounts_sum) == 1000"));
+  EXPECT_TRUE(bank.run("set databases.fair_queues=on; wait 100ms")
+                  .shows("sum(database_accounts_sum) == 1007"));
 }
 
 struct Table : Scenario {
   explicit Table(const std::string& index)
-      : Scenario({"shards table 4 rows=400 index=" + index, "clients table-client 1 >shards active=off reads=0 think=10ms"}) {
+      : Scenario({"shards table 4 rows=400 index=" + index,
+                  "clients table-client 1 >shards active=off reads=0 think=10ms"}) {
     run("wait 500ms");
   }
 };
 
 TEST(Indexes, AllFindTheSameRowsAtDifferentCosts) {
-  const std::string find = "tell C1 find v3; wait 100ms";
-  EXPECT_TRUE(Table("none").run(find).shows("heard /found 20 rows/; sent(Search) == 4; gained(index_reads_total) == 400"));
-  EXPECT_TRUE(Table("local").run(find).shows("heard /found 20 rows/; sent(Search) == 4; gained(index_reads_total) < 40"));
-  EXPECT_TRUE(Table("global").run(find).shows("heard /found 20 rows/; sent(Search) == 0; gained(index_reads_total) < 26"));
+  const std::string find = "send C1 find v3; wait 100ms";
+  EXPECT_TRUE(Table("none").run(find).shows(
+      "heard /found 20 rows/; sent(Search) == 4; gained(index_reads_total) == 400"));
+  EXPECT_TRUE(Table("local").run(find).shows(
+      "heard /found 20 rows/; sent(Search) == 4; gained(index_reads_total) < 40"));
+  EXPECT_TRUE(Table("global").run(find).shows(
+      "heard /found 20 rows/; sent(Search) == 0; gained(index_reads_total) < 26"));
 }
 
 TEST(Indexes, AWritePaysForWhatAFindSaves) {
-  const std::string put = "tell C1 put r1 v3; wait 500ms";
-  EXPECT_TRUE(Table("none").run(put).shows("gained(index_entries_written_total) == 0; p50(index_write_ms) == 2"));
-  EXPECT_TRUE(Table("local").run(put).shows("gained(index_entries_written_total) == 2; p50(index_write_ms) == 2"));
-  EXPECT_TRUE(Table("global").run(put).shows("gained(index_entries_written_total) == 4; p50(index_write_ms) == 4"));
-  EXPECT_TRUE(Table("global-async").run(put).shows("gained(index_entries_written_total) == 2; p50(index_write_ms) == 2"));
+  const std::string put = "send C1 put r1 v3; wait 500ms";
+  EXPECT_TRUE(Table("none").run(put).shows(
+      "gained(index_entries_written_total) == 0; p50(index_write_ms) == 2"));
+  EXPECT_TRUE(Table("local").run(put).shows(
+      "gained(index_entries_written_total) == 2; p50(index_write_ms) == 2"));
+  EXPECT_TRUE(Table("global").run(put).shows(
+      "gained(index_entries_written_total) == 4; p50(index_write_ms) == 4"));
+  EXPECT_TRUE(Table("global-async")
+                  .run(put)
+                  .shows("gained(index_entries_written_total) == 2; p50(index_write_ms) == 2"));
 }
 
 TEST(Indexes, OnlyAnAsynchronousOneMissesAcknowledgedWrites) {
   const std::string load = "jitter shards <-> shards 20ms; set clients.active=on; wait 2s";
   for (const char* index : {"local", "global"})
-    EXPECT_TRUE(Table(index).run(load).shows("ops ok > 20; gained(index_missed_total) == 0; no violation")) << index;
-  EXPECT_TRUE(Table("global-async").run(load).shows("gained(index_missed_total) > 20; no violation"));
+    EXPECT_TRUE(
+        Table(index).run(load).shows("ops ok > 20; gained(index_missed_total) == 0; no violation"))
+        << index;
+  EXPECT_TRUE(
+      Table("global-async").run(load).shows("gained(index_missed_total) > 20; no violation"));
 }
 
 TEST(Indexes, ACorruptOneAnswersWronglyUntilItIsFoundAndRebuilt) {
   for (const char* index : {"local", "global"}) {
     Table table(index);
-    EXPECT_TRUE(table.run("tell shards damage; tell C1 find v3; wait 100ms").shows("heard /found/"));
+    EXPECT_TRUE(
+        table.run("send shards damage; send C1 find v3; wait 100ms").shows("heard /found/"));
     EXPECT_FALSE(table.shows("heard /found 20 rows/"));
-    EXPECT_TRUE(table.run("tell shards verify; wait 1ms").shows("sum(index_corrupt_entries) >= 200"));
-    EXPECT_TRUE(table.run("tell shards reindex; tell C1 find v3; wait 100ms")
+    EXPECT_TRUE(
+        table.run("send shards verify; wait 1ms").shows("sum(index_corrupt_entries) >= 200"));
+    EXPECT_TRUE(table.run("send shards reindex; send C1 find v3; wait 100ms")
                     .shows("heard /found 20 rows/; sum(index_corrupt_entries) == 0"));
   }
 }

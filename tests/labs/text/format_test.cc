@@ -42,8 +42,8 @@ TEST(Format, SizesAndSharesHaveTheirUnit) {
   EXPECT_EQ(format_bytes(2'140'000), "2.1 MB");
   EXPECT_EQ(format_percent(0.0025), "0.25 %");
   EXPECT_EQ(format_percent(0.05, 1), "5.0 %");
-  EXPECT_EQ(format_change(0.05), "+5.0 %");
-  EXPECT_EQ(format_change(-0.05), "-5.0 %");
+  EXPECT_EQ(format_percent_change(0.05), "+5.0 %");
+  EXPECT_EQ(format_percent_change(-0.05), "-5.0 %");
 }
 
 TEST(Format, Times) {

@@ -26,7 +26,9 @@ TEST(Strings, TruncateKeepsCharactersWhole) {
   EXPECT_EQ(truncate("Zürich", 3), "Zü\u2026");
 }
 
-TEST(Strings, ReplacementsAreNotSearchedAgain) { EXPECT_EQ(replace_all("a-a", "a", "aa"), "aa-aa"); }
+TEST(Strings, ReplacementsAreNotSearchedAgain) {
+  EXPECT_EQ(replace_all("a-a", "a", "aa"), "aa-aa");
+}
 
 TEST(Strings, SplitKeepsEmptyPartsUnlessAsked) {
   EXPECT_EQ(split<std::string>("a,,b,", ','), (Parts{"a", "", "b", ""}));

@@ -13,12 +13,16 @@ namespace {
 
 Balancer balancer(Policy policy, std::vector<double> weights, double bound = 1.25) {
   Balancer::Settings settings;
-  settings.policy = policy, settings.bound = bound;
+  settings.policy = policy;
+  settings.bound = bound;
   Balancer made(settings);
-  for (std::size_t i = 0; i < weights.size(); ++i) made.join({core::NodeId(i + 1), weights[i]});
+  for (std::size_t i = 0; i < weights.size(); ++i)
+    made.add_backend({core::NodeId(i + 1), weights[i]});
   return made;
 }
-Balancer equals(Policy policy, std::size_t n, double bound = 1.25) { return balancer(policy, std::vector<double>(n, 1), bound); }
+Balancer equals(Policy policy, std::size_t n, double bound = 1.25) {
+  return balancer(policy, std::vector<double>(n, 1), bound);
+}
 
 constexpr Policy kEveryPolicy[] = {Policy::round_robin,
                                    Policy::weighted_round_robin,
@@ -41,11 +45,13 @@ TEST(Balancer, RoundRobinKeepsItsPositionWhenBackendsComeAndGo) {
   EXPECT_EQ(sequence(b, 6), "abcdab");
   b.set_eligible(2, false);
   EXPECT_EQ(sequence(b, 4), "cdac");
-  b.set_eligible(2, true), b.leave(4);
+  b.set_eligible(2, true);
+  b.remove_backend(4);
   EXPECT_EQ(sequence(b, 4), "abca");
 }
 
-// nginx's commit "Upstream: smooth weighted round-robin balancing" (2012): weights 5, 1, 1 give a a b a c a a.
+// nginx's commit "Upstream: smooth weighted round-robin balancing" (2012): weights 5, 1, 1 give a a
+// b a c a a.
 TEST(Balancer, SmoothWeightedRoundRobinSpreadsTheHeavyOneAsNginxSays) {
   Balancer b = balancer(Policy::weighted_round_robin, {5, 1, 1});
   EXPECT_EQ(sequence(b, 14), "aabacaaaabacaa");
@@ -62,7 +68,8 @@ TEST(Balancer, SmoothWeightedRoundRobinIsExactInEveryRunAsLongAsTheSumOfTheWeigh
     for (std::size_t from = 0; from <= 2 * sum; ++from)
       for (std::size_t i = 0; i < weights.size(); ++i)
         ASSERT_EQ(std::count(all.begin() + static_cast<std::ptrdiff_t>(from),
-                             all.begin() + static_cast<std::ptrdiff_t>(from + sum), static_cast<char>('a' + i)),
+                             all.begin() + static_cast<std::ptrdiff_t>(from + sum),
+                             static_cast<char>('a' + i)),
                   weights[i]);
   }
 }
@@ -70,15 +77,17 @@ TEST(Balancer, SmoothWeightedRoundRobinIsExactInEveryRunAsLongAsTheSumOfTheWeigh
 TEST(Balancer, LeastConnectionsPicksTheLowestLoadPerWeightAndTiesTakeTurns) {
   Balancer b = equals(Policy::least_connections, 3);
   EXPECT_EQ(sequence(b, 6), "abcabc");
-  b.begin(1), b.begin(2);
+  b.begin(1);
+  b.begin(2);
   EXPECT_EQ(sequence(b, 2), "cc");
-  b.begin(3), b.begin(3);
+  b.begin(3);
+  b.begin(3);
   EXPECT_EQ(sequence(b, 4), "abab");
   Balancer heavy = balancer(Policy::least_connections, {3, 1});
   core::Rng rng(1);
   for (int i = 0; i < 40; ++i) heavy.begin(heavy.pick(rng, 0));
-  EXPECT_EQ(heavy.open(1), 30u);
-  EXPECT_EQ(heavy.open(2), 10u);
+  EXPECT_EQ(heavy.open_requests(1), 30u);
+  EXPECT_EQ(heavy.open_requests(2), 10u);
 }
 
 std::uint32_t fullest(Balancer b, std::size_t n, std::uint64_t seed) {
@@ -87,18 +96,21 @@ std::uint32_t fullest(Balancer b, std::size_t n, std::uint64_t seed) {
   for (std::size_t ball = 0; ball < n; ++ball) {
     const core::NodeId into = b.pick(rng, 0);
     b.begin(into);
-    most = std::max(most, b.open(into));
+    most = std::max(most, b.open_requests(into));
   }
   return most;
 }
 
-// Mitzenmacher 2001, section 1: with n balls thrown into n bins at random, the fullest has about ln n / ln ln n. With two choices
-// it has ln ln n / ln 2 + O(1), exponentially fewer.
+// Mitzenmacher 2001, section 1: with n balls thrown into n bins at random, the fullest has about ln
+// n / ln ln n. With two choices it has ln ln n / ln 2 + O(1), exponentially fewer.
 TEST(Balancer, TheFullestOfNBinsIsFarLessFullWithTwoChoicesThanAtRandom) {
   for (const std::size_t n : {1000u, 4000u}) {
     const Balancer by_two = equals(Policy::two_choices, n), by_chance = equals(Policy::random, n);
     double two = 0, random = 0;
-    for (std::uint64_t seed = 0; seed < 10; ++seed) two += fullest(by_two, n, seed), random += fullest(by_chance, n, seed);
+    for (std::uint64_t seed = 0; seed < 10; ++seed) {
+      two += fullest(by_two, n, seed);
+      random += fullest(by_chance, n, seed);
+    }
     const double ln = std::log(static_cast<double>(n));
     std::printf("%zu balls: two choices %.1f, random %.1f\n", n, two / 10, random / 10);
     EXPECT_LE(two / 10, std::log(ln) / std::log(2) + 1.5);
@@ -112,13 +124,18 @@ TEST(Balancer, IpHashMovesOnlyClientsWhoseBackendIsGone) {
   core::Rng rng(1);
   std::map<core::NodeId, int> share;
   std::vector<core::NodeId> before;
-  for (std::uint64_t client = 0; client < 10'000; ++client) before.push_back(b.pick(rng, client)), ++share[before.back()];
+  for (std::uint64_t client = 0; client < 10'000; ++client) {
+    before.push_back(b.pick(rng, client));
+    ++share[before.back()];
+  }
   for (const auto& [id, clients] : share) EXPECT_NEAR(clients, 1000, 150) << id;
   b.set_eligible(4, false);
   for (std::uint64_t client = 0; client < 10'000; ++client) {
     const core::NodeId now = b.pick(rng, client);
     EXPECT_NE(now, 4u);
-    if (before[client] != 4) { ASSERT_EQ(now, before[client]); }
+    if (before[client] != 4) {
+      ASSERT_EQ(now, before[client]);
+    }
   }
 }
 
@@ -127,10 +144,12 @@ TEST(Balancer, LosingOneOfFiveMovesFourFifthsByModuloAndOnlyItsOwnKeysOnTheRing)
   for (const Policy policy : {Policy::modulo, Policy::bounded_hash}) {
     Balancer b = equals(policy, 5, 100);
     std::vector<core::NodeId> before;
-    for (std::uint64_t i = 0; i < 10'000; ++i) before.push_back(b.pick(rng, core::derive_seed(i, "key")));
+    for (std::uint64_t i = 0; i < 10'000; ++i)
+      before.push_back(b.pick(rng, core::derive_seed(i, "key")));
     b.set_eligible(3, false);
     int moved = 0;
-    for (std::uint64_t i = 0; i < 10'000; ++i) moved += b.pick(rng, core::derive_seed(i, "key")) != before[i];
+    for (std::uint64_t i = 0; i < 10'000; ++i)
+      moved += b.pick(rng, core::derive_seed(i, "key")) != before[i];
     if (policy == Policy::modulo) EXPECT_NEAR(moved, 8000, 200);
     else EXPECT_EQ(moved, std::count(before.begin(), before.end(), core::NodeId(3)));
   }
@@ -148,37 +167,46 @@ TEST(Balancer, BoundedHashNeverExceedsItsBoundOnAnyBackend) {
         if (open.empty() || rng.chance(0.55)) {
           // Half of the requests are for one key, which would break plain consistent hashing.
           const core::NodeId to = b.pick(rng, rng.chance(0.5) ? 42 : rng.next());
-          b.begin(to), open.push_back(to);
+          b.begin(to);
+          open.push_back(to);
           const double bound = std::ceil(c * static_cast<double>(open.size()) / 20);
-          ASSERT_LE(b.open(to), bound);
-          reached |= b.open(to) == bound && bound > 2;
+          ASSERT_LE(b.open_requests(to), bound);
+          reached |= b.open_requests(to) == bound && bound > 2;
         } else {
           const auto at = open.begin() + static_cast<std::ptrdiff_t>(rng.below(open.size()));
-          b.end(*at), open.erase(at);
+          b.end(*at);
+          open.erase(at);
         }
       }
       EXPECT_TRUE(reached);
     }
 }
 
-// The same for a set of keys placed one after another. Section 1 promises that changing the bins moves few balls; hashing modulo
-// n would move nearly all.
+// The same for a set of keys placed one after another. Section 1 promises that changing the bins
+// moves few balls; hashing modulo n would move nearly all.
 TEST(Balancer, BoundedHashMovesFewWhenABackendComesOrGoes) {
   const auto place = [](std::size_t n, bool without_seven) {
     Balancer b = equals(Policy::bounded_hash, n);
-    if (without_seven) b.leave(7);
+    if (without_seven) b.remove_backend(7);
     core::Rng rng(1);
     std::vector<core::NodeId> at;
-    for (std::uint64_t key = 0; key < 2000; ++key)
-      at.push_back(b.pick(rng, partitioning::position_of("key" + std::to_string(key)))), b.begin(at.back());
+    for (std::uint64_t key = 0; key < 2000; ++key) {
+      at.push_back(b.pick(rng, partitioning::position_of("key" + std::to_string(key))));
+      b.begin(at.back());
+    }
     return at;
   };
   const auto all = place(20, false), fewer = place(20, true), more = place(21, false);
   int lost = 0, moved_by_leave = 0, moved_by_join = 0;
-  for (std::size_t key = 0; key < all.size(); ++key)
-    lost += all[key] == 7, moved_by_leave += all[key] != fewer[key], moved_by_join += all[key] != more[key];
-  std::printf("of 2000 keys on 20: %d were on the one that left, %d moved; %d moved to or for one that came\n", lost,
-              moved_by_leave, moved_by_join);
+  for (std::size_t key = 0; key < all.size(); ++key) {
+    lost += all[key] == 7;
+    moved_by_leave += all[key] != fewer[key];
+    moved_by_join += all[key] != more[key];
+  }
+  std::printf(
+      "of 2000 keys on 20: %d were on the one that left, %d moved; %d moved to or for one that "
+      "came\n",
+      lost, moved_by_leave, moved_by_join);
   EXPECT_GE(moved_by_leave, lost);
   EXPECT_LT(moved_by_leave, 600);
   EXPECT_LT(moved_by_join, 600);
@@ -205,21 +233,28 @@ TEST(Balancer, NoOrderOfChangesMakesItPickAMissingBackendOrMiscount) {
       std::map<core::NodeId, std::uint32_t> open;
       for (int i = 0; i < 2000; ++i) {
         const core::NodeId id(1 + rng.below(12));
-        if (rng.chance(0.05) && !there.contains(id)) b.join({id, 1.0 + static_cast<double>(rng.below(3))}), there[id] = true;
-        else if (rng.chance(0.05) && there.contains(id)) b.leave(id), there.erase(id);
-        else if (rng.chance(0.1) && there.contains(id)) b.set_eligible(id, there[id] = rng.chance(0.5));
-        else if (rng.chance(0.1) && there.contains(id)) b.set_weight(id, 0.5 + rng.unit());
+        if (rng.chance(0.05) && !there.contains(id)) {
+          b.add_backend({id, 1.0 + static_cast<double>(rng.below(3))});
+          there[id] = true;
+        } else if (rng.chance(0.05) && there.contains(id)) {
+          b.remove_backend(id);
+          there.erase(id);
+        } else if (rng.chance(0.1) && there.contains(id))
+          b.set_eligible(id, there[id] = rng.chance(0.5));
+        else if (rng.chance(0.1) && there.contains(id)) b.set_weight(id, 0.5 + rng.uniform01());
         else if (rng.chance(0.3)) {
           b.end(id);
           if (open[id] > 0) --open[id];
         }
         const core::NodeId to = b.pick(rng, rng.next());
-        const bool any = std::any_of(there.begin(), there.end(), [](const auto& one) { return one.second; });
+        const bool any =
+            std::any_of(there.begin(), there.end(), [](const auto& entry) { return entry.second; });
         ASSERT_EQ(to != core::kNobody, any);
         if (!any) continue;
         ASSERT_TRUE(there.contains(to) && there[to]) << core::text(policy);
-        b.begin(to), ++open[to];
-        ASSERT_EQ(b.open(to), open[to]);
+        b.begin(to);
+        ++open[to];
+        ASSERT_EQ(b.open_requests(to), open[to]);
       }
     }
 }
@@ -241,15 +276,20 @@ struct Walk {
     if (some.empty()) return core::kNobody;
     if (policy == Policy::weighted_round_robin) {
       std::int64_t sum = 0;
-      for (const auto id : some) all[id].saved += all[id].weight, sum += all[id].weight;
-      last = *std::max_element(some.begin(), some.end(), [&](auto a, auto b) { return all[a].saved < all[b].saved; });
+      for (const auto id : some) {
+        all[id].saved += all[id].weight;
+        sum += all[id].weight;
+      }
+      last = *std::max_element(some.begin(), some.end(),
+                               [&](auto a, auto b) { return all[a].saved < all[b].saved; });
       all[last].saved -= sum;
       return last;
     }
     // Scans cyclically from the one after the last pick, and takes the first of the least loaded.
     std::stable_partition(some.begin(), some.end(), [&](auto id) { return id > last; });
     return last = *std::min_element(some.begin(), some.end(), [&](auto a, auto b) {
-             return (std::int64_t{all[a].open} + 1) * all[b].weight < (std::int64_t{all[b].open} + 1) * all[a].weight;
+             return (std::int64_t{all[a].open} + 1) * all[b].weight <
+                    (std::int64_t{all[b].open} + 1) * all[a].weight;
            });
   }
 };
@@ -268,15 +308,21 @@ TEST(Balancer, ItsIndexesPickTheSameAsALinearScanThroughAnyChanges) {
         const bool there = walk.all.contains(id);
         const std::uint64_t what = rng.below(100);
         if (!there && (what < 20 || walk.all.empty())) {
-          b.join({id, weight}), walk.all[id] = {whole(weight), 0, b.open(id), true};
+          b.add_backend({id, weight});
+          walk.all[id] = {to_fixed_weight(weight), 0, b.open_requests(id), true};
         } else if (there && what < 2) {
-          b.leave(id), walk.all.erase(id);
+          b.remove_backend(id);
+          walk.all.erase(id);
         } else if (there && what < 6) {
           const bool eligible = rng.chance(0.6);
           b.set_eligible(id, eligible);
-          if (walk.all[id].eligible != eligible) walk.all[id].eligible = eligible, walk.all[id].saved = 0;
+          if (walk.all[id].eligible != eligible) {
+            walk.all[id].eligible = eligible;
+            walk.all[id].saved = 0;
+          }
         } else if (there && what < 9) {
-          b.set_weight(id, weight), walk.all[id].weight = whole(weight);
+          b.set_weight(id, weight);
+          walk.all[id].weight = to_fixed_weight(weight);
         } else if (there && what < 40) {
           b.end(id);
           if (walk.all[id].open > 0) --walk.all[id].open;
@@ -285,10 +331,12 @@ TEST(Balancer, ItsIndexesPickTheSameAsALinearScanThroughAnyChanges) {
         while (rng.chance(0.2)) but.push_back(core::NodeId(1 + rng.below(12)));
         barred += !but.empty();
         const core::NodeId to = b.pick(rng, 0, but);
-        ASSERT_EQ(to, walk.pick(policy, but)) << core::text(policy) << ", seed " << seed << ", pick " << i;
+        ASSERT_EQ(to, walk.pick(policy, but))
+            << core::text(policy) << ", seed " << seed << ", pick " << i;
         if (to == core::kNobody) continue;
-        b.begin(to), ++walk.all[to].open;
-        ASSERT_EQ(b.open(to), walk.all[to].open);
+        b.begin(to);
+        ++walk.all[to].open;
+        ASSERT_EQ(b.open_requests(to), walk.all[to].open);
       }
       EXPECT_GT(barred, 300);
     }
@@ -310,7 +358,8 @@ TEST(Balancer, ChangingSettingsKeepsBackendsAndOpenRequests) {
     for (const Policy to : kEveryPolicy) {
       Balancer b = equals(from, 4);
       for (core::NodeId id(1); id <= 4; ++id) b.begin(id);
-      b.set_eligible(2, false), b.begin(3);
+      b.set_eligible(2, false);
+      b.begin(3);
       Balancer::Settings settings;
       settings.policy = to;
       b.set(settings);
@@ -318,23 +367,28 @@ TEST(Balancer, ChangingSettingsKeepsBackendsAndOpenRequests) {
       for (std::uint64_t i = 0; i < 20; ++i) {
         const core::NodeId picked = b.pick(rng, rng.next());
         ASSERT_TRUE(picked != 2u && b.has(picked));
-        b.begin(picked), b.end(picked);
+        b.begin(picked);
+        b.end(picked);
       }
-      EXPECT_EQ(b.open(3), 2u);
-      if (to == Policy::least_connections) { EXPECT_NE(b.pick(rng, 0), 3u); }
+      EXPECT_EQ(b.open_requests(3), 2u);
+      if (to == Policy::least_connections) {
+        EXPECT_NE(b.pick(rng, 0), 3u);
+      }
     }
 }
 
 TEST(Balancer, AReturningBackendKeepsItsOpenRequests) {
   Balancer b = equals(Policy::least_connections, 2);
-  b.begin(1), b.begin(1), b.leave(1);
+  b.begin(1);
+  b.begin(1);
+  b.remove_backend(1);
   b.end(1);
-  EXPECT_EQ(b.open(1), 1u);
-  b.join({core::NodeId(1), 1});
+  EXPECT_EQ(b.open_requests(1), 1u);
+  b.add_backend({core::NodeId(1), 1});
   core::Rng rng(1);
   EXPECT_EQ(b.pick(rng, 0), 2u);
   b.end(1);
-  EXPECT_EQ(b.open(1), 0u);
+  EXPECT_EQ(b.open_requests(1), 0u);
 }
 
 // From N to N + 1: modulo keeps one key in N + 1 in place; a ring moves only one in N + 1.
@@ -343,20 +397,26 @@ TEST(Balancer, OneMoreMovesNOfNPlusOneKeysByModuloAndOneOfNPlusOneOnTheRing) {
   for (const Policy policy : {Policy::modulo, Policy::bounded_hash})
     for (const std::size_t n : {3u, 5u, 9u}) {
       Balancer::Settings settings;
-      settings.policy = policy, settings.bound = 100, settings.points = 1000;
+      settings.policy = policy;
+      settings.bound = 100;
+      settings.virtual_nodes = 1000;
       Balancer b(settings);
-      for (core::NodeId id(1); id <= n; ++id) b.join({id, 1});
+      for (core::NodeId id(1); id <= n; ++id) b.add_backend({id, 1});
       std::vector<core::NodeId> before;
-      for (std::uint64_t i = 0; i < 10'000; ++i) before.push_back(b.pick(rng, core::derive_seed(i, "key")));
-      b.join({core::NodeId(n + 1), 1});
+      for (std::uint64_t i = 0; i < 10'000; ++i)
+        before.push_back(b.pick(rng, core::derive_seed(i, "key")));
+      b.add_backend({core::NodeId(n + 1), 1});
       int moved = 0, elsewhere = 0;
       for (std::uint64_t i = 0; i < 10'000; ++i) {
         const core::NodeId now = b.pick(rng, core::derive_seed(i, "key"));
-        moved += now != before[i], elsewhere += now != before[i] && now != n + 1;
+        moved += now != before[i];
+        elsewhere += now != before[i] && now != n + 1;
       }
       const double share = 10'000.0 / static_cast<double>(n + 1);
       EXPECT_NEAR(moved, policy == Policy::modulo ? 10'000 - share : share, 0.1 * share + 150);
-      if (policy == Policy::bounded_hash) { EXPECT_EQ(elsewhere, 0) << "all that moves goes to the new one"; }
+      if (policy == Policy::bounded_hash) {
+        EXPECT_EQ(elsewhere, 0) << "all that moves goes to the new one";
+      }
     }
 }
 

@@ -10,8 +10,8 @@
 
 namespace {
 
-enum class Colour : std::uint8_t { red, green };
-constexpr auto names(Colour) { return std::array<std::string_view, 2>{"red", "green"}; }
+enum class Color : std::uint8_t { red, green };
+constexpr auto names(Color) { return std::array<std::string_view, 2>{"red", "green"}; }
 
 struct Small {
   std::int32_t a{};
@@ -31,14 +31,15 @@ struct Everything {
   core::Duration time{};
   core::Time at{};
   core::Span span{};
-  Colour colour{};
+  Color color{};
   std::vector<Small> list;
   std::map<std::string, std::uint32_t> table;
   std::set<std::uint32_t> members;
   std::optional<std::string> maybe;
   std::variant<Small, Other> either;
   std::array<std::uint32_t, 3> three{};
-  FIELDS(Everything, flag, big, negative, real, text, bytes, time, at, span, colour, list, table, members, maybe, either, three)
+  FIELDS(Everything, flag, big, negative, real, text, bytes, time, at, span, color, list, table,
+         members, maybe, either, three)
 };
 
 Everything sample() {
@@ -52,7 +53,7 @@ Everything sample() {
   e.time = core::Duration(-5);
   e.at = core::Time(core::Duration(1'000'000'007));
   e.span = {core::Duration(3), core::Duration(4)};
-  e.colour = Colour::green;
+  e.color = Color::green;
   e.list = {{1, "x"}, {-2, ""}};
   e.table = {{"k", 7}};
   e.members = {3, 1};
@@ -67,9 +68,13 @@ TEST(Codec, EveryTypeRoundTrips) {
   EXPECT_EQ(core::decode<Everything>(core::encode(Everything{})), Everything{});
 }
 
-RC_GTEST_PROP(Codec, AnyNumbersAndTextComeBack, (std::int64_t a, std::uint64_t b, std::string text, bool flag)) {
+RC_GTEST_PROP(Codec, AnyNumbersAndTextComeBack,
+              (std::int64_t a, std::uint64_t b, std::string text, bool flag)) {
   Everything e;
-  e.negative = a, e.big = b, e.text = text, e.flag = flag;
+  e.negative = a;
+  e.big = b;
+  e.text = text;
+  e.flag = flag;
   e.list = {{static_cast<std::int32_t>(a), text}};
   RC_ASSERT(core::decode<Everything>(core::encode(e)) == e);
 }
@@ -101,7 +106,9 @@ TEST(Codec, RandomBytesAreRefusedOrDecodedButNeverHarm) {
       bytes[rng.below(bytes.size())] = static_cast<std::uint8_t>(rng.next());
     try {
       core::decode<Everything>(bytes);
-    } catch (const core::Malformed&) { ++refused; }
+    } catch (const core::Malformed&) {
+      ++refused;
+    }
   }
   EXPECT_GT(refused, 1000u);
 }
@@ -116,7 +123,7 @@ TEST(Codec, AHugeCountAllocatesNothing) {
 TEST(Codec, NumbersOutOfTheirTypesRangeAreRefused) {
   EXPECT_THROW(core::decode<std::uint8_t>(core::encode(std::uint64_t{256})), core::Malformed);
   EXPECT_THROW(core::decode<std::int32_t>(core::encode(std::int64_t{1} << 40)), core::Malformed);
-  EXPECT_THROW(core::decode<Colour>(core::encode(std::uint64_t{2})), core::Malformed);
+  EXPECT_THROW(core::decode<Color>(core::encode(std::uint64_t{2})), core::Malformed);
   EXPECT_THROW(core::decode<bool>(core::encode(std::uint64_t{2})), core::Malformed);
 }
 
@@ -134,12 +141,15 @@ struct Forgets {
   FIELDS(Forgets, a)
 };
 static_assert(!core::fields_complete<Forgets>, "a forgotten member must be noticed");
-static_assert(core::fields_complete<Everything> && core::fields_complete<Other> && core::fields_complete<Small>);
+static_assert(core::fields_complete<Everything> && core::fields_complete<Other> &&
+              core::fields_complete<Small>);
 
 TEST(Codec, ValuesSurviveWhereverTheWritersBufferEnds) {
   for (std::size_t before = 0; before < 600; ++before) {
-    const auto value = std::pair(std::pair(std::string(before, 'a'), ~std::uint64_t{0}), std::pair(0.1, std::string(20, 'b')));
-    ASSERT_EQ(core::decode<std::remove_const_t<decltype(value)>>(core::encode(value)), value) << before;
+    const auto value = std::pair(std::pair(std::string(before, 'a'), ~std::uint64_t{0}),
+                                 std::pair(0.1, std::string(20, 'b')));
+    ASSERT_EQ(core::decode<std::remove_const_t<decltype(value)>>(core::encode(value)), value)
+        << before;
   }
 }
 

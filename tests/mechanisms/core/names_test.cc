@@ -6,8 +6,8 @@
 namespace core {
 namespace {
 
-TEST(Names, NameANodeAndFindItByNameOrNumber) {
-  const Names names({"C1", "S1", "S2"});
+TEST(NodeNames, NameANodeAndFindItByNameOrNumber) {
+  const NodeNames names({"C1", "S1", "S2"});
   EXPECT_EQ(names.of(2), "S1");
   EXPECT_EQ(names.find("S2"), 3u);
   EXPECT_EQ(names.find("3"), 3u);
@@ -16,19 +16,19 @@ TEST(Names, NameANodeAndFindItByNameOrNumber) {
   EXPECT_EQ(names.find(""), kNobody);
 }
 
-TEST(Names, DefaultToNumbers) {
-  EXPECT_EQ(Names().of(2), "2");
-  EXPECT_EQ(Names().in_words(2), "node 2");
-  EXPECT_EQ(Names({"S1", "S2"}).in_words(2), "S2");
-  EXPECT_EQ(Names({"S1"}).of(7), "7");
-  EXPECT_EQ(Names({"S1"}).of(kNobody), "nobody");
-  EXPECT_EQ(Names().find("2"), 2u);
+TEST(NodeNames, DefaultToNumbers) {
+  EXPECT_EQ(NodeNames().of(2), "2");
+  EXPECT_EQ(NodeNames().display_name(2), "node 2");
+  EXPECT_EQ(NodeNames({"S1", "S2"}).display_name(2), "S2");
+  EXPECT_EQ(NodeNames({"S1"}).of(7), "7");
+  EXPECT_EQ(NodeNames({"S1"}).of(kNobody), "nobody");
+  EXPECT_EQ(NodeNames().find("2"), 2u);
 }
 
-TEST(Names, OfIdenticalWorldsAreEqual) {
-  EXPECT_EQ(Names({"S1"}), Names({"S1"}));
-  EXPECT_NE(Names({"S1"}), Names({"S2"}));
-  EXPECT_NE(Names({"S1"}), Names());
+TEST(NodeNames, OfIdenticalWorldsAreEqual) {
+  EXPECT_EQ(NodeNames({"S1"}), NodeNames({"S1"}));
+  EXPECT_NE(NodeNames({"S1"}), NodeNames({"S2"}));
+  EXPECT_NE(NodeNames({"S1"}), NodeNames());
 }
 
 }  // namespace

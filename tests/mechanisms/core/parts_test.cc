@@ -1,4 +1,5 @@
-// A composite node. Each room is a whole node that counts its visitors and knows nothing of the house; a wing has its own rooms.
+// A composite node. Each room is a whole node that counts its visitors and knows nothing of the
+// house; a wing has its own rooms.
 #include "mechanisms/core/parts.h"
 
 #include <gtest/gtest.h>
@@ -24,25 +25,27 @@ struct Open {
 
 class Room {
  public:
-  enum class Alarm : std::uint8_t { closing };
-  friend constexpr auto names(Alarm) { return std::array<std::string_view, 1>{"closing"}; }
+  enum class TimerKind : std::uint8_t { closing };
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"closing"}; }
   struct Durable {
     using Writes = core::Types<Enter>;
     void apply(const Enter& m) { inside += m.guests; }
-    void image(Step& step) const { step.persist(Enter{inside}); }
+    void write_snapshot(Step& step) const { step.persist(Enter{inside}); }
     std::uint64_t inside = 0;
   };
   using Messages = core::Types<Enter>;
-  using Alarms = core::Types<Alarm>;
+  using Timers = core::Types<TimerKind>;
 
   explicit Room(Durable found) : durable_(found) {}
-  void start(Step& step) { step.set_timer(Alarm::closing, std::chrono::seconds(1)); }
+  void start(Step& step) { step.set_timer(TimerKind::closing, std::chrono::seconds(1)); }
   void on_message(Step& step, core::NodeId from, const Enter& m) {
-    durable_.apply(m), step.persist(m), step.log("somebody came");
+    durable_.apply(m);
+    step.persist(m);
+    step.log("somebody came");
     step.send(from, Welcome{durable_.inside});
     full_ = durable_.inside >= 3;
   }
-  void on_timer(Step&, core::Timer<Alarm>) { durable_.inside = 0; }
+  void on_timer(Step&, core::Timer<TimerKind>) { durable_.inside = 0; }
   std::uint64_t inside() const { return durable_.inside; }
   bool take_full() { return std::exchange(full_, false); }
 
@@ -56,12 +59,12 @@ class Wing {
 
  public:
   static constexpr std::tuple kParts{&Wing::rooms_};
-  struct Durable : core::Nothing {
+  struct Durable : core::NoDurableState {
     core::DurableParts<Room, "room"> rooms;
     static constexpr std::tuple kParts{&Durable::rooms};
   };
   using Messages = core::Types<>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
   explicit Wing(Durable found) { rooms_.put(1, Room(found.rooms.take(1))); }
   void start(Step& step) { rooms_.start(step); }
   void on_part(Step&, core::Parts<Room, "room">&, std::uint64_t) {}
@@ -77,7 +80,7 @@ class House {
   struct Durable {
     using Writes = core::Types<Open>;
     void apply(const Open& m) { open.insert(m.room); }
-    void image(Step& step) const {
+    void write_snapshot(Step& step) const {
       for (const auto room : open) step.persist(Open{room});
     }
     std::set<std::uint64_t> open;
@@ -86,18 +89,26 @@ class House {
     static constexpr std::tuple kParts{&Durable::rooms, &Durable::wing};
   };
   using Messages = core::Types<Open>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
 
   explicit House(Durable found) {
     for (const auto room : found.open) rooms_.put(room, Room(found.rooms.take(room)));
     wing_.put(0, Wing(found.wing.take(0)));
   }
-  void start(Step& step) { rooms_.start(step), wing_.start(step); }
-  void on_message(Step& step, core::NodeId, const Open& m) { step.persist(m), rooms_.add(step, m.room, Room({})); }
+  void start(Step& step) {
+    rooms_.start(step);
+    wing_.start(step);
+  }
+  void on_message(Step& step, core::NodeId, const Open& m) {
+    step.persist(m);
+    rooms_.add(step, m.room, Room({}));
+  }
   // A full room is closed down.
   void on_part(Step& step, core::Parts<Room, "room">& rooms, std::uint64_t number) {
-    if (auto* room = rooms.find(number); room->take_full())
-      rooms.remove(step, number), step.log("closed room " + std::to_string(number));
+    if (auto* room = rooms.find(number); room->take_full()) {
+      rooms.remove(step, number);
+      step.log("closed room " + std::to_string(number));
+    }
   }
   void on_part(Step&, core::Parts<Wing, "wing">&, std::uint64_t) {}
   const Room* room(std::uint64_t number) const { return rooms_.find(number); }
@@ -113,8 +124,8 @@ struct Parts : testing::Test {
     said::write_down(step, disk);
     return understood;
   }
-  std::string who(const core::Effects::Said& one) const {
-    return std::string(step.part_name(one.part)) + ": " + std::string(one.name);
+  std::string who(const core::Effects::EncodedMessage& message) const {
+    return std::string(step.part_name(message.part)) + ": " + std::string(message.name);
   }
 
   House::Durable disk;
@@ -152,35 +163,40 @@ TEST_F(Parts, TheOwnerTakesWhatAPartHasDecidedInTheSameStep) {
   EXPECT_EQ(house.room(7), nullptr);
   EXPECT_EQ(step.notes.back().text, "closed room 7");
   EXPECT_EQ(step.notes.back().part, 0u);
-  EXPECT_EQ(who(step.writes.back()), "room 7: Removed");
+  EXPECT_EQ(who(step.writes.back()), "room 7: DeletePart");
 }
 
 TEST_F(Parts, TimersFireAtThePartThatSetThem) {
   hear("", Open{7});
   const auto timer = step.timers.at(0);
   EXPECT_EQ(step.part_name(timer.part), "room 7");
-  hear("room 7", Enter{2}), hear("wing / room 1", Enter{2});
-  core::ring(house, step, "room 7", timer.alarm, timer.key);
+  hear("room 7", Enter{2});
+  hear("wing / room 1", Enter{2});
+  core::fire_timer(house, step, "room 7", timer.timer_kind, timer.key);
   EXPECT_EQ(house.room(7)->inside(), 0u);
   EXPECT_EQ(house.wing().room().inside(), 2u);
-  core::ring(house, step, "room 8", timer.alarm, timer.key);  // The part is gone, so the timer is ignored.
+  // The part is gone, so the timer is ignored.
+  core::fire_timer(house, step, "room 8", timer.timer_kind, timer.key);
 }
 
 TEST_F(Parts, ARestartFindsTheOwnerAndItsPartsOnOneDisk) {
   for (const std::uint64_t room : {1, 2, 3}) hear("", Open{room});
-  hear("room 1", Enter{1}), hear("room 2", Enter{3}), hear("wing / room 1", Enter{2});
+  hear("room 1", Enter{1});
+  hear("room 2", Enter{3});
+  hear("wing / room 1", Enter{2});
   for (const auto& found : {disk, said::reread(disk)}) {
     const House again(found);
     EXPECT_EQ(again.room(1)->inside(), 1u);
-    EXPECT_EQ(again.room(2)->inside(), 0u) << "it was removed, and what was opened under its number is new";
+    EXPECT_EQ(again.room(2)->inside(), 0u)
+        << "it was removed, and what was opened under its number is new";
     EXPECT_EQ(again.wing().room().inside(), 2u);
   }
 }
 
 // The number appears on disk and on the wire, so it must not differ between compilers.
 TEST(Types, AreNumberedByTheirFullNames) {
-  EXPECT_EQ(core::detail::full_name<core::Removed>(), "core::Removed");
-  EXPECT_EQ(core::type_id<core::Removed>, core::detail::fnv1a("core::Removed"));
+  EXPECT_EQ(core::detail::full_type_name<core::DeletePart>(), "core::DeletePart");
+  EXPECT_EQ(core::type_id<core::DeletePart>, core::detail::fnv1a("core::DeletePart"));
 }
 
 }  // namespace

@@ -29,7 +29,8 @@ TEST(Rng, ExponentialGapsHaveTheirMeanAndTheirSpread) {
   constexpr int kDraws = 200000;
   for (int i = 0; i < kDraws; ++i) {
     const double x = static_cast<double>(rng.exponential(mean).count()) / 1e6;
-    sum += x, squares += x * x;
+    sum += x;
+    squares += x * x;
   }
   EXPECT_NEAR(sum / kDraws, 10, 0.1);
   EXPECT_NEAR(std::sqrt(squares / kDraws - 100), 10, 0.2);

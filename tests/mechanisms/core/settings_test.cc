@@ -24,7 +24,8 @@ struct Settings {
   FIELDS(Settings, timeout, batch, mode, flaws)
   static constexpr auto kDeclared =
       std::array{core::Setting{"timeout", "1ms", "10s", "", "Patience."},
-                 core::Setting{"batch", "1", "1000", "entries", "How many at once."}, core::Setting{"mode", "", "", "", "How."}};
+                 core::Setting{"batch", "1", "1000", "entries", "How many at once."},
+                 core::Setting{"mode", "", "", "", "How."}};
 };
 
 TEST(Settings, AreDescribedFromTheirDeclaration) {
@@ -45,7 +46,8 @@ TEST(Settings, AreSetFromTextWithinTheirRange) {
   EXPECT_TRUE(s.flaws.forget);
   EXPECT_EQ(core::set_setting(s, "mode", "fast"), "");
   EXPECT_EQ(core::get_setting(s, "mode"), "fast");
-  EXPECT_EQ(core::set_setting(s, "batch", "5000"), "batch takes a whole number between 1 and 1000, not `5000`");
+  EXPECT_EQ(core::set_setting(s, "batch", "5000"),
+            "batch takes a whole number between 1 and 1000, not `5000`");
   EXPECT_EQ(core::set_setting(s, "mode", "quick"), "mode takes one of slow, fast, not `quick`");
   EXPECT_EQ(s.batch, 64u);
   EXPECT_EQ(core::set_setting(s, "nothing", "1"), "no such setting");
@@ -61,8 +63,8 @@ struct Part {
   std::uint32_t low = 1, high = 9;
   Flaws flaws;
   FIELDS(Part, low, high, flaws)
-  static constexpr auto kDeclared =
-      std::array{core::Setting{"low", "0", "9", "", "Low."}, core::Setting{"high", "0", "9", "", "High."}};
+  static constexpr auto kDeclared = std::array{core::Setting{"low", "0", "9", "", "Low."},
+                                               core::Setting{"high", "0", "9", "", "High."}};
   std::string conflict() const { return low > high ? "low is above high" : ""; }
 };
 struct Whole {
@@ -75,14 +77,17 @@ struct Whole {
 
 TEST(Settings, OfAPartAreNamedAfterIt) {
   std::vector<std::string> all;
-  for (const auto& info : core::describe_settings<Whole>()) all.push_back(info.name + (info.flaw ? "!" : ""));
-  EXPECT_EQ(all, (std::vector<std::string>{"size", "first.low", "first.high", "flaw.leak!", "second.low", "second.high"}));
+  for (const auto& info : core::describe_settings<Whole>())
+    all.push_back(info.name + (info.flaw ? "!" : ""));
+  EXPECT_EQ(all, (std::vector<std::string>{"size", "first.low", "first.high", "flaw.leak!",
+                                           "second.low", "second.high"}));
   Whole whole;
   EXPECT_EQ(core::set_setting(whole, "second.high", "4"), "");
   EXPECT_EQ(whole.first.high, 9u);
   EXPECT_EQ(whole.second.high, 4u);
   EXPECT_EQ(core::get_setting(whole, "second.high"), "4");
-  EXPECT_EQ(core::set_setting(whole, "first.high", "12"), "first.high takes a whole number between 0 and 9, not `12`");
+  EXPECT_EQ(core::set_setting(whole, "first.high", "12"),
+            "first.high takes a whole number between 0 and 9, not `12`");
 }
 
 TEST(Settings, TwoPartsWithTheSameFlawNameShareItsSwitch) {
@@ -93,16 +98,17 @@ TEST(Settings, TwoPartsWithTheSameFlawNameShareItsSwitch) {
 
 TEST(Settings, AnInvalidPartSaysWhyUnderItsName) {
   Whole whole;
-  EXPECT_EQ(core::conflict_of(whole), "");
-  whole.second.low = 8, whole.second.high = 2;
-  EXPECT_EQ(core::conflict_of(whole), "second: low is above high");
+  EXPECT_EQ(core::find_conflict(whole), "");
+  whole.second.low = 8;
+  whole.second.high = 2;
+  EXPECT_EQ(core::find_conflict(whole), "second: low is above high");
   whole.second = {};
   whole.size = 7;
-  EXPECT_EQ(core::conflict_of(whole), "seven is no size");
+  EXPECT_EQ(core::find_conflict(whole), "seven is no size");
 }
 
 struct Lent {
-  static constexpr bool kNameless = true;
+  static constexpr bool kFlattenSettings = true;
   std::uint32_t depth = 2;
   Part part;
   FIELDS(Lent, depth, part)
@@ -119,14 +125,15 @@ struct Borrower {
 TEST(Settings, OfANamelessPartBelongToItsOwner) {
   std::vector<std::string> order;
   for (const auto& info : core::describe_settings<Borrower>()) order.push_back(info.name);
-  EXPECT_EQ(order, (std::vector<std::string>{"depth", "size", "part.low", "part.high", "flaw.leak"}));
+  EXPECT_EQ(order,
+            (std::vector<std::string>{"depth", "size", "part.low", "part.high", "flaw.leak"}));
   Borrower whole;
   EXPECT_EQ(core::set_setting(whole, "depth", "4"), "");
   EXPECT_EQ(core::set_setting(whole, "part.low", "4"), "");
   EXPECT_EQ(whole.lent.part.low, 4u);
   EXPECT_NE(core::set_setting(whole, "lent.depth", "4"), "");
   whole.lent.depth = 7;
-  EXPECT_EQ(core::conflict_of(whole), "seven is no depth");
+  EXPECT_EQ(core::find_conflict(whole), "seven is no depth");
 }
 
 struct Undeclared {
@@ -135,6 +142,8 @@ struct Undeclared {
   static constexpr auto kDeclared = std::array{core::Setting{"b", "", "", "", ""}};
 };
 
-TEST(Settings, AMemberWithoutItsDeclarationIsRefused) { EXPECT_THROW(core::describe_settings<Undeclared>(), core::CheckFailed); }
+TEST(Settings, AMemberWithoutItsDeclarationIsRefused) {
+  EXPECT_THROW(core::describe_settings<Undeclared>(), core::CheckFailed);
+}
 
 }  // namespace

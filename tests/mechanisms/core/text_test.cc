@@ -31,9 +31,10 @@ struct Ballot {
 
 TEST(Text, NodesAreCalledByTheirNamesAndNumbersStayNumbers) {
   const Ballot ballot{2, 2, {{1, 1}, {2, 2}}, {3, core::kNobody}};
-  EXPECT_EQ(core::text(ballot, core::Names({"S1", "S2", "C1"})),
+  EXPECT_EQ(core::text(ballot, core::NodeNames({"S1", "S2", "C1"})),
             "Ballot{candidate=S2 votes=2 from={S1:1 S2:2} asked=[C1 nobody]}");
-  EXPECT_EQ(core::text(ballot), "Ballot{candidate=2 votes=2 from={1:1 2:2} asked=[3 0]}") << "who knows no names says numbers";
+  EXPECT_EQ(core::text(ballot), "Ballot{candidate=2 votes=2 from={1:1 2:2} asked=[3 0]}")
+      << "who knows no names says numbers";
 }
 
 TEST(Text, DurationsTakeTheUnitThatReadsBest) {
@@ -50,7 +51,8 @@ TEST(Text, DurationsTakeTheUnitThatReadsBest) {
 TEST(Text, DurationsRoundTrip) {
   core::Rng rng(7);
   for (int i = 0; i < 2000; ++i) {
-    const core::Duration time(static_cast<std::int64_t>(rng.below(std::uint64_t{1} << rng.below(50))));
+    const core::Duration time(
+        static_cast<std::int64_t>(rng.below(std::uint64_t{1} << rng.below(50))));
     core::Duration back{};
     ASSERT_TRUE(core::parse(core::text(time), back)) << core::text(time);
     EXPECT_EQ(back, time) << core::text(time);
@@ -79,20 +81,25 @@ TEST(Text, SharesAndSizesHaveUnits) {
   EXPECT_DOUBLE_EQ(share, 0.05);
   EXPECT_TRUE(core::parse("64KiB", size));
   EXPECT_EQ(size, 65536u);
-  for (const auto& [text, bytes] :
-       {std::pair{"1.5MiB", 1'572'864u}, {"2GB", 2'000'000'000u}, {"64kB", 64'000u}, {"0.25KiB", 256u}, {"0.1KiB", 102u}})
+  for (const auto& [text, bytes] : {std::pair{"1.5MiB", 1'572'864u},
+                                    {"2GB", 2'000'000'000u},
+                                    {"64kB", 64'000u},
+                                    {"0.25KiB", 256u},
+                                    {"0.1KiB", 102u}})
     EXPECT_TRUE(core::parse(text, size) && size == bytes) << text << " is " << size;
-  for (const char* text : {"1.5", "1.KiB", ".5.5KiB", "KiB", "1.+5KiB", "99999999999GiB", "1 KiB", "-1KiB"})
+  for (const char* text :
+       {"1.5", "1.KiB", ".5.5KiB", "KiB", "1.+5KiB", "99999999999GiB", "1 KiB", "-1KiB"})
     EXPECT_FALSE(core::parse(text, size)) << text;
 }
 
 TEST(Text, TheNearestWordIsFoundUnlessNoneIsNear) {
-  EXPECT_EQ(core::nearest("heartbeet", {"election_timeout", "heartbeat"}), "heartbeat");
-  EXPECT_EQ(core::nearest("xyzzy", {"election_timeout", "heartbeat"}), "");
+  EXPECT_EQ(core::closest_match("heartbeet", {"election_timeout", "heartbeat"}), "heartbeat");
+  EXPECT_EQ(core::closest_match("xyzzy", {"election_timeout", "heartbeat"}), "");
 }
 
 TEST(Text, QuotedWordsMayContainSpaces) {
-  EXPECT_EQ(core::split_words("put \"a b\" c  d"), (std::vector<std::string>{"put", "a b", "c", "d"}));
+  EXPECT_EQ(core::split_words("put \"a b\" c  d"),
+            (std::vector<std::string>{"put", "a b", "c", "d"}));
   EXPECT_EQ(core::split_words("put \"\" x"), (std::vector<std::string>{"put", "", "x"}));
 }
 

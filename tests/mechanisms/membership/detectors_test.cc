@@ -29,26 +29,30 @@ TEST(PhiDetector, PhiIsTheTailOfTheNormalDistribution) {
   EXPECT_LT(phi_of(-100), 1e-6);
 }
 
-// Hayashibara and others, section 4.2: with phi = 1 one silence in ten is a false alarm, with phi = 2 one in a hundred.
+// Hayashibara and others, section 4.2: with phi = 1 one silence in ten is a false alarm, with phi =
+// 2 one in a hundred.
 TEST(PhiDetector, TheThresholdSetsTheFalseAlarmRate) {
   for (const auto& [threshold, expected] : {std::pair(1.0, 0.1), std::pair(2.0, 0.01)}) {
     core::Rng rng(7);
     PhiDetector::Settings settings;
-    settings.threshold = threshold, settings.window = 1000, settings.min_deviation = 1ms;
+    settings.threshold = threshold;
+    settings.window = 1000;
+    settings.min_deviation = 1ms;
     core::Time now = core::kStart;
     PhiDetector detector(settings, 100ms, now);
     int accused = 0;
     const int heartbeats = 50'000;
     for (int i = 0; i < heartbeats; ++i) {
       double sum = 0;
-      for (int k = 0; k < 12; ++k) sum += rng.unit();  // Nearly normal, with a standard deviation of 1.
+      // Nearly normal, with a standard deviation of 1.
+      for (int k = 0; k < 12; ++k) sum += rng.uniform01();
       now += 100ms + core::Duration(static_cast<core::Duration::rep>((sum - 6) * 10e6));
       accused += i > 100 && detector.suspects(now);
       detector.on_heartbeat(now);
     }
     EXPECT_NEAR(accused / double{heartbeats}, expected, expected * 0.15) << "phi " << threshold;
-    EXPECT_NEAR(core::in_ms(detector.mean()), 100, 2);
-    EXPECT_NEAR(core::in_ms(detector.deviation()), 10, 1);
+    EXPECT_NEAR(core::to_ms(detector.mean()), 100, 2);
+    EXPECT_NEAR(core::to_ms(detector.deviation()), 10, 1);
   }
 }
 
@@ -57,10 +61,14 @@ TEST(PhiDetector, ItsTimeoutAdaptsToTheNetwork) {
     core::Rng rng(3);
     core::Time now = core::kStart;
     PhiDetector detector({}, 100ms, now);
-    for (int i = 0; i < 200; ++i) now += 100ms + rng.between(-jitter, jitter), detector.on_heartbeat(now);
+    for (int i = 0; i < 200; ++i) {
+      now += 100ms + rng.between(-jitter, jitter);
+      detector.on_heartbeat(now);
+    }
     return detector.deadline() - now;
   };
-  EXPECT_NEAR(core::in_ms(patience(0ms)), 100 + 5.6 * 10, 2) << "min_deviation, and phi 8 is 5.6 deviations";
+  EXPECT_NEAR(core::to_ms(patience(0ms)), 100 + 5.6 * 10, 2)
+      << "min_deviation, and phi 8 is 5.6 deviations";
   EXPECT_GT(patience(80ms), 300ms);
 }
 
@@ -73,7 +81,7 @@ TEST(PhiDetector, ItForgetsSamplesOlderThanItsWindow) {
   for (int i = 0; i < 9; ++i) detector.on_heartbeat(now += 100ms);
   EXPECT_GT(detector.mean(), 100ms);
   detector.on_heartbeat(now += 100ms);
-  EXPECT_NEAR(core::in_ms(detector.mean()), 100, 0.001);
+  EXPECT_NEAR(core::to_ms(detector.mean()), 100, 0.001);
 }
 
 TEST(PhiDetector, ALongAbsenceDoesNotInflateItsTimeoutForLong) {

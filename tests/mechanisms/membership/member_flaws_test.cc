@@ -9,7 +9,7 @@ namespace {
 struct Flaw {
   std::string name;
   bool Flaws::*bug;
-  Detector detector;
+  DetectorType detector;
   void (*story)(Members&);
   std::string broken;
 };
@@ -38,12 +38,16 @@ void one_is_cut_off_and_restarts(Members& m) {
 }
 
 std::vector<Flaw> flaws() {
-  return {{"count_old_heartbeats", &Flaws::count_old_heartbeats, Detector::heartbeat, a_heartbeat_is_under_way_for_long,
-           "An old heartbeat of node 2 was counted as a sign of life"},
-          {"believe_old_news", &Flaws::believe_old_news, Detector::swim, one_is_cut_off_and_comes_back, "Stale news about node"},
-          {"forget_incarnation", &Flaws::forget_incarnation, Detector::swim, one_is_cut_off_and_restarts,
-           "knows of a later incarnation of node 4 than node 4 itself"},
-          {"no_refutation", &Flaws::no_refutation, Detector::swim, one_is_cut_off_and_comes_back, "alarmed"}};
+  return {
+      {"count_old_heartbeats", &Flaws::count_old_heartbeats, DetectorType::heartbeat,
+       a_heartbeat_is_under_way_for_long,
+       "An old heartbeat of node 2 was counted as a sign of life"},
+      {"accept_stale_updates", &Flaws::accept_stale_updates, DetectorType::swim,
+       one_is_cut_off_and_comes_back, "Stale news about node"},
+      {"forget_incarnation", &Flaws::forget_incarnation, DetectorType::swim,
+       one_is_cut_off_and_restarts, "knows of a later incarnation of node 4 than node 4 itself"},
+      {"no_refutation", &Flaws::no_refutation, DetectorType::swim, one_is_cut_off_and_comes_back,
+       "alarmed"}};
 }
 
 // The invariant violation, or a report that some node still considers a live node dead.
@@ -70,7 +74,8 @@ TEST_P(MemberFlaws, IsTheOnlyCause) {
   EXPECT_EQ(wrong(m), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, MemberFlaws, testing::ValuesIn(flaws()), [](const auto& one) { return one.param.name; });
+INSTANTIATE_TEST_SUITE_P(Each, MemberFlaws, testing::ValuesIn(flaws()),
+                         [](const auto& item) { return item.param.name; });
 
 }  // namespace
 }  // namespace membership

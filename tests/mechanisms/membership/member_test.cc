@@ -6,8 +6,10 @@
 namespace membership {
 namespace {
 
-class EveryDetector : public testing::TestWithParam<Detector> {};
-INSTANTIATE_TEST_SUITE_P(Each, EveryDetector, testing::Values(Detector::heartbeat, Detector::phi, Detector::swim),
+class EveryDetector : public testing::TestWithParam<DetectorType> {};
+INSTANTIATE_TEST_SUITE_P(Each, EveryDetector,
+                         testing::Values(DetectorType::heartbeat, DetectorType::phi,
+                                         DetectorType::swim),
                          [](const auto& param) { return std::string(core::name_of(param.param)); });
 
 TEST_P(EveryDetector, AllDeclareAStoppedNodeDeadAndNoOther) {
@@ -39,8 +41,9 @@ TEST_P(EveryDetector, ARestartIsNoFalseAlarmAndAHealedPartitionIsOne) {
   m.heal();
   m.run_for(10s);
   for (const core::NodeId id : m.ids) EXPECT_EQ(m[id].role_info().role, "member") << id;
-  // Four nodes were wrong about one, and one about four. With SWIM, that one also spreads its verdicts.
-  if (GetParam() == Detector::swim) EXPECT_GE(m.total(kFalseAlarms), 8);
+  // Four nodes were wrong about one, and one about four. With SWIM, that one also spreads its
+  // verdicts.
+  if (GetParam() == DetectorType::swim) EXPECT_GE(m.total(kFalseAlarms), 8);
   else EXPECT_EQ(m.total(kFalseAlarms), 8);
   EXPECT_EQ(m.broken(), "");
 }
@@ -48,7 +51,8 @@ TEST_P(EveryDetector, ARestartIsNoFalseAlarmAndAHealedPartitionIsOne) {
 TEST_P(EveryDetector, AnotherDetectorTakesOverWhileItRuns) {
   Members m(4, with(GetParam()));
   m.run_for(2s);
-  for (const Detector next : {Detector::swim, Detector::heartbeat, Detector::phi, Detector::swim}) {
+  for (const DetectorType next :
+       {DetectorType::swim, DetectorType::heartbeat, DetectorType::phi, DetectorType::swim}) {
     m.set(with(next));
     m.run_for(5s);
     for (const core::NodeId id : m.ids) EXPECT_EQ(m.mourners(id), 0u) << core::name_of(next);
@@ -86,15 +90,15 @@ TEST_P(EveryDetector, AbsurdMessagesAreIgnored) {
 
 // Guarantee 4: the load that each puts on the network.
 TEST(Members, HeartbeatsCostMoreInALargeGroupAndSwimDoesNot) {
-  const auto messages = [](Detector detector, std::size_t count) {
+  const auto messages = [](DetectorType detector, std::size_t count) {
     Members m(count, with(detector));
     m.run_for(20s);
     return m.total(kSent) / static_cast<double>(count) / 100;  // Per node per interval.
   };
-  EXPECT_NEAR(messages(Detector::heartbeat, 4), 3, 0.1);
-  EXPECT_NEAR(messages(Detector::heartbeat, 32), 31, 1);
-  EXPECT_NEAR(messages(Detector::swim, 4), 2, 0.1) << "a ping and, on average, an answer";
-  EXPECT_NEAR(messages(Detector::swim, 32), 2, 0.1);
+  EXPECT_NEAR(messages(DetectorType::heartbeat, 4), 3, 0.1);
+  EXPECT_NEAR(messages(DetectorType::heartbeat, 32), 31, 1);
+  EXPECT_NEAR(messages(DetectorType::swim, 4), 2, 0.1) << "a ping and, on average, an answer";
+  EXPECT_NEAR(messages(DetectorType::swim, 32), 2, 0.1);
 }
 
 }  // namespace

@@ -7,7 +7,7 @@ namespace membership {
 
 using namespace std::chrono_literals;
 
-inline Settings with(Detector detector) {
+inline Settings with(DetectorType detector) {
   Settings settings;
   settings.detector = detector;
   return settings;
@@ -21,8 +21,9 @@ class Members : public small_world::Group<Member, Invariants> {
   Belief belief(core::NodeId of, core::NodeId about) { return node(of).peers().at(about).belief; }
   // How many live nodes consider this node dead.
   std::size_t mourners(core::NodeId dead) {
-    return static_cast<std::size_t>(std::count_if(
-        ids.begin(), ids.end(), [&](core::NodeId id) { return id != dead && up(id) && belief(id, dead) == Belief::dead; }));
+    return static_cast<std::size_t>(std::count_if(ids.begin(), ids.end(), [&](core::NodeId id) {
+      return id != dead && up(id) && belief(id, dead) == Belief::dead;
+    }));
   }
 };
 

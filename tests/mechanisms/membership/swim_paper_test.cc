@@ -9,12 +9,13 @@ namespace membership {
 namespace {
 
 Settings swim(double suspicion = 0) {
-  Settings settings = with(Detector::swim);
+  Settings settings = with(DetectorType::swim);
   settings.swim.suspicion = suspicion;
   return settings;
 }
 
-// Section 4.3: with a round-robin order that is shuffled after each round, no node waits more than 2n - 1 intervals.
+// Section 4.3: with a round-robin order that is shuffled after each round, no node waits more than
+// 2n - 1 intervals.
 TEST(SwimPaper, EveryMemberPingsEveryOtherWithinTwoRounds) {
   const std::size_t others = 9;
   std::vector<core::NodeId> ids;
@@ -26,21 +27,23 @@ TEST(SwimPaper, EveryMemberPingsEveryOtherWithinTwoRounds) {
   std::map<core::NodeId, int> last;
   int longest = 0;
   for (int interval = 0; interval < 500; ++interval) {
-    step.clear(), step.now += 200ms;
-    member.on_timer(step, {Member::Alarm::interval, 0});
+    step.clear();
+    step.now += 200ms;
+    member.on_timer(step, {Member::TimerKind::interval, 0});
     ASSERT_EQ(step.sends.size(), 1u);
     const auto ping = step.sent<Ping>().at(0);
     const core::NodeId target = step.sends[0].to;
     longest = std::max(longest, interval - std::exchange(last[target], interval));
     step.clear();
-    member.on_message(step, target, Ack{ping.number, first_of_life(1), {}});
+    member.on_message(step, target, Ack{ping.number, first_incarnation(1), {}});
   }
   EXPECT_EQ(last.size(), others);
   EXPECT_LE(longest, 2 * static_cast<int>(others) - 1);
   EXPECT_GT(longest, static_cast<int>(others)) << "the order is shuffled";
 }
 
-// Section 4.1: news piggybacked on pings and acks reaches every node in time logarithmic in the group size.
+// Section 4.1: news piggybacked on pings and acks reaches every node in time logarithmic in the
+// group size.
 TEST(SwimPaper, NewsReachesEveryNodeInLogarithmicTime) {
   const auto intervals = [](std::size_t size) {
     double sum = 0;
@@ -51,7 +54,7 @@ TEST(SwimPaper, NewsReachesEveryNodeInLogarithmicTime) {
       while (m.mourners(1) == 0) m.run_for(20ms);
       const core::Time first = m.now();
       while (m.mourners(1) < size - 1) m.run_for(20ms);
-      sum += core::in_ms(m.now() - first) / core::in_ms(Settings{}.interval);
+      sum += core::to_ms(m.now() - first) / core::to_ms(Settings{}.interval);
     }
     return sum / 4;
   };
@@ -59,11 +62,12 @@ TEST(SwimPaper, NewsReachesEveryNodeInLogarithmicTime) {
   EXPECT_LT(intervals(64), std::log2(64));
 }
 
-// Section 3.1: indirect probes keep a lossy link between two nodes from making one declare the other dead.
+// Section 3.1: indirect probes keep a lossy link between two nodes from making one declare the
+// other dead.
 TEST(SwimPaper, HelpersReachANodeThatThisOneCannot) {
   for (const std::uint32_t helpers : {0u, 3u}) {
     Settings settings = swim();
-    settings.swim.helpers = helpers;
+    settings.swim.indirect_probes = helpers;
     Members m(6, settings);
     m.cut(1, 2);
     m.run_for(20s);
@@ -77,7 +81,9 @@ TEST(SwimPaper, SuspicionSavesNodesThatAreOnlySlowForAMoment) {
   const auto false_alarms = [](double suspicion) {
     Members m(10, swim(suspicion));
     core::Rng rng(5);
-    m.delay = [&](core::NodeId, core::NodeId to) { return to == 1 && rng.chance(0.5) ? 250ms : 1ms; };
+    m.delay = [&](core::NodeId, core::NodeId to) {
+      return to == 1 && rng.chance(0.5) ? 250ms : 1ms;
+    };
     m.run_for(60s);
     EXPECT_EQ(m.broken(), "");
     EXPECT_GT(m.total(kSuspicions), 10);

@@ -1,8 +1,9 @@
-// Partition assignment: no two members ever hold the same partition, under any rebalancing strategy.
+// Partition assignment: no two members ever hold the same partition, under any rebalancing
+// strategy.
 #include <gtest/gtest.h>
 
 #include "mechanisms/core/rng.h"
-#include "mechanisms/messaging/groups/coordinator.h"
+#include "mechanisms/messaging/groups/group_coordinator.h"
 
 namespace {
 
@@ -13,12 +14,12 @@ using Parts = std::set<Partition>;
 // Members that follow their assignments immediately.
 class Group {
  public:
-  explicit Group(Rebalance how) { settings.rebalance = how; }
+  explicit Group(RebalanceProtocol how) { settings.rebalance = how; }
 
   const Parts& beat(std::uint32_t member) {
     Parts& has = members[member];
-    const auto told =
-        groups.heartbeat(now, core::NodeId(member), {0, "g", {has.begin(), has.end()}, false}, partitions, settings);
+    const auto told = groups.heartbeat(
+        now, core::NodeId(member), {0, "g", {has.begin(), has.end()}, false}, partitions, settings);
     return has = told.may_have;
   }
   // Polls all members until nothing changes.
@@ -42,12 +43,12 @@ class Group {
   GroupSettings settings;
   Partition partitions = 6;
   core::Time now{};
-  Groups groups;
+  GroupCoordinator groups;
   std::map<std::uint32_t, Parts> members;
 };
 
-TEST(Groups, ShareThePartitionsEvenly) {
-  for (const Rebalance how : {Rebalance::stop_all, Rebalance::cooperative}) {
+TEST(GroupCoordinator, ShareThePartitionsEvenly) {
+  for (const RebalanceProtocol how : {RebalanceProtocol::eager, RebalanceProtocol::cooperative}) {
     Group group(how);
     group.beat(1);
     group.now += 2 * group.settings.session_timeout;
@@ -63,19 +64,21 @@ TEST(Groups, ShareThePartitionsEvenly) {
   }
 }
 
-TEST(Groups, ANewMemberStopsAllPartitionsOrOnlyThoseThatMove) {
-  for (const Rebalance how : {Rebalance::stop_all, Rebalance::cooperative}) {
+TEST(GroupCoordinator, ANewMemberStopsAllPartitionsOrOnlyThoseThatMove) {
+  for (const RebalanceProtocol how : {RebalanceProtocol::eager, RebalanceProtocol::cooperative}) {
     Group group(how);
-    group.beat(1), group.beat(2);
+    group.beat(1);
+    group.beat(2);
     group.now += group.settings.session_timeout;
     group.settle();
-    EXPECT_EQ(group.standing_still(3), how == Rebalance::stop_all ? 6u : 2u);
+    EXPECT_EQ(group.standing_still(3), how == RebalanceProtocol::eager ? 6u : 2u);
   }
 }
 
-TEST(Groups, ASilentMemberLosesItsPartitions) {
-  Group group(Rebalance::cooperative);
-  group.beat(1), group.beat(2);
+TEST(GroupCoordinator, ASilentMemberLosesItsPartitions) {
+  Group group(RebalanceProtocol::cooperative);
+  group.beat(1);
+  group.beat(2);
   group.now += group.settings.session_timeout;
   group.settle();
   ASSERT_EQ(group.members[1].size(), 3u);
@@ -86,11 +89,12 @@ TEST(Groups, ASilentMemberLosesItsPartitions) {
   EXPECT_EQ(group.beat(1).size(), 6u);
 }
 
-// Responses are lost and members come and go, but no member is assigned a partition that another may still hold.
-TEST(Groups, NoPartitionIsEverAtTwoMembers) {
+// Responses are lost and members come and go, but no member is assigned a partition that another
+// may still hold.
+TEST(GroupCoordinator, NoPartitionIsEverAtTwoMembers) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     core::Rng rng(seed);
-    Group group(rng.chance(0.5) ? Rebalance::stop_all : Rebalance::cooperative);
+    Group group(rng.chance(0.5) ? RebalanceProtocol::eager : RebalanceProtocol::cooperative);
     for (int i = 0; i < 200; ++i) {
       group.now += 5ms;
       const auto member = static_cast<std::uint32_t>(1 + rng.below(4));
@@ -100,17 +104,18 @@ TEST(Groups, NoPartitionIsEverAtTwoMembers) {
       if (rng.chance(0.3)) group.members[member] = std::move(had);
       std::map<Partition, int> owners;
       for (const auto& [one, has] : group.members)
-        for (const Partition p : has) ASSERT_EQ(++owners[p], 1) << "seed " << seed << ", partition " << p;
+        for (const Partition p : has)
+          ASSERT_EQ(++owners[p], 1) << "seed " << seed << ", partition " << p;
     }
   }
 }
 
 TEST(GroupHeartbeats, OneThatWasOvertakenReleasesNothing) {
-  Groups groups;
+  GroupCoordinator groups;
   const core::NodeId member(1);
   groups.heartbeat({}, member, {2, "g", {1}, false}, 1, {});
   groups.heartbeat({}, member, {1, "g", {}, false}, 1, {});
-  EXPECT_TRUE(groups.holds("g", member, 1));
+  EXPECT_TRUE(groups.owns_partition("g", member, 1));
 }
 
 }  // namespace

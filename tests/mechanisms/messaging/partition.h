@@ -11,20 +11,25 @@ using core::NodeId;
 
 class World : public small_world::Group<Replica, ReplicaInvariants> {
  public:
-  explicit World(std::uint32_t replicas, const LogSettings& settings = {}) : Group(replicas, settings) {
+  explicit World(std::uint32_t replicas, const LogSettings& settings = {})
+      : Group(replicas, settings) {
     state.replicas = ids;
     elect(1, state.replicas);
   }
 
   // A new epoch.
   void elect(std::uint32_t leader, std::vector<NodeId> in_sync, bool unclean = false) {
-    ++state.version, ++state.epoch;
-    state.leader = NodeId(leader), state.in_sync = std::move(in_sync), state.unclean = unclean;
+    ++state.version;
+    ++state.epoch;
+    state.leader = NodeId(leader);
+    state.in_sync = std::move(in_sync);
+    state.unclean = unclean;
     tell_all();
   }
   void tell_all() {
     for (const NodeId id : state.replicas)
-      if (up(id) && !deaf.contains(id)) step(id, [&](Replica& replica, core::Step& s) { replica.assign(s, state); });
+      if (up(id) && !deaf.contains(id))
+        step(id, [&](Replica& replica, core::Step& s) { replica.assign(s, state); });
   }
   // Advances time, granting the leader's requests to the controller.
   void run(core::Duration time) {
@@ -32,31 +37,37 @@ class World : public small_world::Group<Replica, ReplicaInvariants> {
       run_for(10ms);
       for (const NodeId id : state.replicas) {
         if (!up(id)) continue;
-        for (auto& [client, answer] : node(id).take_answers()) answers.push_back(std::move(answer));
-        const auto change = node(id).take_change();
-        if (!change || id != state.leader || change->version != state.version || deaf.contains(id)) continue;
-        ++state.version, state.in_sync = change->in_sync;
+        for (auto& [client, answer] : node(id).take_replies()) answers.push_back(std::move(answer));
+        const auto change = node(id).take_isr_change();
+        if (!change || id != state.leader || change->version != state.version || deaf.contains(id))
+          continue;
+        ++state.version;
+        state.in_sync = change->in_sync;
         tell_all();
       }
     }
   }
-  void produce(std::uint32_t leader, const std::vector<Message>& messages, Acks acks = Acks::all, std::uint64_t sequence = 0) {
+  void produce(std::uint32_t leader, const std::vector<Message>& messages, Acks acks = Acks::all,
+               std::uint64_t sequence = 0) {
     const Produce m{++number, 1, acks, sequence == 0 ? 0u : 77u, sequence, messages, 0};
-    step(NodeId(leader), [&](Replica& replica, core::Step& s) { replica.produce(s, NodeId(9), m); });
+    step(NodeId(leader),
+         [&](Replica& replica, core::Step& s) { replica.produce(s, NodeId(9), m); });
   }
   void poll(std::uint32_t leader, Offset offset) {
-    step(NodeId(leader), [&](Replica& replica, core::Step& s) { replica.poll(s, NodeId(9), {++number, 1, offset, 1000}); });
+    step(NodeId(leader), [&](Replica& replica, core::Step& s) {
+      replica.poll(s, NodeId(9), {++number, 1, offset, 1000});
+    });
   }
   std::vector<std::string> values(std::uint32_t id) {
     std::vector<std::string> all;
-    node(NodeId(id)).log().each([&](const Record& r) { all.push_back(r.value); });
+    node(NodeId(id)).log().for_each([&](const Record& r) { all.push_back(r.value); });
     return all;
   }
   template <class Reply>
   std::vector<Reply> taken() {
     std::vector<Reply> all;
-    for (const auto& one : std::exchange(answers, {}))
-      if (const auto* reply = std::get_if<Reply>(&one)) all.push_back(*reply);
+    for (const auto& item : std::exchange(answers, {}))
+      if (const auto* reply = std::get_if<Reply>(&item)) all.push_back(*reply);
     return all;
   }
 
@@ -66,6 +77,8 @@ class World : public small_world::Group<Replica, ReplicaInvariants> {
   std::uint64_t number = 0;
 };
 
-inline std::vector<NodeId> nodes(std::initializer_list<std::uint32_t> all) { return {all.begin(), all.end()}; }
+inline std::vector<NodeId> nodes(std::initializer_list<std::uint32_t> all) {
+  return {all.begin(), all.end()};
+}
 
 }  // namespace partition

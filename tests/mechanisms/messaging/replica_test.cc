@@ -108,7 +108,8 @@ TEST(Replicas, ALeaderWithoutCommittedRecordsIsCaught) {
   world.restart(2);
   world.elect(2, nodes({2}));
   EXPECT_EQ(world.broken(),
-            "Committed: node 2 leads epoch 2 with a log that ends at offset 0, and everything before 1 was committed");
+            "Committed: node 2 leads epoch 2 with a log that ends at offset 0, and everything "
+            "before 1 was committed");
 }
 
 TEST(Replicas, RecognizeARetryEvenAfterAFailover) {
@@ -129,14 +130,20 @@ TEST(Replicas, RecognizeARetryEvenAfterAFailover) {
   world.run(200ms);
   EXPECT_EQ(world.values(2), (Values{"a", "b", "c"}));
   std::vector<std::pair<Status, Offset>> said;
-  for (const auto& reply : world.taken<ProduceReply>()) said.emplace_back(reply.status, reply.offset);
-  EXPECT_NE(std::find(said.begin(), said.end(), std::pair(Status::out_of_order, Offset{0})), said.end()) << "3 was missing then";
+  for (const auto& reply : world.taken<ProduceReply>())
+    said.emplace_back(reply.status, reply.offset);
+  EXPECT_NE(std::find(said.begin(), said.end(), std::pair(Status::out_of_order, Offset{0})),
+            said.end())
+      << "3 was missing then";
   EXPECT_EQ(world.broken(), "");
 }
 
 TEST(Replicas, AnswerAnIdlePollOnTimeWhileNewOnesKeepArriving) {
   World world(1);
-  for (int i = 0; i < 10; ++i) world.poll(1, 0), world.run(50ms);
+  for (int i = 0; i < 10; ++i) {
+    world.poll(1, 0);
+    world.run(50ms);
+  }
   EXPECT_GE(world.taken<PollReply>().size(), 8u);
 }
 
@@ -175,7 +182,10 @@ TEST(Cleaning, DropsTheOldestSegmentsBySizeOnAllReplicas) {
   LogSettings settings = small_segments();
   settings.retention_bytes = 500;
   World world(2, settings);
-  for (int i = 0; i < 40; ++i) world.produce(1, {{"", "value " + std::to_string(i)}}), world.run(10ms);
+  for (int i = 0; i < 40; ++i) {
+    world.produce(1, {{"", "value " + std::to_string(i)}});
+    world.run(10ms);
+  }
   world.run(500ms);
   EXPECT_GT(world.node(1).log().start(), 10u);
   EXPECT_LE(world.node(1).log().bytes(), 500u);
@@ -209,15 +219,19 @@ TEST(Cleaning, DropsOldRecordsAndAReturningReplicaStartsAfterThem) {
 
 TEST(Cleaning, CompactionKeepsTheNewestOfEachKey) {
   LogSettings settings = small_segments();
-  settings.cleanup = Cleanup::compact;
+  settings.cleanup = CleanupPolicy::compact;
   World world(2, settings);
-  for (int i = 0; i < 30; ++i) world.produce(1, {{"k" + std::to_string(i % 3), std::to_string(i)}}), world.run(10ms);
+  for (int i = 0; i < 30; ++i) {
+    world.produce(1, {{"k" + std::to_string(i % 3), std::to_string(i)}});
+    world.run(10ms);
+  }
   world.produce(1, {{"", "no key"}});
   world.run(500ms);
   for (const std::uint32_t id : {1, 2}) {
     const Values left = world.values(id);
     EXPECT_LT(left.size(), 12u);
-    for (const char* newest : {"27", "28", "29", "no key"}) EXPECT_NE(std::find(left.begin(), left.end(), newest), left.end());
+    for (const char* newest : {"27", "28", "29", "no key"})
+      EXPECT_NE(std::find(left.begin(), left.end(), newest), left.end());
   }
   // A replica that starts now gets the same records, with the same offsets.
   world.crash(2);
@@ -234,11 +248,16 @@ TEST(Cleaning, CompactionKeepsTheNewestOfEachKey) {
 TEST(Cleaning, ADamagedSegmentIsRepairedFromAnotherReplica) {
   for (const std::uint32_t id : {1, 2}) {
     World world(2, small_segments());
-    for (int i = 0; i < 10; ++i) world.produce(1, {{"", "value " + std::to_string(i)}}), world.run(10ms);
+    for (int i = 0; i < 10; ++i) {
+      world.produce(1, {{"", "value " + std::to_string(i)}});
+      world.run(10ms);
+    }
     const Values before = world.values(id);
-    world.step(NodeId(id), [&](Replica& replica, core::Step& s) { EXPECT_EQ(replica.damage(s, 4), ""); });
+    world.step(NodeId(id),
+               [&](Replica& replica, core::Step& s) { EXPECT_EQ(replica.corrupt(s, 4), ""); });
     EXPECT_LT(world.values(id).size(), before.size());
-    world.crash(NodeId(id)), world.restart(NodeId(id));
+    world.crash(NodeId(id));
+    world.restart(NodeId(id));
     world.tell_all();
     ++world.state.version;
     world.tell_all();
@@ -259,14 +278,16 @@ TEST(LogFlaws, TruncatingToTheWatermarkLosesCommittedRecords) {
     World world(2, settings);
     world.produce(1, {{"", "a"}});
     world.run(100ms);
-    world.crash(2), world.restart(2);
+    world.crash(2);
+    world.restart(2);
     world.tell_all();
     EXPECT_EQ(world.values(2), flaw ? Values{} : Values{"a"});
     EXPECT_EQ(world.broken().find("Acknowledged: ") == 0, flaw) << world.broken();
   }
 }
 
-// KAFKA-7128: a new leader's watermark is stale. A replica that has reached it may still lack committed records.
+// KAFKA-7128: a new leader's watermark is stale. A replica that has reached it may still lack
+// committed records.
 TEST(LogFlaws, JoiningEarlyCallsAReplicaInSyncThatIsNot) {
   for (const bool flaw : {false, true}) {
     LogSettings settings;
@@ -289,7 +310,8 @@ TEST(LogFlaws, JoiningEarlyCallsAReplicaInSyncThatIsNot) {
     world.heal();
     world.cut_one_way(4, 2);
     world.elect(2, nodes({2, 4}));
-    world.delay = [](NodeId from, NodeId) { return from == 2 ? 30ms : 1ms; };  // 3 reports its offset before it gets more.
+    // 3 reports its offset before it gets more.
+    world.delay = [](NodeId from, NodeId) { return from == 2 ? 30ms : 1ms; };
     world.run(20ms);
     EXPECT_EQ(world.broken().find("Acknowledged: ") == 0, flaw) << world.broken();
   }
@@ -299,8 +321,12 @@ TEST(LogFlaws, ForgettingSequencesAppendsARetryTwice) {
   LogSettings settings;
   settings.flaws.forget_sequences = true;
   World world(2, settings);
-  for (int i = 0; i < 2; ++i) world.produce(1, {{"", "a"}}, Acks::all, 1), world.run(100ms);
-  EXPECT_EQ(world.broken(), "No duplicates: node 1 has message 1 of a producer twice; again at offset 1");
+  for (int i = 0; i < 2; ++i) {
+    world.produce(1, {{"", "a"}}, Acks::all, 1);
+    world.run(100ms);
+  }
+  EXPECT_EQ(world.broken(),
+            "No duplicates: node 1 has message 1 of a producer twice; again at offset 1");
 }
 
 TEST(LogFlaws, AcknowledgingEarlyAndServingUncommittedAreCaught) {
@@ -312,7 +338,8 @@ TEST(LogFlaws, AcknowledgingEarlyAndServingUncommittedAreCaught) {
     world.run(50ms);
     world.produce(1, {{"", "a"}});
     if (!early) world.poll(1, 0);
-    EXPECT_EQ(world.broken().substr(0, world.broken().find(':')), early ? "Acknowledged" : "Committed reads");
+    EXPECT_EQ(world.broken().substr(0, world.broken().find(':')),
+              early ? "Acknowledged" : "Committed reads");
   }
 }
 
@@ -328,17 +355,24 @@ TEST(Replicas, DropRecordsThatDoNotFollowTheirOwn) {
     Record record;
     record.offset = wrong == 0 ? 0 : 7;
     reply.records = {record, record};
-    if (wrong == 2) reply.records.pop_back(), reply.epochs = {{1, 3}, {0, 2}};
+    if (wrong == 2) {
+      reply.records.pop_back();
+      reply.epochs = {{1, 3}, {0, 2}};
+    }
     // It accepts only the response to its latest request, whatever number that has.
     world.step(NodeId(2), [&](Replica& replica, core::Step& s) {
-      replica.on_timer(s, {ReplicaAlarm::fetch, 0});
+      replica.on_timer(s, {ReplicaTimer::fetch, 0});
       reply.number = s.sent<Fetch>().back().number;
       replica.on_message(s, NodeId(1), reply);
     });
     EXPECT_EQ(world.values(2), Values{"a"});
   }
-  world.step(NodeId(2), [](Replica& replica, core::Step& s) { replica.on_message(s, NodeId(1), Mend{0, ~Offset{0}, 9}); });
-  world.step(NodeId(1), [](Replica& replica, core::Step& s) { replica.on_message(s, NodeId(7), Fetch{1, 1, 99, 99, 99}); });
+  world.step(NodeId(2), [](Replica& replica, core::Step& s) {
+    replica.on_message(s, NodeId(1), RepairSegment{0, ~Offset{0}, 9});
+  });
+  world.step(NodeId(1), [](Replica& replica, core::Step& s) {
+    replica.on_message(s, NodeId(7), Fetch{1, 1, 99, 99, 99});
+  });
 }
 
 }  // namespace

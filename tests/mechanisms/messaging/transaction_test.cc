@@ -7,10 +7,12 @@ namespace messaging {
 namespace {
 
 // The coordinator fails over after every change.
-Status transact(Transaction& state, TransactionStep step, std::uint64_t session, std::uint64_t epoch = 0) {
+Status transact(Transaction& state, TransactionStep step, std::uint64_t session,
+                std::uint64_t epoch = 0) {
   const TransactionRequest m{1, step, "g", 1, session, epoch, {2, 3}};
-  while (!state.answer(m)) state = Transaction::from_record(state.after(m, {}).to_record()).value();
-  return *state.answer(m);
+  while (!state.immediate_status(m))
+    state = Transaction::from_record(state.after(m, {}).to_record()).value();
+  return *state.immediate_status(m);
 }
 
 TEST(TransactionalId, ANewWriterFencesTheOldOneAndRepeatedRequestsChangeNothing) {
@@ -22,8 +24,8 @@ TEST(TransactionalId, ANewWriterFencesTheOldOneAndRepeatedRequestsChangeNothing)
   EXPECT_EQ(transact(state, TransactionStep::commit, 7, old), Status::fenced);
   EXPECT_EQ(transact(state, TransactionStep::begin, 7, old + 1), Status::fenced);
   const std::uint64_t next = state.epoch + 1;
-  for (const auto step :
-       {TransactionStep::begin, TransactionStep::init, TransactionStep::begin, TransactionStep::commit, TransactionStep::commit})
+  for (const auto step : {TransactionStep::begin, TransactionStep::init, TransactionStep::begin,
+                          TransactionStep::commit, TransactionStep::commit})
     EXPECT_EQ(transact(state, step, 8, next), Status::ok);
   EXPECT_EQ(state.to_record(), "committed " + std::to_string(next) + " 8 2 3");
 }

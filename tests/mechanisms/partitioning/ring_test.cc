@@ -1,4 +1,5 @@
-// What consistent hashing promises (Karger et al. 1997; Dynamo, sections 4.2, 4.3), measured on many keys.
+// What consistent hashing promises (Karger et al. 1997; Dynamo, sections 4.2, 4.3), measured on
+// many keys.
 #include "mechanisms/partitioning/ring.h"
 
 #include <gtest/gtest.h>
@@ -32,14 +33,14 @@ TEST(Ring, DoesNotDependOnTheOrderInWhichNodesCame) {
 
 TEST(Ring, AnEmptyOneHasNoOwner) {
   EXPECT_EQ(Ring(8).owner(17), core::kNobody);
-  EXPECT_TRUE(Ring(8).preference(17, 3).empty());
+  EXPECT_TRUE(Ring(8).preference_list(17, 3).empty());
 }
 
 TEST(Ring, PreferenceListsHaveDistinctNodesAndBeginWithTheOwner) {
   const Ring ring = ring_of(7, 16);
   for (int i = 0; i < 1000; ++i)
     for (const std::size_t n : {1u, 3u, 7u, 20u}) {
-      const auto nodes = ring.preference(key(i), n);
+      const auto nodes = ring.preference_list(key(i), n);
       EXPECT_EQ(nodes.size(), std::min<std::size_t>(n, 7));
       EXPECT_EQ(std::set<core::NodeId>(nodes.begin(), nodes.end()).size(), nodes.size());
       EXPECT_EQ(nodes.front(), ring.owner(key(i)));
@@ -50,24 +51,25 @@ TEST(Ring, AllKeysOfAnArcHaveTheSamePreferenceList) {
   const Ring ring = ring_of(5, 8);
   for (int i = 0; i < 1000; ++i) {
     const std::size_t index = ring.arc_of(key(i));
-    EXPECT_TRUE(ring.arc(index).holds(key(i)));
-    EXPECT_EQ(ring.preference(key(i), 3), ring.preference(ring.arc(index).until, 3));
-    EXPECT_FALSE(ring.arc((index + 1) % ring.arcs()).holds(key(i)));
+    EXPECT_TRUE(ring.arc(index).contains(key(i)));
+    EXPECT_EQ(ring.preference_list(key(i), 3), ring.preference_list(ring.arc(index).until, 3));
+    EXPECT_FALSE(ring.arc((index + 1) % ring.arc_count()).contains(key(i)));
   }
 }
 
 TEST(Ring, AnArcMayWrapAround) {
   const Arc arc{~Position{0} - 5, 10};
-  EXPECT_TRUE(arc.holds(~Position{0}));
-  EXPECT_TRUE(arc.holds(0));
-  EXPECT_TRUE(arc.holds(10));
-  EXPECT_FALSE(arc.holds(11));
-  EXPECT_FALSE(arc.holds(arc.after));
-  EXPECT_TRUE((Arc{7, 7}.holds(7)));  // A ring with one point.
+  EXPECT_TRUE(arc.contains(~Position{0}));
+  EXPECT_TRUE(arc.contains(0));
+  EXPECT_TRUE(arc.contains(10));
+  EXPECT_FALSE(arc.contains(11));
+  EXPECT_FALSE(arc.contains(arc.after));
+  EXPECT_TRUE((Arc{7, 7}.contains(7)));  // A ring with one point.
 }
 
-// Section 4.2: "departure or arrival of a node only affects its immediate neighbors". The newcomer's share of K keys over
-// n nodes is K/n on average; with 256 points it lies within four standard deviations, each K/n / sqrt(256).
+// Section 4.2: "departure or arrival of a node only affects its immediate neighbors". The
+// newcomer's share of K keys over n nodes is K/n on average; with 256 points it lies within four
+// standard deviations, each K/n / sqrt(256).
 TEST(Ring, AJoinMovesOnlyTheNewcomersShareAndALeaveGivesItBack) {
   const core::NodeId n = 20;
   const Ring before = ring_of(n - 1, 256);
@@ -85,19 +87,22 @@ TEST(Ring, AJoinMovesOnlyTheNewcomersShareAndALeaveGivesItBack) {
   EXPECT_EQ(after, before);
 }
 
-// A node's share has a standard deviation of 1 / sqrt(V) of the mean, so the largest of n is about 1 + sqrt(2 ln n / V) times the
-// mean.
+// A node's share has a standard deviation of 1 / sqrt(V) of the mean, so the largest of n is about
+// 1 + sqrt(2 ln n / V) times the mean.
 TEST(Ring, LoadIsSpreadAsTheorySays) {
   for (const std::uint32_t points : {16u, 64u, 256u}) {
     const std::uint32_t n = 50;
     const Ring ring = ring_of(n, points);
     std::map<core::NodeId, double> share;
-    for (std::size_t i = 0; i < ring.arcs(); ++i) {
+    for (std::size_t i = 0; i < ring.arc_count(); ++i) {
       const Arc arc = ring.arc(i);
       share[ring.points()[i].node] += static_cast<double>(arc.until - arc.after) / 0x1p64;
     }
     double squares = 0, largest = 0;
-    for (const auto& [node, s] : share) squares += (s * n - 1) * (s * n - 1), largest = std::max(largest, s * n);
+    for (const auto& [node, s] : share) {
+      squares += (s * n - 1) * (s * n - 1);
+      largest = std::max(largest, s * n);
+    }
     const double deviation = std::sqrt(squares / n), theory = 1 / std::sqrt(points);
     EXPECT_GT(deviation, theory * 0.7) << points;
     EXPECT_LT(deviation, theory * 1.3) << points;

@@ -1,5 +1,5 @@
-// Slots and hash tags as in the Redis Cluster specification, and how many keys each placement scheme moves when a node is added,
-// compared with theory.
+// Slots and hash tags as in the Redis Cluster specification, and how many keys each placement
+// scheme moves when a node is added, compared with theory.
 #include "mechanisms/partitioning/slots.h"
 
 #include <gtest/gtest.h>
@@ -35,7 +35,8 @@ TEST(Slots, Crc16MatchesTheSpecificationsAppendix) {
 TEST(Slots, OnlyWhatIsBetweenTheFirstBracesIsHashed) {
   EXPECT_EQ(hash_tag("{user1000}.following"), "user1000");
   EXPECT_EQ(slot_of("{user1000}.following"), slot_of("{user1000}.followers"));
-  EXPECT_EQ(hash_tag("foo{}{bar}"), "foo{}{bar}") << "nothing is between the first braces: the whole key";
+  EXPECT_EQ(hash_tag("foo{}{bar}"), "foo{}{bar}")
+      << "nothing is between the first braces: the whole key";
   EXPECT_EQ(hash_tag("foo{{bar}}zap"), "{bar") << "from the first { to the first } behind it";
   EXPECT_EQ(hash_tag("foo{bar}{zap}"), "bar") << "the first pair only";
 }
@@ -55,7 +56,8 @@ TEST(Slots, KeysSpreadEvenlyOverTheSlots) {
   double squares = 0;
   for (const int n : keys) squares += (n - mean) * (n - mean);
   EXPECT_GT(*std::min_element(keys.begin(), keys.end()), 0);
-  EXPECT_LT(std::sqrt(squares / kSlots), 1.5 * std::sqrt(mean)) << "no worse than half as much again as chance";
+  EXPECT_LT(std::sqrt(squares / kSlots), 1.5 * std::sqrt(mean))
+      << "no worse than half as much again as chance";
 }
 
 TEST(Slots, AMapBeginsEvenAndEverySlotHasAnOwner) {
@@ -75,10 +77,12 @@ TEST(Slots, AMapBeginsEvenAndEverySlotHasAnOwner) {
 TEST(Slots, RebalancingMovesTheMinimumWhenANodeJoinsOrLeaves) {
   for (std::uint32_t n = 1; n < 20; ++n) {
     SlotMap map(first_nodes(n));
-    EXPECT_EQ(map.rebalance(first_nodes(n + 1)), kSlots / (n + 1)) << "all that the newcomer gets, and nothing else";
+    EXPECT_EQ(map.rebalance(first_nodes(n + 1)), kSlots / (n + 1))
+        << "all that the newcomer gets, and nothing else";
     EXPECT_EQ(map.rebalance(first_nodes(n + 1)), 0u) << "even already";
     const std::uint32_t leaving = map.count(n + 1);
-    EXPECT_EQ(map.rebalance(first_nodes(n)), leaving) << "all that the leaver had, and nothing else";
+    EXPECT_EQ(map.rebalance(first_nodes(n)), leaving)
+        << "all that the leaver had, and nothing else";
     for (core::NodeId node = 1; node <= n; ++node) {
       EXPECT_GE(map.count(node), kSlots / n);
       EXPECT_LE(map.count(node), kSlots / n + 1);
@@ -96,8 +100,9 @@ TEST(Slots, AnAssignedRangeHasItsNewOwnerAndTheNextSlotsDoNot) {
   EXPECT_EQ(map.count(1), kSlots / 2 - 100);
 }
 
-// From n to n + 1 nodes. Modulo: a key stays only if h mod n = h mod (n + 1), which holds for 1 in n + 1. The ring and the slots
-// move the new node's share, 1 in n + 1. Halving a range for it moves 1 in 2n.
+// From n to n + 1 nodes. Modulo: a key stays only if h mod n = h mod (n + 1), which holds for 1 in
+// n + 1. The ring and the slots move the new node's share, 1 in n + 1. Halving a range for it moves
+// 1 in 2n.
 TEST(Placing, AddingANodeMovesWhatTheorySaysInEachScheme) {
   for (const std::uint32_t n : {4u, 10u}) {
     Ring ring(256);
@@ -106,17 +111,18 @@ TEST(Placing, AddingANodeMovesWhatTheorySaysInEachScheme) {
     larger.join(n + 1);
     SlotMap slots(first_nodes(n)), more = slots;
     more.rebalance(first_nodes(n + 1));
-    const Table ranges = even_table(Order::hash, n, first_nodes(n));
+    const Table ranges = even_table(KeyOrder::hash, n, first_nodes(n));
     Table cut = ranges;
     const Range& first = ranges.shards.front().range;
-    cut.absorb(Shard{n + 1, {first_of(~Position{0} / (2 * n)), first.until}, n + 1, {}, {2, 1}});
+    cut.merge_newer(
+        Shard{n + 1, {first_point(~Position{0} / (2 * n)), first.until}, n + 1, {}, {2, 1}});
     double by_modulo = 0, by_ring = 0, by_slots = 0, by_range = 0;
     for (int i = 0; i < kUsers; ++i) {
       const std::string key = user(i);
-      by_modulo += modulo_of(position_of(key), n) != modulo_of(position_of(key), n + 1);
+      by_modulo += modulo_bucket(position_of(key), n) != modulo_bucket(position_of(key), n + 1);
       by_ring += ring.owner(position_of(key)) != larger.owner(position_of(key));
       by_slots += slots.owner(slot_of(key)) != more.owner(slot_of(key));
-      const std::string point = point_of(Order::hash, key);
+      const std::string point = point_of(KeyOrder::hash, key);
       by_range += ranges.find(point)->owner != cut.find(point)->owner;
     }
     const double share = 1.0 / (n + 1), chance = 5 * std::sqrt(share * (1 - share) / kUsers);
@@ -124,24 +130,29 @@ TEST(Placing, AddingANodeMovesWhatTheorySaysInEachScheme) {
     EXPECT_NEAR(by_ring / kUsers, share, share * 4 / std::sqrt(256)) << n;
     EXPECT_NEAR(by_slots / kUsers, share, share * 0.05) << n;
     EXPECT_NEAR(by_range / kUsers, 0.5 / n, 5 * std::sqrt(0.5 / n / kUsers)) << n;
-    std::printf("from %u to %u nodes: modulo moves %.1f %% of the keys, the ring %.1f %%, slots %.1f %%, a range %.1f %%\n", n,
-                n + 1, by_modulo * 100 / kUsers, by_ring * 100 / kUsers, by_slots * 100 / kUsers, by_range * 100 / kUsers);
+    std::printf(
+        "from %u to %u nodes: modulo moves %.1f %% of the keys, the ring %.1f %%, slots %.1f %%, a "
+        "range %.1f %%\n",
+        n, n + 1, by_modulo * 100 / kUsers, by_ring * 100 / kUsers, by_slots * 100 / kUsers,
+        by_range * 100 / kUsers);
     EXPECT_GT(by_modulo, 3 * by_ring) << "the reason that consistent hashing exists";
   }
 }
 
 TEST(Point, AKeyRoundTripsThroughItsPointInEveryOrder) {
-  for (const Order order : {Order::key, Order::slot, Order::hash})
-    for (const std::string key : {"", "a", "user:17", "{tag}x"}) EXPECT_EQ(key_of(order, point_of(order, key)), key);
+  for (const KeyOrder order : {KeyOrder::key, KeyOrder::slot, KeyOrder::hash})
+    for (const std::string key : {"", "a", "user:17", "{tag}x"})
+      EXPECT_EQ(key_of(order, point_of(order, key)), key);
 }
 
 TEST(Point, KeysWithOneHashTagAreAdjacentAndNeverSplit) {
-  const std::string a = point_of(Order::slot, "{bob}.name"), b = point_of(Order::slot, "{bob}.age");
+  const std::string a = point_of(KeyOrder::slot, "{bob}.name"),
+                    b = point_of(KeyOrder::slot, "{bob}.age");
   EXPECT_EQ(a.substr(0, 4), b.substr(0, 4));
-  EXPECT_EQ(cut_at(Order::slot, a), cut_at(Order::slot, b));
-  EXPECT_LE(cut_at(Order::slot, a), std::min(a, b));
-  EXPECT_EQ(cut_at(Order::key, "bob"), "bob");
-  EXPECT_EQ(cut_at(Order::slot, a), first_of(slot_of("{bob}.name")));
+  EXPECT_EQ(align_split_point(KeyOrder::slot, a), align_split_point(KeyOrder::slot, b));
+  EXPECT_LE(align_split_point(KeyOrder::slot, a), std::min(a, b));
+  EXPECT_EQ(align_split_point(KeyOrder::key, "bob"), "bob");
+  EXPECT_EQ(align_split_point(KeyOrder::slot, a), first_point(slot_of("{bob}.name")));
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Properties of all objects in these two families: their settings are fully declared, and they are values.
+// Properties of all objects in these two families: their settings are fully declared, and they are
+// values.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -18,7 +19,8 @@ namespace {
 
 template <class Settings>
 void expect_declared() {
-  const auto all = core::describe_settings<Settings>();  // Rejects undeclared members and out-of-range defaults.
+  // Rejects undeclared members and out-of-range defaults.
+  const auto all = core::describe_settings<Settings>();
   EXPECT_FALSE(all.empty());
   for (const auto& info : all) {
     EXPECT_TRUE(info.help.ends_with(".")) << info.name;
@@ -26,7 +28,9 @@ void expect_declared() {
     EXPECT_EQ(core::set_setting(settings, info.name, info.initial), "") << info.name;
     EXPECT_EQ(settings, Settings{}) << info.name;
   }
-  if constexpr (requires { Settings{}.conflict(); }) { EXPECT_EQ(Settings{}.conflict(), ""); }
+  if constexpr (requires { Settings{}.conflict(); }) {
+    EXPECT_EQ(Settings{}.conflict(), "");
+  }
 }
 
 TEST(Declared, EverySettingHasItsLineItsRangeAndADefaultWithinIt) {
@@ -42,7 +46,7 @@ TEST(Declared, EverySettingHasItsLineItsRangeAndADefaultWithinIt) {
   expect_declared<IdempotencyKeys::Settings>();
   expect_declared<balancing::Balancer::Settings>();
   expect_declared<balancing::HealthCheck::Settings>();
-  expect_declared<balancing::Outliers::Settings>();
+  expect_declared<balancing::OutlierDetector::Settings>();
   expect_declared<balancing::Pool::Settings>();
 }
 
@@ -67,19 +71,21 @@ TEST(Declared, EveryObjectIsAValue) {
     b.next(rng);
   });
   expect_value(RetryBudget({}), [&](RetryBudget& b) { b.on_request(now); });
-  expect_value(Breaker({}), [&](Breaker& b) { b.record(now, *b.permit(now), true, {}); });
+  expect_value(Breaker({}), [&](Breaker& b) { b.record(now, *b.try_acquire(now), true, {}); });
   expect_value(Bulkhead({}), [&](Bulkhead& b) { b.enter(now, 1); });
-  for (std::size_t by = 0; by < names(LimitBy{}).size(); ++by) {
+  for (std::size_t by = 0; by < names(RateLimitAlgorithm{}).size(); ++by) {
     Limiter::Settings settings;
-    settings.by = static_cast<LimitBy>(by);
-    expect_value(Limiter(settings), [&](Limiter& l) { l.ask(now); });
+    settings.by = static_cast<RateLimitAlgorithm>(by);
+    expect_value(Limiter(settings), [&](Limiter& l) { l.try_acquire(now); });
   }
-  expect_value(KeyedLimiter({}, {}), [&](KeyedLimiter& l) { l.ask(now, {}); });
+  expect_value(KeyedLimiter({}, {}), [&](KeyedLimiter& l) { l.try_acquire(now, {}); });
   expect_value(SheddingQueue({}), [&](SheddingQueue& q) { q.push(now, 1); });
   expect_value(ConcurrencyLimit({}), [](ConcurrencyLimit& l) { l.begin(); });
   expect_value(Hedging({}), [&](Hedging& h) { h.on_answer(std::chrono::seconds(1)); });
   expect_value(IdempotencyKeys({}), [&](IdempotencyKeys& k) { k.begin(now, "k", 1); });
-  expect_value(balancing::Pool({}, {}, {}, {}), [&](balancing::Pool& p) { p.join(now, {core::NodeId(1), 1}); });
+  expect_value(balancing::Pool({}, {}, {}, {}), [&](balancing::Pool& p) {
+    p.join(now, {core::NodeId(1), 1});
+  });
 }
 
 }  // namespace

@@ -11,26 +11,29 @@ namespace resilience {
 namespace {
 
 using namespace std::chrono_literals;
-using Told = IdempotencyKeys::Told;
+using Told = IdempotencyKeys::BeginStatus;
 
 IdempotencyKeys remembering(std::uint32_t keys) {
   IdempotencyKeys::Settings settings;
-  settings.kept = 10s, settings.keys = keys;
+  settings.ttl = 10s;
+  settings.keys = keys;
   return IdempotencyKeys(settings);
 }
 
-// Draft, section 2.6: a retry gets 409 while the first request is in progress, and its result afterwards. Another payload gets
-// 422.
+// Draft, section 2.6: a retry gets 409 while the first request is in progress, and its result
+// afterwards. Another payload gets 422.
 TEST(IdempotencyKeys, ARequestRunsOnceAndItsResponseIsReplayed) {
   IdempotencyKeys keys = remembering(10);
   EXPECT_EQ(keys.begin(core::kStart, "k", 1).told, Told::perform);
   EXPECT_EQ(keys.begin(core::kStart, "k", 1).told, Told::in_progress);
   EXPECT_EQ(keys.begin(core::kStart, "k", 2).told, Told::conflict);
   keys.finish(core::kStart + 1s, "k", "paid");
-  EXPECT_EQ(keys.begin(core::kStart + 2s, "k", 1), (IdempotencyKeys::Begun{Told::replay, "paid"}));
+  EXPECT_EQ(keys.begin(core::kStart + 2s, "k", 1),
+            (IdempotencyKeys::BeginResult{Told::replay, "paid"}));
   EXPECT_EQ(keys.begin(core::kStart + 2s, "k", 2).told, Told::conflict);
   EXPECT_EQ(keys.begin(core::kStart + 11s - 1ns, "k", 1).told, Told::replay);
-  EXPECT_EQ(keys.begin(core::kStart + 11s, "k", 2).told, Told::perform) << "forgotten after its time";
+  EXPECT_EQ(keys.begin(core::kStart + 11s, "k", 2).told, Told::perform)
+      << "forgotten after its time";
 }
 
 TEST(IdempotencyKeys, AnAbandonedRequestMayBeTriedAgain) {
@@ -42,11 +45,12 @@ TEST(IdempotencyKeys, AnAbandonedRequestMayBeTriedAgain) {
 
 TEST(IdempotencyKeys, WhenFullItEvictsTheOldestResponseAndNeverOneInProgress) {
   IdempotencyKeys keys = remembering(2);
-  keys.begin(core::kStart, "a", 1), keys.begin(core::kStart, "b", 1);
+  keys.begin(core::kStart, "a", 1);
+  keys.begin(core::kStart, "b", 1);
   EXPECT_EQ(keys.begin(core::kStart, "c", 1).told, Told::full);
   keys.finish(core::kStart, "b", "B");
   EXPECT_EQ(keys.begin(core::kStart, "c", 1).told, Told::perform);
-  EXPECT_EQ(keys.forgotten(), 1u);
+  EXPECT_EQ(keys.evicted_count(), 1u);
   EXPECT_EQ(keys.begin(core::kStart, "a", 1).told, Told::in_progress);
 }
 
@@ -61,10 +65,12 @@ TEST(IdempotencyKeys, NoNumberOfRetriesRunsARequestTwiceWithinItsTtl) {
     for (int i = 0; i < 3000; ++i) {
       now += rng.between(0ms, 100ms);
       const std::string key = std::to_string(rng.below(20));
-      const std::uint64_t forgotten = keys.forgotten();
+      const std::uint64_t forgotten = keys.evicted_count();
       const auto begun = keys.begin(now, key, 1);
-      replays += begun.told == Told::replay, full += begun.told == Told::full;
-      if (keys.forgotten() != forgotten) done.clear();  // One was evicted; this test does not care which.
+      replays += begun.told == Told::replay;
+      full += begun.told == Told::full;
+      // One was evicted; this test does not care which.
+      if (keys.evicted_count() != forgotten) done.clear();
       if (begun.told == Told::perform) {
         ASSERT_TRUE(doing.insert(key).second);
         ASSERT_TRUE(!done.contains(key) || now >= done[key] + 10s);
@@ -73,7 +79,10 @@ TEST(IdempotencyKeys, NoNumberOfRetriesRunsARequestTwiceWithinItsTtl) {
         const std::string ends = *doing.begin();
         doing.erase(ends);
         if (rng.chance(0.2)) keys.abandon(ends);
-        else keys.finish(now, ends, "answer"), done[ends] = now;
+        else {
+          keys.finish(now, ends, "answer");
+          done[ends] = now;
+        }
       }
       ASSERT_LE(keys.size(), 31u);
     }

@@ -1,4 +1,5 @@
-// A cache as a node: how each mode handles gets and writes, which requests wait, what a crash loses, and invalidations.
+// A cache as a node: how each mode handles gets and writes, which requests wait, what a crash
+// loses, and invalidations.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/serving/path_world.h"
@@ -16,9 +17,14 @@ constexpr core::NodeId kAsker(1), kCacheNode(2), kBehind(3), kOther(4);
 
 // A store with one value and version per key, and a delay that the test controls.
 struct CachePath {
-  explicit CachePath(CacheMode mode) { settings.mode = mode, settings.requests.work.time = 1us, settings.store.timeout = 1s; }
+  explicit CachePath(CacheMode mode) {
+    settings.mode = mode;
+    settings.requests.work.time = 1us;
+    settings.store.timeout = 1s;
+  }
   void begin() {
-    world.script(kAsker), world.script(kOther);
+    world.script(kAsker);
+    world.script(kOther);
     world.script(kBehind, [this](auto& step, auto from, const auto& r) {
       if (silent) return;
       const bool found = stored.count(r.key) != 0;
@@ -28,7 +34,8 @@ struct CachePath {
       const std::string value = stored.count(r.key) != 0 ? stored[r.key].first : "";
       if (r.function == Function::del) stored.erase(r.key);
       const bool makes = r.function == Function::put || r.function == Function::append;
-      if (r.function != Function::scan) return reply(step, from, r, found || makes ? Status::ok : Status::absent, value, last);
+      if (r.function != Function::scan)
+        return reply(step, from, r, found || makes ? Status::ok : Status::absent, value, last);
       serving::Reply list;
       list.id = r.id;
       for (const auto& [key, one] : stored) list.items.emplace_back(key, one.first);
@@ -37,13 +44,16 @@ struct CachePath {
     std::vector<std::vector<core::NodeId>> behind;
     if (settings.mode != CacheMode::aside) behind = {{kBehind}};
     world.put<CacheServer>(kCacheNode, settings, behind);
-    world.delay = [this](core::NodeId from, core::NodeId to) { return from == kBehind || to == kBehind ? far : 1ms; };
+    world.delay = [this](core::NodeId from, core::NodeId to) {
+      return from == kBehind || to == kBehind ? far : 1ms;
+    };
   }
   void ask(const serving::Request& r, core::NodeId who = kAsker) { world.ask(who, kCacheNode, r); }
-  Reply said(Function function, const std::string& key, const std::string& value = "", std::uint64_t version = 0,
-             std::uint64_t lease = 0) {
+  Reply said(Function function, const std::string& key, const std::string& value = "",
+             std::uint64_t version = 0, std::uint64_t lease = 0) {
     auto r = request(++id, function, key, value);
-    r.version = version, r.lease = lease;
+    r.version = version;
+    r.lease = lease;
     ask(r);
     world.run_for(2 * far + 5ms);
     return heard().empty() ? Reply{} : heard().back();
@@ -51,11 +61,13 @@ struct CachePath {
   std::vector<Reply>& heard() { return world.scripted(kAsker).heard; }
   std::vector<serving::Request>& asked() { return world.scripted(kBehind).asked; }
   std::size_t asked(Function function) {
-    return static_cast<std::size_t>(
-        std::count_if(asked().begin(), asked().end(), [&](const auto& r) { return r.function == function; }));
+    return static_cast<std::size_t>(std::count_if(
+        asked().begin(), asked().end(), [&](const auto& r) { return r.function == function; }));
   }
   void set() {
-    world.step(kCacheNode, [&](auto& node, auto& step) { node.template as<CacheServer>().on_settings(step, settings); });
+    world.step(kCacheNode, [&](auto& node, auto& step) {
+      node.template as<CacheServer>().on_settings(step, settings);
+    });
   }
 
   serving::CacheServerSettings settings;
@@ -91,10 +103,13 @@ TEST(CacheServer, AsideLetsOneFetchAndTheOthersWaitForItsFill) {
   path.world.run_for(50ms);
   ASSERT_EQ(path.heard().size(), 1u);
   auto fill = request(9, Function::put, "k", "v");
-  fill.lease = path.heard()[0].lease, fill.version = 3;
+  fill.lease = path.heard()[0].lease;
+  fill.version = 3;
   path.ask(fill);
   path.world.run_for(50ms);
-  EXPECT_EQ(std::count_if(path.heard().begin(), path.heard().end(), [](const auto& r) { return r.value == "v"; }), 2);
+  EXPECT_EQ(std::count_if(path.heard().begin(), path.heard().end(),
+                          [](const auto& r) { return r.value == "v"; }),
+            2);
 }
 
 TEST(CacheServer, AsideReleasesTheOthersWhenTheFirstHasFoundNothing) {
@@ -107,7 +122,9 @@ TEST(CacheServer, AsideReleasesTheOthersWhenTheFirstHasFoundNothing) {
   back.lease = path.heard()[0].lease;
   path.ask(back);
   path.world.run_for(20ms);
-  EXPECT_EQ(std::count_if(path.heard().begin(), path.heard().end(), [](const auto& r) { return r.status == Status::absent; }), 3);
+  EXPECT_EQ(std::count_if(path.heard().begin(), path.heard().end(),
+                          [](const auto& r) { return r.status == Status::absent; }),
+            3);
   // The next reader gets its own lease.
   path.ask(request(10, Function::get, "k"));
   path.world.run_for(20ms);
@@ -127,8 +144,9 @@ TEST(CacheServer, AsideLetsAnotherFetchWhenTheFirstHasVanished) {
   EXPECT_GT(path.heard()[1].lease, path.heard()[0].lease);
 }
 
-// The cache-aside race: one client reads the old value from the store; another writes, and invalidates the key; then the first
-// fills the cache with what it read. Either guard is enough: the lease or the version.
+// The cache-aside race: one client reads the old value from the store; another writes, and
+// invalidates the key; then the first fills the cache with what it read. Either guard is enough:
+// the lease or the version.
 TEST(CacheServer, ALateFillBringsTheOldValueBackOnlyWithoutLeasesAndWithoutVersions) {
   for (const bool leases : {true, false})
     for (const bool versions : {true, false}) {
@@ -157,14 +175,17 @@ TEST(CacheServer, AWaiterLooksAgainWhenAChangeOvertakesTheFetch) {
   path.world.run_for(10ms);
   // The first reader, the invalidator, and the waiter, which gets its own lease.
   ASSERT_EQ(path.heard().size(), 3u);
-  EXPECT_TRUE(std::any_of(path.heard().begin(), path.heard().end(), [](const auto& r) { return r.id == 2 && r.lease != 0; }));
+  EXPECT_TRUE(std::any_of(path.heard().begin(), path.heard().end(),
+                          [](const auto& r) { return r.id == 2 && r.lease != 0; }));
 }
 
 // --- Through.
 
 TEST(CacheServer, ReadThroughFetchesOnceForAllWaiters) {
   CachePath path(CacheMode::read_through);
-  path.stored["k"] = {"v", 1}, path.last = 1, path.far = 50ms;
+  path.stored["k"] = {"v", 1};
+  path.last = 1;
+  path.far = 50ms;
   path.begin();
   for (std::uint64_t id = 1; id <= 20; ++id) path.ask(request(id, Function::get, "k"));
   path.world.run_for(200ms);
@@ -176,7 +197,9 @@ TEST(CacheServer, ReadThroughFetchesOnceForAllWaiters) {
 TEST(CacheServer, WithoutTheLockEveryMissGoesToTheStore) {
   CachePath path(CacheMode::read_through);
   path.settings.read.lock = false;
-  path.stored["k"] = {"v", 1}, path.last = 1, path.far = 50ms;
+  path.stored["k"] = {"v", 1};
+  path.last = 1;
+  path.far = 50ms;
   path.begin();
   for (std::uint64_t id = 1; id <= 20; ++id) path.ask(request(id, Function::get, "k"));
   path.world.run_for(200ms);
@@ -225,12 +248,16 @@ TEST(CacheServer, AWriteWithAnUnknownOutcomeDropsTheKey) {
 
 TEST(CacheServer, AnExpiredValueIsServedDuringAFetchOrWhenTheFetchFails) {
   CachePath path(CacheMode::read_through);
-  path.settings.read.ttl = 1s, path.settings.read.stale_while_revalidate = 500ms, path.settings.read.stale_if_error = 1h;
+  path.settings.read.ttl = 1s;
+  path.settings.read.stale_while_revalidate = 500ms;
+  path.settings.read.stale_if_error = 1h;
   path.settings.store.timeout = 20ms;
   path.begin();
-  path.stored["k"] = {"one", 1}, path.last = 1;
+  path.stored["k"] = {"one", 1};
+  path.last = 1;
   EXPECT_EQ(path.said(Function::get, "k").value, "one");
-  path.stored["k"] = {"two", 2}, path.last = 2;
+  path.stored["k"] = {"two", 2};
+  path.last = 2;
   path.world.run_for(1100ms);
   EXPECT_EQ(path.said(Function::get, "k").value, "one");  // This also starts a fetch.
   EXPECT_EQ(path.said(Function::get, "k").value, "two");
@@ -249,7 +276,8 @@ TEST(CacheServer, WriteBackAnswersAtOnceAndStoresOneValueForManyWrites) {
   CachePath path(CacheMode::write_back);
   path.settings.back.flush_after = 1s;
   path.begin();
-  for (int i = 1; i <= 5; ++i) EXPECT_EQ(path.said(Function::put, "k", std::to_string(i)).status, Status::ok);
+  for (int i = 1; i <= 5; ++i)
+    EXPECT_EQ(path.said(Function::put, "k", std::to_string(i)).status, Status::ok);
   EXPECT_EQ(path.said(Function::append, "k", "!").value, "5!");
   EXPECT_TRUE(path.asked().empty());
   EXPECT_EQ(path.said(Function::get, "k").value, "5!");
@@ -265,7 +293,8 @@ TEST(CacheServer, WriteBackAnswersAtOnceAndStoresOneValueForManyWrites) {
 TEST(CacheServer, WriteBackAppendsToWhatTheStoreHasAndDeletesThere) {
   CachePath path(CacheMode::write_back);
   path.settings.back.flush_after = 100ms;
-  path.stored["k"] = {"a", 1}, path.last = 1;
+  path.stored["k"] = {"a", 1};
+  path.last = 1;
   path.begin();
   EXPECT_EQ(path.said(Function::append, "k", "b").value, "ab");
   path.said(Function::del, "k");
@@ -281,19 +310,23 @@ TEST(CacheServer, WriteBackLosesWhatWasDirtyInACrashAndNothingElse) {
   path.said(Function::put, "old", "1");
   path.world.run_for(1s);
   EXPECT_EQ(path.said(Function::put, "new", "2").status, Status::ok);
-  path.world.crash(kCacheNode), path.world.restart(kCacheNode);
+  path.world.crash(kCacheNode);
+  path.world.restart(kCacheNode);
   EXPECT_EQ(path.said(Function::get, "old").value, "1");
   EXPECT_EQ(path.said(Function::get, "new").status, Status::absent);
 }
 
 TEST(CacheServer, AnEvictedDirtyValueIsFlushedEarlyAndServedMeanwhile) {
   CachePath path(CacheMode::write_back);
-  path.settings.back.flush_after = 1h, path.settings.back.flush_count = 1000;
+  path.settings.back.flush_after = 1h;
+  path.settings.back.flush_count = 1000;
   path.settings.keep.entries = 10;
   path.begin();
-  for (int i = 0; i < 10; ++i) path.said(Function::put, "k" + std::to_string(i), "v" + std::to_string(i));
+  for (int i = 0; i < 10; ++i)
+    path.said(Function::put, "k" + std::to_string(i), "v" + std::to_string(i));
   EXPECT_TRUE(path.asked().empty());
-  EXPECT_NE(path.world.tell(kCacheNode, "shrink 50%"), "") << "only the setting changes the capacity";
+  EXPECT_NE(path.world.tell(kCacheNode, "shrink 50%"), "")
+      << "only the setting changes the capacity";
   path.settings.keep.entries = 5;
   path.set();
   EXPECT_EQ(path.said(Function::get, "k0").value, "v0");
@@ -304,7 +337,8 @@ TEST(CacheServer, AnEvictedDirtyValueIsFlushedEarlyAndServedMeanwhile) {
 
 TEST(CacheServer, AFailedFlushIsRetriedAfterADelay) {
   CachePath path(CacheMode::write_back);
-  path.settings.back.flush_after = 10ms, path.settings.store.timeout = 10ms;
+  path.settings.back.flush_after = 10ms;
+  path.settings.store.timeout = 10ms;
   path.begin();
   path.silent = true;
   path.said(Function::put, "k", "v");
@@ -334,7 +368,8 @@ TEST(CacheServer, WriteBackAppliesARetriedWriteOnce) {
 
 TEST(CacheServer, WriteBackSaysWhetherThereWasSomethingToDelete) {
   CachePath path(CacheMode::write_back);
-  path.stored["k"] = {"a", 1}, path.last = 1;
+  path.stored["k"] = {"a", 1};
+  path.last = 1;
   path.begin();
   EXPECT_EQ(path.said(Function::del, "k").status, Status::ok);
   EXPECT_EQ(path.said(Function::del, "k").status, Status::absent);
@@ -357,10 +392,12 @@ TEST(CacheServer, WriteThroughDoesNotKeepAPutWhoseReplyArrivesAfterThatOfATransa
   EXPECT_EQ(path.said(Function::get, "k").value, "new");
 }
 
-// An append fetches the current value. While it waits, another write is applied, stored and evicted.
+// An append fetches the current value. While it waits, another write is applied, stored and
+// evicted.
 TEST(CacheServer, WriteBackNeverAppendsToAValueFromBeforeAnotherWrite) {
   CachePath path(CacheMode::write_back);
-  path.settings.back.flush_after = 1ms, path.settings.keep.entries = 1;
+  path.settings.back.flush_after = 1ms;
+  path.settings.keep.entries = 1;
   path.begin();
   path.world.delay = [](core::NodeId from, core::NodeId) { return from == kBehind ? 20ms : 1ms; };
   path.ask(request(81, Function::append, "k", "b"));
@@ -381,7 +418,8 @@ TEST(CacheServer, AValueFetchedBeforeACrashIsNotFilledAfterIt) {
   const Reply miss = path.said(Function::get, "k");
   ASSERT_NE(miss.lease, 0u);
   // The key is written meanwhile, and the invalidation is lost because the cache is down.
-  path.world.crash(kCacheNode), path.world.restart(kCacheNode);
+  path.world.crash(kCacheNode);
+  path.world.restart(kCacheNode);
   path.said(Function::put, "k", "old", 1, miss.lease);
   EXPECT_EQ(path.said(Function::get, "k").status, Status::absent);
 }
@@ -425,21 +463,24 @@ TEST(CacheServer, EveryReaderOfAKeyIsNotifiedWhenItChanges) {
   EXPECT_EQ(told, std::vector<std::string>{"k 2"});
   path.said(Function::put, "k", "c");
   EXPECT_EQ(told.size(), 1u) << "he has not asked again";
-  from_outside(request(2, Function::put, "k", "d"));  // The writer has the value, so it is notified of the next change.
+  // The writer has the value, so it is notified of the next change.
+  from_outside(request(2, Function::put, "k", "d"));
   EXPECT_EQ(told.size(), 1u);
   path.said(Function::put, "k", "e");
   EXPECT_EQ(told.back(), "k 5");
 }
 
-TEST(Tracking, NotifiesTheReadersOfAKeyThatNoLongerFits) {
-  caching::Tracking tracking;
-  tracking.note("a", core::NodeId(1)), tracking.note("b", core::NodeId(1)), tracking.note("b", core::NodeId(2));
-  EXPECT_FALSE(tracking.take_surplus(2));
-  const auto surplus = tracking.take_surplus(1);
+TEST(TrackingTable, NotifiesTheReadersOfAKeyThatNoLongerFits) {
+  caching::TrackingTable tracking;
+  tracking.add_reader("a", core::NodeId(1));
+  tracking.add_reader("b", core::NodeId(1));
+  tracking.add_reader("b", core::NodeId(2));
+  EXPECT_FALSE(tracking.evict_excess_key(2));
+  const auto surplus = tracking.evict_excess_key(1);
   ASSERT_TRUE(surplus);
   EXPECT_EQ(surplus->first, "a");
-  EXPECT_EQ(tracking.take("b").size(), 2u);
-  EXPECT_TRUE(tracking.take("b").empty());
+  EXPECT_EQ(tracking.take_readers("b").size(), 2u);
+  EXPECT_TRUE(tracking.take_readers("b").empty());
 }
 
 // --- A cache beside a service, a service's leases, and users' own caches.
@@ -447,15 +488,20 @@ TEST(Tracking, NotifiesTheReadersOfAKeyThatNoLongerFits) {
 struct Beside {
   Beside() {
     world.put<CacheServer>(kCacheNode, cache);
-    world.script(kBehind, [this](auto& step, auto from, const auto& r) { reply(step, from, r, status, value, ++version); });
+    world.script(kBehind, [this](auto& step, auto from, const auto& r) {
+      reply(step, from, r, status, value, ++version);
+    });
     serving::ServiceSettings service;
-    service.requests.work.time = 1us, service.track.on = true;
+    service.requests.work.time = 1us;
+    service.track.on = true;
     world.put<serving::Service>(kOther, service, {{kCacheNode}, {kBehind}});
   }
   World world;
   serving::CacheServerSettings cache = [] {
     serving::CacheServerSettings settings;
-    settings.read.ttl = 1s, settings.read.refresh_ahead_percent = 50, settings.track.on = true;
+    settings.read.ttl = 1s;
+    settings.read.refresh_ahead_percent = 50;
+    settings.track.on = true;
     return settings;
   }();
   std::string value = "one";
@@ -490,7 +536,8 @@ TEST(ServiceBesideACache, GivesTheLeaseBackWhenThereIsNothingToFillItWith) {
   for (std::uint64_t id = 1; id <= 5; ++id) {
     path.world.ask(kAsker, kOther, request(id, Function::get, "k"));
     path.world.run_for(20ms);
-    ASSERT_EQ(path.world.scripted(kAsker).heard.size(), id) << "somebody waits for a lease that nobody will fill";
+    ASSERT_EQ(path.world.scripted(kAsker).heard.size(), id)
+        << "somebody waits for a lease that nobody will fill";
     EXPECT_EQ(path.world.scripted(kAsker).heard.back().status, Status::absent);
   }
   EXPECT_EQ(path.world.sampled(kCacheNode, caching::kWaits), 0);
@@ -501,14 +548,16 @@ TEST(ServiceBesideACache, NotifiesTheCacheOfAWriteWithAnUnknownOutcome) {
   path.world.script(kAsker);
   std::uint64_t asked = 0;
   const auto ask = [&](Function function) {
-    path.world.ask(kAsker, kOther, request(++asked, function, "k", function == Function::put ? "two" : "", 50ms));
+    path.world.ask(kAsker, kOther,
+                   request(++asked, function, "k", function == Function::put ? "two" : "", 50ms));
     path.world.run_for(100ms);
     return path.world.scripted(kAsker).heard.back();
   };
   EXPECT_EQ(ask(Function::get).value, "one");
   path.world.delay = [](core::NodeId from, core::NodeId) { return from == kBehind ? 60ms : 1ms; };
   path.value = "two";
-  EXPECT_EQ(ask(Function::put).status, Status::timed_out) << "the store has done it, and its answer comes too late";
+  EXPECT_EQ(ask(Function::put).status, Status::timed_out)
+      << "the store has done it, and its answer comes too late";
   path.world.delay = [](core::NodeId, core::NodeId) { return 1ms; };
   EXPECT_EQ(ask(Function::get).value, "two");
 }
@@ -516,13 +565,16 @@ TEST(ServiceBesideACache, NotifiesTheCacheOfAWriteWithAnUnknownOutcome) {
 TEST(ServiceBesideACache, ForwardsTheCachesInvalidationsToItsOwnReaders) {
   Beside path;
   serving::UsersSettings users;
-  users.active = false, users.own.on = true;
+  users.active = false;
+  users.own.on = true;
   path.world.put<serving::Users>(kAsker, users, {{kOther}});
   const auto get = [&] {
     path.world.tell(kAsker, "get k");
     path.world.run_for(20ms);
   };
-  get(), get(), get();
+  get();
+  get();
+  get();
   EXPECT_EQ(path.world.sampled(kAsker, serving::kOwnHits), 2);
   EXPECT_GT(path.world.sampled(kAsker, serving::kAge), 20);
   // Another service writes, and tells the cache.
@@ -539,9 +591,13 @@ TEST(ServiceBesideACache, ForwardsTheCachesInvalidationsToItsOwnReaders) {
 TEST(UsersWithACacheOfTheirOwn, ReadWhatTheyWroteAndNothingThatIsTooOld) {
   World world;
   serving::UsersSettings users;
-  users.active = false, users.own.on = true, users.own.read.ttl = 1s;
+  users.active = false;
+  users.own.on = true;
+  users.own.read.ttl = 1s;
   world.put<serving::Users>(kAsker, users, {{kBehind}});
-  world.script(kBehind, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "v", 1); });
+  world.script(kBehind, [](auto& step, auto from, const auto& r) {
+    reply(step, from, r, Status::ok, "v", 1);
+  });
   const auto told = [&](const char* words) {
     world.tell(kAsker, words);
     world.run_for(20ms);

@@ -1,4 +1,5 @@
-// Users and services together: overload from real queueing, held workers, and a cache beside a store.
+// Users and services together: overload from real queueing, held workers, and a cache beside a
+// store.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/serving/path_world.h"
@@ -15,8 +16,10 @@ constexpr core::NodeId kUsers(1), kService(2), kStore(3), kCache(4);
 
 serving::ServiceSettings one_worker(core::Duration time, std::uint32_t queue = 100) {
   serving::ServiceSettings settings;
-  settings.requests.work.workers = 1, settings.requests.work.queue.length = queue, settings.requests.work.time = time;
-  settings.requests.work.shape = serving::Shape::constant;
+  settings.requests.work.workers = 1;
+  settings.requests.work.queue.length = queue;
+  settings.requests.work.time = time;
+  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   return settings;
 }
 
@@ -24,7 +27,8 @@ TEST(Service, ServesRequestsOneAtATime) {
   World world;
   world.put<Service>(kService, one_worker(10ms));
   world.script(kUsers);
-  for (std::uint64_t id = 1; id <= 3; ++id) world.ask(kUsers, kService, request(id, Function::put, "k", std::to_string(id)));
+  for (std::uint64_t id = 1; id <= 3; ++id)
+    world.ask(kUsers, kService, request(id, Function::put, "k", std::to_string(id)));
   world.run_for(22ms);
   EXPECT_EQ(world.scripted(kUsers).heard.size(), 2u);
   world.run_for(10ms);
@@ -35,14 +39,17 @@ TEST(Service, RejectsRequestsWhenTheQueueIsFull) {
   World world;
   world.put<Service>(kService, one_worker(10ms, 1));
   world.script(kUsers);
-  for (std::uint64_t id = 1; id <= 4; ++id) world.ask(kUsers, kService, request(id, Function::get, "k"));
+  for (std::uint64_t id = 1; id <= 4; ++id)
+    world.ask(kUsers, kService, request(id, Function::get, "k"));
   world.run_for(5ms);
   ASSERT_EQ(world.scripted(kUsers).heard.size(), 2u);
-  for (const auto& reply : world.scripted(kUsers).heard) EXPECT_EQ(reply.status, Status::overloaded);
+  for (const auto& reply : world.scripted(kUsers).heard)
+    EXPECT_EQ(reply.status, Status::overloaded);
   EXPECT_EQ(world.sampled(kService, serving::kRejected), 2);
 }
 
-// Found by the fuzzer: a request was rejected, but its duplicate arrived when there was room again, and was executed.
+// Found by the fuzzer: a request was rejected, but its duplicate arrived when there was room again,
+// and was executed.
 TEST(Service, DoesNotMistakeANetworkDuplicateForANewRequest) {
   World world;
   world.put<Service>(kService, one_worker(10ms, 0));
@@ -66,10 +73,12 @@ TEST(Service, SkipsExpiredRequestsUnlessConfiguredOtherwise) {
     settings.requests.work.drop_late = drop;
     world.put<Service>(kService, settings);
     world.script(kUsers);
-    for (std::uint64_t id = 1; id <= 3; ++id) world.ask(kUsers, kService, request(id, Function::get, "k", "", 15ms));
+    for (std::uint64_t id = 1; id <= 3; ++id)
+      world.ask(kUsers, kService, request(id, Function::get, "k", "", 15ms));
     world.run_for(50ms);
     EXPECT_EQ(world.sampled(kService, serving::kTooLate), drop ? 1 : 0);
-    EXPECT_EQ(world.sampled(kService, serving::kInVain), drop ? 1 : 2);  // The second started in time, but ended too late.
+    // The second started in time, but ended too late.
+    EXPECT_EQ(world.sampled(kService, serving::kInVain), drop ? 1 : 2);
   }
 }
 
@@ -116,16 +125,21 @@ TEST(Service, DeduplicatesRetriesUnlessThatIsOff) {
   }
 }
 
-// The store answers after 100 ms. Holding its two workers, the service completes 20 requests per second, though each needs only 1
-// ms. If it releases them, it completes all requests.
+// The store answers after 100 ms. Holding its two workers, the service completes 20 requests per
+// second, though each needs only 1 ms. If it releases them, it completes all requests.
 TEST(Service, ThatHoldsItsWorkersStallsBehindASlowStore) {
   for (const bool hold : {true, false}) {
     World world;
-    world.delay = [](core::NodeId from, core::NodeId to) { return from == kStore || to == kStore ? 50ms : 1ms; };
+    world.delay = [](core::NodeId from, core::NodeId to) {
+      return from == kStore || to == kStore ? 50ms : 1ms;
+    };
     auto settings = one_worker(1ms);
-    settings.requests.work.workers = 2, settings.hold_workers = hold;
+    settings.requests.work.workers = 2;
+    settings.hold_workers = hold;
     world.put<Service>(kService, settings, {{kStore}});
-    world.script(kStore, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "v", 1); });
+    world.script(kStore, [](auto& step, auto from, const auto& r) {
+      reply(step, from, r, Status::ok, "v", 1);
+    });
     world.script(kUsers);
     for (std::uint64_t id = 1; id <= 100; ++id) {
       world.ask(kUsers, kService, request(id, Function::get, "k"));
@@ -138,21 +152,25 @@ TEST(Service, ThatHoldsItsWorkersStallsBehindASlowStore) {
 // --- A cache beside a store.
 
 struct Aside {
-  explicit Aside(serving::OnWrite on_write = serving::OnWrite::invalidate) {
+  explicit Aside(serving::CacheWritePolicy on_write = serving::CacheWritePolicy::invalidate) {
     auto settings = one_worker(1us);
     settings.on_write = on_write;
     world.script(kCache, [this](auto& step, auto from, const auto& r) {
-      if (r.function == Function::get) return reply(step, from, r, cached ? Status::ok : Status::absent, "cached", 3);
+      if (r.function == Function::get)
+        return reply(step, from, r, cached ? Status::ok : Status::absent, "cached", 3);
       if (!deaf) reply(step, from, r, Status::ok);
     });
-    world.script(kStore, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "stored", 7); });
+    world.script(kStore, [](auto& step, auto from, const auto& r) {
+      reply(step, from, r, Status::ok, "stored", 7);
+    });
     world.script(kUsers);
     world.put<Service>(kService, settings, {{kCache}, {kStore}});
   }
   serving::Reply said(const serving::Request& r, core::Duration wait = 50ms) {
     world.ask(kUsers, kService, r);
     world.run_for(wait);
-    return world.scripted(kUsers).heard.empty() ? serving::Reply{} : world.scripted(kUsers).heard.back();
+    return world.scripted(kUsers).heard.empty() ? serving::Reply{}
+                                                : world.scripted(kUsers).heard.back();
   }
   bool cached = false, deaf = false;
   World world;
@@ -178,7 +196,8 @@ TEST(CacheAside, AMissIsFetchedAndPutIntoTheCacheWithItsVersion) {
 
 TEST(CacheAside, AWriteIsAnsweredWhenTheCacheHasDroppedTheOldValue) {
   Aside path;
-  path.said(request(1, Function::put, "k", "new"), 5ms);  // To the service, to the store and back, to the cache.
+  // To the service, to the store and back, to the cache.
+  path.said(request(1, Function::put, "k", "new"), 5ms);
   ASSERT_EQ(path.world.scripted(kCache).asked.size(), 1u);
   EXPECT_EQ(path.world.scripted(kCache).asked[0].function, Function::del);
   EXPECT_EQ(path.world.scripted(kCache).asked[0].version, 7u);
@@ -195,11 +214,11 @@ TEST(CacheAside, AWriteWhoseInvalidationFailsIsAnsweredAndCounted) {
 }
 
 TEST(CacheAside, UpdateAndKeepModesWork) {
-  Aside update(serving::OnWrite::update);
+  Aside update(serving::CacheWritePolicy::update);
   update.said(request(1, Function::put, "k", "new"));
   ASSERT_EQ(update.world.scripted(kCache).asked.size(), 1u);
   EXPECT_EQ(update.world.scripted(kCache).asked[0].value, "new");
-  Aside keep(serving::OnWrite::keep);
+  Aside keep(serving::CacheWritePolicy::keep);
   keep.said(request(1, Function::put, "k", "new"));
   EXPECT_TRUE(keep.world.scripted(kCache).asked.empty());
 }
@@ -209,7 +228,8 @@ TEST(CacheAside, UpdateAndKeepModesWork) {
 TEST(Users, OfAnOpenLoopAskWhetherTheyAreAnsweredOrNot) {
   World world;
   serving::UsersSettings settings;
-  settings.rate = 100, settings.patience = 500ms;
+  settings.rate = 100;
+  settings.deadline = 500ms;
   world.put<Users>(kUsers, settings, {{kService}});
   world.script(kService);
   world.run_for(10s);
@@ -221,9 +241,12 @@ TEST(Users, OfAnOpenLoopAskWhetherTheyAreAnsweredOrNot) {
 TEST(Users, OfAClosedLoopWaitForTheirAnswers) {
   World world;
   serving::UsersSettings settings;
-  settings.rate = 0, settings.sessions = 3, settings.think = 8ms;
+  settings.rate = 0;
+  settings.sessions = 3;
+  settings.think = 8ms;
   world.put<Users>(kUsers, settings, {{kService}});
-  world.script(kService, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
+  world.script(kService,
+               [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
   world.run_for(1s);
   // A 2 ms round trip and 8 ms of think time.
   EXPECT_NEAR(static_cast<double>(world.scripted(kService).asked.size()), 300, 5);
@@ -232,17 +255,23 @@ TEST(Users, OfAClosedLoopWaitForTheirAnswers) {
 TEST(Users, OfAClosedLoopComeAllAtOnceAndGoOneByOne) {
   World world;
   serving::UsersSettings settings;
-  settings.rate = 0, settings.sessions = 5, settings.think = 100ms;
+  settings.rate = 0;
+  settings.sessions = 5;
+  settings.think = 100ms;
   world.put<Users>(kUsers, settings, {{kService}});
-  world.script(kService, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
+  world.script(kService,
+               [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
   const auto asked = [&](core::Duration time) {
     world.scripted(kService).asked.clear();
     world.run_for(time);
     return world.scripted(kService).asked.size();
   };
   const auto set = [&](std::uint32_t sessions, bool active) {
-    settings.sessions = sessions, settings.active = active;
-    world.step(kUsers, [&](auto& node, auto& step) { node.template as<Users>().on_settings(step, settings); });
+    settings.sessions = sessions;
+    settings.active = active;
+    world.step(kUsers, [&](auto& node, auto& step) {
+      node.template as<Users>().on_settings(step, settings);
+    });
   };
   EXPECT_EQ(asked(50ms), 5u);
   set(8, true);  // Three more, with no duplicates.
@@ -264,7 +293,10 @@ TEST(Users, OfAClosedLoopComeAllAtOnceAndGoOneByOne) {
 TEST(Users, EveryOperationEndsOnceInTheHistory) {
   World world;
   serving::UsersSettings settings;
-  settings.rate = 500, settings.patience = 30ms, settings.mix.reads = 0.5, settings.mix.mix = workload::Mix::ycsb_f;
+  settings.rate = 500;
+  settings.deadline = 30ms;
+  settings.mix.reads = 0.5;
+  settings.mix.mix = workload::MixPreset::ycsb_f;
   world.put<Users>(kUsers, settings, {{kService}});
   world.put<Service>(kService, one_worker(3ms, 20));
   world.run_for(5s);
@@ -277,9 +309,13 @@ TEST(Users, EveryOperationEndsOnceInTheHistory) {
 TEST(Users, ReadModifyWriteIsAReadAndThenAWriteOfTheSameKey) {
   World world;
   serving::UsersSettings settings;
-  settings.rate = 0, settings.sessions = 1, settings.think = 10ms, settings.mix.mix = workload::Mix::ycsb_f;
+  settings.rate = 0;
+  settings.sessions = 1;
+  settings.think = 10ms;
+  settings.mix.mix = workload::MixPreset::ycsb_f;
   world.put<Users>(kUsers, settings, {{kService}});
-  world.script(kService, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
+  world.script(kService,
+               [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok); });
   world.run_for(5s);
   const auto& asked = world.scripted(kService).asked;
   int writes = 0;
@@ -291,11 +327,12 @@ TEST(Users, ReadModifyWriteIsAReadAndThenAWriteOfTheSameKey) {
   EXPECT_NEAR(writes / static_cast<double>(asked.size()), 1.0 / 3, 0.06);
 }
 
-TEST(Users, FavourAHotKeyAndFloodANodeOnCommand) {
+TEST(Users, FavorAHotKeyAndFloodANodeOnCommand) {
   World world;
   serving::UsersSettings settings;
   settings.rate = 100;
-  settings.keys.hot = "k42", settings.keys.hot_share = 0.9;
+  settings.keys.hot = "k42";
+  settings.keys.hot_share = 0.9;
   world.put<Users>(kUsers, settings, {{kService}});
   world.script(kService);
   world.script(kStore);
@@ -303,12 +340,14 @@ TEST(Users, FavourAHotKeyAndFloodANodeOnCommand) {
   EXPECT_NE(world.tell(kUsers, "flood 1 500"), "");
   world.run_for(2s);
   const auto& asked = world.scripted(kService).asked;
-  const auto hot = std::count_if(asked.begin(), asked.end(), [](const auto& r) { return r.key == "k42"; });
+  const auto hot =
+      std::count_if(asked.begin(), asked.end(), [](const auto& r) { return r.key == "k42"; });
   EXPECT_NEAR(static_cast<double>(hot) / static_cast<double>(asked.size()), 0.9, 0.06);
   EXPECT_NEAR(static_cast<double>(world.scripted(kStore).asked.size()), 1000, 100);
   EXPECT_EQ(world.tell(kUsers, "flood off"), "");
   world.run_for(10ms);
-  world.scripted(kService).asked.clear(), world.scripted(kStore).asked.clear();
+  world.scripted(kService).asked.clear();
+  world.scripted(kStore).asked.clear();
   world.run_for(2s);
   EXPECT_TRUE(world.scripted(kStore).asked.empty());
 }

@@ -1,4 +1,5 @@
-// A small world for any nodes of a request path: users, proxies, services, and a scripted node whose responses the test controls.
+// A small world for any nodes of a request path: users, proxies, services, and a scripted node
+// whose responses the test controls.
 #pragma once
 #include <deque>
 #include <functional>
@@ -23,7 +24,7 @@ using namespace std::chrono_literals;
 // Responds as the test specifies, and records its requests.
 struct Scripted {
   using Messages = core::Types<serving::Request, serving::Reply, serving::Probe>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
   void on_message(core::Step& step, core::NodeId from, const serving::Request& m) {
     asked.push_back(m);
     if (answer) answer(step, from, m);
@@ -39,17 +40,19 @@ struct Scripted {
   bool well = true;  // It answers health checks.
 };
 
-using Node = small_world::AnyNode<serving::Users, serving::Service, serving::Proxy, serving::CacheServer, sharding::Server,
-                                  sharding::PlacementDriver, serving::QuorumStore, Scripted>;
+using Node = small_world::AnyNode<serving::Users, serving::Service, serving::Proxy,
+                                  serving::CacheServer, sharding::Server, sharding::PlacementDriver,
+                                  serving::QuorumStore, Scripted>;
 
 class World : public small_world::World<Node> {
  public:
   // A node of a mechanism, with the groups that it calls.
   template <class Of>
-  void put(core::NodeId id, const typename Of::Settings& settings, std::vector<std::vector<core::NodeId>> groups = {},
-           std::uint64_t seed = 1) {
+  void put(core::NodeId id, const typename Of::Settings& settings,
+           std::vector<std::vector<core::NodeId>> groups = {}, std::uint64_t seed = 1) {
     core::Roster roster;
-    roster.self = id, roster.peers = {id};
+    roster.self = id;
+    roster.peers = {id};
     for (auto& nodes : groups) roster.upstream.push_back({"group", std::move(nodes)});
     add(
         id, [=](Node::Durable disk) { return Node(Node::made<Of>(roster, settings, disk)); }, seed);
@@ -66,17 +69,25 @@ class World : public small_world::World<Node> {
   }
 };
 
-inline serving::Request request(std::uint64_t id, serving::Function function, std::string key, std::string value = "",
-                                core::Duration patience = {}) {
+inline serving::Request request(std::uint64_t id, serving::Function function, std::string key,
+                                std::string value = "", core::Duration patience = {}) {
   serving::Request r;
-  r.id = id, r.operation = id, r.function = function, r.key = std::move(key), r.value = std::move(value), r.patience = patience;
+  r.id = id;
+  r.operation = id;
+  r.function = function;
+  r.key = std::move(key);
+  r.value = std::move(value);
+  r.patience = patience;
   return r;
 }
 
-inline void reply(core::Step& step, core::NodeId to, const serving::Request& request, serving::Status status,
-                  std::string value = "", std::uint64_t version = 0) {
+inline void reply(core::Step& step, core::NodeId to, const serving::Request& request,
+                  serving::Status status, std::string value = "", std::uint64_t version = 0) {
   serving::Reply r;
-  r.id = request.id, r.status = status, r.value = std::move(value), r.version = version;
+  r.id = request.id;
+  r.status = status;
+  r.value = std::move(value);
+  r.version = version;
   step.send(to, r);
 }
 

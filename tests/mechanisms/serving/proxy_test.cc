@@ -1,5 +1,5 @@
-// Users, a proxy and its backends: balancing at each layer, draining and weights, health checks through real queues, and what
-// each flaw does to a whole path.
+// Users, a proxy and its backends: balancing at each layer, draining and weights, health checks
+// through real queues, and what each flaw does to a whole path.
 #include "mechanisms/serving/proxy.h"
 
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@ namespace {
 
 using namespace path_world;
 using balancing::Policy;
+using serving::BalancingLayer;
 using serving::Function;
-using serving::Health;
-using serving::Layer;
+using serving::HealthCheckDepth;
 using serving::Proxy;
 using serving::Service;
 using serving::Status;
@@ -22,8 +22,9 @@ constexpr core::NodeId kCrowd(1), kFront(2), kA(3), kB(4), kC(5), kBackends(6);
 
 serving::ServiceSettings backend(std::uint32_t workers, core::Duration time) {
   serving::ServiceSettings settings;
-  settings.requests.work.workers = workers, settings.requests.work.time = time,
-  settings.requests.work.shape = serving::Shape::constant;
+  settings.requests.work.workers = workers;
+  settings.requests.work.time = time;
+  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   return settings;
 }
 
@@ -48,7 +49,9 @@ struct Front {
   }
   std::size_t had(core::NodeId id) { return world.scripted(id).asked.size(); }
   void set(const serving::ProxySettings& settings) {
-    world.step(kFront, [&](auto& node, auto& step) { node.template as<Proxy>().on_settings(step, settings); });
+    world.step(kFront, [&](auto& node, auto& step) {
+      node.template as<Proxy>().on_settings(step, settings);
+    });
   }
 
   World world;
@@ -59,7 +62,8 @@ struct Front {
 
 serving::ProxySettings of_connections(core::Duration life = {}) {
   serving::ProxySettings settings;
-  settings.layer = Layer::connections, settings.connection_life = life;
+  settings.layer = BalancingLayer::connections;
+  settings.connection_lifetime = life;
   return settings;
 }
 
@@ -69,7 +73,8 @@ TEST(Proxy, PassesEachRequestToTheNextAndItsAnswerBack) {
   for (int i = 0; i < 3; ++i) who.insert(front.asked(1));
   EXPECT_EQ(who, (std::set<std::string>{"from 3", "from 4", "from 5"}));
   ASSERT_EQ(front.world.scripted(kCrowd).heard.size(), 3u);
-  for (std::uint64_t id = 1; id <= 3; ++id) EXPECT_EQ(front.world.scripted(kCrowd).heard[id - 1].id, id);
+  for (std::uint64_t id = 1; id <= 3; ++id)
+    EXPECT_EQ(front.world.scripted(kCrowd).heard[id - 1].id, id);
 }
 
 TEST(Proxy, OfConnectionsPinsEachToOneBackend) {
@@ -103,7 +108,8 @@ TEST(Proxy, OfConnectionsRebalancesOneAtItsMaximumAge) {
 TEST(Proxy, OfConnectionsRebalancesOneThatGotNoResponse) {
   auto settings = of_connections();
   settings.call.timeout = 50ms;
-  settings.call.retry.attempts = 5;  // It cannot retry: it does not know where a request begins and ends.
+  // It cannot retry: it does not know where a request begins and ends.
+  settings.call.retry.attempts = 5;
   Front front(settings);
   const std::string first = front.asked(1);
   front.mute = {kA, kB, kC};
@@ -115,26 +121,31 @@ TEST(Proxy, OfConnectionsRebalancesOneThatGotNoResponse) {
 }
 
 TEST(Proxy, OfConnectionsSeesNoErrorsAndEjectsOnlySilentBackends) {
-  for (const auto layer : {Layer::requests, Layer::connections}) {
+  for (const auto layer : {BalancingLayer::requests, BalancingLayer::connections}) {
     auto settings = of_connections();
-    settings.layer = layer, settings.call.ejecting = true, settings.call.outliers.consecutive_failures = 3;
+    settings.layer = layer;
+    settings.call.outlier_detection = true;
+    settings.call.outliers.consecutive_failures = 3;
     Front front(settings);
     front.says = Status::failed;
     for (std::uint64_t i = 0; i < 30; ++i) front.asked(i);
-    EXPECT_EQ(front.world.sampled(kFront, balancing::kEjections), layer == Layer::requests ? 1 : 0);
+    EXPECT_EQ(front.world.sampled(kFront, balancing::kEjections),
+              layer == BalancingLayer::requests ? 1 : 0);
   }
 }
 
-// Six connections, two per backend. One carries a hundred requests and the others one each, so the layer decides the load.
+// Six connections, two per backend. One carries a hundred requests and the others one each, so the
+// layer decides the load.
 TEST(Proxy, FewLongConnectionsMakeAnUnevenLoad) {
-  for (const auto layer : {Layer::requests, Layer::connections}) {
+  for (const auto layer : {BalancingLayer::requests, BalancingLayer::connections}) {
     auto settings = of_connections();
-    settings.layer = layer, settings.call.balance.policy = Policy::least_connections;
+    settings.layer = layer;
+    settings.call.balance.policy = Policy::least_connections;
     Front front(settings);
     for (std::uint64_t c = 1; c <= 6; ++c) front.asked(c);
     for (int i = 0; i < 99; ++i) front.asked(1);
     const auto most = std::max({front.had(kA), front.had(kB), front.had(kC)});
-    EXPECT_EQ(most, layer == Layer::requests ? 35u : 101u);
+    EXPECT_EQ(most, layer == BalancingLayer::requests ? 35u : 101u);
   }
 }
 
@@ -146,7 +157,9 @@ TEST(Proxy, ChangingThePolicyKeepsConnectionsWeightsAndDraining) {
   EXPECT_EQ(front.world.tell(kFront, "weigh 4 9"), "");
   settings.call.balance.policy = Policy::weighted_round_robin;
   front.set(settings);
-  front.world.scripted(kA).asked.clear(), front.world.scripted(kB).asked.clear(), front.world.scripted(kC).asked.clear();
+  front.world.scripted(kA).asked.clear();
+  front.world.scripted(kB).asked.clear();
+  front.world.scripted(kC).asked.clear();
   for (std::uint64_t c = 4; c <= 23; ++c) front.asked(c);
   EXPECT_EQ(front.had(kA), 0u);
   EXPECT_EQ(front.had(kB), 18u);
@@ -173,7 +186,8 @@ TEST(Proxy, DrainsAndRestoresABackend) {
 
 TEST(Proxy, GrowsByASpareOneAndShrinksAgain) {
   serving::ProxySettings settings;
-  settings.call.pool.spare = 1, settings.call.checking = true;
+  settings.call.pool.spare = 1;
+  settings.call.health_checks = true;
   Front front(settings);
   for (std::uint64_t i = 0; i < 10; ++i) front.asked(i);
   EXPECT_EQ(front.had(kC), 0u);
@@ -190,15 +204,23 @@ TEST(Proxy, GrowsByASpareOneAndShrinksAgain) {
 TEST(Service, RemovesACacheFromItsPoolAndRestoresItOnCommand) {
   World world;
   for (const auto id : {kA, kB})
-    world.script(id, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::absent); });
-  world.script(kBackends, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "v"); });
+    world.script(
+        id, [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::absent); });
+  world.script(kBackends,
+               [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "v"); });
   world.script(kCrowd);
   world.put<Service>(kFront, backend(4, 1ms), {{kA, kB}, {kBackends}});
   EXPECT_EQ(world.tell(kFront, "maint 3"), "");
-  for (std::uint64_t i = 1; i <= 6; ++i) world.ask(kCrowd, kFront, request(i, Function::get, "k")), world.run_for(10ms);
+  for (std::uint64_t i = 1; i <= 6; ++i) {
+    world.ask(kCrowd, kFront, request(i, Function::get, "k"));
+    world.run_for(10ms);
+  }
   EXPECT_EQ(world.scripted(kA).asked.size(), 0u);
   EXPECT_EQ(world.tell(kFront, "ready 3"), "");
-  for (std::uint64_t i = 7; i <= 12; ++i) world.ask(kCrowd, kFront, request(i, Function::get, "k")), world.run_for(10ms);
+  for (std::uint64_t i = 7; i <= 12; ++i) {
+    world.ask(kCrowd, kFront, request(i, Function::get, "k"));
+    world.run_for(10ms);
+  }
   EXPECT_GT(world.scripted(kA).asked.size(), 0u);
   EXPECT_NE(world.tell(kFront, "maint 1"), "") << "whom it does not call";
 }
@@ -214,23 +236,30 @@ TEST(Proxy, AcceptsCommandsOnlyForItsBackendsAndValidWeights) {
 
 TEST(Proxy, CanBeTheBottleneckItself) {
   serving::ProxySettings settings;
-  settings.requests.work.workers = 1, settings.requests.work.time = 10ms, settings.requests.work.shape = serving::Shape::constant;
+  settings.requests.work.workers = 1;
+  settings.requests.work.time = 10ms;
+  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   World world;
   world.put<Proxy>(kFront, settings, {{kA, kB}});
   for (const auto id : {kA, kB}) world.put<Service>(id, backend(4, 10ms));
   serving::UsersSettings users;
-  users.rate = 200, users.patience = 60s, users.call.timeout = 60s;
+  users.rate = 200;
+  users.deadline = 60s;
+  users.call.timeout = 60s;
   world.put<Users>(kCrowd, users, {{kFront}});
   world.run_for(5s);
-  EXPECT_NEAR(world.sampled(kCrowd, serving::kServed), 500, 20);  // One worker, 10 ms: 100 of the 200 per second.
+  // One worker, 10 ms: 100 of the 200 per second.
+  EXPECT_NEAR(world.sampled(kCrowd, serving::kServed), 500, 20);
   EXPECT_NEAR(world.sampled(kFront, serving::kUtilisation), 100, 1);
   EXPECT_LT(world.sampled(kA, serving::kUtilisation), 25);
 }
 
 TEST(Proxy, LimitsEachUser) {
   serving::ProxySettings settings;
-  settings.requests.limiting = true, settings.requests.limits.per = resilience::LimitPer::user;
-  settings.requests.limit.limit = 10, settings.requests.limit.burst = 1;
+  settings.requests.rate_limit = true;
+  settings.requests.limits.per = resilience::LimitScope::user;
+  settings.requests.limit.limit = 10;
+  settings.requests.limit.burst = 1;
   Front front(settings);
   for (int i = 0; i < 100; ++i) {
     auto r = request(++front.last, Function::get, "k");
@@ -245,21 +274,26 @@ TEST(Proxy, LimitsEachUser) {
 
 // Its only worker is busy for a minute. Does it still count as alive?
 TEST(HealthChecks, ThatWaitInTheQueueAreMissedByAnOverloadedBackend) {
-  for (const auto health : {Health::shallow, Health::queued, Health::deep}) {
+  for (const auto health :
+       {HealthCheckDepth::shallow, HealthCheckDepth::queued, HealthCheckDepth::deep}) {
     World world;
     auto busy = backend(1, 60s);
     busy.requests.health = health;
     world.put<Service>(kA, busy);
     serving::ProxySettings settings;
-    settings.call.checking = true, settings.call.pool.panic = 0, settings.call.health.interval = 100ms,
+    settings.call.health_checks = true;
+    settings.call.pool.panic = 0;
+    settings.call.health.interval = 100ms;
     settings.call.health.timeout = 50ms;
     world.put<Proxy>(kFront, settings, {{kA}});
     world.script(kCrowd);
     world.ask(kCrowd, kA, request(1, Function::get, "k"));
     world.run_for(1s);
-    EXPECT_EQ(world.sampled(kFront, serving::kUpstream.healthy), health == Health::queued ? 0 : 1);
-    EXPECT_EQ(world.noted(kFront, "is down"), health == Health::queued);
-    EXPECT_EQ(world.sampled(kFront, balancing::kHealthChanges), health == Health::queued ? 1 : 0);
+    EXPECT_EQ(world.sampled(kFront, serving::kUpstream.healthy),
+              health == HealthCheckDepth::queued ? 0 : 1);
+    EXPECT_EQ(world.noted(kFront, "is down"), health == HealthCheckDepth::queued);
+    EXPECT_EQ(world.sampled(kFront, balancing::kHealthChanges),
+              health == HealthCheckDepth::queued ? 1 : 0);
   }
 }
 
@@ -269,10 +303,14 @@ void expect_checks_to_wait() {
   for (const bool busy : {false, true}) {
     World world;
     typename Node::Settings settings;
-    settings.requests.work.workers = 1, settings.requests.work.time = busy ? 60s : 1ms, settings.requests.health = Health::queued;
+    settings.requests.work.workers = 1;
+    settings.requests.work.time = busy ? 60s : 1ms;
+    settings.requests.health = HealthCheckDepth::queued;
     world.put<Node>(kA, settings);
     serving::ProxySettings front;
-    front.call.checking = true, front.call.health.interval = 100ms, front.call.health.timeout = 50ms;
+    front.call.health_checks = true;
+    front.call.health.interval = 100ms;
+    front.call.health.timeout = 50ms;
     world.put<Proxy>(kFront, front, {{kA}});
     world.run_for(1s);
     EXPECT_EQ(world.sampled(kFront, serving::kUpstream.healthy), busy ? 0 : 1);
@@ -289,21 +327,27 @@ TEST(HealthChecks, WaitInTheQueueOfEveryKindOfNode) {
 TEST(HealthChecks, ThatWaitAreAnsweredInTheirTurnAndFailWhenTheQueueIsFull) {
   World world;
   auto one = backend(1, 20ms);
-  one.requests.health = Health::queued, one.requests.work.queue.length = 1;
+  one.requests.health = HealthCheckDepth::queued;
+  one.requests.work.queue.length = 1;
   world.put<Service>(kA, one);
   std::vector<bool> said;
   world.script(kCrowd);
   world.outside = [&](const auto& packet) {
-    if (packet.template is<serving::ProbeReply>()) said.push_back(core::decode<serving::ProbeReply>(packet.bytes).healthy);
+    if (packet.template is<serving::ProbeReply>())
+      said.push_back(core::decode<serving::ProbeReply>(packet.bytes).healthy);
   };
-  const auto probe = [&](std::uint64_t id) { world.post(World::packet(core::NodeId(99), kA, serving::Probe{id}), 1ms); };
+  const auto probe = [&](std::uint64_t id) {
+    world.post(World::packet(core::NodeId(99), kA, serving::Probe{id}), 1ms);
+  };
   world.ask(kCrowd, kA, request(1, Function::get, "k"));
   world.run_for(2ms);
-  probe(1), probe(2);
+  probe(1);
+  probe(2);
   world.run_for(10ms);
   EXPECT_EQ(said, std::vector<bool>{false});  // The second check: there is room for only one.
   world.run_for(50ms);
-  EXPECT_EQ(said, (std::vector<bool>{false, true}));  // The first, after the request and its own turn.
+  // The first, after the request and its own turn.
+  EXPECT_EQ(said, (std::vector<bool>{false, true}));
   EXPECT_EQ(world.sampled(kA, serving::kRequests), 1);
   EXPECT_EQ(world.sampled(kA, serving::kRejected), 0);
 }
@@ -311,9 +355,12 @@ TEST(HealthChecks, ThatWaitAreAnsweredInTheirTurnAndFailWhenTheQueueIsFull) {
 TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
   World world;
   auto deep = backend(4, 1ms);
-  deep.requests.health = Health::deep;
-  deep.store.timeout = 50ms, deep.store.breaking = serving::Breaking::all;
-  deep.store.breaker.window_calls = 10, deep.store.breaker.minimum_calls = 5, deep.store.breaker.open_for = 500ms;
+  deep.requests.health = HealthCheckDepth::deep;
+  deep.store.timeout = 50ms;
+  deep.store.breakers = serving::BreakerScope::all;
+  deep.store.breaker.window_calls = 10;
+  deep.store.breaker.minimum_calls = 5;
+  deep.store.breaker.open_for = 500ms;
   deep.store.breaker.half_open_calls = 1;
   world.put<Service>(kA, deep, {{kBackends}});
   bool well = true;
@@ -321,7 +368,9 @@ TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
     if (well) reply(step, from, r, Status::ok);
   });
   serving::ProxySettings settings;
-  settings.call.checking = true, settings.call.pool.panic = 0, settings.call.health.interval = 100ms,
+  settings.call.health_checks = true;
+  settings.call.pool.panic = 0;
+  settings.call.health.interval = 100ms;
   settings.call.health.timeout = 50ms;
   world.put<Proxy>(kFront, settings, {{kA}});
   serving::UsersSettings users;
@@ -341,16 +390,19 @@ TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
 
 // --- Flaws, and their effect on users.
 
-// A shared dependency fails for two seconds. With the flaw every backend is ejected, and stays ejected for 30 s.
+// A shared dependency fails for two seconds. With the flaw every backend is ejected, and stays
+// ejected for 30 s.
 TEST(ProxyFlaws, EjectEverybodyLeavesNoBackendWhenTheFaultIsElsewhere) {
   for (const bool flaw : {false, true}) {
     serving::ProxySettings settings;
-    settings.call.ejecting = true, settings.call.pool.panic = 0;
-    settings.call.outliers.flaws.eject_everybody = flaw;
+    settings.call.outlier_detection = true;
+    settings.call.pool.panic = 0;
+    settings.call.outliers.flaws.unlimited_ejection = flaw;
     World world;
     bool well = true;
-    world.script(kBackends,
-                 [&](auto& step, auto from, const auto& r) { reply(step, from, r, well ? Status::ok : Status::failed); });
+    world.script(kBackends, [&](auto& step, auto from, const auto& r) {
+      reply(step, from, r, well ? Status::ok : Status::failed);
+    });
     for (const auto id : {kA, kB, kC}) world.put<Service>(id, backend(4, 1ms), {{kBackends}});
     world.put<Proxy>(kFront, settings, {{kA, kB, kC}});
     serving::UsersSettings users;
@@ -366,13 +418,18 @@ TEST(ProxyFlaws, EjectEverybodyLeavesNoBackendWhenTheFaultIsElsewhere) {
   }
 }
 
-// The recovered backend can serve one request at a time. Normally it gets one probe; with the flaw, the full load.
+// The recovered backend can serve one request at a time. Normally it gets one probe; with the flaw,
+// the full load.
 TEST(ProxyFlaws, HalfOpenUnlimitedFloodsABackendThatHasJustRecovered) {
   for (const bool flaw : {false, true}) {
     serving::ProxySettings settings;
-    settings.call.timeout = 100ms, settings.call.breaking = serving::Breaking::all;
-    settings.call.breaker.window_calls = 20, settings.call.breaker.minimum_calls = 10, settings.call.breaker.open_for = 1s;
-    settings.call.breaker.half_open_calls = 2, settings.call.breaker.flaws.half_open_unlimited = flaw;
+    settings.call.timeout = 100ms;
+    settings.call.breakers = serving::BreakerScope::all;
+    settings.call.breaker.window_calls = 20;
+    settings.call.breaker.minimum_calls = 10;
+    settings.call.breaker.open_for = 1s;
+    settings.call.breaker.half_open_calls = 2;
+    settings.call.breaker.flaws.half_open_unlimited = flaw;
     World world;
     std::size_t at_once = 0;
     bool well = true;
@@ -389,7 +446,8 @@ TEST(ProxyFlaws, HalfOpenUnlimitedFloodsABackendThatHasJustRecovered) {
     world.run_for(500ms);
     ASSERT_EQ(world.sampled(kFront, serving::kUpstream.breaker), 2);
     at_once = 0;
-    world.run_for(750ms);  // Half-open once in this time, for the 100 ms until the first request times out.
+    // Half-open once in this time, for the 100 ms until the first request times out.
+    world.run_for(750ms);
     if (flaw) EXPECT_GT(at_once, 8u);
     else EXPECT_EQ(at_once, 2u);
   }

@@ -1,4 +1,5 @@
-// The store behind a request queue: several callers of the same operation, and the response that each gets.
+// The store behind a request queue: several callers of the same operation, and the response that
+// each gets.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/serving/path_world.h"
@@ -11,7 +12,8 @@ using serving::Status;
 
 constexpr core::NodeId kFirstCaller = 11, kSecondCaller = 12;
 
-// Three stores and two callers. The leader's links to the other stores are cut, so its requests have to wait.
+// Three stores and two callers. The leader's links to the other stores are cut, so its requests
+// have to wait.
 struct Stores {
   Stores() {
     core::Roster roster;
@@ -19,9 +21,14 @@ struct Stores {
     for (const auto id : roster.peers) {
       roster.self = id;
       world.add(
-          id, [=](Node::Durable disk) { return Node(Node::made<serving::QuorumStore>(roster, {}, disk)); }, 1);
+          id,
+          [=](Node::Durable disk) {
+            return Node(Node::made<serving::QuorumStore>(roster, {}, disk));
+          },
+          1);
     }
-    world.script(kFirstCaller), world.script(kSecondCaller);
+    world.script(kFirstCaller);
+    world.script(kSecondCaller);
     world.run_for(2s);
     for (const auto id : roster.peers)
       if (world.node(id).as<serving::QuorumStore>().role_info().role == "leader") leader = id;
@@ -36,7 +43,7 @@ struct Stores {
   }
   std::vector<Status> heard(core::NodeId who) {
     std::vector<Status> all;
-    for (const auto& one : world.scripted(who).heard) all.push_back(one.status);
+    for (const auto& item : world.scripted(who).heard) all.push_back(item.status);
     return all;
   }
 

@@ -11,26 +11,29 @@
 namespace {
 
 using namespace std::chrono_literals;
-using serving::Breaking;
+using serving::BreakerScope;
 using serving::Function;
 using serving::Reply;
 using serving::Request;
 using serving::Status;
-using serving::UpstreamAlarm;
 using serving::UpstreamClient;
+using serving::UpstreamTimer;
 
 // Makes calls by hand: the test plays the clock, the network and the backends.
 struct Caller {
-  explicit Caller(UpstreamClient::Settings settings = {}, std::vector<core::NodeId> targets = {core::NodeId(7)})
+  explicit Caller(UpstreamClient::Settings settings = {},
+                  std::vector<core::NodeId> targets = {core::NodeId(7)})
       : upstream(3, serving::kUpstream, std::move(targets), settings) {
     step.rng = &rng;
     upstream.start(step);
     take();
   }
 
-  void call(UpstreamClient::Tag tag, Function function = Function::get, std::optional<core::Duration> patience = {}) {
+  void call(UpstreamClient::Tag tag, Function function = Function::get,
+            std::optional<core::Duration> patience = {}) {
     Request request;
-    request.function = function, request.key = "k";
+    request.function = function;
+    request.key = "k";
     std::optional<core::Time> until;
     if (patience) until = step.now + *patience;
     upstream.call(step, tag, request, until);
@@ -42,7 +45,9 @@ struct Caller {
   }
   void answer(std::size_t which, Status status, core::Duration retry_after = {}) {
     Reply reply;
-    reply.id = sent[which].message.id, reply.status = status, reply.retry_after = retry_after;
+    reply.id = sent[which].message.id;
+    reply.status = status;
+    reply.retry_after = retry_after;
     upstream.on_reply(step, sent[which].to, reply);
     take();
   }
@@ -57,7 +62,7 @@ struct Caller {
       step.now = next->second;
       const auto [kind, key] = next->first;
       timers.erase(next);
-      EXPECT_TRUE(upstream.owns(key));
+      EXPECT_TRUE(upstream.owns_id(key));
       upstream.on_timer(step, {kind, key});
       take();
     }
@@ -80,33 +85,40 @@ struct Caller {
   std::vector<Sent> sent;
   std::vector<UpstreamClient::Result> results;
   std::vector<core::Time> ends;  // When each one ended.
-  std::map<std::pair<UpstreamAlarm, std::uint64_t>, core::Time> timers;
+  std::map<std::pair<UpstreamTimer, std::uint64_t>, core::Time> timers;
   core::NodeId deaf = core::kNobody;  // Answers no probe.
 
  private:
   void take() {
     for (const auto& send : step.sends)
-      if (const auto request = step.read<Request>(send.message)) sent.push_back({send.to, *request, step.now});
+      if (const auto request = step.read<Request>(send.message))
+        sent.push_back({send.to, *request, step.now});
     std::vector<std::pair<core::NodeId, std::uint64_t>> probed;
     for (const auto& send : step.sends)
       if (const auto probe = step.read<serving::Probe>(send.message); probe && send.to != deaf)
         probed.emplace_back(send.to, probe->id);
     for (const auto& change : step.timers) {
-      const std::pair timer{said::alarm<UpstreamAlarm>(change), change.key};
+      const std::pair timer{said::timer_kind<UpstreamTimer>(change), change.key};
       timers.erase(timer);
       if (change.set) timers[timer] = step.now + change.after;
     }
     step.clear();
     for (const auto& [who, id] : probed) upstream.on_probe_reply(step, who, {id, true, 0});
-    for (const auto& change : step.timers) timers.erase({said::alarm<UpstreamAlarm>(change), change.key});
+    for (const auto& change : step.timers)
+      timers.erase({said::timer_kind<UpstreamTimer>(change), change.key});
     step.clear();
-    while (const auto result = upstream.ended()) results.push_back(*result), ends.push_back(step.now);
+    while (const auto result = upstream.take_result()) {
+      results.push_back(*result);
+      ends.push_back(step.now);
+    }
   }
 };
 
 UpstreamClient::Settings retrying(std::uint32_t attempts, core::Duration base = 100ms) {
   UpstreamClient::Settings settings;
-  settings.retry.attempts = attempts, settings.retry.base = base, settings.retry.jitter = resilience::Jitter::none;
+  settings.retry.attempts = attempts;
+  settings.retry.base = base;
+  settings.retry.jitter = resilience::Jitter::none;
   return settings;
 }
 
@@ -120,7 +132,7 @@ TEST(UpstreamClient, ACallThatIsAnsweredEndsOnce) {
   ASSERT_EQ(caller.results.size(), 1u);
   EXPECT_EQ(caller.results[0].tag, 42u);
   EXPECT_EQ(caller.results[0].reply.status, Status::absent);
-  EXPECT_EQ(caller.upstream.open(), 0u);
+  EXPECT_EQ(caller.upstream.open_count(), 0u);
   EXPECT_TRUE(caller.timers.empty());
 }
 
@@ -204,7 +216,9 @@ TEST(UpstreamClient, AnUnansweredCallMayHaveBeenApplied) {
 
 TEST(UpstreamClient, ABudgetEndsRetriesWhenAllFail) {
   UpstreamClient::Settings settings = retrying(10, 1ms);
-  settings.budget.budget = resilience::Budget::share, settings.budget.share = 20, settings.budget.floor = 0;
+  settings.budget.budget = resilience::BudgetType::share;
+  settings.budget.share = 20;
+  settings.budget.min_retries = 0;
   Caller caller(settings);
   for (UpstreamClient::Tag tag = 1; tag <= 100; ++tag) {
     caller.call(tag);
@@ -219,11 +233,14 @@ TEST(UpstreamClient, ABudgetEndsRetriesWhenAllFail) {
 
 TEST(UpstreamClient, AnOpenBreakerAnswersAtOnce) {
   UpstreamClient::Settings settings;
-  settings.breaking = Breaking::all;
+  settings.breakers = BreakerScope::all;
   settings.breaker.window_calls = settings.breaker.minimum_calls = 4;
   settings.breaker.open_for = 1s;
   Caller caller(settings);
-  for (std::size_t i = 0; i < 4; ++i) caller.call(i), caller.answer(i, Status::failed);
+  for (std::size_t i = 0; i < 4; ++i) {
+    caller.call(i);
+    caller.answer(i, Status::failed);
+  }
   EXPECT_EQ(caller.upstream.breaker_state(), resilience::BreakerState::open);
   caller.call(9);
   EXPECT_EQ(caller.sent.size(), 4u);
@@ -236,22 +253,27 @@ TEST(UpstreamClient, AnOpenBreakerAnswersAtOnce) {
 
 TEST(UpstreamClient, WithPerBackendBreakersTheOthersAreUsed) {
   UpstreamClient::Settings settings;
-  settings.breaking = Breaking::each;
+  settings.breakers = BreakerScope::each;
   settings.breaker.window_calls = settings.breaker.minimum_calls = 2;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   for (std::size_t i = 0; i < 10; ++i) {
     caller.call(i);
     caller.answer(i, caller.sent[i].to == 7u ? Status::failed : Status::ok);
   }
-  EXPECT_EQ(std::count_if(caller.sent.begin(), caller.sent.end(), [](const auto& s) { return s.to == 7u; }), 2);
+  EXPECT_EQ(std::count_if(caller.sent.begin(), caller.sent.end(),
+                          [](const auto& s) { return s.to == 7u; }),
+            2);
 }
 
 TEST(UpstreamClient, ABackendThatThrottlesIsNotUnhealthy) {
   UpstreamClient::Settings settings;
-  settings.breaking = Breaking::all;
+  settings.breakers = BreakerScope::all;
   settings.breaker.window_calls = settings.breaker.minimum_calls = 2;
   Caller caller(settings);
-  for (std::size_t i = 0; i < 9; ++i) caller.call(i), caller.answer(i, Status::limited);
+  for (std::size_t i = 0; i < 9; ++i) {
+    caller.call(i);
+    caller.answer(i, Status::limited);
+  }
   EXPECT_EQ(caller.upstream.breaker_state(), resilience::BreakerState::closed);
 }
 
@@ -259,20 +281,22 @@ TEST(UpstreamClient, ResponsesFromBeforeACrashMatchNoCurrentCall) {
   Caller before, after;
   after.step.rng = &before.rng;  // The world's generator continues.
   after.upstream.start(after.step);
-  before.call(1), after.call(1);
+  before.call(1);
+  after.call(1);
   EXPECT_NE(before.sent[0].message.id, after.sent[0].message.id);
   Reply late;
   late.id = before.sent[0].message.id;
   after.upstream.on_reply(after.step, core::NodeId(7), late);
-  EXPECT_FALSE(after.upstream.ended());
+  EXPECT_FALSE(after.upstream.take_result());
 }
 
 // --- Bulkheads.
 
 TEST(UpstreamClient, ABulkheadKeepsOthersOutUntilThereIsRoom) {
   UpstreamClient::Settings settings;
-  settings.isolating = true;
-  settings.bulkhead.calls = 2, settings.bulkhead.wait = 300ms;
+  settings.use_bulkhead = true;
+  settings.bulkhead.calls = 2;
+  settings.bulkhead.wait = 300ms;
   Caller caller(settings);
   for (UpstreamClient::Tag tag = 1; tag <= 4; ++tag) caller.call(tag);
   EXPECT_EQ(caller.sent.size(), 2u);
@@ -290,12 +314,13 @@ TEST(UpstreamClient, ABulkheadKeepsOthersOutUntilThereIsRoom) {
 
 TEST(UpstreamClient, RemovingABulkheadAdmitsAll) {
   UpstreamClient::Settings settings;
-  settings.isolating = true;
-  settings.bulkhead.by = resilience::BulkheadBy::pool, settings.bulkhead.workers = 1;
+  settings.use_bulkhead = true;
+  settings.bulkhead.by = resilience::BulkheadType::pool;
+  settings.bulkhead.workers = 1;
   Caller caller(settings);
   for (UpstreamClient::Tag tag = 1; tag <= 4; ++tag) caller.call(tag);
   EXPECT_EQ(caller.sent.size(), 1u);
-  settings.isolating = false;
+  settings.use_bulkhead = false;
   caller.set(settings);
   EXPECT_EQ(caller.sent.size(), 4u);
   for (std::size_t i = 0; i < 4; ++i) caller.answer(i, Status::ok);
@@ -306,7 +331,9 @@ TEST(UpstreamClient, RemovingABulkheadAdmitsAll) {
 
 TEST(UpstreamClient, ASlowReadIsAlsoSentToAnotherBackend) {
   UpstreamClient::Settings settings;
-  settings.hedge.on = true, settings.hedge.samples = 20, settings.hedge.budget = 100;
+  settings.hedge.on = true;
+  settings.hedge.samples = 20;
+  settings.hedge.budget = 100;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   for (std::size_t i = 0; i < 20; ++i) {
     caller.call(i);
@@ -333,8 +360,11 @@ TEST(UpstreamClient, ASlowReadIsAlsoSentToAnotherBackend) {
 
 TEST(UpstreamClient, ABackendThatMissesProbesGetsNoCalls) {
   UpstreamClient::Settings settings;
-  settings.checking = true;
-  settings.health.interval = 1s, settings.health.timeout = 500ms, settings.health.fall = 2, settings.health.rise = 2;
+  settings.health_checks = true;
+  settings.health.interval = 1s;
+  settings.health.timeout = 500ms;
+  settings.health.fall = 2;
+  settings.health.rise = 2;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   caller.deaf = core::NodeId(7);
   caller.pass(3s);
@@ -345,73 +375,85 @@ TEST(UpstreamClient, ABackendThatMissesProbesGetsNoCalls) {
   caller.deaf = core::kNobody;
   caller.pass(3s);
   std::set<core::NodeId> asked;
-  for (std::size_t i = 6; i < 12; ++i) caller.call(i), asked.insert(caller.sent.back().to);
+  for (std::size_t i = 6; i < 12; ++i) {
+    caller.call(i);
+    asked.insert(caller.sent.back().to);
+  }
   EXPECT_EQ(asked.size(), 2u);
 }
 
 TEST(UpstreamClient, ABackendThatFailsMoreThanOthersIsEjected) {
   UpstreamClient::Settings settings;
-  settings.ejecting = true;
+  settings.outlier_detection = true;
   settings.outliers.consecutive_failures = 3;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   for (std::size_t i = 0; i < 20; ++i) {
     caller.call(i);
     caller.answer(i, caller.sent[i].to == 7u ? Status::failed : Status::ok);
   }
-  EXPECT_EQ(std::count_if(caller.sent.begin(), caller.sent.end(), [](const auto& s) { return s.to == 7u; }), 3);
+  EXPECT_EQ(std::count_if(caller.sent.begin(), caller.sent.end(),
+                          [](const auto& s) { return s.to == 7u; }),
+            3);
 }
 
 TEST(UpstreamClient, ADrainedBackendGetsNoCalls) {
   Caller caller({}, {core::NodeId(7), core::NodeId(8)});
   UpstreamClient* const upstream = &caller.upstream;
-  EXPECT_EQ(UpstreamClient::tell(caller.step, "drain 7", {}, {&upstream, 1}), "");
-  EXPECT_NE(UpstreamClient::tell(caller.step, "drain 9", {}, {&upstream, 1}), "");
+  EXPECT_EQ(UpstreamClient::run_admin_command(caller.step, "drain 7", {}, {&upstream, 1}), "");
+  EXPECT_NE(UpstreamClient::run_admin_command(caller.step, "drain 9", {}, {&upstream, 1}), "");
   for (std::size_t i = 0; i < 6; ++i) {
     caller.call(i);
     EXPECT_EQ(caller.sent.back().to, 8u);
   }
 }
 
-// A setting changes: unhealthy backends stay out, open calls are still counted, and an earlier call's response still completes
-// it.
+// A setting changes: unhealthy backends stay out, open calls are still counted, and an earlier
+// call's response still completes it.
 TEST(UpstreamClient, ChangingPoolSettingsForgetsNothing) {
   UpstreamClient::Settings settings;
-  settings.ejecting = true, settings.outliers.consecutive_failures = 1, settings.pool.panic = 0;
+  settings.outlier_detection = true;
+  settings.outliers.consecutive_failures = 1;
+  settings.pool.panic = 0;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   caller.call(0);
   caller.answer(0, Status::failed);
-  EXPECT_FALSE(caller.upstream.pool().fit(7));
+  EXPECT_FALSE(caller.upstream.pool().is_available(7));
   caller.call(1);
-  settings.balance.policy = balancing::Policy::least_connections, settings.pool.slow_start = 1s;
+  settings.balance.policy = balancing::Policy::least_connections;
+  settings.pool.slow_start = 1s;
   caller.upstream.set(caller.step, settings);
-  EXPECT_FALSE(caller.upstream.pool().fit(7));
-  EXPECT_EQ(caller.upstream.pool().balancer().open(8), 1u);
+  EXPECT_FALSE(caller.upstream.pool().is_available(7));
+  EXPECT_EQ(caller.upstream.pool().balancer().open_requests(8), 1u);
   caller.answer(1, Status::ok);
-  EXPECT_EQ(caller.upstream.pool().balancer().open(8), 0u);
-  settings.ejecting = false;
+  EXPECT_EQ(caller.upstream.pool().balancer().open_requests(8), 0u);
+  settings.outlier_detection = false;
   caller.upstream.set(caller.step, settings);
-  EXPECT_TRUE(caller.upstream.pool().fit(7)) << "nobody ejects any more";
+  EXPECT_TRUE(caller.upstream.pool().is_available(7)) << "nobody ejects any more";
 }
 
 TEST(UpstreamClient, ABackendCountsAsUpWhenChecksAreTurnedOff) {
   UpstreamClient::Settings settings;
-  settings.checking = true, settings.health.fall = 1, settings.pool.panic = 0;
+  settings.health_checks = true;
+  settings.health.fall = 1;
+  settings.pool.panic = 0;
   Caller caller(settings, {core::NodeId(7)});
   caller.deaf = core::NodeId(7);
   caller.pass(5s);
-  EXPECT_FALSE(caller.upstream.pool().fit(7)) << "it answers no checks";
-  settings.checking = false;
+  EXPECT_FALSE(caller.upstream.pool().is_available(7)) << "it answers no checks";
+  settings.health_checks = false;
   caller.upstream.set(caller.step, settings);
-  EXPECT_TRUE(caller.upstream.pool().fit(7));
+  EXPECT_TRUE(caller.upstream.pool().is_available(7));
 }
 
 // --- Routing by table.
 
-partitioning::Table two_halves() { return partitioning::range_table({"m"}, {core::NodeId(7), core::NodeId(8)}); }
+partitioning::Table two_halves() {
+  return partitioning::range_table({"m"}, {core::NodeId(7), core::NodeId(8)});
+}
 
 TEST(UpstreamClient, RoutesByTheTableToTheKeysOwner) {
   UpstreamClient::Settings settings;
-  settings.route = serving::Route::table;
+  settings.route = serving::RoutingMode::table;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   caller.upstream.on_table(two_halves());
   caller.call(1);
@@ -421,21 +463,22 @@ TEST(UpstreamClient, RoutesByTheTableToTheKeysOwner) {
 
 TEST(UpstreamClient, LearnsFromARedirectAndRetriesAtOnce) {
   UpstreamClient::Settings settings;
-  settings.route = serving::Route::table;
+  settings.route = serving::RoutingMode::table;
   Caller caller(settings, {core::NodeId(7), core::NodeId(8)});
   caller.upstream.on_table(two_halves());
   caller.call(1);
   Reply moved;
-  moved.id = caller.sent[0].message.id, moved.status = Status::moved;
+  moved.id = caller.sent[0].message.id;
+  moved.status = Status::moved;
   moved.newer.push_back({1, {"", "m"}, core::NodeId(8), {}, {1, 2}});
   caller.upstream.on_reply(caller.step, core::NodeId(7), moved);
-  EXPECT_FALSE(caller.upstream.ended());
+  EXPECT_FALSE(caller.upstream.take_result());
   ASSERT_EQ(caller.step.sends.size(), 1u);
   EXPECT_EQ(caller.step.sends[0].to, 8u);
   // A backend that redirects without newer information is not retried forever.
   moved.id = caller.step.read<Request>(caller.step.sends[0].message).value().id;
   caller.upstream.on_reply(caller.step, core::NodeId(8), moved);
-  const auto result = caller.upstream.ended();
+  const auto result = caller.upstream.take_result();
   ASSERT_TRUE(result);
   EXPECT_EQ(result->reply.status, Status::moved);
 }
@@ -445,17 +488,21 @@ TEST(UpstreamClient, LearnsFromARedirectAndRetriesAtOnce) {
 TEST(UpstreamClient, EndsEveryCallOnceAndInTime) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     core::Rng rng(seed);
-    UpstreamClient::Settings settings = retrying(static_cast<std::uint32_t>(1 + rng.below(5)), 20ms);
+    UpstreamClient::Settings settings =
+        retrying(static_cast<std::uint32_t>(1 + rng.below(5)), 20ms);
     settings.timeout = rng.between(10ms, 300ms);
-    settings.breaking = static_cast<Breaking>(rng.below(3));
+    settings.breakers = static_cast<BreakerScope>(rng.below(3));
     settings.breaker.window_calls = settings.breaker.minimum_calls = 5;
     settings.breaker.open_for = 100ms;
     settings.balance.policy = static_cast<balancing::Policy>(rng.below(7));
-    settings.isolating = rng.chance(0.5);
-    settings.bulkhead.by = static_cast<resilience::BulkheadBy>(rng.below(2));
-    settings.bulkhead.calls = settings.bulkhead.workers = 3, settings.bulkhead.wait = rng.between(0ms, 50ms);
-    settings.hedge.on = rng.chance(0.5), settings.hedge.samples = 10, settings.hedge.budget = 50;
-    settings.ejecting = rng.chance(0.5);
+    settings.use_bulkhead = rng.chance(0.5);
+    settings.bulkhead.by = static_cast<resilience::BulkheadType>(rng.below(2));
+    settings.bulkhead.calls = settings.bulkhead.workers = 3;
+    settings.bulkhead.wait = rng.between(0ms, 50ms);
+    settings.hedge.on = rng.chance(0.5);
+    settings.hedge.samples = 10;
+    settings.hedge.budget = 50;
+    settings.outlier_detection = rng.chance(0.5);
     Caller caller(settings, {core::NodeId(7), core::NodeId(8), core::NodeId(9)});
     std::map<UpstreamClient::Tag, core::Time> until;
     for (UpstreamClient::Tag tag = 1; tag <= 150; ++tag) {
@@ -466,7 +513,8 @@ TEST(UpstreamClient, EndsEveryCallOnceAndInTime) {
         caller.answer(rng.below(caller.sent.size()), static_cast<Status>(rng.below(9)));
       caller.pass(10ms);
       if (rng.chance(0.03)) {
-        settings.isolating = rng.chance(0.5), settings.breaking = static_cast<Breaking>(rng.below(3));
+        settings.use_bulkhead = rng.chance(0.5);
+        settings.breakers = static_cast<BreakerScope>(rng.below(3));
         settings.balance.policy = static_cast<balancing::Policy>(rng.below(7));
         caller.set(settings);
       }
@@ -478,7 +526,7 @@ TEST(UpstreamClient, EndsEveryCallOnceAndInTime) {
       ASSERT_LE(caller.ends[i], until.at(caller.results[i].tag)) << "seed " << seed;
     }
     ASSERT_EQ(ended.size(), 150u) << "seed " << seed;
-    ASSERT_EQ(caller.upstream.open(), 0u);
+    ASSERT_EQ(caller.upstream.open_count(), 0u);
     ASSERT_TRUE(caller.timers.empty());
   }
 }

@@ -11,7 +11,7 @@
 namespace {
 
 using namespace std::chrono_literals;
-using serving::Shape;
+using serving::ServiceTimeDistribution;
 using serving::Ticket;
 using serving::WorkerPool;
 constexpr auto kUsual = resilience::Criticality::critical;
@@ -19,7 +19,7 @@ constexpr auto kUsual = resilience::Criticality::critical;
 // The outcome for each arrival.
 enum class Fate { begins, waits, refused };
 Fate arrive(WorkerPool& pool, core::Time now, Ticket ticket, std::optional<core::Time> until = {}) {
-  const auto arrival = pool.arrive(now, ticket, until, kUsual);
+  const auto arrival = pool.submit(now, ticket, until, kUsual);
   if (arrival.begins) return Fate::begins;
   return arrival.shed ? Fate::refused : Fate::waits;
 }
@@ -28,7 +28,8 @@ constexpr core::Time at(core::Duration d) { return core::kStart + d; }
 
 WorkerPool::Settings with(std::uint32_t workers, std::uint32_t queue) {
   WorkerPool::Settings settings;
-  settings.workers = workers, settings.queue.length = queue;
+  settings.workers = workers;
+  settings.queue.length = queue;
   return settings;
 }
 
@@ -41,7 +42,7 @@ TEST(WorkerPool, WorkersFirstThenTheQueueThenARefusal) {
   const auto next = pool.release(at(3s));
   EXPECT_EQ(next.begins, 3u);
   EXPECT_EQ(next.waited, 2s);
-  EXPECT_EQ(pool.busy(), 2u);
+  EXPECT_EQ(pool.busy_count(), 2u);
   EXPECT_FALSE(pool.release(at(4s)).begins);
 }
 
@@ -51,10 +52,10 @@ TEST(WorkerPool, QueuesAsItsQueueIsSet) {
   WorkerPool pool(settings);
   arrive(pool, at(0s), 1);
   arrive(pool, at(0s), 2);
-  pool.arrive(at(0s), 3, {}, resilience::Criticality::sheddable);
-  EXPECT_EQ(pool.arrive(at(0s), 4, {}, resilience::Criticality::critical_plus).shed, 3u);
+  pool.submit(at(0s), 3, {}, resilience::Criticality::sheddable);
+  EXPECT_EQ(pool.submit(at(0s), 4, {}, resilience::Criticality::critical_plus).shed, 3u);
   EXPECT_EQ(pool.release(at(1s)).begins, 4u);
-  settings.queue.shed = resilience::Shed::controlled_delay;
+  settings.queue.shed = resilience::ShedPolicy::controlled_delay;
   WorkerPool late(settings);
   arrive(late, at(0s), 1);
   arrive(late, at(0s), 2);
@@ -88,21 +89,31 @@ TEST(WorkerPool, AddedWorkersTakeWaitingRequests) {
 }
 
 TEST(WorkerPool, ServiceTimesHaveTheirMeanAndShape) {
-  for (const auto shape : {Shape::constant, Shape::uniform, Shape::exponential}) {
+  for (const auto shape : {ServiceTimeDistribution::constant, ServiceTimeDistribution::uniform,
+                           ServiceTimeDistribution::exponential}) {
     WorkerPool::Settings settings;
-    settings.time = 10ms, settings.shape = shape;
+    settings.time = 10ms;
+    settings.shape = shape;
     core::Rng rng(5);
     double sum = 0, squares = 0;
     for (int i = 0; i < 100000; ++i) {
       const double ms = static_cast<double>(WorkerPool(settings).draw(rng).count()) / 1e6;
-      sum += ms, squares += ms * ms;
+      sum += ms;
+      squares += ms * ms;
     }
     const double mean = sum / 1e5, variance = squares / 1e5 - mean * mean;
     EXPECT_NEAR(mean, 10, 0.15);
-    EXPECT_NEAR(variance, shape == Shape::constant ? 0 : shape == Shape::uniform ? 100.0 / 3 : 100, 3);
+    EXPECT_NEAR(variance,
+                shape == ServiceTimeDistribution::constant  ? 0
+                : shape == ServiceTimeDistribution::uniform ? 100.0 / 3
+                                                            : 100,
+                3);
   }
   WorkerPool::Settings slow;
-  slow.time = 10ms, slow.shape = Shape::constant, slow.slow_share = 0.1, slow.slow_factor = 5;
+  slow.time = 10ms;
+  slow.shape = ServiceTimeDistribution::constant;
+  slow.slow_share = 0.1;
+  slow.slow_factor = 5;
   core::Rng rng(5);
   int slower = 0;
   for (int i = 0; i < 10000; ++i) slower += WorkerPool(slow).draw(rng) == 50ms ? 1 : 0;
@@ -114,10 +125,12 @@ TEST(WorkerPool, ServiceTimesHaveTheirMeanAndShape) {
 TEST(WorkerPool, KeepsItsGuaranteesUnderRandomInput) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     core::Rng rng(seed);
-    WorkerPool::Settings settings = with(static_cast<std::uint32_t>(1 + rng.below(4)), static_cast<std::uint32_t>(rng.below(5)));
+    WorkerPool::Settings settings = with(static_cast<std::uint32_t>(1 + rng.below(4)),
+                                         static_cast<std::uint32_t>(rng.below(5)));
     settings.queue.lifo = rng.chance(0.5);
-    settings.queue.shed = static_cast<resilience::Shed>(rng.below(3));
-    settings.queue.target = core::Duration(50), settings.queue.interval = core::Duration(500);
+    settings.queue.shed = static_cast<resilience::ShedPolicy>(rng.below(3));
+    settings.queue.target = core::Duration(50);
+    settings.queue.interval = core::Duration(500);
     settings.drop_late = rng.chance(0.5);
     WorkerPool pool(settings);
     std::multiset<Ticket> working, waiting;
@@ -125,7 +138,7 @@ TEST(WorkerPool, KeepsItsGuaranteesUnderRandomInput) {
     core::Duration worked{};
     core::Time now = core::kStart;
     Ticket last = 0;
-    const auto begun = [&](const WorkerPool::Next& next) {
+    const auto begun = [&](const WorkerPool::DispatchResult& next) {
       for (const Ticket t : next.late) ASSERT_EQ(waiting.erase(t), 1u);
       for (const Ticket t : next.shed) ASSERT_EQ(waiting.erase(t), 1u);
       if (next.begins) {
@@ -139,7 +152,8 @@ TEST(WorkerPool, KeepsItsGuaranteesUnderRandomInput) {
       now += passed;
       switch (rng.below(8)) {
         default: {
-          const auto until = rng.chance(0.5) ? std::optional(now + core::Duration(rng.below(3000))) : std::nullopt;
+          const auto until =
+              rng.chance(0.5) ? std::optional(now + core::Duration(rng.below(3000))) : std::nullopt;
           const bool room = waiting.size() < settings.queue.length;
           switch (arrive(pool, now, ++last, until)) {
             case Fate::begins:
@@ -175,23 +189,25 @@ TEST(WorkerPool, KeepsItsGuaranteesUnderRandomInput) {
       }
       most = std::max<std::size_t>(settings.workers, std::min(most, working.size()));
       ASSERT_LE(working.size(), most) << seed;
-      ASSERT_EQ(pool.busy(), working.size());
-      ASSERT_EQ(pool.waiting(), waiting.size());
+      ASSERT_EQ(pool.busy_count(), working.size());
+      ASSERT_EQ(pool.waiting_count(), waiting.size());
       ASSERT_TRUE(waiting.empty() || working.size() >= settings.workers) << seed;
-      ASSERT_EQ(pool.worked(now), worked);
+      ASSERT_EQ(pool.busy_time(now), worked);
       ASSERT_EQ(WorkerPool(pool), pool);
     }
   }
 }
 
-// --- Queueing theory. An M/M/c queue: Poisson arrivals, exponential service, c workers; Erlang's C gives the share that
-// waits, and the mean wait is C / (c mu - lambda) (Kleinrock, volume 1, section 3.5).
+// --- Queueing theory. An M/M/c queue: Poisson arrivals, exponential service, c workers; Erlang's C
+// gives the share that waits, and the mean wait is C / (c mu - lambda) (Kleinrock, volume 1,
+// section 3.5).
 
 struct Measured {
   double wait_ms = 0, waited_share = 0, utilisation = 0, in_queue = 0;
 };
 
-Measured run(std::uint32_t workers, double rate, core::Duration service, int requests, std::uint64_t seed) {
+Measured run(std::uint32_t workers, double rate, core::Duration service, int requests,
+             std::uint64_t seed) {
   WorkerPool::Settings settings = with(workers, 1000000);
   settings.time = service;
   WorkerPool pool(settings);
@@ -205,13 +221,15 @@ Measured run(std::uint32_t workers, double rate, core::Duration service, int req
   const core::Duration gap(static_cast<core::Duration::rep>(1e9 / rate));
   while (begun < requests) {
     const core::Time then = !ends.empty() && ends.top().first < next ? ends.top().first : next;
-    queue_area += static_cast<double>(pool.waiting()) * static_cast<double>((then - now).count());
+    queue_area +=
+        static_cast<double>(pool.waiting_count()) * static_cast<double>((then - now).count());
     now = then;
     if (!ends.empty() && ends.top().first == now) {
       ends.pop();
       const auto one = pool.release(now);
       if (!one.begins) continue;
-      ++begun, ++waited;
+      ++begun;
+      ++waited;
       waits += static_cast<double>(one.waited.count()) / 1e6;
       ends.emplace(now + pool.draw(rng), *one.begins);
       continue;
@@ -223,13 +241,16 @@ Measured run(std::uint32_t workers, double rate, core::Duration service, int req
     }
   }
   const auto passed = static_cast<double>(now.time_since_epoch().count());
-  return {waits / begun, static_cast<double>(waited) / begun, static_cast<double>(pool.worked(now).count()) / passed / workers,
-          queue_area / passed};
+  return {waits / begun, static_cast<double>(waited) / begun,
+          static_cast<double>(pool.busy_time(now).count()) / passed / workers, queue_area / passed};
 }
 
 double erlang_c(double workers, double offered) {
   double term = 1, sum = 1;
-  for (double k = 1; k < workers; ++k) term *= offered / k, sum += term;
+  for (double k = 1; k < workers; ++k) {
+    term *= offered / k;
+    sum += term;
+  }
   const double last = term * offered / workers * (workers / (workers - offered));
   return last / (sum + last);
 }
@@ -239,18 +260,22 @@ TEST(Queueing, OfOneAndOfManyWorkersAgreesWithTheoryWithinThreePercent) {
     std::uint32_t workers;
     double load;
   };
-  for (const auto& [workers, load] : {Case{1, 0.5}, Case{1, 0.7}, Case{1, 0.8}, Case{2, 0.7}, Case{4, 0.8}, Case{16, 0.85}}) {
+  for (const auto& [workers, load] :
+       {Case{1, 0.5}, Case{1, 0.7}, Case{1, 0.8}, Case{2, 0.7}, Case{4, 0.8}, Case{16, 0.85}}) {
     const double mu = 100, lambda = load * workers * mu;
     Measured sum;
     // A million requests each.
     for (std::uint64_t seed = 1; seed <= 4; ++seed) {
-      const Measured one = run(workers, lambda, 10ms, 250000, seed);
-      sum.wait_ms += one.wait_ms / 4, sum.waited_share += one.waited_share / 4;
-      sum.utilisation += one.utilisation / 4, sum.in_queue += one.in_queue / 4;
+      const Measured measured = run(workers, lambda, 10ms, 250000, seed);
+      sum.wait_ms += measured.wait_ms / 4;
+      sum.waited_share += measured.waited_share / 4;
+      sum.utilisation += measured.utilisation / 4;
+      sum.in_queue += measured.in_queue / 4;
     }
     const double c = erlang_c(workers, lambda / mu), wait_ms = c / (workers * mu - lambda) * 1000;
     const std::string name = "M/M/" + std::to_string(workers) + " at " + std::to_string(load);
-    EXPECT_NEAR(sum.wait_ms / wait_ms, 1, 0.03) << name << ": " << sum.wait_ms << " ms, theory " << wait_ms;
+    EXPECT_NEAR(sum.wait_ms / wait_ms, 1, 0.03)
+        << name << ": " << sum.wait_ms << " ms, theory " << wait_ms;
     EXPECT_NEAR(sum.waited_share / c, 1, 0.03) << name;
     EXPECT_NEAR(sum.utilisation / load, 1, 0.03) << name;
     EXPECT_NEAR(sum.in_queue / (lambda * wait_ms / 1000), 1, 0.03) << name << ", by Little's law";

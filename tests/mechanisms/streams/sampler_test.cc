@@ -15,7 +15,8 @@ TEST(Sampler, AReservoirGivesEveryPositionTheSameChance) {
   std::array<int, 10> kept{};
   for (int round = 0; round < 10'000; ++round) {
     Sampler sampler(policy);
-    for (std::uint32_t position = 0; position < kept.size(); ++position) sampler.offer(position, rng);
+    for (std::uint32_t position = 0; position < kept.size(); ++position)
+      sampler.offer(position, rng);
     for (const std::uint32_t position : sampler.strata()[0].kept) ++kept[position];
   }
   for (const int times : kept) EXPECT_NEAR(times, 3000, 180);

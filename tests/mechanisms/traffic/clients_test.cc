@@ -1,5 +1,5 @@
-// What the clients of all stores share: command parsing, numbers that are never reused, unique values, and the configured
-// operation mix.
+// What the clients of all stores share: command parsing, numbers that are never reused, unique
+// values, and the configured operation mix.
 #include "mechanisms/traffic/clients/clients.h"
 
 #include <gtest/gtest.h>
@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 KvOperation read(const std::string& line) {
   KvOperation operation;
-  EXPECT_TRUE(read_operation(core::split_words(line), operation)) << line;
+  EXPECT_TRUE(parse_operation(core::split_words(line), operation)) << line;
   return operation;
 }
 
@@ -43,13 +43,13 @@ TEST(ClientsInWords, EachFormIsParsed) {
 TEST(ClientsInWords, SeveralKeysAreReadAndWrittenAtOnce) {
   const KvOperation both = read("txn get a put b \"two words\" get c");
   EXPECT_EQ(both.function, Function::txn);
-  const auto accesses = read_accesses(both.value);
+  const auto accesses = parse_accesses(both.value);
   ASSERT_EQ(accesses.size(), 3u);
   EXPECT_EQ(accesses[1].value, "two words");
-  EXPECT_EQ(in_edn(accesses), R"([[:read "a" nil] [:write "b" "two words"] [:read "c" nil]])");
+  EXPECT_EQ(to_edn(accesses), R"([[:read "a" nil] [:write "b" "two words"] [:read "c" nil]])");
   KvOperation none;
   for (const char* line : {"txn", "txn get", "txn put a", "txn cas a b c", "txn get a b"})
-    EXPECT_FALSE(read_operation(core::split_words(line), none)) << line;
+    EXPECT_FALSE(parse_operation(core::split_words(line), none)) << line;
 }
 
 struct Answer {
@@ -65,8 +65,11 @@ TEST(ClientsPerform, CountersSetsAndTransactions) {
   EXPECT_EQ(run("add c -7").value, "-2");
   EXPECT_EQ(run("add word 1").status, Answer::Status::mismatch) << "it is no number";
   EXPECT_EQ(run("add c 9223372036854775807").value, "9223372036854775805");
-  EXPECT_EQ(run("add c 9223372036854775807").status, Answer::Status::mismatch) << "the sum is too large";
-  run("insert s b"), run("insert s a"), run("insert s b");
+  EXPECT_EQ(run("add c 9223372036854775807").status, Answer::Status::mismatch)
+      << "the sum is too large";
+  run("insert s b");
+  run("insert s a");
+  run("insert s b");
   EXPECT_EQ(keys["s"], "a b");
   EXPECT_EQ(run("txn get s put t 1 get t get none").value,
             R"([[:read "s" "a b"] [:write "t" "1"] [:read "t" "1"] [:read "none" nil]])");
@@ -74,47 +77,58 @@ TEST(ClientsPerform, CountersSetsAndTransactions) {
 
 TEST(ClientsInWords, InvalidFormsAreRejected) {
   KvOperation operation;
-  for (const char* line :
-       {"", "get", "get a b", "put k", "put k v w", "cas k v", "delete", "del k", "create k", "create k a b", "GET k", "drop k"})
-    EXPECT_FALSE(read_operation(core::split_words(line), operation)) << line;
-  EXPECT_EQ(expected_one_of(std::array{kGet, kPut}), "expected one of: get K, put K V");
+  for (const char* line : {"", "get", "get a b", "put k", "put k v w", "cas k v", "delete", "del k",
+                           "create k", "create k a b", "GET k", "drop k"})
+    EXPECT_FALSE(parse_operation(core::split_words(line), operation)) << line;
+  EXPECT_EQ(format_expected_commands(std::array{kGet, kPut}), "expected one of: get K, put K V");
 }
 
 TEST(ClientsSource, ValuesAreUniqueAcrossClientsAndRestarts) {
   std::set<std::string> seen;
   for (const core::NodeId id : {1u, 12u, 2u})
     for (const std::uint64_t life : {1u, 65u, 2u}) {
-      Source source(id);
+      OperationGenerator source(id);
       for (int i = 0; i < 300; ++i) EXPECT_TRUE(seen.insert(source.value(life, 0)).second);
     }
-  EXPECT_EQ(Source(3).value(1, 16), "3.1.1-----------") << "filled up to the size";
+  EXPECT_EQ(OperationGenerator(3).value(1, 16), "3.1.1-----------") << "filled up to the size";
 }
 
-Load half_and_half() {
-  Load load;
-  load.keys = 5, load.reads = 0.5, load.deletes = 0.1;
+LoadSettings half_and_half() {
+  LoadSettings load;
+  load.keys = 5;
+  load.reads = 0.5;
+  load.deletes = 0.1;
   return load;
 }
-Changes some_changes() {
-  Changes changes;
-  changes.appends = 0.2, changes.cas = 0.3;
+OperationMix some_changes() {
+  OperationMix changes;
+  changes.appends = 0.2;
+  changes.cas = 0.3;
   return changes;
 }
 
 TEST(ClientsSource, CountersAndSetsHaveKeysOfTheirOwnAndTransactionsTwo) {
   core::Rng rng(7);
-  Source source(4);
-  Changes changes;
-  changes.counters = 0.2, changes.sets = 0.25, changes.transactions = 0.1;
+  OperationGenerator source(4);
+  OperationMix changes;
+  changes.counters = 0.2;
+  changes.sets = 0.25;
+  changes.transactions = 0.1;
   std::map<Function, int> drawn;
   for (int i = 0; i < 5000; ++i) {
-    const KvOperation one = source.draw(rng, half_and_half(), changes, 1);
-    ++drawn[one.function];
-    if (one.function == Function::add) { EXPECT_EQ(one.key[0], 'c'); }
-    if (one.function == Function::insert) { EXPECT_EQ(one.key[0], 's'); }
-    if (one.function == Function::put) { EXPECT_EQ(one.key[0], 'k'); }
-    if (one.function != Function::txn) continue;
-    const auto both = read_accesses(one.value);
+    const KvOperation kv_operation = source.draw(rng, half_and_half(), changes, 1);
+    ++drawn[kv_operation.function];
+    if (kv_operation.function == Function::add) {
+      EXPECT_EQ(kv_operation.key[0], 'c');
+    }
+    if (kv_operation.function == Function::insert) {
+      EXPECT_EQ(kv_operation.key[0], 's');
+    }
+    if (kv_operation.function == Function::put) {
+      EXPECT_EQ(kv_operation.key[0], 'k');
+    }
+    if (kv_operation.function != Function::txn) continue;
+    const auto both = parse_accesses(kv_operation.value);
     ASSERT_EQ(both.size(), 2u);
     EXPECT_NE(both[0].key, both[1].key);
   }
@@ -125,7 +139,7 @@ TEST(ClientsSource, CountersAndSetsHaveKeysOfTheirOwnAndTransactionsTwo) {
 
 TEST(ClientsSource, TheMixMatchesTheSettings) {
   core::Rng rng(7);
-  Source source(4);
+  OperationGenerator source(4);
   std::map<Function, double> drawn;
   std::map<std::string, int> keys;
   constexpr int kMany = 20000;
@@ -133,7 +147,8 @@ TEST(ClientsSource, TheMixMatchesTheSettings) {
     const KvOperation operation = source.draw(rng, half_and_half(), some_changes(), 1);
     drawn[operation.function] += 1.0 / kMany;
     ++keys[operation.key];
-    EXPECT_EQ(operation.value.empty(), operation.function == Function::get || operation.function == Function::del);
+    EXPECT_EQ(operation.value.empty(),
+              operation.function == Function::get || operation.function == Function::del);
     EXPECT_EQ(operation.expected.empty(), operation.function != Function::cas);
   }
   // Shares of the half that are not reads: 0.2, 0.3, 0.1 and the rest.
@@ -148,16 +163,19 @@ TEST(ClientsSource, TheMixMatchesTheSettings) {
 
 TEST(ClientsSource, ACompareAndSwapGuessesOneOfItsOwnLastValues) {
   core::Rng rng(7);
-  Source source(4);
-  Load load;
-  load.reads = 0, load.value_bytes = 12;
-  Changes changes;
+  OperationGenerator source(4);
+  LoadSettings load;
+  load.reads = 0;
+  load.value_bytes = 12;
+  OperationMix changes;
   changes.cas = 1;
   std::vector<std::string> own;
   for (int i = 0; i < 200; ++i) {
     const KvOperation operation = source.draw(rng, load, changes, 3);
     const auto last = own.size() < 5 ? own.begin() : own.end() - 4;
-    if (own.size() >= 5) { EXPECT_NE(std::find(last, own.end(), operation.expected), own.end()) << operation.expected; }
+    if (own.size() >= 5) {
+      EXPECT_NE(std::find(last, own.end(), operation.expected), own.end()) << operation.expected;
+    }
     EXPECT_EQ(operation.expected.size(), 12u) << "as long as what it wants to find";
     own.push_back(operation.value);
   }
@@ -166,7 +184,7 @@ TEST(ClientsSource, ACompareAndSwapGuessesOneOfItsOwnLastValues) {
 TEST(ClientsArrival, TheMeanIsTheRate) {
   core::Rng rng(1);
   core::Duration all{};
-  for (int i = 0; i < 10000; ++i) all += until_arrival(rng, 200);
+  for (int i = 0; i < 10000; ++i) all += next_arrival_delay(rng, 200);
   EXPECT_NEAR(std::chrono::duration<double>(all).count() / 10000, 0.005, 0.0002);
 }
 

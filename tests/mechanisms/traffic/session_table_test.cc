@@ -7,19 +7,21 @@
 namespace clients {
 namespace {
 
-constexpr std::uint64_t session_id(std::uint64_t client, std::uint64_t number) { return client << kSessionBits | number; }
+constexpr std::uint64_t session_id(std::uint64_t client, std::uint64_t number) {
+  return client << kSessionBits | number;
+}
 
 TEST(SessionTable, ForgetsTheIdleSessionsAndKnowsThatItHas) {
   SessionTable<int> table;
-  for (std::uint64_t number = 1; number <= 10 * kMostSessions; ++number) {
-    table.remember(session_id(1, number), 1, 7);
+  for (std::uint64_t number = 1; number <= 10 * kMaxSessions; ++number) {
+    table.record_reply(session_id(1, number), 1, 7);
     table.touch(session_id(1, 1));
-    ASSERT_LE(table.size(), kMostSessions);
+    ASSERT_LE(table.size(), kMaxSessions);
   }
   EXPECT_EQ(table.find(session_id(1, 1))->reply, 7) << "it is old, but in use";
-  EXPECT_TRUE(table.may_have_forgotten(session_id(1, 2)));
-  EXPECT_FALSE(table.may_have_forgotten(session_id(1, 10 * kMostSessions + 1)));
-  EXPECT_FALSE(table.may_have_forgotten(session_id(2, 2)));
+  EXPECT_TRUE(table.may_be_evicted(session_id(1, 2)));
+  EXPECT_FALSE(table.may_be_evicted(session_id(1, 10 * kMaxSessions + 1)));
+  EXPECT_FALSE(table.may_be_evicted(session_id(2, 2)));
 }
 
 // Two servers see parts of each session, forget some, and merge.
@@ -27,16 +29,17 @@ TEST(SessionTable, NoRequestThatRanLooksNewAfterAMerge) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     core::Rng rng(seed);
     std::array<SessionTable<int>, 2> tables;
-    for (auto& table : tables) table.limit(4);
+    for (auto& table : tables) table.set_capacity(4);
     std::map<std::uint64_t, std::uint64_t> last_run;
     for (int i = 0; i < 30; ++i) {
       const std::uint64_t session = session_id(1 + rng.below(2), 1 + rng.below(5));
       auto& table = tables[rng.below(2)];
-      if (!table.may_have_forgotten(session)) table.remember(session, ++last_run[session], 0);
+      if (!table.may_be_evicted(session)) table.record_reply(session, ++last_run[session], 0);
     }
     tables[0].merge(tables[1]);
     for (const auto& [session, serial] : last_run)
-      ASSERT_TRUE(tables[0].may_have_forgotten(session) || tables[0].serial(session) == serial) << "seed " << seed;
+      ASSERT_TRUE(tables[0].may_be_evicted(session) || tables[0].last_serial(session) == serial)
+          << "seed " << seed;
   }
 }
 

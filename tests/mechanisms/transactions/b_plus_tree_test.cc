@@ -32,7 +32,8 @@ TEST(BPlusTree, SplitsFullNodesAndGrowsAtTheRoot) {
   EXPECT_EQ(shown(tree), "[c] / [a b][c d]");
   for (const char* key : {"e", "f", "g", "h"}) tree.insert(key);
   EXPECT_EQ(shown(tree), "[c e g] / [a b][c d][e f][g h]");
-  tree.insert("i"), tree.insert("j");
+  tree.insert("i");
+  tree.insert("j");
   EXPECT_EQ(shown(tree), "[g] / [c e][i] / [a b][c d][e f][g h][i j]");
   EXPECT_EQ(tree.height(), 3u);
   EXPECT_FALSE(tree.insert("j"));
@@ -47,14 +48,18 @@ TEST(BPlusTree, MatchesASetThroughAnyInsertsAndDeletes) {
     for (int i = 0; i < 4000; ++i) {
       const std::string key = std::to_string(rng.below(i < 2000 ? 400 : 100));
       // First it grows, then it shrinks.
-      if (rng.chance(i < 2000 ? 0.7 : 0.2)) EXPECT_EQ(tree.insert(key), expected.insert(key).second);
+      if (rng.chance(i < 2000 ? 0.7 : 0.2))
+        EXPECT_EQ(tree.insert(key), expected.insert(key).second);
       else EXPECT_EQ(tree.erase(key), expected.erase(key) > 0);
-      if (i % 50 == 0) { ASSERT_EQ(tree.trouble(), "") << most << " after " << i << ": " << shown(tree); }
+      if (i % 50 == 0) {
+        ASSERT_EQ(tree.check_structure(), "") << most << " after " << i << ": " << shown(tree);
+      }
     }
     EXPECT_EQ(tree.range(""), std::vector<std::string>(expected.begin(), expected.end()));
-    for (const auto& key : std::set<std::string>(expected)) EXPECT_TRUE(tree.contains(key) && tree.erase(key));
+    for (const auto& key : std::set<std::string>(expected))
+      EXPECT_TRUE(tree.contains(key) && tree.erase(key));
     EXPECT_EQ(shown(tree), "[]");
-    EXPECT_GT(tree.splits(), 0u);
+    EXPECT_GT(tree.split_count(), 0u);
   }
 }
 

@@ -1,4 +1,5 @@
-// Locks, and the three ways to handle deadlock (Gray and others 1976; Rosenkrantz, Stearns and Lewis 1978).
+// Locks, and the three ways to handle deadlock (Gray and others 1976; Rosenkrantz, Stearns and
+// Lewis 1978).
 #include "mechanisms/transactions/locking/lock_table.h"
 
 #include <gtest/gtest.h>
@@ -7,7 +8,7 @@
 
 namespace {
 
-using transactions::Deadlocks;
+using transactions::DeadlockPolicy;
 using transactions::LockMode;
 using transactions::LockTable;
 using Ids = std::vector<LockTable::Id>;
@@ -24,12 +25,14 @@ TEST(LockTable, ReadersShareAndWritersDoNot) {
 
 // Gray and others, table 1.
 TEST(LockTable, IntentionsExcludeEachOtherOnlyWhereTheyMust) {
-  const bool together[4][4] = {{true, true, true, false}, {true, true, false, false}, {true, false, true, false}, {}};
+  const bool together[4][4] = {
+      {true, true, true, false}, {true, true, false, false}, {true, false, true, false}, {}};
   for (int held = 0; held < 4; ++held)
     for (int wanted = 0; wanted < 4; ++wanted) {
       LockTable table;
       EXPECT_TRUE(table.lock(1, "", static_cast<LockMode>(held)));
-      EXPECT_EQ(table.lock(2, "", static_cast<LockMode>(wanted)), together[held][wanted]) << held << " and " << wanted;
+      EXPECT_EQ(table.lock(2, "", static_cast<LockMode>(wanted)), together[held][wanted])
+          << held << " and " << wanted;
     }
 }
 
@@ -41,7 +44,8 @@ TEST(LockTable, FirstComeFirstServed) {
   EXPECT_FALSE(table.lock(4, "x", LockMode::write));
   EXPECT_FALSE(table.lock(6, "x", LockMode::read));
   EXPECT_EQ(table.release(1), (Ids{2, 3, 5}));
-  table.release(2), table.release(3);
+  table.release(2);
+  table.release(3);
   EXPECT_EQ(table.release(5), Ids{4});
   EXPECT_EQ(table.release(4), Ids{6});
 }
@@ -54,7 +58,8 @@ int readers_before_a_writer(bool fair) {
   for (LockTable::Id id = 2; id < 200; ++id) {
     table.lock(id, "x", LockMode::read);
     const auto served = table.release(id - 1);
-    if (std::find(served.begin(), served.end(), 1000) != served.end()) return static_cast<int>(id) - 2;
+    if (std::find(served.begin(), served.end(), 1000) != served.end())
+      return static_cast<int>(id) - 2;
   }
   return -1;
 }
@@ -66,38 +71,46 @@ TEST(LockTable, AWriterStarvesBehindNewReadersUnlessTheQueueIsFair) {
 
 TEST(LockTable, TwoReadersThatBothWantToWriteWaitForEachOther) {
   LockTable table;
-  table.lock(1, "x", LockMode::read), table.lock(2, "x", LockMode::read);
+  table.lock(1, "x", LockMode::read);
+  table.lock(2, "x", LockMode::read);
   EXPECT_FALSE(table.lock(1, "x", LockMode::write));
-  EXPECT_EQ(table.circle(1), Ids{});
+  EXPECT_EQ(table.find_cycle(1), Ids{});
   EXPECT_FALSE(table.lock(2, "x", LockMode::write));
-  EXPECT_EQ(table.circle(2), (Ids{2, 1}));
-  EXPECT_EQ(table.victims(2, Deadlocks::detect), Ids{2});
+  EXPECT_EQ(table.find_cycle(2), (Ids{2, 1}));
+  EXPECT_EQ(table.choose_victims(2, DeadlockPolicy::detect), Ids{2});
   EXPECT_EQ(table.release(2), Ids{1});
 }
 
 // 1 holds x and wants y; 2 holds y and wants x.
-Ids victims_of_two(Deadlocks way, std::uint64_t age_of_first) {
+Ids victims_of_two(DeadlockPolicy way, std::uint64_t age_of_first) {
   LockTable table;
-  table.begin(1, age_of_first), table.begin(2, 50);
-  table.lock(1, "x", LockMode::write), table.lock(2, "y", LockMode::write);
+  table.begin(1, age_of_first);
+  table.begin(2, 50);
+  table.lock(1, "x", LockMode::write);
+  table.lock(2, "y", LockMode::write);
   table.lock(1, "y", LockMode::write);
-  Ids all = table.victims(1, way);
+  Ids all = table.choose_victims(1, way);
   if (!all.empty()) return all;
   table.lock(2, "x", LockMode::write);
-  return table.victims(2, way);
+  return table.choose_victims(2, way);
 }
 
 TEST(LockTable, EachDeadlockPolicyChoosesByAge) {
-  EXPECT_EQ(victims_of_two(Deadlocks::ignore, 1), Ids{});
-  for (const Deadlocks way : {Deadlocks::detect, Deadlocks::wound_wait, Deadlocks::wait_die}) {
-    EXPECT_EQ(victims_of_two(way, 1), Ids{2}) << "the younger, " << names(way)[static_cast<std::size_t>(way)];
-    EXPECT_EQ(victims_of_two(way, 99), Ids{1}) << "that came back with its old age, it is the other";
+  EXPECT_EQ(victims_of_two(DeadlockPolicy::ignore, 1), Ids{});
+  for (const DeadlockPolicy way :
+       {DeadlockPolicy::detect, DeadlockPolicy::wound_wait, DeadlockPolicy::wait_die}) {
+    EXPECT_EQ(victims_of_two(way, 1), Ids{2})
+        << "the younger, " << names(way)[static_cast<std::size_t>(way)];
+    EXPECT_EQ(victims_of_two(way, 99), Ids{1})
+        << "that came back with its old age, it is the other";
   }
 }
 
-// Transactions that each lock three keys in any order. Under every policy, all of them finish within a bounded number of steps.
+// Transactions that each lock three keys in any order. Under every policy, all of them finish
+// within a bounded number of steps.
 TEST(LockTable, UnderEachDeadlockPolicyEveryTransactionFinishes) {
-  for (const Deadlocks way : {Deadlocks::detect, Deadlocks::wound_wait, Deadlocks::wait_die}) {
+  for (const DeadlockPolicy way :
+       {DeadlockPolicy::detect, DeadlockPolicy::wound_wait, DeadlockPolicy::wait_die}) {
     core::Rng rng(7);
     LockTable table;
     struct One {
@@ -111,14 +124,18 @@ TEST(LockTable, UnderEachDeadlockPolicyEveryTransactionFinishes) {
     LockTable::Id next = 1;
     for (; next <= 12; ++next) {
       all.push_back({next, next, {}});
-      for (int i = 0; i < 3; ++i) all.back().keys.push_back(std::string(1, static_cast<char>('a' + rng.below(4))));
+      for (int i = 0; i < 3; ++i)
+        all.back().keys.push_back(std::string(1, static_cast<char>('a' + rng.below(4))));
       table.begin(next, next);
     }
     const auto of = [&](LockTable::Id id) {
-      return std::find_if(all.begin(), all.end(), [&](const One& one) { return one.id == id; });
+      return std::find_if(all.begin(), all.end(), [&](const One& item) { return item.id == id; });
     };
     const auto released = [&](LockTable::Id id) {
-      for (const auto served : table.release(id)) of(served)->waits = false, ++of(served)->has;
+      for (const auto served : table.release(id)) {
+        of(served)->waits = false;
+        ++of(served)->has;
+      }
     };
     int steps = 0;
     while (!all.empty() && ++steps < 5000) {
@@ -130,16 +147,19 @@ TEST(LockTable, UnderEachDeadlockPolicyEveryTransactionFinishes) {
         all.erase(of(id));
         continue;
       }
-      if (table.lock(one.id, one.keys[one.has], rng.chance(0.5) ? LockMode::write : LockMode::read)) {
+      if (table.lock(one.id, one.keys[one.has],
+                     rng.chance(0.5) ? LockMode::write : LockMode::read)) {
         ++one.has;
         continue;
       }
       one.waits = true;
-      for (const auto victim : table.victims(one.id, way)) {
+      for (const auto victim : table.choose_victims(one.id, way)) {
         if (of(victim) == all.end()) continue;
         released(victim);
         One& again = *of(victim);
-        again.id = next++, again.has = 0, again.waits = false;
+        again.id = next++;
+        again.has = 0;
+        again.waits = false;
         table.begin(again.id, again.age);
       }
     }

@@ -8,12 +8,12 @@
 namespace {
 
 using namespace std::chrono_literals;
+using saga::CoordinationStyle;
 using saga::Flaws;
 using saga::Service;
 using saga::Settings;
-using saga::Way;
-using transactions::Ending;
 using transactions::TransactionReply;
+using transactions::TransactionStatus;
 
 // a1 is in the first of three services, a2 in the second, a3 in the third.
 class Services : public small_world::Group<Service, saga::ServiceInvariants> {
@@ -29,53 +29,56 @@ class Services : public small_world::Group<Service, saga::ServiceInvariants> {
   }
 
   void ask(std::uint64_t session, const std::string& words) {
-    const auto accesses = transactions::read_accesses(words);
+    const auto accesses = transactions::parse_accesses(words);
     core::NodeId to = ids[0];
-    for (const auto& one : accesses)
-      if (!one.of_application()) {
-        to = transactions::place_of(one.key, ids);
+    for (const auto& access : accesses)
+      if (!access.is_application_step()) {
+        to = transactions::database_for_key(access.key, ids);
         break;
       }
     post(packet(100, to, transactions::TransactionRequest{session, 1, 0, accesses}), 1ms);
   }
   bool answered(std::uint64_t session) const { return replies_.count(session) > 0; }
-  Ending ending(std::uint64_t session) const { return replies_.at(session).ending; }
+  TransactionStatus ending(std::uint64_t session) const { return replies_.at(session).ending; }
   std::string why(std::uint64_t session) const { return replies_.at(session).why; }
   std::string balances() {
     std::string all;
     for (const core::NodeId id : ids)
-      for (const auto& one : node(id).insides().accounts) all += (all.empty() ? "" : " ") + std::to_string(one.balance);
+      for (const auto& account : node(id).insides().accounts)
+        all += (all.empty() ? "" : " ") + std::to_string(account.balance);
     return all;
   }
 
  private:
   static Settings with_short_timeouts(Settings settings) {
-    settings.patience = 200ms;
-    settings.ask_again = 20ms;
+    settings.step_timeout = 200ms;
+    settings.resend = 20ms;
     return settings;
   }
 
   std::map<std::uint64_t, TransactionReply> replies_;
 };
 
-Settings with(Way way) {
+Settings with(CoordinationStyle way) {
   Settings settings;
-  settings.way = way, settings.accounts = 3;
+  settings.style = way;
+  settings.accounts = 3;
   return settings;
 }
 
-constexpr Way kBoth[] = {Way::orchestrated, Way::choreographed};
+constexpr CoordinationStyle kBoth[] = {CoordinationStyle::orchestrated,
+                                       CoordinationStyle::choreographed};
 
 TEST(Saga, CompletesAllStepsOrCompensatesInReverseOrder) {
-  for (const Way way : kBoth) {
+  for (const CoordinationStyle way : kBoth) {
     Services all(with(way));
     all.ask(1, "add a1 -30 add a2 10 add a3 20");
     all.run_for(200ms);
-    EXPECT_EQ(all.ending(1), Ending::committed);
+    EXPECT_EQ(all.ending(1), TransactionStatus::committed);
     EXPECT_EQ(all.balances(), "70 110 120");
     all.ask(2, "add a1 5 add a2 5 add a3 -500");
     all.run_for(200ms);
-    EXPECT_EQ(all.ending(2), Ending::aborted);
+    EXPECT_EQ(all.ending(2), TransactionStatus::aborted);
     EXPECT_EQ(all.why(2), "a3 has only 120");
     EXPECT_EQ(all.balances(), "70 110 120");
     all.ask(3, "add a1 5 get a2 require 1000 add a2 5");
@@ -88,15 +91,16 @@ TEST(Saga, CompletesAllStepsOrCompensatesInReverseOrder) {
 
 TEST(Saga, IsSeenHalfDoneWithoutSemanticLocksAndItsMoneyIsSpent) {
   for (const bool locks : {false, true}) {
-    Settings settings = with(Way::orchestrated);
-    settings.semantic_locks = locks, settings.pause = 20ms;
+    Settings settings = with(CoordinationStyle::orchestrated);
+    settings.semantic_locks = locks;
+    settings.pause = 20ms;
     Services all(settings);
     all.ask(1, "add a1 50 add a2 1 add a3 -500");  // Will give back the 50.
     all.run_for(15ms);
     all.ask(2, "add a1 -120 add a2 120");  // Has only 100 of its own.
     all.run_for(2s);
-    EXPECT_EQ(all.ending(1), Ending::aborted);
-    EXPECT_EQ(all.ending(2), locks ? Ending::aborted : Ending::committed);
+    EXPECT_EQ(all.ending(1), TransactionStatus::aborted);
+    EXPECT_EQ(all.ending(2), locks ? TransactionStatus::aborted : TransactionStatus::committed);
     EXPECT_EQ(all.balances(), locks ? "100 100 100" : "-20 220 100");
     EXPECT_EQ(all.broken(), "");
   }
@@ -104,12 +108,13 @@ TEST(Saga, IsSeenHalfDoneWithoutSemanticLocksAndItsMoneyIsSpent) {
 
 // Whichever node crashes, and whenever: in the end either everything is done, or nothing is.
 TEST(Saga, SurvivesACrashOfAnyServiceAtEveryMoment) {
-  for (const Way way : kBoth)
+  for (const CoordinationStyle way : kBoth)
     for (const bool fails : {false, true})
       for (const core::NodeId crashed : {1, 2, 3})
         for (core::Duration when = 0ms; when < 24ms; when += 1ms) {
           Services all(with(way));
-          const std::string words = std::string("add a1 -30 add a2 10 add a3 ") + (fails ? "-500" : "20");
+          const std::string words =
+              std::string("add a1 -30 add a2 10 add a3 ") + (fails ? "-500" : "20");
           all.ask(1, words);
           all.run_for(when);
           all.crash(crashed);
@@ -120,7 +125,9 @@ TEST(Saga, SurvivesACrashOfAnyServiceAtEveryMoment) {
           all.run_for(1s);
           const std::string name = std::to_string(crashed) + " at " + core::text(when);
           ASSERT_TRUE(all.answered(1)) << name;
-          EXPECT_EQ(all.balances(), all.ending(1) == Ending::committed ? "70 110 120" : "100 100 100") << name;
+          EXPECT_EQ(all.balances(),
+                    all.ending(1) == TransactionStatus::committed ? "70 110 120" : "100 100 100")
+              << name;
           EXPECT_EQ(all.broken(), "") << name;
           for (const core::NodeId id : {1, 2, 3})
             EXPECT_EQ(all.sampled(id, saga::metrics::kOpen), 0) << "a lock is left: " << name;
@@ -129,11 +136,11 @@ TEST(Saga, SurvivesACrashOfAnyServiceAtEveryMoment) {
 
 TEST(Saga, AStepThatArrivesAfterItsCompensationIsSkipped) {
   for (const bool flawed : {false, true}) {
-    Settings settings = with(Way::orchestrated);
+    Settings settings = with(CoordinationStyle::orchestrated);
     settings.flaws.late_steps = flawed;
     Services all(settings);
-    const auto step = transactions::read_accesses("add a2 5")[0];
-    const saga::Id id = clients::operation_of(9, 1);
+    const auto step = transactions::parse_accesses("add a2 5")[0];
+    const saga::SagaId id = clients::make_operation_id(9, 1);
     all.post(all.packet(1, 2, saga::Compensate{id, 1}), 1ms);
     all.post(all.packet(1, 2, saga::DoStep{id, 1, step}), 2ms);
     all.run_for(10ms);
@@ -143,19 +150,24 @@ TEST(Saga, AStepThatArrivesAfterItsCompensationIsSkipped) {
 }
 
 TEST(Saga, InvalidMessagesChangeNothing) {
-  Services all(with(Way::orchestrated));
+  Services all(with(CoordinationStyle::orchestrated));
   const auto post = [&](const auto& message) { all.post(all.packet(9, 1, message), 0ms); };
-  const auto strange = transactions::read_accesses("append x y")[0];
-  post(transactions::TransactionRequest{}), post(transactions::TransactionRequest{5, 1, 1, {strange}});
-  post(saga::DoStep{5, 7, strange}), post(saga::StepReply{5, 0, saga::Answer::done, {}, ""}), post(saga::Compensated{5, 3});
-  post(saga::Close{~std::uint64_t{0} >> 1}), post(saga::Closed{5}), post(saga::TakenOver{5, 1});
-  saga::Progress progress;
+  const auto strange = transactions::parse_accesses("append x y")[0];
+  post(transactions::TransactionRequest{});
+  post(transactions::TransactionRequest{5, 1, 1, {strange}});
+  post(saga::DoStep{5, 7, strange});
+  post(saga::StepReply{5, 0, saga::StepStatus::done, {}, ""});
+  post(saga::Compensated{5, 3});
+  post(saga::Close{~std::uint64_t{0} >> 1});
+  post(saga::Closed{5});
+  post(saga::TakenOver{5, 1});
+  saga::SagaProgress progress;
   progress.tried = 7;
   post(saga::HandOver{progress});
   all.run_for(100ms);
   all.ask(1, "add a1 1 add a2 -1");
   all.run_for(200ms);
-  EXPECT_EQ(all.ending(1), Ending::committed);
+  EXPECT_EQ(all.ending(1), TransactionStatus::committed);
   EXPECT_EQ(all.broken(), "");
 }
 

@@ -5,9 +5,10 @@
 
 namespace {
 
-// Each command is a lease that ends at the given time, so the tablet's lease tells which was applied last.
+// Each command is a lease that ends at the given time, so the tablet's lease tells which was
+// applied last.
 core::Packed numbered_lease(std::uint64_t ballot, std::uint64_t number, spanner::Timestamp until) {
-  return spanner::Numbered{{ballot, number}, spanner::TakeLease{ballot, until}};
+  return spanner::SequencedCommand{{ballot, number}, spanner::TakeLease{ballot, until}};
 }
 
 // The tablet restarts from a snapshot before each slot, which must not make it forget the order.
@@ -23,7 +24,8 @@ spanner::Timestamp lease_after(const std::vector<std::optional<core::Packed>>& c
     spanner::Tablet tablet({1, {1, 2, 3}, {}}, {}, disk, {}, std::nullopt);
     tablet.start(step);
     EXPECT_EQ(tablet.on_admin_command(step, "snapshot"), "");
-    for (const auto& write : step.writes) core::restore(disk, step.part_name(write.part), write.type, step.view(write));
+    for (const auto& write : step.writes)
+      core::apply_durable_write(disk, step.part_name(write.part), write.type, step.view(write));
     EXPECT_EQ(log.snapshot.index, log.chosen);
     until = tablet.data().lease().until;
   }

@@ -1,4 +1,5 @@
-// Tests that build the project another way: with sanitizers, with a second compiler, and on systems where nothing is installed.
+// Tests that build the project another way: with sanitizers, with a second compiler, and on systems
+// where nothing is installed.
 #include <gtest/gtest.h>
 
 #include "tests/support/paths.h"
@@ -19,16 +20,24 @@ void expect_success(const std::string& script, program::Words arguments) {
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
 }
 
-TEST(HostileInput, WithSanitizers) { expect_success("tests/hostile/sanitized.sh", {source_path(), build_path(), "readers"}); }
+TEST(HostileInput, WithSanitizers) {
+  expect_success("tests/hostile/sanitized.sh", {source_path(), build_path(), "readers"});
+}
 
 TEST(GatewaysUnderLoad, WithSanitizers) {
   expect_success("tests/hostile/sanitized.sh", {source_path(), build_path(), "sessions"});
 }
 
-TEST(Determinism, SameBytesUnderTwoCompilers) { expect_success("tests/determinism/compare.sh", {source_path(), build_path()}); }
+TEST(Determinism, SameBytesUnderTwoCompilers) {
+  expect_success("tests/determinism/compare.sh", {source_path(), build_path()});
+}
 
-TEST(FreshMachine, BothCommandsWorkOnDebian12) { expect_success("tests/fresh_machine", {"bookworm"}); }
+TEST(FreshMachine, BothCommandsWorkOnDebian12) {
+  expect_success("tests/fresh_machine", {"bookworm"});
+}
 
-TEST(FreshMachine, BothCommandsWorkOnDebian13) { expect_success("tests/fresh_machine", {"trixie"}); }
+TEST(FreshMachine, BothCommandsWorkOnDebian13) {
+  expect_success("tests/fresh_machine", {"trixie"});
+}
 
 }  // namespace

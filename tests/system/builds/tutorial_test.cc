@@ -1,4 +1,5 @@
-// Follows the manual's tutorial: creates a family outside the repository, builds it, and runs its lab, its tests and the fuzzer.
+// Follows the manual's tutorial: creates a family outside the repository, builds it, and runs its
+// lab, its tests and the fuzzer.
 #include <gtest/gtest.h>
 
 #include <filesystem>

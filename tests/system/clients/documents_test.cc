@@ -24,13 +24,15 @@ TEST_P(DocumentedGateway, ServesItsClients) {
   const ReaderShell shell;
   program::Beside server({"bash", "-c", "exec " + commands.front().text + " 2>&1"}, shell.how());
   const auto printed = [&](const std::string& text) { return program::has(server.output(), text); };
-  ASSERT_TRUE(eventually([&] { return printed(" open at ") || printed("in use"); })) << server.output();
+  ASSERT_TRUE(eventually([&] { return printed(" open at ") || printed("in use"); }))
+      << server.output();
   // The examples use well-known ports, and their clients must not write to somebody's real server.
   if (!printed(" open at ")) GTEST_SKIP() << server.output();
   for (std::size_t i = 1; i < commands.size(); ++i) shell.expect_works(commands[i]);
 }
 
-INSTANTIATE_TEST_SUITE_P(, DocumentedGateway, testing::Range(std::size_t{0}, server_blocks().size()));
+INSTANTIATE_TEST_SUITE_P(, DocumentedGateway,
+                         testing::Range(std::size_t{0}, server_blocks().size()));
 
 }  // namespace
 }  // namespace docs

@@ -40,11 +40,17 @@ function done()
 end
 )");
   Wrk seen;
-  seen.said = program::run({"wrk", "-t", "1", "-c", "20", "-d", "2", "--timeout", "5", "-s", script, url}).out;
+  seen.said =
+      program::run({"wrk", "-t", "1", "-c", "20", "-d", "2", "--timeout", "5", "-s", script, url})
+          .out;
   std::smatch found;
-  if (std::regex_search(seen.said, found, std::regex("counted (\\d+) (\\d+) (\\d+)")))
-    seen.good = std::stol(found[1]), seen.cut_off = std::stol(found[2]), seen.others = std::stol(found[3]);
-  if (std::regex_search(seen.said, found, std::regex("Requests/sec: +([0-9.]+)"))) seen.rate = std::stod(found[1]);
+  if (std::regex_search(seen.said, found, std::regex("counted (\\d+) (\\d+) (\\d+)"))) {
+    seen.good = std::stol(found[1]);
+    seen.cut_off = std::stol(found[2]);
+    seen.others = std::stol(found[3]);
+  }
+  if (std::regex_search(seen.said, found, std::regex("Requests/sec: +([0-9.]+)")))
+    seen.rate = std::stod(found[1]);
   return seen;
 }
 
@@ -65,21 +71,27 @@ TEST(GatewayHttp, CurlReadsWritesAppendsAndRemoves) {
   EXPECT_EQ(curl({"-T", file, "-H", "Expect: 100-continue", key}), "\n204");
   EXPECT_EQ(curl({key}), large + "\n200");
   EXPECT_EQ(curl({"-T", file, "-H", "Transfer-Encoding: chunked", key}), "\n204");
-  EXPECT_EQ(curl({"-T", folder.file("larger", large + large), key}), "the body is longer than 1048576 bytes\n\n413");
-  EXPECT_EQ(curl({key, key}), large + "\n200" + large + "\n200") << "two requests of one connection";
+  EXPECT_EQ(curl({"-T", folder.file("larger", large + large), key}),
+            "the body is longer than 1048576 bytes\n\n413");
+  EXPECT_EQ(curl({key, key}), large + "\n200" + large + "\n200")
+      << "two requests of one connection";
   EXPECT_NE(curl({site}).find("curl -X PUT -d VALUE"), std::string::npos);
   EXPECT_EQ(curl({site + "/healthz"}), "U1 is up\n\n200");
   EXPECT_EQ(curl({"-H", "Host: evil.example", key}).substr(0, 12), "this is loca");
   EXPECT_TRUE(curl({"-H", "Host: evil.example", key}).ends_with("\n403"));
   EXPECT_TRUE(curl({"-H", "Origin: http://evil.example", key}).ends_with("\n403"));
   const std::string said = gateways.end();
-  EXPECT_TRUE(std::regex_search(said, std::regex("gateway http: \\d+ operations, 3 cross-site requests refused\n"))) << said;
+  EXPECT_TRUE(std::regex_search(
+      said, std::regex("gateway http: \\d+ operations, 3 cross-site requests refused\n")))
+      << said;
 }
 
 TEST(GatewayHttp, WrkIsServedWhileTheStoreIsUpAndAfterItRecovers) {
-  OpenGateways gateways(program::kCachedLab, {"http"}, "wait 9s\npartition store | cache\nwait 7s\nheal\n");
+  OpenGateways gateways(program::kCachedLab, {"http"},
+                        "wait 9s\npartition store | cache\nwait 7s\nheal\n");
   const std::string url = "http://" + gateways.address("http") + "/kv/a", other = url + "nother";
-  ASSERT_EQ(curl({"-X", "PUT", "-d", "x", url}) + curl({"-X", "PUT", "-d", "kept", other}), "\n204\n204");
+  ASSERT_EQ(curl({"-X", "PUT", "-d", "x", url}) + curl({"-X", "PUT", "-d", "kept", other}),
+            "\n204\n204");
   const Wrk reads = wrk(url, "GET"), writes = wrk(url, "PUT");
   for (const Wrk& healthy : {reads, writes}) {
     EXPECT_GT(healthy.good, 500) << healthy.said;
@@ -92,7 +104,8 @@ TEST(GatewayHttp, WrkIsServedWhileTheStoreIsUpAndAfterItRecovers) {
   EXPECT_EQ(cut.good, 0) << cut.said;
   EXPECT_GT(cut.cut_off, 10) << cut.said;
   EXPECT_EQ(cut.others, 0) << cut.said;
-  EXPECT_EQ(curl({url}), "the request timed out\n\n504") << "a write that may have been done made the cache forget it";
+  EXPECT_EQ(curl({url}), "the request timed out\n\n504")
+      << "a write that may have been done made the cache forget it";
   EXPECT_EQ(curl({other}), "kept\n200") << "this one the cache still has";
   ASSERT_TRUE(eventually([&] { return curl({"-X", "PUT", "-d", "y", url}).ends_with("\n204"); }));
   const Wrk again = wrk(url, "PUT");

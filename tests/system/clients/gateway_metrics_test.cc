@@ -13,13 +13,16 @@ namespace {
 using program::has;
 using program::OpenGateways;
 
-std::string page(const std::string& url) { return program::run({"curl", "-s", "-m", "10", url}).out; }
+std::string page(const std::string& url) {
+  return program::run({"curl", "-s", "-m", "10", url}).out;
+}
 
 // A port that is currently free.
 std::string free_port() {
   const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in where{};
-  where.sin_family = AF_INET, where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  where.sin_family = AF_INET;
+  where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   socklen_t size = sizeof where;
   if (::bind(socket, reinterpret_cast<sockaddr*>(&where), size) != 0 ||
       ::getsockname(socket, reinterpret_cast<sockaddr*>(&where), &size) != 0)
@@ -39,7 +42,8 @@ TEST(GatewayMetrics, PromtoolFindsNothingWrong) {
   const std::string url = "http://" + gateways.address("metrics") + "/metrics";
   ASSERT_TRUE(eventually([&] { return has(page(url), "client_latency_seconds_bucket{"); }));
   const program::Folder folder;
-  const auto ran = program::run({"sh", "-c", "promtool check metrics < " + folder.file("page", page(url))});
+  const auto ran =
+      program::run({"sh", "-c", "promtool check metrics < " + folder.file("page", page(url))});
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_EQ(ran.out + ran.err, "");
 }
@@ -48,11 +52,13 @@ TEST(GatewayMetrics, PrometheusScrapesIt) {
   OpenGateways gateways(busy_raft(), {"metrics"}, "wait 4s\ncrash S2\n");
   const std::string target = gateways.address("metrics"), port = free_port();
   const program::Folder folder;
-  const std::string config = folder.file(
-      "prometheus.yml",
-      "scrape_configs:\n- job_name: lab\n  scrape_interval: 250ms\n  scrape_timeout: 250ms\n  static_configs:\n  - targets: ['" +
-          target + "']\n");
-  program::Beside prometheus({"prometheus", "--config.file=" + config, "--storage.tsdb.path=" + (folder / "data"),
+  const std::string config =
+      folder.file("prometheus.yml",
+                  "scrape_configs:\n- job_name: lab\n  scrape_interval: 250ms\n  scrape_timeout: "
+                  "250ms\n  static_configs:\n  - targets: ['" +
+                      target + "']\n");
+  program::Beside prometheus({"prometheus", "--config.file=" + config,
+                              "--storage.tsdb.path=" + (folder / "data"),
                               "--web.listen-address=127.0.0.1:" + port, "--log.level=error"});
   const auto asked = [&](const std::string& query) {
     return program::run({"curl", "-s", "-m", "10", "-G", "--data-urlencode", "query=" + query,
@@ -62,12 +68,17 @@ TEST(GatewayMetrics, PrometheusScrapesIt) {
   EXPECT_TRUE(eventually([&] { return has(asked("up == 1"), "\"job\":\"lab\""); })) << asked("up");
   EXPECT_TRUE(eventually([&] {
     return has(asked("rate(client_operations_total[5s]) > 0"),
-               R"("group":"clients","instance":")" + target + R"(","job":"lab","kind":"kv-client","node":"C1")");
+               R"("group":"clients","instance":")" + target +
+                   R"(","job":"lab","kind":"kv-client","node":"C1")");
   })) << asked("client_operations_total");
-  EXPECT_TRUE(eventually(
-      [&] { return has(asked("histogram_quantile(0.5, rate(client_latency_seconds_bucket[5s])) < 10"), "\"node\":\"C1\""); }));
-  EXPECT_TRUE(eventually([&] { return has(asked("faultline_node_up == 0"), "\"node\":\"S2\""); })) << asked("faultline_node_up");
-  EXPECT_FALSE(has(asked("consensus_term"), "\"node\":\"S2\"")) << "a node that is down measures nothing";
+  EXPECT_TRUE(eventually([&] {
+    return has(asked("histogram_quantile(0.5, rate(client_latency_seconds_bucket[5s])) < 10"),
+               "\"node\":\"C1\"");
+  }));
+  EXPECT_TRUE(eventually([&] { return has(asked("faultline_node_up == 0"), "\"node\":\"S2\""); }))
+      << asked("faultline_node_up");
+  EXPECT_FALSE(has(asked("consensus_term"), "\"node\":\"S2\""))
+      << "a node that is down measures nothing";
   EXPECT_TRUE(has(asked("consensus_term"), "\"node\":\"S1\""));
   EXPECT_TRUE(has(asked("faultline_gateway_connections"), "\"gateway\":\"metrics\""));
 }

@@ -1,4 +1,5 @@
-// Real Redis clients drive a cluster through the gateway: redis-cli and redis-benchmark, from Debian's redis-tools.
+// Real Redis clients drive a cluster through the gateway: redis-cli and redis-benchmark, from
+// Debian's redis-tools.
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/wait.h>
@@ -32,7 +33,9 @@ class Served {
     const std::string out = folder_ / "out";
     child_ = ::fork();
     if (child_ == 0) {
-      if (::freopen(out.c_str(), "w", stdout) == nullptr || ::freopen("/dev/null", "w", stderr) == nullptr) ::_exit(126);
+      if (::freopen(out.c_str(), "w", stdout) == nullptr ||
+          ::freopen("/dev/null", "w", stderr) == nullptr)
+        ::_exit(126);
       ::execv(raw[0], raw.data());
       ::_exit(127);
     }
@@ -40,8 +43,10 @@ class Served {
       std::this_thread::sleep_for(10ms);
       const std::string told = program::text_of(out);
       const std::regex address("127\\.0\\.0\\.1:([0-9]+)");
-      if (const auto line = told.find("gateway resp open at"); line != told.npos && told.find('\n', line) != told.npos)
-        for (std::sregex_iterator it(told.begin(), told.end(), address), end; it != end; ++it) ports_.push_back((*it)[1]);
+      if (const auto line = told.find("gateway resp open at");
+          line != told.npos && told.find('\n', line) != told.npos)
+        for (std::sregex_iterator it(told.begin(), told.end(), address), end; it != end; ++it)
+          ports_.push_back((*it)[1]);
     }
     EXPECT_FALSE(ports_.empty()) << program::text_of(out);
     if (ports_.empty()) ports_.push_back("1");
@@ -75,10 +80,13 @@ class Served {
   std::vector<std::string> ports_;
 };
 
-Words raft() { return {"raft-losing-the-leader", "--set", "clients.active=off", "--set", "disk.files=off"}; }
+Words raft() {
+  return {"raft-losing-the-leader", "--set", "clients.active=off", "--set", "disk.files=off"};
+}
 Words cluster() {
-  return {"rebalancing-storm", "--set", "placement.order=slot", "--set", "placement.active=off", "--set",
-          "users.active=off",  "--set", "shards.time=100us",    "--set", "disk.files=off"};
+  return {"rebalancing-storm",    "--set", "placement.order=slot", "--set",
+          "placement.active=off", "--set", "users.active=off",     "--set",
+          "shards.time=100us",    "--set", "disk.files=off"};
 }
 
 program::How a_minute() {
@@ -90,7 +98,9 @@ program::How a_minute() {
 // `"SET","5263.16","9.2",..`: requests per second.
 double rate_of(const std::string& csv, const std::string& test) {
   std::smatch match;
-  return std::regex_search(csv, match, std::regex('"' + test + "\",\"([0-9.]+)\"")) ? std::stod(match[1]) : 0;
+  return std::regex_search(csv, match, std::regex('"' + test + "\",\"([0-9.]+)\""))
+             ? std::stod(match[1])
+             : 0;
 }
 
 TEST(GatewayRedis, RedisCliWritesReadsIncrementsAndQueriesTheServer) {
@@ -101,7 +111,8 @@ TEST(GatewayRedis, RedisCliWritesReadsIncrementsAndQueriesTheServer) {
   EXPECT_EQ(served.cli({"TTL", "greeting"}), "100");
   EXPECT_EQ(served.cli({"INCRBY", "n", "5"}), "5");
   EXPECT_EQ(served.cli({"MGET", "n", "none"}), "5");
-  EXPECT_EQ(served.cli({"LPUSH", "l", "x"}), "ERR unknown command 'LPUSH', with args beginning with: 'l' 'x' ");
+  EXPECT_EQ(served.cli({"LPUSH", "l", "x"}),
+            "ERR unknown command 'LPUSH', with args beginning with: 'l' 'x' ");
   EXPECT_TRUE(has(served.cli({"INFO", "replication"}), "leader:S"));
   EXPECT_EQ(served.cli({"-r", "3", "INCR", "n"}), "6\n7\n8");
 }
@@ -110,7 +121,9 @@ TEST(GatewayRedis, RedisCliWritesReadsIncrementsAndQueriesTheServer) {
 TEST(GatewayRedis, RedisCliLearnsTheCommandsFromTheGateway) {
   const Served served(raft());
   ASSERT_TRUE(served.ready());
-  Ran ran = program::run({"sh", "-c", "printf 'help incrby\\nset a 1\\nget a\\n' | redis-cli -p " + served.ports()[0]});
+  Ran ran = program::run(
+      {"sh", "-c",
+       "printf 'help incrby\\nset a 1\\nget a\\n' | redis-cli -p " + served.ports()[0]});
   EXPECT_TRUE(has(ran.out, "Increment a key by a number.")) << ran.out;
   EXPECT_TRUE(has(ran.out, "OK\n")) << ran.out;
 }
@@ -118,23 +131,27 @@ TEST(GatewayRedis, RedisCliLearnsTheCommandsFromTheGateway) {
 TEST(GatewayRedis, RedisBenchmarkMeasuresTheCluster) {
   const Served served(raft());
   ASSERT_TRUE(served.ready());
-  const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "-t", "ping,set,get,incr", "-n", "1000", "-c", "50",
-                                "-P", "4", "-r", "100", "--csv"},
-                               a_minute());
+  const Ran ran =
+      program::run({"redis-benchmark", "-p", served.ports()[0], "-t", "ping,set,get,incr", "-n",
+                    "1000", "-c", "50", "-P", "4", "-r", "100", "--csv"},
+                   a_minute());
   EXPECT_EQ(ran.code, 0) << ran.err;
   for (const char* test : {"PING_INLINE", "PING_MBULK", "SET", "GET", "INCR"})
     EXPECT_GT(rate_of(ran.out, test), 0) << ran.out << ran.err;
   EXPECT_FALSE(has(ran.out + ran.err, "ERR")) << ran.out << ran.err;
 }
 
-// redis-benchmark's operations during leader crashes are recorded, and the program's own checker verifies them.
+// redis-benchmark's operations during leader crashes are recorded, and the program's own checker
+// verifies them.
 TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
   const Folder folder;
   auto words = raft();
-  const std::string script =
-      folder.file("crash.txt", "at 1500ms crash leader\nat 2500ms restart all\nat 3500ms crash leader\nat 4500ms restart all\n");
-  for (const std::string& word : {std::string("--set"), std::string("clients.give_up=3s"), std::string("--script"), script,
-                                  std::string("--record"), folder / "a.run"})
+  const std::string script = folder.file("crash.txt",
+                                         "at 1500ms crash leader\nat 2500ms restart all\nat 3500ms "
+                                         "crash leader\nat 4500ms restart all\n");
+  for (const std::string& word :
+       {std::string("--set"), std::string("clients.give_up=3s"), std::string("--script"), script,
+        std::string("--record"), folder / "a.run"})
     words.push_back(word);
   {
     const Served served(words);
@@ -147,9 +164,9 @@ TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
     const int first = term();
     int rounds = 0;
     for (; rounds < 200 && (term() < first + 2 || rounds < 3); ++rounds) {
-      const Ran ran = program::run(
-          {"redis-benchmark", "-p", served.ports()[0], "-t", "set,get,incr", "-n", "600", "-c", "20", "-r", "40", "--csv"},
-          a_minute());
+      const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "-t",
+                                    "set,get,incr", "-n", "600", "-c", "20", "-r", "40", "--csv"},
+                                   a_minute());
       EXPECT_EQ(ran.code, 0) << ran.err;
     }
     EXPECT_GE(term(), first + 2) << "nobody else ever led";
@@ -167,20 +184,24 @@ TEST(GatewayRedis, RedisCliFollowsTheClusterToTheNodeThatHasTheKey) {
   ASSERT_EQ(served.ports().size(), 3u);
   ASSERT_TRUE(served.ready());
   EXPECT_TRUE(has(served.cli({"GET", "foo"}), "MOVED 12182 127.0.0.1:")) << "by itself it does not";
-  for (int i = 0; i < 8; ++i) EXPECT_EQ(served.cli({"SET", "k" + std::to_string(i), std::to_string(i)}, true), "OK");
   for (int i = 0; i < 8; ++i)
-    EXPECT_EQ(served.cli({"GET", "k" + std::to_string(i)}, true, served.ports()[static_cast<std::size_t>(i) % 3]),
+    EXPECT_EQ(served.cli({"SET", "k" + std::to_string(i), std::to_string(i)}, true), "OK");
+  for (int i = 0; i < 8; ++i)
+    EXPECT_EQ(served.cli({"GET", "k" + std::to_string(i)}, true,
+                         served.ports()[static_cast<std::size_t>(i) % 3]),
               std::to_string(i));
   EXPECT_TRUE(has(served.cli({"MGET", "k1", "k2"}, true), "CROSSSLOT"));
-  const std::string checked = program::run({"redis-cli", "--cluster", "check", "127.0.0.1:" + served.ports()[0]}).out;
+  const std::string checked =
+      program::run({"redis-cli", "--cluster", "check", "127.0.0.1:" + served.ports()[0]}).out;
   EXPECT_TRUE(has(checked, "[OK] All 16384 slots covered.")) << checked;
 }
 
 TEST(GatewayRedis, RedisBenchmarkDiscoversTheClusterNodes) {
   const Served served(cluster());
   ASSERT_TRUE(served.ready());
-  const Ran ran = program::run(
-      {"redis-benchmark", "-p", served.ports()[0], "--cluster", "-t", "set,get", "-n", "500", "-c", "10", "--csv"}, a_minute());
+  const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "--cluster", "-t",
+                                "set,get", "-n", "500", "-c", "10", "--csv"},
+                               a_minute());
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "Cluster has 3 master nodes")) << ran.out;
   EXPECT_GT(rate_of(ran.out, "SET"), 0) << ran.out << ran.err;
@@ -191,8 +212,8 @@ TEST(GatewayRedis, ExplainsWhyAGatewayCannotBeOpened) {
   const Ran ran = program::faultline({"run", "raft-elections", "--gateway", "resp"});
   EXPECT_EQ(ran.code, 64);
   EXPECT_TRUE(has(ran.err, "add --world loopback")) << ran.err;
-  const Ran high = program::faultline(
-      {"run", "rebalancing-storm", "--world", "loopback", "--gateway", "resp:65534", "--set", "placement.order=slot"});
+  const Ran high = program::faultline({"run", "rebalancing-storm", "--world", "loopback",
+                                       "--gateway", "resp:65534", "--set", "placement.order=slot"});
   EXPECT_NE(high.code, 0);
   EXPECT_TRUE(has(high.err, "this cluster needs 3 ports")) << high.err;
 }

@@ -1,4 +1,5 @@
-// The replicated log through Debian's kcat and redis-cli while brokers crash, and through clients that violate the protocol.
+// The replicated log through Debian's kcat and redis-cli while brokers crash, and through clients
+// that violate the protocol.
 #include "tests/labs/gateways/messaging_samples.h"
 #include "tests/system/clients/real_client.h"
 
@@ -13,7 +14,8 @@ struct MetadataWatch final : record::Listener {
     if (name == messaging::Metadata::kTypeName) type = id;
   }
   void on_event(const record::Event& event, core::BytesView body) override {
-    if (event.kind == record::EventKind::send && event.type == type) last = core::decode<messaging::Metadata>(body);
+    if (event.kind == record::EventKind::send && event.type == type)
+      last = core::decode<messaging::Metadata>(body);
   }
   record::NameId type = 0;
   messaging::Metadata last;
@@ -23,46 +25,60 @@ class LogGateways : public testing::Test {
  protected:
   static world::System cluster() {
     world::System system;
-    system.groups = {{"brokers", catalog::find_kind("broker"), 3, {}, {{"min_in_sync", "2"}}},
-                     {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "2"}}},
-                     {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
+    system.groups = {
+        {"brokers", catalog::find_kind("broker"), 3, {}, {{"min_in_sync", "2"}}},
+        {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "2"}}},
+        {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
     system.disk.files = false;
     return system;
   }
   LogGateways() { town.world.listen(&metadata); }
-  // On a busy machine, leaders move and replicas fall behind by themselves. The last replica in sync must not be the victim.
+  // On a busy machine, leaders move and replicas fall behind by themselves. The last replica in
+  // sync must not be the victim.
   void crash_leader_of(messaging::Partition partition) {
     const auto& all = metadata.last.partitions;
-    const auto healthy = [](const auto& one) { return one.leader != core::kNobody && one.in_sync.size() == 3; };
-    ASSERT_TRUE(visits::run_until_true(town, [&] { return std::count_if(all.begin(), all.end(), healthy) == 3; }));
+    const auto healthy = [](const auto& item) {
+      return item.leader != core::kNobody && item.in_sync.size() == 3;
+    };
+    ASSERT_TRUE(visits::run_until_true(
+        town, [&] { return std::count_if(all.begin(), all.end(), healthy) == 3; }));
     town.world.apply("crash " + town.world.nodes()[all[partition].leader - 1].name);
   }
   void SetUp() override {
     ASSERT_TRUE(visits::run_until_true(town, [&] {
-      return redis("XREAD STREAMS empty 0") == "\n" && run(kcat + "-L").find("2 partitions") != std::string::npos;
+      return redis("XREAD STREAMS empty 0") == "\n" &&
+             run(kcat + "-L").find("2 partitions") != std::string::npos;
     }));
   }
   std::string run(const std::string& command, const std::string& input = "") {
     return RealClient(town, command).type(input).finish();
   }
-  std::string redis(const std::string& commands) { return run("redis-cli -p " + std::to_string(resp), commands + "\n"); }
+  std::string redis(const std::string& commands) {
+    return run("redis-cli -p " + std::to_string(resp), commands + "\n");
+  }
 
   MetadataWatch metadata;
   visits::Town town{cluster(), std::chrono::milliseconds(1)};
   std::uint16_t kafka = town.open("kafka"), resp = town.open("resp");
-  const std::string kcat = "kcat -X log_level=3 -X fetch.wait.max.ms=30 -m 30 -b 127.0.0.1:" + std::to_string(kafka) + " ";
-  const std::string member = kcat + "-u -X auto.offset.reset=earliest -X heartbeat.interval.ms=50 -G readers events ";
+  const std::string kcat =
+      "kcat -X log_level=3 -X fetch.wait.max.ms=30 -m 30 -b 127.0.0.1:" + std::to_string(kafka) +
+      " ";
+  const std::string member =
+      kcat + "-u -X auto.offset.reset=earliest -X heartbeat.interval.ms=50 -G readers events ";
 };
 
 TEST_F(LogGateways, KcatProducesConsumesAndLooksUpOffsets) {
   EXPECT_EQ(run(kcat + "-P -t events -p 1 -K:", "a:100% of %20\nb:\n"), "");
   town.world.run_for(std::chrono::milliseconds(5));
   EXPECT_EQ(run(kcat + "-P -t events -p 1 -K: -Z", "c:\n"), "");
-  EXPECT_EQ(run(kcat + "-C -t events -eq -X check.crcs=true -f '%p %o %k %S %s;'"), "1 0 a 11 100% of %20;1 1 b 0 ;1 2 c -1 ;");
+  EXPECT_EQ(run(kcat + "-C -t events -eq -X check.crcs=true -f '%p %o %k %S %s;'"),
+            "1 0 a 11 100% of %20;1 1 b 0 ;1 2 c -1 ;");
   EXPECT_EQ(run(kcat + "-Q -t events:1:-1"), "events [1] offset 3\n");
-  EXPECT_EQ(run(kcat + "-Q -t events:1:" + run(kcat + "-C -t events -p 1 -o -1 -eq -f %T")), "events [1] offset 2\n");
+  EXPECT_EQ(run(kcat + "-Q -t events:1:" + run(kcat + "-C -t events -p 1 -o -1 -eq -f %T")),
+            "events [1] offset 2\n");
   EXPECT_PRED_FORMAT2(IsSubstring, "Unknown topic", run(kcat + "-L -t other"));
-  EXPECT_PRED_FORMAT2(IsSubstring, "too large", run(kcat + "-P -t events", std::string(70'000, 'x')));
+  EXPECT_PRED_FORMAT2(IsSubstring, "too large",
+                      run(kcat + "-P -t events", std::string(70'000, 'x')));
   EXPECT_PRED_FORMAT2(IsSubstring, "failed to validate", run(kcat + "-P -t events -H a=b", "x"));
 }
 
@@ -98,8 +114,10 @@ TEST_F(LogGateways, RedisCliReadsAStreamWhileEachLeaderCrashes) {
   EXPECT_EQ(redis("XADD s * 'a=b' 'c &d' e ''\nXREAD STREAMS s t 0 0\nXREAD BLOCK 30 STREAMS s $"),
             "1-0\ns\n1-0\na=b\nc &d\ne\n\n\n");
   for (const int partition : {1, 2}) {
-    const std::string last = std::to_string(partition), next = std::to_string(partition + 1) + "-0\n";
-    RealClient reader(town, "redis-cli -p " + std::to_string(resp) + " XREAD BLOCK 0 STREAMS s " + last);
+    const std::string last = std::to_string(partition),
+                      next = std::to_string(partition + 1) + "-0\n";
+    RealClient reader(town,
+                      "redis-cli -p " + std::to_string(resp) + " XREAD BLOCK 0 STREAMS s " + last);
     crash_leader_of(partition);
     EXPECT_EQ(redis("XADD s * k v"), next);
     EXPECT_EQ(reader.finish(), "s\n" + next + "k\nv\n");
@@ -129,10 +147,11 @@ TEST_F(LogGateways, DamagedRequestsDoNotStopOthersFromBeingServed) {
     EXPECT_FALSE(stranger.is_here());
   }
   visits::send_damaged(town, kafka, samples::kafka_requests());
-  visits::send_damaged(
-      town, resp,
-      {"XREAD BLOCK 0 COUNT 1 STREAMS s t $ 0\n", "XGROUP CREATE s g 0\nXREADGROUP GROUP g a STREAMS s >\nXACK s g 0\n"});
-  EXPECT_TRUE(visits::run_until_true(town, [&] { return town.gateways.seen()[1].clients == 0; })) << "blocked readers have left";
+  visits::send_damaged(town, resp,
+                       {"XREAD BLOCK 0 COUNT 1 STREAMS s t $ 0\n",
+                        "XGROUP CREATE s g 0\nXREADGROUP GROUP g a STREAMS s >\nXACK s g 0\n"});
+  EXPECT_TRUE(visits::run_until_true(town, [&] { return town.gateways.status()[1].clients == 0; }))
+      << "blocked readers have left";
   EXPECT_EQ(run(kcat + "-P -t events -p 1", "still here"), "");
   EXPECT_PRED_FORMAT2(IsSubstring, "still here", run(kcat + "-C -t events -p 1 -eq"));
 }

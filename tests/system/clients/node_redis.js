@@ -7,8 +7,8 @@ const plain = (value) => JSON.parse(JSON.stringify(value));
 
 const scenarios = {
   async strings(client) {
-    assert.equal(await client.set('colour', 'blue'), 'OK');
-    assert.deepStrictEqual(await client.mGet(['colour', 'none']), ['blue', null]);
+    assert.equal(await client.set('color', 'blue'), 'OK');
+    assert.deepStrictEqual(await client.mGet(['color', 'none']), ['blue', null]);
     assert.equal(await client.incr('visits'), 1);
     assert.deepStrictEqual(Object.keys(await client.configGet('appendonly')), ['appendonly']);
   },

@@ -1,5 +1,5 @@
-// A background process for a test: build/faultline with open gateways, or a long-running client. It is stopped when the test
-// ends.
+// A background process for a test: build/faultline with open gateways, or a long-running client. It
+// is stopped when the test ends.
 #pragma once
 #include <signal.h>
 
@@ -16,8 +16,10 @@ namespace program {
 class Beside {
  public:
   Beside(Words words, How how) : folder_(std::make_unique<Folder>()), output_(*folder_ / "output") {
-    how.output_file = output_, how.time = std::chrono::seconds(120);
-    how.signal = SIGINT, how.when = [this] { return over_.load(); };
+    how.output_file = output_;
+    how.time = std::chrono::seconds(120);
+    how.signal = SIGINT;
+    how.when = [this] { return over_.load(); };
     thread_ = std::thread([this, words = std::move(words), how] { ran_ = run(words, how); });
   }
   explicit Beside(Words words) : Beside(std::move(words), How{}) {}
@@ -47,7 +49,8 @@ class OpenGateways {
   OpenGateways(const std::string& lab, const Words& gateways, const std::string& script = "") {
     Words words{faultline_path(), "run", folder_.file("cached.md", lab), "--world", "loopback"};
     for (const auto& gateway : gateways) words.insert(words.end(), {"--gateway", gateway});
-    if (!script.empty()) words.insert(words.end(), {"--script", folder_.file("script.txt", script)});
+    if (!script.empty())
+      words.insert(words.end(), {"--script", folder_.file("script.txt", script)});
     program_ = std::make_unique<Beside>(words);
   }
   // Such as "127.0.0.1:4711"; empty if no such gateway was opened.
@@ -99,7 +102,7 @@ settings = { mode = "write_through", ttl = "1h", time = "10us", workers = 32 }
 name = "users"
 kind = "users"
 to = ["cache"]
-settings = { active = false, patience = "1s", call = { timeout = "1s" } }
+settings = { active = false, deadline = "1s", call = { timeout = "1s" } }
 ```
 
 ## Watch

@@ -61,7 +61,8 @@ class RealClient {
   bool read() {
     char bytes[4096];
     ssize_t count = 0;
-    while ((count = ::recv(socket_, bytes, sizeof bytes, MSG_DONTWAIT)) > 0) output_.append(bytes, count);
+    while ((count = ::recv(socket_, bytes, sizeof bytes, MSG_DONTWAIT)) > 0)
+      output_.append(bytes, count);
     return count < 0 && errno == EAGAIN;
   }
 

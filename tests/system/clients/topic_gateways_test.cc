@@ -1,4 +1,5 @@
-// A topic broker through Debian's mosquitto_pub, mosquitto_sub and redis-cli, while it crashes and hostile clients connect.
+// A topic broker through Debian's mosquitto_pub, mosquitto_sub and redis-cli, while it crashes and
+// hostile clients connect.
 #include "tests/labs/gateways/topic_gateways.h"
 
 #include "tests/support/program.h"
@@ -38,16 +39,19 @@ TEST_F(TopicClients, AMessageOfAMegabyteIsDeliveredAndALongerOneEndsTheConnectio
   const std::string large(1'000'000, 'x');
   EXPECT_EQ(run(pub + "-q 1 -r -t large -f " + folder.file("large", large)), "");
   EXPECT_TRUE(run(sub + "-t large -C 1") == large + "\n");
-  EXPECT_NE(run(pub + "-q 1 -t large -f " + folder.file("larger", large + large)).find("Error"), std::string::npos);
+  EXPECT_NE(run(pub + "-q 1 -t large -f " + folder.file("larger", large + large)).find("Error"),
+            std::string::npos);
 }
 
 TEST_F(TopicClients, RetainedMessagesAndWillsAreDelivered) {
   run(pub + "-q 1 -r -t door -m open");
   RealClient watcher(town, sub + "-t + -F '%t %r %p' -C 2");
   ASSERT_TRUE(watcher.prints("open"));
-  // A topic without messages: closing a socket with unread data resets it, which can lose the DISCONNECT.
+  // A topic without messages: closing a socket with unread data resets it, which can lose the
+  // DISCONNECT.
   run(sub + "-t quiet -E --will-topic polite --will-payload gone");
-  ASSERT_TRUE(RealClient(town, sub + "-t door --will-topic killed --will-payload gone").prints("open"));
+  ASSERT_TRUE(
+      RealClient(town, sub + "-t door --will-topic killed --will-payload gone").prints("open"));
   EXPECT_EQ(watcher.finish(), "door 1 open\nkilled 0 gone\n");
 }
 
@@ -68,9 +72,10 @@ TEST_F(TopicClients, ReplacedSilentAndMalformedClientsAreDisconnected) {
   auto old = subscriber("same", "t"), replacement = subscriber("same", "t");
   EXPECT_TRUE(visits::run_until_true(town, [&] { return !old.is_here(); }));
   const std::string hello = samples::mqtt_connect("");
-  for (const std::string& bytes : {std::string("POST / HTTP/1.1\r\n"), hello + hello, hello + "\x30\xff\xff\xff\x7f",
-                                   hello + samples::mqtt_subscribe("a/#/b", 0), hello + samples::mqtt_subscribe("\xc0\x80", 0),
-                                   samples::mqtt_connect("", 1)}) {
+  for (const std::string& bytes :
+       {std::string("POST / HTTP/1.1\r\n"), hello + hello, hello + "\x30\xff\xff\xff\x7f",
+        hello + samples::mqtt_subscribe("a/#/b", 0), hello + samples::mqtt_subscribe("\xc0\x80", 0),
+        samples::mqtt_connect("", 1)}) {
     auto stranger = town.visitor(mqtt);
     stranger.say(bytes);
     EXPECT_LE(stranger.hear_out().size(), 4u);

@@ -20,14 +20,18 @@ using Rows = std::vector<std::vector<std::string>>;
 Rows import_csv(const Folder& folder, const std::string& csv) {
   const std::string db_path = folder / "imported.db";
   fs::remove(db_path);
-  const std::string command = "sqlite3 -csv '" + db_path + "' \".import '" + csv + "' t\" 2>'" + (folder / "complaints") + "'";
+  const std::string command = "sqlite3 -csv '" + db_path + "' \".import '" + csv + "' t\" 2>'" +
+                              (folder / "complaints") + "'";
   EXPECT_EQ(std::system(command.c_str()), 0);
-  EXPECT_EQ(fs::file_size(folder / "complaints"), 0u) << std::ifstream(folder / "complaints").rdbuf();
+  EXPECT_EQ(fs::file_size(folder / "complaints"), 0u)
+      << std::ifstream(folder / "complaints").rdbuf();
   Rows rows;
   sqlite3* db = nullptr;
   sqlite3_open(db_path.c_str(), &db);
   sqlite3_stmt* select = nullptr;
-  EXPECT_EQ(sqlite3_prepare_v2(db, "SELECT * FROM t ORDER BY rowid", -1, &select, nullptr), SQLITE_OK) << sqlite3_errmsg(db);
+  EXPECT_EQ(sqlite3_prepare_v2(db, "SELECT * FROM t ORDER BY rowid", -1, &select, nullptr),
+            SQLITE_OK)
+      << sqlite3_errmsg(db);
   const int columns = sqlite3_column_count(select);
   rows.emplace_back();
   for (int i = 0; i < columns; ++i) rows.back().push_back(sqlite3_column_name(select, i));
@@ -35,7 +39,8 @@ Rows import_csv(const Folder& folder, const std::string& csv) {
     rows.emplace_back();
     for (int i = 0; i < columns; ++i) {
       const auto* text = reinterpret_cast<const char*>(sqlite3_column_text(select, i));
-      rows.back().emplace_back(text != nullptr ? text : "", static_cast<std::size_t>(sqlite3_column_bytes(select, i)));
+      rows.back().emplace_back(text != nullptr ? text : "",
+                               static_cast<std::size_t>(sqlite3_column_bytes(select, i)));
     }
   }
   sqlite3_finalize(select);
@@ -51,7 +56,8 @@ TEST(ExportCsv, EveryRowAndColumnIsImportedBySqlite) {
   ASSERT_EQ(written(recording, "csv", folder / "a", false), kChunkRows + 500);
   const Rows rows = import_csv(folder, folder / "a/events.csv");
   ASSERT_EQ(rows.size(), kChunkRows + 501);
-  EXPECT_EQ(rows[0], (std::vector<std::string>{"t_ns", "id", "kind", "node", "peer", "type", "ref", "value", "stamp", "body"}));
+  EXPECT_EQ(rows[0], (std::vector<std::string>{"t_ns", "id", "kind", "node", "peer", "type", "ref",
+                                               "value", "stamp", "body"}));
   for (std::size_t i = 0; i + 1 < rows.size(); ++i) {
     const MadeEvent made = made_event(i);
     const auto& row = rows[i + 1];
@@ -60,21 +66,24 @@ TEST(ExportCsv, EveryRowAndColumnIsImportedBySqlite) {
     ASSERT_EQ(row[1], std::to_string(i + 1));
     ASSERT_EQ(row[2], names(EventKind{})[static_cast<std::size_t>(made.event.kind)]);
     ASSERT_EQ(row[3], "S" + std::to_string(made.event.node));
-    ASSERT_EQ(row[4], made.event.peer == core::kNobody ? "" : "S" + std::to_string(made.event.peer));
+    ASSERT_EQ(row[4],
+              made.event.peer == core::kNobody ? "" : "S" + std::to_string(made.event.peer));
     ASSERT_EQ(row[5], recording.name(made.event.type));
     ASSERT_EQ(row[6], std::to_string(made.event.ref));
     ASSERT_EQ(std::stod(row[7]), made.event.value) << "to the last bit";
     ASSERT_EQ(row[8], std::to_string(made.event.stamp));
     ASSERT_EQ(row[9], made.body);
   }
-  EXPECT_EQ(import_csv(folder, folder / "a/run.csv"), (Rows{{"what", "value"},
-                                                            {"program", "faultline 0.1.0"},
-                                                            {"lab", "made-up"},
-                                                            {"world", "simulated"},
-                                                            {"seed", "7"},
-                                                            {"level", "bodies"},
-                                                            {"setting", "raft.election_timeout=150ms..300ms"}}));
-  EXPECT_EQ(import_csv(folder, folder / "a/nodes.csv").back(), (std::vector<std::string>{"S5", "raft", "servers"}));
+  EXPECT_EQ(import_csv(folder, folder / "a/run.csv"),
+            (Rows{{"what", "value"},
+                  {"program", "faultline 0.1.0"},
+                  {"lab", "made-up"},
+                  {"world", "simulated"},
+                  {"seed", "7"},
+                  {"level", "bodies"},
+                  {"setting", "raft.election_timeout=150ms..300ms"}}));
+  EXPECT_EQ(import_csv(folder, folder / "a/nodes.csv").back(),
+            (std::vector<std::string>{"S5", "raft", "servers"}));
 }
 
 TEST(ExportCsv, CommasQuotesNewlinesAndNonAsciiBytesSurvive) {
@@ -125,7 +134,8 @@ TEST(ExportCsv, AZeroByteCutsNothingOff) {
 
 TEST(ExportCsv, NoCellIsAFormula) {
   Folder folder;
-  const auto recording = noting({"=1+1", "+1", "-1", "@SUM(A1)", "\t=1", "\r=1", "=cmd|' /C calc'!A0,\"x\""});
+  const auto recording =
+      noting({"=1+1", "+1", "-1", "@SUM(A1)", "\t=1", "\r=1", "=cmd|' /C calc'!A0,\"x\""});
   written(*recording, "csv", folder / "a", false);
   const Rows rows = import_csv(folder, folder / "a/events.csv");
   for (std::size_t i = 1; i < rows.size(); ++i) EXPECT_EQ(rows[i][9][0], '\'') << rows[i][9];
@@ -148,7 +158,9 @@ TEST(Export, EveryNumberIsExactAndNonNumbersAreNull) {
                                    -Limits::infinity()};
   Event event;
   for (const double value : values) {
-    ++event.id, event.kind = EventKind::metric, event.value = value;
+    ++event.id;
+    event.kind = EventKind::metric;
+    event.value = value;
     recording.on_event(event, {});
   }
   written(recording, "json", folder / "a.json", false);
@@ -170,8 +182,8 @@ TEST(Export, EveryNumberIsExactAndNonNumbersAreNull) {
 TEST(ExportCsv, TheTablesOfALabAgreeWithItsRun) {
   Folder folder;
   const auto run = lab_run("raft-losing-the-leader", 3);
-  Request request{find_format("csv"), folder / "a"};
-  write(*run, request);
+  ExportRequest request{find_format("csv"), folder / "a"};
+  export_recording(*run, request);
   std::map<EventKind, std::size_t> kinds;
   run->visit(0, run->size(), [&](const Event& e, core::BytesView) { ++kinds[e.kind]; });
   const Rows messages = import_csv(folder, folder / "a/messages.csv");
@@ -184,7 +196,8 @@ TEST(ExportCsv, TheTablesOfALabAgreeWithItsRun) {
   EXPECT_GT(kinds[EventKind::drop], 0u);
   for (std::size_t i = 1; i < messages.size(); ++i)
     if (messages[i][5] == "delivered") {
-      EXPECT_EQ(std::stoll(messages[i][6]) - std::stoll(messages[i][1]), std::stoll(messages[i][7]));
+      EXPECT_EQ(std::stoll(messages[i][6]) - std::stoll(messages[i][1]),
+                std::stoll(messages[i][7]));
     }
   const Rows operations = import_csv(folder, folder / "a/operations.csv");
   std::size_t ended = 0;

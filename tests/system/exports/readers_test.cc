@@ -13,7 +13,9 @@ namespace {
 using record::EventKind;
 using record::Folder;
 
-bool is_there(const std::string& program) { return std::system(("command -v " + program + " >/dev/null 2>&1").c_str()) == 0; }
+bool is_there(const std::string& program) {
+  return std::system(("command -v " + program + " >/dev/null 2>&1").c_str()) == 0;
+}
 
 struct Answer {
   int status;
@@ -24,7 +26,8 @@ Answer asked(const std::string& command) {
   Answer answer{-1, ""};
   std::FILE* out = ::popen((command + " 2>/dev/null").c_str(), "r");
   std::array<char, 4096> some;
-  for (std::size_t n; (n = std::fread(some.data(), 1, some.size(), out)) > 0;) answer.words.append(some.data(), n);
+  for (std::size_t n; (n = std::fread(some.data(), 1, some.size(), out)) > 0;)
+    answer.words.append(some.data(), n);
   answer.status = ::pclose(out);
   return answer;
 }
@@ -35,10 +38,10 @@ TEST(ExportPcapng, TsharkReadsEveryMessageWithItsTimeAddressesAndComment) {
   const auto run = lab_run("raft-losing-the-leader", 3);
   exported(*run, "pcapng", folder / "a.pcapng");
   const auto kinds = counted(*run);
-  const auto all = asked(
-      "tshark -r " + (folder / "a.pcapng") +
-      " -o ip.check_checksum:TRUE -o udp.check_checksum:TRUE -T fields -e frame.time_epoch -e ip.src -e ip.dst -e udp.payload"
-      " -e frame.comment -e ip.checksum.status -e udp.checksum.status");
+  const auto all = asked("tshark -r " + (folder / "a.pcapng") +
+                         " -o ip.check_checksum:TRUE -o udp.check_checksum:TRUE -T fields -e "
+                         "frame.time_epoch -e ip.src -e ip.dst -e udp.payload"
+                         " -e frame.comment -e ip.checksum.status -e udp.checksum.status");
   EXPECT_EQ(all.status, 0);
   const auto packets = lines_of(all.words);
   ASSERT_EQ(packets.size(), kinds.at(EventKind::send) + kinds.at(EventKind::drop));
@@ -65,7 +68,8 @@ TEST(ExportPcapng, TsharkReadsEveryMessageWithItsTimeAddressesAndComment) {
     }
   });
   EXPECT_GT(dropped, 10u);
-  EXPECT_NE(asked("capinfos " + (folder / "a.pcapng")).words.find("nanoseconds (9)"), std::string::npos);
+  EXPECT_NE(asked("capinfos " + (folder / "a.pcapng")).words.find("nanoseconds (9)"),
+            std::string::npos);
 }
 
 class MetricsOfLabs : public testing::TestWithParam<const char*> {};
@@ -74,10 +78,10 @@ TEST_P(MetricsOfLabs, PromtoolAcceptsTheRunAndTheSnapshot) {
   if (!is_there("promtool")) GTEST_SKIP() << "prometheus is not installed";
   Folder folder;
   const auto run = lab_run(GetParam(), 3);
-  run->began(record::WallTime(std::chrono::hours(24 * 365 * 50)));
+  run->wall_start(record::WallTime(std::chrono::hours(24 * 365 * 50)));
   exported(*run, "openmetrics", folder / "a.om");
-  const auto blocks =
-      asked("promtool tsdb create-blocks-from openmetrics " + (folder / "a.om") + " " + (folder / "data") + " 2>&1");
+  const auto blocks = asked("promtool tsdb create-blocks-from openmetrics " + (folder / "a.om") +
+                            " " + (folder / "data") + " 2>&1");
   EXPECT_EQ(blocks.status, 0) << blocks.words;
   // BLOCK ULID, MIN TIME, MAX TIME, DURATION, NUM SAMPLES, NUM CHUNKS, NUM SERIES, SIZE
   std::size_t samples = 0, wanted = 0;
@@ -96,7 +100,8 @@ TEST_P(MetricsOfLabs, PromtoolAcceptsTheRunAndTheSnapshot) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Export, MetricsOfLabs,
-                         testing::Values("raft-losing-the-leader", "cascade-and-recovery", "cache-hit-rate", "live-split"),
+                         testing::Values("raft-losing-the-leader", "cascade-and-recovery",
+                                         "cache-hit-rate", "live-split"),
                          [](const auto& lab) {
                            std::string name = lab.param;
                            std::replace(name.begin(), name.end(), '-', '_');
@@ -110,7 +115,8 @@ TEST(ExportDot, DotDrawsIt) {
   exported(*run, "dot", folder / "a.dot");
   const auto svg = asked("dot -Tsvg " + (folder / "a.dot"));
   EXPECT_EQ(svg.status, 0);
-  for (const auto& node : run->header().nodes) EXPECT_NE(svg.words.find(">" + node.name + ": "), std::string::npos) << node.name;
+  for (const auto& node : run->header().nodes)
+    EXPECT_NE(svg.words.find(">" + node.name + ": "), std::string::npos) << node.name;
   EXPECT_NE(svg.words.find(" lost"), std::string::npos);
   exported(*hostile_run(), "dot", folder / "evil.dot");
   const auto evil = asked("dot -Tsvg " + (folder / "evil.dot"));

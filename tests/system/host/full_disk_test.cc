@@ -1,4 +1,5 @@
-// A recording on a real file system that fills up. tests/labs/engine/record has the same with a simulated one.
+// A recording on a real file system that fills up. tests/labs/engine/record has the same with a
+// simulated one.
 #include <gtest/gtest.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -23,7 +24,8 @@ TEST(FullDisk, OfTwentyMegabytesIsNeverFilledAndTheRunGoesOnWhenThereIsRoom) {
   const pid_t child = ::fork();
   if (child == 0) {
     // Uses a private mount namespace, so that it is invisible to others and nothing is left behind.
-    if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+    if (::unshare(CLONE_NEWNS) != 0 ||
+        ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
         ::mount("small", folder.path().c_str(), "tmpfs", 0, "size=20m") != 0)
       ::_exit(77);
     std::string wrong;
@@ -33,22 +35,26 @@ TEST(FullDisk, OfTwentyMegabytesIsNeverFilledAndTheRunGoesOnWhenThereIsRoom) {
       RunStore store(recording, folder / "a.run");
       tell_names(recording);
       tell(recording, 0, 200'000);
-      if (!eventually([&] { return !store.trouble().empty(); })) wrong += "it never says that the disk is nearly full; ";
+      if (!eventually([&] { return !store.error_message().empty(); }))
+        wrong += "it never says that the disk is nearly full; ";
       if (disk_space(folder / "a.run").free < 200'000) wrong += "it has filled the disk; ";
-      if (open_run(folder / "a.run")->size() != store.stored()) wrong += "it is not whole up to there; ";
-      const std::size_t before = store.stored();
+      if (open_run(folder / "a.run")->size() != store.stored_rows())
+        wrong += "it is not whole up to there; ";
+      const std::size_t before = store.stored_rows();
       fs::remove(folder / "ballast");
-      if (!eventually([&] { return store.stored() > before; })) wrong += "it does not go on; ";
+      if (!eventually([&] { return store.stored_rows() > before; })) wrong += "it does not go on; ";
       store.finish();
       const auto opened = open_run(folder / "a.run");
-      if (store.trouble().empty() ? opened->size() != 200'000 : opened->gaps().empty()) wrong += "what it lacks is not marked; ";
+      if (store.error_message().empty() ? opened->size() != 200'000 : opened->gaps().empty())
+        wrong += "what it lacks is not marked; ";
     }
     std::fprintf(stderr, "%s\n", wrong.c_str());
     ::_exit(wrong.empty() ? 0 : 1);
   }
   int status = 0;
   ::waitpid(child, &status, 0);
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 77) GTEST_SKIP() << "this machine lets nobody mount a disk";
+  if (WIFEXITED(status) && WEXITSTATUS(status) == 77)
+    GTEST_SKIP() << "this machine lets nobody mount a disk";
   EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
 }
 

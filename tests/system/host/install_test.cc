@@ -34,18 +34,21 @@ class Install : public ::testing::Test {
     program::How how;
     how.time = std::chrono::minutes(2);  // Two shells are started, and the machine may be busy.
     how.folder = home.path();
-    how.environment = {"PATH=" + prefix / "bin" + ":" + ::getenv("PATH"), "XDG_DATA_DIRS=" + prefix / "share" + ":/usr/share",
-                       "HOME=" + home.path(), "LC_ALL=C.UTF-8"};
+    how.environment = {"PATH=" + prefix / "bin" + ":" + ::getenv("PATH"),
+                       "XDG_DATA_DIRS=" + prefix / "share" + ":/usr/share", "HOME=" + home.path(),
+                       "LC_ALL=C.UTF-8"};
     return program::run(words, how);
   }
   program::Folder prefix, home;
 };
 
 TEST_F(Install, ShowsOneVersionEverywhere) {
-  const std::string version = first_match(program::text_of(source_path("CMakeLists.txt")), R"(project\([^)]*VERSION ([0-9.]+))");
+  const std::string version = first_match(program::text_of(source_path("CMakeLists.txt")),
+                                          R"(project\([^)]*VERSION ([0-9.]+))");
   ASSERT_NE(version, "");
   EXPECT_EQ(run({"faultline", "--version"}).out, "faultline " + version + "\n");
-  EXPECT_TRUE(has(run({"zcat", prefix / "share/man/man1/faultline.1.gz"}).out, "faultline " + version));
+  EXPECT_TRUE(
+      has(run({"zcat", prefix / "share/man/man1/faultline.1.gz"}).out, "faultline " + version));
   ASSERT_EQ(run({"faultline", "run", "raft-elections", "--record", "a.run"}).code, 0);
   EXPECT_TRUE(has(run({"faultline", "show", "a.run"}).out, "faultline " + version + " "));
   ASSERT_EQ(run({"faultline", "export", "a.run", "--format", "html", "--out", "a.html"}).code, 0);
@@ -58,7 +61,9 @@ TEST_F(Install, TheDesktopHasAMenuEntryThatOpensRunFiles) {
   ASSERT_EQ(run({"faultline", "run", "raft-elections", "--record", "a.run"}).code, 0);
   fs::copy(home / "a.run", home / "no ending");
   for (const char* name : {"a.run", "no ending"})
-    EXPECT_TRUE(has(run({"gio", "info", "-a", "standard::content-type", name}).out, "application/x-faultline-run")) << name;
+    EXPECT_TRUE(has(run({"gio", "info", "-a", "standard::content-type", name}).out,
+                    "application/x-faultline-run"))
+        << name;
   EXPECT_TRUE(has(run({"gio", "mime", "application/x-faultline-run"}).out, "faultline.desktop"));
 }
 
@@ -67,7 +72,8 @@ TEST_F(Install, ANewFamilyBuildsFromTheInstalledFilesAlone) {
   ASSERT_EQ(run({"faultline", "new-family", "my-ring"}).code, 0);
   const Ran ran = run({"my-ring/run", "run", "my-ring.md"});
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
-  EXPECT_FALSE(has(program::text_of(prefix / "lib/faultline/FaultlineConfig.cmake"), source_path("")));
+  EXPECT_FALSE(
+      has(program::text_of(prefix / "lib/faultline/FaultlineConfig.cmake"), source_path("")));
 }
 
 TEST_F(Install, TheManPageHasEveryCommand) {
@@ -90,8 +96,10 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
       {"faultline run mi", "faultline run mine.md"},
       {"faultline show mi", "faultline show mine.run"},
       {"faultline open mi", "faultline open mine."},  // Both.
-      {"faultline run raft-elections --set raft.pre", "faultline run raft-elections --set raft.pre_vote="},
-      {"faultline run raft-elections --set raft.pre_vote=of", "faultline run raft-elections --set raft.pre_vote=off"},
+      {"faultline run raft-elections --set raft.pre",
+       "faultline run raft-elections --set raft.pre_vote="},
+      {"faultline run raft-elections --set raft.pre_vote=of",
+       "faultline run raft-elections --set raft.pre_vote=off"},
       {"faultline fuzz raft --flaw forget_v", "faultline fuzz raft --flaw forget_vote"},
       {"faultline --theme hi", "faultline --theme high contrast"},
       {"faultline labs ", "faultline labs"},
@@ -99,7 +107,10 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
   for (const char* shell : {"bash", "zsh"}) {
     Words words{"zsh", "-f", source_path("tests/system/host/press_tab.zsh"), shell};
     std::string expected;
-    for (const auto& [typed, line] : completed) words.push_back(typed), expected += line + "\n";
+    for (const auto& [typed, line] : completed) {
+      words.push_back(typed);
+      expected += line + "\n";
+    }
     fs::remove(home / "lines");
     EXPECT_EQ(run(words).out, expected) << shell;
   }
@@ -107,7 +118,8 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
 
 TEST(DebianPackage, DependsOnTheLibrariesOfTheProgramAndOnNoCompiler) {
   const program::Folder out;
-  const Ran ran = program::run({"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()});
+  const Ran ran =
+      program::run({"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()});
   ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
   std::string package;
   for (const auto& entry : fs::directory_iterator(out.path()))
@@ -117,8 +129,9 @@ TEST(DebianPackage, DependsOnTheLibrariesOfTheProgramAndOnNoCompiler) {
     EXPECT_TRUE(has(depends, library)) << library << "\n" << depends;
   EXPECT_FALSE(has(depends, "-dev")) << depends;
   const std::string files = program::run({"dpkg-deb", "--contents", package}).out;
-  for (const char* file : {"libfaultline.so", "families/consensus.so", "families/consensus.txt", "families/gateways.so",
-                           "FaultlineConfig.cmake", "libmechanisms.core.a", "new_family/run"})
+  for (const char* file :
+       {"libfaultline.so", "families/consensus.so", "families/consensus.txt",
+        "families/gateways.so", "FaultlineConfig.cmake", "libmechanisms.core.a", "new_family/run"})
     EXPECT_TRUE(has(files, std::string("./usr/lib/faultline/") + file)) << file;
 }
 

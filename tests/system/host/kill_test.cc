@@ -55,7 +55,9 @@ class Child {
   Child& operator=(const Child&) = delete;
 
   // Reads its next report. Returns false if it has exited.
-  bool hear(Said& said) { return ::read(in_, &said, sizeof said) == static_cast<ssize_t>(sizeof said); }
+  bool hear(Said& said) {
+    return ::read(in_, &said, sizeof said) == static_cast<ssize_t>(sizeof said);
+  }
   // Kills it and returns the time of the kill.
   Clock::time_point kill() {
     const auto at = Clock::now();
@@ -73,7 +75,8 @@ class Child {
 
 // Records synthetic events forever: `burst` at once, then a pause.
 template <class Tell>
-void record_for_ever(const std::string& path, std::uint64_t burst, std::chrono::microseconds rest, const Tell& say) {
+void record_for_ever(const std::string& path, std::uint64_t burst, std::chrono::microseconds rest,
+                     const Tell& say) {
   Recording recording(made_header(), std::size_t{32} << 20);
   RunStore store(recording, path);
   tell_names(recording);
@@ -82,7 +85,7 @@ void record_for_ever(const std::string& path, std::uint64_t burst, std::chrono::
     tell(recording, i, i + burst);
     if (Clock::now() - said > std::chrono::milliseconds(1)) {
       said = Clock::now();
-      say(i + burst, store.stored());
+      say(i + burst, store.stored_rows());
     }
     if (rest.count() > 0) std::this_thread::sleep_for(rest);
   }
@@ -98,7 +101,9 @@ TEST_P(Killed, TheFileHoldsEverythingUpTo200MillisecondsBefore) {
   std::uint64_t rows_in_all = 0;
   for (int trial = 0; trial < trials<int>(6, 150); ++trial) {
     Folder folder;
-    Child child([&](const auto& say) { record_for_ever(folder / "a.run", burst, std::chrono::microseconds(rest), say); });
+    Child child([&](const auto& say) {
+      record_for_ever(folder / "a.run", burst, std::chrono::microseconds(rest), say);
+    });
     std::vector<Said> heard(1);
     ASSERT_TRUE(child.hear(heard[0]));
     std::this_thread::sleep_for(std::chrono::milliseconds(chance() % 900));
@@ -106,39 +111,49 @@ TEST_P(Killed, TheFileHoldsEverythingUpTo200MillisecondsBefore) {
     for (Said said{}; child.hear(said);) heard.push_back(said);
     ASSERT_TRUE(fs::exists(folder / "a.run"));
     const auto opened = open_run(folder / "a.run");
-    EXPECT_EQ(differs_from_made(*opened, opened->size()), "") << "a beginning of the run, without a hole";
+    EXPECT_EQ(differs_from_made(*opened, opened->size()), "")
+        << "a beginning of the run, without a hole";
     rows_in_all += opened->size();
     EXPECT_GE(opened->size(), heard.back().stored) << "what the store called stored is there";
     losses_ms.push_back(0);
     for (const Said& said : heard) {
       const Clock::time_point when{Clock::duration(said.when_ns)};
       if (when > killed || said.recorded <= opened->size()) continue;
-      losses_ms.back() = std::chrono::duration_cast<std::chrono::milliseconds>(killed - when).count();
+      losses_ms.back() =
+          std::chrono::duration_cast<std::chrono::milliseconds>(killed - when).count();
       if (!kSanitized) {
-        EXPECT_GT(when + kPromise, killed) << "row " << said.recorded << " is lost, of " << heard.back().recorded;
+        EXPECT_GT(when + kPromise, killed)
+            << "row " << said.recorded << " is lost, of " << heard.back().recorded;
       }
       break;
     }
   }
   EXPECT_GT(rows_in_all, 0u);
   std::sort(losses_ms.begin(), losses_ms.end());
-  const auto median = losses_ms[losses_ms.size() / 2], most_of_them = losses_ms[losses_ms.size() * 9 / 10];
+  const auto median = losses_ms[losses_ms.size() / 2],
+             most_of_them = losses_ms[losses_ms.size() * 9 / 10];
   // The promise is 200 ms, and a busy machine comes close to it. Usually it is far less.
-  if (!kSanitized) { EXPECT_LT(median, 100); }
-  std::printf("lost: median %d ms, p90 %d ms, at most %d ms, of %llu rows in all\n", static_cast<int>(median),
-              static_cast<int>(most_of_them), static_cast<int>(losses_ms.back()), static_cast<unsigned long long>(rows_in_all));
+  if (!kSanitized) {
+    EXPECT_LT(median, 100);
+  }
+  std::printf("lost: median %d ms, p90 %d ms, at most %d ms, of %llu rows in all\n",
+              static_cast<int>(median), static_cast<int>(most_of_them),
+              static_cast<int>(losses_ms.back()), static_cast<unsigned long long>(rows_in_all));
 }
 
 // At full speed, at a pace that the disk keeps up with, and at a trickle.
 INSTANTIATE_TEST_SUITE_P(AtAnyPace, Killed,
-                         testing::Values(std::pair{std::uint64_t{1000}, 0}, std::pair{std::uint64_t{100}, 500},
+                         testing::Values(std::pair{std::uint64_t{1000}, 0},
+                                         std::pair{std::uint64_t{100}, 500},
                                          std::pair{std::uint64_t{3}, 3000}));
 
 TEST(KilledEarly, WhateverIsLeftOpensOrIsRejectedWithAReason) {
   std::mt19937 chance(5);
   for (int trial = 0; trial < trials<int>(20, 300); ++trial) {
     Folder folder;
-    Child child([&](const auto& say) { record_for_ever(folder / "a.run", 100, std::chrono::microseconds(0), say); });
+    Child child([&](const auto& say) {
+      record_for_ever(folder / "a.run", 100, std::chrono::microseconds(0), say);
+    });
     std::this_thread::sleep_for(std::chrono::microseconds(chance() % 12'000));
     child.kill();
     if (!fs::exists(folder / "a.run")) continue;
@@ -146,7 +161,8 @@ TEST(KilledEarly, WhateverIsLeftOpensOrIsRejectedWithAReason) {
       const auto opened = open_run(folder / "a.run");
       EXPECT_EQ(differs_from_made(*opened, opened->size()), "");
     } catch (const BadRun& bad) {
-      EXPECT_NE(std::string(bad.what()).find("it is not a run file"), std::string::npos) << bad.what();
+      EXPECT_NE(std::string(bad.what()).find("it is not a run file"), std::string::npos)
+          << bad.what();
     }
   }
 }
@@ -159,7 +175,7 @@ TEST(KilledWithoutAFile, ASpilledRunLeavesNothingBehind) {
     const Spill spill(recording);
     for (std::uint64_t i = 0;; i += 1000) {
       tell(recording, i, i + 1000);
-      if (spill.began()) say(i, 0);
+      if (spill.has_started()) say(i, 0);
     }
   });
   Said said{};
@@ -171,7 +187,9 @@ TEST(KilledWithoutAFile, ASpilledRunLeavesNothingBehind) {
 // It is read from a private copy, which must not stay behind either.
 TEST(KilledWithoutAFile, AReaderKilledWithAnUnfinishedRunOpenLeavesNothingBehind) {
   Folder folder, scratch;
-  Child writer([&](const auto& say) { record_for_ever(folder / "a.run", 100, std::chrono::microseconds(500), say); });
+  Child writer([&](const auto& say) {
+    record_for_ever(folder / "a.run", 100, std::chrono::microseconds(500), say);
+  });
   Said said{};
   while (writer.hear(said) && said.stored < 1000) {}
   writer.kill();

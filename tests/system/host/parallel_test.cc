@@ -6,7 +6,8 @@
 
 namespace {
 
-using program::faultline, program::Folder, program::has, program::How, program::Ran, program::text_of, program::Words;
+using program::faultline, program::Folder, program::has, program::How, program::Ran,
+    program::text_of, program::Words;
 
 constexpr const char* kTimeouts = "raft.election_timeout=150ms..155ms,150ms..300ms";
 
@@ -30,12 +31,15 @@ TEST(SweepCommand, GnuParallelGivesTheSameFilesAsOneProcess) {
   const Ran ran = program::run(script, how);
   ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_TRUE(has(ran.out, "150ms..155ms")) << ran.out;
-  EXPECT_EQ(text_of(folder / "spread/whole/results.jsonl"), text_of(folder / "whole/results.jsonl"));
+  EXPECT_EQ(text_of(folder / "spread/whole/results.jsonl"),
+            text_of(folder / "whole/results.jsonl"));
   EXPECT_EQ(text_of(folder / "spread/whole/sweep.json"), text_of(folder / "whole/sweep.json"));
-  EXPECT_EQ(program::lines_of(text_of(folder / "spread/joblog")).size(), 4u);  // A heading, and three jobs.
+  // A heading, and three jobs.
+  EXPECT_EQ(program::lines_of(text_of(folder / "spread/joblog")).size(), 4u);
   // If the sweep is invalid, each shard says why, and so does the script.
   Words wrong = script;
-  wrong[1] = folder / "wrong", wrong[7] = "raft.hartbeat=9ms,10ms";
+  wrong[1] = folder / "wrong";
+  wrong[7] = "raft.hartbeat=9ms,10ms";
   const Ran refused = program::run(wrong, how);
   EXPECT_NE(refused.code, 0);
   EXPECT_TRUE(has(refused.err, "did you mean `heartbeat`?")) << refused.err;

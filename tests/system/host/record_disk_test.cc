@@ -1,4 +1,5 @@
-// How `faultline run --record` behaves when the disk is full, or when another process tampers with its files.
+// How `faultline run --record` behaves when the disk is full, or when another process tampers with
+// its files.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -15,7 +16,8 @@ using program::Ran;
 
 // Runs a script for `sh`, where `faultline` is the program and `$F` the folder.
 Ran shell(const Folder& folder, const std::string& script) {
-  const std::string prepare = "faultline() { '" + faultline_path() + "' \"$@\"; }; F='" + folder.path() + "'\n";
+  const std::string prepare =
+      "faultline() { '" + faultline_path() + "' \"$@\"; }; F='" + folder.path() + "'\n";
   program::How how;
   how.time = std::chrono::seconds(60);  // It takes a second or two, except on a busy machine.
   return program::run({"sh", "-c", prepare + script}, how);
@@ -42,8 +44,9 @@ TEST(RecordOnAFullDisk, PausesBeforeItIsFullWarnsAndRecordsTheGap) {
 
 TEST(RecordWithALimit, KeepsTheNewestPartWithinTheLimit) {
   const Folder folder;
-  const Ran ran =
-      shell(folder, "faultline run raft-elections --for 90s --record-limit 16MiB --record $F/a.run && faultline show $F/a.run");
+  const Ran ran = shell(folder,
+                        "faultline run raft-elections --for 90s --record-limit 16MiB --record "
+                        "$F/a.run && faultline show $F/a.run");
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "are missing: the file had reached its size limit")) << ran.out;
   EXPECT_LE(std::filesystem::file_size(folder / "a.run"), 16u << 20);
@@ -58,7 +61,8 @@ TEST(RecordWhileOthers, RemoveTheFileSaysThatTheRunIsNotSaved) {
   const Folder folder;
   const Ran ran = shell(folder, kDisturb + "disturb 'rm $F/a.run'");
   EXPECT_EQ(ran.code, 73) << ran.out << ran.err;
-  EXPECT_TRUE(has(ran.err, "a.run was removed while it was being recorded: this run is not saved")) << ran.err;
+  EXPECT_TRUE(has(ran.err, "a.run was removed while it was being recorded: this run is not saved"))
+      << ran.err;
   EXPECT_FALSE(has(ran.out, "recorded in ")) << ran.out;
 }
 

@@ -1,4 +1,5 @@
-// A temporary instance of Debian's PostgreSQL for one test, and psql sessions that run a script of transactions.
+// A temporary instance of Debian's PostgreSQL for one test, and psql sessions that run a script of
+// transactions.
 #pragma once
 #include <sys/types.h>
 
@@ -7,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/analysis/desk/run.h"
+#include "labs/analysis/desk/run_script.h"
 
 namespace postgres {
 
@@ -46,7 +47,9 @@ class Session {
   std::string heard_;
 };
 
-// Runs the same steps through psql, each at its moment. `isolation` is PostgreSQL's name for the level.
-desk::Result run(const Server& server, const desk::Script& script, const std::string& isolation);
+// Runs the same steps through psql, each at its moment. `isolation` is PostgreSQL's name for the
+// level.
+desk::ScriptResult run(const Server& server, const desk::Script& script,
+                       const std::string& isolation);
 
 }  // namespace postgres

@@ -30,7 +30,8 @@ TEST(DocumentedWindows, OpenAndClose) {
   if (!Screen::available()) GTEST_SKIP() << "no Xvfb or xdotool here";
   for (const std::string& path : docs::document_paths()) {
     const docs::Document document = docs::read_document(path);
-    if (std::ranges::count(document.blocks, "sh window", &docs::CodeBlock::info) > 0) open_windows_of(document);
+    if (std::ranges::count(document.blocks, "sh window", &docs::CodeBlock::info) > 0)
+      open_windows_of(document);
   }
 }
 

@@ -16,11 +16,19 @@ class Xlib {
  public:
   Xlib() : library_(::dlopen("libX11.so.6", RTLD_NOW)) {
     if (library_ == nullptr) return;
-    load("XOpenDisplay", open), load("XCloseDisplay", close), load("XInternAtom", atom), load("XCreateSimpleWindow", create);
-    load("XTranslateCoordinates", translate), load("XGetWindowProperty", property), load("XChangeProperty", change),
-        load("XFree", free);
-    load("XSetSelectionOwner", own), load("XSendEvent", send), load("XFlush", flush), load("XPending", pending),
-        load("XNextEvent", next);
+    load("XOpenDisplay", open);
+    load("XCloseDisplay", close);
+    load("XInternAtom", atom);
+    load("XCreateSimpleWindow", create);
+    load("XTranslateCoordinates", translate);
+    load("XGetWindowProperty", property);
+    load("XChangeProperty", change);
+    load("XFree", free);
+    load("XSetSelectionOwner", own);
+    load("XSendEvent", send);
+    load("XFlush", flush);
+    load("XPending", pending);
+    load("XNextEvent", next);
   }
   bool there() const { return library_ != nullptr; }
 
@@ -48,7 +56,8 @@ class Xlib {
 
 class Source {
  public:
-  Source(const Xlib& x, Display* display, std::string uri) : x_(x), display_(display), uri_(std::move(uri)) {
+  Source(const Xlib& x, Display* display, std::string uri)
+      : x_(x), display_(display), uri_(std::move(uri)) {
     me_ = x_.create(display_, root(), 0, 0, 1, 1, 0, 0, 0);
     x_.own(display_, atom("XdndSelection"), me_, CurrentTime);
   }
@@ -81,24 +90,33 @@ class Source {
   bool find(int left, int top) {
     Window below = root(), child = 0;
     int ignored = 0;
-    while (x_.translate(display_, root(), below, left, top, &ignored, &ignored, &child) != 0 && child != 0) {
+    while (x_.translate(display_, root(), below, left, top, &ignored, &ignored, &child) != 0 &&
+           child != 0) {
       below = child;
       Atom type = 0;
       int format = 0;
       unsigned long count = 0, left_over = 0;
       unsigned char* data = nullptr;
-      x_.property(display_, below, atom("XdndAware"), 0, 1, False, AnyPropertyType, &type, &format, &count, &left_over, &data);
+      x_.property(display_, below, atom("XdndAware"), 0, 1, False, AnyPropertyType, &type, &format,
+                  &count, &left_over, &data);
       if (data != nullptr) x_.free(data);
-      if (type != 0) return to_ = below, true;
+      if (type != 0) {
+        to_ = below;
+        return true;
+      }
     }
     return false;
   }
   void tell(const char* what, long first, long second, long third) {
     XEvent event{};
-    event.xclient.type = ClientMessage, event.xclient.window = to_;
-    event.xclient.message_type = atom(what), event.xclient.format = 32;
+    event.xclient.type = ClientMessage;
+    event.xclient.window = to_;
+    event.xclient.message_type = atom(what);
+    event.xclient.format = 32;
     event.xclient.data.l[0] = static_cast<long>(me_);
-    event.xclient.data.l[1] = first, event.xclient.data.l[2] = second, event.xclient.data.l[3] = third;
+    event.xclient.data.l[1] = first;
+    event.xclient.data.l[2] = second;
+    event.xclient.data.l[3] = third;
     event.xclient.data.l[4] = static_cast<long>(atom("XdndActionCopy"));
     x_.send(display_, to_, False, NoEventMask, &event);
     x_.flush(display_);
@@ -107,9 +125,12 @@ class Source {
     x_.change(display_, asked.requestor, asked.property, asked.target, 8, PropModeReplace,
               reinterpret_cast<const unsigned char*>(uri_.data()), static_cast<int>(uri_.size()));
     XEvent event{};
-    event.xselection.type = SelectionNotify, event.xselection.requestor = asked.requestor,
+    event.xselection.type = SelectionNotify;
+    event.xselection.requestor = asked.requestor;
     event.xselection.selection = asked.selection;
-    event.xselection.target = asked.target, event.xselection.property = asked.property, event.xselection.time = asked.time;
+    event.xselection.target = asked.target;
+    event.xselection.property = asked.property;
+    event.xselection.time = asked.time;
     x_.send(display_, asked.requestor, False, NoEventMask, &event);
     x_.flush(display_);
   }

@@ -34,8 +34,8 @@ bool on_path(const char* program) {
 }
 
 // Starts a child process in a folder, with its output going to a file. It dies with the test.
-int start(const std::vector<std::string>& words, const std::vector<std::string>& environment, const std::string& folder,
-          const std::string& log, int keep = -1) {
+int start(const std::vector<std::string>& words, const std::vector<std::string>& environment,
+          const std::string& folder, const std::string& log, int keep = -1) {
   const int pid = ::fork();
   if (pid != 0) return pid;
   ::setpgid(0, 0);
@@ -45,7 +45,7 @@ int start(const std::vector<std::string>& words, const std::vector<std::string>&
   ::dup2(out, 2);
   if (::chdir(folder.c_str()) != 0) ::_exit(126);
   if (keep >= 0) ::fcntl(keep, F_SETFD, 0);
-  for (const auto& one : environment) ::putenv(const_cast<char*>(one.c_str()));
+  for (const auto& item : environment) ::putenv(const_cast<char*>(item.c_str()));
   std::vector<char*> raw;
   for (const auto& word : words) raw.push_back(const_cast<char*>(word.c_str()));
   raw.push_back(nullptr);
@@ -89,8 +89,9 @@ Screen::Screen(const std::vector<std::string>& arguments, const std::string& hom
     : home_(home.empty() ? folder_.path() : home), state_(folder_ / "state") {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) throw std::runtime_error("pipe2 failed");
-  server_ = start({"Xvfb", "-displayfd", std::to_string(ends[1]), "-screen", "0", "1600x1000x24", "-nolisten", "tcp"}, {}, home_,
-                  folder_ / "server.log", ends[1]);
+  server_ = start({"Xvfb", "-displayfd", std::to_string(ends[1]), "-screen", "0", "1600x1000x24",
+                   "-nolisten", "tcp"},
+                  {}, home_, folder_ / "server.log", ends[1]);
   ::close(ends[1]);
   char number[16] = {};
   for (std::size_t got = 0; got < sizeof number - 1;) {
@@ -102,10 +103,11 @@ Screen::Screen(const std::vector<std::string>& arguments, const std::string& hom
   display_ = "DISPLAY=:" + std::to_string(std::atoi(number));
   std::vector<std::string> words{faultline_path(), "--state", state_};
   words.insert(words.end(), arguments.begin(), arguments.end());
-  program_ = start(words,
-                   {display_, "XDG_DATA_HOME=" + home_ + "/data", "XDG_CONFIG_HOME=" + home_ + "/config",
-                    "LIBGL_ALWAYS_SOFTWARE=1", "HOME=" + home_},
-                   home_, folder_ / "program.log");
+  program_ =
+      start(words,
+            {display_, "XDG_DATA_HOME=" + home_ + "/data", "XDG_CONFIG_HOME=" + home_ + "/config",
+             "LIBGL_ALWAYS_SOFTWARE=1", "HOME=" + home_},
+            home_, folder_ / "program.log");
   if (!wait([](const Seen& s) { return !s.boxes.empty(); }))
     throw std::runtime_error("no window: " + program::text_of(folder_ / "program.log"));
   const auto found = program::run({"xdotool", "search", "--name", "^Faultline$"}, on(display_));
@@ -180,7 +182,9 @@ void Screen::button(const char* what, int which) {
   xdotool({what, std::to_string(which)});
   const bool down = std::string(what) == "mousedown";
   const std::size_t place = which == 1 ? 0 : 1;
-  wait([&](const Seen& s) { return s.facts.count("down") > 0 && (s.facts.at("down")[place] == '1') == down; });
+  wait([&](const Seen& s) {
+    return s.facts.count("down") > 0 && (s.facts.at("down")[place] == '1') == down;
+  });
 }
 
 void Screen::click(int x, int y, int which) {
@@ -190,15 +194,18 @@ void Screen::click(int x, int y, int which) {
 }
 
 void Screen::click(const std::string& name, int which) {
-  // Wait until the target stops moving. Layouts settle frame by frame, however slow frames are, and each mouse move takes one.
+  // Wait until the target stops moving. Layouts settle frame by frame, however slow frames are, and
+  // each mouse move takes one.
   const auto rests_under_the_mouse = [&](const Seen& before) {
     if (!before.has(name)) return false;
     const Seen::Box box = before.boxes.at(name);
-    if (box.y() >= before.number("height")) return false;  // Off screen, so the mouse cannot reach it.
+    // Off screen, so the mouse cannot reach it.
+    if (box.y() >= before.number("height")) return false;
     std::this_thread::sleep_for(120ms);
     for (const int beside : {-1, 1, 0}) move(box.x() + beside, box.y());
     const Seen after = seen();
-    return after.has(name) && after.boxes.at(name).x() == box.x() && after.boxes.at(name).y() == box.y();
+    return after.has(name) && after.boxes.at(name).x() == box.x() &&
+           after.boxes.at(name).y() == box.y();
   };
   if (!wait(rests_under_the_mouse)) return;
   button("mousedown", which);
@@ -218,9 +225,13 @@ void Screen::drag(const std::vector<std::pair<int, int>>& path, int which) {
 void Screen::key(const std::string& chord) { xdotool({"key", chord}); }
 void Screen::type(const std::string& words) { xdotool({"type", "--delay", "5", words}); }
 
-bool Screen::keyboard(const std::string& layout) { return program::run({"setxkbmap", layout}, on(display_)).code == 0; }
+bool Screen::keyboard(const std::string& layout) {
+  return program::run({"setxkbmap", layout}, on(display_)).code == 0;
+}
 
-std::string Screen::drop(const std::string& uri) { return drop_file(display_.substr(display_.find('=') + 1), uri, 800, 500); }
+std::string Screen::drop(const std::string& uri) {
+  return drop_file(display_.substr(display_.find('=') + 1), uri, 800, 500);
+}
 
 void Screen::kill_it() { end(program_, SIGKILL); }
 

@@ -1,6 +1,7 @@
-// A real window on a private display (Xvfb), driven by real mouse and key events (XTest, through xdotool). The window writes its
-// contents to a file; tests find widgets by name and wait for conditions, never for a fixed time. All processes are started here
-// and stopped by process id, and use a temporary folder.
+// A real window on a private display (Xvfb), driven by real mouse and key events (XTest, through
+// xdotool). The window writes its contents to a file; tests find widgets by name and wait for
+// conditions, never for a fixed time. All processes are started here and stopped by process id, and
+// use a temporary folder.
 #pragma once
 #include <functional>
 #include <map>
@@ -33,7 +34,8 @@ class Screen {
   ~Screen();
 
   Seen seen() const;
-  // Waits for the condition. Returns false if the program exits, and throws with what is on screen after kWaitLimit.
+  // Waits for the condition. Returns false if the program exits, and throws with what is on screen
+  // after kWaitLimit.
   bool wait(const std::function<bool(const Seen&)>& is_so);
   bool wait_for(const std::string& name);  // Waits for a widget with this name.
   void move(int x, int y);
@@ -42,11 +44,13 @@ class Screen {
   void drag(const std::vector<std::pair<int, int>>& path, int button = 1);
   void key(const std::string& chord);  // ctrl+k
   void type(const std::string& words);
-  bool keyboard(const std::string& layout);  // Switches to a layout such as `de`; false without setxkbmap.
-  std::string drop(const std::string& uri);  // Drops a file as a file manager would; "finished" on success.
-  void kill_it();                            // Sends SIGKILL.
-  int crash_it();                            // Sends SIGSEGV, as a bug would. Returns the fatal signal, or 0.
-  bool quit();                               // Presses Ctrl+Q; true on a clean exit.
+  // Switches to a layout such as `de`; false without setxkbmap.
+  bool keyboard(const std::string& layout);
+  // Drops a file as a file manager would; "finished" on success.
+  std::string drop(const std::string& uri);
+  void kill_it();  // Sends SIGKILL.
+  int crash_it();  // Sends SIGSEGV, as a bug would. Returns the fatal signal, or 0.
+  bool quit();     // Presses Ctrl+Q; true on a clean exit.
   bool picture(const std::string& path) const;
   std::string property(const std::string& name) const;  // A window property, as xprop prints it.
   const std::string& home() const { return home_; }

@@ -1,4 +1,5 @@
-// End-to-end tests with a real window, mouse and keyboard. Each test asserts on the recorded run, never on pixels.
+// End-to-end tests with a real window, mouse and keyboard. Each test asserts on the recorded run,
+// never on pixels.
 #include "tests/system/screen/screen.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +29,8 @@ TEST_F(OnScreen, TheWindowOpensOnTheGalleryAndTheKeyboardReachesEverything) {
   screen.type("losing");
   ASSERT_TRUE(screen.wait_for("found:Losing the leader"));
   screen.key("Return");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("place") == 1 && s.number("at") > 1e9; }));
+  ASSERT_TRUE(
+      screen.wait([](const Seen& s) { return s.number("place") == 1 && s.number("at") > 1e9; }));
   EXPECT_EQ(screen.seen().facts["lab"], "raft-losing-the-leader");
   screen.key("space");
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
@@ -63,9 +65,11 @@ TEST_F(OnScreen, AFileThatIsDroppedOnItOpensOrIsRefusedByName) {
   EXPECT_EQ(screen.seen().facts["lab"], "my own lab");
   std::ofstream(screen.home() + "/mine.toml") << "base = \"light\"\nground = \"#fdf6e3\"\n";
   EXPECT_EQ(screen.drop("file://" + screen.home() + "/mine.toml"), "finished");
-  EXPECT_TRUE(screen.wait([&](const Seen& s) { return s.facts.at("theme") == screen.home() + "/mine.toml"; }));
+  EXPECT_TRUE(screen.wait(
+      [&](const Seen& s) { return s.facts.at("theme") == screen.home() + "/mine.toml"; }));
   EXPECT_EQ(screen.drop("file:///etc/passwd"), "finished");
-  EXPECT_TRUE(screen.wait_for("said:passwd is not a run (.run), lab (.md), theme (.toml) or sweep."));
+  EXPECT_TRUE(
+      screen.wait_for("said:passwd is not a run (.run), lab (.md), theme (.toml) or sweep."));
 }
 
 // On this layout Z and Y are swapped, and the question mark is elsewhere.
@@ -87,7 +91,8 @@ TEST_F(OnScreen, APausedWindowUsesAlmostNoCpu) {
   Screen screen({"open", "raft-losing-the-leader"});
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9; }));
   screen.key("space");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0 && !s.has("said:"); }));
+  ASSERT_TRUE(
+      screen.wait([](const Seen& s) { return s.number("playing") == 0 && !s.has("said:"); }));
   std::this_thread::sleep_for(std::chrono::seconds(1));  // Let pending frames finish.
   const double before = screen.cpu_seconds();
   std::this_thread::sleep_for(std::chrono::seconds(3));

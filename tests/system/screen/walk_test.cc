@@ -1,5 +1,6 @@
-// A lab from its first question to its summary, with a real mouse on a real 1280x800 window. The test clicks only what is
-// visible, and never scrolls. The system tier walks three labs, and the long one all of them.
+// A lab from its first question to its summary, with a real mouse on a real 1280x800 window. The
+// test clicks only what is visible, and never scrolls. The system tier walks three labs, and the
+// long one all of them.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -36,12 +37,16 @@ class Walker {
   // Clicks the commands in the text. If they are not all there, or need timing, it asks for help.
   void act(const guide::LabStep& step) {
     if (step.commands.empty() || !wait([](const Seen& s) { return s.has("moment:Act"); })) return;
-    const auto chip = [](const world::ScriptLine& line) { return "command:" + world::command_text(line.command); };
+    const auto chip = [](const world::ScriptLine& line) {
+      return "command:" + world::command_text(line.command);
+    };
     const Seen seen = settled();
     const auto clickable = [&](const world::ScriptLine& line) {
-      return line.wait == core::Duration{} && seen.has(chip(line)) && seen.boxes.at(chip(line)).y() < seen.boxes.at("task").top;
+      return line.wait == core::Duration{} && seen.has(chip(line)) &&
+             seen.boxes.at(chip(line)).y() < seen.boxes.at("task").top;
     };
-    if (!std::all_of(step.commands.begin(), step.commands.end(), clickable)) return click("button:Do it for me");
+    if (!std::all_of(step.commands.begin(), step.commands.end(), clickable))
+      return click("button:Do it for me");
     for (const auto& line : step.commands) click(chip(line));
   }
   // A broken promise pauses the run, too.
@@ -51,7 +56,8 @@ class Walker {
       if (done != paused) {
         // "Do it for me" resumes the run by itself, a frame later.
         const Seen later = settled();
-        if (later.number("step_done") == s.number("step_done")) press(later, done ? "button:Pause" : "button:Play");
+        if (later.number("step_done") == s.number("step_done"))
+          press(later, done ? "button:Pause" : "button:Play");
       }
       return done && paused;
     });
@@ -67,17 +73,21 @@ class Walker {
 
   static std::string with_small_window(const program::Folder& home) {
     std::filesystem::create_directories(home / "config/faultline");
-    std::ofstream(home / "config/faultline/preferences.json") << "{\"width\": " << kWidth << ", \"height\": " << kHeight << "}";
+    std::ofstream(home / "config/faultline/preferences.json")
+        << "{\"width\": " << kWidth << ", \"height\": " << kHeight << "}";
     return home.path();
   }
-  bool wait(const std::function<bool(const Seen&)>& is_so) { return !testing::Test::HasFailure() && screen_.wait(is_so); }
+  bool wait(const std::function<bool(const Seen&)>& is_so) {
+    return !testing::Test::HasFailure() && screen_.wait(is_so);
+  }
   // Each move of the mouse takes a frame.
   Seen settled() {
     for (const int x : {10, 11, 12, 13}) screen_.move(x, 10);
     return screen_.seen();
   }
   void click(const std::string& name) {
-    if (wait([&](const Seen& s) { return s.has(name) && s.number("height") == kHeight; })) screen_.click(name);
+    if (wait([&](const Seen& s) { return s.has(name) && s.number("height") == kHeight; }))
+      screen_.click(name);
     else ADD_FAILURE() << "could not click " << name;
   }
   // The top bar's button may toggle at any moment, so do not wait for it.

@@ -1,6 +1,7 @@
-// The editor for custom systems. Mechanisms from the list on the left become boxes, lines show which group calls which, and
-// settings are on the right. It fills the workbench while open. Drafts keep themselves (kept_drafts.h). A running
-// system can be edited too: settings apply immediately, and any other change re-runs it up to the present.
+// The editor for custom systems. Mechanisms from the list on the left become boxes, lines show
+// which group calls which, and settings are on the right. It fills the workbench while open. Drafts
+// keep themselves (draft_store.h). A running system can be edited too: settings apply immediately,
+// and any other change re-runs it up to the present.
 #pragma once
 #include <functional>
 #include <optional>
@@ -10,79 +11,84 @@
 
 #include "app/window/pages/canvas/capacity_card.h"
 #include "app/window/pages/canvas/diagram.h"
-#include "app/window/pages/canvas/kept_drafts.h"
+#include "app/window/pages/canvas/draft_store.h"
+#include "app/window/pages/canvas/mechanism_shelf.h"
 #include "app/window/pages/canvas/properties.h"
-#include "app/window/pages/canvas/shelf.h"
 #include "app/window/shell/view.h"
 
 namespace window {
 
 class SystemCanvas {
  public:
-  // Saves a lab file and returns its path; throws on failure. `before`: the previous save of this system, which is replaced; its
-  // path is empty for a new system.
-  std::function<std::string(const std::string& text, const Saved& before)> save;
-  KeptDrafts kept;
+  // Saves a lab file and returns its path; throws on failure. `before`: the previous save of this
+  // system, which is replaced; its path is empty for a new system.
+  std::function<std::string(const std::string& text, const SavedLab& before)> save;
+  DraftStore kept;
   std::string missing_kinds_note;  // Shown above the mechanisms while some are not built.
 
   // Call when families have been loaded.
-  void refresh_kinds();
+  void refresh_node_kinds();
 
   // Restores the last draft; starts with a template the first time.
   void open();
   // Opens the current run's system and selects the selected node's group.
-  void edit(const View& run, core::NodeId selected, const std::vector<guide::Lab>& labs);
-  void close() { open_ = false, running_.reset(); }
+  void edit_running_system(const RunView& run, core::NodeId selected,
+                           const std::vector<guide::Lab>& labs);
+  void close() {
+    open_ = false;
+    running_.reset();
+  }
   bool is_open() const { return open_; }
 
   // Draws in the top bar, after the place tabs.
-  void draw_head(ActionQueue& actions);
+  void draw_header(ActionQueue& actions);
   // `run`: the run open behind the canvas, or null.
-  void draw(const std::vector<guide::Lab>& labs, const View* run, ActionQueue& actions);
+  void draw(const std::vector<guide::Lab>& labs, const RunView* run, ActionQueue& actions);
 
   Draft draft;
   const Diagram& diagram() const { return diagram_; }
 
  private:
-  void think();
-  void take(const Shelf::Taken& taken, ActionQueue& actions);
-  void draw_sheet(const View* run);
-  void draw_trouble();
-  void draw_state() const;
-  void tell(const View& run, ActionQueue& actions);
-  void take_keys(ActionQueue& actions);
-  void go(bool back);
-  void keep(ActionQueue& actions);
-  void save_it(ActionQueue& actions);
-  void run_it(ActionQueue& actions);
-  void leave(ActionQueue& actions);
+  void analyze_draft();
+  void apply_shelf_choice(const MechanismShelf::PickedItem& taken, ActionQueue& actions);
+  void draw_diagram(const RunView* run);
+  void draw_diagnostic();
+  void draw_status_line() const;
+  void apply_live_changes(const RunView& run, ActionQueue& actions);
+  void handle_keys(ActionQueue& actions);
+  void undo_or_redo(bool back);
+  void autosave_draft(ActionQueue& actions);
+  void save_as_lab(ActionQueue& actions);
+  void run_draft(ActionQueue& actions);
+  void exit_editor(ActionQueue& actions);
   void begin(Draft fresh);
 
-  Shelf shelf_;
+  MechanismShelf shelf_;
   Diagram diagram_;
-  Properties properties_;
+  PropertiesPanel properties_;
   CapacityCard capacity_;
-  Edits edits_;
+  UndoHistory edits_;
   bool open_ = false, begun_ = false;
-  bool borrowed_ = false;         // The draft comes from a lab that is not the user's own.
-  std::string lab_of_run_;        // The lab text and settings of the run last edited or started.
-  std::string kept_contents_;     // The draft as it was begun or last kept,
-  std::vector<Spot> kept_spots_;  // and the places of its boxes.
+  bool borrowed_ = false;       // The draft comes from a lab that is not the user's own.
+  std::string lab_of_run_;      // The lab text and settings of the run last edited or started.
+  std::string saved_contents_;  // The draft as it was begun or last kept,
+  std::vector<BoxPosition> saved_positions_;  // and the places of its boxes.
 
   // The current state of the run being edited.
   std::optional<world::System> running_;
   world::System first_;  // Its system at the start.
   bool loopback_ = false;
-  bool replays_ = false;  // It can be re-run with another system: it is simulated, and no challenge.
+  // It can be re-run with another system: it is simulated, and no challenge.
+  bool replays_ = false;
   bool restart_ = false;  // The draft has changes that no command can make.
 
   // Derived from the draft and cached until it changes.
   std::string thought_of_;  // Cache key: contents_of() the draft.
   bool drops_steps_ = false;
   std::string wrong_;  // Why it cannot run.
-  std::vector<Trouble> troubles_;
+  std::vector<Diagnostic> troubles_;
   catalog::Capacity estimate_;
-  float trouble_tall_ = 0;  // Height of the error card in the previous frame.
+  float diagnostic_height_ = 0;  // Height of the error card in the previous frame.
 };
 
 }  // namespace window

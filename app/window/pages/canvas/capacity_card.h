@@ -9,18 +9,21 @@ namespace window {
 
 class CapacityCard {
  public:
-  // Draws over the bottom of the current region. `measured` has no groups before the system has run.
-  void draw(const world::System& system, const catalog::Capacity& estimate, const catalog::Capacity& measured);
+  // Draws over the bottom of the current region. `measured` has no groups before the system has
+  // run.
+  void draw(const world::System& system, const catalog::Capacity& estimate,
+            const catalog::Capacity& measured);
   // How much of the region it covers.
   float height(const world::System& system) const;
 
  private:
-  void draw_rows(const world::System& system, const catalog::Capacity& estimate, const catalog::Capacity& measured, float width);
+  void draw_rows(const world::System& system, const catalog::Capacity& estimate,
+                 const catalog::Capacity& measured, float width);
 
   bool open_ = true;
 };
 
 // A short summary of the estimate: "Up to 870/s. Bottleneck: store".
-std::string verdict_of(const world::System& system, const catalog::Capacity& estimate);
+std::string capacity_verdict(const world::System& system, const catalog::Capacity& estimate);
 
 }  // namespace window

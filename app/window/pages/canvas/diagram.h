@@ -8,86 +8,97 @@
 #include <string_view>
 #include <vector>
 
-#include "app/window/pages/canvas/troubles.h"
-#include "app/window/widgets/look.h"
+#include "app/window/pages/canvas/diagnostics.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
 class Diagram {
  public:
-  struct Chosen {
+  struct SelectedItem {
     std::size_t box = kNoGroup;
     std::size_t to = kNoGroup;  // Selects the line from `box` to this group.
-    friend bool operator==(const Chosen&, const Chosen&) = default;
+    friend bool operator==(const SelectedItem&, const SelectedItem&) = default;
   };
-  struct Fact {  // A short summary shown in a group's box.
+  struct BoxSummary {  // A short summary shown in a group's box.
     std::string words;
-    Colour ink = 0;
+    Color ink = 0;
   };
 
   // Fills the current region, allowing for the height that is covered at the bottom.
-  void draw(Draft& draft, const std::vector<Trouble>& troubles, const std::vector<Fact>& facts, float covered);
-  void fit() { fits_ = true; }
+  void draw(Draft& draft, const std::vector<Diagnostic>& troubles,
+            const std::vector<BoxSummary>& facts, float covered);
+  void request_fit() { fits_ = true; }
   // Call when switching to another draft.
-  void forget() { chosen = {}, gesture_ = {}, fits_ = true, touched_ = false; }
-  bool remove_chosen(Draft& draft);
-  bool holds(ImVec2 on_screen) const;
-  Spot spot_at(ImVec2 on_screen) const;
-  Spot middle() const { return spot_at({(least_.x + greatest_.x) / 2, (least_.y + greatest_.y) / 2}); }
-  ImVec2 place_of(Spot spot) const;                    // In screen coordinates.
-  float unit() const { return look().scale * zoom_; }  // Pixels per sheet unit.
+  void clear_state() {
+    chosen = {};
+    gesture_ = {};
+    fits_ = true;
+    touched_ = false;
+  }
+  bool remove_selected(Draft& draft);
+  bool contains(ImVec2 on_screen) const;
+  BoxPosition screen_to_diagram(ImVec2 on_screen) const;
+  BoxPosition view_center() const {
+    return screen_to_diagram({(top_left_.x + greatest_.x) / 2, (top_left_.y + greatest_.y) / 2});
+  }
+  ImVec2 to_screen(BoxPosition spot) const;                     // In screen coordinates.
+  float pixels_per_unit() const { return ui().scale * zoom_; }  // Pixels per sheet unit.
 
-  Chosen chosen;
+  SelectedItem chosen;
 
  private:
-  struct Under {
-    enum class What : unsigned char { ground, box, out, in, line } what = What::ground;
+  struct HitTarget {
+    enum class Kind : unsigned char { ground, box, out, in, line } what = Kind::ground;
     std::size_t box = kNoGroup, to = kNoGroup;
   };
   struct Gesture {
     int button = -1;  // -1: none is held.
-    Under on;
+    HitTarget on;
     ImVec2 pressed{};
-    Spot grabbed;  // The box's original position.
+    BoxPosition grabbed;  // The box's original position.
     bool moved = false;
   };
 
-  void fit_now(const Draft& draft, float covered);
-  void keep_sane(const Draft& draft);
+  void fit_to_view(const Draft& draft, float covered);
+  void drop_stale_state(const Draft& draft);
 
   // Mouse input (diagram_input.cc).
-  void handle(Draft& draft);
-  Under find(const Draft& draft, ImVec2 mouse) const;
-  void press(const Draft& draft, ImVec2 mouse);
-  void drag(Draft& draft, ImVec2 mouse);
-  void release(Draft& draft, ImVec2 mouse);
+  void handle_mouse(Draft& draft);
+  HitTarget hit_test(const Draft& draft, ImVec2 mouse) const;
+  void on_press(const Draft& draft, ImVec2 mouse);
+  void on_drag(Draft& draft, ImVec2 mouse);
+  void on_release(Draft& draft, ImVec2 mouse);
   void zoom_at(ImVec2 mouse, float factor);
-  bool pulls() const;  // A line is being dragged.
+  bool is_dragging_line() const;  // A line is being dragged.
   void draw_menu(Draft& draft);
-  void draw_offers(Draft& draft);
+  void draw_connect_suggestions(Draft& draft);
 
   // Painting (diagram_paint.cc).
-  void paint_ground(ImDrawList& list) const;
-  void paint_lines(ImDrawList& list, const Draft& draft, const std::vector<Trouble>& troubles) const;
-  void paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble, const Fact& fact) const;
-  void paint_pulled(ImDrawList& list, const Draft& draft) const;
-  void write(ImDrawList& list, ImVec2 at, std::string_view words, Colour ink, ImFont* font, float room, float align = 0) const;
-  ImVec2 port(const Draft& draft, std::size_t which, bool out) const;
+  void paint_background(ImDrawList& list) const;
+  void paint_connections(ImDrawList& list, const Draft& draft,
+                         const std::vector<Diagnostic>& troubles) const;
+  void paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,
+                 const BoxSummary& fact) const;
+  void paint_dragged_line(ImDrawList& list, const Draft& draft) const;
+  void paint_label(ImDrawList& list, ImVec2 at, std::string_view words, Color ink, ImFont* font,
+                   float room, float align = 0) const;
+  ImVec2 port_position(const Draft& draft, std::size_t which, bool out) const;
 
-  ImVec2 least_{}, greatest_{};  // The region's bounds.
-  ImVec2 shift_{};               // The sheet's origin within the region.
+  ImVec2 top_left_{}, greatest_{};  // The region's bounds.
+  ImVec2 shift_{};                  // The sheet's origin within the region.
   float zoom_ = 1;
   bool fits_ = true, touched_ = false;
-  Under under_;
+  HitTarget under_;
   Gesture gesture_;
   struct {  // A line dropped on empty space.
     std::size_t box = kNoGroup;
     bool out = true;
-    Spot spot;
+    BoxPosition spot;
   } open_end_;
 };
 
 // Points along the line between two ports.
-std::vector<ImVec2> curve(ImVec2 from, ImVec2 to, float unit);
+std::vector<ImVec2> connection_curve(ImVec2 from, ImVec2 to, float unit);
 
 }  // namespace window

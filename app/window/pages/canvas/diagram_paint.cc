@@ -10,102 +10,131 @@ namespace window {
 namespace {
 
 constexpr float kDots = 28;  // Spacing of the background dots.
-constexpr float kLeastText = 12;
+constexpr float kMinText = 12;
 constexpr float kAllLines = 0.72f;  // Below this zoom, a box has no room for its third line.
 
-void paint_curve(ImDrawList& list, const std::vector<ImVec2>& points, Colour ink, float wide, bool dashed) {
+void paint_curve(ImDrawList& list, const std::vector<ImVec2>& points, Color ink, float wide,
+                 bool dashed) {
   if (!dashed) {
     list.AddPolyline(points.data(), static_cast<int>(points.size()), ink, 0, wide);
     return;
   }
-  for (std::size_t i = 1; i < points.size(); i += 2) list.AddLine(points[i - 1], points[i], ink, wide);
+  for (std::size_t i = 1; i < points.size(); i += 2)
+    list.AddLine(points[i - 1], points[i], ink, wide);
 }
 
 }  // namespace
 
-void Diagram::paint_ground(ImDrawList& list) const {
-  const float step = kDots * unit();
+void Diagram::paint_background(ImDrawList& list) const {
+  const float step = kDots * pixels_per_unit();
   if (step < px(14)) return;
-  const Colour ink = faded(theme().strong_line, 0.5f);
-  const float left = least_.x + std::fmod(std::fmod(shift_.x, step) + step, step);
-  const float top = least_.y + std::fmod(std::fmod(shift_.y, step) + step, step);
+  const Color ink = faded(theme().strong_line, 0.5f);
+  const float left = top_left_.x + std::fmod(std::fmod(shift_.x, step) + step, step);
+  const float top = top_left_.y + std::fmod(std::fmod(shift_.y, step) + step, step);
   for (float y = top; y < greatest_.y; y += step)
     for (float x = left; x < greatest_.x; x += step)
-      list.AddRectFilled({std::floor(x), std::floor(y)}, {std::floor(x) + px(1), std::floor(y) + px(1)}, ink);
+      list.AddRectFilled({std::floor(x), std::floor(y)},
+                         {std::floor(x) + px(1), std::floor(y) + px(1)}, ink);
 }
 
-void Diagram::paint_lines(ImDrawList& list, const Draft& draft, const std::vector<Trouble>& troubles) const {
+void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
+                                const std::vector<Diagnostic>& troubles) const {
   for (std::size_t i = 0; i < draft.spots.size(); ++i)
-    for (const std::size_t to : called_by(draft.system, i)) {
-      const auto points = curve(port(draft, i, true), port(draft, to, false), unit());
+    for (const std::size_t to : callees_of(draft.system, i)) {
+      const auto points = connection_curve(port_position(draft, i, true),
+                                           port_position(draft, to, false), pixels_per_unit());
       const bool bad =
-          std::any_of(troubles.begin(), troubles.end(), [&](const Trouble& one) { return one.from == i && one.to == to; });
-      const bool picked = chosen == Chosen{i, to},
-                 hovered = under_.what == Under::What::line && under_.box == i && under_.to == to;
-      const Colour ink = bad ? theme().bad : picked || hovered ? theme().text : theme().accent;
+          std::any_of(troubles.begin(), troubles.end(), [&](const Diagnostic& diagnostic) {
+            return diagnostic.from == i && diagnostic.to == to;
+          });
+      const bool picked = chosen == SelectedItem{i, to},
+                 hovered =
+                     under_.what == HitTarget::Kind::line && under_.box == i && under_.to == to;
+      const Color ink = bad ? theme().bad : picked || hovered ? theme().text : theme().accent;
       paint_curve(list, points, ink, px(picked || hovered ? 2.6f : 1.8f), bad);
       const ImVec2 middle = points[points.size() / 2];
-      probe("line:" + draft.system.groups[i].name + ">" + draft.system.groups[to].name, {middle.x - 3, middle.y - 3},
-            {middle.x + 3, middle.y + 3});
+      add_test_probe("line:" + draft.system.groups[i].name + ">" + draft.system.groups[to].name,
+                     {middle.x - 3, middle.y - 3}, {middle.x + 3, middle.y + 3});
     }
 }
 
 // Draws text that scales with the sheet, down to a readable minimum.
-void Diagram::write(ImDrawList& list, ImVec2 at, std::string_view words, Colour ink, ImFont* font, float room,
-                    float align) const {
-  const float size = std::max(font->FontSize * zoom_, std::min(font->FontSize, px(kLeastText)));
-  const std::string shown = shortened(words, room * font->FontSize / size, font);
-  const ImVec2 extent = font->CalcTextSizeA(size, FLT_MAX, 0, shown.data(), shown.data() + shown.size());
+void Diagram::paint_label(ImDrawList& list, ImVec2 at, std::string_view words, Color ink,
+                          ImFont* font, float room, float align) const {
+  const float size = std::max(font->FontSize * zoom_, std::min(font->FontSize, px(kMinText)));
+  const std::string shown = ellipsize_to_width(words, room * font->FontSize / size, font);
+  const ImVec2 extent =
+      font->CalcTextSizeA(size, FLT_MAX, 0, shown.data(), shown.data() + shown.size());
   at = {std::floor(at.x - extent.x * align), std::floor(at.y)};
   list.AddText(font, size, at, ink, shown.data(), shown.data() + shown.size());
   const ImVec2 end{at.x + extent.x, at.y + extent.y};
-  if (!shown.empty() && at.x >= least_.x && end.x <= greatest_.x && at.y >= least_.y && end.y <= greatest_.y)
-    probe("text:" + shown, at, end);
+  if (!shown.empty() && at.x >= top_left_.x && end.x <= greatest_.x && at.y >= top_left_.y &&
+      end.y <= greatest_.y)
+    add_test_probe("text:" + shown, at, end);
 }
 
-void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble, const Fact& fact) const {
+void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,
+                        const BoxSummary& fact) const {
   const Theme& t = theme();
   const world::Group& group = draft.system.groups[which];
-  const float u = unit();
-  const ImVec2 least = place_of(draft.spots[which]), greatest{least.x + kBoxSize.x * u, least.y + kBoxSize.y * u};
-  const bool picked = chosen == Chosen{which}, hovered = under_.box == which && under_.what != Under::What::line;
+  const float u = pixels_per_unit();
+  const ImVec2 least = to_screen(draft.spots[which]),
+               greatest{least.x + kBoxSize.x * u, least.y + kBoxSize.y * u};
+  const bool picked = chosen == SelectedItem{which},
+             hovered = under_.box == which && under_.what != HitTarget::Kind::line;
   list.AddRectFilled(least, greatest, hovered ? t.raised : t.ground, 8 * u);
-  list.AddRect(least, greatest, trouble ? t.bad : picked ? t.accent : t.strong_line, 8 * u, 0, px(picked || trouble ? 2 : 1));
-  const Fonts& f = look().fonts;
+  list.AddRect(least, greatest,
+               trouble  ? t.bad
+               : picked ? t.accent
+                        : t.strong_line,
+               8 * u, 0, px(picked || trouble ? 2 : 1));
+  const Fonts& f = ui().fonts;
   const float left = least.x + 14 * u, room = (kBoxSize.x - 28) * u;
   const std::string count = group.count > 1 ? "\u00d7" + std::to_string(group.count) : "";
-  const float count_room = count.empty() ? 0 : text_size(count, f.mono).x * std::max(1.0f, zoom_) + 6 * u;
-  write(list, {left, least.y + 11 * u}, group.name, t.text, f.strong, room - count_room);
-  write(list, {greatest.x - 14 * u, least.y + 12 * u}, count, t.muted, f.mono, room, 1);
-  write(list, {left, least.y + 33 * u}, std::string(group.kind->descriptor.title), t.muted, f.small, room);
-  if (zoom_ >= kAllLines) write(list, {left, least.y + 52 * u}, fact.words, fact.ink != 0 ? fact.ink : t.faint, f.small, room);
-  probe("box:" + group.name, least, greatest);
+  const float count_room =
+      count.empty() ? 0 : text_size(count, f.mono).x * std::max(1.0f, zoom_) + 6 * u;
+  paint_label(list, {left, least.y + 11 * u}, group.name, t.text, f.strong, room - count_room);
+  paint_label(list, {greatest.x - 14 * u, least.y + 12 * u}, count, t.muted, f.mono, room, 1);
+  paint_label(list, {left, least.y + 33 * u}, std::string(group.kind->descriptor.title), t.muted,
+              f.small, room);
+  if (zoom_ >= kAllLines)
+    paint_label(list, {left, least.y + 52 * u}, fact.words, fact.ink != 0 ? fact.ink : t.faint,
+                f.small, room);
+  add_test_probe("box:" + group.name, least, greatest);
   for (const bool out : {false, true}) {
-    if (out ? group.kind->requests.empty() : !can_be_asked(*group.kind)) continue;
-    const ImVec2 at = port(draft, which, out);
-    const bool here = under_.box == which && under_.what == (out ? Under::What::out : Under::What::in);
+    if (out ? group.kind->requests.empty() : !is_callable(*group.kind)) continue;
+    const ImVec2 at = port_position(draft, which, out);
+    const bool here =
+        under_.box == which && under_.what == (out ? HitTarget::Kind::out : HitTarget::Kind::in);
     list.AddCircleFilled(at, (here ? 6.5f : 4.5f) * u, here ? t.accent : t.sunken);
     list.AddCircle(at, (here ? 6.5f : 4.5f) * u, t.accent, 0, px(1.5f));
-    probe((out ? "out:" : "in:") + group.name, {at.x - 4 * u, at.y - 4 * u}, {at.x + 4 * u, at.y + 4 * u});
+    add_test_probe((out ? "out:" : "in:") + group.name, {at.x - 4 * u, at.y - 4 * u},
+                   {at.x + 4 * u, at.y + 4 * u});
   }
 }
 
 // Paints the line being dragged and highlights compatible targets.
-void Diagram::paint_pulled(ImDrawList& list, const Draft& draft) const {
-  const bool out = gesture_.on.what == Under::What::out;
+void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
+  const bool out = gesture_.on.what == HitTarget::Kind::out;
   const std::size_t own = gesture_.on.box;
   const auto& groups = draft.system.groups;
   bool bad = false;
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (i == own) continue;
-    const bool fit = out ? fits(*groups[own].kind, *groups[i].kind) : fits(*groups[i].kind, *groups[own].kind);
-    const ImVec2 least = place_of(draft.spots[i]), greatest{least.x + kBoxSize.x * unit(), least.y + kBoxSize.y * unit()};
-    if (fit) list.AddRect(least, greatest, theme().good, 8 * unit(), 0, px(2));
-    else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * unit());
-    if (under_.box == i && under_.what != Under::What::line) bad = !fit;
+    const bool fit = out ? can_connect(*groups[own].kind, *groups[i].kind)
+                         : can_connect(*groups[i].kind, *groups[own].kind);
+    const ImVec2 least = to_screen(draft.spots[i]),
+                 greatest{least.x + kBoxSize.x * pixels_per_unit(),
+                          least.y + kBoxSize.y * pixels_per_unit()};
+    if (fit) list.AddRect(least, greatest, theme().good, 8 * pixels_per_unit(), 0, px(2));
+    else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * pixels_per_unit());
+    if (under_.box == i && under_.what != HitTarget::Kind::line) bad = !fit;
   }
-  const ImVec2 mouse = ImGui::GetIO().MousePos, end = port(draft, own, out);
-  paint_curve(list, out ? curve(end, mouse, unit()) : curve(mouse, end, unit()), bad ? theme().bad : theme().accent, px(2), bad);
+  const ImVec2 mouse = ImGui::GetIO().MousePos, end = port_position(draft, own, out);
+  paint_curve(list,
+              out ? connection_curve(end, mouse, pixels_per_unit())
+                  : connection_curve(mouse, end, pixels_per_unit()),
+              bad ? theme().bad : theme().accent, px(2), bad);
 }
 
 }  // namespace window

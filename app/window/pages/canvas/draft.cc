@@ -9,22 +9,23 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/guide/markdown.h"
-#include "labs/guide/toml_text.h"
+#include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
 namespace {
 
-std::string one_line(std::string words) {
+std::string to_single_line(std::string words) {
   for (char& c : words)
     if (static_cast<unsigned char>(c) < ' ') c = ' ';
   return std::string(strings::trim(words));
 }
 
-std::string fresh_name(const world::System& system, const std::string& wanted) {
+std::string unique_group_name(const world::System& system, const std::string& wanted) {
   const auto taken = [&](const std::string& name) {
-    return std::any_of(system.groups.begin(), system.groups.end(), [&](const auto& group) { return group.name == name; });
+    return std::any_of(system.groups.begin(), system.groups.end(),
+                       [&](const auto& group) { return group.name == name; });
   };
   std::string name = wanted;
   for (int i = 2; taken(name); ++i) name = wanted + std::to_string(i);
@@ -34,39 +35,48 @@ std::string fresh_name(const world::System& system, const std::string& wanted) {
 // A comment in the system block says where a box is: `# box users at 0 -54`.
 constexpr std::string_view kBoxComment = "# box ";
 constexpr std::string_view kOwnSummary = "A custom system: ";
-constexpr std::string_view kBlankLab = "# Title\n\n```lab\n```\n\nBreak it and see what happens.\n\n```system\n```\n";
+constexpr std::string_view kBlankLab =
+    "# Title\n\n```lab\n```\n\nBreak it and see what happens.\n\n```system\n```\n";
 
-std::string system_block(const Draft& draft) {
-  std::string text = guide::write_system(draft.system);
-  if (draft.spots.empty() || draft.spots == arranged(draft.system)) return text;
+std::string system_block_text(const Draft& draft) {
+  std::string text = guide::format_system_toml(draft.system);
+  if (draft.spots.empty() || draft.spots == auto_layout(draft.system)) return text;
   text += "\n";
   for (std::size_t i = 0; i < draft.spots.size(); ++i)
-    text += std::string(kBoxComment) + one_line(draft.system.groups[i].name) + " at " +
-            std::to_string(std::lround(draft.spots[i].x)) + " " + std::to_string(std::lround(draft.spots[i].y)) + "\n";
+    text += std::string(kBoxComment) + to_single_line(draft.system.groups[i].name) + " at " +
+            std::to_string(std::lround(draft.spots[i].x)) + " " +
+            std::to_string(std::lround(draft.spots[i].y)) + "\n";
   return text;
 }
 
 // The lines of the source's lab block that still hold, and those that the draft decides.
-std::string lab_block(const Draft& draft, const std::vector<std::string>& old, bool steps) {
+std::string lab_block_text(const Draft& draft, const std::vector<std::string>& old, bool steps) {
   std::string kept, nodes;
   bool summary = false;
   for (const std::string& line : old) {
-    const std::string key = one_line(line.substr(0, line.find('=')));
+    const std::string key = to_single_line(line.substr(0, line.find('=')));
     if (key == "family" || key == "number" || key == "seed") continue;
     if (key == "summary" && line.find(kOwnSummary) != std::string::npos) continue;
-    kept += line + "\n", summary = summary || key == "summary";
+    kept += line + "\n";
+    summary = summary || key == "summary";
   }
-  if (!steps) kept.clear(), summary = false;
+  if (!steps) {
+    kept.clear();
+    summary = false;
+  }
   for (const auto& group : draft.system.groups)
     nodes += (nodes.empty() ? "" : ", ") + std::to_string(group.count) + " " + group.name;
-  if (!summary) kept += "summary = " + guide::toml_quoted(std::string(kOwnSummary) + nodes + ".") + "\n";
+  if (!summary)
+    kept += "summary = " + guide::toml_quoted(std::string(kOwnSummary) + nodes + ".") + "\n";
   std::uint64_t seed = 1;
   core::parse(draft.seed, seed);
-  return "family = " + guide::toml_quoted(kOwnFamily) + "\n" + kept + "seed = " + std::to_string(seed) + "\n";
+  return "family = " + guide::toml_quoted(kOwnFamily) + "\n" + kept +
+         "seed = " + std::to_string(seed) + "\n";
 }
 
-// The source with the draft's title, lab block and system block. Without `steps`, it ends before the first step or challenge.
-std::string rewritten(const Draft& draft, bool steps) {
+// The source with the draft's title, lab block and system block. Without `steps`, it ends before
+// the first step or challenge.
+std::string rewrite_lab_text(const Draft& draft, bool steps) {
   std::string_view source = draft.source.empty() ? kBlankLab : draft.source;
   if (source.starts_with("\xef\xbb\xbf")) source.remove_prefix(3);
   std::string body;
@@ -83,59 +93,68 @@ std::string rewritten(const Draft& draft, bool steps) {
     if (!title && info != "lab" && info != "system") continue;
     body += source.substr(copy_from, block.offset - copy_from);
     copy_from = block.offset + block.source.size();
-    if (info == "system") body += "```system\n" + system_block(draft) + "```\n";
+    if (info == "system") body += "```system\n" + system_block_text(draft) + "```\n";
     if (info == "lab")
-      for (const guide::Span& line : block.spans) lab_lines.push_back(line.text.substr(0, line.text.size() - 1));
+      for (const guide::Span& line : block.spans)
+        lab_lines.push_back(line.text.substr(0, line.text.size() - 1));
   }
   body += source.substr(copy_from);
   if (!body.ends_with('\n')) body += '\n';
   body.erase(0, body.find_first_not_of("\r\n"));
-  return "# " + one_line(draft.title) + "\n\n```lab\n" + lab_block(draft, lab_lines, steps) + "```\n\n" + body;
+  return "# " + to_single_line(draft.title) + "\n\n```lab\n" +
+         lab_block_text(draft, lab_lines, steps) + "```\n\n" + body;
 }
 
-bool is_lab(const std::string& text) {
+bool parses_as_lab(const std::string& text) {
   try {
-    guide::read_lab("canvas", text, catalog::all_kinds());
+    guide::read_lab("canvas", text, catalog::kind_resolver());
     return true;
-  } catch (const guide::BadLab&) { return false; }
+  } catch (const guide::BadLab&) {
+    return false;
+  }
 }
 
 }  // namespace
 
-Draft draft_of(std::string title, std::uint64_t seed, world::System system) {
+Draft make_draft(std::string title, std::uint64_t seed, world::System system) {
   Draft draft{std::move(title), std::to_string(seed), std::move(system), {}};
-  draft.spots = arranged(draft.system);
+  draft.spots = auto_layout(draft.system);
   return draft;
 }
 
-Draft draft_of(const guide::Lab& lab, std::string title, std::uint64_t seed, world::System system) {
+Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
+                 world::System system) {
   constexpr int kFarthest = 100'000;
-  Draft draft = draft_of(std::move(title), seed, std::move(system));
+  Draft draft = make_draft(std::move(title), seed, std::move(system));
   draft.source = lab.text;
   std::istringstream in(lab.text);
   for (std::string line; std::getline(in, line);) {
     if (!line.starts_with(kBoxComment)) continue;
-    std::istringstream words(line.substr(kBoxComment.size()));
+    std::istringstream format_operation(line.substr(kBoxComment.size()));
     std::string name, at;
     int x = 0, y = 0;
-    if (!(words >> name >> at >> x >> y) || std::min(x, y) < -kFarthest || std::max(x, y) > kFarthest) continue;
+    if (!(format_operation >> name >> at >> x >> y) || std::min(x, y) < -kFarthest ||
+        std::max(x, y) > kFarthest)
+      continue;
     for (std::size_t i = 0; i < draft.spots.size(); ++i)
-      if (draft.system.groups[i].name == name) draft.spots[i] = {static_cast<float>(x), static_cast<float>(y)};
+      if (draft.system.groups[i].name == name)
+        draft.spots[i] = {static_cast<float>(x), static_cast<float>(y)};
   }
   return draft;
 }
 
-std::size_t add_group(Draft& draft, const world::Kind& kind, Spot spot) {
-  draft.system.groups.push_back({fresh_name(draft.system, kind.name), &kind, kind.descriptor.nodes, {}, {}});
-  draft.spots.push_back(free_spot(draft.spots, spot));
+std::size_t add_group(Draft& draft, const world::Kind& kind, BoxPosition spot) {
+  draft.system.groups.push_back(
+      {unique_group_name(draft.system, kind.name), &kind, kind.descriptor.nodes, {}, {}});
+  draft.spots.push_back(free_position(draft.spots, spot));
   return draft.spots.size() - 1;
 }
 
 std::size_t copy_group(Draft& draft, std::size_t which) {
   world::Group copy = draft.system.groups[which];
-  copy.name = fresh_name(draft.system, copy.name);
+  copy.name = unique_group_name(draft.system, copy.name);
   draft.system.groups.push_back(std::move(copy));
-  draft.spots.push_back(free_spot(draft.spots, draft.spots[which]));
+  draft.spots.push_back(free_position(draft.spots, draft.spots[which]));
   return draft.spots.size() - 1;
 }
 
@@ -158,14 +177,15 @@ bool is_connected(const world::System& system, std::size_t from, std::size_t to)
 }
 
 void connect(Draft& draft, std::size_t from, std::size_t to) {
-  if (!is_connected(draft.system, from, to)) draft.system.groups[from].to.push_back(draft.system.groups[to].name);
+  if (!is_connected(draft.system, from, to))
+    draft.system.groups[from].to.push_back(draft.system.groups[to].name);
 }
 
 void disconnect(Draft& draft, std::size_t from, std::size_t to) {
   std::erase(draft.system.groups[from].to, std::string(draft.system.groups[to].name));
 }
 
-std::vector<std::size_t> called_by(const world::System& system, std::size_t from) {
+std::vector<std::size_t> callees_of(const world::System& system, std::size_t from) {
   std::vector<std::size_t> called;
   for (const auto& name : system.groups[from].to)
     for (std::size_t i = 0; i < system.groups.size(); ++i)
@@ -173,17 +193,20 @@ std::vector<std::size_t> called_by(const world::System& system, std::size_t from
   return called;
 }
 
-const std::string* find_value(const world::SettingValues& values, const std::string& name) {
+const std::string* find_setting_override(const world::SettingValues& values,
+                                         const std::string& name) {
   for (const auto& [known, value] : values)
     if (known == name) return &value;
   return nullptr;
 }
 
-void set_value(world::SettingValues& values, const core::SettingInfo& info, const std::string& value) {
-  std::erase_if(values, [&](const auto& one) { return one.first == info.name; });
+void set_setting_override(world::SettingValues& values, const core::SettingInfo& info,
+                          const std::string& value) {
+  std::erase_if(values, [&](const auto& entry) { return entry.first == info.name; });
   bool on = false;
-  const bool same = value == info.initial ||
-                    (info.type == core::SettingInfo::Type::toggle && core::parse(value, on) && core::text(on) == info.initial);
+  const bool same =
+      value == info.initial || (info.type == core::SettingInfo::Type::toggle &&
+                                core::parse(value, on) && core::text(on) == info.initial);
   if (!same) values.emplace_back(info.name, value);
 }
 
@@ -197,26 +220,32 @@ std::string file_stem_of(const std::string& title) {
   return stem.empty() ? "experiment" : stem;
 }
 
-std::string lab_text(const Draft& draft) { return rewritten(draft, !drops_steps(draft)); }
-
-bool drops_steps(const Draft& draft) {
-  return !draft.source.empty() && !is_lab(rewritten(draft, true)) && is_lab(rewritten(draft, false));
+std::string lab_text(const Draft& draft) {
+  return rewrite_lab_text(draft, !would_drop_lab_steps(draft));
 }
 
-std::string contents_of(const Draft& draft) {
-  return one_line(draft.title) + "\n" + draft.seed + "\n" + guide::write_system(draft.system) + draft.source;
+bool would_drop_lab_steps(const Draft& draft) {
+  return !draft.source.empty() && !parses_as_lab(rewrite_lab_text(draft, true)) &&
+         parses_as_lab(rewrite_lab_text(draft, false));
 }
 
-std::string trouble_with(const Draft& draft) {
-  const std::string title = one_line(draft.title);
+std::string content_fingerprint(const Draft& draft) {
+  return to_single_line(draft.title) + "\n" + draft.seed + "\n" +
+         guide::format_system_toml(draft.system) + draft.source;
+}
+
+std::string validation_error(const Draft& draft) {
+  const std::string title = to_single_line(draft.title);
   std::uint64_t seed = 0;
-  if (draft.system.groups.empty()) return "Drag a mechanism onto the canvas, or start from a template.";
+  if (draft.system.groups.empty())
+    return "Drag a mechanism onto the canvas, or start from a template.";
   if (title.empty()) return "The system needs a title.";
   if (title.size() > 80) return "A title can have at most 80 characters.";
-  if (!core::parse(draft.seed, seed) || seed > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))
+  if (!core::parse(draft.seed, seed) ||
+      seed > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))
     return "The seed must be an integer, such as 42.";
   try {
-    guide::read_lab("canvas", lab_text(draft), catalog::all_kinds());
+    guide::read_lab("canvas", lab_text(draft), catalog::kind_resolver());
     return "";
   } catch (const guide::BadLab& bad) {
     // The line number refers to a file that the user has never seen.
@@ -228,16 +257,22 @@ std::string trouble_with(const Draft& draft) {
 
 namespace {
 
-bool same(const Draft& a, const Draft& b) { return a.spots == b.spots && contents_of(a) == contents_of(b); }
+bool drafts_equal(const Draft& a, const Draft& b) {
+  return a.spots == b.spots && content_fingerprint(a) == content_fingerprint(b);
+}
 
 }  // namespace
 
-void Edits::rest(const Draft& draft) {
-  if (std::exchange(begun_, true) && !same(draft, now_)) past_.push_back(now_), undone_.clear();
-  now_ = draft;
+void UndoHistory::checkpoint(const Draft& draft) {
+  if (std::exchange(begun_, true) && !drafts_equal(draft, current_)) {
+    past_.push_back(current_);
+    undone_.clear();
+  }
+  current_ = draft;
 }
 
-bool Edits::go(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft) {
+bool UndoHistory::move_between_stacks(std::vector<Draft>& from, std::vector<Draft>& to,
+                                      Draft& draft) {
   if (from.empty()) return false;
   to.push_back(std::move(draft));
   draft = std::move(from.back());
@@ -246,17 +281,17 @@ bool Edits::go(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft) {
   return true;
 }
 
-bool Edits::undo(Draft& draft) {
-  rest(draft);
-  const bool done = go(past_, undone_, draft);
-  now_ = draft;
+bool UndoHistory::undo(Draft& draft) {
+  checkpoint(draft);
+  const bool done = move_between_stacks(past_, undone_, draft);
+  current_ = draft;
   return done;
 }
 
-bool Edits::redo(Draft& draft) {
-  rest(draft);
-  const bool done = go(undone_, past_, draft);
-  now_ = draft;
+bool UndoHistory::redo(Draft& draft) {
+  checkpoint(draft);
+  const bool done = move_between_stacks(undone_, past_, draft);
+  current_ = draft;
   return done;
 }
 

@@ -1,4 +1,5 @@
-// A custom system being edited: its groups, their box positions, the resulting lab file, and whether it can run. No drawing here.
+// A custom system being edited: its groups, their box positions, the resulting lab file, and
+// whether it can run. No drawing here.
 #pragma once
 #include <string>
 #include <vector>
@@ -11,14 +12,14 @@ inline constexpr std::string_view kOwnFamily = "my systems";
 inline constexpr std::size_t kNoGroup = static_cast<std::size_t>(-1);
 
 // The top left corner of a box on the sheet, at scale 1.
-struct Spot {
+struct BoxPosition {
   float x = 0, y = 0;
-  friend bool operator==(const Spot&, const Spot&) = default;
+  friend bool operator==(const BoxPosition&, const BoxPosition&) = default;
 };
-inline constexpr Spot kBoxSize{176, 78};
+inline constexpr BoxPosition kBoxSize{176, 78};
 
 // The lab file that a draft was last saved as.
-struct Saved {
+struct SavedLab {
   std::string path, text, title;  // No path: it was never saved.
 };
 
@@ -26,22 +27,24 @@ struct Draft {
   std::string title = "My system";
   std::string seed = "1";  // As typed.
   world::System system;
-  std::vector<Spot> spots;  // By group.
-  std::string source{};     // The lab file that it was made from, whose text and steps are kept; empty: none.
-  std::string id{};         // Names its file among the kept drafts.
-  Saved saved{};
+  std::vector<BoxPosition> spots;  // By group.
+  // The lab file that it was made from, whose text and steps are kept; empty: none.
+  std::string source{};
+  std::string id{};  // Names its file among the kept drafts.
+  SavedLab saved{};
 };
 // Also lays out the boxes.
-Draft draft_of(std::string title, std::uint64_t seed, world::System system);
+Draft make_draft(std::string title, std::uint64_t seed, world::System system);
 // The same with the text of a lab, and with its boxes where that file says.
-Draft draft_of(const guide::Lab& lab, std::string title, std::uint64_t seed, world::System system);
+Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
+                 world::System system);
 // Lays out a system: callers on the left, near the groups they call.
-std::vector<Spot> arranged(const world::System& system);
+std::vector<BoxPosition> auto_layout(const world::System& system);
 // The wanted position or, if that is taken, a free one below it.
-Spot free_spot(const std::vector<Spot>& taken, Spot wanted);
+BoxPosition free_position(const std::vector<BoxPosition>& taken, BoxPosition wanted);
 
 // Adds a group with a unique name ("service", "service2") and returns its index.
-std::size_t add_group(Draft& draft, const world::Kind& kind, Spot spot);
+std::size_t add_group(Draft& draft, const world::Kind& kind, BoxPosition spot);
 std::size_t copy_group(Draft& draft, std::size_t which);
 void remove_group(Draft& draft, std::size_t which);
 // Also updates other groups' references to it.
@@ -50,29 +53,33 @@ bool is_connected(const world::System& system, std::size_t from, std::size_t to)
 void connect(Draft& draft, std::size_t from, std::size_t to);
 void disconnect(Draft& draft, std::size_t from, std::size_t to);
 // The groups it calls, in order.
-std::vector<std::size_t> called_by(const world::System& system, std::size_t from);
+std::vector<std::size_t> callees_of(const world::System& system, std::size_t from);
 
 // Null if the setting has its default value.
-const std::string* find_value(const world::SettingValues& values, const std::string& name);
+const std::string* find_setting_override(const world::SettingValues& values,
+                                         const std::string& name);
 // Default values are not stored, so later changes to the default apply.
-void set_value(world::SettingValues& values, const core::SettingInfo& info, const std::string& value);
+void set_setting_override(world::SettingValues& values, const core::SettingInfo& info,
+                          const std::string& value);
 
 // `my-system` for `My system`.
 std::string file_stem_of(const std::string& title);
 // The lab file's text, used both for `Run` and for saving.
 std::string lab_text(const Draft& draft);
-// The source's steps or challenges name something that the system no longer has, so lab_text() leaves them out.
-bool drops_steps(const Draft& draft);
-// Changes when anything but the place of a box does. Unlike lab_text(), cheap enough for every frame.
-std::string contents_of(const Draft& draft);
+// The source's steps or challenges name something that the system no longer has, so lab_text()
+// leaves them out.
+bool would_drop_lab_steps(const Draft& draft);
+// Changes when anything but the place of a box does. Unlike lab_text(), cheap enough for every
+// frame.
+std::string content_fingerprint(const Draft& draft);
 // Why the draft cannot run, for the user; empty if it can.
-std::string trouble_with(const Draft& draft);
+std::string validation_error(const Draft& draft);
 
 // Undo history for a draft. One continuous gesture, such as a drag or typing a word, is one change.
-class Edits {
+class UndoHistory {
  public:
   // Call when input is idle: records the current draft as an undo point.
-  void rest(const Draft& draft);
+  void checkpoint(const Draft& draft);
   // Return false if there is nothing to undo or redo.
   bool undo(Draft& draft);
   bool redo(Draft& draft);
@@ -80,10 +87,10 @@ class Edits {
   bool can_redo() const { return !undone_.empty(); }
 
  private:
-  static bool go(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft);
+  static bool move_between_stacks(std::vector<Draft>& from, std::vector<Draft>& to, Draft& draft);
 
   std::vector<Draft> past_, undone_;  // Most recent last.
-  Draft now_;                         // The draft at the last undo point.
+  Draft current_;                     // The draft at the last undo point.
   bool begun_ = false;
 };
 

@@ -10,24 +10,26 @@
 
 namespace window {
 
-class Properties {
+class PropertiesPanel {
  public:
   // Draws in the current region. `labs`: candidates to link to for a mechanism.
-  void draw(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs, ActionQueue& actions);
-  void forget() { holding_ = {}; }
+  void draw(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs,
+            ActionQueue& actions);
+  void clear_state() { holding_ = {}; }
 
  private:
-  void draw_group(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs, ActionQueue& actions);
-  void draw_name(Draft& draft, std::size_t which);
+  void draw_group(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs,
+                  ActionQueue& actions);
+  void draw_name_field(Draft& draft, std::size_t which);
   void draw_settings(world::Group& group);
   void draw_setting(world::Group& group, const core::SettingInfo& info);
-  void draw_partners(Draft& draft, Diagram& diagram);
-  void draw_line(Draft& draft, Diagram& diagram);
+  void draw_suggested_peers(Draft& draft, Diagram& diagram);
+  void draw_connection(Draft& draft, Diagram& diagram);
   void draw_system(Draft& draft);
-  void draw_links(world::System& system);
-  void draw_gateways(world::GatewayLimits& limits);
+  void draw_link_settings(world::System& system);
+  void draw_gateway_limits(world::GatewayLimits& limits);
 
-  Holding holding_;
+  ActiveEdit holding_;
   std::size_t of_ = kNoGroup;  // The group being shown.
   std::string name_;           // As typed; may not be a valid name yet.
   bool all_ = false, flaws_ = false, gateways_ = false;

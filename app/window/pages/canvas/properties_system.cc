@@ -9,84 +9,100 @@
 namespace window {
 namespace {
 
-core::SettingInfo declared(const char* name, core::SettingInfo::Type type, const char* high, const char* help) {
+core::SettingInfo make_setting_info(const char* name, core::SettingInfo::Type type,
+                                    const char* high, const char* help) {
   core::SettingInfo info;
-  info.name = name, info.type = type, info.low = "0", info.high = high, info.help = help;
+  info.name = name;
+  info.type = type;
+  info.low = "0";
+  info.high = high;
+  info.help = help;
   info.initial = type == core::SettingInfo::Type::duration ? "0ns" : "0";
   return info;
 }
 
-std::string refuse_length(const void*, std::string_view, std::string_view value) {
+std::string validate_duration(const void*, std::string_view, std::string_view value) {
   core::Duration read{};
   return core::parse(value, read) && read >= core::Duration{} && read <= std::chrono::hours(1)
              ? ""
              : "expected a duration such as 20ms";
 }
-std::string refuse_link_delay(const void*, std::string_view, std::string_view value) {
+std::string validate_link_delay(const void*, std::string_view, std::string_view value) {
   core::Duration fixed{};
   std::string distribution;
-  const std::string why = world::read_delay(value, fixed, distribution);
+  const std::string why = world::parse_link_delay(value, fixed, distribution);
   return why.empty() && fixed > std::chrono::hours(1) ? "the maximum delay is one hour" : why;
 }
-std::string refuse_amount(const void*, std::string_view, std::string_view value) {
+std::string validate_amount(const void*, std::string_view, std::string_view value) {
   std::uint64_t read = 0;
   return core::parse(value, read) ? "" : "expected a number such as 100, or 64KiB";
 }
-std::string refuse_limit(const void*, std::string_view name, std::string_view value) {
+std::string validate_gateway_limit(const void*, std::string_view name, std::string_view value) {
   world::GatewayLimits trial;
   return core::set_setting(trial, name, value);
 }
 
 }  // namespace
 
-void Properties::draw_system(Draft& draft) {
-  text("The whole system", theme().text, look().fonts.strong);
+void PropertiesPanel::draw_system(Draft& draft) {
+  text("The whole system", theme().text, ui().fonts.strong);
   paragraph("Select a box to configure it. Drag from its right edge to the box it should call.");
   gap(8);
   ImGui::Indent(px(10));
-  muted("seed");
+  muted_text("seed");
   std::uint64_t seed = 0;
-  field("seed", draft.seed, "1", 0, !core::parse(draft.seed, seed));
+  text_field("seed", draft.seed, "1", 0, !core::parse(draft.seed, seed));
   tooltip("Seeds all randomness: the same seed gives the same run.");
   gap(6);
-  draw_links(draft.system);
-  draw_gateways(draft.system.gateway);
+  draw_link_settings(draft.system);
+  draw_gateway_limits(draft.system.gateway);
   ImGui::Unindent(px(10));
 }
 
-void Properties::draw_links(world::System& system) {
+void PropertiesPanel::draw_link_settings(world::System& system) {
   using Type = core::SettingInfo::Type;
-  const auto length = [&](const char* name, const char* high, const char* help, core::Duration& time) {
+  const auto length = [&](const char* name, const char* high, const char* help,
+                          core::Duration& time) {
     const std::string value = core::text(time);
-    const auto info = declared(name, Type::duration, high, help);
-    if (const auto chosen = setting_control(info, {name, value, false, false, refuse_length, nullptr}, holding_))
+    const auto info = make_setting_info(name, Type::duration, high, help);
+    if (const auto chosen = setting_control(
+            info, {name, value, false, false, validate_duration, nullptr}, holding_))
       core::parse(*chosen, time);
   };
-  world::LinkShape& link = system.link;
-  const auto delay = declared("link delay", Type::duration, "2s",
-                              "How long every message takes. Click the value to type a distribution, such as pareto(1ms,2.5).");
+  world::LinkConfig& link = system.link;
+  const auto delay = make_setting_info("link delay", Type::duration, "2s",
+                                       "How long every message takes. Click the value to type a "
+                                       "distribution, such as pareto(1ms,2.5).");
   const std::string present = world::delay_text(link.delay, link.distribution);
-  if (const auto chosen = setting_control(delay, {"link delay", present, false, false, refuse_link_delay, nullptr}, holding_))
-    world::read_delay(*chosen, link.delay, link.distribution);
+  if (const auto chosen = setting_control(
+          delay, {"link delay", present, false, false, validate_link_delay, nullptr}, holding_))
+    world::parse_link_delay(*chosen, link.delay, link.distribution);
   length("link jitter", "2s", "Adds a random delay between 0 and this value.", link.jitter);
-  auto bandwidth = declared("link bandwidth", Type::count, "1GiB", "Bytes per second on each link; 0 means unlimited.");
+  auto bandwidth = make_setting_info("link bandwidth", Type::count, "1GiB",
+                                     "Bytes per second on each link; 0 means unlimited.");
   bandwidth.unit = "bytes";
   const std::string value = std::to_string(link.bandwidth);
-  const std::string shown = link.bandwidth == 0 ? "no limit" : shown_value(bandwidth, value) + "/s";
-  if (const auto chosen = amount_control("link bandwidth", bandwidth, {"bandwidth", value, false, false, refuse_amount, nullptr},
-                                         holding_, shown, bandwidth.help))
+  const std::string shown =
+      link.bandwidth == 0 ? "no limit" : display_value(bandwidth, value) + "/s";
+  if (const auto chosen = amount_control(
+          "link bandwidth", bandwidth, {"bandwidth", value, false, false, validate_amount, nullptr},
+          holding_, shown, bandwidth.help))
     core::parse(*chosen, link.bandwidth);
   length("disk sync", "1s", "How long a durable write takes.", system.disk.sync);
-  toggle("Real files", system.disk.files, "In loopback runs, store disks in real, synced files instead of memory.");
-  toggle("Check promises", system.judge, "Checks after every step. This slows down very large systems.");
+  toggle("Real files", system.disk.files,
+         "In loopback runs, store disks in real, synced files instead of memory.");
+  toggle("Check guarantees", system.judge,
+         "Checks after every step. This slows down very large systems.");
 }
 
-void Properties::draw_gateways(world::GatewayLimits& limits) {
-  if (!fold("limits for real clients", gateways_, "")) return;
+void PropertiesPanel::draw_gateway_limits(world::GatewayLimits& limits) {
+  if (!collapsible_header("limits for real clients", gateways_, "")) return;
   for (const auto& info : core::describe_settings<world::GatewayLimits>()) {
     const std::string value = core::get_setting(limits, info.name);
-    const ControlLook how{info.name, value, false, value != info.initial, refuse_limit, nullptr};
-    if (const auto chosen = setting_control(info, how, holding_)) core::set_setting(limits, info.name, *chosen);
+    const ControlOptions how{info.name, value, false, value != info.initial, validate_gateway_limit,
+                             nullptr};
+    if (const auto chosen = setting_control(info, how, holding_))
+      core::set_setting(limits, info.name, *chosen);
   }
 }
 

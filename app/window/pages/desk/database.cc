@@ -7,12 +7,14 @@ namespace window {
 namespace {
 
 // A name on the left and its value on the right.
-void lock_row(const std::string& name, const std::string& words, Colour colour) {
+void draw_lock_row(const std::string& name, const std::string& words, Color color) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float width = ImGui::GetContentRegionAvail().x, left = px(84);
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  draw_text(list, at, shortened(name, left - px(6), look().fonts.mono), theme().muted, look().fonts.mono);
-  draw_text(list, {at.x + left, at.y}, shortened(words, width - left, look().fonts.mono), colour, look().fonts.mono);
+  draw_text(list, at, ellipsize_to_width(name, left - px(6), ui().fonts.mono), theme().muted,
+            ui().fonts.mono);
+  draw_text(list, {at.x + left, at.y}, ellipsize_to_width(words, width - left, ui().fonts.mono),
+            color, ui().fonts.mono);
   ImGui::Dummy({width, px(22)});
   tooltip(name + ": " + words);
 }
@@ -20,29 +22,34 @@ void lock_row(const std::string& name, const std::string& words, Colour colour) 
 }  // namespace
 
 void TransactionDesk::draw_database() {
-  text("The database", theme().text, look().fonts.title);
-  muted(moment_ == 0 ? "before the first step" : "after step " + std::to_string(moment_));
+  text("The database", theme().text, ui().fonts.title);
+  muted_text(moment_ == 0 ? "before the first step" : "after step " + std::to_string(moment_));
   gap(12);
-  section("Committed data");
+  section_heading("Committed data");
   gap(4);
   if (result_.moments.empty()) {
-    for (const auto& [key, value] : script_.given) lock_row(key, value, theme().text);
+    for (const auto& [key, value] : script_.given) draw_lock_row(key, value, theme().text);
     return;
   }
-  const desk::Moment& now = result_.moments.back();
+  const desk::DatabaseSnapshot& now = result_.moments.back();
   for (const auto& key : now.keys)
-    lock_row(key.key, key.value + (key.versions > 1 ? "  (" + std::to_string(key.versions) + " versions)" : ""), theme().text);
+    draw_lock_row(
+        key.key,
+        key.value + (key.versions > 1 ? "  (" + std::to_string(key.versions) + " versions)" : ""),
+        theme().text);
   gap(14);
-  section("Locks");
+  section_heading("Locks");
   gap(4);
-  if (now.locks.empty()) muted("none");
+  if (now.locks.empty()) muted_text("none");
   for (const auto& lock : now.locks) {
-    lock_row(lock.key.empty() ? "all keys" : lock.key, strings::join(lock.held, ", "), theme().text);
-    if (!lock.waiting.empty()) lock_row("", "waiting: " + strings::join(lock.waiting, ", "), theme().warn);
+    draw_lock_row(lock.key.empty() ? "all keys" : lock.key, strings::join(lock.held, ", "),
+                  theme().text);
+    if (!lock.waiting.empty())
+      draw_lock_row("", "waiting: " + strings::join(lock.waiting, ", "), theme().warn);
   }
   gap(10);
   if (!now.locks.empty()) {
-    ImGui::PushFont(look().fonts.small);
+    ImGui::PushFont(ui().fonts.small);
     paragraph("S: shared, X: exclusive, IS and IX: intention locks.", theme().faint);
     ImGui::PopFont();
   }

@@ -1,7 +1,8 @@
-// Runs transactions by hand, side by side. Each row is a point in time, and each card is a step that can be dragged to another
-// row. Locks, waits, reads and aborts appear as they happen. The left side lists the known anomalies and the isolation levels
-// that allow them. The desk fills the workbench while open and needs no run: after each change, a simulated database re-runs the
-// steps (labs/analysis/desk).
+// Runs transactions by hand, side by side. Each row is a point in time, and each card is a step
+// that can be dragged to another row. Locks, waits, reads and aborts appear as they happen. The
+// left side lists the known anomalies and the isolation levels that allow them. The desk fills the
+// workbench while open and needs no run: after each change, a simulated database re-runs the steps
+// (labs/analysis/desk).
 #pragma once
 #include <array>
 #include <optional>
@@ -24,38 +25,38 @@ class TransactionDesk {
   bool busy() const { return open_ && (playing_ || cells_.size() < desk::anomalies().size()); }
 
   // Draws in the top bar, after the place tabs.
-  void draw_head(ActionQueue& actions);
+  void draw_header(ActionQueue& actions);
   void draw();
 
   const desk::Script& script() const { return script_; }
-  const desk::Result& result() const { return result_; }
+  const desk::ScriptResult& result() const { return result_; }
 
  private:
   // The cards' positions on the screen.
   struct Grid {
     ImVec2 at;
     float row = 0, column = 0, gutter = 0;
-    ImVec2 card(std::size_t who, std::size_t step) const;
+    ImVec2 card_position(std::size_t who, std::size_t step) const;
     ImVec2 card_size() const;
   };
 
-  void load(std::size_t anomaly);
-  void think();
+  void load_anomaly(std::size_t anomaly);
+  void rerun_if_changed();
   void find_anomalies();
-  void go_on();
-  void draw_anomalies();  // anomalies.cc
-  void draw_row(std::size_t i, const std::array<float, desk::kLevels.size()>& columns);
+  void advance_playback();
+  void draw_anomaly_table();  // anomalies.cc
+  void draw_anomaly_row(std::size_t i, const std::array<float, desk::kLevels.size()>& columns);
   void draw_script();  // desk.cc
-  void draw_moments();
+  void draw_playback_controls();
   void draw_conclusion();
-  void draw_names(const Grid& grid);  // steps.cc
+  void draw_transaction_names(const Grid& grid);  // steps.cc
   void draw_steps(const Grid& grid);
   void draw_step(const Grid& grid, std::size_t i);
-  void draw_wait(const Grid& grid, std::size_t i);
-  void draw_edited(const Grid& grid, std::size_t i);
-  void draw_fields(const Grid& grid);
-  void move(const Grid& grid, std::size_t i);
-  void remove(std::size_t i);
+  void draw_lock_wait(const Grid& grid, std::size_t i);
+  void draw_step_editor(const Grid& grid, std::size_t i);
+  void draw_step_input_fields(const Grid& grid);
+  void move_step(const Grid& grid, std::size_t i);
+  void remove_step(std::size_t i);
   void draw_database();  // database.cc
 
   bool open_ = false, playing_ = false;
@@ -66,19 +67,20 @@ class TransactionDesk {
   std::size_t moment_ = 0;              // Number of steps executed.
   double next_at_ = 0;                  // UI clock time of the next step while playing.
   // One row per anomaly computed so far; each frame adds one.
-  std::vector<std::array<desk::Cell, desk::kLevels.size()>> cells_;
+  std::vector<std::array<desk::AnomalyOutcome, desk::kLevels.size()>> cells_;
 
   // Results of the executed steps.
   std::string ran_;  // Cache key: the steps and the level.
-  desk::Result result_;
+  desk::ScriptResult result_;
   std::vector<isolation::AnomalyGraph> found_;  // Anomalies found by the checker.
-  std::string trouble_;                         // Why the steps cannot run.
+  std::string error_;                           // Why the steps cannot run.
 
   std::optional<std::size_t> edited_, dragged_;
   std::string edit_;
   bool edit_begins_ = false;
-  std::array<std::string, desk::kMostTransactions> added_;  // The text being typed for each transaction.
-  std::array<std::string, desk::kMostTransactions> refused_;
+  // The text being typed for each transaction.
+  std::array<std::string, desk::kMaxTransactions> added_;
+  std::array<std::string, desk::kMaxTransactions> refused_;
 };
 
 }  // namespace window

@@ -8,20 +8,23 @@
 namespace window {
 namespace {
 
-bool holds(const guide::Lab& lab, const std::vector<std::string>& words) {
-  const std::string all = strings::to_lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
-  return std::all_of(words.begin(), words.end(),
-                     [&](const std::string& word) { return all.find(strings::to_lower(word)) != std::string::npos; });
+bool matches_search(const guide::Lab& lab, const std::vector<std::string>& words) {
+  const std::string all =
+      strings::to_lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
+  return std::all_of(words.begin(), words.end(), [&](const std::string& word) {
+    return all.find(strings::to_lower(word)) != std::string::npos;
+  });
 }
 
 }  // namespace
 
-std::string lab_note(const guide::Lab& lab) {
+std::string duration_and_level_text(const guide::Lab& lab) {
   const std::string level(names(lab.level)[static_cast<std::size_t>(lab.level)]);
   return lab.minutes == 0 ? level : std::to_string(lab.minutes) + " min \u00b7 " + level;
 }
 
-std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs, const std::map<std::string, library::LabProgress>& progress,
+std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
+                               const std::map<std::string, library::LabProgress>& progress,
                                const std::string& search) {
   std::vector<std::string> words;
   for (std::size_t i = 0; i < search.size();) {
@@ -32,29 +35,34 @@ std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs, const std::m
   std::vector<LabCard> cards;
   std::vector<std::string> families;
   for (const auto& lab : labs)
-    if (std::find(families.begin(), families.end(), lab.family) == families.end()) families.push_back(lab.family);
+    if (std::find(families.begin(), families.end(), lab.family) == families.end())
+      families.push_back(lab.family);
   bool newcomer = true;
   for (const auto& [name, one] : progress) newcomer = newcomer && one.steps_done == 0;
   for (const auto& family : families)
     for (const auto& lab : labs) {
-      if (lab.family != family || !holds(lab, words)) continue;
+      if (lab.family != family || !matches_search(lab, words)) continue;
       LabCard& card = cards.emplace_back();
-      card.name = lab.name, card.title = lab.title, card.summary = lab.summary, card.family = family;
+      card.name = lab.name;
+      card.title = lab.title;
+      card.summary = lab.summary;
+      card.family = family;
       card.steps = lab.steps.size();
       card.own = lab.name.find('/') != std::string::npos;
       card.first = newcomer && &lab == &labs.front();  // It is the first lab of the course.
-      card.note = lab_note(lab);
-      card.emblem = emblem_of(lab.system, deeds_of(lab));
+      card.note = duration_and_level_text(lab);
+      card.emblem = make_emblem(lab.system, faults_in_lab(lab));
       const auto known = progress.find(lab.name);
       if (known == progress.end()) continue;
-      card.done = std::min(known->second.steps_done, card.steps), card.hints = known->second.hints;
+      card.done = std::min(known->second.steps_done, card.steps);
+      card.hints = known->second.hints;
       card.finished = card.steps > 0 && card.done == card.steps;
       card.begun = !card.finished && (card.done > 0 || !known->second.answers.empty());
     }
   return cards;
 }
 
-std::size_t CardGrid::moved(std::size_t from, int right, int down) const {
+std::size_t CardGrid::neighbor_index(std::size_t from, int right, int down) const {
   if (families.empty()) return 0;
   from = std::min(from, families.size() - 1);
   if (right != 0) {
@@ -63,13 +71,15 @@ std::size_t CardGrid::moved(std::size_t from, int right, int down) const {
   }
   // Each family begins a new row.
   const auto begin_of = [&](std::size_t family) {
-    return static_cast<std::size_t>(std::find(families.begin(), families.end(), family) - families.begin());
+    return static_cast<std::size_t>(std::find(families.begin(), families.end(), family) -
+                                    families.begin());
   };
   const auto size_of = [&](std::size_t family) {
     return static_cast<std::size_t>(std::count(families.begin(), families.end(), family));
   };
   const std::size_t family = families[from], begin = begin_of(family), size = size_of(family);
-  const std::size_t row = (from - begin) / columns, column = (from - begin) % columns, rows = (size + columns - 1) / columns;
+  const std::size_t row = (from - begin) / columns, column = (from - begin) % columns,
+                    rows = (size + columns - 1) / columns;
   if (down > 0) {
     if (row + 1 < rows) return begin + std::min((row + 1) * columns + column, size - 1);
     if (begin + size == families.size()) return from;
@@ -78,7 +88,8 @@ std::size_t CardGrid::moved(std::size_t from, int right, int down) const {
   }
   if (row > 0) return from - columns;
   if (begin == 0) return from;
-  const std::size_t above = families[begin - 1], above_size = size_of(above), last_row = (above_size - 1) / columns;
+  const std::size_t above = families[begin - 1], above_size = size_of(above),
+                    last_row = (above_size - 1) / columns;
   return begin_of(above) + std::min(last_row * columns + column, above_size - 1);
 }
 

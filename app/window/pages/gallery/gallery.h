@@ -9,7 +9,7 @@
 #include "app/library/progress.h"
 #include "app/window/pages/gallery/emblem.h"
 #include "app/window/shell/view.h"
-#include "app/window/widgets/look.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
@@ -23,46 +23,53 @@ struct LabCard {
   bool first = false;  // Suggested to newcomers who have not started any lab.
   std::vector<EmblemShape> emblem;
 };
-std::string lab_note(const guide::Lab& lab);
+std::string duration_and_level_text(const guide::Lab& lab);
 // The labs that match every search word, grouped by family.
-std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs, const std::map<std::string, library::LabProgress>& progress,
+std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
+                               const std::map<std::string, library::LabProgress>& progress,
                                const std::string& search);
 // Each card's row in its family's grid. Moving up or down keeps the column if possible.
 struct CardGrid {
   std::size_t columns = 1;
   std::vector<std::size_t> families;  // The family of each card.
-  std::size_t moved(std::size_t from, int right, int down) const;
+  std::size_t neighbor_index(std::size_t from, int right, int down) const;
 };
 
 // Notices about the previous session, shown above the labs.
-struct Offers {
-  const library::LastLook* last = nullptr;  // The run to continue; null if none, or if a run is already open.
-  std::string report;                       // A crash report; empty if none or dismissed.
+struct StartupNotices {
+  // The run to continue; null if none, or if a run is already open.
+  const library::LastView* last = nullptr;
+  std::string report;  // A crash report; empty if none or dismissed.
 };
 
 // How far the build is of what a lab needs.
-struct LabBuild {
+struct LabBuildStatus {
   std::string text;  // `Building, 40 %`
   double part = 0;
   bool failed = false;
 };
 
 struct Gallery {
-  std::map<std::string, LabBuild> builds;  // For each lab that is not ready.
+  std::map<std::string, LabBuildStatus> builds;  // For each lab that is not ready.
 
-  void draw(const std::vector<guide::Lab>& labs, const std::map<std::string, library::LabProgress>& progress,
-            const std::vector<library::RunEntry>& runs, ActionQueue& actions, const Offers& offers = {});
+  void draw(const std::vector<guide::Lab>& labs,
+            const std::map<std::string, library::LabProgress>& progress,
+            const std::vector<library::RunEntry>& runs, ActionQueue& actions,
+            const StartupNotices& offers = {});
 
  private:
-  void draw_head(ActionQueue& actions);
-  void draw_review(const std::vector<guide::Lab>& labs, const std::map<std::string, library::LabProgress>& progress,
-                   ActionQueue& actions);
-  void draw_deleted(ActionQueue& actions);
-  void remove(const LabCard& card, ActionQueue& actions);
+  void draw_header(ActionQueue& actions);
+  void draw_review_question(const std::vector<guide::Lab>& labs,
+                            const std::map<std::string, library::LabProgress>& progress,
+                            ActionQueue& actions);
+  void draw_undo_delete(ActionQueue& actions);
+  void delete_lab(const LabCard& card, ActionQueue& actions);
   void draw_labs(const std::vector<LabCard>& cards, ActionQueue& actions);
-  void draw_card(const LabCard& card, std::size_t index, ImVec2 at, ImVec2 size, ActionQueue& actions);
-  void draw_runs(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
-  void move(const std::vector<LabCard>& cards, const CardGrid& grid, ActionQueue& actions);
+  void draw_card(const LabCard& card, std::size_t index, ImVec2 at, ImVec2 size,
+                 ActionQueue& actions);
+  void draw_recent_runs(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
+  void handle_arrow_keys(const std::vector<LabCard>& cards, const CardGrid& grid,
+                         ActionQueue& actions);
 
   std::string search_;
   std::size_t view_ = 0;  // Cards, or the map.

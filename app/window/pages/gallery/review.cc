@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "app/window/pages/gallery/gallery.h"
-#include "app/window/panels/guide/page.h"
+#include "app/window/panels/guide/guide_page.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
@@ -11,7 +11,7 @@ namespace window {
 namespace {
 
 // A question comes back after work on other labs, so its choices are in a new order each time.
-std::uint64_t review_seed(const std::map<std::string, library::LabProgress>& progress) {
+std::uint64_t choice_shuffle_seed(const std::map<std::string, library::LabProgress>& progress) {
   std::int64_t last = 0;
   for (const auto& [name, one] : progress) last = std::max(last, one.when);
   return static_cast<std::uint64_t>(last);
@@ -19,48 +19,65 @@ std::uint64_t review_seed(const std::map<std::string, library::LabProgress>& pro
 
 }  // namespace
 
-void Gallery::draw_review(const std::vector<guide::Lab>& labs, const std::map<std::string, library::LabProgress>& progress,
-                          ActionQueue& actions) {
+void Gallery::draw_review_question(const std::vector<guide::Lab>& labs,
+                                   const std::map<std::string, library::LabProgress>& progress,
+                                   ActionQueue& actions) {
   if (put_away_) return;
   if (!answered_) {  // Once answered, it stays until the user has read the explanation.
     const auto due = library::reviews_due(labs, progress);
     if (due.empty()) return void(review_.reset());
-    if (!review_ || review_->lab != due.front().lab || review_->question != due.front().question)
-      review_ = due.front(), picked_.reset();
+    if (!review_ || review_->lab != due.front().lab || review_->question != due.front().question) {
+      review_ = due.front();
+      picked_.reset();
+    }
   }
   if (!review_ || review_->lab >= labs.size()) return;
   const guide::Lab& lab = labs[review_->lab];
   const auto [step, index] = review_->question;
   if (step >= lab.steps.size() || index >= lab.steps[step].asks.size()) return;
-  const guide::Ask& ask = lab.steps[step].asks[index];
+  const guide::Question& ask = lab.steps[step].asks[index];
   {
     const Card card({.edge = theme().accent});
-    text("From \u201c" + lab.title + "\u201d", theme().muted, look().fonts.small);
-    if (!answered_) markdown(lab.steps[step].prose);
-    strong_with_terms(ask.question);
+    text("From \u201c" + lab.title + "\u201d", theme().muted, ui().fonts.small);
+    if (!answered_) draw_markdown(lab.steps[step].prose);
+    draw_bold_with_terms(ask.question);
     gap(2);
     if (!answered_) {
-      for (const std::size_t i : shuffled(ask.choices.size(), review_seed(progress) + step * 10 + index))
+      for (const std::size_t i :
+           shuffled_indices(ask.choices.size(), choice_shuffle_seed(progress) + step * 10 + index))
         if (radio(ask.choices[i].text, picked_ == i)) picked_ = i;
       gap(4);
       const bool chosen = picked_ && *picked_ < ask.choices.size();
-      if (button("Check", {.primary = true, .enabled = chosen}, chosen ? "" : "Choose an answer first.") && chosen) {
+      if (button("Check", {.primary = true, .enabled = chosen},
+                 chosen ? "" : "Choose an answer first.") &&
+          chosen) {
         answered_ = true;
-        actions.want(Reviewed{lab.name, step, index, ask.choices[*picked_].right});
+        actions.enqueue(RecordReview{lab.name, step, index, ask.choices[*picked_].right});
       }
       ImGui::SameLine(0, px(12));
-      if (quiet_button("Not now", "Asks again the next time you open Faultline")) put_away_ = true;
+      if (flat_button("Not now", "Asks again the next time you open Faultline")) put_away_ = true;
     } else {
       const guide::Choice& mine = ask.choices[*picked_];
-      text(mine.right ? "Right" : "Not quite", mine.right ? theme().good : theme().warn, look().fonts.strong);
-      if (!mine.right) paragraph(mine.text, theme().text, look().fonts.strong), markdown(mine.explanation), gap(4);
-      const auto right = std::find_if(ask.choices.begin(), ask.choices.end(), [](const auto& one) { return one.right; });
-      paragraph(right->text, theme().text, look().fonts.strong);
-      markdown(right->explanation);
+      text(mine.right ? "Right" : "Not quite", mine.right ? theme().good : theme().warn,
+           ui().fonts.strong);
+      if (!mine.right) {
+        paragraph(mine.text, theme().text, ui().fonts.strong);
+        draw_markdown(mine.explanation);
+        gap(4);
+      }
+      const auto right = std::find_if(ask.choices.begin(), ask.choices.end(),
+                                      [](const auto& choice) { return choice.right; });
+      paragraph(right->text, theme().text, ui().fonts.strong);
+      draw_markdown(right->explanation);
       gap(4);
-      if (button("Done")) answered_ = false, review_.reset(), put_away_ = true;
+      if (button("Done")) {
+        answered_ = false;
+        review_.reset();
+        put_away_ = true;
+      }
       ImGui::SameLine(0, px(12));
-      if (quiet_button("Open the lab", lab.title)) actions.want(OpenLab{lab.name, {}, false, {}, step});
+      if (flat_button("Open the lab", lab.title))
+        actions.enqueue(OpenLab{lab.name, {}, false, {}, step});
     }
   }
   gap(16);

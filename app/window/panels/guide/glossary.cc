@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "app/window/panels/guide/example.h"
-#include "app/window/platform/input.h"
+#include "app/window/panels/guide/live_example.h"
+#include "app/window/platform/input_queue.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
@@ -22,7 +22,10 @@ void GlossaryDialog::open(const std::string& term) {
   show(term);
 }
 
-void GlossaryDialog::close() { open_ = false, example_.reset(); }
+void GlossaryDialog::close() {
+  open_ = false;
+  example_.reset();
+}
 
 bool GlossaryDialog::busy() const { return example_ && example_->busy(); }
 
@@ -31,9 +34,11 @@ void GlossaryDialog::show(const std::string& name) {
   example_.reset();
   const guide::Term* const term = guide::find_term(catalog::glossary(), term_);
   if (term == nullptr || term->lab.empty()) return;
-  if (!catalog::missing_families(catalog::load_outline(term->lab).kinds).empty()) return;  // No example until it is built.
+  // No example until it is built.
+  if (!catalog::missing_families(catalog::load_outline(term->lab).kinds).empty()) return;
   const guide::Lab lab = catalog::load_lab(term->lab);
-  if (fits_example(lab)) example_ = std::make_unique<LiveExample>(lab, step_about(lab, *term), closer_);
+  if (usable_as_example(lab))
+    example_ = std::make_unique<LiveExample>(lab, best_step_for_term(lab, *term), closer_);
 }
 
 void GlossaryDialog::draw(double seconds, const std::string& predicting, ActionQueue& actions) {
@@ -41,29 +46,40 @@ void GlossaryDialog::draw(double seconds, const std::string& predicting, ActionQ
   const guide::Term* const term = guide::find_term(catalog::glossary(), term_);
   const bool waits = term != nullptr && !predicting.empty() && term->lab == predicting;
   if (waits) example_.reset();
-  const Dialog dialog("glossary", {.width = example_ ? 660.0f : 460.0f, .at = example_ ? 0.1f : 0.22f});
+  const Dialog dialog("glossary",
+                      {.width = example_ ? 660.0f : 460.0f, .at = example_ ? 0.1f : 0.22f});
   if (term == nullptr) {
-    text("Glossary", theme().text, look().fonts.title);
+    text("Glossary", theme().text, ui().fonts.title);
     gap(8);
-    field("search terms", search_, "Find a term", ImGui::GetContentRegionAvail().x);
+    text_field("search terms", search_, "Find a term", ImGui::GetContentRegionAvail().x);
     gap(8);
     draw_list();
   } else {
-    text(term->name, theme().text, look().fonts.title);
+    text(term->name, theme().text, ui().fonts.title);
     gap(6);
-    markdown(term->text, theme().text);
-    if (example_) gap(6), example_->draw(seconds);
-    if (waits) gap(6), paragraph("The example comes from this lab. It is shown after your prediction.");
+    draw_markdown(term->text, theme().text);
+    if (example_) {
+      gap(6);
+      example_->draw(seconds);
+    }
+    if (waits) {
+      gap(6);
+      paragraph("The example comes from this lab. It is shown after your prediction.");
+    }
     gap(12);
     if (!term->lab.empty() && !waits) {
-      if (button("Open the lab", {}, catalog::title_of(term->lab))) actions.want(OpenLab{term->lab, {}, false, {}}), close();
+      if (button("Open the lab", {}, catalog::lab_title(term->lab))) {
+        actions.enqueue(OpenLab{term->lab, {}, false, {}});
+        close();
+      }
       ImGui::SameLine(0, px(8));
     }
     if (button("All terms")) show("");
     ImGui::SameLine(0, px(8));
     if (button("Close", {}, "Esc")) close();
   }
-  const bool elsewhere = ImGui::IsMouseClicked(0) && !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows);
+  const bool elsewhere =
+      ImGui::IsMouseClicked(0) && !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows);
   if (key_pressed(kEscape, false) || (elsewhere && !ImGui::IsWindowAppearing())) close();
 }
 
@@ -71,15 +87,17 @@ void GlossaryDialog::draw_list() {
   ImGui::BeginChild("terms", {0, px(360)});
   bool any = false;
   for (const auto& term : catalog::glossary()) {
-    const bool fits = std::any_of(term.forms.begin(), term.forms.end(), [&](const std::string& form) {
-      return std::search(form.begin(), form.end(), search_.begin(), search_.end(),
-                         [](char a, char b) { return a == strings::to_lower(b); }) != form.end();
-    });
+    const bool fits =
+        std::any_of(term.forms.begin(), term.forms.end(), [&](const std::string& form) {
+          return std::search(form.begin(), form.end(), search_.begin(), search_.end(),
+                             [](char a, char b) { return a == strings::to_lower(b); }) !=
+                 form.end();
+        });
     if (!fits) continue;
     any = true;
-    if (quiet_button(term.name, term.text)) show(term.name);
+    if (flat_button(term.name, term.text)) show(term.name);
   }
-  if (!any) muted("No term matches.");
+  if (!any) muted_text("No term matches.");
   ImGui::EndChild();
 }
 

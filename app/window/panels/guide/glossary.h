@@ -17,7 +17,8 @@ class GlossaryDialog {
   void open(const std::string& term = "");  // Empty: start with the list.
   bool is_open() const { return open_; }
   bool busy() const;  // An example is playing.
-  // `seconds`: since the previous frame. `predicting`: the lab whose prediction is open, if any; an example from it waits.
+  // `seconds`: since the previous frame. `predicting`: the lab whose prediction is open, if any; an
+  // example from it waits.
   void draw(double seconds, const std::string& predicting, ActionQueue& actions);
 
  private:

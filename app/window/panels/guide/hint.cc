@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/output/charts/cases.h"
+#include "labs/output/charts/overloaded.h"
 #include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
-constexpr std::size_t kMostPlaces = 3;  // A hint has to fit below the task.
+constexpr std::size_t kMaxPlaces = 3;  // A hint has to fit below the task.
 
 // `S1`, `the leader`, `one of the nodes`
-std::string target_words(const world::Who& who) {
+std::string describe_target(const world::NodeSelector& who) {
   if (who.size() != 1 || who[0] == "all" || who[0].find("..") != std::string::npos) return "a node";
   const std::string& word = who[0];
   if (word[0] >= '0' && word[0] <= '9') return "node " + word;
@@ -20,64 +20,79 @@ std::string target_words(const world::Who& who) {
   return (word.ends_with('s') ? "one of the " : "the ") + word;
 }
 
-std::string in_node_menu(const world::Who& who, const std::string& tab) {
-  return "Right-click " + target_words(who) + " and look under *" + tab + "*.";
+std::string node_menu_hint(const world::NodeSelector& who, const std::string& tab) {
+  return "Right-click " + describe_target(who) + " and look under *" + tab + "*.";
 }
 
-std::string in_link_menu(const world::Disturb& disturb) {
+std::string link_menu_hint(const world::LinkFaultCommand& disturb) {
   std::string fault(names(disturb.fault)[static_cast<std::size_t>(disturb.fault)]);
   fault[0] = static_cast<char>(fault[0] - 'a' + 'A');
-  const std::string from = target_words(disturb.where.from), to = target_words(disturb.where.to);
+  const std::string from = describe_target(disturb.where.from),
+                    to = describe_target(disturb.where.to);
   const std::string link = from == "a node" ? (to == "a node" ? "a link" : "a link to " + to)
                            : to == "a node" ? "a link of " + from
                                             : "the link between " + from + " and " + to;
   return "Right-click " + link + " and look for *" + fault + "*.";
 }
 
-std::string in_settings(const world::Set& set) {
-  if (set.name.find("flaw.") != std::string::npos) return "Scroll down in this panel and open *known bugs to switch on*.";
-  const std::string where =
-      "croll down in this panel to *Settings* and look for `" + set.name.substr(set.name.rfind('.') + 1) + "`.";
+std::string settings_hint(const world::SetCommand& set) {
+  if (set.name.find("flaw.") != std::string::npos)
+    return "Scroll down in this panel and open *known bugs to switch on*.";
+  const std::string where = "croll down in this panel to *Settings* and look for `" +
+                            set.name.substr(set.name.rfind('.') + 1) + "`.";
   const bool one_node = set.who.size() == 1 && set.who[0][0] >= 'A' && set.who[0][0] <= 'Z';
-  return one_node ? "Click " + target_words(set.who) + ", then s" + where : "S" + where;
+  return one_node ? "Click " + describe_target(set.who) + ", then s" + where : "S" + where;
 }
 
-std::string place_of(const world::Command& command) {
+std::string command_hint(const world::Command& command) {
   using std::string;
   return std::visit(
-      charts::Cases{[](const world::Partition&) -> string { return "Drag a line across the links that you want to cut."; },
-                    [](const world::Heal&) -> string { return "Click *Heal* on a cut."; },
-                    [](const world::Disturb& c) { return in_link_menu(c); },
-                    [](const world::Lifecycle& c) { return in_node_menu(c.who, "Life"); },
-                    [](const world::Slow& c) { return in_node_menu(c.who, "Life"); },
-                    [](const world::Clock& c) { return in_node_menu(c.who, "Clock"); },
-                    [](const world::DiskCommand& c) { return in_node_menu(c.who, "Disk"); },
-                    [](const world::LieCommand& c) { return in_node_menu(c.who, "Lies"); },
-                    [](const world::NodeCommand& c) { return in_node_menu(c.who, "Ask"); },
-                    [](const world::Set& c) { return in_settings(c); },
-                    [](const world::Composite& c) -> string {
-                      if (c.pattern == world::Pattern::flap) return in_node_menu(c.groups.front(), "Life");
-                      return "Right-click an empty part of the stage to see the faults of the whole cluster.";
-                    },
-                    [](const world::Load&) -> string { return "Right-click an empty part of the stage and look for *Load*."; },
-                    [](const world::Stop&) -> string { return "Right-click an empty part of the stage and look for *Stop*."; },
-                    [](const world::Mark&) -> string { return "Right-click an empty part of the stage and look for *Mark*."; },
-                    [](const auto&) -> string { return "Press Ctrl+K to type a command."; }},
+      charts::Overloaded{
+          [](const world::Partition&) -> string {
+            return "Drag a line across the links that you want to cut.";
+          },
+          [](const world::Heal&) -> string { return "Click *Heal* on a cut."; },
+          [](const world::LinkFaultCommand& c) { return link_menu_hint(c); },
+          [](const world::LifecycleCommand& c) { return node_menu_hint(c.who, "Life"); },
+          [](const world::SlowCommand& c) { return node_menu_hint(c.who, "Life"); },
+          [](const world::ClockCommand& c) { return node_menu_hint(c.who, "Clock"); },
+          [](const world::DiskCommand& c) { return node_menu_hint(c.who, "Disk"); },
+          [](const world::LieCommand& c) { return node_menu_hint(c.who, "Lies"); },
+          [](const world::NodeCommand& c) { return node_menu_hint(c.who, "Send a command"); },
+          [](const world::SetCommand& c) { return settings_hint(c); },
+          [](const world::CompositeFault& c) -> string {
+            if (c.pattern == world::FaultPattern::flap)
+              return node_menu_hint(c.groups.front(), "Life");
+            return "Right-click an empty part of the stage to see the faults of the whole cluster.";
+          },
+          [](const world::LoadCommand&) -> string {
+            return "Right-click an empty part of the stage and look for *Load*.";
+          },
+          [](const world::Stop&) -> string {
+            return "Right-click an empty part of the stage and look for *Stop*.";
+          },
+          [](const world::MarkCommand&) -> string {
+            return "Right-click an empty part of the stage and look for *Mark*.";
+          },
+          [](const auto&) -> string { return "Press Ctrl+K to type a command."; }},
       command);
 }
 
 }  // namespace
 
-std::string where_to_look(const guide::LabStep& step) {
+std::string default_hint(const guide::LabStep& step) {
   std::vector<std::string> places;
   bool setting_named = false;
   for (const auto& line : step.commands) {
     // Labs end with a mark to let time pass.
-    if (std::holds_alternative<world::Mark>(line.command) && !places.empty()) continue;
-    const std::string place = place_of(line.command);
+    if (std::holds_alternative<world::MarkCommand>(line.command) && !places.empty()) continue;
+    const std::string place = command_hint(line.command);
     // The other settings are next to the first one.
-    if (place.find("*Settings*") != std::string::npos && std::exchange(setting_named, true)) continue;
-    if (places.size() < kMostPlaces && std::find(places.begin(), places.end(), place) == places.end()) places.push_back(place);
+    if (place.find("*Settings*") != std::string::npos && std::exchange(setting_named, true))
+      continue;
+    if (places.size() < kMaxPlaces &&
+        std::find(places.begin(), places.end(), place) == places.end())
+      places.push_back(place);
   }
   return strings::join(places, " ");
 }

@@ -1,4 +1,5 @@
-// The first stage of help for a step whose lab gives no hint: where in the window its commands are found, but not their values.
+// The first stage of help for a step whose lab gives no hint: where in the window its commands are
+// found, but not their values.
 #pragma once
 #include <string>
 
@@ -7,6 +8,6 @@
 namespace window {
 
 // Markdown. Empty if the step has no commands.
-std::string where_to_look(const guide::LabStep& step);
+std::string default_hint(const guide::LabStep& step);
 
 }  // namespace window

@@ -1,5 +1,5 @@
-// A step's task at the bottom of the lab panel: a question, an action or something to watch, plus the buttons. It stays visible
-// however long the text is, and never shifts under the mouse.
+// A step's task at the bottom of the lab panel: a question, an action or something to watch, plus
+// the buttons. It stays visible however long the text is, and never shifts under the mouse.
 #include <algorithm>
 #include <cmath>
 
@@ -12,88 +12,104 @@
 namespace window {
 namespace {
 
-constexpr float kMostOfPanel = 0.62f;  // The rest is for the text.
+constexpr float kMaxOfPanel = 0.62f;  // The rest is for the text.
 constexpr float kRoomForInstructions = 280;
 
 // One at a time, because the next question may reveal the previous answer.
 const GuidePage::Question* next_question(const GuidePage& page) {
-  const auto next =
-      std::find_if(page.questions.begin(), page.questions.end(), [](const auto& q) { return !q.answered && !q.skipped; });
+  const auto next = std::find_if(page.questions.begin(), page.questions.end(),
+                                 [](const auto& q) { return !q.answered && !q.skipped; });
   return page.veiled && next != page.questions.end() ? &*next : nullptr;
 }
 
 void same_line_if_it_fits(std::string_view link) {
-  const float end = ImGui::GetItemRectMax().x + px(12) + text_size(link, look().fonts.small).x;
-  if (end < ImGui::GetWindowPos().x + ImGui::GetWindowContentRegionMax().x) ImGui::SameLine(0, px(10));
+  const float end = ImGui::GetItemRectMax().x + px(12) + text_size(link, ui().fonts.small).x;
+  if (end < ImGui::GetWindowPos().x + ImGui::GetWindowContentRegionMax().x)
+    ImGui::SameLine(0, px(10));
 }
 
 // A quiet button on the line of the previous button.
-bool link_beside(std::string_view words, std::string_view tip) {
-  const float lower = (ImGui::GetItemRectSize().y - look().fonts.small->FontSize - px(6)) / 2;
+bool inline_link(std::string_view words, std::string_view tip) {
+  const float lower = (ImGui::GetItemRectSize().y - ui().fonts.small->FontSize - px(6)) / 2;
   ImGui::SameLine(0, px(12));
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() + std::floor(lower));
-  return quiet_button(words, tip);
+  return flat_button(words, tip);
 }
 
 }  // namespace
 
-Guide::Asked Guide::asked_of(const GuidePage& page) const {
+GuidePanel::TaskState GuidePanel::task_state(const GuidePage& page) const {
   const auto* const question = next_question(page);
-  return {
-      page.step,  page.moment,    question != nullptr ? question->index : 0, !page.hint.empty(), commands_shown_, task_again_, 0,
-      page.intro, page.goals_wait};
+  return {page.step,
+          page.moment,
+          question != nullptr ? question->index : 0,
+          !page.hint.empty(),
+          commands_shown_,
+          task_again_,
+          0,
+          page.intro,
+          page.goals_wait};
 }
 
-// The height follows the content only while the mouse is elsewhere, or after a click has changed the content.
-float Guide::room_for_task(const Asked& now, ImVec2 least, ImVec2 greatest) {
-  if (now != asked_) asked_ = now, settling_ = kFramesToSettle;
+// The height follows the content only while the mouse is elsewhere, or after a click has changed
+// the content.
+float GuidePanel::task_height(const TaskState& now, ImVec2 least, ImVec2 greatest) {
+  if (now != task_state_) {
+    task_state_ = now;
+    settling_ = kFramesToSettle;
+  }
   const bool hovered = ImGui::IsMouseHoveringRect(least, greatest, false);
   if (settling_ > 0 || !hovered) task_room_ = task_tall_;
   settling_ = std::max(0, settling_ - 1);
-  // While the user acts, the instructions matter more than the goals. In a short window, they would get no room at all.
+  // While the user acts, the instructions matter more than the goals. In a short window, they would
+  // get no room at all.
   const float height = greatest.y - least.y;
-  const float most = now.moment == GuideMoment::act ? std::max(height - px(kRoomForInstructions), px(100)) : height;
-  return std::floor(std::min({task_room_, height * kMostOfPanel, most}));
+  const float most =
+      now.moment == GuidePhase::act ? std::max(height - px(kRoomForInstructions), px(100)) : height;
+  return std::floor(std::min({task_room_, height * kMaxOfPanel, most}));
 }
 
-void Guide::draw_task(const GuidePage& page, const View& view, ActionQueue& actions) {
+void GuidePanel::draw_task(const GuidePage& page, const RunView& view, ActionQueue& actions) {
   if (page.ending) return draw_next_lab(view, actions);
-  if (page.intro) return draw_start(view);
+  if (page.intro) return draw_start_button(view);
   if (const auto* const question = next_question(page)) {
     draw_question(page, *question, view, actions);
   } else if (!page.under_way) {
     if (!page.unopened) draw_goals(page.goals);
-    draw_other_step(page, view, actions);
-  } else if (page.moment == GuideMoment::explain) {
-    draw_next(page, view, actions);
+    draw_browsed_step_controls(page, view, actions);
+  } else if (page.moment == GuidePhase::explain) {
+    draw_next_button(page, view, actions);
   } else {
     draw_step_goals(page);
-    if (page.moment == GuideMoment::act) draw_help(page, actions);
-    else draw_watching(page, view, actions);
+    if (page.moment == GuidePhase::act) draw_hint_controls(page, actions);
+    else draw_watch_phase(page, view, actions);
   }
-  if (page.under_way && view.end > core::kStart) draw_ways_back(page, view, actions);
-  draw_remarks(page, view);
+  if (page.under_way && view.end > core::kStart) draw_back_links(page, view, actions);
+  draw_step_notices(page, view);
 }
 
-void Guide::draw_start(const View& view) {
+void GuidePanel::draw_start_button(const RunView& view) {
   if (button("Start", {.primary = true}, "Go to the first question")) memory_.intro_read = true;
-  if (link_beside("Skip", "Start the cluster without a prediction"))
-    for (std::size_t i = 0; i < view.lab.steps[0].asks.size(); ++i) memory_.answers.insert({{0, i}, GuideMemory::kSkipped});
+  if (inline_link("Skip", "Start the cluster without a prediction"))
+    for (std::size_t i = 0; i < view.lab.steps[0].asks.size(); ++i)
+      memory_.answers.insert({{0, i}, GuideAnswers::kSkipped});
 }
 
-void Guide::draw_next_lab(const View& view, ActionQueue& actions) {
+void GuidePanel::draw_next_lab(const RunView& view, ActionQueue& actions) {
   if (const auto next = next_lab(view.lab.name)) {
-    section("Next");
-    paragraph(next->title, theme().text, look().fonts.strong);
-    if (button("Open it", {.primary = true}, next->title)) actions.want(OpenLab{next->name, {}, false, {}});
+    section_heading("Next");
+    paragraph(next->title, theme().text, ui().fonts.strong);
+    if (button("Open it", {.primary = true}, next->title))
+      actions.enqueue(OpenLab{next->name, {}, false, {}});
     ImGui::SameLine(0, px(8));
   }
-  if (button("All labs")) actions.want(GoTo{Place::labs});
+  if (button("All labs")) actions.enqueue(GoToPage{Page::labs});
 }
 
-void Guide::draw_question(const GuidePage& page, const GuidePage::Question& q, const View& view, ActionQueue& actions) {
+void GuidePanel::draw_question(const GuidePage& page, const GuidePage::Question& q,
+                               const RunView& view, ActionQueue& actions) {
   ImGui::PushID(static_cast<int>(page.step * 64 + q.index));
-  strong_with_terms(q.ask->question);
+  draw_bold_with_terms(q.ask->question);
   gap(4);
   for (const std::size_t i : q.order)
     if (radio(q.ask->choices[i].text, picked_ == i)) picked_ = i;
@@ -106,162 +122,209 @@ void Guide::draw_question(const GuidePage& page, const GuidePage::Question& q, c
   gap(8);
   const bool chosen = picked_ && *picked_ < q.ask->choices.size();
   const std::pair question{page.step, q.index};
-  if (button("Lock it in", {.primary = true, .enabled = chosen}, chosen ? "" : "Choose an answer first.") && chosen) {
-    memory_.answers[question] = *picked_, memory_.sure[question] = sure_;
-    actions.want(Answered{page.step, q.index, *picked_, sure_});
-    picked_.reset(), sure_ = 1;
+  if (button("Lock it in", {.primary = true, .enabled = chosen},
+             chosen ? "" : "Choose an answer first.") &&
+      chosen) {
+    memory_.answers[question] = *picked_;
+    memory_.sure[question] = sure_;
+    actions.enqueue(RecordAnswer{page.step, q.index, *picked_, sure_});
+    picked_.reset();
+    sure_ = 1;
   }
-  if (link_beside("Skip", "Continue without a prediction. It is not scored."))
-    memory_.answers[question] = GuideMemory::kSkipped, picked_.reset();
-  if (view.end == core::kStart || held_) paragraph("The cluster waits for your prediction.", theme().muted, look().fonts.small);
+  if (inline_link("Skip", "Continue without a prediction. It is not scored.")) {
+    memory_.answers[question] = GuideAnswers::kSkipped;
+    picked_.reset();
+  }
+  if (view.end == core::kStart || held_)
+    paragraph("The cluster waits for your prediction.", theme().muted, ui().fonts.small);
   ImGui::PopID();
 }
 
-// After a prediction, the goals would say how it turns out. Until the act nothing is said about them, and then only their topics.
-void Guide::draw_step_goals(const GuidePage& page) {
+// After a prediction, the goals would say how it turns out. Until the act nothing is said about
+// them, and then only their topics.
+void GuidePanel::draw_step_goals(const GuidePage& page) {
   if (!page.goals_wait) return draw_goals(page.goals);
-  if (page.moment == GuideMoment::watch) draw_goals(page.goals, "What to watch", true);
+  if (page.moment == GuidePhase::watch) draw_goals(page.goals, "What to watch", true);
 }
 
-// Each goal takes the same space in every state. With `topics_only`, a goal's outcome is shown once it is reached.
-void Guide::draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title, bool topics_only) {
+// Each goal takes the same space in every state. With `topics_only`, a goal's outcome is shown once
+// it is reached.
+void GuidePanel::draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title,
+                            bool topics_only) {
   if (goals.empty()) return;
-  section(title);
+  section_heading(title);
   for (const auto& goal : goals) {
     const ImVec2 top = ImGui::GetCursorScreenPos();
-    const bool done = goal.state == GuidePage::Goal::State::done, holding = goal.state == GuidePage::Goal::State::holding;
-    draw_sign(*ImGui::GetWindowDrawList(), {top.x + px(8), top.y + std::floor(look().fonts.body->FontSize / 2) + px(1)},
-              done      ? StateSign::check
-              : holding ? StateSign::filling
-                        : StateSign::open,
-              goal.part);
+    const bool done = goal.state == GuidePage::Goal::State::done,
+               holding = goal.state == GuidePage::Goal::State::holding;
+    draw_status_icon(*ImGui::GetWindowDrawList(),
+                     {top.x + px(8), top.y + std::floor(ui().fonts.body->FontSize / 2) + px(1)},
+                     done      ? StatusIcon::check
+                     : holding ? StatusIcon::filling
+                               : StatusIcon::open,
+                     goal.part);
     ImGui::Indent(px(26));
     const bool hidden = topics_only && !done;
     const float wrap = ImGui::GetContentRegionAvail().x, y = ImGui::GetCursorPosY();
-    const auto height = [&](const std::string& words) { return ImGui::CalcTextSize(words.c_str(), nullptr, false, wrap).y; };
+    const auto height = [&](const std::string& words) {
+      return ImGui::CalcTextSize(words.c_str(), nullptr, false, wrap).y;
+    };
     const float tall = std::max(height(goal.words), topics_only ? height(goal.topic) : 0);
     paragraph(hidden ? goal.topic : goal.words, done || holding ? theme().text : theme().muted);
     std::string state = done ? "" : goal.now;
     if (!goal.held.empty()) state += (state.empty() ? "" : " \u00b7 ") + goal.held;
     ImGui::SetCursorPosY(ImGui::GetCursorPosY() - px(4));
-    fitted(state, ImGui::GetContentRegionAvail().x, theme().faint, look().fonts.small);
-    ImGui::SetCursorPosY(y + tall + look().fonts.small->FontSize + 2 * ImGui::GetStyle().ItemSpacing.y - px(2));
+    fitted_text(state, ImGui::GetContentRegionAvail().x, theme().faint, ui().fonts.small);
+    ImGui::SetCursorPosY(y + tall + ui().fonts.small->FontSize +
+                         2 * ImGui::GetStyle().ItemSpacing.y - px(2));
     ImGui::Unindent(px(26));
-    const ImVec2 end{top.x + ImGui::GetContentRegionAvail().x, ImGui::GetCursorScreenPos().y - px(6)};
-    probe("goal:" + goal.exact + (done ? ":done" : holding ? ":holding" : ":waits"), top, end);
+    const ImVec2 end{top.x + ImGui::GetContentRegionAvail().x,
+                     ImGui::GetCursorScreenPos().y - px(6)};
+    add_test_probe("goal:" + goal.exact +
+                       (done      ? ":done"
+                        : holding ? ":holding"
+                                  : ":waits"),
+                   top, end);
     const ImVec2 below = ImGui::GetCursorScreenPos();
     ImGui::SetCursorScreenPos(top);
     ImGui::Dummy({end.x - top.x, end.y - top.y});
-    if (!hidden) tooltip(goal.exact + (goal.now.empty() ? "" : "\n" + goal.now) + (goal.held.empty() ? "" : "\n" + goal.held));
+    if (!hidden)
+      tooltip(goal.exact + (goal.now.empty() ? "" : "\n" + goal.now) +
+              (goal.held.empty() ? "" : "\n" + goal.held));
     ImGui::SetCursorScreenPos(below);
   }
   gap(4);
 }
 
 // Three levels of help: where to look, what to do, and doing it automatically.
-void Guide::draw_help(const GuidePage& page, ActionQueue& actions) {
+void GuidePanel::draw_hint_controls(const GuidePage& page, ActionQueue& actions) {
   if (!page.can_hint && page.hint.empty() && page.commands.empty()) return;
   const ImVec2 at = ImGui::GetCursorScreenPos();  // On the baseline of the links.
-  window::draw_text(*ImGui::GetWindowDrawList(), {at.x, at.y + px(3)}, "Stuck?", theme().muted, look().fonts.small);
-  ImGui::Dummy(text_size("Stuck?", look().fonts.small));
+  window::draw_text(*ImGui::GetWindowDrawList(), {at.x, at.y + px(3)}, "Stuck?", theme().muted,
+                    ui().fonts.small);
+  ImGui::Dummy(text_size("Stuck?", ui().fonts.small));
   if (page.can_hint || !page.hint.empty()) {
     ImGui::SameLine(0, px(10));
-    if (quiet_button("Hint", page.can_hint ? "Where to look" : "Shown below") && page.can_hint) {
+    if (flat_button("Hint", page.can_hint ? "Where to look" : "Shown below") && page.can_hint) {
       memory_.hints.insert(page.step);
-      actions.want(HintUsed{page.step});
+      actions.enqueue(RecordHint{page.step});
     }
   }
   const std::string_view show = commands_shown_ ? "Hide the commands" : "Show the commands";
   if (!page.commands.empty()) {
     same_line_if_it_fits(show);
-    if (quiet_button(show, "What to do")) commands_shown_ = !commands_shown_;
+    if (flat_button(show, "What to do")) commands_shown_ = !commands_shown_;
     std::string tip = "Runs these commands:";
     for (const auto& line : page.commands) tip += "\n" + line;
-    if (button(page.doing ? "Running" : "Do it for me", {.enabled = !page.doing}, tip)) actions.want(GuideDo{});
+    if (button(page.doing ? "Running" : "Do it for me", {.enabled = !page.doing}, tip))
+      actions.enqueue(GuideSolveStep{});
   }
   if (!page.hint.empty()) {
     gap(4);
     const Card card;
-    if (const std::string command = markdown(page.hint, theme().text, true, page.given); !command.empty()) actions.give(command);
+    if (const std::string command = draw_markdown(page.hint, theme().text, true, page.given);
+        !command.empty())
+      actions.issue_command(command);
   }
   if (page.commands.empty() || (!commands_shown_ && !page.doing)) return;
   gap(4);
   const Card card;
-  for (const auto& line : page.commands) fitted(line, ImGui::GetContentRegionAvail().x, theme().text, look().fonts.mono);
+  for (const auto& line : page.commands)
+    fitted_text(line, ImGui::GetContentRegionAvail().x, theme().text, ui().fonts.mono);
 }
 
-void Guide::draw_watching(const GuidePage& page, const View& view, ActionQueue& actions) {
-  if (button(view.playing ? "Pause" : "Resume", {.width = px(84)}, "Space")) actions.want(Play{!view.playing});
+void GuidePanel::draw_watch_phase(const GuidePage& page, const RunView& view,
+                                  ActionQueue& actions) {
+  if (button(view.playing ? "Pause" : "Resume", {.width = px(84)}, "Space"))
+    actions.enqueue(Play{!view.playing});
   ImGui::SameLine(0, px(8));
-  if (button("Next event", {}, "Advance by one event")) actions.want(StepForward{session::Session::Unit::event});
+  if (button("Next event", {}, "Advance by one event"))
+    actions.enqueue(StepForward{session::Session::StepUnit::event});
   const bool hidden = page.goals_wait && !page.goals.empty();
-  if (hidden && quiet_button("Show the goals", "What this step waits for. That tells the answer.")) memory_.goals_asked = true;
+  if (hidden && flat_button("Show the goals", "What this step waits for. That tells the answer."))
+    memory_.goals_asked = true;
   if (page.commands.empty()) return;
   const std::string_view again = task_again_ ? "Hide the task" : "Show the task again";
   if (hidden) same_line_if_it_fits(again);
-  if (quiet_button(again)) task_again_ = !task_again_;
-  if (task_again_) draw_help(page, actions);
+  if (flat_button(again)) task_again_ = !task_again_;
+  if (task_again_) draw_hint_controls(page, actions);
 }
 
-void Guide::draw_next(const GuidePage& page, const View& view, ActionQueue& actions) {
-  if (button(page.next.empty() ? "Finish" : "Next step", {.primary = true}, page.next.empty() ? "See how you did" : page.next)) {
+void GuidePanel::draw_next_button(const GuidePage& page, const RunView& view,
+                                  ActionQueue& actions) {
+  if (button(page.next.empty() ? "Finish" : "Next step", {.primary = true},
+             page.next.empty() ? "See how you did" : page.next)) {
     // After a look back, the next command would otherwise start a branch in the past.
-    if (!view.live) actions.want(GoLive{});
-    actions.want(GuideNext{});
+    if (!view.live) actions.enqueue(GoLive{});
+    actions.enqueue(GuideNext{});
   }
   const auto& done_at = view.status.guide.done_at;
   if (page.step < done_at.size() && done_at[page.step]) {
-    if (link_beside("See the moment", "Go back to when the step was completed")) actions.want(Seek{*done_at[page.step]});
+    if (inline_link("See the moment", "Go back to when the step was completed"))
+      actions.enqueue(Seek{*done_at[page.step]});
   }
   if (!page.bug.empty() && !view.loopback) {
-    if (button("Try the bug", {}, "Starts this step again in a branch, with a known bug:\n" + page.bug)) {
-      actions.want(GuideRestart{page.step});
-      actions.give(page.bug);
+    if (button("Try the bug", {},
+               "Starts this step again in a branch, with a known bug:\n" + page.bug)) {
+      actions.enqueue(GuideRestartStep{page.step});
+      actions.issue_command(page.bug);
     }
   }
-  if (!page.next.empty()) fitted("Next: " + page.next, ImGui::GetContentRegionAvail().x, theme().muted);
+  if (!page.next.empty())
+    fitted_text("Next: " + page.next, ImGui::GetContentRegionAvail().x, theme().muted);
 }
 
 // For the current step: re-read the previous one, or restart if the outcome was unexpected.
-void Guide::draw_ways_back(const GuidePage& page, const View& view, ActionQueue& actions) {
+void GuidePanel::draw_back_links(const GuidePage& page, const RunView& view, ActionQueue& actions) {
   if (page.step > 0) {
-    if (quiet_button("Back", "Read the previous step: " + view.lab.steps[page.step - 1].title)) memory_.reading = page.step - 1;
+    if (flat_button("Back", "Read the previous step: " + view.lab.steps[page.step - 1].title))
+      memory_.reading = page.step - 1;
     if (!view.loopback) ImGui::SameLine(0, px(16));
   }
   // Loopback runs cannot be repeated.
-  if (!view.loopback && quiet_button("Restart this step", "Starts a branch where this step began. This run is kept."))
-    actions.want(GuideRestart{page.step});
+  if (!view.loopback &&
+      flat_button("Restart this step", "Starts a branch where this step began. This run is kept."))
+    actions.enqueue(GuideRestartStep{page.step});
 }
 
 // A step other than the current one: re-read, read ahead, or from a recorded run.
-void Guide::draw_other_step(const GuidePage& page, const View& view, ActionQueue& actions) {
+void GuidePanel::draw_browsed_step_controls(const GuidePage& page, const RunView& view,
+                                            ActionQueue& actions) {
   if (!view.status.live) {
-    paragraph("A recorded run: you can read its steps, but they are not checked again.", theme().faint, look().fonts.small);
+    paragraph("A recorded run: you can read its steps, but they are not checked again.",
+              theme().faint, ui().fonts.small);
   } else if (page.past) {
-    if (button("Restart from here", {}, "Starts a branch where this step began. This run is kept."))
-      actions.want(GuideRestart{page.step}), memory_.reading.reset();
+    if (button("Restart from here", {},
+               "Starts a branch where this step began. This run is kept.")) {
+      actions.enqueue(GuideRestartStep{page.step});
+      memory_.reading.reset();
+    }
   } else {
-    if (button("Begin here", {}, "Skips to this step, with the cluster as it is now."))
-      actions.want(GuideBegin{page.step}), memory_.reading.reset();
+    if (button("Begin here", {}, "Skips to this step, with the cluster as it is now.")) {
+      actions.enqueue(GuideJumpToStep{page.step});
+      memory_.reading.reset();
+    }
   }
-  if (view.status.live && quiet_button("Back to the current step")) memory_.reading.reset();
+  if (view.status.live && flat_button("Back to the current step")) memory_.reading.reset();
 }
 
 // Remarks that appear on their own come last, so that they shift nothing.
-void Guide::draw_remarks(const GuidePage& page, const View& view) {
-  if (page.passed_over && page.moment != GuideMoment::explain)
-    paragraph(std::string("You went on without a prediction.") + (view.loopback ? "" : " Restart this step to make one."),
-              theme().muted, look().fonts.small);
+void GuidePanel::draw_step_notices(const GuidePage& page, const RunView& view) {
+  if (page.passed_over && page.moment != GuidePhase::explain)
+    paragraph(std::string("You went on without a prediction.") +
+                  (view.loopback ? "" : " Restart this step to make one."),
+              theme().muted, ui().fonts.small);
   if (page.over) {
-    const char* const help = page.commands.empty()             ? "."
-                             : page.moment == GuideMoment::act ? ", or press `Do it for me`."
-                                                               : ", or look at the task again.";
-    paragraph(std::string("This step is taking longer than usual. Take your time") + help, theme().warn, look().fonts.small);
+    const char* const help = page.commands.empty()            ? "."
+                             : page.moment == GuidePhase::act ? ", or press `Do it for me`."
+                                                              : ", or look at the task again.";
+    paragraph(std::string("This step is taking longer than usual. Take your time") + help,
+              theme().warn, ui().fonts.small);
   }
-  if (!view.live && page.under_way && page.moment != GuideMoment::explain)
-    paragraph("These goals apply to the end of the run, " + strings::format_time(view.end) + ". You are looking at " +
-                  strings::format_time(view.at) + ".",
-              theme().faint, look().fonts.small);
+  if (!view.live && page.under_way && page.moment != GuidePhase::explain)
+    paragraph("These goals apply to the end of the run, " + strings::format_time(view.end) +
+                  ". You are looking at " + strings::format_time(view.at) + ".",
+              theme().faint, ui().fonts.small);
 }
 
 }  // namespace window

@@ -4,40 +4,45 @@
 #include <string>
 #include <vector>
 
-#include "app/window/panels/insides/known_insides.h"
-#include "app/window/panels/inspector/tree.h"
+#include "app/window/panels/insides/insides_cache.h"
+#include "app/window/panels/inspector/field_rows.h"
 #include "app/window/shell/view.h"
 
 namespace window {
 
 // A node's nearest `show` event before or after a row; kNone if there is none nearby.
-std::size_t show_before(const record::Recording& run, core::NodeId node, std::size_t row);
-std::size_t show_after(const record::Recording& run, core::NodeId node, std::size_t row, std::size_t rows);
+std::size_t previous_state_row(const record::Recording& run, core::NodeId node, std::size_t row);
+std::size_t next_state_row(const record::Recording& run, core::NodeId node, std::size_t row,
+                           std::size_t rows);
 // An event's cause, outcome and effects.
-struct Causes {
+struct CausalLinks {
   std::size_t cause = timeline::kNone, counterpart = timeline::kNone;
   std::vector<std::size_t> effects;  // Limited to what fits in the list.
 };
-Causes causes_of(const timeline::Timeline& line, std::size_t row);
+CausalLinks find_causal_links(const timeline::Timeline& line, std::size_t row);
 
 struct Inspector {
-  void draw(const View& view, Selection& selection, ActionQueue& actions);
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
 
  private:
-  void draw_node(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_around(const View& view, const timeline::NodeMoment& now);
-  void draw_picture(const View& view, const record::NodeInfo& info, const timeline::NodeMoment& now);
-  void draw_shown(const View& view, const timeline::NodeMoment& now, Selection& selection, ActionQueue& actions);
-  void draw_part_fields(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_event(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_link(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_way(const View& view, core::NodeId from, core::NodeId to, Selection& selection, ActionQueue& actions);
+  void draw_node(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_node_faults(const RunView& view, const timeline::NodeSnapshot& now);
+  void draw_node_insides(const RunView& view, const record::NodeInfo& info,
+                         const timeline::NodeSnapshot& now);
+  void draw_state_fields(const RunView& view, const timeline::NodeSnapshot& now,
+                         Selection& selection, ActionQueue& actions);
+  void draw_part_fields(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_event(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_link(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_link_direction(const RunView& view, core::NodeId from, core::NodeId to,
+                           Selection& selection, ActionQueue& actions);
   void draw_fields(const std::vector<FieldRow>& rows, Selection& selection, ActionQueue& actions);
   void draw_field(const FieldRow& row, float names, Selection& selection, ActionQueue& actions);
-  void draw_event_line(const View& view, std::string_view what, std::size_t row, Selection& selection, ActionQueue& actions);
+  void draw_event_line(const RunView& view, std::string_view what, std::size_t row,
+                       Selection& selection, ActionQueue& actions);
 
   std::set<std::string> unfolded_;  // Paths of expanded fields.
-  KnownInsides insides_{true};
+  InsidesCache insides_{true};
   std::string part_;  // The part that is shown large.
   // The selected node's state, looked up once per change.
   std::size_t shown_ = timeline::kNone, before_ = timeline::kNone, after_ = timeline::kNone;
@@ -49,7 +54,7 @@ struct Inspector {
   timeline::TextTree parts_tree_;   // One subtree per part.
   // For the selected event.
   std::size_t event_ = timeline::kNone, event_rows_ = 0;
-  Causes causes_;
+  CausalLinks causes_;
   timeline::TextTree event_tree_;
   FieldRow menu_field_;
 };

@@ -13,53 +13,75 @@ constexpr float kClick = 3;  // Pixels the mouse may move during a click.
 
 }  // namespace
 
-void Plots::handle_input(Frame& frame, const char* id, const Area& area, std::size_t plot) {
+void PlotsPanel::handle_input(FrameContext& frame, const char* id, const Area& area,
+                              std::size_t plot) {
   const ImGuiIO& io = ImGui::GetIO();
   Selection& selection = frame.selection;
   ImGui::SetCursorScreenPos({area.left, area.top});
-  hit_area(id, {area.right - area.left, area.bottom - area.top},
-           ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight);
+  invisible_button(id, {area.right - area.left, area.bottom - area.top},
+                   ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight);
   const bool hovered = ImGui::IsItemHovered(), active = ImGui::IsItemActive();
   over_area_ = over_area_ || hovered || (active && drag_ != Drag::none);
   const core::Time under = frame.time.at(io.MousePos.x);
   if (ImGui::IsItemActivated() && ImGui::IsMouseClicked(0)) {
     drag_ = io.KeyCtrl ? Drag::range : Drag::press;
-    pressed_x_ = io.MousePos.x, pressed_on_ = frame.time.shown, pressed_at_ = under;
+    pressed_x_ = io.MousePos.x;
+    pressed_on_ = frame.time.shown;
+    pressed_at_ = under;
     // Dragging over the plots pans, so the current time is dragged by its label instead.
-    if (plot == kNoPlot && !io.KeyCtrl && std::abs(io.MousePos.x - frame.time.x(frame.view.at)) <= px(kClick + 1))
+    if (plot == kNoPlot && !io.KeyCtrl &&
+        std::abs(io.MousePos.x - frame.time.x(frame.view.at)) <= px(kClick + 1))
       drag_ = Drag::moment;
   }
   if (hovered && ImGui::IsMouseDoubleClicked(0)) {
-    const Stretch all = whole(frame.view.end);
-    selection.from = all.from, selection.to = all.to, selection.follow = false;
-    drag_ = Drag::none, swallow_ = true;
+    const TimeRange all = full_range(frame.view.end);
+    selection.from = all.from;
+    selection.to = all.to;
+    selection.follow = false;
+    drag_ = Drag::none;
+    swallow_ = true;
   }
-  if (hovered && ImGui::IsMouseReleased(1) && plot != kNoPlot) open_menu_ = true, menu_plot_ = plot, menu_at_ = under;
+  if (hovered && ImGui::IsMouseReleased(1) && plot != kNoPlot) {
+    open_menu_ = true;
+    menu_plot_ = plot;
+    menu_at_ = under;
+  }
   if (active && ImGui::IsMouseDown(0)) {
     const float moved = io.MousePos.x - pressed_x_;
     if (drag_ == Drag::press && std::abs(moved) > px(kClick)) drag_ = Drag::pan;
     if (drag_ == Drag::pan) {
-      const Stretch now = panned(pressed_on_, -frame.time.of(moved), frame.view.end);
-      selection.from = now.from, selection.to = now.to, selection.follow = false;
+      const TimeRange now = panned(pressed_on_, -frame.time.duration_of(moved), frame.view.end);
+      selection.from = now.from;
+      selection.to = now.to;
+      selection.follow = false;
       ImGui::SetMouseCursor(ImGuiMouseCursor_ResizeEW);
     }
     if (drag_ == Drag::moment && std::abs(moved) > px(kClick))
-      frame.actions.want(Seek{std::clamp(under, core::kStart, std::max(core::kStart, frame.view.end))});
+      frame.actions.enqueue(
+          Seek{std::clamp(under, core::kStart, std::max(core::kStart, frame.view.end))});
     if (drag_ == Drag::range && std::abs(moved) > px(kClick))
-      selection.range = {std::max(core::kStart, std::min(pressed_at_, under)), std::max(pressed_at_, under)};
+      selection.range = {std::max(core::kStart, std::min(pressed_at_, under)),
+                         std::max(pressed_at_, under)};
   }
   if (ImGui::IsItemDeactivated()) {
     const bool clicked = drag_ == Drag::press && !std::exchange(swallow_, false);
-    if (clicked && hovered) frame.actions.want(Seek{std::clamp(under, core::kStart, std::max(core::kStart, frame.view.end))});
-    if (drag_ == Drag::range && std::abs(io.MousePos.x - pressed_x_) <= px(kClick)) selection.range.reset();
-    drag_ = Drag::none, swallow_ = false;
+    if (clicked && hovered)
+      frame.actions.enqueue(
+          Seek{std::clamp(under, core::kStart, std::max(core::kStart, frame.view.end))});
+    if (drag_ == Drag::range && std::abs(io.MousePos.x - pressed_x_) <= px(kClick))
+      selection.range.reset();
+    drag_ = Drag::none;
+    swallow_ = false;
   }
 }
 
-void Plots::use_wheel(Frame& frame) {
+void PlotsPanel::handle_wheel(FrameContext& frame) {
   const ImGuiIO& io = ImGui::GetIO();
-  if ((io.MouseWheel == 0 && io.MouseWheelH == 0) || !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows)) return;
-  if (over_area_) scroll_ += use_time_wheel(frame.view, frame.selection, frame.time.at(io.MousePos.x), true);
+  if ((io.MouseWheel == 0 && io.MouseWheelH == 0) ||
+      !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows))
+    return;
+  if (over_area_)
+    scroll_ += handle_time_wheel(frame.view, frame.selection, frame.time.at(io.MousePos.x), true);
   else scroll_ -= io.MouseWheel * px(48);
 }
 

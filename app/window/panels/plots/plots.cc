@@ -5,7 +5,7 @@
 
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/charts.h"
-#include "app/window/widgets/decode.h"
+#include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
 
@@ -16,93 +16,108 @@ constexpr float kGutter = 52;  // Space for the value labels.
 constexpr float kRightEdge = 18;
 constexpr float kPlotHead = 40, kLane = 30;
 
-Stretch shown_of(const Selection& selection) { return {selection.from, selection.to}; }
+TimeRange visible_range(const Selection& selection) { return {selection.from, selection.to}; }
 
 }  // namespace
 
-void go_along(const View& view, Selection& selection) {
+void follow_playhead(const RunView& view, Selection& selection) {
   if (!selection.follow) return;
-  const Stretch now = following(shown_of(selection), view.at);
-  selection.from = now.from, selection.to = now.to;
+  const TimeRange now = scrolled_to_follow(visible_range(selection), view.at);
+  selection.from = now.from;
+  selection.to = now.to;
 }
 
-std::vector<std::string> Plots::layout() const {
+std::vector<std::string> PlotsPanel::plot_spec_lines() const {
   std::vector<std::string> lines;
   if (!by_hand_) return lines;
-  for (const One& one : plots) lines.push_back(text_of(one.spec));
+  for (const PlotState& plot_state : plots) lines.push_back(text_of(plot_state.spec));
   if (lines.empty()) lines.emplace_back("none");
   return lines;
 }
 
-void Plots::add(const std::string& metric) {
+void PlotsPanel::add(const std::string& metric) {
   PlotSpec spec;
   spec.name = metric;
-  const bool there = std::any_of(plots.begin(), plots.end(),
-                                 [&](const One& one) { return one.spec.what == spec.what && one.spec.name == metric; });
+  const bool there = std::any_of(plots.begin(), plots.end(), [&](const PlotState& plot_state) {
+    return plot_state.spec.what == spec.what && plot_state.spec.name == metric;
+  });
   if (there) return;
   plots.push_back({std::move(spec), {}, 0, {}, {}, {}});
   by_hand_ = true;
   scroll_ = 1e6f;  // Scroll to the new plot.
 }
 
-void Plots::set_layout(const std::vector<std::string>& lines) {
+void PlotsPanel::set_plot_spec_lines(const std::vector<std::string>& lines) {
   plots.clear();
   by_hand_ = !lines.empty();
   chosen_at_ = static_cast<std::size_t>(-1);
   for (const auto& line : lines)
-    if (const auto spec = read_spec(line)) plots.push_back({*spec, {}, 0, {}, {}, {}});
-  if (plots.empty() && !(lines.size() == 1 && lines[0] == "none")) by_hand_ = false;  // None that this version can read.
+    if (const auto spec = parse_plot_spec(line)) plots.push_back({*spec, {}, 0, {}, {}, {}});
+  // None that this version can read.
+  if (plots.empty() && !(lines.size() == 1 && lines[0] == "none")) by_hand_ = false;
 }
 
-// The best plots for a lab become clear only as its metrics arrive. The choice is fixed from the fourth second on.
-void Plots::choose_plots(const View& view) {
+// The best plots for a lab become clear only as its metrics arrive. The choice is fixed from the
+// fourth second on.
+void PlotsPanel::choose_default_plots(const RunView& view) {
   const std::size_t series = view.line.series().size();
-  const int seconds = static_cast<int>(std::min<std::int64_t>(4, view.line.end().time_since_epoch().count() / 1'000'000'000));
-  if (line_ == view.line.identity() && series == chosen_at_ && seconds == chosen_seconds_) return;
+  const int seconds = static_cast<int>(
+      std::min<std::int64_t>(4, view.line.end().time_since_epoch().count() / 1'000'000'000));
+  if (line_ == view.line.unique_id() && series == chosen_at_ && seconds == chosen_seconds_) return;
   const bool first = plots.empty() || chosen_at_ == static_cast<std::size_t>(-1);
   const bool early = chosen_seconds_ < 4;
-  line_ = view.line.identity();
-  chosen_at_ = series, chosen_seconds_ = seconds;
+  line_ = view.line.unique_id();
+  chosen_at_ = series;
+  chosen_seconds_ = seconds;
   metrics_ = metrics_of(view.line);
   if (by_hand_ || !(first || early)) return;
-  std::vector<One> wanted;
-  for (auto& spec : default_plots(view.line, metrics_, metrics_told(view.lab))) {
-    const auto had = std::find_if(plots.begin(), plots.end(), [&](const One& one) { return one.spec == spec; });
-    wanted.push_back(had != plots.end() ? std::move(*had) : One{std::move(spec), {}, 0, {}, {}, {}});
+  std::vector<PlotState> wanted;
+  for (auto& spec : default_plots(view.line, metrics_, mentioned_metrics(view.lab))) {
+    const auto had = std::find_if(plots.begin(), plots.end(), [&](const PlotState& plot_state) {
+      return plot_state.spec == spec;
+    });
+    wanted.push_back(had != plots.end() ? std::move(*had)
+                                        : PlotState{std::move(spec), {}, 0, {}, {}, {}});
   }
   plots = std::move(wanted);
 }
 
-Plots::Frame Plots::begin_frame(const View& view, Selection& selection, ActionQueue& actions) {
-  const ImVec2 least = region_least(), greatest = region_greatest();
-  Frame frame{view, selection, actions, {}, {}, {}, {}, {}, view.at};
-  frame.sources.push_back({&view.line, hues.empty() ? "this run" : view.branches[view.branch].name, {}, {}});
-  for (const Overlay& overlay : view.overlays)
-    if (overlay.line != nullptr) frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
-  frame.area = {std::floor(least.x + px(kGutter)), std::floor(least.y + px(kPlotHead)), std::floor(greatest.x - px(kRightEdge)),
-                greatest.y};
-  frame.time = {shown_of(selection), frame.area.left, std::max(frame.area.left + 8, frame.area.right)};
+PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection& selection,
+                                                 ActionQueue& actions) {
+  const ImVec2 least = region_min(), greatest = region_max();
+  FrameContext frame{view, selection, actions, {}, {}, {}, {}, {}, view.at};
+  frame.sources.push_back(
+      {&view.line, hues.empty() ? "this run" : view.branches[view.branch].name, {}, {}});
+  for (const OverlaidRun& overlay : view.overlays)
+    if (overlay.line != nullptr)
+      frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
+  frame.area = {std::floor(least.x + px(kGutter)), std::floor(least.y + px(kPlotHead)),
+                std::floor(greatest.x - px(kRightEdge)), greatest.y};
+  frame.time = {visible_range(selection), frame.area.left,
+                std::max(frame.area.left + 8, frame.area.right)};
   frame.bands = faults_.bands(view.line, frame.time, view.end);
-  frame.marks = mark_glyphs(view.line.marks(), frame.time, px(3));
+  frame.marks = merge_marks_into_glyphs(view.line.marks(), frame.time, px(3));
   if (hovers_) frame.at = hovered_;
   return frame;
 }
 
-void Plots::draw(const View& view, Selection& selection, ActionQueue& actions) {
-  choose_plots(view);
-  if (view.line.rows() == 0) return empty("Nothing has happened yet. Press Play to see the metrics of this run.");
-  go_along(view, selection);
+void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
+  choose_default_plots(view);
+  if (view.line.rows() == 0)
+    return empty("Nothing has happened yet. Press Play to see the metrics of this run.");
+  follow_playhead(view, selection);
   faults_.read(view.line);
-  Frame frame = begin_frame(view, selection, actions);
+  FrameContext frame = begin_frame(view, selection, actions);
   over_area_ = false;
-  draw_head(frame);
-  draw_lane(frame);
+  draw_header(frame);
+  draw_time_axis(frame);
   draw_list(frame);
-  use_wheel(frame);
+  handle_wheel(frame);
   const bool writes =
-      ImGui::GetIO().WantTextInput || ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopupId | ImGuiPopupFlags_AnyPopupLevel);
+      ImGui::GetIO().WantTextInput ||
+      ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopupId | ImGuiPopupFlags_AnyPopupLevel);
   if (selection.range && !writes && key_pressed(kEscape, false)) selection.range.reset();
-  draw_add(frame);
+  draw_add_menu(frame);
   draw_menu(frame);
   hovers_ = over_area_;
   if (hovers_) hovered_ = frame.time.at(ImGui::GetIO().MousePos.x);
@@ -110,92 +125,108 @@ void Plots::draw(const View& view, Selection& selection, ActionQueue& actions) {
 }
 
 // The visible duration, and the controls that apply to all plots.
-void Plots::draw_head(Frame& frame) {
-  const ImVec2 least = region_least(), greatest = region_greatest();
+void PlotsPanel::draw_header(FrameContext& frame) {
+  const ImVec2 least = region_min(), greatest = region_max();
   ImDrawList& list = *ImGui::GetWindowDrawList();
   Selection& selection = frame.selection;
   const float frame_height = ImGui::GetFrameHeight();
   const float y = std::floor(least.y + (px(kPlotHead) - frame_height) / 2 + px(2));
-  const auto width = [&](std::string_view words) { return text_size(words).x + ImGui::GetStyle().FramePadding.x * 2 + px(6); };
+  const auto width = [&](std::string_view words) {
+    return text_size(words).x + ImGui::GetStyle().FramePadding.x * 2 + px(6);
+  };
   const float add = width("+ plot"), fit = width("Fit"), follow = width("Follow"), between = px(4);
   const float buttons = greatest.x - px(kRightEdge) - add - fit - follow - 2 * between;
   const auto length = strings::format_duration(frame.time.shown.length());
-  const std::string words = selection.range
-                                ? strings::format_duration(selection.range->second - selection.range->first) + " marked"
-                                : length + " shown";
+  const std::string words =
+      selection.range
+          ? strings::format_duration(selection.range->second - selection.range->first) + " marked"
+          : length + " shown";
   if (least.x + px(18) + text_size(words).x < buttons - px(6))
     draw_text(list, {least.x + px(18), y + (frame_height - ImGui::GetFontSize()) / 2}, words,
               selection.range ? theme().accent : theme().muted);
   ImGui::SetCursorScreenPos({std::floor(buttons), y});
-  ButtonLook look;
+  ButtonStyle look;
   look.selected = selection.follow;
   if (button("Follow", look, "Keep the current time in view during playback")) {
     selection.follow = !selection.follow;
-    if (selection.follow) go_along(frame.view, selection);
+    if (selection.follow) follow_playhead(frame.view, selection);
   }
   ImGui::SameLine(0, between);
   if (button("Fit", {}, "Show the whole run  Double-click a plot")) {
-    const Stretch all = whole(frame.view.end);
-    selection.from = all.from, selection.to = all.to, selection.follow = false;
+    const TimeRange all = full_range(frame.view.end);
+    selection.from = all.from;
+    selection.to = all.to;
+    selection.follow = false;
   }
   ImGui::SameLine(0, between);
   if (button("+ plot", {}, "Add a plot of any metric")) open_add_ = true;
 }
 
 // The time axis, command marks and the current time.
-void Plots::draw_lane(Frame& frame) {
+void PlotsPanel::draw_time_axis(FrameContext& frame) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const Area lane{frame.area.left, frame.area.top, frame.area.right, frame.area.top + px(kLane)};
   const float middle = std::floor(lane.top + px(23));
   handle_input(frame, "time axis", lane, kNoPlot);
-  ImFont* const font = look().fonts.small_mono;
-  list.PushClipRect({lane.left - px(8), lane.top - px(4)}, {lane.right + px(14), lane.bottom}, true);
+  ImFont* const font = ui().fonts.small_mono;
+  list.PushClipRect({lane.left - px(8), lane.top - px(4)}, {lane.right + px(14), lane.bottom},
+                    true);
   DrawListPainter painter(list);
   charts::paint_bands(painter, frame.bands, frame.time, frame.view.end,
                       {lane.left, middle - px(1.5f), lane.right, middle + px(1.5f)}, 0.55f);
   const float pill = text_size(strings::format_time(frame.view.at), font).x / 2 + px(8);
   const float now = std::max(frame.time.x(frame.view.at), lane.left - px(40) + pill);
   for (const TimeTick& tick :
-       time_ticks(frame.time.shown, static_cast<std::size_t>(std::max(1.0f, (lane.right - lane.left) / px(64))))) {
+       time_ticks(frame.time.shown,
+                  static_cast<std::size_t>(std::max(1.0f, (lane.right - lane.left) / px(64))))) {
     const float x = std::floor(frame.time.x(tick.at));
     const float half = text_size(tick.text, font).x / 2;
-    const float centre = between(x, lane.left + half - px(6), lane.right - half + px(6));
-    if (std::abs(centre - now) < half + pill) continue;  // The current time's label is there.
-    draw_text(list, {centre, lane.top - px(1)}, tick.text, theme().faint, font, 0.5f);
+    const float center = safe_clamp(x, lane.left + half - px(6), lane.right - half + px(6));
+    if (std::abs(center - now) < half + pill) continue;  // The current time's label is there.
+    draw_text(list, {center, lane.top - px(1)}, tick.text, theme().faint, font, 0.5f);
   }
   const ImVec2 mouse = ImGui::GetIO().MousePos;
   const bool hovered = ImGui::IsItemHovered();
   bool said = false;
   for (const MarkGlyph& glyph : frame.marks) {
-    const ImVec2 centre{std::floor(glyph.x) + 0.5f, middle};
-    paint_mark(list, glyph.kind, centre, px(4));
+    const ImVec2 center{std::floor(glyph.x) + 0.5f, middle};
+    paint_event_marker(list, glyph.kind, center, px(4));
     const std::string kind = glyph.kind == timeline::Mark::Kind::command   ? "command"
                              : glyph.kind == timeline::Mark::Kind::crash   ? "crash"
                              : glyph.kind == timeline::Mark::Kind::restart ? "restart"
                                                                            : "violation";
-    probe("mark:" + kind, {centre.x - px(5), middle - px(5)}, {centre.x + px(5), middle + px(5)});
-    if (hovered && !said && std::abs(mouse.x - centre.x) < px(5)) tooltip(glyph_text(frame.view.line, glyph)), said = true;
+    add_test_probe("mark:" + kind, {center.x - px(5), middle - px(5)},
+                   {center.x + px(5), middle + px(5)});
+    if (hovered && !said && std::abs(mouse.x - center.x) < px(5)) {
+      tooltip(glyph_text(frame.view.line, glyph));
+      said = true;
+    }
   }
-  for (const Band& band : frame.bands) {
+  for (const FaultBand& band : frame.bands) {
     const float left = std::max(lane.left, frame.time.x(band.from)),
                 right = std::min(lane.right, frame.time.x(std::min(band.to, frame.view.end)));
-    probe("band:" + band.text, {left, middle - px(3)}, {right, middle + px(3)});
-    if (hovered && !said && mouse.x >= left && mouse.x < right)
-      tooltip(band_text(band, frame.view.end) + wall_below(frame.view.run, band.from)), said = true;
+    add_test_probe("band:" + band.text, {left, middle - px(3)}, {right, middle + px(3)});
+    if (hovered && !said && mouse.x >= left && mouse.x < right) {
+      tooltip(band_text(band, frame.view.end) + wall_time_tooltip(frame.view.run, band.from));
+      said = true;
+    }
   }
   if (hovered && !said && frame.time.at(mouse.x) <= frame.view.end)
-    tooltip(strings::format_exact_time(frame.time.at(mouse.x)) + wall_below(frame.view.run, frame.time.at(mouse.x)));
+    tooltip(strings::format_exact_time(frame.time.at(mouse.x)) +
+            wall_time_tooltip(frame.view.run, frame.time.at(mouse.x)));
   if (frame.selection.range) {
     const auto [from, to] = *frame.selection.range;
-    const float left = std::max(lane.left, frame.time.x(from)), right = std::min(lane.right, frame.time.x(to));
-    if (right > left) list.AddRectFilled({left, lane.bottom - px(2)}, {right, lane.bottom}, theme().accent);
-    probe("range", {left, lane.top}, {right, lane.bottom});
+    const float left = std::max(lane.left, frame.time.x(from)),
+                right = std::min(lane.right, frame.time.x(to));
+    if (right > left)
+      list.AddRectFilled({left, lane.bottom - px(2)}, {right, lane.bottom}, theme().accent);
+    add_test_probe("range", {left, lane.top}, {right, lane.bottom});
   }
   list.PopClipRect();
 }
 
-void Plots::draw_list(Frame& frame) {
-  const ImVec2 least = region_least(), greatest = region_greatest();
+void PlotsPanel::draw_list(FrameContext& frame) {
+  const ImVec2 least = region_min(), greatest = region_max();
   const float top = frame.area.top + px(kLane);
   ImGui::SetCursorScreenPos({least.x, top});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
@@ -208,40 +239,48 @@ void Plots::draw_list(Frame& frame) {
           : by_hand_       ? "No plots. Add one with + plot."
                            : "No metric has changed yet. Plots appear as soon as one does.");
   }
-  frame.area.top = top, frame.area.bottom = greatest.y;
+  frame.area.top = top;
+  frame.area.bottom = greatest.y;
   for (std::size_t i = 0; i < plots.size(); ++i) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     // Skip plots that are scrolled out of view.
-    const bool seen = plots[i].height == 0 || ImGui::IsRectVisible(at, {greatest.x, at.y + plots[i].height});
+    const bool seen =
+        plots[i].height == 0 || ImGui::IsRectVisible(at, {greatest.x, at.y + plots[i].height});
     ImGui::PushID(static_cast<int>(i));
     if (seen) draw_plot(frame, i);
     ImGui::SetCursorScreenPos(at);
     ImGui::Dummy({1, std::max(0.0f, plots[i].height - ImGui::GetStyle().ItemSpacing.y)});
     ImGui::PopID();
   }
-  draw_over(frame);
+  draw_time_markers(frame);
   ImGui::EndChild();
 }
 
-// Draws the current time, the cursor and the marked range through all plots, skipping the text between them.
-void Plots::draw_over(Frame& frame) {
+// Draws the current time, the cursor and the marked range through all plots, skipping the text
+// between them.
+void PlotsPanel::draw_time_markers(FrameContext& frame) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const Area& area = frame.area;
-  const auto through = [&](float left, float right, Colour colour) {
-    left = std::max(std::floor(left), area.left), right = std::min(std::max(std::floor(right), left + 1), area.right + 1);
-    for (const One& one : plots)
-      if (right > left && one.area.bottom > area.top && one.area.top < area.bottom)
-        list.AddRectFilled({left, one.area.top - px(2)}, {right, one.area.bottom + px(2)}, colour);
+  const auto through = [&](float left, float right, Color color) {
+    left = std::max(std::floor(left), area.left);
+    right = std::min(std::max(std::floor(right), left + 1), area.right + 1);
+    for (const PlotState& plot_state : plots)
+      if (right > left && plot_state.area.bottom > area.top && plot_state.area.top < area.bottom)
+        list.AddRectFilled({left, plot_state.area.top - px(2)},
+                           {right, plot_state.area.bottom + px(2)}, color);
   };
   if (frame.selection.range) {
-    const float left = frame.time.x(frame.selection.range->first), right = frame.time.x(frame.selection.range->second);
+    const float left = frame.time.x(frame.selection.range->first),
+                right = frame.time.x(frame.selection.range->second);
     if (right > area.left && left < area.right) through(left, right, faded(theme().accent, 0.12f));
     for (const float x : {left, right})
       if (x >= area.left && x <= area.right) through(x, x + 1, faded(theme().accent, 0.8f));
   }
-  const float top = area.top - px(kLane) - px(1), left = area.left - px(40), right = area.right + px(10);
-  const auto pill = [&](float x, const std::string& words, Colour back, Colour front) {
-    list.PushClipRect({left, top}, {right + px(4), area.bottom}, false);  // It is drawn in the lane above.
+  const float top = area.top - px(kLane) - px(1), left = area.left - px(40),
+              right = area.right + px(10);
+  const auto pill = [&](float x, const std::string& words, Color back, Color front) {
+    // It is drawn in the lane above.
+    list.PushClipRect({left, top}, {right + px(4), area.bottom}, false);
     const Area box = paint_pill(list, x, top, left, right, words, back, front);
     list.PopClipRect();
     return box;
@@ -250,7 +289,7 @@ void Plots::draw_over(Frame& frame) {
   if (now >= area.left - 1 && now <= area.right + 1) {
     through(now, now + std::max(1.0f, std::round(px(1))), faded(theme().text, 0.75f));
     const Area box = pill(now, strings::format_time(frame.view.at), theme().text, theme().ground);
-    probe("moment", {box.left, box.top}, {box.right, box.bottom});
+    add_test_probe("moment", {box.left, box.top}, {box.right, box.bottom});
   }
   const float at = frame.time.x(hovered_);
   if (hovers_ && drag_ != Drag::pan && at >= area.left && at < area.right) {

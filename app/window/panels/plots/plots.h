@@ -1,5 +1,6 @@
-// Metrics over time. The time axis is shared with the scrubber and the space-time diagram, and command marks span all plots. The
-// wheel zooms at the cursor, a drag pans, a click seeks, and Ctrl+drag marks a range.
+// Metrics over time. The time axis is shared with the scrubber and the space-time diagram, and
+// command marks span all plots. The wheel zooms at the cursor, a drag pans, a click seeks, and
+// Ctrl+drag marks a range.
 #pragma once
 #include <set>
 #include <string>
@@ -11,19 +12,21 @@
 
 namespace window {
 
-// Keeps the current time in the visible range while following. Shared by all panels that show the range.
-void go_along(const View& view, Selection& selection);
+// Keeps the current time in the visible range while following. Shared by all panels that show the
+// range.
+void follow_playhead(const RunView& view, Selection& selection);
 
-struct Plots {
-  void draw(const View& view, Selection& selection, ActionQueue& actions);
+struct PlotsPanel {
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
 
-  // The visible plots, one line each (charts/spec.h), or "none" if the user removed them all. Empty while the lab's defaults apply.
-  std::vector<std::string> layout() const;
-  void set_layout(const std::vector<std::string>& lines);
+  // The visible plots, one line each (charts/spec.h), or "none" if the user removed them all. Empty
+  // while the lab's defaults apply.
+  std::vector<std::string> plot_spec_lines() const;
+  void set_plot_spec_lines(const std::vector<std::string>& lines);
   void add(const std::string& metric);  // Appends the plot if it is new, and scrolls to it.
 
   // Everything below is UI state only.
-  struct One {
+  struct PlotState {
     PlotSpec spec;
     std::vector<std::string> hidden;  // Hidden lines.
     float height = 0;                 // As last drawn; 0: not drawn yet.
@@ -31,64 +34,68 @@ struct Plots {
     Area whole;
     PlotData folded;  // As last drawn, for menus.
   };
-  std::vector<One> plots;
-  // One hue per run, current run first; nodes are then distinguished by markers. If empty, hues identify nodes and dashes
-  // identify runs.
+  std::vector<PlotState> plots;
+  // One hue per run, current run first; nodes are then distinguished by markers. If empty, hues
+  // identify nodes and dashes identify runs.
   std::vector<std::size_t> hues;
-  std::set<std::string> veiled;  // Metrics whose plots would give away the answer to an open prediction.
+  // Metrics whose plots would give away the answer to an open prediction.
+  std::set<std::string> veiled;
 
  private:
   // State shared by all plots in a frame.
-  struct Frame {
-    const View& view;
+  struct FrameContext {
+    const RunView& view;
     Selection& selection;
     ActionQueue& actions;
     std::vector<PlotSource> sources;
     TimeAxis time;
     Area area;  // The area of everything drawn along the time axis.
-    std::vector<Band> bands;
+    std::vector<FaultBand> bands;
     std::vector<MarkGlyph> marks;
     core::Time at{};  // The time the legends show: under the cursor, or the current time.
   };
-  void choose_plots(const View& view);
-  Frame begin_frame(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_head(Frame& frame);
-  void draw_lane(Frame& frame);
-  void draw_list(Frame& frame);
-  void draw_over(Frame& frame);                 // Draws the marks that span all plots.
-  void draw_plot(Frame& frame, std::size_t i);  // Defined in one.cc
-  void draw_title(Frame& frame, std::size_t i, const std::string& title, const std::string& unit, const std::string& tip);
-  void draw_veiled(Frame& frame, std::size_t i);
-  void draw_metric(Frame& frame, std::size_t i, const Area& area);
-  void draw_legend(Frame& frame, One& one);
-  void draw_strips(Frame& frame, std::size_t i, float top, const MetricInfo* info);
-  struct Entry {                   // A legend entry.
+  void choose_default_plots(const RunView& view);
+  FrameContext begin_frame(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_header(FrameContext& frame);
+  void draw_time_axis(FrameContext& frame);
+  void draw_list(FrameContext& frame);
+  void draw_time_markers(FrameContext& frame);         // Draws the marks that span all plots.
+  void draw_plot(FrameContext& frame, std::size_t i);  // Defined in single_plot.cc
+  void draw_title(FrameContext& frame, std::size_t i, const std::string& title,
+                  const std::string& unit, const std::string& tip);
+  void draw_spoiler_placeholder(FrameContext& frame, std::size_t i);
+  void draw_metric(FrameContext& frame, std::size_t i, const Area& area);
+  void draw_legend(FrameContext& frame, PlotState& plot_state);
+  void draw_role_strips(FrameContext& frame, std::size_t i, float top, const MetricInfo* info);
+  struct LegendItem {              // A legend entry.
     std::string key, name, value;  // `key` identifies it for hiding.
-    Colour colour = 0;
+    Color color = 0;
     std::size_t source = 0;  // The source whose dash pattern it uses.
     std::size_t marker = kNoMarker;
   };
-  bool legend_entry(Frame& frame, One& one, const Entry& entry, ImVec2& at);
-  std::vector<Entry> legend_of(const Frame& frame, const One& one);
-  void handle_input(Frame& frame, const char* id, const Area& area, std::size_t plot);  // input.cc
-  void use_wheel(Frame& frame);
-  void draw_add(Frame& frame);  // Defined in menus.cc
-  void draw_menu(Frame& frame);
-  bool is_changed_by_hand() { return by_hand_ = true; }
+  bool draw_legend_item(FrameContext& frame, PlotState& plot_state, const LegendItem& entry,
+                        ImVec2& at);
+  std::vector<LegendItem> legend_items(const FrameContext& frame, const PlotState& plot_state);
+  // input.cc
+  void handle_input(FrameContext& frame, const char* id, const Area& area, std::size_t plot);
+  void handle_wheel(FrameContext& frame);
+  void draw_add_menu(FrameContext& frame);  // Defined in menus.cc
+  void draw_menu(FrameContext& frame);
+  bool is_customized() { return by_hand_ = true; }
 
   static constexpr std::size_t kNoPlot = static_cast<std::size_t>(-1), kNoMarker = kNoPlot;
-  bool by_hand_ = false;                                  // The user chose the plots, so defaults do not apply.
-  std::uint64_t line_ = 0;                                // The timeline that the defaults and metrics came from.
+  bool by_hand_ = false;    // The user chose the plots, so defaults do not apply.
+  std::uint64_t line_ = 0;  // The timeline that the defaults and metrics came from.
   std::size_t chosen_at_ = static_cast<std::size_t>(-1);  // The number of series known then.
   int chosen_seconds_ = -1;                               // and seconds.
   std::vector<MetricInfo> metrics_;
-  Columns columns_;
-  Faults faults_;
+  ColumnCache columns_;
+  FaultTracker faults_;
   float scroll_ = 0;  // Wheel scrolling to apply in the next frame.
 
   enum class Drag : std::uint8_t { none, press, pan, moment, range } drag_ = Drag::none;
   float pressed_x_ = 0;
-  Stretch pressed_on_;  // The visible range at the press.
+  TimeRange pressed_on_;  // The visible range at the press.
   core::Time pressed_at_{};
   bool swallow_ = false;    // The second click of a double click does not seek.
   bool hovers_ = false;     // The cursor was over a time-based area in the previous frame,

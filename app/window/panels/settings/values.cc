@@ -6,7 +6,7 @@
 
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/kinds.h"
-#include "labs/engine/world/select.h"
+#include "labs/engine/world/node_selection.h"
 #include "labs/guide/system_toml.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -22,11 +22,13 @@ namespace {
 constexpr double kZeroPart = 0.06;
 
 // Numbers from untrusted files may be out of range, where a cast would be undefined.
-std::int64_t whole(double number) {
-  constexpr double kMost = 9e18;
-  return std::isnan(number) ? 0 : static_cast<std::int64_t>(std::clamp(number, -kMost, kMost));
+std::int64_t saturate_to_int(double number) {
+  constexpr double kMax = 9e18;
+  return std::isnan(number) ? 0 : static_cast<std::int64_t>(std::clamp(number, -kMax, kMax));
 }
-std::uint64_t count_of(double number) { return static_cast<std::uint64_t>(std::max<std::int64_t>(0, whole(number))); }
+std::uint64_t saturate_to_count(double number) {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(0, saturate_to_int(number)));
+}
 
 double parsed_number(Type type, std::string_view text, double otherwise) {
   core::Duration duration{};
@@ -39,13 +41,13 @@ double parsed_number(Type type, std::string_view text, double otherwise) {
 }
 
 // Rounds to as many digits as a person would type.
-double rounded(double value, int digits) {
+double round_to_digits(double value, int digits) {
   if (value == 0) return 0;
   const double unit = std::pow(10, std::floor(std::log10(std::abs(value))) - (digits - 1));
   return std::round(value / unit) * unit;
 }
 
-std::string bytes_words(double bytes) {
+std::string bytes_text(double bytes) {
   for (const auto& [size, unit] : {std::pair{1048576.0, " MiB"}, std::pair{1024.0, " KiB"}})
     if (bytes >= size && std::floor(bytes / size * 10) == bytes / size * 10)
       return strings::format_general(bytes / size, 4) + unit;
@@ -54,57 +56,67 @@ std::string bytes_words(double bytes) {
 
 }  // namespace
 
-double Along::part_of(double value) const {
-  if (!logarithmic) return greatest > least ? std::clamp((value - least) / (greatest - least), 0.0, 1.0) : 0;
+double SliderScale::fraction_of(double value) const {
+  if (!logarithmic)
+    return greatest > least ? std::clamp((value - least) / (greatest - least), 0.0, 1.0) : 0;
   const double from = least > 0 ? least : smallest, start = least > 0 ? 0 : kZeroPart;
   if (value <= 0 && least <= 0) return 0;
-  return std::clamp(start + (1 - start) * std::log(std::max(value, from) / from) / std::log(greatest / from), 0.0, 1.0);
+  return std::clamp(
+      start + (1 - start) * std::log(std::max(value, from) / from) / std::log(greatest / from), 0.0,
+      1.0);
 }
 
-double Along::value_at(double part) const {
+double SliderScale::value_at(double part) const {
   if (!logarithmic) return least + (greatest - least) * part;
   const double from = least > 0 ? least : smallest, start = least > 0 ? 0 : kZeroPart;
   if (part < start / 2) return 0;
   return from * std::pow(greatest / from, std::max(0.0, (part - start) / (1 - start)));
 }
 
-Along along(const SettingInfo& info) {
+SliderScale slider_scale(const SettingInfo& info) {
   const bool time = info.type == Type::duration || info.type == Type::span;
-  const double initial = info.type == Type::span ? ends_of(info.initial).second : parsed_number(info.type, info.initial, 1);
-  Along a;
-  a.smallest = time ? 1e6 : info.type == Type::count || parsed_number(info.type, info.high, 0) > 100 ? 1 : 0.001;  // 1 ms.
+  const double initial = info.type == Type::span ? parse_duration_range(info.initial).second
+                                                 : parsed_number(info.type, info.initial, 1);
+  SliderScale a;
+  // 1 ms.
+  a.smallest = time                                                                       ? 1e6
+               : info.type == Type::count || parsed_number(info.type, info.high, 0) > 100 ? 1
+                                                                                          : 0.001;
   a.least = parsed_number(info.type, info.low, 0);
-  // A declared range may allow an hour for a value in milliseconds. Two decades around the default are enough for a slider; the
-  // rest can be typed.
+  // A declared range may allow an hour for a value in milliseconds. Two decades around the default
+  // are enough for a slider; the rest can be typed.
   const double wide = initial > 0 ? initial * 100 : a.smallest * 10000;
   a.greatest = std::min(parsed_number(info.type, info.high, wide), std::max(wide, a.least + 1));
   if (a.least > 0 && initial > 0) a.least = std::max(a.least, std::min(initial, a.greatest) / 100);
   if (a.greatest <= a.least) a.greatest = a.least + 1;
-  a.logarithmic = a.greatest / (a.least > 0 ? a.least : a.smallest) > 100 && !(info.type == Type::real && a.greatest <= 1);
+  a.logarithmic = a.greatest / (a.least > 0 ? a.least : a.smallest) > 100 &&
+                  !(info.type == Type::real && a.greatest <= 1);
   return a;
 }
 
-double number_of(const SettingInfo& info, std::string_view text) { return parsed_number(info.type, text, 0); }
+double setting_to_number(const SettingInfo& info, std::string_view text) {
+  return parsed_number(info.type, text, 0);
+}
 
-std::pair<double, double> ends_of(std::string_view span) {
+std::pair<double, double> parse_duration_range(std::string_view span) {
   core::Span ends;
   if (!core::parse(span, ends)) return {0, 0};
   return {static_cast<double>(ends.low.count()), static_cast<double>(ends.high.count())};
 }
 
-std::string text_of(const SettingInfo& info, double number) {
-  const Along a = along(info);
+std::string number_to_setting(const SettingInfo& info, double number) {
+  const SliderScale a = slider_scale(info);
   const int digits = a.logarithmic ? 2 : 3;
-  const double near = std::clamp(rounded(number, digits), a.least, a.greatest);
+  const double near = std::clamp(round_to_digits(number, digits), a.least, a.greatest);
   switch (info.type) {
     case Type::duration:
     case Type::span: {
       // Round off nanoseconds: a thousandth of the range's end is precise enough.
       const double grain = near >= 1e9 ? 1e7 : near >= 1e6 ? 1e5 : 1e3;
-      return core::text(core::Duration(whole(std::round(near / grain) * grain)));
+      return core::text(core::Duration(saturate_to_int(std::round(near / grain) * grain)));
     }
     case Type::count:
-      return core::text(count_of(std::round(near)));
+      return core::text(saturate_to_count(std::round(near)));
     case Type::real:
       return core::text(std::round(near * 1000) / 1000);
     case Type::toggle:
@@ -115,15 +127,16 @@ std::string text_of(const SettingInfo& info, double number) {
   return "";
 }
 
-std::string span_text(const SettingInfo& info, double low, double high) {
-  return text_of(info, std::min(low, high)) + ".." + text_of(info, std::max(low, high));
+std::string format_setting_range(const SettingInfo& info, double low, double high) {
+  return number_to_setting(info, std::min(low, high)) + ".." +
+         number_to_setting(info, std::max(low, high));
 }
 
-std::string shown_value(const SettingInfo& info, std::string_view text) {
-  const double number = number_of(info, text);
+std::string display_value(const SettingInfo& info, std::string_view text) {
+  const double number = setting_to_number(info, text);
   const auto time = [](double ns) {
     // The exact text, with a space before its unit.
-    std::string exact = core::text(core::Duration(whole(ns)));
+    std::string exact = core::text(core::Duration(saturate_to_int(ns)));
     const auto unit = exact.find_first_not_of("-0123456789.");
     if (unit != std::string::npos) exact.insert(unit, " ");
     return exact;
@@ -131,20 +144,24 @@ std::string shown_value(const SettingInfo& info, std::string_view text) {
   switch (info.type) {
     case Type::duration: {
       core::Duration read{};
-      return core::parse(text, read) ? time(number) : std::string(text);  // A distribution of delays.
+      // A distribution of delays.
+      return core::parse(text, read) ? time(number) : std::string(text);
     }
     case Type::span: {
-      const auto [low, high] = ends_of(text);
+      const auto [low, high] = parse_duration_range(text);
       std::string from = time(low), to = time(high);
       const auto a = from.find(' '), b = to.find(' ');
-      if (a != std::string::npos && b != std::string::npos && from.substr(a) == to.substr(b)) from.resize(a);
+      if (a != std::string::npos && b != std::string::npos && from.substr(a) == to.substr(b))
+        from.resize(a);
       return from + "\u2013" + to;
     }
     case Type::count:
-      if (info.unit == "bytes") return bytes_words(number);
-      return strings::format_count(number) + (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
+      if (info.unit == "bytes") return bytes_text(number);
+      return strings::format_count(number) +
+             (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
     case Type::real: {
-      if (info.unit.empty() && number_of(info, info.high) > 0 && number_of(info, info.high) <= 1)
+      if (info.unit.empty() && setting_to_number(info, info.high) > 0 &&
+          setting_to_number(info, info.high) <= 1)
         return strings::format_percent(number);
       return strings::format_count(number) + (info.unit.empty() ? "" : " " + info.unit);
     }
@@ -163,23 +180,23 @@ std::string singular(std::string noun) {
   return noun;
 }
 
-std::string setting_words(std::string_view name) {
+std::string setting_label(std::string_view name) {
   const auto dot = name.rfind('.');
   std::string words(dot == std::string_view::npos ? name : name.substr(dot + 1));
   std::replace(words.begin(), words.end(), '_', ' ');
   return words;
 }
 
-bool contains(std::string_view all, std::string_view part) {
+bool matches_setting_search(std::string_view all, std::string_view part) {
   const auto low = [](char c) { return c == '_' ? ' ' : strings::to_lower(c); };
-  return std::search(all.begin(), all.end(), part.begin(), part.end(), [&](char a, char b) { return low(a) == low(b); }) !=
-         all.end();
+  return std::search(all.begin(), all.end(), part.begin(), part.end(),
+                     [&](char a, char b) { return low(a) == low(b); }) != all.end();
 }
 
-std::string part_words(std::string_view name) {
+std::string setting_section_label(std::string_view name) {
   std::string words;
   if (name.starts_with("flaw.")) return words;
-  for (const char c : core::part_of_name(name)) {
+  for (const char c : core::setting_prefix(name)) {
     if (c == '.') words += " \u00b7 ";
     else words += c == '_' ? ' ' : c;
   }
@@ -189,7 +206,7 @@ std::string part_words(std::string_view name) {
 namespace {
 
 // Normalizes a value's text to the mechanism's own form, so that `on` equals `true`.
-std::string canonical(const SettingInfo& info, const std::string& text) {
+std::string canonical_value(const SettingInfo& info, const std::string& text) {
   bool on = false;
   core::Span span;
   switch (info.type) {
@@ -198,11 +215,11 @@ std::string canonical(const SettingInfo& info, const std::string& text) {
     case Type::span:
       return core::parse(text, span) ? core::text(span) : text;
     case Type::count:
-      return core::text(count_of(number_of(info, text)));
+      return core::text(saturate_to_count(setting_to_number(info, text)));
     case Type::real:
-      return core::text(number_of(info, text));
+      return core::text(setting_to_number(info, text));
     case Type::duration:
-      return core::text(core::Duration(whole(number_of(info, text))));
+      return core::text(core::Duration(saturate_to_int(setting_to_number(info, text))));
     case Type::choice:
     case Type::text:
       break;
@@ -210,18 +227,20 @@ std::string canonical(const SettingInfo& info, const std::string& text) {
   return text;
 }
 
-void set_on(ValuesOfNode& values, const world::Kind& kind, std::string_view name, const std::string& value) {
+void apply_setting(NodeSettings& values, const world::Kind& kind, std::string_view name,
+                   const std::string& value) {
   for (const auto& info : kind.settings)
-    if (info.name == name && kind.check_setting(name, value).empty()) values[info.name] = canonical(info, value);
+    if (info.name == name && kind.check_setting(name, value).empty())
+      values[info.name] = canonical_value(info, value);
 }
 
-bool issues_operations(const world::Kind& kind) {
+bool is_load_generator(const world::Kind& kind) {
   return kind.check_setting("rate", "1").empty() && kind.check_setting("active", "on").empty();
 }
 
 }  // namespace
 
-world::System initial_system(const View& view) {
+world::System initial_system(const RunView& view) {
   world::System system = view.lab.system;
   for (const auto& setting : view.run.header().settings) try {
       guide::apply_settings(system, {setting});
@@ -231,38 +250,44 @@ world::System initial_system(const View& view) {
   return system;
 }
 
-void SettingsTracker::begin(const View& view) {
-  line_ = view.line.identity(), changes_ = 0;
+void SettingsTracker::begin(const RunView& view) {
+  line_ = view.line.unique_id();
+  changes_ = 0;
   values_.clear();
   const world::System system = initial_system(view);
   for (const auto& info : view.run.header().nodes) {
-    ValuesOfNode& values = values_.emplace_back();
+    NodeSettings& values = values_.emplace_back();
     const world::Kind* const kind = catalog::find_kind(info.kind);
     if (kind == nullptr) continue;
-    for (const auto& setting : kind->settings) values[setting.name] = canonical(setting, setting.initial);
+    for (const auto& setting : kind->settings)
+      values[setting.name] = canonical_value(setting, setting.initial);
     for (const auto& group : system.groups)
       if (group.name == info.group)
-        for (const auto& [name, value] : group.settings) set_on(values, *kind, name, value);
+        for (const auto& [name, value] : group.settings) apply_setting(values, *kind, name, value);
   }
   first_ = values_;
 }
 
-const std::vector<ValuesOfNode>& SettingsTracker::at(const View& view) {
-  const auto& changes = view.line.settings();
-  const auto count =
-      static_cast<std::size_t>(std::lower_bound(changes.begin(), changes.end(), view.moment.rows) - changes.begin());
-  if (line_ != view.line.identity() || count < changes_ || values_.size() != view.run.header().nodes.size()) begin(view);
+const std::vector<NodeSettings>& SettingsTracker::at(const RunView& view) {
+  const auto& changes = view.line.setting_change_rows();
+  const auto count = static_cast<std::size_t>(
+      std::lower_bound(changes.begin(), changes.end(), view.moment.rows) - changes.begin());
+  if (line_ != view.line.unique_id() || count < changes_ ||
+      values_.size() != view.run.header().nodes.size())
+    begin(view);
   for (; changes_ < count; ++changes_) {
     const auto row = view.run.at(changes[changes_]);
     const auto* const info = view.run.node(row.event.node);
     if (const auto* kind = info == nullptr ? nullptr : catalog::find_kind(info->kind))
-      set_on(values_[info->id - 1], *kind, view.run.name(row.event.type), {row.body.begin(), row.body.end()});
+      apply_setting(values_[info->id - 1], *kind, view.run.name(row.event.type),
+                    {row.body.begin(), row.body.end()});
   }
   return values_;
 }
 
-GroupValue group_value(const SettingInfo& info, const std::vector<ValuesOfNode>& values, const std::vector<core::NodeId>& nodes) {
-  GroupValue all;
+GroupSettingValue group_value(const SettingInfo& info, const std::vector<NodeSettings>& values,
+                              const std::vector<core::NodeId>& nodes) {
+  GroupSettingValue all;
   bool first = true;
   for (const auto id : nodes) {
     const auto it = values[id - 1].find(info.name);
@@ -271,36 +296,41 @@ GroupValue group_value(const SettingInfo& info, const std::vector<ValuesOfNode>&
     all.mixed = all.mixed || all.value != it->second;
     first = false;
   }
-  all.changed = all.mixed || all.value != canonical(info, info.initial);
+  all.changed = all.mixed || all.value != canonical_value(info, info.initial);
   return all;
 }
 
-LinkValue link_value(const View& view) {
-  LinkValue all;
-  const std::size_t nodes = view.run.header().nodes.size(), pairs = nodes < 2 ? 0 : nodes * (nodes - 1);
+LinkDelaySetting link_delay_setting(const RunView& view) {
+  LinkDelaySetting all;
+  const std::size_t nodes = view.run.header().nodes.size(),
+                    pairs = nodes < 2 ? 0 : nodes * (nodes - 1);
   bool first = true;
   std::size_t found = 0;
   for (const auto& link : view.moment.links) {
     const world::LinkFaults& its = link.faults;
-    if (its.delay == core::Duration{} && its.jitter == core::Duration{} && its.distribution.empty()) continue;
+    if (its.delay == core::Duration{} && its.jitter == core::Duration{} && its.distribution.empty())
+      continue;
     ++found;
-    if (!first && (all.delay != its.delay || all.jitter != its.jitter || all.distribution != its.distribution)) all.mixed = true;
+    if (!first && (all.delay != its.delay || all.jitter != its.jitter ||
+                   all.distribution != its.distribution))
+      all.mixed = true;
     all.distribution = its.distribution;
-    all.delay = std::max(all.delay, link.faults.delay), all.jitter = std::max(all.jitter, link.faults.jitter);
+    all.delay = std::max(all.delay, link.faults.delay);
+    all.jitter = std::max(all.jitter, link.faults.jitter);
     first = false;
   }
   all.mixed = all.mixed || (found != 0 && found != pairs);
   return all;
 }
 
-LoadValue load_value(const View& view, const std::vector<ValuesOfNode>& values) {
-  LoadValue load;
+ClientLoad total_client_load(const RunView& view, const std::vector<NodeSettings>& values) {
+  ClientLoad load;
   bool any = false;
   for (const auto& info : view.run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(info.kind);
-    if (kind == nullptr || !issues_operations(*kind)) continue;
+    if (kind == nullptr || !is_load_generator(*kind)) continue;
     load.known = true;
-    const ValuesOfNode& its = values[info.id - 1];
+    const NodeSettings& its = values[info.id - 1];
     const auto active = its.find("active"), rate = its.find("rate");
     if (active == its.end() || active->second != "true") continue;
     any = true;

@@ -1,81 +1,85 @@
-// One lane per node, with time running to the right: messages as arrows, drops as crosses, and causality.
+// One lane per node, with time running to the right: messages as arrows, drops as crosses, and
+// causality.
 #pragma once
 #include <optional>
 #include <set>
 #include <string>
 
-#include "app/window/panels/events/filter.h"
+#include "app/window/panels/events/filter_box.h"
 #include "app/window/shell/view.h"
 #include "app/window/widgets/charts.h"
 #include "imgui.h"
-#include "labs/output/charts/insides_bands.h"
+#include "labs/output/charts/state_bands.h"
 
 namespace window {
 
-struct SpaceTime {
-  void draw(const View& view, Selection& selection, ActionQueue& actions);
+struct SpaceTimePanel {
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
   // The selectable shapes, identified by their row in the recording.
   const SpaceTimeShapes& shapes() const { return shapes_; }
 
  private:
   // Layout in screen pixels.
-  struct Places {
+  struct PanelLayout {
     ImVec2 least, greatest;  // The panel's.
     float names = 0;         // The right edge of the lane names.
     float label_y = 0, top = 0, bottom = 0;
   };
   // Chooses the visible range: see stretch.cc.
-  enum class Zoom : std::uint8_t { automatic, shared, close };
-  void follow_subject(const View& view, Selection& selection);
-  Stretch choose_stretch(const View& view, Selection& selection, float width);
-  Stretch stretch_of_subject(const View& view) const;
-  bool holds_too_much(const View& view, const Stretch& stretch, float width) const;
-  std::optional<core::Time> centre_of(const View& view, const Selection& selection);
-  float draw_stretch(const View& view, Selection& selection, float x, float y, float right);
-  bool chip(const std::string& words, const std::string& tip, float& x, float y, float right) const;
+  enum class ZoomMode : std::uint8_t { automatic, shared, close };
+  void follow_subject(const RunView& view, Selection& selection);
+  TimeRange choose_time_range(const RunView& view, Selection& selection, float width);
+  TimeRange subject_time_range(const RunView& view) const;
+  bool is_too_dense(const RunView& view, const TimeRange& stretch, float width) const;
+  std::optional<core::Time> center_time(const RunView& view, const Selection& selection);
+  float draw_range_chips(const RunView& view, Selection& selection, float x, float y, float right);
+  bool draw_chip(const std::string& words, const std::string& tip, float& x, float y,
+                 float right) const;
 
-  Places places() const;
-  void fold(const View& view, const Selection& selection, const Places& at);
-  void light_causes(const View& view, const Selection& selection);
-  void draw_head(const View& view, Selection& selection, const Places& at);
-  void draw_legend(const View& view, float left, float right, float y);
-  void draw_names(const View& view, Selection& selection, const Places& at);
-  void hands(const View& view, Selection& selection, ActionQueue& actions, const Places& at);
-  void wheel(const View& view, Selection& selection, const Places& at);
-  void drag(const View& view, Selection& selection, ActionQueue& actions);
-  void take_stretch(Selection& selection, const Stretch& next);
-  void click(const View& view, Selection& selection, ActionQueue& actions);
-  void toggle_lane(core::NodeId node);  // Collapses or expands the lane.
-  bool collapse_button(const Lane& lane, const Places& at, float half, bool lane_hovered);
-  void tip(const View& view, const Places& at, const std::vector<const charts::InsidesSlice*>& insides);
-  std::string words_at(const View& view, ImVec2 mouse, const Places& at) const;
-  void draw_menu(const View& view, Selection& selection, ActionQueue& actions);
+  PanelLayout compute_layout() const;
+  void build_shapes(const RunView& view, const Selection& selection, const PanelLayout& at);
+  void highlight_causes(const RunView& view, const Selection& selection);
+  void draw_header(const RunView& view, Selection& selection, const PanelLayout& at);
+  void draw_legend(const RunView& view, float left, float right, float y);
+  void draw_lane_names(const RunView& view, Selection& selection, const PanelLayout& at);
+  void handle_mouse(const RunView& view, Selection& selection, ActionQueue& actions,
+                    const PanelLayout& at);
+  void handle_wheel(const RunView& view, Selection& selection, const PanelLayout& at);
+  void on_drag(const RunView& view, Selection& selection, ActionQueue& actions);
+  void set_time_range(Selection& selection, const TimeRange& next);
+  void on_click(const RunView& view, Selection& selection, ActionQueue& actions);
+  void toggle_lane_collapsed(core::NodeId node);  // Collapses or expands the lane.
+  bool collapse_button(const Lane& lane, const PanelLayout& at, float half, bool lane_hovered);
+  void draw_tooltip(const RunView& view, const PanelLayout& at,
+                    const std::vector<const charts::StateSlice*>& insides);
+  std::string tooltip_at(const RunView& view, ImVec2 mouse, const PanelLayout& at) const;
+  void draw_menu(const RunView& view, Selection& selection, ActionQueue& actions);
 
-  Zoom zoom_ = Zoom::automatic;
-  std::string close_text_;                      // The close-up's subject; empty: the shared range is shown.
-  std::optional<DecisiveMoment> close_moment_;  // Set if the subject is such a moment.
-  bool was_close_ = false;                      // In the previous frame.
-  DecisiveMoments decisive_;
-  std::optional<requests::SubjectRows> only_;
+  ZoomMode zoom_ = ZoomMode::automatic;
+  std::string close_text_;  // The close-up's subject; empty: the shared range is shown.
+  std::optional<TurningPoint> close_moment_;  // Set if the subject is such a moment.
+  bool was_close_ = false;                    // In the previous frame.
+  TurningPoints decisive_;
+  std::optional<requests::FocusRows> only_;
   std::uint64_t only_line_ = 0;  // The timeline it belongs to.
   TrafficBands traffic_;
-  charts::InsidesBands insides_;
+  charts::StateBands insides_;
 
   CollapsedLanes folded_;
   std::set<record::NameId> hidden_;  // Hidden message types.
   FilterBox filter_;
-  Faults faults_;
+  FaultTracker faults_;
   Lanes lanes_;
   TimeAxis time_;
   SpaceTimeShapes shapes_;
-  timeline::Cone cone_;
+  timeline::CausalCone cone_;
   std::uint64_t cone_line_ = 0;  // The cone's timeline; rows differ between branches.
   std::size_t cone_rows_ = 0;    // The run's length when the cone was computed.
   double cone_found_ = 0;        // When it was computed, in UI clock time.
   float scroll_ = 0;             // Vertical scroll when the lanes do not fit.
-  enum class Hold : std::uint8_t { nothing, pan, moment, range } hold_ = Hold::nothing;
-  bool moved_ = false;    // The mouse has moved since the press.
-  core::Time held_at_{};  // The time under the press.
+  enum class DragMode : std::uint8_t { nothing, pan, moment, range } hold_ = DragMode::nothing;
+  bool moved_ = false;       // The mouse has moved since the press.
+  core::Time drag_start_{};  // The time under the press.
   std::uint32_t hovered_ = kNoRow;
   bool hovers_ = false;              // This panel set hovered_row.
   std::uint32_t menu_row_ = kNoRow;  // The open menu's subject.

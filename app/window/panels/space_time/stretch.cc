@@ -1,6 +1,6 @@
-// Chooses the space-time diagram's time range. Normally it is the range shared by all panels. If that is too dense and the user
-// did not choose it, a close-up of the last decisive moment shows individual messages. Also handles restricting the diagram to a
-// subject.
+// Chooses the space-time diagram's time range. Normally it is the range shared by all panels. If
+// that is too dense and the user did not choose it, a close-up of the last decisive moment shows
+// individual messages. Also handles restricting the diagram to a subject.
 #include <algorithm>
 #include <cmath>
 
@@ -11,130 +11,166 @@
 namespace window {
 namespace {
 
-// Events per pixel: above the first, messages merge into a solid block; at the second, they are clear.
+// Events per pixel: above the first, messages merge into a solid block; at the second, they are
+// clear.
 constexpr float kTooMuch = 5, kClear = 0.6f;
 // During playback, older decisive moments are no longer of interest.
 constexpr core::Duration kNews = std::chrono::seconds(2);
 
 }  // namespace
 
-void SpaceTime::follow_subject(const View& view, Selection& selection) {
+void SpaceTimePanel::follow_subject(const RunView& view, Selection& selection) {
   if (!selection.only) return only_.reset();
-  if (!only_ || only_->subject() != *selection.only || only_line_ != view.line.identity()) {
+  if (!only_ || only_->focus() != *selection.only || only_line_ != view.line.unique_id()) {
     // The same request may not exist in another branch.
     const std::size_t row = selection.only->row;
-    const bool here = selection.only->what != requests::Subject::What::request ||
-                      (row < view.line.rows() && view.run.at(row).event.ref == selection.only->operation &&
-                       view.run.at(row).event.kind == record::EventKind::invoke);
-    if (!here) return selection.only.reset(), only_.reset();
+    const bool here =
+        selection.only->what != requests::Focus::Kind::request ||
+        (row < view.line.rows() && view.run.at(row).event.ref == selection.only->operation &&
+         view.run.at(row).event.kind == record::EventKind::invoke);
+    if (!here) {
+      selection.only.reset();
+      return only_.reset();
+    }
     only_.emplace(view.line, *selection.only);
-    only_line_ = view.line.identity();
-    zoom_ = selection.only->what == requests::Subject::What::request ? Zoom::close : Zoom::automatic;
+    only_line_ = view.line.unique_id();
+    zoom_ = selection.only->what == requests::Focus::Kind::request ? ZoomMode::close
+                                                                   : ZoomMode::automatic;
   }
   only_->read();
 }
 
-bool SpaceTime::holds_too_much(const View& view, const Stretch& stretch, float width) const {
-  const std::size_t first = stretch.from <= core::kStart ? 0 : view.line.row_at(stretch.from - core::Duration(1));
-  const std::size_t last = view.line.row_at(stretch.to);
+bool SpaceTimePanel::is_too_dense(const RunView& view, const TimeRange& stretch,
+                                  float width) const {
+  const std::size_t first = stretch.from <= core::kStart
+                                ? 0
+                                : view.line.first_row_after(stretch.from - core::Duration(1));
+  const std::size_t last = view.line.first_row_after(stretch.to);
   std::size_t events = last - std::min(first, last);
   if (only_) {
     const auto& rows = only_->rows();
     const auto from = std::lower_bound(rows.begin(), rows.end(), first);
     events = static_cast<std::size_t>(std::lower_bound(from, rows.end(), last) - from);
   }
-  return static_cast<float>(events) > width / look().scale * kTooMuch;
+  return static_cast<float>(events) > width / ui().scale * kTooMuch;
 }
 
-// Centres on the selected event, the last decisive moment, or the current time.
-std::optional<core::Time> SpaceTime::centre_of(const View& view, const Selection& selection) {
+// Centers on the selected event, the last decisive moment, or the current time.
+std::optional<core::Time> SpaceTimePanel::center_time(const RunView& view,
+                                                      const Selection& selection) {
   if (selection.row < view.line.rows()) {
     close_text_ = "the selected event";
     return view.run.at(selection.row).event.at;
   }
   decisive_.read(view.line);
-  const DecisiveMoment* const last = decisive_.last(view.at);
-  const bool news = !view.playing || !view.slowed.empty() || (last != nullptr && view.at - last->at < kNews);
+  const TurningPoint* const last = decisive_.last(view.at);
+  const bool news =
+      !view.playing || !view.slowed.empty() || (last != nullptr && view.at - last->at < kNews);
   if (!news) return std::nullopt;
   close_text_ = last != nullptr ? last->text : "this moment";
   if (last != nullptr) close_moment_ = *last;
   return last != nullptr ? last->at : view.at;
 }
 
-Stretch SpaceTime::stretch_of_subject(const View& view) const {
+TimeRange SpaceTimePanel::subject_time_range(const RunView& view) const {
   const auto& rows = only_->rows();
-  const core::Time from = view.run.at(rows.front()).event.at, to = view.run.at(rows.back()).event.at;
+  const core::Time from = view.run.at(rows.front()).event.at,
+                   to = view.run.at(rows.back()).event.at;
   const core::Duration edge = std::max((to - from) / 16, core::Duration(1000));
   return {std::max(core::kStart, from - edge), to + edge};
 }
 
-Stretch SpaceTime::choose_stretch(const View& view, Selection& selection, float width) {
-  Stretch shared{selection.from, selection.to};
-  if (hold_ != Hold::nothing) return close_text_.empty() ? shared : time_.shown;  // It must not move during a drag.
-  if (selection.follow) shared = following(shared, view.at);
-  selection.from = shared.from, selection.to = shared.to;
-  close_text_.clear(), close_moment_.reset();
-  if (zoom_ == Zoom::shared || (zoom_ == Zoom::automatic && !(selection.follow && holds_too_much(view, shared, width))))
+TimeRange SpaceTimePanel::choose_time_range(const RunView& view, Selection& selection,
+                                            float width) {
+  TimeRange shared{selection.from, selection.to};
+  // It must not move during a drag.
+  if (hold_ != DragMode::nothing) return close_text_.empty() ? shared : time_.shown;
+  if (selection.follow) shared = scrolled_to_follow(shared, view.at);
+  selection.from = shared.from;
+  selection.to = shared.to;
+  close_text_.clear();
+  close_moment_.reset();
+  if (zoom_ == ZoomMode::shared ||
+      (zoom_ == ZoomMode::automatic && !(selection.follow && is_too_dense(view, shared, width))))
     return shared;
-  if (only_ && only_->subject().what == requests::Subject::What::request && !only_->rows().empty()) {
-    close_text_ = only_->subject().name;
-    return stretch_of_subject(view);
+  if (only_ && only_->focus().what == requests::Focus::Kind::request && !only_->rows().empty()) {
+    close_text_ = only_->focus().name;
+    return subject_time_range(view);
   }
   // An event selected in the diagram is already in view.
-  const bool in_sight = selection.row < view.line.rows() && view.run.at(selection.row).event.at >= time_.shown.from &&
+  const bool in_sight = selection.row < view.line.rows() &&
+                        view.run.at(selection.row).event.at >= time_.shown.from &&
                         view.run.at(selection.row).event.at <= time_.shown.to && was_close_;
-  if (in_sight) return close_text_ = "the selected event", time_.shown;
-  const auto centre = centre_of(view, selection);
-  if (!centre) return shared;
-  const Stretch close = close_up(view.line, *centre, static_cast<std::size_t>(width / look().scale * kClear));
-  if (*centre < view.end || view.playing) return close;
+  if (in_sight) {
+    close_text_ = "the selected event";
+    return time_.shown;
+  }
+  const auto center = center_time(view, selection);
+  if (!center) return shared;
+  const TimeRange close =
+      close_up_range(view.line, *center, static_cast<std::size_t>(width / ui().scale * kClear));
+  if (*center < view.end || view.playing) return close;
   // Nothing has followed this moment yet, so use the space for what led up to it.
-  const core::Time from = std::max(core::kStart, *centre - close.length() * 9 / 10);
+  const core::Time from = std::max(core::kStart, *center - close.length() * 9 / 10);
   return {from, from + close.length()};
 }
 
 // A label in a rounded frame with a cross. Returns true when clicked.
-bool SpaceTime::chip(const std::string& words, const std::string& tip, float& x, float y, float right) const {
+bool SpaceTimePanel::draw_chip(const std::string& words, const std::string& tip, float& x, float y,
+                               float right) const {
   const float icon = px(11), height = ImGui::GetFrameHeight() - px(4);
-  ImFont* const font = look().fonts.small;
-  const std::string fits = shortened(words, std::max(px(40), std::min(px(300), right - x - px(30) - icon)), font);
-  const ImVec2 least{x, std::floor(y + px(2))}, greatest{x + text_size(fits, font).x + icon + px(26), least.y + height};
+  ImFont* const font = ui().fonts.small;
+  const std::string fits = ellipsize_to_width(
+      words, std::max(px(40), std::min(px(300), right - x - px(30) - icon)), font);
+  const ImVec2 least{x, std::floor(y + px(2))},
+      greatest{x + text_size(fits, font).x + icon + px(26), least.y + height};
   ImGui::SetCursorScreenPos(least);
   const std::string id = "##chip" + words;
-  const bool pressed = hit_area(id.c_str(), {greatest.x - least.x, height});
+  const bool pressed = invisible_button(id.c_str(), {greatest.x - least.x, height});
   const bool hovered = ImGui::IsItemHovered();
   tooltip(tip);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled(least, greatest, faded(theme().accent, hovered ? 0.3f : 0.16f), height / 2);
-  draw_text(list, {least.x + px(10), least.y + (height - font->FontSize) / 2 - 1}, fits, theme().text, font);
+  draw_text(list, {least.x + px(10), least.y + (height - font->FontSize) / 2 - 1}, fits,
+            theme().text, font);
   draw_icon(list, Icon::close, {greatest.x - px(9) - icon / 2, least.y + height / 2}, icon,
             hovered ? theme().text : theme().muted);
-  probe("chip:" + words, least, greatest);
+  add_test_probe("chip:" + words, least, greatest);
   x = greatest.x + px(10);
   return pressed;
 }
 
-// Shows chips when the range differs from the other panels' or a restriction applies. Returns the next free position.
-float SpaceTime::draw_stretch(const View& view, Selection& selection, float x, float y, float right) {
+// Shows chips when the range differs from the other panels' or a restriction applies. Returns the
+// next free position.
+float SpaceTimePanel::draw_range_chips(const RunView& view, Selection& selection, float x, float y,
+                                       float right) {
   if (only_) {
-    using What = requests::Subject::What;
-    const requests::Subject& subject = only_->subject();
+    using What = requests::Focus::Kind;
+    const requests::Focus& subject = only_->focus();
     const std::string words = (subject.what == What::request ? "only the request "
                                : subject.what == What::key   ? "only the key "
                                                              : "only ") +
                               subject.name;
-    if (chip(words, "Show everything again", x, y, right)) selection.only.reset(), zoom_ = Zoom::automatic;
+    if (draw_chip(words, "Show everything again", x, y, right)) {
+      selection.only.reset();
+      zoom_ = ZoomMode::automatic;
+    }
   }
   was_close_ = !close_text_.empty();
   if (was_close_) {
     std::string words = "close-up: " + close_text_;
     // The stage shows a later moment.
     if (view.at > time_.shown.to)
-      words += " \u00b7 " + strings::format_duration(view.at - (close_moment_ ? close_moment_->at : time_.shown.to)) + " ago";
-    if (chip(words, "Show the same time span as the plots", x, y, right)) zoom_ = Zoom::shared;
-  } else if (holds_too_much(view, time_.shown, time_.right - time_.left)) {
+      words +=
+          " \u00b7 " +
+          strings::format_duration(view.at - (close_moment_ ? close_moment_->at : time_.shown.to)) +
+          " ago";
+    if (draw_chip(words, "Show the same time span as the plots", x, y, right))
+      zoom_ = ZoomMode::shared;
+  } else if (is_too_dense(view, time_.shown, time_.right - time_.left)) {
     ImGui::SetCursorScreenPos({x, y});
-    if (button("Close-up", {}, "Show individual messages around the last decisive moment")) zoom_ = Zoom::close;
+    if (button("Close-up", {}, "Show individual messages around the last decisive moment"))
+      zoom_ = ZoomMode::close;
     x = ImGui::GetItemRectMax().x + px(14);
   }
   return x;

@@ -1,15 +1,17 @@
-// Network cuts on the stage: drawing, moving and healing them with the mouse, and painting them. cuts.h has the geometry.
+// Network cuts on the stage: drawing, moving and healing them with the mouse, and painting them.
+// cuts.h has the geometry.
 //
-// Dragging on the background cuts the links that the line crosses; with Shift, it separates the enclosed nodes from the rest.
-// Dragging a cut moves it to other links, a click opens its menu, and its button heals it.
+// Dragging on the background cuts the links that the line crosses; with Shift, it separates the
+// enclosed nodes from the rest. Dragging a cut moves it to other links, a click opens its menu, and
+// its button heals it.
 #pragma once
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "app/window/panels/topology/cuts.h"
-#include "app/window/panels/topology/menu.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/topology_menu.h"
 
 namespace window {
 
@@ -23,20 +25,22 @@ struct DrawnCut {  // In screen pixels.
 // The panel calls the functions in the order in which they are declared, once per frame.
 class CutTool {
  public:
-  // Finds the cuts at the current time and returns their curves. The arguments must outlive the frame.
-  std::vector<std::vector<Point>> update(const View& view, const Places& places, const Lens& lens);
+  // Finds the cuts at the current time and returns their curves. The arguments must outlive the
+  // frame.
+  std::vector<std::vector<Point>> update(const RunView& view, const ClusterLayout& places,
+                                         const Viewport& lens);
   // Returns the space that the labels take.
   std::vector<Box> place_labels(const Drawing& drawing);
-  // `free`: the mouse is over the stage and no other gesture is under way. `under`: what else is under it. Returns true if the
-  // mouse belongs to this tool now.
-  bool handle(bool free, Hit under, TopologyMenu& menu, ActionQueue& actions);
+  // `free`: the mouse is over the stage and no other gesture is under way. `under`: what else is
+  // under it. Returns true if the mouse belongs to this tool now.
+  bool handle_mouse(bool free, HitResult under, TopologyMenu& menu, ActionQueue& actions);
   void paint_curves(ImDrawList& list) const;  // Below the messages and nodes.
   void paint_overlay(ImDrawList& list, bool can_undo);
-  std::string tip() const;  // Empty unless the mouse is over a cut.
+  std::string tooltip_text() const;  // Empty unless the mouse is over a cut.
 
-  bool busy() const { return drag_.what != Drag::What::none; }
+  bool is_dragging() const { return drag_.what != Drag::Kind::none; }
   const std::vector<Cut>& all() const { return cuts_; }
-  const std::vector<DrawnCut>& drawn() const { return drawn_; }  // In the same order.
+  const std::vector<DrawnCut>& drawn_cuts() const { return drawn_; }  // In the same order.
 
  private:
   struct Hover {
@@ -44,25 +48,25 @@ class CutTool {
     bool heal = false;
   };
   struct Drag {
-    enum class What : unsigned char { none, line, band, cut, heal } what = What::none;
+    enum class Kind : unsigned char { none, line, band, cut, heal } what = Kind::none;
     bool moved = false;       // Otherwise it is still a click.
     Point pressed;            // On the screen.
     std::vector<Point> line;  // On the plane.
     Cut cut;                  // A copy, because the cuts may change during the drag.
   };
-  Hover find(Point mouse, Hit under) const;
-  bool press(Hit under, TopologyMenu& menu, ActionQueue& actions);
-  void release(TopologyMenu& menu, ActionQueue& actions);
-  Point carried_by() const;
-  std::vector<Point> line() const;
-  std::vector<std::string> commands() const;  // Those that releasing now would run.
-  std::vector<std::string> move_commands() const;
+  Hover find(Point mouse, HitResult under) const;
+  bool on_press(HitResult under, TopologyMenu& menu, ActionQueue& actions);
+  void on_release(TopologyMenu& menu, ActionQueue& actions);
+  Point drag_offset() const;
+  std::vector<Point> drawn_line() const;
+  std::vector<std::string> pending_drag_commands() const;  // Those that releasing now would run.
+  std::vector<std::string> move_cut_commands() const;
   void paint_preview(ImDrawList& list) const;
-  void paint_undo(ImDrawList& list);
+  void paint_undo_prompt(ImDrawList& list);
 
   const Nodes* nodes_ = nullptr;
-  const Places* places_ = nullptr;
-  const Lens* lens_ = nullptr;
+  const ClusterLayout* places_ = nullptr;
+  const Viewport* lens_ = nullptr;
   std::vector<Cut> cuts_;
   std::vector<DrawnCut> drawn_;
   Hover hover_;

@@ -8,53 +8,65 @@
 namespace window {
 namespace {
 
-using Pair = std::pair<core::NodeId, core::NodeId>;
+using NodePair = std::pair<core::NodeId, core::NodeId>;
 
 constexpr std::size_t kLongRun = 6;  // This many consecutive IDs are written as a range.
 constexpr float kAroundOne = 82;     // Radius of the curve around a single node.
 
-Pair ordered(core::NodeId a, core::NodeId b) { return a < b ? Pair{a, b} : Pair{b, a}; }
+NodePair ordered_pair(core::NodeId a, core::NodeId b) {
+  return a < b ? NodePair{a, b} : NodePair{b, a};
+}
 
-// A set of node pairs, lower ID first. Splitting a hundred nodes gives thousands of pairs that are queried repeatedly, so each is
-// one bit.
-class Pairs {
+// A set of node pairs, lower ID first. Splitting a hundred nodes gives thousands of pairs that are
+// queried repeatedly, so each is one bit.
+class NodePairSet {
  public:
-  explicit Pairs(std::size_t nodes) : nodes_(nodes) {}
-  void insert(Pair pair) {
+  explicit NodePairSet(std::size_t nodes) : nodes_(nodes) {}
+  void insert(NodePair pair) {
     if (is_.empty()) is_.resize(nodes_ * nodes_);
-    if (!is_[place(pair)]) is_[place(pair)] = true, all_.push_back(pair);
+    if (!is_[bit_index(pair)]) {
+      is_[bit_index(pair)] = true;
+      all_.push_back(pair);
+    }
   }
-  bool has(core::NodeId a, core::NodeId b) const { return !all_.empty() && is_[place(ordered(a, b))]; }
+  bool has(core::NodeId a, core::NodeId b) const {
+    return !all_.empty() && is_[bit_index(ordered_pair(a, b))];
+  }
   void erase(core::NodeId a, core::NodeId b) {
-    if (!all_.empty()) is_[place(ordered(a, b))] = false;
+    if (!all_.empty()) is_[bit_index(ordered_pair(a, b))] = false;
   }
-  std::vector<Pair> left() const {  // In order.
-    std::vector<Pair> some;
-    for (const Pair& pair : all_)
-      if (is_[place(pair)]) some.push_back(pair);
+  std::vector<NodePair> remaining() const {  // In order.
+    std::vector<NodePair> some;
+    for (const NodePair& pair : all_)
+      if (is_[bit_index(pair)]) some.push_back(pair);
     std::sort(some.begin(), some.end());
     return some;
   }
 
  private:
-  std::size_t place(Pair pair) const { return (pair.first - 1) * nodes_ + pair.second - 1; }
+  std::size_t bit_index(NodePair pair) const { return (pair.first - 1) * nodes_ + pair.second - 1; }
   std::size_t nodes_;
   std::vector<bool> is_;
-  std::vector<Pair> all_;
+  std::vector<NodePair> all_;
 };
 
-bool has(const Ids& ids, core::NodeId id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
+bool contains_id(const Ids& ids, core::NodeId id) {
+  return std::find(ids.begin(), ids.end(), id) != ids.end();
+}
 
-// How a command refers to this node: by name, or by number if an untrusted file has an unusual name.
-std::string word_of(const record::NodeInfo& node) {
-  const bool plain = !node.name.empty() && std::all_of(node.name.begin(), node.name.end(), [](unsigned char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-  });
+// How a command refers to this node: by name, or by number if an untrusted file has an unusual
+// name.
+std::string node_name_for_command(const record::NodeInfo& node) {
+  const bool plain =
+      !node.name.empty() && std::all_of(node.name.begin(), node.name.end(), [](unsigned char c) {
+        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+               c == '_';
+      });
   return plain ? node.name : std::to_string(node.id);
 }
 
 // A group's connected components over uncut links, ordered by their lowest node.
-std::vector<Ids> parts_of(const Ids& nodes, const Pairs& cut) {
+std::vector<Ids> connected_components(const Ids& nodes, const NodePairSet& cut) {
   std::vector<Ids> parts;
   Ids left = nodes;
   std::sort(left.begin(), left.end());
@@ -77,9 +89,10 @@ std::vector<Ids> parts_of(const Ids& nodes, const Pairs& cut) {
 }
 
 // For each node outside a group, the group's nodes that it is cut from.
-std::map<core::NodeId, Ids> from_outside(const Places& places, std::size_t group, const Pairs& cut) {
+std::map<core::NodeId, Ids> external_cuts(const ClusterLayout& places, std::size_t group,
+                                          const NodePairSet& cut) {
   std::map<core::NodeId, Ids> all;
-  for (const auto& [a, b] : cut.left()) {
+  for (const auto& [a, b] : cut.remaining()) {
     if (places.of(a).group == group && places.of(b).group != group) all[b].push_back(a);
     if (places.of(b).group == group && places.of(a).group != group) all[a].push_back(b);
   }
@@ -87,24 +100,31 @@ std::map<core::NodeId, Ids> from_outside(const Places& places, std::size_t group
   return all;
 }
 
-void erase_between(const Ids& a, const Ids& b, Pairs& pairs) {
+void erase_between(const Ids& a, const Ids& b, NodePairSet& pairs) {
   for (const auto x : a)
     for (const auto y : b) pairs.erase(x, y);
 }
 
 // An outside node that is cut from only one side belongs to the other side.
-void join_outsiders(const Places& places, std::size_t group, Ids& a, Ids& b, Pairs& left) {
+void assign_outside_nodes(const ClusterLayout& places, std::size_t group, Ids& a, Ids& b,
+                          NodePairSet& left) {
   const Ids inner_a = a, inner_b = b;
-  for (const auto& [node, from] : from_outside(places, group, left)) {
-    if (from == inner_b) a.push_back(node), erase_between({node}, from, left);
-    else if (from == inner_a) b.push_back(node), erase_between({node}, from, left);
+  for (const auto& [node, from] : external_cuts(places, group, left)) {
+    if (from == inner_b) {
+      a.push_back(node);
+      erase_between({node}, from, left);
+    } else if (from == inner_a) {
+      b.push_back(node);
+      erase_between({node}, from, left);
+    }
   }
 }
 
-// Bundles the remaining cuts between groups by the nodes they are cut from. The first side holds the callers.
-std::map<Ids, Ids> bundles(const Places& places, const Pairs& left) {
+// Bundles the remaining cuts between groups by the nodes they are cut from. The first side holds
+// the callers.
+std::map<Ids, Ids> bundle_cuts(const ClusterLayout& places, const NodePairSet& left) {
   std::map<core::NodeId, Ids> from;
-  for (const auto& [a, b] : left.left()) {
+  for (const auto& [a, b] : left.remaining()) {
     if (places.of(a).group == places.of(b).group) continue;
     const auto& to = places.group_of(a).to;
     const bool knows = std::find(to.begin(), to.end(), places.of(b).group) != to.end();
@@ -120,164 +140,193 @@ std::map<Ids, Ids> bundles(const Places& places, const Pairs& left) {
 
 }  // namespace
 
-std::string who(const Nodes& nodes, Ids ids) {
+std::string format_node_list(const Nodes& nodes, Ids ids) {
   std::sort(ids.begin(), ids.end());
   std::string all;
   for (std::size_t i = 0; i < ids.size();) {
     std::size_t end = i + 1;
-    while (end < ids.size() && ids[end] == ids[end - 1] + 1 && nodes[ids[end] - 1].group == nodes[ids[i] - 1].group) ++end;
+    while (end < ids.size() && ids[end] == ids[end - 1] + 1 &&
+           nodes[ids[end] - 1].group == nodes[ids[i] - 1].group)
+      ++end;
     if (end - i < kLongRun) end = i + 1;
-    all += (all.empty() ? "" : " ") + word_of(nodes[ids[i] - 1]);
-    if (end > i + 1) all += ".." + word_of(nodes[ids[end - 1] - 1]);
+    all += (all.empty() ? "" : " ") + node_name_for_command(nodes[ids[i] - 1]);
+    if (end > i + 1) all += ".." + node_name_for_command(nodes[ids[end - 1] - 1]);
     i = end;
   }
   return all;
 }
 
-std::vector<Pair> crossed_links(const Places& places, const std::vector<Point>& line) {
-  std::vector<Pair> crossed;
+std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vector<Point>& line) {
+  std::vector<NodePair> crossed;
   if (line.size() < 2) return crossed;
   Box reach{line.front(), line.front()};
   for (const Point p : line) {
     reach.least = {std::min(reach.least.x, p.x), std::min(reach.least.y, p.y)};
     reach.greatest = {std::max(reach.greatest.x, p.x), std::max(reach.greatest.y, p.y)};
   }
-  const auto members = [&](const Site& site) {
+  const auto members = [&](const NodeSite& site) {
     return site.node != core::kNobody ? Ids{site.node} : places.groups[site.group].nodes;
   };
   for (std::size_t i = 0; i < places.sites.size(); ++i)
     for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
-      const Site &a = places.sites[i], &b = places.sites[j];
-      if (!overlap(box_around(a.at, b.at), reach) || !places.linked(a, b) || !crosses(line, a.at, b.at)) continue;
+      const NodeSite &a = places.sites[i], &b = places.sites[j];
+      if (!overlap(box_around(a.at, b.at), reach) || !places.linked(a, b) ||
+          !polyline_crosses(line, a.at, b.at))
+        continue;
       for (const auto x : members(a))
-        for (const auto y : members(b)) crossed.push_back(ordered(x, y));
+        for (const auto y : members(b)) crossed.push_back(ordered_pair(x, y));
     }
   std::sort(crossed.begin(), crossed.end());
   return crossed;
 }
 
-std::vector<Pair> meant_links(const Places& places, std::vector<Pair> crossed) {
-  const auto of_clients = [&](const Pair& link) {
+std::vector<NodePair> links_to_cut(const ClusterLayout& places, std::vector<NodePair> crossed) {
+  const auto of_clients = [&](const NodePair& link) {
     return places.group_of(link.first).clients || places.group_of(link.second).clients;
   };
   if (!std::all_of(crossed.begin(), crossed.end(), of_clients)) std::erase_if(crossed, of_clients);
   return crossed;
 }
 
-std::vector<std::string> cut_commands(const Nodes& nodes, const Places& places, const std::vector<Pair>& crossed) {
+std::vector<std::string> cut_commands(const Nodes& nodes, const ClusterLayout& places,
+                                      const std::vector<NodePair>& crossed) {
   std::vector<std::string> commands;
-  Pairs left(nodes.size());
-  for (const Pair& pair : crossed) left.insert(pair);
+  NodePairSet left(nodes.size());
+  for (const NodePair& pair : crossed) left.insert(pair);
   for (std::size_t g = 0; g < places.groups.size(); ++g) {
     if (places.groups[g].clients) continue;
-    auto parts = parts_of(places.groups[g].nodes, left);
+    auto parts = connected_components(places.groups[g].nodes, left);
     if (parts.size() < 2) continue;
     for (std::size_t i = 0; i < parts.size(); ++i)
       for (std::size_t j = i + 1; j < parts.size(); ++j) erase_between(parts[i], parts[j], left);
-    if (parts.size() == 2) join_outsiders(places, g, parts[0], parts[1], left);
+    if (parts.size() == 2) assign_outside_nodes(places, g, parts[0], parts[1], left);
     std::string command = "partition";
-    for (std::size_t i = 0; i < parts.size(); ++i) command += (i > 0 ? " | " : " ") + who(nodes, parts[i]);
+    for (std::size_t i = 0; i < parts.size(); ++i)
+      command += (i > 0 ? " | " : " ") + format_node_list(nodes, parts[i]);
     commands.push_back(std::move(command));
   }
-  for (const auto& [to, from] : bundles(places, left))
-    commands.push_back("partition " + who(nodes, from) + " | " + who(nodes, to));
-  for (const auto& [a, b] : left.left())
-    if (places.of(a).group == places.of(b).group) commands.push_back("partition " + who(nodes, {a}) + " | " + who(nodes, {b}));
+  for (const auto& [to, from] : bundle_cuts(places, left))
+    commands.push_back("partition " + format_node_list(nodes, from) + " | " +
+                       format_node_list(nodes, to));
+  for (const auto& [a, b] : left.remaining())
+    if (places.of(a).group == places.of(b).group)
+      commands.push_back("partition " + format_node_list(nodes, {a}) + " | " +
+                         format_node_list(nodes, {b}));
   return commands;
 }
 
-std::vector<std::string> split_commands(const Nodes& nodes, const Places& places, const Box& band) {
+std::vector<std::string> isolate_box_commands(const Nodes& nodes, const ClusterLayout& places,
+                                              const Box& band) {
   Ids inside;
-  for (const Site& site : places.sites) {
-    if (!band.holds(site.at)) continue;
+  for (const NodeSite& site : places.sites) {
+    if (!band.contains(site.at)) continue;
     if (site.node != core::kNobody) inside.push_back(site.node);
-    else inside.insert(inside.end(), places.groups[site.group].nodes.begin(), places.groups[site.group].nodes.end());
+    else
+      inside.insert(inside.end(), places.groups[site.group].nodes.begin(),
+                    places.groups[site.group].nodes.end());
   }
-  // The rest: the other nodes of every group with a node inside or, if only clients are inside, all their upstreams.
+  // The rest: the other nodes of every group with a node inside or, if only clients are inside, all
+  // their upstreams.
   std::set<std::size_t> families;
   for (const auto id : inside) families.insert(places.of(id).group);
   Ids rest;
   for (const auto& node : nodes)
-    if (!has(inside, node.id) && families.count(places.of(node.id).group) != 0) rest.push_back(node.id);
+    if (!contains_id(inside, node.id) && families.count(places.of(node.id).group) != 0)
+      rest.push_back(node.id);
   if (rest.empty())
     for (const std::size_t group : families)
       for (const std::size_t to : places.groups[group].to)
-        if (families.count(to) == 0) rest.insert(rest.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
+        if (families.count(to) == 0)
+          rest.insert(rest.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
   if (inside.empty() || rest.empty()) return {};
-  return {"partition " + who(nodes, inside) + " | " + who(nodes, rest)};
+  return {"partition " + format_node_list(nodes, inside) + " | " + format_node_list(nodes, rest)};
 }
 
-std::vector<Cut> present_cuts(const Places& places, const std::vector<timeline::LinkState>& links) {
-  std::vector<std::pair<Pair, core::Time>> one_way;  // (from, to) and start time, in link order.
-  Pairs left(places.site_of.size());
+std::vector<Cut> active_cuts(const ClusterLayout& places,
+                             const std::vector<timeline::LinkState>& links) {
+  // (from, to) and start time, in link order.
+  std::vector<std::pair<NodePair, core::Time>> one_way;
+  NodePairSet left(places.site_of.size());
   for (const auto& link : links) {
     if (!link.faults.cut || !places.linked(link.from, link.to)) continue;
     one_way.push_back({{link.from, link.to}, link.since});
-    left.insert(ordered(link.from, link.to));
+    left.insert(ordered_pair(link.from, link.to));
   }
   std::vector<Cut> cuts;
   if (one_way.empty()) return cuts;
   const auto since = [&](core::NodeId from, core::NodeId to, bool& is, core::Time& first) {
-    const auto found = std::lower_bound(one_way.begin(), one_way.end(), Pair{from, to},
-                                        [](const auto& one, const Pair& way) { return one.first < way; });
-    if (found != one_way.end() && found->first == Pair{from, to}) is = true, first = std::min(first, found->second);
+    const auto found =
+        std::lower_bound(one_way.begin(), one_way.end(), NodePair{from, to},
+                         [](const auto& entry, const NodePair& way) { return entry.first < way; });
+    if (found != one_way.end() && found->first == NodePair{from, to}) {
+      is = true;
+      first = std::min(first, found->second);
+    }
   };
   const auto add = [&](Ids a, Ids b, bool sides) {
     Cut cut{std::move(a), std::move(b), false, false, core::Time::max(), sides};
     for (const auto x : cut.a)
-      for (const auto y : cut.b) since(x, y, cut.a_to_b, cut.since), since(y, x, cut.b_to_a, cut.since);
+      for (const auto y : cut.b) {
+        since(x, y, cut.a_to_b, cut.since);
+        since(y, x, cut.b_to_a, cut.since);
+      }
     cuts.push_back(std::move(cut));
   };
   for (std::size_t g = 0; g < places.groups.size(); ++g) {
     if (places.groups[g].clients) continue;
-    auto parts = parts_of(places.groups[g].nodes, left);
+    auto parts = connected_components(places.groups[g].nodes, left);
     if (parts.size() < 2) continue;
     for (std::size_t i = 0; i < parts.size(); ++i)
       for (std::size_t j = i + 1; j < parts.size(); ++j) erase_between(parts[i], parts[j], left);
-    std::stable_sort(parts.begin(), parts.end(), [](const Ids& x, const Ids& y) { return x.size() > y.size(); });
-    if (parts.size() == 2) join_outsiders(places, g, parts[1], parts[0], left);
-    // Cut each smaller part from the largest. Links between two smaller parts stay cut until one is healed and joins the largest.
+    std::stable_sort(parts.begin(), parts.end(),
+                     [](const Ids& x, const Ids& y) { return x.size() > y.size(); });
+    if (parts.size() == 2) assign_outside_nodes(places, g, parts[1], parts[0], left);
+    // Cut each smaller part from the largest. Links between two smaller parts stay cut until one is
+    // healed and joins the largest.
     for (std::size_t i = 1; i < parts.size(); ++i) add(parts[i], parts[0], true);
   }
-  for (const auto& [to, from] : bundles(places, left)) add(from, to, false);
-  for (const auto& [a, b] : left.left())
+  for (const auto& [to, from] : bundle_cuts(places, left)) add(from, to, false);
+  for (const auto& [a, b] : left.remaining())
     if (places.of(a).group == places.of(b).group) add({a}, {b}, false);
   return cuts;
 }
 
-std::string heal_command(const Nodes& nodes, const Cut& cut) { return "heal " + who(nodes, cut.a) + " | " + who(nodes, cut.b); }
+std::string heal_command(const Nodes& nodes, const Cut& cut) {
+  return "heal " + format_node_list(nodes, cut.a) + " | " + format_node_list(nodes, cut.b);
+}
 
-std::string again_command(const Nodes& nodes, const Cut& cut, bool a_to_b, bool b_to_a) {
-  const std::string a = who(nodes, cut.a), b = who(nodes, cut.b);
+std::string cut_direction_command(const Nodes& nodes, const Cut& cut, bool a_to_b, bool b_to_a) {
+  const std::string a = format_node_list(nodes, cut.a), b = format_node_list(nodes, cut.b);
   if (a_to_b && b_to_a) return "partition " + a + " | " + b;
   return a_to_b ? "partition " + a + " -> " + b : "partition " + b + " -> " + a;
 }
 
 namespace {
 
-Point middle_of(const Places& places, const Ids& ids) {
+Point centroid(const ClusterLayout& places, const Ids& ids) {
   Point sum;
   for (const auto id : ids) sum = sum + places.of(id).at;
   return ids.empty() ? sum : sum * (1 / static_cast<float>(ids.size()));
 }
 
 // A side's nodes that are on the ring; all of them if none is.
-Ids on_ring(const Places& places, const Ids& ids) {
+Ids nodes_on_ring(const ClusterLayout& places, const Ids& ids) {
   Ids some;
   for (const auto id : ids)
     if (!places.group_of(id).clients) some.push_back(id);
   return some.empty() ? ids : some;
 }
 
-float wrapped(float angle) {
+float normalize_angle(float angle) {
   while (angle > std::numbers::pi_v<float>) angle -= 2 * std::numbers::pi_v<float>;
   while (angle < -std::numbers::pi_v<float>) angle += 2 * std::numbers::pi_v<float>;
   return angle;
 }
 
 // A straight line between two separate sides, with its ends bent slightly towards `a`.
-std::vector<Point> line_between(const Places& places, const Ids& a, const Ids& b, Point moved) {
-  const Point way = unit(middle_of(places, b) - middle_of(places, a)), along{-way.y, way.x};
+std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, const Ids& b,
+                                 Point moved) {
+  const Point way = normalized(centroid(places, b) - centroid(places, a)), along{-way.y, way.x};
   const auto dot = [](Point p, Point q) { return p.x * q.x + p.y * q.y; };
   float near = -1e30f, far = 1e30f, low = 1e30f, high = -1e30f;
   for (const auto id : a) near = std::max(near, dot(places.of(id).at, way));
@@ -286,47 +335,52 @@ std::vector<Point> line_between(const Places& places, const Ids& a, const Ids& b
   for (const auto* side : {&a, &b})
     for (const auto id : *side) {
       const float at = dot(places.of(id).at, along);
-      low = std::min(low, at), high = std::max(high, at);
+      low = std::min(low, at);
+      high = std::max(high, at);
     }
   std::vector<Point> line;
   const float half = (high - low) / 2 + 60, middle = (high + low) / 2;
   for (int i = -10; i <= 10; ++i) {
     const float t = static_cast<float>(i) / 10;
-    line.push_back(way * ((near + far) / 2 - t * t * 0.08f * half) + along * (middle + t * half) + moved);
+    line.push_back(way * ((near + far) / 2 - t * t * 0.08f * half) + along * (middle + t * half) +
+                   moved);
   }
   return line;
 }
 
 }  // namespace
 
-std::vector<Point> curve_of(const Places& places, const Cut& cut, Point moved) {
+std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point moved) {
   if (cut.a.empty() || cut.b.empty()) return {};
   if (!cut.sides && cut.a.size() == 1 && cut.b.size() == 1) {
     const Point a = places.of(cut.a[0]).at, b = places.of(cut.b[0]).at;
-    const Point middle = (a + b) * 0.5f + moved, across = right_of(a, b) * 20;
+    const Point middle = (a + b) * 0.5f + moved, across = right_normal(a, b) * 20;
     return {middle - across, middle + across};
   }
-  const Ids a = on_ring(places, cut.a), b = on_ring(places, cut.b);
-  const Point around = middle_of(places, a);
+  const Ids a = nodes_on_ring(places, cut.a), b = nodes_on_ring(places, cut.b);
+  const Point around = centroid(places, a);
   float rho = 0, nearest = 1e30f;
   for (const auto id : a) rho = std::max(rho, distance(around, places.of(id).at));
   for (const auto id : b) nearest = std::min(nearest, distance(around, places.of(id).at));
-  if (nearest < rho + kNodeRadius * 1.5f) return line_between(places, a, b, moved);
+  if (nearest < rho + kNodeRadius * 1.5f) return dividing_line(places, a, b, moved);
   const float base = places.of(a[0]).box ? kAroundOne * 1.5f : kAroundOne;
   const float radius = std::min((rho + nearest) / 2, rho + base);
-  const float way = angle_of(middle_of(places, b) - around);
+  const float way = angle_of(centroid(places, b) - around);
   float low = 0, high = 0;
   for (const auto id : b) {
-    const float off = wrapped(angle_of(places.of(id).at - around) - way);
-    low = std::min(low, off), high = std::max(high, off);
+    const float off = normalize_angle(angle_of(places.of(id).at - around) - way);
+    low = std::min(low, off);
+    high = std::max(high, off);
   }
-  low = std::max(low - 0.42f, -2.7f), high = std::min(high + 0.42f, 2.7f);
-  // A curve dragged along the ring keeps facing the ring's centre.
-  const Point centre = around + moved;
-  const float looks = moved == Point{} ? way : angle_of(places.group_of(a[0]).centre - centre);
+  low = std::max(low - 0.42f, -2.7f);
+  high = std::min(high + 0.42f, 2.7f);
+  // A curve dragged along the ring keeps facing the ring's center.
+  const Point center = around + moved;
+  const float looks = moved == Point{} ? way : angle_of(places.group_of(a[0]).center - center);
   std::vector<Point> curve;
   for (int i = 0; i <= 36; ++i)
-    curve.push_back(centre + towards(looks + low + (high - low) * static_cast<float>(i) / 36) * radius);
+    curve.push_back(center +
+                    unit_vector(looks + low + (high - low) * static_cast<float>(i) / 36) * radius);
   return curve;
 }
 

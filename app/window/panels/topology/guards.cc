@@ -1,13 +1,13 @@
 // The guards drawn on lines: breakers, bulkheads and a node's admission limits.
 #include <algorithm>
 
-#include "app/window/panels/topology/build.h"
+#include "app/window/panels/topology/build_drawing.h"
 
 namespace window {
 namespace {
 
 // An admission limit is drawn on the busiest incoming line.
-const DrawnFlow* busiest_to(const Drawing& out, core::NodeId node) {
+const DrawnFlow* busiest_flow_to(const Drawing& out, core::NodeId node) {
   const DrawnFlow* most = nullptr;
   for (const auto& flow : out.flows)
     if (flow.to == node && flow.both && (most == nullptr || flow.rate > most->rate)) most = &flow;
@@ -16,22 +16,26 @@ const DrawnFlow* busiest_to(const Drawing& out, core::NodeId node) {
 
 }  // namespace
 
-// Guards for a whole group and guards for one node get separate positions on the line, so that they do not overlap.
-void add_guards(const Places& places, const Lens& lens, Drawing& out) {
+// Guards for a whole group and guards for one node get separate positions on the line, so that they
+// do not overlap.
+void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out) {
   const auto is_node = [&](core::NodeId id) { return id >= 1 && id <= places.site_of.size(); };
   for (const DrawnNode& node : out.nodes) {
     if (node.node == core::kNobody) continue;
-    for (const core::Switch& one : node.switches)
-      if (is_node(one.to))
-        out.switches.push_back({link_between(places.of(node.node), places.of(one.to), lens).at(one.all ? 0.14f : 0.36f),
-                                node.node, one.to, one.state});
+    for (const core::BreakerView& breaker_view : node.switches)
+      if (is_node(breaker_view.to))
+        out.switches.push_back({link_segment(places.of(node.node), places.of(breaker_view.to), lens)
+                                    .at(breaker_view.all ? 0.14f : 0.36f),
+                                node.node, breaker_view.to, breaker_view.state});
     float inwards = 32;
-    for (const core::Gate& one : node.gates) {
-      if (is_node(one.to)) {
-        out.gates.push_back({link_between(places.of(node.node), places.of(one.to), lens).at(node.switches.empty() ? 0.5f : 0.62f),
-                             node.node, one});
-      } else if (const DrawnFlow* const flow = busiest_to(out, node.node); flow != nullptr) {
-        out.gates.push_back({flow->b - unit(flow->b - flow->a) * (inwards * lens.scale), node.node, one});
+    for (const core::AdmissionLimit& limit : node.gates) {
+      if (is_node(limit.to)) {
+        out.gates.push_back({link_segment(places.of(node.node), places.of(limit.to), lens)
+                                 .at(node.switches.empty() ? 0.5f : 0.62f),
+                             node.node, limit});
+      } else if (const DrawnFlow* const flow = busiest_flow_to(out, node.node); flow != nullptr) {
+        out.gates.push_back(
+            {flow->b - normalized(flow->b - flow->a) * (inwards * lens.scale), node.node, limit});
         inwards += 60;
       }
     }

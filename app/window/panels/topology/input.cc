@@ -1,24 +1,26 @@
-// Mouse input for the topology panel: selecting, moving nodes, panning, zooming and opening the menu.
-#include "app/window/platform/input.h"
-
+// Mouse input for the topology panel: selecting, moving nodes, panning, zooming and opening the
+// menu.
 #include <cmath>
 
 #include "app/window/panels/topology/topology.h"
+#include "app/window/platform/input_queue.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
 
 // Finds what is under the mouse, and zooms. Returns true if the mouse is over the stage.
-bool Topology::hover() {
+bool Topology::update_hover() {
   const ImGuiIO& io = ImGui::GetIO();
-  const Point mouse = pt(io.MousePos);
-  ImGui::SetCursorScreenPos(im(lens_.window.least));
-  hit_area("ground", {lens_.window.width(), lens_.window.height()},
-           ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight | ImGuiButtonFlags_MouseButtonMiddle);
+  const Point mouse = to_point(io.MousePos);
+  ImGui::SetCursorScreenPos(to_imvec(lens_.window.least));
+  invisible_button("ground", {lens_.window.width(), lens_.window.height()},
+                   ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight |
+                       ImGuiButtonFlags_MouseButtonMiddle);
   const bool hovered = ImGui::IsItemHovered();
-  if (!busy() && !menu_.is_open()) under_ = hovered ? hit(drawing_, layout_, mouse) : Hit{};
-  if (!is_there(under_)) under_ = {};
-  if (hovered && !busy() && io.MouseWheel != 0) {
+  if (!gesture_in_progress() && !menu_.is_open())
+    under_ = hovered ? hit_test(drawing_, layout_, mouse) : HitResult{};
+  if (!still_exists(under_)) under_ = {};
+  if (hovered && !gesture_in_progress() && io.MouseWheel != 0) {
     const float zoom = lens_.camera.zoom * std::pow(1.2f, io.MouseWheel);
     lens_.camera.zoom_at(mouse, std::clamp(zoom, 0.03f * lens_.scale, 12 * lens_.scale));
     fitted_ = false;
@@ -26,85 +28,94 @@ bool Topology::hover() {
   return hovered;
 }
 
-void Topology::handle(bool hovered, Selection& selection) {
-  if (gesture_.what == Gesture::What::none) {
+void Topology::handle_mouse(bool hovered, Selection& selection) {
+  if (gesture_.what == Gesture::Kind::none) {
     if (!hovered) return;
     if (ImGui::IsMouseDoubleClicked(0)) {
-      if (under_.what == Hit::What::ground) return fit();
-      if (under_.what == Hit::What::node) {
+      if (under_.what == HitResult::Kind::ground) return request_fit();
+      if (under_.what == HitResult::Kind::node) {
         const DrawnNode& node = drawing_.nodes[under_.index];
-        return node.node == core::kNobody ? toggle_group(node.group) : look_inside({node.node});
+        return node.node == core::kNobody ? toggle_group(node.group) : open_insides({node.node});
       }
     }
     for (const int button : {0, 1, 2})
-      if (ImGui::IsMouseClicked(button)) return press(button);
+      if (ImGui::IsMouseClicked(button)) return on_press(button);
     return;
   }
   if (key_down(kEscape)) {  // Cancel the gesture.
-    if (gesture_.what == Gesture::What::node) move_site(gesture_.on.index, gesture_.grabbed);
+    if (gesture_.what == Gesture::Kind::node) move_site(gesture_.on.index, gesture_.grabbed);
   } else if (ImGui::GetIO().MouseDown[gesture_.button]) {
-    return drag();
-  } else if (gesture_.what == Gesture::What::press) {
-    if (gesture_.button == 0) click(selection);
+    return on_drag();
+  } else if (gesture_.what == Gesture::Kind::press) {
+    if (gesture_.button == 0) on_click(selection);
     if (gesture_.button == 1) open_menu(selection);
   }
   gesture_ = {};
 }
 
-void Topology::press(int button) {
+void Topology::on_press(int button) {
   gesture_ = {};
-  gesture_.what = Gesture::What::press, gesture_.button = button;
-  gesture_.pressed = pt(ImGui::GetIO().MousePos), gesture_.on = under_;
+  gesture_.what = Gesture::Kind::press;
+  gesture_.button = button;
+  gesture_.pressed = to_point(ImGui::GetIO().MousePos);
+  gesture_.on = under_;
   gesture_.add = ImGui::GetIO().KeyShift || ImGui::GetIO().KeyCtrl;
-  if (under_.what == Hit::What::node) gesture_.grabbed = places_.sites[under_.index].at;
+  if (under_.what == HitResult::Kind::node) gesture_.grabbed = places_.sites[under_.index].at;
   const std::size_t i = under_.index;
   switch (under_.what) {
-    case Hit::What::link:
-      gesture_.from = drawing_.links[i].from, gesture_.to = drawing_.links[i].to;
+    case HitResult::Kind::link:
+      gesture_.from = drawing_.links[i].from;
+      gesture_.to = drawing_.links[i].to;
       break;
-    case Hit::What::flow:
-      gesture_.from = drawing_.flows[i].from, gesture_.to = drawing_.flows[i].to;
+    case HitResult::Kind::flow:
+      gesture_.from = drawing_.flows[i].from;
+      gesture_.to = drawing_.flows[i].to;
       break;
-    case Hit::What::dot:
-      gesture_.row = drawing_.dots[i].row, gesture_.from = drawing_.dots[i].from, gesture_.to = drawing_.dots[i].to;
+    case HitResult::Kind::dot:
+      gesture_.row = drawing_.dots[i].row;
+      gesture_.from = drawing_.dots[i].from;
+      gesture_.to = drawing_.dots[i].to;
       break;
-    case Hit::What::lost:
-      gesture_.row = drawing_.crosses[i].row, gesture_.from = drawing_.crosses[i].from, gesture_.to = drawing_.crosses[i].to;
+    case HitResult::Kind::lost:
+      gesture_.row = drawing_.crosses[i].row;
+      gesture_.from = drawing_.crosses[i].from;
+      gesture_.to = drawing_.crosses[i].to;
       break;
-    case Hit::What::ground:
-    case Hit::What::node:
-    case Hit::What::legend:
+    case HitResult::Kind::ground:
+    case HitResult::Kind::node:
+    case HitResult::Kind::legend:
       break;
   }
 }
 
-bool Topology::is_there(Hit what) const {
-  using What = Hit::What;
-  const auto sizes = {std::pair{What::node, drawing_.nodes.size()}, {What::dot, drawing_.dots.size()},
-                      {What::lost, drawing_.crosses.size()},        {What::link, drawing_.links.size()},
-                      {What::flow, drawing_.flows.size()},          {What::legend, layout_.legend.size()}};
+bool Topology::still_exists(HitResult what) const {
+  using What = HitResult::Kind;
+  const auto sizes = {
+      std::pair{What::node, drawing_.nodes.size()}, {What::dot, drawing_.dots.size()},
+      {What::lost, drawing_.crosses.size()},        {What::link, drawing_.links.size()},
+      {What::flow, drawing_.flows.size()},          {What::legend, layout_.legend.size()}};
   for (const auto& [kind, size] : sizes)
     if (kind == what.what) return what.index < size;
   return true;
 }
 
-void Topology::drag() {
-  using What = Gesture::What;
+void Topology::on_drag() {
+  using What = Gesture::Kind;
   const ImGuiIO& io = ImGui::GetIO();
-  const Point off = pt(io.MousePos) - gesture_.pressed;
+  const Point off = to_point(io.MousePos) - gesture_.pressed;
   if (gesture_.what == What::press && length(off) >= px(kClickSlack)) {
     if (gesture_.button != 0) gesture_.what = What::pan;
-    else if (gesture_.on.what == Hit::What::node) gesture_.what = What::node;
+    else if (gesture_.on.what == HitResult::Kind::node) gesture_.what = What::node;
   }
   if (gesture_.what == What::press) return;
-  if (gesture_.what == What::pan) lens_.camera.at = lens_.camera.at + pt(io.MouseDelta);
+  if (gesture_.what == What::pan) lens_.camera.at = lens_.camera.at + to_point(io.MouseDelta);
   else move_site(gesture_.on.index, gesture_.grabbed + off * (1 / lens_.camera.zoom));
   fitted_ = false;  // Otherwise the view would jump on release.
 }
 
-void Topology::click(Selection& selection) {
-  using What = Hit::What;
-  const Hit on = gesture_.on;
+void Topology::on_click(Selection& selection) {
+  using What = HitResult::Kind;
+  const HitResult on = gesture_.on;
   switch (on.what) {
     case What::ground:
       selection.node = selection.link_from = selection.link_to = core::kNobody;
@@ -119,7 +130,8 @@ void Topology::click(Selection& selection) {
       break;
     case What::link:
     case What::flow:
-      selection.link_from = gesture_.from, selection.link_to = gesture_.to;
+      selection.link_from = gesture_.from;
+      selection.link_to = gesture_.to;
       selection.node = core::kNobody;
       break;
     case What::legend:
@@ -139,40 +151,47 @@ void Topology::click_node(std::size_t site, bool add, Selection& selection) {
   if (!add) {
     picked_.clear();
     selection.node = node;
-    if (!inside_.empty()) look_inside({node});
+    if (!inside_.empty()) open_insides({node});
     return;
   }
   if (selection.node != core::kNobody) picked_.insert(selection.node);
-  if (picked_.count(node) != 0 && picked_.size() > 1) picked_.erase(node), selection.node = *picked_.begin();
-  else picked_.insert(node), selection.node = node;
-  if (picked_.size() == 2) look_inside({picked_.begin(), picked_.end()});
-  else if (!inside_.empty()) look_inside({selection.node});
+  if (picked_.count(node) != 0 && picked_.size() > 1) {
+    picked_.erase(node);
+    selection.node = *picked_.begin();
+  } else {
+    picked_.insert(node);
+    selection.node = node;
+  }
+  if (picked_.size() == 2) open_insides({picked_.begin(), picked_.end()});
+  else if (!inside_.empty()) open_insides({selection.node});
 }
 
 void Topology::open_menu(Selection& selection) {
-  using What = Hit::What;
+  using What = HitResult::Kind;
   const auto members = [&](core::NodeId id) {
-    const GroupPlace& group = places_.group_of(id);
+    const GroupLayout& group = places_.group_of(id);
     return group.collapsed ? group.nodes : Ids{id};
   };
-  const Hit on = gesture_.on;
+  const HitResult on = gesture_.on;
   switch (on.what) {
     case What::node: {
-      const Site& site = places_.sites[on.index];
-      if (site.node == core::kNobody) return menu_.open_nodes(places_.groups[site.group].nodes);
-      if (picked_.count(site.node) != 0) return menu_.open_nodes({picked_.begin(), picked_.end()});
+      const NodeSite& site = places_.sites[on.index];
+      if (site.node == core::kNobody) return menu_.open_for_nodes(places_.groups[site.group].nodes);
+      if (picked_.count(site.node) != 0)
+        return menu_.open_for_nodes({picked_.begin(), picked_.end()});
       picked_.clear();
-      selection.node = site.node, selection.link_from = selection.link_to = core::kNobody;
-      return menu_.open_nodes({site.node});
+      selection.node = site.node;
+      selection.link_from = selection.link_to = core::kNobody;
+      return menu_.open_for_nodes({site.node});
     }
     case What::link:
     case What::flow:
     case What::dot:
     case What::lost:
-      return menu_.open_link(members(gesture_.from), members(gesture_.to));
+      return menu_.open_for_link(members(gesture_.from), members(gesture_.to));
     case What::ground:
     case What::legend:
-      return menu_.open_ground();
+      return menu_.open_for_background();
   }
 }
 

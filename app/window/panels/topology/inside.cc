@@ -1,24 +1,26 @@
-// A large view of a node's insides over the stage, or a comparison of two nodes, at the current time.
+// A large view of a node's insides over the stage, or a comparison of two nodes, at the current
+// time.
 #include "app/window/panels/insides/insides.h"
+#include "app/window/panels/topology/node_label.h"
 #include "app/window/panels/topology/topology.h"
-#include "app/window/panels/topology/words.h"
-#include "app/window/platform/input.h"
+#include "app/window/platform/input_queue.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
 
 namespace window {
 
-void Topology::look_inside(Ids nodes) {
+void Topology::open_insides(Ids nodes) {
   nodes.resize(std::min<std::size_t>(nodes.size(), 2));
   inside_ = std::move(nodes);
 }
 
 // Picks the side that hides the fewest of the shown nodes, and then the fewest other nodes.
-Box Topology::place_of_inside() const {
+Box Topology::insides_popup_bounds() const {
   const Box& window = lens_.window;
   const float width = std::min(px(inside_.size() > 1 ? 540 : 430), window.width() - px(24));
-  const float top = window.least.y + px(44), tall = std::min(inside_tall_, window.greatest.y - top - px(12));
+  const float top = window.least.y + px(44),
+              tall = std::min(inside_tall_, window.greatest.y - top - px(12));
   const auto at = [&](float x) { return Box{{x, top}, {x + width, top + std::max(tall, px(60))}}; };
   const auto hides = [&](const Box& box) {
     std::size_t all = 0;
@@ -33,22 +35,23 @@ Box Topology::place_of_inside() const {
   return hides(left) < hides(right) ? left : right;
 }
 
-void Topology::draw_inside(const View& view, Selection& selection, ActionQueue& actions) {
+void Topology::draw_insides_popup(const RunView& view, Selection& selection, ActionQueue& actions) {
   std::erase_if(inside_, [&](core::NodeId id) { return view.run.node(id) == nullptr; });
   if (inside_.empty()) return;
-  if (!busy() && !menu_.is_open() && key_pressed(kEscape)) return inside_.clear();
-  const Box box = place_of_inside();
+  if (!gesture_in_progress() && !menu_.is_open() && key_pressed(kEscape)) return inside_.clear();
+  const Box box = insides_popup_bounds();
   const ImVec2 before = ImGui::GetCursorScreenPos();
-  ImGui::SetCursorScreenPos(im(box.least));
+  ImGui::SetCursorScreenPos(to_imvec(box.least));
   ImGui::PushStyleColor(ImGuiCol_ChildBg, theme().ground);
   ImGui::PushStyleColor(ImGuiCol_Border, theme().strong_line);
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 12));
   ImGui::PushStyleVar(ImGuiStyleVar_ChildRounding, px(10));
   ImGui::PushStyleVar(ImGuiStyleVar_ChildBorderSize, px(1.5f));
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(8, 4));
-  if (ImGui::BeginChild("inside", {box.width(), box.height()}, true, ImGuiWindowFlags_AlwaysUseWindowPadding)) {
-    draw_inside_head(view);
-    if (!inside_.empty()) draw_inside_body(view, selection, actions);
+  if (ImGui::BeginChild("inside", {box.width(), box.height()}, true,
+                        ImGuiWindowFlags_AlwaysUseWindowPadding)) {
+    draw_insides_header(view);
+    if (!inside_.empty()) draw_insides_body(view, selection, actions);
     inside_tall_ = ImGui::GetCursorPosY() + ImGui::GetScrollY() + px(10);
   }
   ImGui::EndChild();
@@ -57,66 +60,72 @@ void Topology::draw_inside(const View& view, Selection& selection, ActionQueue& 
   ImGui::SetCursorScreenPos(before);
 }
 
-void Topology::draw_inside_head(const View& view) {
-  const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x, y = ImGui::GetCursorPosY();
+void Topology::draw_insides_header(const RunView& view) {
+  const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x,
+              y = ImGui::GetCursorPosY();
   std::string names;
   for (const auto id : inside_) names += (names.empty() ? "" : " and ") + view.run.node(id)->name;
-  text(names, theme().text, look().fonts.title);
-  probe("inside:" + names, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  text(names, theme().text, ui().fonts.title);
+  add_test_probe("inside:" + names, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   ImGui::SameLine(0, px(10));
   ImGui::SetCursorPosY(y + px(7));
   const auto& first = view.moment.nodes[inside_[0] - 1].spell;
   const std::string role = first.up ? view.run.name(first.role) : "down";
-  text((inside_.size() == 1 && !role.empty() ? role + ", " : "") + "at " + strings::format_time(view.at), theme().muted,
-       look().fonts.small);
+  text((inside_.size() == 1 && !role.empty() ? role + ", " : "") + "at " +
+           strings::format_time(view.at),
+       theme().muted, ui().fonts.small);
   ImGui::SetCursorPos({left + width - px(24), y});
   if (icon_button(Icon::close, "Close the picture")) inside_.clear();
   ImGui::SetCursorPosY(y + px(34));
 }
 
 // Of the whole group of the first node that is open.
-void Topology::draw_beliefs(const View& view) {
+void Topology::draw_group_membership(const RunView& view) {
   std::vector<MemberView> rows;
   for (const auto& info : view.run.header().nodes) {
     if (info.group != view.run.node(inside_[0])->group) continue;
     const bool up = view.moment.nodes[info.id - 1].spell.up;
-    rows.push_back({info.id, up, std::find(inside_.begin(), inside_.end(), info.id) != inside_.end(), {}});
+    rows.push_back(
+        {info.id, up, std::find(inside_.begin(), inside_.end(), info.id) != inside_.end(), {}});
     if (up) rows.back().doubts = small_.picture(view, info).members;
   }
-  draw_members(view, rows);
+  draw_membership_matrix(view, rows);
 }
 
-void Topology::draw_inside_body(const View& view, Selection& selection, ActionQueue& actions) {
-  std::vector<Inside> nodes;
+void Topology::draw_insides_body(const RunView& view, Selection& selection, ActionQueue& actions) {
+  std::vector<NodeInsides> nodes;
   std::vector<NodeParts> parts;
   bool any = false;
   for (const auto id : inside_) {
     const auto& info = *view.run.node(id);
     const auto& moment = view.moment.nodes[id - 1];
-    Inside& node = nodes.emplace_back();
-    node.name = info.name, node.leads = leads(info.kind, view.run.name(moment.spell.role)), node.skew = moment.around.skew;
+    NodeInsides& node = nodes.emplace_back();
+    node.name = info.name;
+    node.leads = is_leader_role(info.kind, view.run.name(moment.spell.role));
+    node.skew = moment.around.skew;
     if (!moment.spell.up) continue;
-    node.picture = large_.picture(view, info), any = true;
+    node.picture = large_.picture(view, info);
+    any = true;
     parts.push_back({info.name, &large_.parts(view, info)});
   }
-  if (!any) return muted("This node is down. All state not on disk is lost.");
+  if (!any) return muted_text("This node is down. All state not on disk is lost.");
   std::string key = draw_insides(view, nodes);
   key += draw_parts(view, parts, part_);
   if (!key.empty()) {
-    selection.only = requests::Subject{requests::Subject::What::key, key, 0, 0};
-    actions.want(Show{"requests"});
+    selection.only = requests::Focus{requests::Focus::Kind::key, key, 0, 0};
+    actions.enqueue(ShowPanel{"requests"});
   }
-  draw_beliefs(view);
+  draw_group_membership(view);
   if (nodes.size() == 2) return;
   // Anything without a picture is shown as text.
   const auto& info = *view.run.node(inside_[0]);
   gap(4);
-  for (const auto& [name, value] : shown_fields(large_.text(view, info)))
+  for (const auto& [name, value] : parse_state_fields(large_.text(view, info)))
     if (value.find_first_of("{[") == std::string::npos && value.size() < 40) {
       const float x = ImGui::GetCursorPosX();
-      muted(name);
+      muted_text(name);
       ImGui::SameLine(x + px(130), 0);
-      text(value, theme().text, look().fonts.mono);
+      text(value, theme().text, ui().fonts.mono);
     }
 }
 

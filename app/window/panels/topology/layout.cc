@@ -1,43 +1,47 @@
 // Places the legend and the titles of nodes, and finds what is under the mouse.
 #include "app/window/panels/topology/badges.h"
 #include "app/window/panels/topology/paint/paint.h"
-#include "app/window/panels/topology/wrong.h"
+#include "app/window/panels/topology/status_line.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
 namespace {
 
 // Whether anything is drawn on its outer side.
-bool has_sides(const DrawnNode& node) { return !node.box && node.detail == 2 && node.sides; }
+bool has_side_labels(const DrawnNode& node) { return !node.box && node.detail == 2 && node.sides; }
 
-// The area on a circle's outer side, below its centre, for squares, labels and its last log line. At most `room` wide.
-Box sides_of(const DrawnNode& node, float room) {
-  if (!has_sides(node)) return {};
-  const Fonts& f = look().fonts;
+// The area on a circle's outer side, below its center, for squares, labels and its last log line.
+// At most `room` wide.
+Box side_labels_box(const DrawnNode& node, float room) {
+  if (!has_side_labels(node)) return {};
+  const Fonts& f = ui().fonts;
   const float squares = px(11.5f) * static_cast<float>(node.squares.size());
   float badges = 0;
-  for (const DrawnBadge& badge : node.badges) badges = std::max(badges, width_of_badge(badge, room));
-  const float wide =
-      std::max({squares, badges, text_size(node.words, f.small_mono).x, std::min(room, text_size(node.said, f.small).x),
-                width_of_keys(node, room), node.clock ? px(kClockWide) : 0});
-  const float tall = (node.squares.empty() ? 0 : px(14)) + (node.keys.empty() ? 0 : px(kKeyTall + 5)) +
-                     (node.clock ? px(18) : 0) + px(kBadgeTall) * static_cast<float>(node.badges.size()) +
+  for (const DrawnBadge& badge : node.badges) badges = std::max(badges, badge_width(badge, room));
+  const float wide = std::max({squares, badges, text_size(node.words, f.small_mono).x,
+                               std::min(room, text_size(node.said, f.small).x),
+                               key_tiles_width(node, room), node.clock ? px(kClockWide) : 0});
+  const float tall = (node.squares.empty() ? 0 : px(14)) +
+                     (node.keys.empty() ? 0 : px(kKeyTall + 5)) + (node.clock ? px(18) : 0) +
+                     px(kBadgeTall) * static_cast<float>(node.badges.size()) +
                      (node.words.empty() ? 0 : px(15)) + (node.said.empty() ? 0 : px(15));
-  const auto [x, y] = start_of_sides(node);
+  const auto [x, y] = side_labels_origin(node);
   return {{node.outer_left ? x - wide : x, y}, {node.outer_left ? x : x + wide, y + tall}};
 }
 
 // The distance from the start of those labels outwards to the nearest node or edge.
-float room_beside(const Drawing& drawing, const Box& window, const DrawnNode& node) {
-  if (!has_sides(node)) return 0;
+float space_beside(const Drawing& drawing, const Box& window, const DrawnNode& node) {
+  if (!has_side_labels(node)) return 0;
   const float side = node.outer_left ? -1.0f : 1.0f;
-  const auto [x, top] = start_of_sides(node);
-  float room = std::min(px(170), (node.outer_left ? x - window.least.x : window.greatest.x - x) - px(8));
+  const auto [x, top] = side_labels_origin(node);
+  float room =
+      std::min(px(170), (node.outer_left ? x - window.least.x : window.greatest.x - x) - px(8));
   const float bottom = top + px(44);
   for (const auto& other : drawing.nodes) {
     const Point half = other.box ? other.half : Point{other.radius, other.radius};
     const float gap = (other.at.x - x) * side - half.x - px(6);
-    if (&other != &node && other.at.y + half.y > top && other.at.y - half.y < bottom && (other.at.x - x) * side > 0)
+    if (&other != &node && other.at.y + half.y > top && other.at.y - half.y < bottom &&
+        (other.at.x - x) * side > 0)
       room = std::min(room, gap);
   }
   return room;
@@ -46,49 +50,61 @@ float room_beside(const Drawing& drawing, const Box& window, const DrawnNode& no
 // The penalty for a title that covers a node or text rather than just a line.
 constexpr int kCovered = 10;
 
-int covers(const Box& box, const Drawing& drawing, const Layout& layout, const DrawnNode& own) {
+int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& layout,
+                    const DrawnNode& own) {
   int bad = 0;
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i) {
     const auto& node = drawing.nodes[i];
-    const Box sides = sides_of(node, layout.rooms[i]);
+    const Box sides = side_labels_box(node, layout.rooms[i]);
     if (sides.width() > 0 && overlap(box, sides)) bad += kCovered;
     if (&node == &own) continue;
     const Point half = node.box ? node.half : Point{node.radius, node.radius};
     if (overlap(box, {node.at - half, node.at + half})) bad += kCovered;
   }
-  if (const Box line = line_of_wrong(layout.window); line.width() > 0 && overlap(box, line)) bad += kCovered;
+  if (const Box line = status_line_box(layout.window); line.width() > 0 && overlap(box, line))
+    bad += kCovered;
   for (const auto* boxes : {&layout.titles, &layout.pills, &layout.legend})
     for (const Box& other : *boxes)
       if (other.width() > 0 && overlap(box, other)) bad += kCovered;
   for (const auto& barrier : drawing.barriers)
-    bad += std::any_of(barrier.begin(), barrier.end(), [&](Point p) { return box.holds(p); }) ? 1 : 0;
+    bad += std::any_of(barrier.begin(), barrier.end(), [&](Point p) { return box.contains(p); })
+               ? 1
+               : 0;
   return bad;
 }
 
-// A title goes above its node, or below it in the lower half of a ring. If that spot is taken, it shifts sideways or to the other
-// end.
-Box place_title(const Drawing& drawing, const Layout& layout, const DrawnNode& node) {
-  const std::string words = headline(node);
+// A title goes above its node, or below it in the lower half of a ring. If that spot is taken, it
+// shifts sideways or to the other end.
+Box place_title(const Drawing& drawing, const LabelLayout& layout, const DrawnNode& node) {
+  const std::string words = node_headline(node);
   if (words.empty() || node.detail == 0 || node.box) return {};
-  const ImVec2 size = text_size(words, node.trouble.empty() ? look().fonts.small : look().fonts.strong);
-  const float rings = node.radius + px(6) + (node.detail == 2 ? px(4) * static_cast<float>(node.rings.size()) : 0);
+  const ImVec2 size = text_size(words, node.trouble.empty() ? ui().fonts.small : ui().fonts.strong);
+  const float rings =
+      node.radius + px(6) + (node.detail == 2 ? px(4) * static_cast<float>(node.rings.size()) : 0);
   const float above = node.at.y - rings - size.y, below = node.at.y + rings;
-  const float least = layout.window.least.x + px(4), greatest = std::max(least, layout.window.greatest.x - px(4) - size.x);
+  const float least = layout.window.least.x + px(4),
+              greatest = std::max(least, layout.window.greatest.x - px(4) - size.x);
   Box best;
   int fewest = 1'000'000;
   const auto take = [&](float wanted, float y) {
     const float x = std::clamp(wanted, least, greatest);
     const Box box{{x, y}, {x + size.x, y + size.y}};
-    const int bad = covers(box, drawing, layout, node);
-    if (bad < fewest) fewest = bad, best = box;
+    const int bad = overlap_penalty(box, drawing, layout, node);
+    if (bad < fewest) {
+      fewest = bad;
+      best = box;
+    }
   };
   for (const float y : {node.low ? below : above, node.low ? above : below})
-    for (const float aside : {0.0f, -0.25f, 0.25f, -0.5f, 0.5f}) take(node.at.x + (aside - 0.5f) * size.x, y);
+    for (const float aside : {0.0f, -0.25f, 0.25f, -0.5f, 0.5f})
+      take(node.at.x + (aside - 0.5f) * size.x, y);
   // There is room beside it unless squares or the name are there.
-  const bool name_inside = text_size(node.name, look().fonts.small).x <= node.radius * 2 - px(3);
+  const bool name_inside = text_size(node.name, ui().fonts.small).x <= node.radius * 2 - px(3);
   if (node.detail == 1 && name_inside)
-    take(node.outer_left ? node.at.x - node.radius - px(6) - size.x : node.at.x + node.radius + px(6), node.at.y - size.y / 2);
-  // Overlapping text is unreadable, so fall back on the colour and the second ring.
+    take(node.outer_left ? node.at.x - node.radius - px(6) - size.x
+                         : node.at.x + node.radius + px(6),
+         node.at.y - size.y / 2);
+  // Overlapping text is unreadable, so fall back on the color and the second ring.
   return fewest < kCovered ? best : Box{};
 }
 
@@ -100,20 +116,21 @@ std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window) {
     const float reach = node.radius + px(node.detail == 2 ? 10 : 2);
     const Point half = node.box ? node.half : Point{reach, reach};
     boxes.push_back({node.at - half, node.at + half});
-    if (!has_sides(node)) continue;
-    const Point at = start_of_sides(node);
-    const float wide = std::clamp(room_beside(drawing, window, node), 0.0f, px(140));
+    if (!has_side_labels(node)) continue;
+    const Point at = side_labels_origin(node);
+    const float wide = std::clamp(space_beside(drawing, window, node), 0.0f, px(140));
     boxes.push_back(box_around(at, at + Point{node.outer_left ? -wide : wide, px(38)}));
   }
   return boxes;
 }
 
-Layout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills) {
-  Layout layout;
-  layout.window = window, layout.pills = std::move(pills);
+LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills) {
+  LabelLayout layout;
+  layout.window = window;
+  layout.pills = std::move(pills);
   // The legend is right-aligned on the title's line and wraps as needed.
-  ImFont* const font = look().fonts.small;
-  const float left = window.least.x + px(36) + text_size(drawing.title, look().fonts.strong).x,
+  ImFont* const font = ui().fonts.small;
+  const float left = window.least.x + px(36) + text_size(drawing.title, ui().fonts.strong).x,
               right = window.greatest.x - px(18);
   const float tall = px(20);
   layout.legend.resize(drawing.legend.size() + (drawing.legend.empty() ? 0 : 1));
@@ -123,60 +140,81 @@ Layout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills
     std::size_t end = i;
     std::vector<float> widths;
     for (; end < layout.legend.size(); ++end) {
-      const float one =
-          px(27) + text_size(end < drawing.legend.size() ? drawing.legend[end].name : std::string("dropped"), font).x;
+      const float one = px(27) + text_size(end < drawing.legend.size() ? drawing.legend[end].name
+                                                                       : std::string("dropped"),
+                                           font)
+                                     .x;
       if (end > i && left + width + one > right) break;
       widths.push_back(one);
       width += one;
     }
     float x = std::max(left, right - width);
-    const float head = y > window.least.y + px(20) ? head_of(window, look().scale) - px(24)
+    const float head = y > window.least.y + px(20) ? header_height(window, ui().scale) - px(24)
                        : window.height() < px(170) ? 0
                                                    : px(40);
-    if (left + widths[0] > right || y + tall > window.least.y + head) break;  // No room; rely on tooltips.
-    for (const float one : widths) layout.legend[i++] = {{x, y}, {x + one - px(4), y + tall}}, x += one;
+    // No room; rely on tooltips.
+    if (left + widths[0] > right || y + tall > window.least.y + head) break;
+    for (const float one : widths) {
+      layout.legend[i++] = {{x, y}, {x + one - px(4), y + tall}};
+      x += one;
+    }
     y += tall;
   }
-  const ImVec2 size = text_size(drawing.title, look().fonts.strong);
+  const ImVec2 size = text_size(drawing.title, ui().fonts.strong);
   const Point title{window.least.x + px(20), window.least.y + px(15)};
   layout.title = {title, title + Point{size.x, size.y}};
   for (const auto& node : drawing.nodes)
     if (node.box && overlap(layout.title, {node.at - node.half, node.at + node.half}))
       layout.title = {};  // The cluster takes priority.
-  for (const auto& node : drawing.nodes) layout.rooms.push_back(room_beside(drawing, window, node));
-  for (const auto& node : drawing.nodes) layout.titles.push_back(place_title(drawing, layout, node));
+  for (const auto& node : drawing.nodes)
+    layout.rooms.push_back(space_beside(drawing, window, node));
+  for (const auto& node : drawing.nodes)
+    layout.titles.push_back(place_title(drawing, layout, node));
   return layout;
 }
 
-Hit hit(const Drawing& drawing, const Layout& layout, Point mouse) {
-  using What = Hit::What;
+HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mouse) {
+  using What = HitResult::Kind;
   for (std::size_t i = 0; i < layout.legend.size(); ++i)
-    if (layout.legend[i].holds(mouse)) return {What::legend, i};
+    if (layout.legend[i].contains(mouse)) return {What::legend, i};
   float nearest = px(8);
-  Hit found{};
+  HitResult found{};
   for (std::size_t i = 0; i < drawing.dots.size(); ++i) {
     const Point off = drawing.dots[i].at - mouse;
     if (std::abs(off.x) > nearest || std::abs(off.y) > nearest) continue;
-    if (const float far = length(off); far < nearest) nearest = far, found = {What::dot, i};
+    if (const float far = length(off); far < nearest) {
+      nearest = far;
+      found = {What::dot, i};
+    }
   }
   for (std::size_t i = 0; i < drawing.crosses.size(); ++i)
-    if (const float far = distance(drawing.crosses[i].at, mouse); far < nearest) nearest = far, found = {What::lost, i};
-  if (found != Hit{}) return found;
+    if (const float far = distance(drawing.crosses[i].at, mouse); far < nearest) {
+      nearest = far;
+      found = {What::lost, i};
+    }
+  if (found != HitResult{}) return found;
   for (std::size_t i = drawing.nodes.size(); i-- > 0;) {
     const DrawnNode& node = drawing.nodes[i];
     const Point off = mouse - node.at;
     if (node.box ? std::abs(off.x) <= node.half.x && std::abs(off.y) <= node.half.y
-                 : length(off) <= std::max(node.radius + px(5), px(10)))  // Be lenient about clicks on the rim.
+                 : length(off) <= std::max(node.radius + px(5),
+                                           px(10)))  // Be lenient about clicks on the rim.
       return {What::node, i};
   }
   nearest = px(5);
   for (std::size_t i = 0; i < drawing.flows.size(); ++i)
-    if (const float far = distance_to_segment(mouse, drawing.flows[i].a, drawing.flows[i].b); far < nearest)
-      nearest = far, found = {What::flow, i};
-  nearest = found == Hit{} ? px(6) : 0;
+    if (const float far = distance_to_segment(mouse, drawing.flows[i].a, drawing.flows[i].b);
+        far < nearest) {
+      nearest = far;
+      found = {What::flow, i};
+    }
+  nearest = found == HitResult{} ? px(6) : 0;
   for (std::size_t i = 0; i < drawing.links.size(); ++i)
-    if (const float far = distance_to_segment(mouse, drawing.links[i].a, drawing.links[i].b); far < nearest)
-      nearest = far, found = {What::link, i};
+    if (const float far = distance_to_segment(mouse, drawing.links[i].a, drawing.links[i].b);
+        far < nearest) {
+      nearest = far;
+      found = {What::link, i};
+    }
   return found;
 }
 

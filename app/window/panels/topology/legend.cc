@@ -14,18 +14,19 @@
 namespace window {
 
 // paint_node.cc
-void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window, const Box& title, float room);
-void paint_square(ImDrawList& list, Point at, Square square);
+void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window,
+                const Box& title, float room);
+void paint_square(ImDrawList& list, Point at, LogEntryState square);
 
 namespace {
 
-using Sample = LegendRow::Sign;
-using NodeLook = DrawnNode::Look;
+using LegendSample = LegendRow::Symbol;
+using NodeStyle = DrawnNode::Appearance;
 
 constexpr float kSampleRoom = 44, kLegendWidth = 330;
 
 // The roles seen in this run, for groups drawn as circles.
-LegendGroup nodes_of(const View& view) {
+LegendGroup node_legend(const RunView& view) {
   LegendGroup group{"Nodes", {}};
   std::set<std::string> groups, leading, usual, other;
   bool cards = false;
@@ -34,140 +35,175 @@ LegendGroup nodes_of(const View& view) {
     const world::Kind* const kind = catalog::find_kind(node.kind);
     if (kind == nullptr || kind->takes_operations || !groups.insert(node.group).second) continue;
     cards = cards || kind->works;
-    if (!kind->leading_role.empty()) leading.emplace(kind->leading_role), epoch = kind->epoch_word;
-    for (const RoleRow& row : role_rows(view.line, node.group, {whole(view.end), 0, 400}, view.end))
+    if (!kind->leading_role.empty()) {
+      leading.emplace(kind->leading_role);
+      epoch = kind->epoch_word;
+    }
+    for (const RoleRow& row :
+         role_rows(view.line, node.group, {full_range(view.end), 0, 400}, view.end))
       for (const RoleBar& bar : row.bars) {
-        if (bar.kind == RoleBar::Kind::usual && !kind->works && !bar.role.empty()) usual.insert(bar.role);
+        if (bar.kind == RoleBar::Kind::usual && !kind->works && !bar.role.empty())
+          usual.insert(bar.role);
         if (bar.kind == RoleBar::Kind::other) other.insert(bar.role);
       }
   }
   if (!leading.empty()) {
-    group.rows.push_back({Sample::node, strings::join(leading, ", "), NodeLook::lead, {}});
-    group.rows.push_back({Sample::node,
-                          strings::join(leading, ", ") + " of a past " + epoch + ": another one has taken over",
-                          NodeLook::stale,
-                          {}});
+    group.rows.push_back({LegendSample::node, strings::join(leading, ", "), NodeStyle::lead, {}});
+    group.rows.push_back(
+        {LegendSample::node,
+         strings::join(leading, ", ") + " of a past " + epoch + ": another one has taken over",
+         NodeStyle::stale,
+         {}});
   }
-  if (!other.empty()) group.rows.push_back({Sample::node, strings::join(other, ", "), NodeLook::busy, {}});
-  if (!usual.empty()) group.rows.push_back({Sample::node, strings::join(usual, ", "), NodeLook::ordinary, {}});
-  if (cards) group.rows.push_back({Sample::card, "requests fail here; the card shows why", {}, {}});
-  group.rows.push_back({Sample::node, "down", NodeLook::down, {}});
-  group.rows.push_back({Sample::paused, "paused", {}, {}});
+  if (!other.empty())
+    group.rows.push_back({LegendSample::node, strings::join(other, ", "), NodeStyle::busy, {}});
+  if (!usual.empty())
+    group.rows.push_back({LegendSample::node, strings::join(usual, ", "), NodeStyle::ordinary, {}});
+  if (cards)
+    group.rows.push_back({LegendSample::card, "requests fail here; the card shows why", {}, {}});
+  group.rows.push_back({LegendSample::node, "down", NodeStyle::down, {}});
+  group.rows.push_back({LegendSample::paused, "paused", {}, {}});
   return group;
 }
 
 // The picture elements that any node uses.
-LegendGroup insides_of(const View& view) {
+LegendGroup insides_legend(const RunView& view) {
   LegendGroup group{"Inside a node", {}};
   bool timers = false, log = false, works = false, breakers = false;
   for (const auto& node : view.run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(node.kind);
     if (kind == nullptr || node.id > view.moment.nodes.size()) continue;
-    works = works || kind->works, timers = timers || (!kind->works && !kind->timers.empty());
+    works = works || kind->works;
+    timers = timers || (!kind->works && !kind->timers.empty());
     const std::size_t shown = view.moment.nodes[node.id - 1].spell.shown;
     if (shown >= view.run.size()) continue;
     const core::Picture picture = kind->picture(view.run.at(shown).body, false);
-    log = log || picture.log.has_value(), breakers = breakers || !picture.switches.empty();
+    log = log || picture.log.has_value();
+    breakers = breakers || !picture.switches.empty();
   }
-  if (timers) group.rows.push_back({Sample::timer, "time left until a timer fires", {}, {}});
+  if (timers) group.rows.push_back({LegendSample::timer, "time left until a timer fires", {}, {}});
   if (log) {
-    group.rows.push_back({Sample::entry, "log entry, committed", {}, Square::committed});
-    group.rows.push_back({Sample::entry, "log entry, not committed yet", {}, Square::appended});
-    group.rows.push_back({Sample::entry, "log entry that will be replaced", {}, Square::outdated});
-    group.rows.push_back({Sample::entry, "missing: others have it", {}, Square::missing});
+    group.rows.push_back(
+        {LegendSample::entry, "log entry, committed", {}, LogEntryState::committed});
+    group.rows.push_back(
+        {LegendSample::entry, "log entry, not committed yet", {}, LogEntryState::appended});
+    group.rows.push_back(
+        {LegendSample::entry, "log entry that will be replaced", {}, LogEntryState::outdated});
+    group.rows.push_back(
+        {LegendSample::entry, "missing: others have it", {}, LogEntryState::missing});
   }
   if (works) {
-    group.rows.push_back({Sample::worker, "workers: busy, free", {}, {}});
-    group.rows.push_back({Sample::queue, "requests waiting for a worker", {}, {}});
+    group.rows.push_back({LegendSample::worker, "workers: busy, free", {}, {}});
+    group.rows.push_back({LegendSample::queue, "requests waiting for a worker", {}, {}});
   }
-  if (breakers) group.rows.push_back({Sample::breaker, "circuit breaker, open: requests fail at once", {}, {}});
+  if (breakers)
+    group.rows.push_back(
+        {LegendSample::breaker, "circuit breaker, open: requests fail at once", {}, {}});
   return group;
 }
 
-void paint_circle(ImDrawList& list, Point at, NodeLook look, bool paused) {
+void paint_sample_node(ImDrawList& list, Point at, NodeStyle look, bool paused) {
   DrawnNode node;
-  node.node = 1, node.at = at, node.radius = px(8), node.detail = 1, node.look = look, node.paused = paused;
+  node.node = 1;
+  node.at = at;
+  node.radius = px(8);
+  node.detail = 1;
+  node.look = look;
+  node.paused = paused;
   paint_node(list, node, false, {}, {}, 0);
 }
 
-void paint_sign(ImDrawList& list, const LegendRow& row, Point c) {
+void paint_symbol(ImDrawList& list, const LegendRow& row, Point c) {
   const Theme& t = theme();
   const Point wide{px(14), 0}, half{px(4.5f), px(4.5f)};
   switch (row.sign) {
-    case Sample::node:
-      return paint_circle(list, c, row.look, false);
-    case Sample::paused:
-      return paint_circle(list, c, NodeLook::ordinary, true);
-    case Sample::card:
-      list.AddRectFilled(im(c - Point{px(14), px(8)}), im(c + Point{px(14), px(8)}), faded(t.bad, 0.12f), px(4));
-      return list.AddRect(im(c - Point{px(14), px(8)}), im(c + Point{px(14), px(8)}), t.bad, px(4), 0, px(2));
-    case Sample::timer:
-      list.PathArcTo(im(c), px(8), -std::numbers::pi_v<float> / 2, std::numbers::pi_v<float> * 0.7f, 24);
+    case LegendSample::node:
+      return paint_sample_node(list, c, row.look, false);
+    case LegendSample::paused:
+      return paint_sample_node(list, c, NodeStyle::ordinary, true);
+    case LegendSample::card:
+      list.AddRectFilled(to_imvec(c - Point{px(14), px(8)}), to_imvec(c + Point{px(14), px(8)}),
+                         faded(t.bad, 0.12f), px(4));
+      return list.AddRect(to_imvec(c - Point{px(14), px(8)}), to_imvec(c + Point{px(14), px(8)}),
+                          t.bad, px(4), 0, px(2));
+    case LegendSample::timer:
+      list.PathArcTo(to_imvec(c), px(8), -std::numbers::pi_v<float> / 2,
+                     std::numbers::pi_v<float> * 0.7f, 24);
       return list.PathStroke(t.muted, 0, px(1.8f));
-    case Sample::entry:
+    case LegendSample::entry:
       return paint_square(list, c - half, row.entry);
-    case Sample::worker:
-      list.AddRectFilled(im(c - half - Point{px(6), 0}), im(c + half - Point{px(6), 0}), t.accent, px(2));
-      return list.AddRect(im(c - half + Point{px(6), 0}), im(c + half + Point{px(6), 0}), t.strong_line, px(2));
-    case Sample::queue:
-      list.AddRectFilled(im(c - Point{px(14), px(3)}), im(c + Point{px(14), px(3)}), faded(t.strong_line, 0.3f), px(2));
-      return list.AddRectFilled(im(c - Point{px(14), px(3)}), im(c + Point{px(2), px(3)}), t.accent, px(2));
-    case Sample::breaker:
-      return paint_switch(list, {c, 0, 0, core::SwitchState::open});
-    case Sample::cut:
+    case LegendSample::worker:
+      list.AddRectFilled(to_imvec(c - half - Point{px(6), 0}), to_imvec(c + half - Point{px(6), 0}),
+                         t.accent, px(2));
+      return list.AddRect(to_imvec(c - half + Point{px(6), 0}),
+                          to_imvec(c + half + Point{px(6), 0}), t.strong_line, px(2));
+    case LegendSample::queue:
+      list.AddRectFilled(to_imvec(c - Point{px(14), px(3)}), to_imvec(c + Point{px(14), px(3)}),
+                         faded(t.strong_line, 0.3f), px(2));
+      return list.AddRectFilled(to_imvec(c - Point{px(14), px(3)}),
+                                to_imvec(c + Point{px(2), px(3)}), t.accent, px(2));
+    case LegendSample::breaker:
+      return paint_breaker(list, {c, 0, 0, core::BreakerViewState::open});
+    case LegendSample::cut:
       return paint_dashed(list, c - wide, c + wide, t.bad, px(1.6f));
-    case Sample::fault:
-      return list.AddLine(im(c - wide), im(c + wide), t.warn, px(1.6f));
-    case Sample::retries:
-      return paint_dashed(list, c - wide, c + wide, colour_of_retries(), px(3), 3);
-    case Sample::failures:
-      return list.AddLine(im(c - wide), im(c + wide), t.bad, px(3));
-    case Sample::lost:
-      return draw_icon(list, Icon::cross, im(c), px(12), t.bad);
+    case LegendSample::fault:
+      return list.AddLine(to_imvec(c - wide), to_imvec(c + wide), t.warn, px(1.6f));
+    case LegendSample::retries:
+      return paint_dashed(list, c - wide, c + wide, color_of_retries(), px(3), 3);
+    case LegendSample::failures:
+      return list.AddLine(to_imvec(c - wide), to_imvec(c + wide), t.bad, px(3));
+    case LegendSample::lost:
+      return draw_icon(list, Icon::cross, to_imvec(c), px(12), t.bad);
   }
 }
 
 void draw_rows(const LegendGroup& group) {
-  section(group.title);
+  section_heading(group.title);
   for (const LegendRow& row : group.rows) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     ImGui::Indent(px(kSampleRoom));
     paragraph(row.words, theme().text);
     ImGui::Unindent(px(kSampleRoom));
-    paint_sign(*ImGui::GetWindowDrawList(), row, {at.x + px(16), at.y + look().fonts.body->FontSize / 2});
-    probe("meaning:" + row.words, at, ImGui::GetItemRectMax());
+    paint_symbol(*ImGui::GetWindowDrawList(), row,
+                 {at.x + px(16), at.y + ui().fonts.body->FontSize / 2});
+    add_test_probe("meaning:" + row.words, at, ImGui::GetItemRectMax());
   }
   gap(12);
 }
 
 }  // namespace
 
-std::vector<LegendGroup> legend_of(const View& view) {
-  std::vector<LegendGroup> groups{nodes_of(view), insides_of(view)};
+std::vector<LegendGroup> build_legend(const RunView& view) {
+  std::vector<LegendGroup> groups{node_legend(view), insides_legend(view)};
   groups.push_back({"Links",
-                    {{Sample::cut, "cut: nothing gets through", {}, {}},
-                     {Sample::fault, "slow or lossy: see the link's label", {}, {}},
-                     {Sample::retries, "retried requests", {}, {}},
-                     {Sample::failures, "failed requests", {}, {}},
-                     {Sample::lost, "messages were lost here", {}, {}}}});
+                    {{LegendSample::cut, "cut: nothing gets through", {}, {}},
+                     {LegendSample::fault, "slow or lossy: see the link's label", {}, {}},
+                     {LegendSample::retries, "retried requests", {}, {}},
+                     {LegendSample::failures, "failed requests", {}, {}},
+                     {LegendSample::lost, "messages were lost here", {}, {}}}});
   std::erase_if(groups, [](const LegendGroup& group) { return group.rows.empty(); });
   return groups;
 }
 
-void StageLegend::draw(const View& view, ImVec2 stage, ImVec2 size) {
+void StageLegend::draw(const RunView& view, ImVec2 stage, ImVec2 size) {
   constexpr float kLowest = 260;  // The shortest stage with room for the button.
   if (size.y < px(kLowest) && !wanted_ && groups_.empty()) return;
   ImGui::SetCursorScreenPos({stage.x + px(19), stage.y + px(32)});
-  ImGui::BeginChild("legend", {text_size("Legend", look().fonts.small).x + px(4), px(24)}, false,
-                    ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse | ImGuiWindowFlags_NoBackground);
-  const bool pressed = quiet_button("Legend", "What the shapes and colours mean");
-  if (pressed || wanted_) groups_ = legend_of(view), ImGui::OpenPopup("meanings");
+  ImGui::BeginChild("legend", {text_size("Legend", ui().fonts.small).x + px(4), px(24)}, false,
+                    ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse |
+                        ImGuiWindowFlags_NoBackground);
+  const bool pressed = flat_button("Legend", "What the shapes and colors mean");
+  if (pressed || wanted_) {
+    groups_ = build_legend(view);
+    ImGui::OpenPopup("meanings");
+  }
   wanted_ = false;
   ImGui::SetNextWindowSize({px(kLegendWidth), 0});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(18, 16));
   if (ImGui::BeginPopup("meanings")) {
     for (const LegendGroup& group : groups_) draw_rows(group);
-    paragraph("Message colours are listed at the top right. Click one to hide or show it.", theme().muted);
+    paragraph("Message colors are listed at the top right. Click one to hide or show it.",
+              theme().muted);
     ImGui::EndPopup();
   } else {
     groups_.clear();

@@ -1,5 +1,5 @@
-// Explains the shapes and colours on the stage. It lists only those this run can show, based on what its node kinds declare, the
-// roles its nodes have had, and the picture elements of their insides.
+// Explains the shapes and colors on the stage. It lists only those this run can show, based on what
+// its node kinds declare, the roles its nodes have had, and the picture elements of their insides.
 #pragma once
 #include <string>
 #include <vector>
@@ -11,7 +11,7 @@
 namespace window {
 
 struct LegendRow {
-  enum class Sign : unsigned char {
+  enum class Symbol : unsigned char {
     node,  // With the given look.
     paused,
     card,
@@ -27,20 +27,20 @@ struct LegendRow {
     lost
   } sign{};
   std::string words;
-  DrawnNode::Look look{};
-  Square entry{};
+  DrawnNode::Appearance look{};
+  LogEntryState entry{};
 };
 struct LegendGroup {
   std::string title;
   std::vector<LegendRow> rows;
 };
-std::vector<LegendGroup> legend_of(const View& view);
+std::vector<LegendGroup> build_legend(const RunView& view);
 
 class StageLegend {
  public:
   void open() { wanted_ = true; }
   // Draws the button in the corner of the given stage rectangle, and its popup.
-  void draw(const View& view, ImVec2 stage, ImVec2 size);
+  void draw(const RunView& view, ImVec2 stage, ImVec2 size);
 
  private:
   bool wanted_ = false;

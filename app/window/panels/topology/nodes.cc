@@ -6,9 +6,9 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/badges.h"
-#include "app/window/panels/topology/build.h"
-#include "app/window/panels/topology/condition.h"
-#include "app/window/panels/topology/words.h"
+#include "app/window/panels/topology/build_drawing.h"
+#include "app/window/panels/topology/node_health.h"
+#include "app/window/panels/topology/node_label.h"
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/text/format.h"
@@ -19,30 +19,30 @@ namespace {
 using core::Duration;
 
 constexpr std::size_t kSquares = 8;
-constexpr std::size_t kMostSaid = 30;  // With more nodes, log lines would overlap.
+constexpr std::size_t kMaxSaid = 30;  // With more nodes, log lines would overlap.
 
-std::string signed_text(Duration d) {
+std::string signed_duration_text(Duration d) {
   return (d.count() < 0 ? "\u2212" : "+") + strings::format_duration(d.count() < 0 ? -d : d);
 }
 
-std::string text_of(core::BytesView body) { return {body.begin(), body.end()}; }
+std::string number_to_setting(core::BytesView body) { return {body.begin(), body.end()}; }
 
 // Group-wide facts that each node is compared with.
-struct GroupFacts {
+struct GroupSummary {
   double epoch = 0;
   std::uint64_t last = 0;
   std::map<record::NameId, std::size_t> roles{};  // Nodes per role.
   std::map<std::string, std::uint64_t> writes{};  // The highest count on any node, per key.
 };
 
-struct Seen {
+struct NodeDetails {
   const core::Picture* picture;  // The node's insides.
   std::string role;
 };
 
-std::vector<std::string> chips_of(const timeline::Surroundings& around) {
+std::vector<std::string> fault_chips(const timeline::NodeFaults& around) {
   std::vector<std::string> chips;
-  if (around.skew != Duration{}) chips.push_back("clock " + signed_text(around.skew));
+  if (around.skew != Duration{}) chips.push_back("clock " + signed_duration_text(around.skew));
   if (around.drift_ppm != 0)
     chips.push_back("drift " + std::string(around.drift_ppm > 0 ? "+" : "\u2212") +
                     strings::format_percent(std::abs(static_cast<double>(around.drift_ppm)) / 1e6));
@@ -52,106 +52,118 @@ std::vector<std::string> chips_of(const timeline::Surroundings& around) {
   return chips;
 }
 
-std::vector<Square> squares_of(const core::Entries& log, const GroupFacts& facts, bool stale) {
-  std::vector<Square> squares;
-  // Align all logs at the same entry so that missing ones are visible. A log that is further behind shows its own last entries.
-  const std::uint64_t top = std::max<std::uint64_t>(facts.last < log.last + kSquares ? facts.last : log.last, kSquares);
+std::vector<LogEntryState> log_squares(const core::LogTail& log, const GroupSummary& facts,
+                                       bool stale) {
+  std::vector<LogEntryState> squares;
+  // Align all logs at the same entry so that missing ones are visible. A log that is further behind
+  // shows its own last entries.
+  const std::uint64_t top =
+      std::max<std::uint64_t>(facts.last < log.last + kSquares ? facts.last : log.last, kSquares);
   for (std::uint64_t i = top - kSquares + 1; i <= top; ++i) {
-    if (i > log.last) squares.push_back(Square::missing);
-    else if (i <= log.commit) squares.push_back(Square::committed);
-    else squares.push_back(stale ? Square::outdated : Square::appended);
+    if (i > log.last) squares.push_back(LogEntryState::missing);
+    else if (i <= log.commit) squares.push_back(LogEntryState::committed);
+    else squares.push_back(stale ? LogEntryState::outdated : LogEntryState::appended);
   }
   return squares;
 }
 
 // Shows only notable keys, or all if there are few.
-void show_keys(const core::Keys& keys, const GroupFacts& facts, DrawnNode& node) {
+void add_notable_keys(const core::KeysSummary& keys, const GroupSummary& facts, DrawnNode& node) {
   const bool few = keys.newest.size() == keys.count;
-  for (const auto& one : keys.newest) {
-    const auto most = facts.writes.find(one.key);
-    const bool older = most != facts.writes.end() && one.writes < most->second;
-    const auto state = one.values.size() > 1 ? DrawnKey::State::siblings
-                       : older               ? DrawnKey::State::older
-                                             : DrawnKey::State::newest;
-    if (few || state != DrawnKey::State::newest) node.keys.push_back({one.key, state, one.values.size()});
+  for (const auto& item : keys.newest) {
+    const auto most = facts.writes.find(item.key);
+    const bool older = most != facts.writes.end() && item.writes < most->second;
+    const auto state = item.values.size() > 1 ? DrawnKey::State::siblings
+                       : older                ? DrawnKey::State::older
+                                              : DrawnKey::State::newest;
+    if (few || state != DrawnKey::State::newest)
+      node.keys.push_back({item.key, state, item.values.size()});
   }
-  std::sort(node.keys.begin(), node.keys.end(),
-            [](const DrawnKey& a, const DrawnKey& b) { return std::tie(b.state, a.name) < std::tie(a.state, b.name); });
-  if (!few) node.words = strings::format_count(keys.count, "key") + (keys.hottest.empty() ? "" : " \u00b7 hot: " + keys.hottest);
+  std::sort(node.keys.begin(), node.keys.end(), [](const DrawnKey& a, const DrawnKey& b) {
+    return std::tie(b.state, a.name) < std::tie(a.state, b.name);
+  });
+  if (!few)
+    node.words = strings::format_count(keys.count, "key") +
+                 (keys.hottest.empty() ? "" : " \u00b7 hot: " + keys.hottest);
 }
 
-std::vector<DrawnRing> rings_of(const View& view, const KnownNames& names, const timeline::NodeMoment& moment) {
-  std::vector<DrawnRing> rings;
+std::vector<DrawnTimerRing> timer_rings(const RunView& view, const NameCache& names,
+                                        const timeline::NodeSnapshot& moment) {
+  std::vector<DrawnTimerRing> rings;
   for (const auto& ring : moment.rings) {
     const Duration whole = ring.due - ring.set, left = ring.due - view.at;
     if (whole <= Duration{} || left < Duration{}) continue;
-    const auto part = static_cast<float>(static_cast<double>(left.count()) / static_cast<double>(whole.count()));
+    const auto part =
+        static_cast<float>(static_cast<double>(left.count()) / static_cast<double>(whole.count()));
     rings.push_back({names.at(ring.timer).text, std::clamp(part, 0.0f, 1.0f), left, whole});
   }
   // The longest timer goes outermost. A node with a timer per peer shows the three longest.
-  std::sort(rings.begin(), rings.end(), [](const DrawnRing& a, const DrawnRing& b) { return a.whole > b.whole; });
+  std::sort(rings.begin(), rings.end(),
+            [](const DrawnTimerRing& a, const DrawnTimerRing& b) { return a.whole > b.whole; });
   if (rings.size() > 3) rings.resize(3);
   return rings;
 }
 
-void say_last(const View& view, const timeline::NodeMoment& moment, DrawnNode& node) {
+void add_last_note(const RunView& view, const timeline::NodeSnapshot& moment, DrawnNode& node) {
   if (moment.said >= view.run.size()) return;
   const auto row = view.run.at(moment.said);
-  const double stays = static_cast<double>(lingering(view).count()) * 2.5;
+  const double stays = static_cast<double>(fade_duration(view).count()) * 2.5;
   const double age = static_cast<double>((view.at - row.event.at).count());
   if (age < 0 || age > stays) return;
   node.said_bad = row.event.kind != record::EventKind::note;
-  node.said = text_of(row.body);
+  node.said = number_to_setting(row.body);
   if (row.event.kind == record::EventKind::crash && node.said.empty()) node.said = "crashed";
   node.said_strength = static_cast<float>(std::min(1.0, 2 * (1 - age / stays)));
 }
 
 // The number of sessions that a client node represents.
-std::string times_of(const View& view, const std::string& group) {
-  for (const auto& one : view.lab.system.groups)
-    if (one.name == group)
-      for (const auto& [name, value] : one.settings)
+std::string sessions_per_client(const RunView& view, const std::string& group) {
+  for (const auto& item : view.lab.system.groups)
+    if (item.name == group)
+      for (const auto& [name, value] : item.settings)
         if (name == "sessions") return " \u00d7" + value;
   return "";
 }
 
 struct NodeBuilder {
-  const View& view;
+  const RunView& view;
   const Selection& selection;
-  const Places& places;
-  const KnownNames& names;
-  const Lens& lens;
-  KnownInsides own{};
-  std::vector<Seen> seen{};         // Indexed by node ID - 1.
-  std::vector<GroupFacts> facts{};  // By group.
-  std::vector<Ids> doubted{};       // By node ID - 1: the nodes that consider it dead.
-  std::set<core::NodeId> mild{};    // Nodes whose problem is not worth showing
-  std::set<std::size_t> worse{};    // in groups with worse problems.
+  const ClusterLayout& places;
+  const NameCache& names;
+  const Viewport& lens;
+  InsidesCache own{};
+  std::vector<NodeDetails> seen{};    // Indexed by node ID - 1.
+  std::vector<GroupSummary> facts{};  // By group.
+  std::vector<Ids> doubted{};         // By node ID - 1: the nodes that consider it dead.
+  std::set<core::NodeId> mild{};      // Nodes whose problem is not worth showing
+  std::set<std::size_t> worse{};      // in groups with worse problems.
 
-  KnownInsides& known() { return lens.insides != nullptr ? *lens.insides : own; }
+  InsidesCache& insides_cache() { return lens.insides != nullptr ? *lens.insides : own; }
 
-  void look_at_nodes(int detail) {
+  void collect_node_details(int detail) {
     static const core::Picture kNothing;
     facts.resize(places.groups.size());
     doubted.resize(view.moment.nodes.size());
     seen.reserve(view.moment.nodes.size());
-    const std::size_t told = lens.tip_for < places.sites.size() ? places.sites[lens.tip_for].node : core::kNobody;
+    const std::size_t told =
+        lens.tip_for < places.sites.size() ? places.sites[lens.tip_for].node : core::kNobody;
     for (const auto& info : view.run.header().nodes) {
       const auto& spell = view.moment.nodes[info.id - 1].spell;
       const std::string& role = names.at(spell.role).text;
-      const bool looked_at =
-          detail == 2 || places.sites.size() <= kFew || places.of(info.id).card || info.id == told || leads(info.kind, role);
-      seen.push_back({looked_at ? &known().picture(view, info) : &kNothing, role});
+      const bool looked_at = detail == 2 || places.sites.size() <= kFew ||
+                             places.of(info.id).card || info.id == told ||
+                             is_leader_role(info.kind, role);
+      seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
-      GroupFacts& group = facts[places.of(info.id).group];
+      GroupSummary& group = facts[places.of(info.id).group];
       group.epoch = std::max(group.epoch, spell.epoch);
       if (picture.log) group.last = std::max(group.last, picture.log->last);
       if (!spell.up) continue;
       ++group.roles[spell.role];
       if (picture.keys)
-        for (const auto& one : picture.keys->newest) {
-          std::uint64_t& most = group.writes[one.key];
-          most = std::max(most, one.writes);
+        for (const auto& item : picture.keys->newest) {
+          std::uint64_t& most = group.writes[item.key];
+          most = std::max(most, item.writes);
         }
       for (const auto& peer : picture.members)
         if (peer.node - 1 < doubted.size()) doubted[peer.node - 1].push_back(info.id);
@@ -164,97 +176,116 @@ struct NodeBuilder {
     }
   }
 
-  void single(const Site& site, DrawnNode& node) {
+  void build_single_node(const NodeSite& site, DrawnNode& node) {
     const auto& info = view.run.header().nodes[site.node - 1];
     const auto& moment = view.moment.nodes[site.node - 1];
     const auto& spell = moment.spell;
     const auto& role = seen[site.node - 1].role;
     const core::Picture& picture = *seen[site.node - 1].picture;
-    const GroupFacts& group = facts[site.group];
+    const GroupSummary& group = facts[site.group];
     node.name = info.name;
     node.selected = selection.node == site.node;
     node.picked = lens.picked != nullptr && lens.picked->count(site.node) != 0;
     node.paused = spell.paused;
-    using Way = DrawnNode::Look;
-    const std::string epoch = epoch_word(info.kind);
-    const bool leading = leads(info.kind, role), stale = leading && spell.epoch < group.epoch;
-    // The majority role in a group is treated as normal, whatever its name. The exception is a group that should have a leader:
-    // if all nodes are candidates, show that, unless there are so many that the labels would overlap.
+    using Way = DrawnNode::Appearance;
+    const std::string epoch = epoch_noun(info.kind);
+    const bool leading = is_leader_role(info.kind, role),
+               stale = leading && spell.epoch < group.epoch;
+    // The majority role in a group is treated as normal, whatever its name. The exception is a
+    // group that should have a leader: if all nodes are candidates, show that, unless there are so
+    // many that the labels would overlap.
     const auto alike = group.roles.find(spell.role);
     const auto* const own_kind = catalog::find_kind(info.kind);
     const bool one_leads = own_kind != nullptr && !own_kind->leading_role.empty();
-    const bool usual = role.empty() || (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
-                       ((!one_leads || places.groups[site.group].nodes.size() > kFew) && alike != group.roles.end() &&
-                        alike->second * 2 > places.groups[site.group].nodes.size());
+    const bool usual =
+        role.empty() || (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
+        ((!one_leads || places.groups[site.group].nodes.size() > kFew) &&
+         alike != group.roles.end() && alike->second * 2 > places.groups[site.group].nodes.size());
     node.look = !spell.up                           ? Way::down
                 : stale                             ? Way::stale
                 : leading                           ? Way::lead
                 : usual || (site.box && !site.card) ? Way::ordinary
                                                     : Way::busy;
-    node.title = !spell.up ? "down" : stale ? role + " of a past " + epoch : usual || (site.box && !site.card) ? "" : role;
+    node.title = !spell.up                           ? "down"
+                 : stale                             ? role + " of a past " + epoch
+                 : usual || (site.box && !site.card) ? ""
+                                                     : role;
     if (spell.paused) node.title += node.title.empty() ? "paused" : " \u00b7 paused";
     if (spell.epoch > 0 && spell.up) node.second = epoch + " " + strings::format_count(spell.epoch);
-    node.chips = chips_of(moment.around);
-    if (spell.up) node.rings = rings_of(view, names, moment);
-    if (spell.up && picture.log) node.squares = squares_of(*picture.log, group, stale);
-    if (spell.up && picture.keys) show_keys(*picture.keys, group, node);
-    if (spell.up && picture.clock) node.clock = DrawnClock{moment.around.skew + picture.clock->correction, picture.clock->error};
-    if (spell.up) node.strips = picture.strips, node.windows = picture.windows;
+    node.chips = fault_chips(moment.around);
+    if (spell.up) node.rings = timer_rings(view, names, moment);
+    if (spell.up && picture.log) node.squares = log_squares(*picture.log, group, stale);
+    if (spell.up && picture.keys) add_notable_keys(*picture.keys, group, node);
+    if (spell.up && picture.clock)
+      node.clock =
+          DrawnClockSkew{moment.around.skew + picture.clock->correction, picture.clock->error};
+    if (spell.up) {
+      node.strips = picture.strips;
+      node.windows = picture.windows;
+    }
     // Working out a ring takes a while, and in a crowd there is no room for it.
-    if (spell.up && (site.card || !site.box) && places.sites.size() <= kMostSaid)
-      node.badges = badges_of(site.node, picture, known().shares(view, info));
+    if (spell.up && (site.card || !site.box) && places.sites.size() <= kMaxSaid)
+      node.badges = make_badges(site.node, picture, insides_cache().ring_shares(view, info));
     // Beside a circle, its share and its number of keys take one line.
     if (!site.box && !node.words.empty() && !node.badges.empty())
       node.badges.back().words += " \u00b7 " + std::exchange(node.words, "");
-    const bool drawn =
-        !node.squares.empty() || picture.keys || picture.clock || !node.strips.empty() || node.windows || !node.badges.empty();
+    const bool drawn = !node.squares.empty() || picture.keys || picture.clock ||
+                       !node.strips.empty() || node.windows || !node.badges.empty();
     const bool told = lens.tip_for < places.sites.size() && &places.sites[lens.tip_for] == &site;
-    const NodeWords words = told || (!drawn && !site.box && node.detail == 2)
-                                ? words_of(known().text(view, info), own_kind != nullptr ? own_kind->epoch_word : "")
-                                : NodeWords{};
+    const NodeLabel words = told || (!drawn && !site.box && node.detail == 2)
+                                ? make_node_label(insides_cache().text(view, info),
+                                                  own_kind != nullptr ? own_kind->epoch_word : "")
+                                : NodeLabel{};
     if (!drawn && !site.box) node.words = words.said;
     if (!node.squares.empty() && group.last >= picture.log->last + kSquares)
-      node.words = strings::format_count(static_cast<double>(group.last - picture.log->last)) + " behind";
-    if (view.run.header().nodes.size() <= kMostSaid) say_last(view, moment, node);
+      node.words =
+          strings::format_count(static_cast<double>(group.last - picture.log->last)) + " behind";
+    if (view.run.header().nodes.size() <= kMaxSaid) add_last_note(view, moment, node);
     if (spell.up) {
-      NodeTrouble trouble = trouble_of(view, names, info, picture, doubted[site.node - 1]);
+      NodeProblem trouble = worst_problem(view, names, info, picture, doubted[site.node - 1]);
       if (trouble.words.empty() && places.groups[site.group].clients)
-        trouble = silence_of(view, names, info, known().text(view, info));
-      node.trouble = trouble.words, node.grave = trouble.grave;
+        trouble = unanswered_requests_problem(view, names, info, insides_cache().text(view, info));
+      node.trouble = trouble.words;
+      node.grave = trouble.grave;
       if (trouble.mild) mild.insert(site.node);
       else if (!trouble.words.empty()) worse.insert(site.group);
     }
-    if (told) say_tip(info, role, words, node);
+    if (told) set_tooltip(info, role, words, node);
     if (site.card) {
       node.kin = places.groups[site.group].clients ? info.group : singular(info.group);
       if (spell.up) node.workers = picture.workers;
-      if (spell.up && own_kind != nullptr) node.bars = bars_of(view, names, site.node, *own_kind);
+      if (spell.up && own_kind != nullptr)
+        node.bars = metric_bars(view, names, site.node, *own_kind);
     }
-    node.switches = picture.switches, node.gates = picture.gates;
+    node.switches = picture.switches;
+    node.gates = picture.gates;
     if (!site.box || (site.card && !places.groups[site.group].clients)) return;
-    node.kin = info.group + times_of(view, info.group);
+    node.kin = info.group + sessions_per_client(view, info.group);
     if (const auto* kind = catalog::find_kind(info.kind); kind != nullptr && spell.up)
-      node.second = client_words(view, names, {site.node}, *kind);
+      node.second = client_summary(view, names, {site.node}, *kind);
   }
 
-  void say_tip(const record::NodeInfo& info, const std::string& role, const NodeWords& words, DrawnNode& node) const {
-    node.tip.push_back(info.name + " \u00b7 " + info.kind + (role.empty() ? "" : " \u00b7 " + role) +
+  void set_tooltip(const record::NodeInfo& info, const std::string& role, const NodeLabel& words,
+                   DrawnNode& node) const {
+    node.tip.push_back(info.name + " \u00b7 " + info.kind +
+                       (role.empty() ? "" : " \u00b7 " + role) +
                        (node.title.empty() || node.title == role ? "" : " \u00b7 " + node.title));
     node.tip.push_back("at " + strings::format_time(view.at) + ", since " +
                        strings::format_time(view.moment.nodes[info.id - 1].spell.since));
-    // Tables would cover the neighbours; the inspector shows them.
+    // Tables would cover the neighbors; the inspector shows them.
     for (const auto& line : words.lines)
-      if (line.find_first_of("{\"") == std::string::npos && !line.ends_with("[]")) node.tip.push_back(line);
+      if (line.find_first_of("{\"") == std::string::npos && !line.ends_with("[]"))
+        node.tip.push_back(line);
     if (!node.trouble.empty()) node.tip.push_back(node.trouble);
     for (const auto& chip : node.chips) node.tip.push_back(chip);
     for (const auto& ring : node.rings)
-      node.tip.push_back(ring.timer + " fires in " + strings::format_duration(ring.remaining) + " of " +
-                         strings::format_duration(ring.whole));
+      node.tip.push_back(ring.timer + " fires in " + strings::format_duration(ring.remaining) +
+                         " of " + strings::format_duration(ring.whole));
     if (!node.said.empty()) node.tip.push_back("log: " + node.said);
   }
 
-  void whole_group(const Site& site, DrawnNode& node) const {
-    const GroupPlace& group = places.groups[site.group];
+  void build_collapsed_group(const NodeSite& site, DrawnNode& node) const {
+    const GroupLayout& group = places.groups[site.group];
     std::map<std::string, std::size_t> roles;
     std::size_t down = 0;
     for (const auto id : group.nodes) {
@@ -269,49 +300,64 @@ struct NodeBuilder {
         node.words += (node.words.empty() ? "" : " \u00b7 ") + std::to_string(count) + " " + role;
     if (down > 0) node.title = std::to_string(down) + " down";
     node.tip.push_back(node.name + ": double-click opens the group");
-    for (const auto& [role, count] : roles) node.tip.push_back(std::to_string(count) + " " + (role.empty() ? "up" : role));
+    for (const auto& [role, count] : roles)
+      node.tip.push_back(std::to_string(count) + " " + (role.empty() ? "up" : role));
     if (down > 0) node.tip.push_back(std::to_string(down) + " down");
     if (const auto* kind = catalog::find_kind(group.kind); kind != nullptr && group.clients)
-      node.second = client_words(view, names, group.nodes, *kind);
+      node.second = client_summary(view, names, group.nodes, *kind);
   }
 };
 
 }  // namespace
 
-void add_nodes(const View& view, const Selection& selection, const Places& places, const KnownNames& names, const Lens& lens,
-               Drawing& out) {
+void add_nodes(const RunView& view, const Selection& selection, const ClusterLayout& places,
+               const NameCache& names, const Viewport& lens, Drawing& out) {
   NodeBuilder builder{view, selection, places, names, lens};
-  const float radius = pixel_radius(lens);
+  const float radius = node_radius_in_pixels(lens);
   const bool few = places.sites.size() <= kFew;
   const int detail = radius >= 21 * lens.scale ? 2 : few || radius >= 10.5f * lens.scale ? 1 : 0;
-  builder.look_at_nodes(detail);
-  // Neighbours' labels and squares must not overlap, so on a tight ring only the most important nodes get them.
+  builder.collect_node_details(detail);
+  // Neighbors' labels and squares must not overlap, so on a tight ring only the most important
+  // nodes get them.
   std::vector<char> roomy;
   for (const auto& group : places.groups) {
     const float around = 6.2832f * group.radius / static_cast<float>(group.nodes.size());
     roomy.push_back(group.collapsed || group.nodes.size() < 4 ||
-                    (group.nodes.size() <= 30 ? around : 92.0f) * lens.camera.zoom >= 112 * lens.scale);
+                    (group.nodes.size() <= 30 ? around : 92.0f) * lens.camera.zoom >=
+                        112 * lens.scale);
   }
   out.nodes.reserve(places.sites.size());
-  for (const Site& site : places.sites) {
+  for (const NodeSite& site : places.sites) {
     DrawnNode& node = out.nodes.emplace_back();
-    node.node = site.node, node.group = site.group, node.box = site.box, node.card = site.card;
-    node.at = lens.camera.screen(site.at);
-    node.radius = radius, node.half = half_box(site, lens), node.detail = site.box ? 2 : detail;
+    node.node = site.node;
+    node.group = site.group;
+    node.box = site.box;
+    node.card = site.card;
+    node.at = lens.camera.to_screen(site.at);
+    node.radius = radius;
+    node.half = box_half_size(site, lens);
+    node.detail = site.box ? 2 : detail;
     node.beside = few;
-    const GroupPlace& group = places.groups[site.group];
+    const GroupLayout& group = places.groups[site.group];
     // A lone node that calls others has its links on the right.
-    node.outer_left = site.at.x < group.centre.x - 1 || (group.nodes.size() == 1 && !group.to.empty());
-    node.low = site.at.y > group.centre.y + 1;
-    node.top = group.nodes.size() > 3 && !node.low && std::abs(site.at.x - group.centre.x) <= 1;
-    if (site.node != core::kNobody) builder.single(site, node);
-    else node.radius *= 1.5f, node.detail = 2, builder.whole_group(site, node);
-    using Way = DrawnNode::Look;
-    node.sides = roomy[site.group] || node.look == Way::lead || node.look == Way::stale || node.selected || node.picked;
+    node.outer_left =
+        site.at.x < group.center.x - 1 || (group.nodes.size() == 1 && !group.to.empty());
+    node.low = site.at.y > group.center.y + 1;
+    node.top = group.nodes.size() > 3 && !node.low && std::abs(site.at.x - group.center.x) <= 1;
+    if (site.node != core::kNobody) builder.build_single_node(site, node);
+    else {
+      node.radius *= 1.5f;
+      node.detail = 2;
+      builder.build_collapsed_group(site, node);
+    }
+    using Way = DrawnNode::Appearance;
+    node.sides = roomy[site.group] || node.look == Way::lead || node.look == Way::stale ||
+                 node.selected || node.picked;
   }
   // If a node is silent, siblings across the cluster would hide which one it is.
   for (DrawnNode& node : out.nodes)
-    if (builder.mild.count(node.node) != 0 && builder.worse.count(node.group) != 0) node.trouble.clear();
+    if (builder.mild.count(node.node) != 0 && builder.worse.count(node.group) != 0)
+      node.trouble.clear();
 }
 
 }  // namespace window

@@ -1,4 +1,5 @@
-// The fault menu's "Overload" item: builds a command that makes a node's load about twice its capacity.
+// The fault menu's "Overload" item: builds a command that makes a node's load about twice its
+// capacity.
 #pragma once
 #include <string>
 #include <vector>
@@ -14,7 +15,8 @@ struct OverloadCommand {
   std::string relax;  // Ends the overload; empty if they run at the lab's settings.
 };
 // `now`, `first`: all nodes' current and initial settings, indexed by node ID - 1.
-OverloadCommand overload_command(const View& view, const Places& places, const Ids& nodes, const std::vector<ValuesOfNode>& now,
-                                 const std::vector<ValuesOfNode>& first);
+OverloadCommand overload_command(const RunView& view, const ClusterLayout& places, const Ids& nodes,
+                                 const std::vector<NodeSettings>& now,
+                                 const std::vector<NodeSettings>& first);
 
 }  // namespace window

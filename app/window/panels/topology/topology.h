@@ -1,4 +1,5 @@
-// The cluster at the current time (nodes, links, messages in flight, cuts), and the gestures that inject faults.
+// The cluster at the current time (nodes, links, messages in flight, cuts), and the gestures that
+// inject faults.
 //
 // Dragging a node only moves it. Every other drag with the left button belongs to the cut tool.
 // The wheel zooms, a middle or right drag pans, and a double-click fits the view.
@@ -11,30 +12,30 @@
 #include <vector>
 
 #include "app/window/panels/topology/cut_tool.h"
-#include "app/window/panels/topology/menu.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/topology_menu.h"
 #include "app/window/shell/view.h"
 
 namespace window {
 
 class Topology {
  public:
-  void draw(const View& view, Selection& selection, ActionQueue& actions);
-  void fit() { fitted_ = true; }
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
+  void request_fit() { fitted_ = true; }
   const Drawing& drawing() const { return drawing_; }  // From the last frame, for tests.
   const CutTool& cuts() const { return cuts_; }
-  const Places& places() const { return places_; }
+  const ClusterLayout& cluster_layout() const { return places_; }
   const Camera& camera() const { return lens_.camera; }
 
-  bool veiled = false;  // A prediction is open: see guided.h.
+  bool veiled = false;  // A prediction is open: see guide_overlay.h.
 
  private:
   // The state of a mouse gesture, from press to release.
   struct Gesture {
-    enum class What : unsigned char { none, press, node, pan } what = What::none;
+    enum class Kind : unsigned char { none, press, node, pan } what = Kind::none;
     int button = 0;
     Point pressed;  // In screen coordinates.
-    Hit on;
+    HitResult on;
     Point grabbed;  // A dragged node's original position on the plane.
     // The press target, stored by identity because the drawing keeps changing during the gesture.
     std::size_t row = timeline::kNone;
@@ -42,50 +43,55 @@ class Topology {
     bool add = false;  // Extend the selection: Shift or Ctrl is held.
   };
 
-  void put_places(const View& view);
-  void look_through_lens(const View& view);
-  bool busy() const { return gesture_.what != Gesture::What::none || cuts_.busy(); }  // A mouse button is held.
-  bool hover();
-  void handle(bool hovered, Selection& selection);
-  void press(int button);
-  void drag();
-  bool is_there(Hit what) const;  // Whether it is still in the drawing.
-  void click(Selection& selection);
+  void update_positions(const RunView& view);
+  void update_viewport(const RunView& view);
+  // A mouse button is held.
+  bool gesture_in_progress() const {
+    return gesture_.what != Gesture::Kind::none || cuts_.is_dragging();
+  }
+  bool update_hover();
+  void handle_mouse(bool hovered, Selection& selection);
+  void on_press(int button);
+  void on_drag();
+  bool still_exists(HitResult what) const;  // Whether it is still in the drawing.
+  void on_click(Selection& selection);
   void click_node(std::size_t site, bool add, Selection& selection);
   void open_menu(Selection& selection);
   void move_site(std::size_t site, Point to);
   void toggle_group(std::size_t group);
   void paint_hint() const;
-  void say_under(const View& view, Selection& selection);
-  std::string words_under(const View& view) const;
+  void publish_hover(const RunView& view, Selection& selection);
+  std::string hover_tooltip(const RunView& view) const;
   // inside.cc
-  void look_inside(Ids nodes);
-  Box place_of_inside() const;
-  void draw_inside(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_inside_head(const View& view);
-  void draw_inside_body(const View& view, Selection& selection, ActionQueue& actions);
-  void draw_beliefs(const View& view);
+  void open_insides(Ids nodes);
+  Box insides_popup_bounds() const;
+  void draw_insides_popup(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_insides_header(const RunView& view);
+  void draw_insides_body(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw_group_membership(const RunView& view);
 
-  KnownNames names_;
-  Places places_;
-  std::map<std::pair<std::size_t, core::NodeId>, Point> moved_;  // By group and node (kNobody: the collapsed group).
-  std::set<std::string> opened_;                                 // Groups shown node by node.
-  std::set<std::string> hidden_;                                 // Message kinds.
-  std::set<core::NodeId> picked_;                                // Selected with Shift-click; acted on together.
-  KnownInsides small_, large_{true};
+  NameCache names_;
+  ClusterLayout places_;
+  // By group and node (kNobody: the collapsed group).
+  std::map<std::pair<std::size_t, core::NodeId>, Point> moved_;
+  std::set<std::string> opened_;   // Groups shown node by node.
+  std::set<std::string> hidden_;   // Message kinds.
+  std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.
+  InsidesCache small_, large_{true};
   Ids inside_;              // The zero, one or two nodes whose insides are shown.
   std::string part_;        // The part of them that is shown large.
   float inside_tall_ = 60;  // From the previous frame.
-  Lens lens_;
+  Viewport lens_;
   Drawing drawing_;
-  Layout layout_;
-  Hit under_;
+  LabelLayout layout_;
+  HitResult under_;
   Gesture gesture_;
   TopologyMenu menu_;
   CutTool cuts_;
   bool fitted_ = true, placed_ = false, first_ = true;
-  core::NodeId said_node_ = core::kNobody;  // The hovered node that this panel reported to the others.
-  std::size_t said_row_ = timeline::kNone;
+  // The hovered node that this panel reported to the others.
+  core::NodeId published_node_ = core::kNobody;
+  std::size_t published_row_ = timeline::kNone;
 };
 
 }  // namespace window

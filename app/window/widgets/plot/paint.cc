@@ -9,32 +9,34 @@ namespace window {
 
 using timeline::Mark;
 
-Colour series_colour(std::size_t look) { return theme().series[look % theme().series.size()]; }
+Color series_color(std::size_t look) { return theme().series[look % theme().series.size()]; }
 
-void paint_mark(ImDrawList& list, Mark::Kind kind, ImVec2 c, float r) {
+void paint_event_marker(ImDrawList& list, Mark::Kind kind, ImVec2 c, float r) {
   DrawListPainter painter(list);
-  const Colour colour = charts::mark_colour(theme(), kind);
+  const Color color = charts::mark_color(theme(), kind);
   switch (kind) {
     case Mark::Kind::command:
-      charts::paint_marker(painter, 3, {c.x, c.y}, r, colour);
+      charts::paint_marker(painter, 3, {c.x, c.y}, r, color);
       break;
     case Mark::Kind::crash:
-      charts::paint_marker(painter, 6, {c.x, c.y}, r, colour);
+      charts::paint_marker(painter, 6, {c.x, c.y}, r, color);
       break;
     case Mark::Kind::restart:
-      charts::paint_marker(painter, 2, {c.x, c.y}, r, colour);
+      charts::paint_marker(painter, 2, {c.x, c.y}, r, color);
       break;
     case Mark::Kind::violation:
-      list.AddCircleFilled(c, r * 1.5f, colour, 16);
-      list.AddRectFilled({c.x - r * 0.22f, c.y - r * 0.95f}, {c.x + r * 0.22f, c.y + r * 0.2f}, theme().ground);
-      list.AddRectFilled({c.x - r * 0.22f, c.y + r * 0.5f}, {c.x + r * 0.22f, c.y + r * 0.95f}, theme().ground);
+      list.AddCircleFilled(c, r * 1.5f, color, 16);
+      list.AddRectFilled({c.x - r * 0.22f, c.y - r * 0.95f}, {c.x + r * 0.22f, c.y + r * 0.2f},
+                         theme().ground);
+      list.AddRectFilled({c.x - r * 0.22f, c.y + r * 0.5f}, {c.x + r * 0.22f, c.y + r * 0.95f},
+                         theme().ground);
       break;
   }
 }
 
-Area paint_pill(ImDrawList& list, float x, float top, float left, float right, const std::string& words, Colour back,
-                Colour front) {
-  ImFont* const font = look().fonts.small_mono;
+Area paint_pill(ImDrawList& list, float x, float top, float left, float right,
+                const std::string& words, Color back, Color front) {
+  ImFont* const font = ui().fonts.small_mono;
   const ImVec2 size = text_size(words, font);
   const float width = size.x + px(12), height = size.y + px(2);
   const float from = std::floor(std::clamp(x - width / 2, left, std::max(left, right - width)));

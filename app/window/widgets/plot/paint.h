@@ -3,19 +3,19 @@
 #include <string>
 
 #include "app/window/widgets/charts.h"
-#include "app/window/widgets/look.h"
 #include "app/window/widgets/painter.h"
+#include "app/window/widgets/ui_context.h"
 #include "labs/output/charts/paint_plot.h"
 
 namespace window {
 
 using charts::Area;
 
-Colour series_colour(std::size_t look);
+Color series_color(std::size_t look);
 // Commands are diamonds, crashes crosses, restarts triangles, violations bars with a notch.
-void paint_mark(ImDrawList& list, timeline::Mark::Kind kind, ImVec2 centre, float radius);
-// A time label in a rounded box, centred on x and kept within the edges.
-Area paint_pill(ImDrawList& list, float x, float top, float left, float right, const std::string& words, Colour back,
-                Colour front);
+void paint_event_marker(ImDrawList& list, timeline::Mark::Kind kind, ImVec2 center, float radius);
+// A time label in a rounded box, centered on x and kept within the edges.
+Area paint_pill(ImDrawList& list, float x, float top, float left, float right,
+                const std::string& words, Color back, Color front);
 
 }  // namespace window

@@ -1,4 +1,5 @@
-// An anomaly as a small graph: the transactions involved, what each did to the relevant keys, and their dependencies.
+// An anomaly as a small graph: the transactions involved, what each did to the relevant keys, and
+// their dependencies.
 #pragma once
 #include <string>
 #include <vector>
@@ -15,7 +16,7 @@ struct AnomalyGraph {
   };
   struct Edge {
     std::size_t from = 0, to = 0;
-    Order order{};
+    DependencyKind order{};
     std::string words;  // The text between the two names: `did not see x of`.
   };
   std::string title;
@@ -24,6 +25,7 @@ struct AnomalyGraph {
   std::string why;
 };
 
-AnomalyGraph graph_of(const check::History& history, const Report& report, const Anomaly& anomaly);
+AnomalyGraph build_anomaly_graph(const check::History& history, const IsolationReport& report,
+                                 const Anomaly& anomaly);
 
 }  // namespace isolation

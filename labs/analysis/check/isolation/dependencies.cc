@@ -8,63 +8,69 @@
 namespace isolation {
 namespace {
 
-using Does = Access::Does;
+using Op = Access::Op;
 
 // The transactions that read and replaced one version of a key.
-struct Version {
+struct VersionAccesses {
   std::vector<std::uint32_t> readers, followers;
-  std::set<std::uint32_t> scanners;  // Readers that did not ask for the key itself: it was absent from their scans.
+  // Readers that did not ask for the key itself: it was absent from their scans.
+  std::set<std::uint32_t> scanners;
 };
 
 // What a transaction has done to one key so far.
-struct OwnView {
+struct LocalKeyState {
   std::vector<Value> writes;                   // All of its appends, or its last write.
   std::optional<std::vector<Value>> external;  // What it last read, without those.
-  Version* version = nullptr;                  // The version that this was.
+  VersionAccesses* version = nullptr;          // The version that this was.
 };
 
-class Inference {
+class DependencyInference {
  public:
-  explicit Inference(const Observations& all) : all_(all), orders_(all.keys().size()), versions_(all.keys().size()) {}
+  explicit DependencyInference(const Observations& all)
+      : all_(all), orders_(all.keys().size()), versions_(all.keys().size()) {}
 
   Dependencies run() {
     find_initial_values();
-    find_effective_transactions();
-    find_orders();
+    infer_committed();
+    infer_version_orders();
     for (std::uint32_t i = 0; i < all_.transactions().size(); ++i)
-      if (all_.transactions()[i].committed()) look_at(i);
-    for (std::uint32_t key = 0; key < all_.keys().size(); ++key) all_.keys()[key].is_list ? order_list(key) : order_register(key);
+      if (all_.transactions()[i].committed()) check_transaction(i);
+    for (std::uint32_t key = 0; key < all_.keys().size(); ++key)
+      all_.keys()[key].is_list ? add_list_edges(key) : add_register_edges(key);
     return std::move(found_);
   }
 
  private:
-  // A history of registers does not give initial values. The first value that was never written is taken to be one.
+  // A history of registers does not give initial values. The first value that was never written is
+  // taken to be one.
   void find_initial_values() {
     initial_.assign(all_.keys().size(), kInitial);
     std::vector<bool> known(all_.keys().size());
     for (const Transaction& t : all_.transactions())
       for (const Access& a : t.accesses) {
-        if (a.does != Does::read || known[a.key] || all_.keys()[a.key].is_list) continue;
-        if (!a.values.empty() && all_.written()[a.values[0]].writer != kNobody) continue;
+        if (a.does != Op::read || known[a.key] || all_.keys()[a.key].is_list) continue;
+        if (!a.values.empty() && all_.write_infos()[a.values[0]].writer != kNobody) continue;
         known[a.key] = true;
         if (!a.values.empty()) initial_[a.key] = a.values[0];
       }
   }
 
   // A transaction whose outcome is unknown has committed if another has read one of its writes.
-  void find_effective_transactions() {
+  void infer_committed() {
     for (const Transaction& t : all_.transactions()) took_effect_.push_back(t.committed());
     for (const Transaction& t : all_.transactions())
       for (const Access& a : t.accesses) {
-        if (a.does != Does::read) continue;
+        if (a.does != Op::read) continue;
         for (const Value value : a.values)
-          if (writer(value) != kNobody && !all_.written()[value].twice) took_effect_[writer(value)] = true;
+          if (writer_of(value) != kNobody && !all_.write_infos()[value].twice)
+            took_effect_[writer_of(value)] = true;
       }
   }
 
   bool is_aborted(Value value) const {
-    const auto& written = all_.written()[value];
-    return written.writer != kNobody && !written.twice && all_.transactions()[written.writer].failed();
+    const auto& written = all_.write_infos()[value];
+    return written.writer != kNobody && !written.twice &&
+           all_.transactions()[written.writer].failed();
   }
 
   // A dirty read may show elements that are rolled back later. They have no place in the order.
@@ -74,54 +80,64 @@ class Inference {
   }
 
   // The longest read of each list, followed by appends that were never read.
-  void find_orders() {
+  void infer_version_orders() {
     for (const Transaction& t : all_.transactions())
       for (const Access& a : t.accesses) {
-        if (a.does != Does::read || !all_.keys()[a.key].is_list || a.values.size() <= orders_[a.key].size()) continue;
-        if (auto list = without_aborted(a.values); list.size() > orders_[a.key].size()) orders_[a.key] = std::move(list);
+        if (a.does != Op::read || !all_.keys()[a.key].is_list ||
+            a.values.size() <= orders_[a.key].size())
+          continue;
+        if (auto list = without_aborted(a.values); list.size() > orders_[a.key].size())
+          orders_[a.key] = std::move(list);
       }
-    place_.assign(all_.written().size(), kNobody);
+    place_.assign(all_.write_infos().size(), kNobody);
     for (const auto& order : orders_)
-      for (std::uint32_t i = 0; i < order.size(); ++i) place_[order[i]] = std::min(place_[order[i]], i);
+      for (std::uint32_t i = 0; i < order.size(); ++i)
+        place_[order[i]] = std::min(place_[order[i]], i);
   }
 
-  void look_at(std::uint32_t reader) {
-    std::map<std::uint32_t, OwnView> views;  // By key.
+  void check_transaction(std::uint32_t reader) {
+    std::map<std::uint32_t, LocalKeyState> views;  // By key.
     for (const Access& a : all_.transactions()[reader].accesses) {
-      OwnView& view = views[a.key];
-      if (a.does == Does::read) {
-        look_at_read(reader, a, view);
+      LocalKeyState& view = views[a.key];
+      if (a.does == Op::read) {
+        check_read(reader, a, view);
         continue;
       }
       if (view.writes.empty() && view.version != nullptr) view.version->followers.push_back(reader);
-      if (a.does == Does::write) view.writes.clear();
+      if (a.does == Op::write) view.writes.clear();
       view.writes.push_back(a.values.front());
     }
   }
 
-  void look_at_read(std::uint32_t reader, const Access& read, OwnView& view) {
+  void check_read(std::uint32_t reader, const Access& read, LocalKeyState& view) {
     const bool list = all_.keys()[read.key].is_list;
-    check_writers(reader, read);
+    check_values_committed(reader, read);
     std::vector<Value> values = list ? without_aborted(read.values) : read.values;
-    if (list) check_order(reader, read, values);
+    if (list) check_list_order(reader, read, values);
 
     // What is left without the transaction's own writes is a version that others have made.
-    const auto [own, rest] = std::mismatch(view.writes.rbegin(), view.writes.rend(), values.rbegin(), values.rend());
-    if (own != view.writes.rend()) return report(Phenomenon::internal, {reader}, "did not find its own write in", read);
+    const auto [own, rest] =
+        std::mismatch(view.writes.rbegin(), view.writes.rend(), values.rbegin(), values.rend());
+    if (own != view.writes.rend())
+      return report_anomaly(Phenomenon::internal, {reader}, "did not find its own write in", read);
     if (!list && !view.writes.empty()) return;
     values.erase(rest.base(), values.end());
-    if (view.external && *view.external != values) report(Phenomenon::not_repeatable, {reader}, "reread", read);
+    if (view.external && *view.external != values)
+      report_anomaly(Phenomenon::not_repeatable, {reader}, "reread", read);
     view.external = values;
 
-    const auto is_own = [&](Value value) { return writer(value) == reader && !all_.written()[value].twice; };
+    const auto is_own = [&](Value value) {
+      return writer_of(value) == reader && !all_.write_infos()[value].twice;
+    };
     if (std::ranges::any_of(values, is_own))
-      return report(Phenomenon::future_read, {reader}, "read its own later write of", read);
-    const Value seen = values.empty() || values.back() == initial_[read.key] ? kInitial : values.back();
-    if (seen != kInitial && all_.written()[seen].twice) return;
-    if (writer(seen) != kNobody && !all_.written()[seen].last)
-      report(Phenomenon::intermediate_read, {reader, writer(seen)}, "read", read);
+      return report_anomaly(Phenomenon::future_read, {reader}, "read its own later write of", read);
+    const Value seen =
+        values.empty() || values.back() == initial_[read.key] ? kInitial : values.back();
+    if (seen != kInitial && all_.write_infos()[seen].twice) return;
+    if (writer_of(seen) != kNobody && !all_.write_infos()[seen].last)
+      report_anomaly(Phenomenon::intermediate_read, {reader, writer_of(seen)}, "read", read);
 
-    Version& version = versions_[read.key][seen];
+    VersionAccesses& version = versions_[read.key][seen];
     if (version.readers.empty() || version.readers.back() != reader) {
       version.readers.push_back(reader);
       if (read.by_scan) version.scanners.insert(reader);
@@ -130,86 +146,105 @@ class Inference {
     view.version = &version;
   }
 
-  void check_writers(std::uint32_t reader, const Access& read) {
+  void check_values_committed(std::uint32_t reader, const Access& read) {
     for (const Value value : read.values) {
-      const std::uint32_t by = all_.written()[value].writer;
-      if (by == kNobody && value != initial_[read.key]) report(Phenomenon::unwritten_read, {reader}, "read", read);
-      if (is_aborted(value)) report(Phenomenon::aborted_read, {reader, by}, "read", read);
+      const std::uint32_t by = all_.write_infos()[value].writer;
+      if (by == kNobody && value != initial_[read.key])
+        report_anomaly(Phenomenon::unwritten_read, {reader}, "read", read);
+      if (is_aborted(value)) report_anomaly(Phenomenon::aborted_read, {reader, by}, "read", read);
     }
   }
 
-  // A list must be a prefix of the longest read, and have each transaction's elements in the order in which it appended them.
-  void check_order(std::uint32_t reader, const Access& read, const std::vector<Value>& list) {
+  // A list must be a prefix of the longest read, and have each transaction's elements in the order
+  // in which it appended them.
+  void check_list_order(std::uint32_t reader, const Access& read, const std::vector<Value>& list) {
     for (std::uint32_t i = 0; i < list.size(); ++i) {
-      const Value previous = all_.written()[list[i]].previous;
+      const Value previous = all_.write_infos()[list[i]].previous;
       if (place_[list[i]] == i && (previous == kInitial || place_[previous] < i)) continue;
-      if (std::ranges::count(list, list[i]) > 1) return report(Phenomenon::duplicate_elements, {reader}, "read", read);
-      return report(Phenomenon::incompatible_order, {reader}, "read", read);
+      if (std::ranges::count(list, list[i]) > 1)
+        return report_anomaly(Phenomenon::duplicate_elements, {reader}, "read", read);
+      return report_anomaly(Phenomenon::incompatible_order, {reader}, "read", read);
     }
   }
 
-  void report(Phenomenon phenomenon, std::vector<std::uint32_t> transactions, const char* verb, const Access& read) {
+  void report_anomaly(Phenomenon phenomenon, std::vector<std::uint32_t> transactions,
+                      const char* verb, const Access& read) {
     if (std::ranges::count(found_.anomalies, phenomenon, &Anomaly::phenomenon) > 0) return;
-    found_.anomalies.push_back(
-        {phenomenon, std::move(transactions), {}, verb + (" " + check::shown(all_.keys()[read.key].name))});
+    found_.anomalies.push_back({phenomenon,
+                                std::move(transactions),
+                                {},
+                                verb + (" " + check::quote_for_error(all_.keys()[read.key].name))});
   }
 
-  void depend(std::uint32_t from, std::uint32_t to, Order order, std::uint32_t key, bool phantom = false) {
-    if (from != to && from != kNobody && to != kNobody) found_.edges.push_back({from, to, order, key, phantom});
+  void add_dependency(std::uint32_t from, std::uint32_t to, DependencyKind order, std::uint32_t key,
+                      bool phantom = false) {
+    if (from != to && from != kNobody && to != kNobody)
+      found_.edges.push_back({from, to, order, key, phantom});
   }
-  std::uint32_t writer(Value value) const {
+  std::uint32_t writer_of(Value value) const {
     if (value == kInitial) return kNobody;
-    const auto& written = all_.written()[value];
-    return written.writer == kNobody || all_.transactions()[written.writer].failed() ? kNobody : written.writer;
+    const auto& written = all_.write_infos()[value];
+    return written.writer == kNobody || all_.transactions()[written.writer].failed()
+               ? kNobody
+               : written.writer;
   }
 
-  void order_list(std::uint32_t key) {
+  void add_list_edges(std::uint32_t key) {
     const auto& order = orders_[key];
     // Definite appends that appear in no read came after all those that do.
     std::vector<std::uint32_t> unread;
     for (const auto& [text, value] : all_.keys()[key].values)
-      if (place_[value] == kNobody && writer(value) != kNobody && took_effect_[writer(value)]) unread.push_back(writer(value));
+      if (place_[value] == kNobody && writer_of(value) != kNobody && took_effect_[writer_of(value)])
+        unread.push_back(writer_of(value));
     std::sort(unread.begin(), unread.end());
     unread.erase(std::unique(unread.begin(), unread.end()), unread.end());
-    for (std::size_t i = 1; i < order.size(); ++i) depend(writer(order[i - 1]), writer(order[i]), Order::ww, key);
+    for (std::size_t i = 1; i < order.size(); ++i)
+      add_dependency(writer_of(order[i - 1]), writer_of(order[i]), DependencyKind::ww, key);
     if (!order.empty())
-      for (const std::uint32_t later : unread) depend(writer(order.back()), later, Order::ww, key);
+      for (const std::uint32_t later : unread)
+        add_dependency(writer_of(order.back()), later, DependencyKind::ww, key);
     for (const auto& [seen, version] : versions_[key]) {
-      lost_update(version, key);
-      if (seen != kInitial && place_[seen] == kNobody) continue;  // Reads disagree on the order: that was reported.
+      check_lost_update(version, key);
+      // Reads disagree on the order: that was reported.
+      if (seen != kInitial && place_[seen] == kNobody) continue;
       const std::size_t next = seen == kInitial ? 0 : place_[seen] + std::size_t{1};
       for (const std::uint32_t reader : version.readers) {
-        depend(writer(seen), reader, Order::wr, key);
+        add_dependency(writer_of(seen), reader, DependencyKind::wr, key);
         const bool phantom = version.scanners.contains(reader);
-        if (next < order.size()) depend(reader, writer(order[next]), Order::rw, key, phantom);
-        else if (found_.edges.size() < kMostEdges)
-          for (const std::uint32_t later : unread) depend(reader, later, Order::rw, key, phantom);
+        if (next < order.size())
+          add_dependency(reader, writer_of(order[next]), DependencyKind::rw, key, phantom);
+        else if (found_.edges.size() < kMaxEdges)
+          for (const std::uint32_t later : unread)
+            add_dependency(reader, later, DependencyKind::rw, key, phantom);
       }
     }
   }
 
-  void order_register(std::uint32_t key) {
+  void add_register_edges(std::uint32_t key) {
     for (auto& [seen, version] : versions_[key]) {
-      lost_update(version, key);
-      if (seen == kInitial) version.followers = first_writers(key);
+      check_lost_update(version, key);
+      if (seen == kInitial) version.followers = writers_after_initial_value(key);
       for (const std::uint32_t reader : version.readers) {
-        depend(writer(seen), reader, Order::wr, key);
-        if (found_.edges.size() < kMostEdges)
+        add_dependency(writer_of(seen), reader, DependencyKind::wr, key);
+        if (found_.edges.size() < kMaxEdges)
           for (const std::uint32_t follower : version.followers)
-            depend(reader, follower, Order::rw, key, version.scanners.contains(reader));
+            add_dependency(reader, follower, DependencyKind::rw, key,
+                           version.scanners.contains(reader));
       }
     }
   }
 
-  // All writers of the key come after its initial value. Those that had read the key already follow other writers.
-  std::vector<std::uint32_t> first_writers(std::uint32_t key) const {
+  // All writers of the key come after its initial value. Those that had read the key already follow
+  // other writers.
+  std::vector<std::uint32_t> writers_after_initial_value(std::uint32_t key) const {
     std::vector<std::uint32_t> first = versions_[key].at(kInitial).followers;
     for (const auto& [text, value] : all_.keys()[key].values) {
-      const std::uint32_t one = writer(value);
-      if (one == kNobody || all_.written()[value].twice || !took_effect_[one]) continue;
+      const std::uint32_t one = writer_of(value);
+      if (one == kNobody || all_.write_infos()[value].twice || !took_effect_[one]) continue;
       const auto& accesses = all_.transactions()[one].accesses;
-      const auto access = std::find_if(accesses.begin(), accesses.end(), [&](const Access& a) { return a.key == key; });
-      if (access->does != Does::read) first.push_back(one);
+      const auto access = std::find_if(accesses.begin(), accesses.end(),
+                                       [&](const Access& a) { return a.key == key; });
+      if (access->does != Op::read) first.push_back(one);
     }
     std::sort(first.begin(), first.end());
     first.erase(std::unique(first.begin(), first.end()), first.end());
@@ -217,26 +252,32 @@ class Inference {
   }
 
   // Two transactions read the same version, and each wrote the next.
-  void lost_update(const Version& version, std::uint32_t key) {
+  void check_lost_update(const VersionAccesses& version, std::uint32_t key) {
     if (version.followers.size() < 2 || lost_) return;
     lost_ = true;
     const std::uint32_t a = version.followers[0], b = version.followers[1];
-    found_.anomalies.push_back({Phenomenon::lost_update, {a, b}, {{a, b, Order::rw, key}, {b, a, Order::rw, key}}, ""});
+    found_.anomalies.push_back({Phenomenon::lost_update,
+                                {a, b},
+                                {{a, b, DependencyKind::rw, key}, {b, a, DependencyKind::rw, key}},
+                                ""});
   }
 
-  static constexpr std::size_t kMostEdges = 20'000'000;  // About 300 MB. Beyond it, cycles may be missed, but none is invented.
+  // About 300 MB. Beyond it, cycles may be missed, but none is invented.
+  static constexpr std::size_t kMaxEdges = 20'000'000;
   const Observations& all_;
   Dependencies found_;
-  std::vector<bool> took_effect_;                   // By transaction.
-  std::vector<Value> initial_;                      // By key.
-  std::vector<std::vector<Value>> orders_;          // By key, for lists.
-  std::vector<std::uint32_t> place_;                // By value: its position in its list; kNobody: in none.
-  std::vector<std::map<Value, Version>> versions_;  // By key.
+  std::vector<bool> took_effect_;           // By transaction.
+  std::vector<Value> initial_;              // By key.
+  std::vector<std::vector<Value>> orders_;  // By key, for lists.
+  std::vector<std::uint32_t> place_;        // By value: its position in its list; kNobody: in none.
+  std::vector<std::map<Value, VersionAccesses>> versions_;  // By key.
   bool lost_ = false;
 };
 
 }  // namespace
 
-Dependencies dependencies_of(const Observations& observations) { return Inference(observations).run(); }
+Dependencies infer_dependencies(const Observations& observations) {
+  return DependencyInference(observations).run();
+}
 
 }  // namespace isolation

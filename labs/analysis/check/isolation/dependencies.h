@@ -1,20 +1,24 @@
 // Infers from what transactions saw the order they must have had, and what no order can explain.
 //
-// For a list, the longest read gives the order of all its elements. For a register, the order of two writes is unknown unless one
-// writer had read the other's value, or a transaction read the initial value; only those orders are used.
-// So the inference is complete only if every append is read, and every write of a register follows a read of it.
+// For a list, the longest read gives the order of all its elements. For a register, the order of
+// two writes is unknown unless one writer had read the other's value, or a transaction read the
+// initial value; only those orders are used.
+// So the inference is complete only if every append is read, and every write of a register follows
+// a read of it.
 #pragma once
 #include <string>
 #include <vector>
 
-#include "labs/analysis/check/isolation/graph.h"
+#include "labs/analysis/check/isolation/dependency_graph.h"
 #include "labs/analysis/check/isolation/transactions.h"
 
 namespace isolation {
 
-// Named as by Elle, worst first. Each group is the first that a stronger isolation level excludes: see excluded_by().
+// Named as by Elle, worst first. Each group is the first that a stronger isolation level excludes:
+// see excluded_by().
 enum class Phenomenon : std::uint8_t {
-  incompatible_order,  // Reads of a list disagree on the order, with each other or with the transaction that appended.
+  // Reads of a list disagree on the order, with each other or with the transaction that appended.
+  incompatible_order,
   duplicate_elements,  // A list has an element twice.
   unwritten_read,      // It read a value that was never written.
   dirty_write,         // G0
@@ -75,6 +79,6 @@ struct Dependencies {
   std::vector<Dependency> edges;
   std::vector<Anomaly> anomalies;  // Anomalies that need no cycle, one per phenomenon.
 };
-Dependencies dependencies_of(const Observations& observations);
+Dependencies infer_dependencies(const Observations& observations);
 
 }  // namespace isolation

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "mechanisms/core/brief.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
 namespace isolation {
@@ -11,24 +11,25 @@ namespace {
 
 using check::Promise;
 
-void add(Report& report, Phenomenon phenomenon, Cycle cycle) {
+void add_anomaly(IsolationReport& report, Phenomenon phenomenon, Cycle cycle) {
   if (cycle.empty()) return;
   Anomaly anomaly{phenomenon, {}, std::move(cycle), ""};
   for (const Dependency& d : anomaly.cycle) anomaly.transactions.push_back(d.from);
   report.anomalies.push_back(std::move(anomaly));
 }
 
-bool passes_twice(const Cycle& cycle) {
+bool has_repeated_node(const Cycle& cycle) {
   std::set<std::uint32_t> passed;
-  return !std::all_of(cycle.begin(), cycle.end(), [&](const Dependency& d) { return passed.insert(d.from).second; });
+  return !std::all_of(cycle.begin(), cycle.end(),
+                      [&](const Dependency& d) { return passed.insert(d.from).second; });
 }
 
-bool is_rw(const Dependency& d) { return d.order == Order::rw; }
+bool is_rw(const Dependency& d) { return d.order == DependencyKind::rw; }
 bool has_phantom(const Cycle& cycle) {
   return std::any_of(cycle.begin(), cycle.end(), [](const Dependency& d) { return d.phantom; });
 }
 
-Graph without_phantoms(const Graph& graph) {
+DependencyGraph without_phantoms(const DependencyGraph& graph) {
   std::vector<Dependency> edges = graph.edges();
   std::erase_if(edges, [](const Dependency& d) { return d.phantom; });
   return {graph.size(), std::move(edges)};
@@ -38,98 +39,112 @@ Graph without_phantoms(const Graph& graph) {
 Phenomenon realtime_phenomenon(const Cycle& cycle) {
   if (std::count_if(cycle.begin(), cycle.end(), is_rw) == 1) return Phenomenon::realtime_read_skew;
   const auto both = [](const Dependency& a, const Dependency& b) { return is_rw(a) && is_rw(b); };
-  if (std::adjacent_find(cycle.begin(), cycle.end(), both) == cycle.end()) return Phenomenon::realtime_long_fork;
+  if (std::adjacent_find(cycle.begin(), cycle.end(), both) == cycle.end())
+    return Phenomenon::realtime_long_fork;
   return has_phantom(cycle) ? Phenomenon::realtime_phantom_skew : Phenomenon::realtime_write_skew;
 }
 
-void find_cycles(const Observations& seen, const Graph& graph, Report& report) {
-  Cycles cycles(graph);
-  add(report, Phenomenon::dirty_write, cycles.with(Order::ww, kWrites));
-  add(report, Phenomenon::circular_flow, cycles.with(Order::wr, kReads));
-  auto [one, more] = cycles.apart();
+void find_cycles(const Observations& seen, const DependencyGraph& graph, IsolationReport& report) {
+  CycleFinder cycles(graph);
+  add_anomaly(report, Phenomenon::dirty_write, cycles.find_with_edge(DependencyKind::ww, kWrites));
+  add_anomaly(report, Phenomenon::circular_flow, cycles.find_with_edge(DependencyKind::wr, kReads));
+  auto [one, more] = cycles.find_nonadjacent_rw();
   const bool no_snapshot = !one.empty() || !more.empty();
-  add(report, Phenomenon::read_skew, std::move(one));
-  add(report, Phenomenon::long_fork, std::move(more));
-  // A cycle that visits a transaction twice is two cycles, which were found earlier. So was a lost update.
+  add_anomaly(report, Phenomenon::read_skew, std::move(one));
+  add_anomaly(report, Phenomenon::long_fork, std::move(more));
+  // A cycle that visits a transaction twice is two cycles, which were found earlier. So was a lost
+  // update.
   const auto is_new = [&](const Cycle& cycle) {
     const bool lost_update = cycle.size() == 2 && cycle[0].key == cycle[1].key;
-    return !cycle.empty() && !lost_update && (!no_snapshot || !passes_twice(cycle));
+    return !cycle.empty() && !lost_update && (!no_snapshot || !has_repeated_node(cycle));
   };
-  Cycle skew = cycles.adjacent();
+  Cycle skew = cycles.find_adjacent_rw();
   if (has_phantom(skew)) {
-    const Graph items = without_phantoms(graph);
-    if (Cycle other = Cycles(items).adjacent(); is_new(other)) skew = std::move(other);
+    const DependencyGraph items = without_phantoms(graph);
+    if (Cycle other = CycleFinder(items).find_adjacent_rw(); is_new(other)) skew = std::move(other);
   }
-  if (is_new(skew)) add(report, has_phantom(skew) ? Phenomenon::phantom_skew : Phenomenon::write_skew, skew);
+  if (is_new(skew))
+    add_anomaly(report, has_phantom(skew) ? Phenomenon::phantom_skew : Phenomenon::write_skew,
+                skew);
 
   std::vector<std::uint64_t> calls, ends;
-  for (const Transaction& t : seen.transactions())
-    calls.push_back(t.call), ends.push_back(t.committed() ? t.end : check::Operation::kNever);
-  add(report, Phenomenon::realtime_dirty_write, cycles.back_in_time(kWrites, calls, ends));
-  add(report, Phenomenon::realtime_circular_flow, cycles.back_in_time(kReads, calls, ends));
-  const Cycle late = cycles.back_in_time(kAll, calls, ends);
-  if (std::any_of(late.begin(), late.end(), is_rw)) add(report, realtime_phenomenon(late), late);
+  for (const Transaction& t : seen.transactions()) {
+    calls.push_back(t.call);
+    ends.push_back(t.committed() ? t.end : check::Operation::kNever);
+  }
+  add_anomaly(report, Phenomenon::realtime_dirty_write,
+              cycles.find_realtime_cycle(kWrites, calls, ends));
+  add_anomaly(report, Phenomenon::realtime_circular_flow,
+              cycles.find_realtime_cycle(kReads, calls, ends));
+  const Cycle late = cycles.find_realtime_cycle(kAll, calls, ends);
+  if (std::any_of(late.begin(), late.end(), is_rw))
+    add_anomaly(report, realtime_phenomenon(late), late);
 }
 
-std::string name(std::size_t i) { return "T" + std::to_string(i + 1); }
+std::string transaction_name(std::size_t i) { return "T" + std::to_string(i + 1); }
 
-std::string in_words(const Dependency& d, const std::string& from, const std::string& to, const std::string& key) {
+std::string format_dependency(const Dependency& d, const std::string& from, const std::string& to,
+                              const std::string& key) {
   switch (d.order) {
-    case Order::ww:
+    case DependencyKind::ww:
       return to + " wrote " + key + " after " + from;
-    case Order::wr:
+    case DependencyKind::wr:
       return to + " read what " + from + " wrote to " + key;
-    case Order::rw:
+    case DependencyKind::rw:
       if (d.phantom) return from + " scanned and did not find " + key + ", which " + to + " added";
       return from + " did not see what " + to + " wrote to " + key;
-    case Order::realtime:
+    case DependencyKind::realtime:
       return from + " had ended before " + to + " began";
   }
   return "";
 }
 
-std::string place(const Anomaly& anomaly, std::uint32_t transaction) {
+std::string transaction_label(const Anomaly& anomaly, std::uint32_t transaction) {
   const auto it = std::find(anomaly.transactions.begin(), anomaly.transactions.end(), transaction);
-  return name(static_cast<std::size_t>(it - anomaly.transactions.begin()));
+  return transaction_name(static_cast<std::size_t>(it - anomaly.transactions.begin()));
 }
 
 constexpr std::size_t kSteps = 160;  // Characters shown per transaction.
 
-std::string steps_of(const check::Operation& o) {
-  return core::in_brief(o.outcome == core::Outcome::ok && o.result ? *o.result : o.value, kSteps);
+std::string format_steps(const check::Operation& o) {
+  return core::abbreviate(o.outcome == core::Outcome::ok && o.result ? *o.result : o.value, kSteps);
 }
 
-std::string escaped(const std::string& text) {
+std::string escape_dot(const std::string& text) {
   std::string all;
-  for (const char c : text) all += c == '"' || c == '\\' ? std::string("\\") + c : std::string(1, c);
+  for (const char c : text)
+    all += c == '"' || c == '\\' ? std::string("\\") + c : std::string(1, c);
   return all;
 }
 
 }  // namespace
 
-Report report_of(const check::History& history) {
+IsolationReport check_isolation(const check::History& history) {
   const Observations seen(history);
-  Dependencies found = dependencies_of(seen);
-  Report report;
+  Dependencies found = infer_dependencies(seen);
+  IsolationReport report;
   report.anomalies = std::move(found.anomalies);
   for (const Transaction& t : seen.transactions()) report.operations.push_back(t.operation);
-  for (const auto& key : seen.keys()) report.keys.push_back(check::shown(key.name));
+  for (const auto& key : seen.keys()) report.keys.push_back(check::quote_for_error(key.name));
   for (const auto& key : seen.keys())
     for (const auto& [text, value] : key.values)
-      if (seen.written()[value].twice && report.unclear.empty())
-        report.unclear = "several transactions wrote the same value to " + check::shown(key.name) +
+      if (seen.write_infos()[value].twice && report.unclear.empty())
+        report.unclear = "several transactions wrote the same value to " +
+                         check::quote_for_error(key.name) +
                          ", so it is unclear which of them a read saw";
-  if (seen.scans_left_out() && report.unclear.empty()) report.unclear = "the scans cover too many keys to check all of them";
+  if (seen.scans_omitted() && report.unclear.empty())
+    report.unclear = "the scans cover too many keys to check all of them";
   if (std::ranges::none_of(seen.transactions(), &Transaction::committed))
     report.unclear = "no transaction committed, so there is nothing to check";
-  const Graph graph(static_cast<std::uint32_t>(seen.transactions().size()), std::move(found.edges));
+  const DependencyGraph graph(static_cast<std::uint32_t>(seen.transactions().size()),
+                              std::move(found.edges));
   find_cycles(seen, graph, report);
   std::stable_sort(report.anomalies.begin(), report.anomalies.end(),
                    [](const Anomaly& a, const Anomaly& b) { return a.phenomenon < b.phenomenon; });
   return report;
 }
 
-Promise excluded_by(Phenomenon phenomenon) {
+Promise weakest_excluding_level(Phenomenon phenomenon) {
   if (phenomenon <= Phenomenon::dirty_write) return Promise::read_uncommitted;
   if (phenomenon <= Phenomenon::circular_flow) return Promise::read_committed;
   if (phenomenon <= Phenomenon::long_fork) return Promise::snapshot_isolation;
@@ -137,19 +152,22 @@ Promise excluded_by(Phenomenon phenomenon) {
   return Promise::strict_serializable;
 }
 
-const Anomaly* broken_by(const Report& report, Promise level) {
+const Anomaly* worst_violation(const IsolationReport& report, Promise level) {
   // Stronger promises have lower numbers, and exclude what weaker ones do.
-  const auto it = std::find_if(report.anomalies.begin(), report.anomalies.end(),
-                               [&](const Anomaly& one) { return excluded_by(one.phenomenon) >= level; });
+  const auto it = std::find_if(
+      report.anomalies.begin(), report.anomalies.end(),
+      [&](const Anomaly& anomaly) { return weakest_excluding_level(anomaly.phenomenon) >= level; });
   return it == report.anomalies.end() ? nullptr : &*it;
 }
 
-std::string words(const check::History& history, const Report& report, const Anomaly& anomaly) {
+std::string format_anomaly(const check::History& history, const IsolationReport& report,
+                           const Anomaly& anomaly) {
   std::string all(core::name_of(anomaly.phenomenon));
   for (std::size_t i = 0; i < anomaly.cycle.size(); ++i) {
     const Dependency& d = anomaly.cycle[i];
-    const std::string key = d.order == Order::realtime ? "" : report.keys[d.key];
-    all += (i == 0 ? ": " : ", ") + in_words(d, place(anomaly, d.from), place(anomaly, d.to), key);
+    const std::string key = d.order == DependencyKind::realtime ? "" : report.keys[d.key];
+    all += (i == 0 ? ": " : ", ") + format_dependency(d, transaction_label(anomaly, d.from),
+                                                      transaction_label(anomaly, d.to), key);
   }
   if (anomaly.cycle.empty()) {
     all += ": T1 " + anomaly.why;
@@ -157,22 +175,28 @@ std::string words(const check::History& history, const Report& report, const Ano
   }
   for (std::size_t i = 0; i < anomaly.transactions.size(); ++i) {
     const check::Operation& o = history.operations()[report.operations[anomaly.transactions[i]]];
-    all += (i == 0 ? ". " : ", ") + name(i) + " is " + steps_of(o) + " by process " + std::to_string(o.process);
-    if (o.outcome != core::Outcome::ok) all += o.outcome == core::Outcome::failed ? " (failed)" : " (unknown)";
+    all += (i == 0 ? ". " : ", ") + transaction_name(i) + " is " + format_steps(o) +
+           " by process " + std::to_string(o.process);
+    if (o.outcome != core::Outcome::ok)
+      all += o.outcome == core::Outcome::failed ? " (failed)" : " (unknown)";
     if (o.line > 0) all += " (line " + std::to_string(o.line) + ")";
   }
   return all;
 }
 
-check::Verdict verdict_of(const check::History& history, const Report& report, Promise level) {
+check::Verdict verdict_for_level(const check::History& history, const IsolationReport& report,
+                                 Promise level) {
   check::Verdict verdict;
-  const Anomaly* const anomaly = broken_by(report, level);
+  const Anomaly* const anomaly = worst_violation(report, level);
   if (anomaly == nullptr) {
-    if (!report.unclear.empty()) verdict.answer = check::Verdict::Answer::unknown, verdict.reason = report.unclear;
+    if (!report.unclear.empty()) {
+      verdict.answer = check::Verdict::Answer::unknown;
+      verdict.reason = report.unclear;
+    }
     return verdict;
   }
   verdict.answer = check::Verdict::Answer::broken;
-  verdict.reason = words(history, report, *anomaly);
+  verdict.reason = format_anomaly(history, report, *anomaly);
   for (const std::uint32_t t : anomaly->transactions) {
     const check::Operation& o = history.operations()[report.operations[t]];
     verdict.relevant.push_back(report.operations[t]);
@@ -183,22 +207,24 @@ check::Verdict verdict_of(const check::History& history, const Report& report, P
   return verdict;
 }
 
-std::string dot(const check::History& history, const Report& report) {
+std::string to_graphviz(const check::History& history, const IsolationReport& report) {
   std::string all = "digraph anomalies {\n  node [shape=box, fontname=\"Inter\"];\n";
   for (std::size_t i = 0; i < report.anomalies.size(); ++i) {
     const Anomaly& anomaly = report.anomalies[i];
     const std::string before = "a" + std::to_string(i) + "_";
-    all +=
-        "  subgraph cluster_" + std::to_string(i) + " {\n    label=\"" + std::string(core::name_of(anomaly.phenomenon)) + "\";\n";
+    all += "  subgraph cluster_" + std::to_string(i) + " {\n    label=\"" +
+           std::string(core::name_of(anomaly.phenomenon)) + "\";\n";
     for (const std::uint32_t t : anomaly.transactions) {
       const check::Operation& o = history.operations()[report.operations[t]];
-      all += "    " + before + std::to_string(t) + " [label=\"" + place(anomaly, t) + ": " + escaped(steps_of(o)) + "\"];\n";
+      all += "    " + before + std::to_string(t) + " [label=\"" + transaction_label(anomaly, t) +
+             ": " + escape_dot(format_steps(o)) + "\"];\n";
     }
     for (const Dependency& d : anomaly.cycle) {
       constexpr std::string_view kWords[] = {"ww ", "wr ", "rw ", "ended before"};
-      const std::string key = d.order == Order::realtime ? "" : report.keys[d.key];
-      all += "    " + before + std::to_string(d.from) + " -> " + before + std::to_string(d.to) + " [label=\"" +
-             std::string(kWords[static_cast<std::size_t>(d.order)]) + escaped(key) + "\"];\n";
+      const std::string key = d.order == DependencyKind::realtime ? "" : report.keys[d.key];
+      all += "    " + before + std::to_string(d.from) + " -> " + before + std::to_string(d.to) +
+             " [label=\"" + std::string(kWords[static_cast<std::size_t>(d.order)]) +
+             escape_dot(key) + "\"];\n";
     }
     all += "  }\n";
   }

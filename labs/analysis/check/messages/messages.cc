@@ -17,14 +17,16 @@ using Offset = std::uint64_t;
 using Partition = std::string;
 using Group = std::string;
 
-std::optional<Offset> offset_of(std::string_view text) {
+std::optional<Offset> parse_offset(std::string_view text) {
   Offset offset = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), offset);
-  return error == std::errc() && end == text.data() + text.size() && !text.empty() ? std::optional(offset) : std::nullopt;
+  return error == std::errc() && end == text.data() + text.size() && !text.empty()
+             ? std::optional(offset)
+             : std::nullopt;
 }
 
 template <class Visit>
-void each_word(std::string_view text, const Visit& visit) {
+void for_each_word(std::string_view text, const Visit& visit) {
   while (!text.empty()) {
     const auto end = std::min(text.find(' '), text.size());
     if (end > 0) visit(text.substr(0, end));
@@ -32,198 +34,237 @@ void each_word(std::string_view text, const Visit& visit) {
   }
 }
 
-struct Sent {
+struct SentMessage {
   std::size_t operation = 0;
   std::string value;
   std::optional<Offset> offset;  // The offset reported to the producer.
   core::Outcome outcome{};
 };
-struct Polled {
+struct PolledMessage {
   std::size_t operation = 0;
   std::string value;
   Offset offset = 0;
 };
 
 // The history by partition, message by message.
-struct Messages {
-  explicit Messages(const History& whole) : history(whole) {
+struct MessageIndex {
+  explicit MessageIndex(const History& whole) : history(whole) {
     const auto& all = whole.operations();
     for (std::size_t i = 0; i < all.size(); ++i) {
       const Operation& o = all[i];
       if (o.function == core::Function::send) {
-        auto offset = o.outcome == core::Outcome::ok ? offset_of(o.version) : std::nullopt;
-        each_word(o.value, [&](std::string_view value) {
+        auto offset = o.outcome == core::Outcome::ok ? parse_offset(o.version) : std::nullopt;
+        for_each_word(o.value, [&](std::string_view value) {
           sent[o.key].push_back({i, std::string(value), offset, o.outcome});
           if (offset) ++*offset;
         });
       } else if (o.function == core::Function::poll && o.outcome == core::Outcome::ok && o.result) {
-        each_word(*o.result, [&](std::string_view word) {
+        for_each_word(*o.result, [&](std::string_view word) {
           const auto equals = word.find('=');
-          const auto offset = offset_of(word.substr(0, equals));
+          const auto offset = parse_offset(word.substr(0, equals));
           if (!offset || equals == word.npos)
-            throw BadHistory("a poll has " + core::text(std::string(word)) + ", not OFFSET=MESSAGE");
+            throw BadHistory("a poll has " + core::text(std::string(word)) +
+                             ", not OFFSET=MESSAGE");
           polled[{o.value, o.key}].push_back({i, std::string(word.substr(equals + 1)), *offset});
         });
       }
     }
   }
-  const Operation& at(std::size_t operation) const { return history.operations()[operation]; }
+  const Operation& operation_at(std::size_t operation) const {
+    return history.operations()[operation];
+  }
 
   const History& history;
-  std::map<Partition, std::vector<Sent>> sent;
-  std::map<std::pair<Group, Partition>, std::vector<Polled>> polled;
+  std::map<Partition, std::vector<SentMessage>> sent;
+  std::map<std::pair<Group, Partition>, std::vector<PolledMessage>> polled;
 };
 
-std::string who(const Operation& o) { return "process " + std::to_string(o.process); }
-std::string where(const Partition& partition, Offset offset) { return partition + " at offset " + std::to_string(offset); }
-std::string in_words(const Group& group) { return group.empty() ? "the consumers" : "group " + group; }
+std::string process_name(const Operation& o) { return "process " + std::to_string(o.process); }
+std::string format_position(const Partition& partition, Offset offset) {
+  return partition + " at offset " + std::to_string(offset);
+}
+std::string format_group(const Group& group) {
+  return group.empty() ? "the consumers" : "group " + group;
+}
 
-MessageFinding broken(std::vector<std::size_t> operations, std::string reason) {
+MessageFinding make_broken_finding(std::vector<std::size_t> operations, std::string reason) {
   std::sort(operations.begin(), operations.end());
   operations.erase(std::unique(operations.begin(), operations.end()), operations.end());
   return {Answer::broken, std::move(operations), std::move(reason)};
 }
 
-// A group reads a partition in offset order, so it will never get a message that it has skipped. A message without an offset
-// counts as skipped once a later one from its producer has been polled.
-MessageFinding lossless(const Messages& all) {
+// A group reads a partition in offset order, so it will never get a message that it has skipped. A
+// message without an offset counts as skipped once a later one from its producer has been polled.
+MessageFinding check_lossless(const MessageIndex& all) {
   MessageFinding found;
   for (const auto& [reader, polls] : all.polled) {
     const auto& [group, partition] = reader;
-    if (all.at(polls.front().operation).expected == "unordered") {
-      found = {Answer::unknown, {}, "jobs finish in any order, so a gap proves no loss: check caught-up instead"};
+    if (all.operation_at(polls.front().operation).expected == "unordered") {
+      found = {Answer::unknown,
+               {},
+               "jobs finish in any order, so a gap proves no loss: check caught-up instead"};
       continue;
     }
-    std::map<std::string_view, const Polled*> got;
-    const Polled *first = &polls.front(), *last = first;
-    for (const Polled& one : polls) {
-      got[one.value] = &one;
-      if (one.offset < first->offset) first = &one;
-      if (one.offset > last->offset) last = &one;
+    std::map<std::string_view, const PolledMessage*> got;
+    const PolledMessage *first = &polls.front(), *last = first;
+    for (const PolledMessage& polled_message : polls) {
+      got[polled_message.value] = &polled_message;
+      if (polled_message.offset < first->offset) first = &polled_message;
+      if (polled_message.offset > last->offset) last = &polled_message;
     }
     const auto sent = all.sent.find(partition);
     if (sent == all.sent.end()) continue;
-    std::map<std::uint64_t, const Polled*> later;  // Per process, a polled message; scanned from the last one backwards.
-    for (auto one = sent->second.rbegin(); one != sent->second.rend(); ++one) {
-      const Operation& o = all.at(one->operation);
-      if (const auto it = got.find(one->value); it != got.end()) {
+    // Per process, a polled message; scanned from the last one backwards.
+    std::map<std::uint64_t, const PolledMessage*> later;
+    for (auto item = sent->second.rbegin(); item != sent->second.rend(); ++item) {
+      const Operation& o = all.operation_at(item->operation);
+      if (const auto it = got.find(item->value); it != got.end()) {
         later[o.process] = it->second;
         continue;
       }
-      if (one->outcome != core::Outcome::ok) continue;
-      const Polled* past = one->offset ? (*one->offset < last->offset && *one->offset >= first->offset ? last : nullptr)
-                           : first->offset == 0 && later.contains(o.process) ? later[o.process]
-                                                                             : nullptr;
+      if (item->outcome != core::Outcome::ok) continue;
+      const PolledMessage* past =
+          item->offset
+              ? (*item->offset < last->offset && *item->offset >= first->offset ? last : nullptr)
+          : first->offset == 0 && later.contains(o.process) ? later[o.process]
+                                                            : nullptr;
       if (past == nullptr) continue;
-      return broken({one->operation, past->operation},
-                    "lost-write: " + who(o) + " sent " + core::text(one->value) + " to " + partition +
-                        (one->offset ? ", acknowledged at offset " + std::to_string(*one->offset) : ", which counted as sent") +
-                        "; " + in_words(group) + " got the message at offset " + std::to_string(past->offset) +
-                        ", but never this one");
+      return make_broken_finding(
+          {item->operation, past->operation},
+          "lost-write: " + process_name(o) + " sent " + core::text(item->value) + " to " +
+              partition +
+              (item->offset ? ", acknowledged at offset " + std::to_string(*item->offset)
+                            : ", which was acknowledged") +
+              "; " + format_group(group) + " got the message at offset " +
+              std::to_string(past->offset) + ", but never this one");
     }
   }
   return found;
 }
 
-MessageFinding duplicate_free(const Messages& all) {
+MessageFinding check_no_duplicates(const MessageIndex& all) {
   for (const auto& [reader, polls] : all.polled) {
-    std::map<std::string_view, const Polled*> got;
-    for (const Polled& one : polls) {
-      const auto [before, fresh] = got.emplace(one.value, &one);
+    std::map<std::string_view, const PolledMessage*> got;
+    for (const PolledMessage& polled_message : polls) {
+      const auto [before, fresh] = got.emplace(polled_message.value, &polled_message);
       if (fresh) continue;
-      const bool same = before->second->offset == one.offset;
-      if (same && all.at(before->second->operation).expected == "transactional") {
-        before->second = &one;
+      const bool same = before->second->offset == polled_message.offset;
+      if (same && all.operation_at(before->second->operation).expected == "transactional") {
+        before->second = &polled_message;
         continue;
       }
-      return broken({before->second->operation, one.operation},
-                    "duplicate: " + in_words(reader.first) + " processed " + core::text(one.value) + " of " + reader.second +
-                        " twice, " +
-                        (same ? "both times from offset " + std::to_string(one.offset)
-                              : "from offsets " + std::to_string(before->second->offset) + " and " + std::to_string(one.offset)));
+      return make_broken_finding(
+          {before->second->operation, polled_message.operation},
+          "duplicate: " + format_group(reader.first) + " processed " +
+              core::text(polled_message.value) + " of " + reader.second + " twice, " +
+              (same ? "both times from offset " + std::to_string(polled_message.offset)
+                    : "from offsets " + std::to_string(before->second->offset) + " and " +
+                          std::to_string(polled_message.offset)));
     }
   }
   return {};
 }
 
 // Each offset holds one message, for all readers and for all time.
-MessageFinding same_offsets(const Messages& all) {
+MessageFinding check_consistent_offsets(const MessageIndex& all) {
   std::map<std::pair<Partition, Offset>, std::pair<std::string_view, std::size_t>> known;
-  const auto other = [&](const Partition& partition, Offset offset, const std::string& value, std::size_t operation) {
-    const auto [it, fresh] = known.emplace(std::pair(partition, offset), std::pair(std::string_view(value), operation));
+  const auto other = [&](const Partition& partition, Offset offset, const std::string& value,
+                         std::size_t operation) {
+    const auto [it, fresh] =
+        known.emplace(std::pair(partition, offset), std::pair(std::string_view(value), operation));
     if (fresh || it->second.first == value) return MessageFinding{};
-    return broken({it->second.second, operation}, "inconsistent-offsets: in " + where(partition, offset) + " was " +
-                                                      core::text(std::string(it->second.first)) + ", and then " +
-                                                      core::text(value));
+    return make_broken_finding({it->second.second, operation},
+                               "inconsistent-offsets: in " + format_position(partition, offset) +
+                                   " was " + core::text(std::string(it->second.first)) +
+                                   ", and then " + core::text(value));
   };
   MessageFinding found;
   for (const auto& [partition, sent] : all.sent)
-    for (const Sent& one : sent)
-      if (found.answer == Answer::kept && one.offset) found = other(partition, *one.offset, one.value, one.operation);
+    for (const SentMessage& sent_message : sent)
+      if (found.answer == Answer::kept && sent_message.offset)
+        found = other(partition, *sent_message.offset, sent_message.value, sent_message.operation);
   for (const auto& [reader, polls] : all.polled)
-    for (const Polled& one : polls)
-      if (found.answer == Answer::kept) found = other(reader.second, one.offset, one.value, one.operation);
+    for (const PolledMessage& polled_message : polls)
+      if (found.answer == Answer::kept)
+        found = other(reader.second, polled_message.offset, polled_message.value,
+                      polled_message.operation);
   return found;
 }
 
 // A process's sends, and its polls, follow log order.
 template <class Lists>
-MessageFinding monotonic(const Messages& all, const Lists& lists, const std::string& name, const std::string& verb) {
+MessageFinding check_monotonic(const MessageIndex& all, const Lists& lists, const std::string& name,
+                               const std::string& verb) {
   for (const auto& [key, list] : lists) {
     std::map<std::uint64_t, std::pair<Offset, std::size_t>> last;  // Per process.
-    for (const auto& one : list) {
-      const std::optional<Offset> offset = one.offset;
+    for (const auto& item : list) {
+      const std::optional<Offset> offset = item.offset;
       if (!offset) continue;
-      const Operation& o = all.at(one.operation);
-      const auto [before, fresh] = last.emplace(o.process, std::pair(*offset, one.operation));
+      const Operation& o = all.operation_at(item.operation);
+      const auto [before, fresh] = last.emplace(o.process, std::pair(*offset, item.operation));
       if (!fresh && before->second.first >= *offset)
-        return broken({before->second.second, one.operation}, name + ": " + who(o) + " " + verb + " offset " +
-                                                                  std::to_string(before->second.first) + " of " + o.key +
-                                                                  ", and then offset " + std::to_string(*offset));
-      before->second = {*offset, one.operation};
+        return make_broken_finding({before->second.second, item.operation},
+                                   name + ": " + process_name(o) + " " + verb + " offset " +
+                                       std::to_string(before->second.first) + " of " + o.key +
+                                       ", and then offset " + std::to_string(*offset));
+      before->second = {*offset, item.operation};
     }
   }
   return {};
 }
 
-MessageFinding ordered(const Messages& all) {
-  MessageFinding found = same_offsets(all);
-  if (found.answer == Answer::kept) found = monotonic(all, all.polled, "nonmonotonic-poll", "polled");
-  if (found.answer == Answer::kept) found = monotonic(all, all.sent, "nonmonotonic-send", "sent to");
+MessageFinding check_ordered(const MessageIndex& all) {
+  MessageFinding found = check_consistent_offsets(all);
+  if (found.answer == Answer::kept)
+    found = check_monotonic(all, all.polled, "nonmonotonic-poll", "polled");
+  if (found.answer == Answer::kept)
+    found = check_monotonic(all, all.sent, "nonmonotonic-send", "sent to");
   return found;
 }
 
-MessageFinding phantom_free(const Messages& all) {
+MessageFinding check_no_phantoms(const MessageIndex& all) {
   for (const auto& [reader, polls] : all.polled) {
-    std::map<std::string_view, const Sent*> known;
+    std::map<std::string_view, const SentMessage*> known;
     if (const auto sent = all.sent.find(reader.second); sent != all.sent.end())
-      for (const Sent& one : sent->second)
-        if (const auto [it, fresh] = known.emplace(one.value, &one); !fresh && one.outcome != core::Outcome::failed)
-          it->second = &one;
-    for (const Polled& one : polls) {
-      const auto it = known.find(one.value);
+      for (const SentMessage& sent_message : sent->second)
+        if (const auto [it, fresh] = known.emplace(sent_message.value, &sent_message);
+            !fresh && sent_message.outcome != core::Outcome::failed)
+          it->second = &sent_message;
+    for (const PolledMessage& polled_message : polls) {
+      const auto it = known.find(polled_message.value);
       if (it == known.end())
-        return broken({one.operation}, "phantom: " + in_words(reader.first) + " got " + core::text(one.value) + " from " +
-                                           where(reader.second, one.offset) + ", but it was never sent there");
+        return make_broken_finding({polled_message.operation},
+                                   "phantom: " + format_group(reader.first) + " got " +
+                                       core::text(polled_message.value) + " from " +
+                                       format_position(reader.second, polled_message.offset) +
+                                       ", but it was never sent there");
       if (it->second->outcome == core::Outcome::failed)
-        return broken({it->second->operation, one.operation},
-                      "aborted-read: " + in_words(reader.first) + " got " + core::text(one.value) + " from " +
-                          where(reader.second, one.offset) + ", although its send was reported as failed");
+        return make_broken_finding({it->second->operation, polled_message.operation},
+                                   "aborted-read: " + format_group(reader.first) + " got " +
+                                       core::text(polled_message.value) + " from " +
+                                       format_position(reader.second, polled_message.offset) +
+                                       ", although its send was reported as failed");
     }
   }
   return {};
 }
 
-MessageFinding caught_up(const Messages& all) {
-  const auto quiet = all.history.quiet_since();
+MessageFinding check_caught_up(const MessageIndex& all) {
+  const auto quiet = all.history.quiescent_since();
   if (!quiet)
-    return {Answer::unknown, {}, "no quiet period is marked: use `mark quiet` once all messages have had time to arrive"};
-  const auto topic_of = [](const Partition& partition) { return partition.substr(0, partition.find('/') + 1); };
+    return {
+        Answer::unknown,
+        {},
+        "no quiet period is marked: use `mark quiet` once all messages have had time to arrive"};
+  const auto topic_of = [](const Partition& partition) {
+    return partition.substr(0, partition.find('/') + 1);
+  };
   std::map<std::string, std::set<Group>> groups;  // By topic.
   std::set<Group> subscribers;
   for (const auto& [reader, polls] : all.polled) {
     groups[topic_of(reader.second)].insert(reader.first);
-    if (all.at(polls.front().operation).expected == "subscription") subscribers.insert(reader.first);
+    if (all.operation_at(polls.front().operation).expected == "subscription")
+      subscribers.insert(reader.first);
   }
   for (const auto& [partition, sent] : all.sent)
     for (const Group& group : groups[topic_of(partition)]) {
@@ -231,13 +272,20 @@ MessageFinding caught_up(const Messages& all) {
       std::optional<Offset> first;
       if (const auto polls = all.polled.find({group, partition}); polls != all.polled.end()) {
         first = polls->second.front().offset;
-        for (const Polled& one : polls->second) got.insert(one.value);
+        for (const PolledMessage& polled_message : polls->second) got.insert(polled_message.value);
       }
-      const auto owed = [&](const Sent& one) { return !subscribers.contains(group) || (first && one.offset >= first); };
-      for (const Sent& one : sent)
-        if (one.outcome == core::Outcome::ok && all.at(one.operation).end <= *quiet && !got.contains(one.value) && owed(one))
-          return broken({one.operation}, "unseen: " + who(all.at(one.operation)) + " sent " + core::text(one.value) + " to " +
-                                             partition + ", and " + in_words(group) + " still has not received it");
+      const auto owed = [&](const SentMessage& sent_message) {
+        return !subscribers.contains(group) || (first && sent_message.offset >= first);
+      };
+      for (const SentMessage& sent_message : sent)
+        if (sent_message.outcome == core::Outcome::ok &&
+            all.operation_at(sent_message.operation).end <= *quiet &&
+            !got.contains(sent_message.value) && owed(sent_message))
+          return make_broken_finding(
+              {sent_message.operation},
+              "unseen: " + process_name(all.operation_at(sent_message.operation)) + " sent " +
+                  core::text(sent_message.value) + " to " + partition + ", and " +
+                  format_group(group) + " still has not received it");
     }
   return {};
 }
@@ -250,22 +298,24 @@ bool has_messages(const History& history) {
 }
 
 MessageFinding check_messages(const History& history, Promise promise) {
-  if (!is_of_messages(promise))
-    return {
-        Answer::unknown, {}, "this is a history of messages: check lossless, duplicate-free, ordered, phantom-free or caught-up"};
-  const Messages all(history);
+  if (!is_message_promise(promise))
+    return {Answer::unknown,
+            {},
+            "this is a history of messages: check lossless, duplicate-free, ordered, phantom-free "
+            "or caught-up"};
+  const MessageIndex all(history);
   if (all.polled.empty()) return {Answer::unknown, {}, "no message has been polled yet"};
   switch (promise) {
     case Promise::lossless:
-      return lossless(all);
+      return check_lossless(all);
     case Promise::duplicate_free:
-      return duplicate_free(all);
+      return check_no_duplicates(all);
     case Promise::ordered:
-      return ordered(all);
+      return check_ordered(all);
     case Promise::phantom_free:
-      return phantom_free(all);
+      return check_no_phantoms(all);
     default:
-      return caught_up(all);
+      return check_caught_up(all);
   }
 }
 

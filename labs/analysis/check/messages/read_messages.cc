@@ -5,89 +5,111 @@
 namespace check {
 namespace {
 
-constexpr std::uint64_t kMostSessions = 1 << 20;
-constexpr std::size_t kMostMessages = 2'000'000;
+constexpr std::uint64_t kMaxSessions = 1 << 20;
+constexpr std::size_t kMaxMessages = 2'000'000;
 
 bool is_list(const Edn& value) { return value.kind == Edn::Kind::list; }
 bool begins_with(const Edn& value, std::string_view word) {
-  return is_list(value) && !value.items.empty() && value.items[0].kind == Edn::Kind::keyword && value.items[0].text == word;
+  return is_list(value) && !value.items.empty() && value.items[0].kind == Edn::Kind::keyword &&
+         value.items[0].text == word;
 }
 
-std::string word(const Edn& value, std::uint64_t line) {
-  if (is_list(value) || value.kind == Edn::Kind::map) bad_line(line, "expected a message or a partition, not a list");
+std::string scalar_text(const Edn& value, std::uint64_t line) {
+  if (is_list(value) || value.kind == Edn::Kind::map)
+    throw_bad_line(line, "expected a message or a partition, not a list");
   if (value.text.find_first_of(" =\n") != std::string::npos)
-    bad_line(line, "messages that contain spaces or `=` cannot be checked");
+    throw_bad_line(line, "messages that contain spaces or `=` cannot be checked");
   return value.text;
 }
 
 }  // namespace
 
-bool MessageReader::understands(const std::string& function, const Edn& value) {
+bool MessageReader::is_message_operation(const std::string& function, const Edn& value) {
   if (function == "assign" || function == "subscribe") return true;
   if (function != "send" && function != "poll" && function != "txn") return false;
-  return is_list(value) && !value.items.empty() && (begins_with(value.items[0], "send") || begins_with(value.items[0], "poll"));
+  return is_list(value) && !value.items.empty() &&
+         (begins_with(value.items[0], "send") || begins_with(value.items[0], "poll"));
 }
 
-void MessageReader::event(std::uint64_t line, std::uint64_t process, const std::string& type, const Edn& map) {
+void MessageReader::add_event(std::uint64_t line, std::uint64_t process, const std::string& type,
+                              const Edn& map) {
   const std::string& function = map.find("f")->text;
   if (function == "assign" || function == "subscribe") return void(++sessions_[process]);
   const Edn& value = *map.find("value");
   if (type == "invoke") {
-    if (!open_.emplace(process, Open{line, value}).second)
-      bad_line(line, "process " + std::to_string(process) + " begins an operation while another is open");
+    if (!open_.emplace(process, OpenOperation{line, value}).second)
+      throw_bad_line(line, "process " + std::to_string(process) +
+                               " begins an operation while another is open");
     return;
   }
-  if (type != "ok" && type != "fail" && type != "info") bad_line(line, "expected invoke, ok, fail or info");
-  if (open_.erase(process) == 0) bad_line(line, "process " + std::to_string(process) + " ends an operation that did not begin");
-  if (const Edn* log = map.find("rebalance-log"); log != nullptr && is_list(*log) && !log->items.empty()) ++sessions_[process];
+  if (type != "ok" && type != "fail" && type != "info")
+    throw_bad_line(line, "expected invoke, ok, fail or info");
+  if (open_.erase(process) == 0)
+    throw_bad_line(line,
+                   "process " + std::to_string(process) + " ends an operation that did not begin");
+  if (const Edn* log = map.find("rebalance-log");
+      log != nullptr && is_list(*log) && !log->items.empty())
+    ++sessions_[process];
   const Edn* group = map.find("group");
   const Edn* mode = map.find("mode");
   end(line, process,
       type == "ok"     ? core::Outcome::ok
       : type == "fail" ? core::Outcome::failed
                        : core::Outcome::unknown,
-      value, group == nullptr ? "" : word(*group, line), mode == nullptr ? "" : word(*mode, line));
+      value, group == nullptr ? "" : scalar_text(*group, line),
+      mode == nullptr ? "" : scalar_text(*mode, line));
 }
 
 void MessageReader::finish() {
-  for (const auto& [process, open] : std::exchange(open_, {})) end(open.line, process, core::Outcome::unknown, open.value);
+  for (const auto& [process, open] : std::exchange(open_, {}))
+    end(open.line, process, core::Outcome::unknown, open.value);
 }
 
-void MessageReader::end(std::uint64_t line, std::uint64_t process, core::Outcome outcome, const Edn& value,
-                        const std::string& group, const std::string& mode) {
+void MessageReader::end(std::uint64_t line, std::uint64_t process, core::Outcome outcome,
+                        const Edn& value, const std::string& group, const std::string& mode) {
   for (const Edn& step : value.items) {
     if (begins_with(step, "send")) {
-      if (step.items.size() != 3) bad_line(line, "expected [:send PARTITION MESSAGE]");
+      if (step.items.size() != 3) throw_bad_line(line, "expected [:send PARTITION MESSAGE]");
       const Edn& what = step.items[2];
       const bool placed = is_list(what);
-      if (placed && what.items.size() != 2) bad_line(line, "expected [:send PARTITION [OFFSET MESSAGE]]");
-      const std::string offset = placed && what.items[0].kind == Edn::Kind::number ? what.items[0].text : "";
-      one(line, process, {0, 0, core::Function::send, word(step.items[1], line), word(placed ? what.items[1] : what, line), ""},
-          {0, outcome, {}, {}, offset});
+      if (placed && what.items.size() != 2)
+        throw_bad_line(line, "expected [:send PARTITION [OFFSET MESSAGE]]");
+      const std::string offset =
+          placed && what.items[0].kind == Edn::Kind::number ? what.items[0].text : "";
+      add_operation(line, process,
+                    {0, 0, core::Function::send, scalar_text(step.items[1], line),
+                     scalar_text(placed ? what.items[1] : what, line), ""},
+                    {0, outcome, {}, {}, offset});
     } else if (begins_with(step, "poll")) {
       if (step.items.size() == 1 || outcome != core::Outcome::ok) continue;
       const Edn& polled = step.items[1];
-      if (polled.kind != Edn::Kind::map) bad_line(line, "expected [:poll {PARTITION [[OFFSET MESSAGE] ..]}]");
+      if (polled.kind != Edn::Kind::map)
+        throw_bad_line(line, "expected [:poll {PARTITION [[OFFSET MESSAGE] ..]}]");
       for (std::size_t i = 0; i + 1 < polled.items.size(); i += 2) {
         std::string all;
         for (const Edn& message : polled.items[i + 1].items) {
-          if (!is_list(message) || message.items.size() != 2) bad_line(line, "expected [OFFSET MESSAGE]");
-          all += (all.empty() ? "" : " ") + word(message.items[0], line) + "=" + word(message.items[1], line);
+          if (!is_list(message) || message.items.size() != 2)
+            throw_bad_line(line, "expected [OFFSET MESSAGE]");
+          all += (all.empty() ? "" : " ") + scalar_text(message.items[0], line) + "=" +
+                 scalar_text(message.items[1], line);
         }
-        one(line, process, {0, 0, core::Function::poll, word(polled.items[i], line), group, mode}, {0, outcome, all, {}, ""});
+        add_operation(line, process,
+                      {0, 0, core::Function::poll, scalar_text(polled.items[i], line), group, mode},
+                      {0, outcome, all, {}, ""});
       }
     } else {
-      bad_line(line, "expected :send or :poll");
+      throw_bad_line(line, "expected :send or :poll");
     }
   }
 }
 
-void MessageReader::one(std::uint64_t line, std::uint64_t process, const core::Invocation& asked, const core::Completion& told) {
-  if (last_id_ == kMostMessages) bad_line(line, "more than 2,000,000 operations");
+void MessageReader::add_operation(std::uint64_t line, std::uint64_t process,
+                                  const core::Invocation& asked, const core::Completion& told) {
+  if (last_id_ == kMaxMessages) throw_bad_line(line, "more than 2,000,000 operations");
   core::Invocation begin = asked;
   core::Completion end = told;
   begin.id = end.id = ++last_id_;
-  const std::uint64_t session = std::min(sessions_[process], kMostSessions - 1);
+  const std::uint64_t session = std::min(sessions_[process], kMaxSessions - 1);
   begin.process = process + (session << 32);
   history_.begin(begin, line);
   history_.end(end);

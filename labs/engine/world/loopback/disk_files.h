@@ -1,5 +1,6 @@
-// The disks of a loopback world as files, one per node: records with a length and a checksum, appended and synced by background
-// threads, in order per node. A record torn by a crash is truncated when the file is read.
+// The disks of a loopback world as files, one per node: records with a length and a checksum,
+// appended and synced by background threads, in order per node. A record torn by a crash is
+// truncated when the file is read.
 #pragma once
 #include <asio/io_context.hpp>
 #include <functional>
@@ -7,24 +8,27 @@
 #include <string>
 #include <vector>
 
-#include "labs/engine/world/loopback/trouble.h"
+#include "labs/engine/world/loopback/os_error.h"
 #include "mechanisms/core/ids.h"
 
 namespace world {
 
 class DiskFiles {
  public:
-  // `folder`: where the files go; if empty, a temporary folder that is removed at the end. Completions run on `home`. Throws
-  // Trouble.
+  // `folder`: where the files go; if empty, a temporary folder that is removed at the end.
+  // Completions run on `home`. Throws Trouble.
   DiskFiles(asio::io_context& home, std::string folder);
   ~DiskFiles();
 
-  // Appends, and syncs if `synced`. Calls `done` on `home` with an error message, or an empty string.
-  void append(core::NodeId node, const std::vector<core::Bytes>& writes, bool synced, std::function<void(std::string)> done);
-  // Durably replaces the file's contents with these writes. A failure is reported by the next append.
+  // Appends, and syncs if `synced`. Calls `done` on `home` with an error message, or an empty
+  // string.
+  void append(core::NodeId node, const std::vector<core::Bytes>& writes, bool synced,
+              std::function<void(std::string)> done);
+  // Durably replaces the file's contents with these writes. A failure is reported by the next
+  // append.
   void replace(core::NodeId node, const std::vector<core::Bytes>& writes);
   // Writes half of their bytes, like an interrupted write.
-  void tear(core::NodeId node, const std::vector<core::Bytes>& writes);
+  void write_torn(core::NodeId node, const std::vector<core::Bytes>& writes);
   // What a restart finds, once all pending writes are done. Truncates an incomplete record.
   std::vector<core::Bytes> read(core::NodeId node);
 
@@ -32,10 +36,10 @@ class DiskFiles {
   std::string path(core::NodeId node) const;
 
  private:
-  struct Inside;
+  struct Impl;
   bool temporary_;
   std::string folder_;
-  std::unique_ptr<Inside> inside_;
+  std::unique_ptr<Impl> inside_;
 };
 
 }  // namespace world

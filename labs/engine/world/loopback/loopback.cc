@@ -8,51 +8,64 @@
 
 namespace world {
 
-using Wall = std::chrono::steady_clock;
+using WallClock = std::chrono::steady_clock;
 
-// Gateways keep far less than this under way, so a link fills only if its receiver is paused or slow, or the link is clogged.
-constexpr std::size_t kMostQueued = 8u << 20;
+// Gateways keep far less than this under way, so a link fills only if its receiver is paused or
+// slow, or the link is clogged.
+constexpr std::size_t kMaxQueued = 8u << 20;
 
-struct LoopbackWorld::Machine : Sockets::Receiver {
-  Machine(LoopbackWorld& world, std::size_t nodes) : owner(world), sockets(io, *this, nodes) {}
+struct LoopbackWorld::HostIo : Sockets::Receiver {
+  HostIo(LoopbackWorld& world, std::size_t nodes) : owner(world), sockets(io, *this, nodes) {}
 
   void on_frame(core::NodeId from, core::NodeId to, const Sockets::Frame& frame) override {
     owner.tick();
     const std::uint32_t index = owner.new_packet();
     Packet& packet = owner.packet_at(index);
-    packet.from = from, packet.to = to, packet.type = frame.type, packet.send = frame.send, packet.stamp = frame.stamp;
-    packet.corrupt = !frame.intact, packet.reset = false;
+    packet.from = from;
+    packet.to = to;
+    packet.type = frame.type;
+    packet.send = frame.send;
+    packet.stamp = frame.stamp;
+    packet.corrupt = !frame.intact;
+    packet.reset = false;
     packet.bytes.assign(frame.message.begin(), frame.message.end());
-    owner.arrive(index);
+    owner.on_packet_arrival(index);
   }
-  void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, std::size_t bytes, Sockets::Loss why) override {
+  void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, std::size_t bytes,
+               Sockets::LossReason why) override {
     owner.tick();
     owner.links().queues().leave(from, to, bytes);
     // Later than everything its sender has done so far.
-    owner.lose(to, from, owner.name(why == Sockets::Loss::down ? "down" : "reset"), send, owner.stamp_of(from));
+    owner.emit_drop(to, from, owner.name(why == Sockets::LossReason::down ? "down" : "reset"), send,
+                    owner.lamport_time(from));
   }
 
-  // Handles ready I/O for a limited time, so that clients flooding a gateway cannot starve the nodes' timers.
+  // Handles ready I/O for a limited time, so that clients flooding a gateway cannot starve the
+  // nodes' timers.
   std::size_t poll() {
     constexpr auto kTurn = std::chrono::milliseconds(1);
-    const auto over = Wall::now() + kTurn;
+    const auto over = WallClock::now() + kTurn;
     std::size_t done = 0;
-    while (io.poll_one() > 0 && (++done, Wall::now() < over)) {}
+    while (io.poll_one() > 0) {
+      ++done;
+      if (WallClock::now() >= over) break;
+    }
     return done;
   }
 
   LoopbackWorld& owner;
-  bool running = false;      // In run_until().
-  Wall::time_point began{};  // The wall time of world time 0, as of this run_until().
+  bool running = false;           // In run_until().
+  WallClock::time_point began{};  // The wall time of world time 0, as of this run_until().
   asio::io_context io{1};
-  asio::steady_timer alarm{io};  // For the next due event. More precise than the loop's own waiting.
+  // For the next due event. More precise than the loop's own waiting.
+  asio::steady_timer alarm{io};
   Sockets sockets;
   std::unique_ptr<DiskFiles> disks;  // Null: the disks are in memory.
 };
 
 LoopbackWorld::LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder)
-    : World(system, seed), machine_(std::make_unique<Machine>(*this, nodes().size())) {
-  links().queues() = LinkQueues(nodes().size(), kMostQueued);
+    : World(system, seed), machine_(std::make_unique<HostIo>(*this, nodes().size())) {
+  links().queues() = LinkQueues(nodes().size(), kMaxQueued);
   if (system.disk.files) machine_->disks = std::make_unique<DiskFiles>(machine_->io, folder);
 }
 
@@ -63,59 +76,69 @@ LoopbackWorld::~LoopbackWorld() {
 
 void LoopbackWorld::tick() {
   if (!machine_->running) return;
-  const core::Time is(std::chrono::duration_cast<core::Duration>(Wall::now() - machine_->began));
+  const core::Time is(
+      std::chrono::duration_cast<core::Duration>(WallClock::now() - machine_->began));
   if (is > now_) now_ = is;
 }
 
 void LoopbackWorld::run_until(core::Time end) {
-  Machine& m = *machine_;
-  m.began = Wall::now() - std::chrono::duration_cast<Wall::duration>(now_.time_since_epoch());
+  HostIo& m = *machine_;
+  m.began =
+      WallClock::now() - std::chrono::duration_cast<WallClock::duration>(now_.time_since_epoch());
   // Also resets on an exception, so that later file completions are ignored.
   struct Running {
     bool& is;
     ~Running() { is = false; }
   } running{m.running = true};
-  start_once();
+  ensure_started();
   for (;;) {
-    // Run only what is due at one instant. Anything it triggers waits for the next turn, so that the sockets get theirs.
+    // Run only what is due at one instant. Anything it triggers waits for the next turn, so that
+    // the sockets get theirs.
     tick();
     const core::Time due = std::min(now_, end);
-    while (!queue().empty() && queue().top().at <= due) do_next();
+    while (!queue().empty() && queue().top().at <= due) dispatch_next();
     m.sockets.flush();
     if (now_ >= end) break;
     m.io.restart();
     if (m.poll() > 0) continue;
     core::Time wake = end;
     if (!queue().empty()) wake = std::min(wake, queue().top().at);
-    m.alarm.expires_at(m.began + std::chrono::duration_cast<Wall::duration>(wake.time_since_epoch()));
+    m.alarm.expires_at(m.began +
+                       std::chrono::duration_cast<WallClock::duration>(wake.time_since_epoch()));
     m.alarm.async_wait([](const asio::error_code&) {});
     m.io.run_one();
     m.alarm.cancel();
   }
 }
 
-void LoopbackWorld::carry(std::uint32_t packet_index) {
+void LoopbackWorld::forward_packet(std::uint32_t packet_index) {
   const Packet& packet = packet_at(packet_index);
-  if (packet.reset) return arrive(packet_index);
-  links().queues().enter(packet.from, packet.to, packet.bytes.size());  // It counts until the packet at the other end is handled.
-  machine_->sockets.send(packet.from, packet.to, {packet.send, packet.stamp, packet.type, packet.bytes, true}, packet.corrupt);
+  if (packet.reset) return on_packet_arrival(packet_index);
+  // It counts until the packet at the other end is handled.
+  links().queues().enqueue(packet.from, packet.to, packet.bytes.size());
+  machine_->sockets.send(packet.from, packet.to,
+                         {packet.send, packet.stamp, packet.type, packet.bytes, true},
+                         packet.corrupt);
   free_packet(packet_index);
 }
 
-bool LoopbackWorld::syncs_at_once() const { return machine_->disks == nullptr; }
+bool LoopbackWorld::has_instant_sync() const { return machine_->disks == nullptr; }
 
 void LoopbackWorld::sync(core::NodeId node, core::Duration takes) {
   if (!machine_->disks) return World::sync(node, takes);
   std::vector<core::Bytes> writes;
-  visit_writes(node, [&](core::BytesView write) { writes.emplace_back(write.begin(), write.end()); });
-  machine_->disks->append(node, writes, !slot(node).disk.faults.lossy,
-                          [this, node, takes, life = slot(node).life, m = machine_.get()](const std::string& failed) {
-                            // The node has crashed (a restart will find whatever is in the file), or the world is ending.
-                            if (!m->running || slot(node).life != life) return;
-                            tick();
-                            if (!failed.empty() || takes == core::Duration{}) return finish(node, failed);
-                            World::sync(node, takes);
-                          });
+  for_each_syncing_write(
+      node, [&](core::BytesView write) { writes.emplace_back(write.begin(), write.end()); });
+  machine_->disks->append(
+      node, writes, !slot(node).disk.faults.lossy,
+      [this, node, takes, life = slot(node).life, m = machine_.get()](const std::string& failed) {
+        // The node has crashed (a restart will find whatever is in the file),
+        // or the world is ending.
+        if (!m->running || slot(node).life != life) return;
+        tick();
+        if (!failed.empty() || takes == core::Duration{}) return finish(node, failed);
+        World::sync(node, takes);
+      });
 }
 
 void LoopbackWorld::before_start(core::NodeId node) {
@@ -133,26 +156,30 @@ void LoopbackWorld::on_disk_replaced(core::NodeId node) {
 void LoopbackWorld::on_crash(core::NodeId node, std::string_view why) {
   machine_->sockets.close(node);
   if (!machine_->disks) return;
-  const Slot& s = slot(node);
-  // Unsynced writes were dropped from the in-memory disk, so they must be dropped from the file too.
+  const NodeSlot& s = slot(node);
+  // Unsynced writes were dropped from the in-memory disk, so they must be dropped from the file
+  // too.
   if (s.disk.faults.lossy) machine_->disks->replace(node, s.disk.writes());
   if (why != kTornWrite) return;
   std::vector<core::Bytes> writes;
-  for (const Pending& one : s.pending)
-    for (const auto& write : one.effects.writes) writes.push_back(on_disk(one.effects, write));
-  machine_->disks->tear(node, writes);
+  for (const PendingEffects& effects : s.pending)
+    for (const auto& write : effects.effects.writes)
+      writes.push_back(encode_disk_write(effects.effects, write));
+  machine_->disks->write_torn(node, writes);
 }
 
 void LoopbackWorld::on_reset(core::NodeId a, core::NodeId b) { machine_->sockets.reset(a, b); }
 
-asio::io_context& LoopbackWorld::loop() { return machine_->io; }
-std::uint64_t LoopbackWorld::ask(core::NodeId node, clients::KvOperation what) {
+asio::io_context& LoopbackWorld::event_loop() { return machine_->io; }
+std::uint64_t LoopbackWorld::submit_operation(core::NodeId node, clients::KvOperation what) {
   tick();
-  return World::ask(node, std::move(what));
+  return World::submit_operation(node, std::move(what));
 }
 
 std::uint16_t LoopbackWorld::port(core::NodeId node) const { return machine_->sockets.port(node); }
-std::uint64_t LoopbackWorld::strangers() const { return machine_->sockets.strangers(); }
+std::uint64_t LoopbackWorld::rejected_connections() const {
+  return machine_->sockets.rejected_connections();
+}
 const std::string& LoopbackWorld::disks_folder() const {
   static const std::string none;
   return machine_->disks ? machine_->disks->folder() : none;

@@ -1,13 +1,14 @@
-// The loopback world: real time, real sockets, and real files as disks. It has the same nodes, commands, faults and events as the
-// simulated one. Faults are injected in a node's own send and receive paths, so nothing outside this process is touched.
+// The loopback world: real time, real sockets, and real files as disks. It has the same nodes,
+// commands, faults and events as the simulated one. Faults are injected in a node's own send and
+// receive paths, so nothing outside this process is touched.
 //
-// One thread runs all nodes, as in the simulation; other threads only write files. Time advances only during run_until(), so a
-// debugger or a paused window causes no elections.
+// One thread runs all nodes, as in the simulation; other threads only write files. Time advances
+// only during run_until(), so a debugger or a paused window causes no elections.
 #pragma once
 #include <memory>
 #include <string>
 
-#include "labs/engine/world/loopback/trouble.h"
+#include "labs/engine/world/loopback/os_error.h"
 #include "labs/engine/world/world.h"
 
 namespace asio {
@@ -18,27 +19,29 @@ namespace world {
 
 class LoopbackWorld final : public World {
  public:
-  // `folder`: for the disk files; if empty, a temporary folder that is removed at the end. Throws Trouble.
+  // `folder`: for the disk files; if empty, a temporary folder that is removed at the end. Throws
+  // Trouble.
   LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder = "");
   ~LoopbackWorld() override;
 
   void run_until(core::Time end) override;
 
-  // External code that talks to the nodes (labs/gateways) shares this loop. Handlers run only inside run_until().
-  asio::io_context& loop();
+  // External code that talks to the nodes (labs/gateways) shares this loop. Handlers run only
+  // inside run_until().
+  asio::io_context& event_loop();
   // World::ask at the current time, for handlers on the loop.
-  std::uint64_t ask(core::NodeId node, clients::KvOperation what);
+  std::uint64_t submit_operation(core::NodeId node, clients::KvOperation what);
 
   // For tests.
   std::uint16_t port(core::NodeId node) const;
-  std::uint64_t strangers() const;
+  std::uint64_t rejected_connections() const;
   const std::string& disks_folder() const;  // Empty: the disks are in memory.
 
  private:
-  struct Machine;
+  struct HostIo;
 
-  void carry(std::uint32_t packet_index) override;
-  bool syncs_at_once() const override;
+  void forward_packet(std::uint32_t packet_index) override;
+  bool has_instant_sync() const override;
   void sync(core::NodeId node, core::Duration takes) override;
   void before_start(core::NodeId node) override;
   void on_disk_replaced(core::NodeId node) override;
@@ -46,7 +49,7 @@ class LoopbackWorld final : public World {
   void on_reset(core::NodeId a, core::NodeId b) override;
   void tick();
 
-  std::unique_ptr<Machine> machine_;
+  std::unique_ptr<HostIo> machine_;
 };
 
 }  // namespace world

@@ -22,18 +22,19 @@ using asio::ip::tcp;
 using Bytes = std::vector<std::uint8_t>;
 
 constexpr std::size_t kMaxMessage = 32u << 20;
-// Connections without a handshake allowed per node, in addition to the other nodes. One more evicts the oldest.
+// Connections without a handshake allowed per node, in addition to the other nodes. One more evicts
+// the oldest.
 constexpr std::size_t kGuests = 64;
 constexpr std::size_t kKept = 256 * 1024;  // An empty buffer larger than this is freed.
 constexpr auto kGreetWithin = std::chrono::seconds(1);
 
 // Wire structures use their in-memory layout, since both ends are this process.
-struct Greeting {
+struct Handshake {
   std::array<char, 8> magic{'f', 'a', 'u', 'l', 't', 'l', 'n', '1'};
   std::array<std::uint64_t, 2> secret{};
   std::uint64_t connection = 0;
 };
-struct FrameHead {
+struct FrameHeader {
   std::uint32_t length = 0;  // Of the message.
   std::uint32_t type = 0;
   std::uint64_t send = 0;
@@ -43,15 +44,17 @@ struct FrameHead {
 
 // A constant-time comparison, so that its duration reveals nothing about the secret.
 template <std::size_t N>
-bool same_secret(const std::array<std::uint64_t, N>& a, const std::array<std::uint64_t, N>& b) {
+bool constant_time_equal(const std::array<std::uint64_t, N>& a,
+                         const std::array<std::uint64_t, N>& b) {
   volatile std::uint64_t difference = 0;
   for (std::size_t i = 0; i < N; ++i) difference = difference | (a[i] ^ b[i]);
   return difference == 0;
 }
 
-std::uint64_t checksum_of(const FrameHead& head, core::BytesView message) {
+std::uint64_t checksum_of(const FrameHeader& head, core::BytesView message) {
   return record::fingerprint(message.data(), message.size(),
-                             head.send ^ (head.stamp << 20 | head.stamp >> 44) ^ (std::uint64_t{head.type} << 32 | head.length));
+                             head.send ^ (head.stamp << 20 | head.stamp >> 44) ^
+                                 (std::uint64_t{head.type} << 32 | head.length));
 }
 
 template <class T>
@@ -66,38 +69,42 @@ struct Buffer {
   std::size_t begin = 0, end = 0;
 
   core::BytesView view() const { return core::BytesView(bytes).subspan(begin, end - begin); }
-  asio::mutable_buffer room() {
+  asio::mutable_buffer writable_space() {
     if (begin == end) begin = end = 0;
     if (end == bytes.size() && begin > 0) {
       std::memmove(bytes.data(), bytes.data() + begin, end - begin);
-      end -= begin, begin = 0;
+      end -= begin;
+      begin = 0;
     }
     if (end == bytes.size()) bytes.resize(2 * bytes.size());
     return {bytes.data() + end, bytes.size() - end};
   }
 };
 
-// A connection needs a descriptor at each end, and a replacement may briefly overlap with the old one.
-void allow_open_files(std::size_t nodes) {
+// A connection needs a descriptor at each end, and a replacement may briefly overlap with the old
+// one.
+void raise_fd_limit(std::size_t nodes) {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
   const rlim_t wanted = 2 * nodes * nodes + nodes + 64;
   if (limit.rlim_cur >= wanted) return;
-  limit.rlim_cur = limit.rlim_max == RLIM_INFINITY ? wanted : std::min<rlim_t>(wanted, limit.rlim_max);
+  limit.rlim_cur =
+      limit.rlim_max == RLIM_INFINITY ? wanted : std::min<rlim_t>(wanted, limit.rlim_max);
   if (::setrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur < 4 * nodes + nodes + 64)
-    throw Trouble("a loopback run with " + std::to_string(nodes) + " nodes needs more open files than this machine allows");
+    throw OsError("a loopback run with " + std::to_string(nodes) +
+                  " nodes needs more open files than this machine allows");
 }
 
 }  // namespace
 
-struct Sockets::Inside {
-  struct Sent {
+struct Sockets::Impl {
+  struct SentFrame {
     std::uint64_t id;
     std::size_t bytes;
   };
   // One side of a connection.
-  struct End {
-    explicit End(asio::io_context& io) : socket(io) {}
+  struct Endpoint {
+    explicit Endpoint(asio::io_context& io) : socket(io) {}
     tcp::socket socket;
     bool up = false;       // Connected or accepted, and not gone.
     bool gone = false;     // Its node has crashed.
@@ -105,31 +112,34 @@ struct Sockets::Inside {
     Bytes out;
     std::size_t written = 0;  // Of `out`.
     Buffer in;
-    std::deque<Sent> on_the_way;  // Sends from this end that were neither received nor reported lost.
+    // Sends from this end that were neither received nor reported lost.
+    std::deque<SentFrame> on_the_way;
   };
   struct Connection {
     Connection(asio::io_context& io, core::NodeId first, core::NodeId second, std::uint64_t number)
-        : ends{End(io), End(io)}, nodes{first, second}, id(number) {}
-    std::array<End, 2> ends;  // The first is the connecting side, the second the accepting side.
+        : ends{Endpoint(io), Endpoint(io)}, nodes{first, second}, id(number) {}
+    // The first is the connecting side, the second the accepting side.
+    std::array<Endpoint, 2> ends;
     std::array<core::NodeId, 2> nodes;
     std::uint64_t id;
     bool dirty = false;  // In `dirty`.
     bool over = false;
   };
   // An accepted connection that has not completed its handshake.
-  struct Guest {
-    Guest(tcp::socket accepted, core::NodeId node) : socket(std::move(accepted)), patience(socket.get_executor()), host(node) {}
+  struct PendingConnection {
+    PendingConnection(tcp::socket accepted, core::NodeId node)
+        : socket(std::move(accepted)), patience(socket.get_executor()), host(node) {}
     tcp::socket socket;
     asio::steady_timer patience;
     core::NodeId host;
     Buffer in;
   };
   using ConnectionPtr = std::shared_ptr<Connection>;
-  using GuestPtr = std::shared_ptr<Guest>;
+  using PendingConnectionPtr = std::shared_ptr<PendingConnection>;
   struct Node {
     std::unique_ptr<tcp::acceptor> acceptor;
     std::uint16_t port = 0;
-    std::vector<GuestPtr> guests;
+    std::vector<PendingConnectionPtr> guests;
   };
 
   asio::io_context& io;
@@ -137,26 +147,32 @@ struct Sockets::Inside {
   std::size_t count;
   std::array<std::uint64_t, 2> secret{};
   std::vector<Node> nodes;
-  std::vector<ConnectionPtr> table;            // By node pair, smaller id first: the connection for the next frame.
-  std::map<std::uint64_t, ConnectionPtr> all;  // By id; includes those of crashed nodes, until their last byte arrives.
+  // By node pair, smaller id first: the connection for the next frame.
+  std::vector<ConnectionPtr> table;
+  // By id; includes those of crashed nodes, until their last byte arrives.
+  std::map<std::uint64_t, ConnectionPtr> all;
   std::vector<ConnectionPtr> dirty;
   std::uint64_t connections = 0, strangers = 0;
   bool closing = false;
 
-  Inside(asio::io_context& loop, Receiver& told, std::size_t n) : io(loop), receiver(told), count(n), nodes(n), table(n * n) {
-    allow_open_files(n);
+  Impl(asio::io_context& loop, Receiver& told, std::size_t n)
+      : io(loop), receiver(told), count(n), nodes(n), table(n * n) {
+    raise_fd_limit(n);
     if (::getrandom(secret.data(), sizeof secret, 0) != sizeof secret)
-      throw Trouble("cannot get random bytes from the operating system");
+      throw OsError("cannot get random bytes from the operating system");
   }
 
-  ConnectionPtr& at(core::NodeId a, core::NodeId b) { return table[(std::min(a, b) - 1) * count + (std::max(a, b) - 1)]; }
+  ConnectionPtr& connection_between(core::NodeId a, core::NodeId b) {
+    return table[(std::min(a, b) - 1) * count + (std::max(a, b) - 1)];
+  }
 
   // --- Sending.
 
   void send(core::NodeId from, core::NodeId to, const Frame& frame, bool damaged) {
-    const ConnectionPtr connection = connected(from, to);
-    End& end = connection->ends[connection->nodes[0] == from ? 0 : 1];
-    FrameHead head{static_cast<std::uint32_t>(frame.message.size()), frame.type, frame.send, frame.stamp, 0};
+    const ConnectionPtr connection = get_or_connect(from, to);
+    Endpoint& end = connection->ends[connection->nodes[0] == from ? 0 : 1];
+    FrameHeader head{static_cast<std::uint32_t>(frame.message.size()), frame.type, frame.send,
+                     frame.stamp, 0};
     head.checksum = checksum_of(head, frame.message);
     if (damaged && frame.message.empty()) head.checksum ^= 1;
     append(end.out, head);
@@ -168,20 +184,20 @@ struct Sockets::Inside {
     dirty.push_back(connection);
   }
 
-  ConnectionPtr connected(core::NodeId from, core::NodeId to) {
-    ConnectionPtr& known = at(from, to);
+  ConnectionPtr get_or_connect(core::NodeId from, core::NodeId to) {
+    ConnectionPtr& known = connection_between(from, to);
     if (known) return known;
     known = std::make_shared<Connection>(io, from, to, ++connections);
     all[known->id] = known;
-    End& end = known->ends[0];
-    append(end.out, Greeting{Greeting{}.magic, secret, known->id});
+    Endpoint& end = known->ends[0];
+    append(end.out, Handshake{Handshake{}.magic, secret, known->id});
     asio::error_code error;
     end.socket.open(tcp::v4(), error);
-    if (error) throw Trouble("cannot open a socket: " + error.message());
+    if (error) throw OsError("cannot open a socket: " + error.message());
     const tcp::endpoint there(asio::ip::address_v4::loopback(), nodes[to - 1].port);
     end.socket.async_connect(there, [this, connection = known](const asio::error_code& failed) {
       if (closing || connection->over) return;
-      if (failed) return finish(connection, Loss::down);
+      if (failed) return break_connection(connection, LossReason::down);
       begin(connection, 0);
     });
     return known;
@@ -189,7 +205,7 @@ struct Sockets::Inside {
 
   // The end's socket can be used from now on.
   void begin(const ConnectionPtr& connection, std::size_t side) {
-    End& end = connection->ends[side];
+    Endpoint& end = connection->ends[side];
     asio::error_code ignored;
     end.socket.set_option(tcp::no_delay(true), ignored);
     end.socket.non_blocking(true, ignored);
@@ -208,11 +224,13 @@ struct Sockets::Inside {
   }
 
   void write(const ConnectionPtr& connection, std::size_t side) {
-    End& end = connection->ends[side];
+    Endpoint& end = connection->ends[side];
     if (connection->over || !end.up || end.waiting || end.out.empty()) return;
     asio::error_code error;
-    end.written += end.socket.write_some(asio::buffer(end.out.data() + end.written, end.out.size() - end.written), error);
-    if (error && error != asio::error::would_block) return finish(connection, Loss::reset);
+    end.written += end.socket.write_some(
+        asio::buffer(end.out.data() + end.written, end.out.size() - end.written), error);
+    if (error && error != asio::error::would_block)
+      return break_connection(connection, LossReason::reset);
     if (end.written == end.out.size()) {
       end.out.clear();
       if (end.out.capacity() > kKept) end.out.shrink_to_fit();
@@ -224,31 +242,33 @@ struct Sockets::Inside {
       end.written = 0;
     }
     end.waiting = true;
-    end.socket.async_wait(tcp::socket::wait_write, [this, connection, side](const asio::error_code& failed) {
-      connection->ends[side].waiting = false;
-      if (!closing && !failed) write(connection, side);
-    });
+    end.socket.async_wait(tcp::socket::wait_write,
+                          [this, connection, side](const asio::error_code& failed) {
+                            connection->ends[side].waiting = false;
+                            if (!closing && !failed) write(connection, side);
+                          });
   }
 
   // --- Receiving.
 
   void listen(const ConnectionPtr& connection, std::size_t side) {
-    connection->ends[side].socket.async_wait(tcp::socket::wait_read, [this, connection, side](const asio::error_code& failed) {
-      if (!closing && !failed) read(connection, side);
-    });
+    connection->ends[side].socket.async_wait(
+        tcp::socket::wait_read, [this, connection, side](const asio::error_code& failed) {
+          if (!closing && !failed) read(connection, side);
+        });
   }
 
   void read(const ConnectionPtr& connection, std::size_t side) {
-    End& end = connection->ends[side];
+    Endpoint& end = connection->ends[side];
     for (;;) {
       if (connection->over || !end.up) return;
       asio::error_code error;
-      const auto room = end.in.room();
+      const auto room = end.in.writable_space();
       const std::size_t got = end.socket.read_some(room, error);
       if (error == asio::error::would_block) break;
-      if (error) return finish(connection, Loss::reset);
+      if (error) return break_connection(connection, LossReason::reset);
       end.in.end += got;
-      frames(connection, side);
+      deliver_frames(connection, side);
       if (got < room.size()) break;
     }
     if (end.in.begin == end.in.end && end.in.bytes.size() > kKept) end.in = {};
@@ -256,22 +276,24 @@ struct Sockets::Inside {
   }
 
   // Delivers all complete frames.
-  void frames(const ConnectionPtr& connection, std::size_t side) {
-    End& end = connection->ends[side];
-    End& sender = connection->ends[1 - side];
+  void deliver_frames(const ConnectionPtr& connection, std::size_t side) {
+    Endpoint& end = connection->ends[side];
+    Endpoint& sender = connection->ends[1 - side];
     while (!connection->over && end.up) {  // The node may crash while handling a frame.
       const core::BytesView seen = end.in.view();
-      FrameHead head;
+      FrameHeader head;
       if (seen.size() < sizeof head) return;
       std::memcpy(&head, seen.data(), sizeof head);
-      if (head.length > kMaxMessage) return finish(connection, Loss::reset);
+      if (head.length > kMaxMessage) return break_connection(connection, LossReason::reset);
       if (seen.size() - sizeof head < head.length) return;
       const core::BytesView message = seen.subspan(sizeof head, head.length);
       end.in.begin += sizeof head + head.length;
-      if (sender.on_the_way.empty() || sender.on_the_way.front().id != head.send) return finish(connection, Loss::reset);
+      if (sender.on_the_way.empty() || sender.on_the_way.front().id != head.send)
+        return break_connection(connection, LossReason::reset);
       sender.on_the_way.pop_front();
-      receiver.on_frame(connection->nodes[1 - side], connection->nodes[side],
-                        {head.send, head.stamp, head.type, message, head.checksum == checksum_of(head, message)});
+      receiver.on_frame(
+          connection->nodes[1 - side], connection->nodes[side],
+          {head.send, head.stamp, head.type, message, head.checksum == checksum_of(head, message)});
     }
   }
 
@@ -284,8 +306,9 @@ struct Sockets::Inside {
     acceptor->open(tcp::v4(), error);
     if (!error) acceptor->bind({asio::ip::address_v4::loopback(), 0}, error);
     if (!error) acceptor->listen(asio::socket_base::max_listen_connections, error);
-    if (error) throw Trouble("cannot listen on 127.0.0.1: " + error.message());
-    // A child process would keep the port open after the node has crashed, and a connection to it would hang for ever.
+    if (error) throw OsError("cannot listen on 127.0.0.1: " + error.message());
+    // A child process would keep the port open after the node has crashed, and a connection to it
+    // would hang for ever.
     ::fcntl(acceptor->native_handle(), F_SETFD, FD_CLOEXEC);
     here.port = acceptor->local_endpoint().port();
     here.acceptor = std::move(acceptor);
@@ -294,10 +317,11 @@ struct Sockets::Inside {
 
   void accept(core::NodeId node) {
     Node& here = nodes[node - 1];
-    here.acceptor->async_accept([this, node, acceptor = here.acceptor.get()](const asio::error_code& failed, tcp::socket socket) {
+    here.acceptor->async_accept([this, node, acceptor = here.acceptor.get()](
+                                    const asio::error_code& failed, tcp::socket socket) {
       if (closing || nodes[node - 1].acceptor.get() != acceptor) return;
       if (!failed) {
-        welcome(node, std::move(socket));
+        on_accepted(node, std::move(socket));
         return accept(node);
       }
       // Out of descriptors, most likely: trying again at once would spin.
@@ -308,132 +332,141 @@ struct Sockets::Inside {
     });
   }
 
-  void welcome(core::NodeId node, tcp::socket socket) {
+  void on_accepted(core::NodeId node, tcp::socket socket) {
     Node& here = nodes[node - 1];
-    // Nodes greet as soon as they are connected, so the one that has been silent for longest is not a node.
-    if (here.guests.size() >= kGuests + count) turn_away(here.guests.front());
+    // Nodes greet as soon as they are connected, so the one that has been silent for longest is not
+    // a node.
+    if (here.guests.size() >= kGuests + count) reject_connection(here.guests.front());
     asio::error_code ignored;
     socket.non_blocking(true, ignored);
-    const auto guest = std::make_shared<Guest>(std::move(socket), node);
+    const auto guest = std::make_shared<PendingConnection>(std::move(socket), node);
     here.guests.push_back(guest);
     guest->patience.expires_after(kGreetWithin);
     guest->patience.async_wait([this, guest](const asio::error_code& stopped) {
-      if (!closing && !stopped) turn_away(guest);
+      if (!closing && !stopped) reject_connection(guest);
     });
-    expect(guest);
+    await_handshake(guest);
   }
 
-  void expect(const GuestPtr& guest) {
+  void await_handshake(const PendingConnectionPtr& guest) {
     guest->socket.async_wait(tcp::socket::wait_read, [this, guest](const asio::error_code& failed) {
-      if (!closing && !failed) greet(guest);
+      if (!closing && !failed) verify_handshake(guest);
     });
   }
 
-  // Checks a handshake only once it is complete, and rejects all wrong ones the same way. If a wrong first byte were rejected
-  // sooner than a wrong last one, an attacker could guess the secret byte by byte.
-  void greet(const GuestPtr& guest) {
+  // Checks a handshake only once it is complete, and rejects all wrong ones the same way. If a
+  // wrong first byte were rejected sooner than a wrong last one, an attacker could guess the secret
+  // byte by byte.
+  void verify_handshake(const PendingConnectionPtr& guest) {
     asio::error_code error;
-    const std::size_t got = guest->socket.read_some(guest->in.room(), error);
-    if (error && error != asio::error::would_block) return turn_away(guest);
+    const std::size_t got = guest->socket.read_some(guest->in.writable_space(), error);
+    if (error && error != asio::error::would_block) return reject_connection(guest);
     guest->in.end += got;
     const core::BytesView seen = guest->in.view();
-    Greeting greeting;
-    if (seen.size() < sizeof greeting) return expect(guest);
+    Handshake greeting;
+    if (seen.size() < sizeof greeting) return await_handshake(guest);
     std::memcpy(&greeting, seen.data(), sizeof greeting);
     const auto known = all.find(greeting.connection);
-    const bool invited = same_secret(greeting.secret, secret) && greeting.magic == Greeting{}.magic;
-    if (!invited || known == all.end() || known->second->nodes[1] != guest->host || known->second->ends[1].up)
-      return turn_away(guest);
+    const bool invited =
+        constant_time_equal(greeting.secret, secret) && greeting.magic == Handshake{}.magic;
+    if (!invited || known == all.end() || known->second->nodes[1] != guest->host ||
+        known->second->ends[1].up)
+      return reject_connection(guest);
     const ConnectionPtr connection = known->second;
     guest->patience.cancel();
     std::erase(nodes[guest->host - 1].guests, guest);
-    End& end = connection->ends[1];
+    Endpoint& end = connection->ends[1];
     end.socket = std::move(guest->socket);
     end.in = std::move(guest->in);
     end.in.begin += sizeof greeting;
     begin(connection, 1);
-    frames(connection, 1);
+    deliver_frames(connection, 1);
   }
 
   // Also called for one that was just rejected or admitted, whose timer or socket still reports.
-  void turn_away(GuestPtr guest) {
+  void reject_connection(PendingConnectionPtr guest) {
     if (std::erase(nodes[guest->host - 1].guests, guest) == 0) return;
     ++strangers;
     guest->patience.cancel();
-    shut(guest->socket);
+    abort_socket(guest->socket);
   }
 
   // --- Ends.
 
   // Closes immediately with a reset, as when a process dies.
-  static void shut(tcp::socket& socket) {
+  static void abort_socket(tcp::socket& socket) {
     asio::error_code ignored;
     socket.set_option(asio::socket_base::linger(true, 0), ignored);
     socket.close(ignored);
   }
 
   // Nothing more passes; what has not arrived is lost.
-  void finish(const ConnectionPtr& connection, Loss why) {
+  void break_connection(const ConnectionPtr& connection, LossReason why) {
     if (std::exchange(connection->over, true)) return;
     all.erase(connection->id);
-    ConnectionPtr& current = at(connection->nodes[0], connection->nodes[1]);
+    ConnectionPtr& current = connection_between(connection->nodes[0], connection->nodes[1]);
     if (current == connection) current = nullptr;
-    for (End& end : connection->ends) shut(end.socket);
-    for (const std::size_t side : {0, 1}) lose(connection, side, why);
+    for (Endpoint& end : connection->ends) abort_socket(end.socket);
+    for (const std::size_t side : {0, 1}) report_lost_frames(connection, side, why);
   }
 
   // Reports everything still in transit from this side as lost.
-  void lose(const ConnectionPtr& connection, std::size_t side, Loss why) {
+  void report_lost_frames(const ConnectionPtr& connection, std::size_t side, LossReason why) {
     for (const auto lost : std::exchange(connection->ends[side].on_the_way, {}))
-      receiver.on_lost(connection->nodes[side], connection->nodes[1 - side], lost.id, lost.bytes, why);
+      receiver.on_lost(connection->nodes[side], connection->nodes[1 - side], lost.id, lost.bytes,
+                       why);
   }
 
   void close(core::NodeId node) {
     Node& here = nodes[node - 1];
     here.acceptor.reset();
-    for (const GuestPtr& guest : std::exchange(here.guests, {})) {
+    for (const PendingConnectionPtr& guest : std::exchange(here.guests, {})) {
       guest->patience.cancel();
-      shut(guest->socket);
+      abort_socket(guest->socket);
     }
     std::vector<ConnectionPtr> mine;
     for (const auto& [id, connection] : all)
       if (connection->nodes[0] == node || connection->nodes[1] == node) mine.push_back(connection);
-    for (const ConnectionPtr& connection : mine) leave(connection, connection->nodes[0] == node ? 0 : 1);
+    for (const ConnectionPtr& connection : mine)
+      close_endpoint(connection, connection->nodes[0] == node ? 0 : 1);
   }
 
-  // The node on this side is gone. What it has sent still arrives; what was in transit to it does not.
-  void leave(const ConnectionPtr& connection, std::size_t side) {
-    lose(connection, 1 - side, Loss::down);
+  // The node on this side is gone. What it has sent still arrives; what was in transit to it does
+  // not.
+  void close_endpoint(const ConnectionPtr& connection, std::size_t side) {
+    report_lost_frames(connection, 1 - side, LossReason::down);
     write(connection, side);
-    End& end = connection->ends[side];
-    if (connection->over || !end.up || !end.out.empty()) return finish(connection, Loss::down);
+    Endpoint& end = connection->ends[side];
+    if (connection->over || !end.up || !end.out.empty())
+      return break_connection(connection, LossReason::down);
     end.up = false;
     end.gone = true;
-    if (connection->ends[1 - side].gone) return finish(connection, Loss::down);
+    if (connection->ends[1 - side].gone) return break_connection(connection, LossReason::down);
     asio::error_code ignored;
     end.socket.close(ignored);
-    ConnectionPtr& current = at(connection->nodes[0], connection->nodes[1]);
+    ConnectionPtr& current = connection_between(connection->nodes[0], connection->nodes[1]);
     if (current == connection) current = nullptr;
   }
 
   void reset(core::NodeId a, core::NodeId b) {
-    if (const ConnectionPtr connection = at(a, b)) finish(connection, Loss::reset);
+    if (const ConnectionPtr connection = connection_between(a, b))
+      break_connection(connection, LossReason::reset);
   }
 };
 
 Sockets::Sockets(asio::io_context& io, Receiver& receiver, std::size_t nodes)
-    : inside_(std::make_unique<Inside>(io, receiver, nodes)) {}
+    : inside_(std::make_unique<Impl>(io, receiver, nodes)) {}
 
 Sockets::~Sockets() {
-  Inside& in = *inside_;
+  Impl& in = *inside_;
   in.closing = true;
   for (auto& [id, connection] : in.all)
-    for (auto& end : connection->ends) Inside::shut(end.socket);
+    for (auto& end : connection->ends) Impl::abort_socket(end.socket);
   for (auto& node : in.nodes) {
     node.acceptor.reset();
     for (auto& guest : node.guests) {
       guest->patience.cancel();
-      Inside::shut(guest->socket);
+      Impl::abort_socket(guest->socket);
     }
   }
   // Handlers that were cancelled own connections and guests, which must not outlive the loop.
@@ -449,6 +482,6 @@ void Sockets::send(core::NodeId from, core::NodeId to, const Frame& frame, bool 
 }
 void Sockets::flush() { inside_->flush(); }
 std::uint16_t Sockets::port(core::NodeId node) const { return inside_->nodes[node - 1].port; }
-std::uint64_t Sockets::strangers() const { return inside_->strangers; }
+std::uint64_t Sockets::rejected_connections() const { return inside_->strangers; }
 
 }  // namespace world

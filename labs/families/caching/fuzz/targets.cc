@@ -1,11 +1,11 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_cache;
+check::ScenarioGenerator cache_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "cache", .draw = draw_cache, .flaws = own_flaws_of({"cache"})});
+  targets.push_back({.name = "cache", .draw = cache_scenario, .flaws = own_flaws_of({"cache"})});
 }
 
 }  // namespace catalog

@@ -1,8 +1,8 @@
-// A coordination service on Raft or Paxos under every fault: its clients see one tree that changes one step at a time, and are
-// notified of a watched change before they see it.
+// A coordination service on Raft or Paxos under every fault: its clients see one tree that changes
+// one step at a time, and are notified of a watched change before they see it.
 #include <algorithm>
 
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
 
@@ -12,75 +12,93 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Workers that take turns holding a lock, and the store that it protects. Their clocks are skewed at random, which must not
-// matter.
-void add_locks(check::Draw& draw, core::Duration timeout, core::Rng& rng) {
-  const auto about = [&](double factor) { return core::text(times(timeout, factor)); };
-  world::Group workers{"workers", require_kind("lock-client"), pick<std::size_t>(rng, {2, 3, 5}), {"servers", "store"}, {}};
-  workers.settings = {{"recipe", pick(rng, {"lock", "lock", "read-write-lock"})},
-                      {"herd", pick(rng, {"on", "off"})},
-                      {"locks", pick(rng, {"1", "1", "2"})},
-                      {"think", about(pick(rng, {0.1, 1.0}))},
-                      {"hold", about(pick(rng, {0.5, 5.0, 50.0}))},
+// Workers that take turns holding a lock, and the store that it protects. Their clocks are skewed
+// at random, which must not matter.
+void add_locks(check::Scenario& draw, core::Duration timeout, core::Rng& rng) {
+  const auto about = [&](double factor) { return core::text(scale_duration(timeout, factor)); };
+  world::Group workers{"workers",
+                       require_kind("lock-client"),
+                       pick_random<std::size_t>(rng, {2, 3, 5}),
+                       {"servers", "store"},
+                       {}};
+  workers.settings = {{"recipe", pick_random(rng, {"lock", "lock", "read-write-lock"})},
+                      {"watch_all", pick_random(rng, {"on", "off"})},
+                      {"locks", pick_random(rng, {"1", "1", "2"})},
+                      {"think", about(pick_random(rng, {0.1, 1.0}))},
+                      {"hold", about(pick_random(rng, {0.5, 5.0, 50.0}))},
                       {"write_every", about(0.2)},
-                      {"timeout", about(pick(rng, {1.0, 3.0}))},
-                      {"session_timeout", about(pick(rng, {1.0, 4.0}))}};
+                      {"timeout", about(pick_random(rng, {1.0, 3.0}))},
+                      {"session_timeout", about(pick_random(rng, {1.0, 4.0}))}};
   draw.system.groups.push_back(std::move(workers));
   draw.system.groups.push_back({"store", require_kind("locked-store"), 1, {}, {}});
-  draw.begin = {"skew workers -" + about(pick(rng, {1.0, 20.0}))};
+  draw.begin = {"skew workers -" + about(pick_random(rng, {1.0, 20.0}))};
 }
 
-std::vector<check::Draw::Fault> holder_faults(core::Duration timeout) {
-  return {{"pause holder", "resume all"},         {"pause holder", "resume all"},
-          {"crash holder", "restart all"},        {"partition holder | servers", "heal"},
-          {"partition holder | servers", "heal"}, {"delay holder -> store " + core::text(timeout * 10), "delay all off"}};
+std::vector<check::Scenario::Fault> lock_holder_faults(core::Duration timeout) {
+  return {{"pause holder", "resume all"},
+          {"pause holder", "resume all"},
+          {"crash holder", "restart all"},
+          {"partition holder | servers", "heal"},
+          {"partition holder | servers", "heal"},
+          {"delay holder -> store " + core::text(timeout * 10), "delay all off"}};
 }
 
 }  // namespace
 
-check::Draw draw_coordination(core::Rng& rng, const std::vector<std::string>& flaws) {
-  check::Draw draw;
-  const core::Duration timeout = pick(rng, {40ms, 80ms, 150ms});
-  const auto about = [&](double factor) { return core::text(times(timeout, factor)); };
-  const char* const agreement = pick(rng, {"raft", "paxos"});
-  world::Group servers{"servers", require_kind("coordination"), pick<std::size_t>(rng, {3, 3, 5}), {}, {}};
-  servers.settings = {{"election_timeout", about(1) + ".." + about(2.5)},  {"heartbeat", about(0.3)},
-                      {"snapshot_after", pick(rng, {"5", "50", "10000"})}, {"snapshot_chunk", pick(rng, {"200", "32768"})},
-                      {"ask_leader_again", about(pick(rng, {0.3, 1.0}))},  {"min_timeout", "1ms"},
-                      {"history", pick(rng, {"0", "10", "1000"})},         {"agreement", agreement}};
+check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  check::Scenario draw;
+  const core::Duration timeout = pick_random(rng, {40ms, 80ms, 150ms});
+  const auto about = [&](double factor) { return core::text(scale_duration(timeout, factor)); };
+  const char* const agreement = pick_random(rng, {"raft", "paxos"});
+  world::Group servers{
+      "servers", require_kind("coordination"), pick_random<std::size_t>(rng, {3, 3, 5}), {}, {}};
+  servers.settings = {{"election_timeout", about(1) + ".." + about(2.5)},
+                      {"heartbeat", about(0.3)},
+                      {"snapshot_after", pick_random(rng, {"5", "50", "10000"})},
+                      {"snapshot_chunk", pick_random(rng, {"200", "32768"})},
+                      {"leader_retry", about(pick_random(rng, {0.3, 1.0}))},
+                      {"min_timeout", "1ms"},
+                      {"history", pick_random(rng, {"0", "10", "1000"})},
+                      {"agreement", agreement}};
 
-  world::Group clients{"clients", require_kind("coordination-client"), pick<std::size_t>(rng, {1, 2, 3}), {"servers"}, {}};
-  clients.settings = {{"sessions", pick(rng, {"1", "2", "3"})},
-                      {"think", about(pick(rng, {0.04, 0.1, 0.5}))},
-                      {"keys", pick(rng, {"1", "1", "3"})},
-                      {"reads", pick(rng, {"0.3", "0.6"})},
+  world::Group clients{"clients",
+                       require_kind("coordination-client"),
+                       pick_random<std::size_t>(rng, {1, 2, 3}),
+                       {"servers"},
+                       {}};
+  clients.settings = {{"sessions", pick_random(rng, {"1", "2", "3"})},
+                      {"think", about(pick_random(rng, {0.04, 0.1, 0.5}))},
+                      {"keys", pick_random(rng, {"1", "1", "3"})},
+                      {"reads", pick_random(rng, {"0.3", "0.6"})},
                       {"cas", "0.1"},
                       {"deletes", "0.1"},
-                      {"watches", pick(rng, {"0", "0.5"})},
-                      {"timeout", about(pick(rng, {0.3, 1.0, 3.0}))},
-                      {"session_timeout", about(pick(rng, {3.0, 10.0}))},
+                      {"watches", pick_random(rng, {"0", "0.5"})},
+                      {"timeout", about(pick_random(rng, {0.3, 1.0, 3.0}))},
+                      {"session_timeout", about(pick_random(rng, {3.0, 10.0}))},
                       {"give_up", core::text(timeout * 20)}};
-  if (core::Rng other = rng; flaws.empty() && other.chance(0.15)) with_counters_and_sets(clients);
+  if (core::Rng other = rng; flaws.empty() && other.chance(0.15)) use_counters_and_sets(clients);
   draw.system.groups = {servers, clients};
   if (rng.chance(0.6)) add_locks(draw, timeout, rng);
   for (world::Group& group : draw.system.groups)
     for (const auto& flaw : flaws)
-      if (group.kind->check_setting("flaw." + flaw, "on").empty()) group.settings.emplace_back("flaw." + flaw, "on");
-  draw.system.link.delay = times(timeout, pick(rng, {0.01, 0.05}));
-  draw.system.link.jitter = times(timeout, pick(rng, {0.0, 0.05, 0.15}));
-  if (rng.chance(0.3)) draw.system.disk.sync = times(timeout, 0.03);
+      if (group.kind->check_setting("flaw." + flaw, "on").empty())
+        group.settings.emplace_back("flaw." + flaw, "on");
+  draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.05}));
+  draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.05, 0.15}));
+  if (rng.chance(0.3)) draw.system.disk.sync = scale_duration(timeout, 0.03);
 
   draw.faults = rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout);
   if (draw.system.groups.size() > 2)
-    for (const auto& more : holder_faults(timeout)) draw.faults.push_back(more);
-  draw.gap = times(timeout, pick(rng, {0.5, 2.0, 5.0}));
-  draw.undo = times(draw.gap, pick(rng, {0.1, 0.5, 1.0}));
+    for (const auto& more : lock_holder_faults(timeout)) draw.faults.push_back(more);
+  draw.gap = scale_duration(timeout, pick_random(rng, {0.5, 2.0, 5.0}));
+  draw.undo = scale_duration(draw.gap, pick_random(rng, {0.1, 0.5, 1.0}));
   draw.safety = std::clamp<core::Duration>(draw.gap * 25, timeout * 30, timeout * 80);
   // From a copy of the generator, so that older seeds keep their faults.
   core::Rng more = rng;
   if (more.chance(0.3)) draw.system.groups[0].settings.emplace_back("witnesses", "2");
   for (world::Group& group : draw.system.groups)
-    if (group.kind->name == "lock-client" && more.chance(0.3)) group.settings.emplace_back("nesting", "detect");
+    if (group.kind->name == "lock-client" && more.chance(0.3))
+      group.settings.emplace_back("nesting", "detect");
   return draw;
 }
 

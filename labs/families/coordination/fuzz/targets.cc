@@ -1,15 +1,19 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_coordination, draw_election, draw_lease_election;
+check::ScenarioGenerator coordination_scenario, election_scenario, lease_election_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "coordination",
-                     .draw = draw_coordination,
-                     .flaws = own_flaws_of({"coordination", "lock-client", "locked-store"}, "raft")});
-  targets.push_back({.name = "election", .draw = draw_election, .flaws = flaws_of({"elector"})});
-  targets.push_back({.name = "lease-election", .draw = draw_lease_election, .flaws = flaws_of({"lease-elector"})});
+  targets.push_back(
+      {.name = "coordination",
+       .draw = coordination_scenario,
+       .flaws = own_flaws_of({"coordination", "lock-client", "locked-store"}, "raft")});
+  targets.push_back(
+      {.name = "election", .draw = election_scenario, .flaws = flaws_of({"elector"})});
+  targets.push_back({.name = "lease-election",
+                     .draw = lease_election_scenario,
+                     .flaws = flaws_of({"lease-elector"})});
 }
 
 }  // namespace catalog

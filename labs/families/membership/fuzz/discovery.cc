@@ -1,11 +1,11 @@
-// Users and a proxy that find their servers through registries: only healthy ones are listed, and after any fault users are
-// served again.
-#include "labs/analysis/fuzz/draws.h"
+// Users and a proxy that find their servers through registries: only healthy ones are listed, and
+// after any fault users are served again.
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace catalog {
 
-check::Draw draw_discovery(core::Rng& rng, const std::vector<std::string>& flaws) {
+check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   const world::Group servers{"servers",
                              require_kind("service"),
                              3,
@@ -13,28 +13,41 @@ check::Draw draw_discovery(core::Rng& rng, const std::vector<std::string>& flaws
                              {{"time", "1ms"},
                               {"health", "deep"},
                               {"store.timeout", "20ms"},
-                              {"store.breaking", "all"},
+                              {"store.breakers", "all"},
                               {"store.breaker.minimum_calls", "2"},
                               {"store.breaker.open_for", "200ms"}}};
-  world::Group registries{"registries", require_kind("registry"), pick<std::size_t>(rng, {1, 2}), {"servers"}, {}};
+  world::Group registries{"registries",
+                          require_kind("registry"),
+                          pick_random<std::size_t>(rng, {1, 2}),
+                          {"servers"},
+                          {}};
   registries.settings = {{"check_every", "50ms"},
                          {"lease", "150ms"},
                          {"ttl", "200ms"},
-                         {"push", pick(rng, {"on", "off"})},
-                         {"detector", pick(rng, {"heartbeat", "phi", "swim", "lifeguard"})}};
+                         {"push", pick_random(rng, {"on", "off"})},
+                         {"detector", pick_random(rng, {"heartbeat", "phi", "swim", "lifeguard"})}};
   world::Group proxy{"proxy", require_kind("proxy"), 1, {"registries"}, {}};
   proxy.settings = {{"call.timeout", "100ms"},
-                    {"layer", pick(rng, {"requests", "connections"})},
-                    {"call.checking", pick(rng, {"on", "off"})},
-                    {"call.breaking", pick(rng, {"off", "each"})},
+                    {"layer", pick_random(rng, {"requests", "connections"})},
+                    {"call.health_checks", pick_random(rng, {"on", "off"})},
+                    {"call.breakers", pick_random(rng, {"off", "each"})},
                     {"call.breaker.open_for", "200ms"}};
-  const world::Group users{"users", require_kind("users"), 1, {pick(rng, {"proxy", "registries"})}, {{"rate", "50"}}};
-  check::Draw draw = draw_of({servers, registries, proxy, users, {"database", require_kind("service"), 1, {}, {{"time", "1ms"}}}},
-                             std::chrono::milliseconds(100), rng, flaws);
+  const world::Group users{"users",
+                           require_kind("users"),
+                           1,
+                           {pick_random(rng, {"proxy", "registries"})},
+                           {{"rate", "50"}}};
+  check::Scenario draw =
+      make_scenario({servers,
+                     registries,
+                     proxy,
+                     users,
+                     {"database", require_kind("service"), 1, {}, {{"time", "1ms"}}}},
+                    std::chrono::milliseconds(100), rng, flaws);
   draw.faults.insert(draw.faults.end(), {{"crash R1", "restart all"},
                                          {"partition R1 | servers", "heal"},
                                          {"crash proxy", "restart all"},
-                                         {"tell R1 deregister S1", "tell R1 register S1"},
+                                         {"send R1 deregister S1", "send R1 register S1"},
                                          {"partition $ | database", "heal"}});
   return draw;
 }

@@ -1,13 +1,15 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_membership, draw_gossip, draw_discovery;
+check::ScenarioGenerator membership_scenario, gossip_scenario, discovery_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "membership", .draw = draw_membership, .flaws = flaws_of({"member"})});
-  targets.push_back({.name = "gossip", .draw = draw_gossip, .flaws = flaws_of({"gossip"})});
-  targets.push_back({.name = "discovery", .draw = draw_discovery, .flaws = flaws_of({"registry"})});
+  targets.push_back(
+      {.name = "membership", .draw = membership_scenario, .flaws = flaws_of({"member"})});
+  targets.push_back({.name = "gossip", .draw = gossip_scenario, .flaws = flaws_of({"gossip"})});
+  targets.push_back(
+      {.name = "discovery", .draw = discovery_scenario, .flaws = flaws_of({"registry"})});
 }
 
 }  // namespace catalog

@@ -1,6 +1,6 @@
-// Event-driven services, fan-out and actors under every fault. They generate their own load, so their roles show whether they
-// recover.
-#include "labs/analysis/fuzz/draws.h"
+// Event-driven services, fan-out and actors under every fault. They generate their own load, so
+// their roles show whether they recover.
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace catalog {
@@ -8,16 +8,19 @@ namespace {
 
 constexpr std::chrono::milliseconds kEventPace(100);
 
-check::Draw draw_on_brokers(const world::Group& services, core::Rng& rng, const std::vector<std::string>& flaws) {
-  const world::Group log{"brokers", require_kind("broker"), pick<std::size_t>(rng, {1, 2}), {}, {}};
+check::Scenario scenario_with_brokers(const world::Group& services, core::Rng& rng,
+                                      const std::vector<std::string>& flaws) {
+  const world::Group log{
+      "brokers", require_kind("broker"), pick_random<std::size_t>(rng, {1, 2}), {}, {}};
   const world::Group controller{"controller", require_kind("controller"), 1, {"brokers"}, {}};
-  check::Draw draw = draw_of({services, log, controller}, kEventPace, rng, flaws);
-  draw.faults.insert(draw.faults.end(),
-                     {{"crash B1", "restart all"}, {"partition $ -> brokers", "heal"}, {"partition brokers -> $", "heal"}});
+  check::Scenario draw = make_scenario({services, log, controller}, kEventPace, rng, flaws);
+  draw.faults.insert(draw.faults.end(), {{"crash B1", "restart all"},
+                                         {"partition $ -> brokers", "heal"},
+                                         {"partition brokers -> $", "heal"}});
   draw.promises = {check::Promise::ordered, check::Promise::phantom_free};
-  // A torn write can keep a step's read position although the step's poll never reaches the history, which then shows a false
-  // gap. So only the seeds without torn writes check for missing events. From a copy of the generator, so the others keep their
-  // faults.
+  // A torn write can keep a step's read position although the step's poll never reaches the
+  // history, which then shows a false gap. So only the seeds without torn writes check for missing
+  // events. From a copy of the generator, so the others keep their faults.
   if (core::Rng(rng).chance(0.5)) return draw;
   std::erase_if(draw.faults, [](const auto& fault) { return fault.command.ends_with("torn"); });
   draw.promises.push_back(check::Promise::lossless);
@@ -27,59 +30,69 @@ check::Draw draw_on_brokers(const world::Group& services, core::Rng& rng, const 
 
 }  // namespace
 
-check::Draw draw_orders(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group services{"services", require_kind("order-service"), pick<std::size_t>(rng, {3, 5}), {"brokers"}, {}};
-  services.settings = {{"rate", "6"}, {"failures", pick(rng, {"0", "0.3"})}};
-  check::Draw draw = draw_on_brokers(services, rng, flaws);
+check::Scenario orders_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  world::Group services{"services",
+                        require_kind("order-service"),
+                        pick_random<std::size_t>(rng, {3, 5}),
+                        {"brokers"},
+                        {}};
+  services.settings = {{"rate", "6"}, {"failures", pick_random(rng, {"0", "0.3"})}};
+  check::Scenario draw = scenario_with_brokers(services, rng, flaws);
   draw.unserved = {"overdue"};
   return draw;
 }
 
-check::Draw draw_ledger(core::Rng& rng, const std::vector<std::string>& flaws) {
+check::Scenario ledger_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group ledger{"ledger", require_kind("ledger"), 3, {"brokers"}, {}};
-  ledger.settings = {{"snapshot_every", pick(rng, {"0", "3", "10"})},
-                     {"work", pick(rng, {"1ms", "15ms"})},
-                     {"read_your_writes", pick(rng, {"on", "off"})}};
-  check::Draw draw = draw_on_brokers(ledger, rng, flaws);
-  draw.faults.insert(draw.faults.end(), {{"tell $ rebuild", ""}, {"set ledger.view=spending", "set ledger.view=balance"}});
+  ledger.settings = {{"snapshot_every", pick_random(rng, {"0", "3", "10"})},
+                     {"work", pick_random(rng, {"1ms", "15ms"})},
+                     {"read_your_writes", pick_random(rng, {"on", "off"})}};
+  check::Scenario draw = scenario_with_brokers(ledger, rng, flaws);
+  draw.faults.insert(draw.faults.end(), {{"send $ rebuild", ""},
+                                         {"set ledger.view=spending", "set ledger.view=balance"}});
   draw.unserved = {"replaying"};
   return draw;
 }
 
-check::Draw draw_feed(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group feed{"feed", require_kind("feed"), pick<std::size_t>(rng, {3, 4}), {}, {}};
-  feed.settings = {{"strategy", pick(rng, {"push", "pull", "hybrid"})}, {"users", pick(rng, {"30", "50000"})}, {"friends", "10"}};
-  check::Draw draw = draw_of({feed}, kEventPace, rng, flaws);
+check::Scenario feed_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  world::Group feed{"feed", require_kind("feed"), pick_random<std::size_t>(rng, {3, 4}), {}, {}};
+  feed.settings = {{"strategy", pick_random(rng, {"push", "pull", "hybrid"})},
+                   {"users", pick_random(rng, {"30", "50000"})},
+                   {"friends", "10"}};
+  check::Scenario draw = make_scenario({feed}, kEventPace, rng, flaws);
   for (const std::string strategy : {"push", "pull", "hybrid"})
-    draw.faults.insert(draw.faults.end(), {{"set feed.strategy=" + strategy, ""}, {"tell F1 post 0", ""}});
+    draw.faults.insert(draw.faults.end(),
+                       {{"set feed.strategy=" + strategy, ""}, {"send F1 post 0", ""}});
   draw.unserved = {"backlogged"};
-  draw.converge = std::chrono::seconds(60);  // Each post of the celebrity is up to half a second of inbox writes.
+  // Each post of the celebrity is up to half a second of inbox writes.
+  draw.converge = std::chrono::seconds(60);
   return draw;
 }
 
-check::Draw draw_fork_join(core::Rng& rng, const std::vector<std::string>& flaws) {
+check::Scenario fork_join_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group workers{"workers", require_kind("fork-join"), 5, {}, {}};
-  workers.settings = {{"workers", pick(rng, {"2", "5"})},
+  workers.settings = {{"workers", pick_random(rng, {"2", "5"})},
                       {"work", "100ms"},
-                      {"stragglers", pick(rng, {"0", "0.2"})},
-                      {"backup_after", pick(rng, {"3", "10"})}};
-  check::Draw draw = draw_of({workers}, kEventPace, rng, flaws);
+                      {"stragglers", pick_random(rng, {"0", "0.2"})},
+                      {"backup_after", pick_random(rng, {"3", "10"})}};
+  check::Scenario draw = make_scenario({workers}, kEventPace, rng, flaws);
   draw.unserved = {"retrying"};
   return draw;
 }
 
-check::Draw draw_actors(core::Rng& rng, const std::vector<std::string>& flaws) {
+check::Scenario actors_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group hosts{"hosts", require_kind("actor-host"), 3, {}, {}};
-  hosts.settings = {{"actors", "4"},
-                    {"hot", "0.5"},
-                    {"poison", pick(rng, {"0", "0.05"})},
-                    {"persistent", pick(rng, {"on", "off"})},
-                    {"supervisor.strategy", pick(rng, {"one-for-one", "rest-for-one", "one-for-all"})}};
-  check::Draw draw = draw_of({hosts}, kEventPace, rng, flaws);
+  hosts.settings = {
+      {"actors", "4"},
+      {"hot", "0.5"},
+      {"poison", pick_random(rng, {"0", "0.05"})},
+      {"persistent", pick_random(rng, {"on", "off"})},
+      {"supervisor.strategy", pick_random(rng, {"one-for-one", "rest-for-one", "one-for-all"})}};
+  check::Scenario draw = make_scenario({hosts}, kEventPace, rng, flaws);
   // Only the host that has the actor accepts a move, so it takes many attempts.
   draw.gap /= 3;
   for (const std::string to : {"H1", "H2", "H3"})
-    draw.faults.insert(draw.faults.end(), 15, {"tell $ move a1 " + to, "tell $ revive"});
+    draw.faults.insert(draw.faults.end(), 15, {"send $ move a1 " + to, "send $ revive"});
   draw.unserved = {"moving"};
   return draw;
 }

@@ -1,21 +1,27 @@
-// A topic broker under every fault: subscribers get messages in order, and durable ones miss none as long as publishers are made
-// to wait.
-#include "labs/analysis/fuzz/draws.h"
+// A topic broker under every fault: subscribers get messages in order, and durable ones miss none
+// as long as publishers are made to wait.
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace catalog {
 
-check::Draw draw_pubsub(core::Rng& rng, const std::vector<std::string>& flaws) {
-  const std::string when_full = pick(rng, {"block", "block", "drop_oldest", "disconnect"});
+check::Scenario pubsub_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  const std::string when_full = pick_random(rng, {"block", "block", "drop_oldest", "disconnect"});
   const bool durable = rng.chance(0.75);
   world::Group broker{"broker", require_kind("topic-broker"), 1, {}, {}};
-  broker.settings = {{"when_full", when_full}, {"room", pick(rng, {"3", "50"})}, {"expiry", "500ms"}};
-  world::Group clients{"clients", require_kind("topic-client"), pick<std::size_t>(rng, {2, 3}), {"broker"}, {}};
+  broker.settings = {
+      {"when_full", when_full}, {"capacity", pick_random(rng, {"3", "50"})}, {"expiry", "500ms"}};
+  world::Group clients{"clients",
+                       require_kind("topic-client"),
+                       pick_random<std::size_t>(rng, {2, 3}),
+                       {"broker"},
+                       {}};
   clients.settings = {{"rate", "10"},
                       {"durable", durable ? "on" : "off"},
-                      {"work", pick(rng, {"0s", "60ms"})},
-                      {"prefetch", pick(rng, {"1", "5"})}};
-  check::Draw draw = draw_of({broker, clients}, std::chrono::milliseconds(100), rng, flaws);
+                      {"work", pick_random(rng, {"0s", "60ms"})},
+                      {"prefetch", pick_random(rng, {"1", "5"})}};
+  check::Scenario draw =
+      make_scenario({broker, clients}, std::chrono::milliseconds(100), rng, flaws);
   draw.promises = {check::Promise::ordered, check::Promise::phantom_free};
   if (durable && when_full == "block") {
     draw.promises.push_back(check::Promise::lossless);

@@ -1,5 +1,6 @@
-// A work queue with its producers and workers: whatever fails, no job is forgotten, and none is retried forever.
-#include "labs/analysis/fuzz/draws.h"
+// A work queue with its producers and workers: whatever fails, no job is forgotten, and none is
+// retried forever.
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
 
@@ -7,31 +8,35 @@ namespace catalog {
 
 using namespace std::chrono_literals;
 
-check::Draw draw_queue(core::Rng& rng, const std::vector<std::string>& flaws) {
-  check::Draw draw;
+check::Scenario queue_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  check::Scenario draw;
   draw.promises = {check::Promise::phantom_free};
   // With the workers repaired, even the dead letters get done.
-  draw.drain = {"set producers active=off", "set workers work=0s",         "set workers fails=0",
-                "set workers poison=0",     "set queue max_attempts=1000", "tell queue revive"};
-  const core::Duration timeout = pick(rng, {100ms, 300ms});
-  draw.system.link.delay = pick(rng, {1ms, 5ms});
-  draw.system.link.jitter = pick(rng, {0ms, 3ms});
+  draw.drain = {"set producers active=off",    "set workers work=0s",
+                "set workers failure_rate=0",  "set workers poison=0",
+                "set queue max_attempts=1000", "send queue revive"};
+  const core::Duration timeout = pick_random(rng, {100ms, 300ms});
+  draw.system.link.delay = pick_random(rng, {1ms, 5ms});
+  draw.system.link.jitter = pick_random(rng, {0ms, 3ms});
   world::Group queue{"queue", require_kind("queue"), 1, {}, {}};
   queue.settings = {{"visibility_timeout", core::text(timeout)},
-                    {"max_attempts", pick(rng, {"2", "5"})},
-                    {"retry_delay", pick(rng, {"0ns", "50ms"})},
-                    {"room", pick(rng, {"5", "1000"})}};
+                    {"max_attempts", pick_random(rng, {"2", "5"})},
+                    {"retry_delay", pick_random(rng, {"0ns", "50ms"})},
+                    {"capacity", pick_random(rng, {"5", "1000"})}};
   for (const auto& flaw : flaws) queue.settings.emplace_back("flaw." + flaw, "on");
-  world::Group producers{"producers", require_kind("producer"), pick<std::size_t>(rng, {1, 2}), {"queue"}, {}};
-  producers.settings = {{"rate", pick(rng, {"20", "80"})},
-                        {"urgent", pick(rng, {"0", "0.2"})},
-                        {"batch", pick(rng, {"1", "8"})},
+  world::Group producers{
+      "producers", require_kind("producer"), pick_random<std::size_t>(rng, {1, 2}), {"queue"}, {}};
+  producers.settings = {{"rate", pick_random(rng, {"20", "80"})},
+                        {"urgent", pick_random(rng, {"0", "0.2"})},
+                        {"batch", pick_random(rng, {"1", "8"})},
                         {"timeout", core::text(timeout)}};
-  world::Group workers{"workers", require_kind("worker"), pick<std::size_t>(rng, {1, 3}), {"queue"}, {}};
-  workers.settings = {{"work", core::text(times(timeout, pick(rng, {0.05, 0.5, 1.2})))},
-                      {"fails", pick(rng, {"0", "0.2"})},
-                      {"poison", pick(rng, {"0", "0.1"})},
-                      {"timeout", core::text(timeout)}};
+  world::Group workers{
+      "workers", require_kind("worker"), pick_random<std::size_t>(rng, {1, 3}), {"queue"}, {}};
+  workers.settings = {
+      {"work", core::text(scale_duration(timeout, pick_random(rng, {0.05, 0.5, 1.2})))},
+      {"failure_rate", pick_random(rng, {"0", "0.2"})},
+      {"poison", pick_random(rng, {"0", "0.1"})},
+      {"timeout", core::text(timeout)}};
   draw.system.groups = {queue, producers, workers};
   draw.gap = timeout * 2;
   draw.undo = timeout;
@@ -44,7 +49,7 @@ check::Draw draw_queue(core::Rng& rng, const std::vector<std::string>& flaws) {
                  {"loss all 20%", "loss all off"},
                  {"duplicate all 20%", "duplicate all off"},
                  {"reorder all 20%", "reorder all off"},
-                 {"tell queue revive", ""}};
+                 {"send queue revive", ""}};
   return draw;
 }
 

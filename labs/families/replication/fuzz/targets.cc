@@ -1,12 +1,14 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_single_leader, draw_dynamo;
+check::ScenarioGenerator single_leader_scenario, dynamo_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "single-leader", .draw = draw_single_leader, .flaws = flaws_of({"replica", "monitor"})});
-  targets.push_back({.name = "dynamo", .draw = draw_dynamo, .flaws = flaws_of({"dynamo"})});
+  targets.push_back({.name = "single-leader",
+                     .draw = single_leader_scenario,
+                     .flaws = flaws_of({"replica", "monitor"})});
+  targets.push_back({.name = "dynamo", .draw = dynamo_scenario, .flaws = flaws_of({"dynamo"})});
 }
 
 }  // namespace catalog

@@ -1,11 +1,12 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_path;
+check::ScenarioGenerator path_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "path", .draw = draw_path, .flaws = flaws_of({"proxy", "service"})});
+  targets.push_back(
+      {.name = "path", .draw = path_scenario, .flaws = flaws_of({"proxy", "service"})});
 }
 
 }  // namespace catalog

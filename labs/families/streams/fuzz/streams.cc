@@ -1,29 +1,38 @@
-// A stream job under every fault, while it is rescaled and changed: its results are those of a single machine. And samplers under
-// every fault: their estimates stay unbiased.
-#include "labs/analysis/fuzz/draws.h"
+// A stream job under every fault, while it is rescaled and changed: its results are those of a
+// single machine. And samplers under every fault: their estimates stay unbiased.
+#include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace catalog {
 
-check::Draw draw_streams(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group workers{"workers", require_kind("stream-worker"), pick<std::size_t>(rng, {3, 4}), {"sources"}, {}};
-  workers.settings = {{"capacity", pick(rng, {"1000", "100000"})}};
-  world::Group sources{"sources", require_kind("stream-source"), pick<std::size_t>(rng, {1, 2, 2, 3}), {}, {}};
-  sources.settings = {{"rate", pick(rng, {"40", "200"})},
-                      {"keys", pick(rng, {"2", "7"})},
-                      {"delayed", pick(rng, {"0", "0.3"})},
+check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  world::Group workers{"workers",
+                       require_kind("stream-worker"),
+                       pick_random<std::size_t>(rng, {3, 4}),
+                       {"sources"},
+                       {}};
+  workers.settings = {{"capacity", pick_random(rng, {"1000", "100000"})}};
+  world::Group sources{"sources",
+                       require_kind("stream-source"),
+                       pick_random<std::size_t>(rng, {1, 2, 2, 3}),
+                       {},
+                       {}};
+  sources.settings = {{"rate", pick_random(rng, {"40", "200"})},
+                      {"keys", pick_random(rng, {"2", "7"})},
+                      {"delayed", pick_random(rng, {"0", "0.3"})},
                       {"delay", "200ms"}};
   world::Group job{"job", require_kind("stream-job"), 1, {"workers"}, {}};
-  job.settings = {{"window", pick(rng, {"tumbling", "sliding", "session"})},
+  job.settings = {{"window", pick_random(rng, {"tumbling", "sliding", "session"})},
                   {"size", "200ms"},
-                  {"slide", pick(rng, {"70ms", "300ms"})},
-                  {"join", pick(rng, {"off", "off", "on"})},
-                  {"min_amount", pick(rng, {"1", "30"})},
+                  {"slide", pick_random(rng, {"70ms", "300ms"})},
+                  {"join", pick_random(rng, {"off", "off", "on"})},
+                  {"min_amount", pick_random(rng, {"1", "30"})},
                   {"multiply", "3"},
-                  {"buffer", pick(rng, {"20", "100"})},
-                  {"checkpoint_every", pick(rng, {"50ms", "200ms"})},
+                  {"buffer", pick_random(rng, {"20", "100"})},
+                  {"checkpoint_every", pick_random(rng, {"50ms", "200ms"})},
                   {"timeout", "300ms"}};
-  check::Draw draw = draw_of({workers, sources, job}, std::chrono::milliseconds(200), rng, flaws);
+  check::Scenario draw =
+      make_scenario({workers, sources, job}, std::chrono::milliseconds(200), rng, flaws);
   draw.unserved = {"recovering", "lagging"};
   for (const std::string node : {"S1", "J1"})
     draw.faults.insert(draw.faults.end(), {{"crash " + node, "restart all"},
@@ -39,15 +48,16 @@ check::Draw draw_streams(core::Rng& rng, const std::vector<std::string>& flaws) 
   return draw;
 }
 
-check::Draw draw_sampling(core::Rng& rng, const std::vector<std::string>& flaws) {
+check::Scenario sampling_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group services{"services", require_kind("traced-service"), 3, {"collector"}, {}};
-  services.settings = {{"method", pick(rng, {"head", "tail", "reservoir"})},
-                       {"rate", pick(rng, {"200", "2000"})},
-                       {"stalled", pick(rng, {"0.02", "0.5"})},
-                       {"share", pick(rng, {"0.05", "0.5"})},
-                       {"reservoir", pick(rng, {"5", "150"})}};
+  services.settings = {{"method", pick_random(rng, {"head", "tail", "reservoir"})},
+                       {"rate", pick_random(rng, {"200", "2000"})},
+                       {"stalled", pick_random(rng, {"0.02", "0.5"})},
+                       {"share", pick_random(rng, {"0.05", "0.5"})},
+                       {"reservoir", pick_random(rng, {"5", "150"})}};
   const world::Group collector{"collector", require_kind("trace-collector"), 1, {}, {}};
-  check::Draw draw = draw_of({services, collector}, std::chrono::milliseconds(200), rng, flaws);
+  check::Scenario draw =
+      make_scenario({services, collector}, std::chrono::milliseconds(200), rng, flaws);
   draw.unserved = {"waiting"};
   // The first service never falls silent: without any requests, the collector is right to wait.
   draw.faults.insert(draw.faults.end(), {{"crash C1", "restart all"},

@@ -1,12 +1,15 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_streams, draw_sampling;
+check::ScenarioGenerator streams_scenario, sampling_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "streams", .draw = draw_streams, .flaws = flaws_of({"stream-worker", "stream-job"})});
-  targets.push_back({.name = "sampling", .draw = draw_sampling, .flaws = flaws_of({"traced-service"})});
+  targets.push_back({.name = "streams",
+                     .draw = streams_scenario,
+                     .flaws = flaws_of({"stream-worker", "stream-job"})});
+  targets.push_back(
+      {.name = "sampling", .draw = sampling_scenario, .flaws = flaws_of({"traced-service"})});
 }
 
 }  // namespace catalog

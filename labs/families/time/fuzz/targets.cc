@@ -1,12 +1,12 @@
-#include "labs/analysis/fuzz/draws.h"
+#include "labs/analysis/fuzz/scenarios.h"
 
 namespace catalog {
 
-check::DrawFunction draw_board, draw_ntp;
+check::ScenarioGenerator board_scenario, ntp_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
-  targets.push_back({.name = "board", .draw = draw_board, .flaws = flaws_of({"board"})});
-  targets.push_back({.name = "ntp", .draw = draw_ntp, .flaws = flaws_of({"ntp-client"})});
+  targets.push_back({.name = "board", .draw = board_scenario, .flaws = flaws_of({"board"})});
+  targets.push_back({.name = "ntp", .draw = ntp_scenario, .flaws = flaws_of({"ntp-client"})});
 }
 
 }  // namespace catalog

@@ -1,13 +1,13 @@
-// A system under construction: the canvas can express everything a lab file can, every change can be undone, and invalid designs
-// get an explanation and a fix.
+// A system under construction: the canvas can express everything a lab file can, every change can
+// be undone, and invalid designs get an explanation and a fix.
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <cmath>
 
+#include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/pages/canvas/draft.h"
-#include "app/window/pages/canvas/running.h"
-#include "app/window/pages/canvas/troubles.h"
+#include "app/window/pages/canvas/live_edit.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/catalog/templates.h"
@@ -18,17 +18,20 @@ namespace {
 
 using std::chrono::milliseconds;
 
-Draft shop() { return draft_of("My shop", 1, catalog::system_of(catalog::templates().front())); }
-guide::Lab read(const Draft& draft) { return guide::read_lab("mine", lab_text(draft), catalog::all_kinds()); }
+Draft shop() { return make_draft("My shop", 1, catalog::system_of(catalog::templates().front())); }
+guide::Lab read(const Draft& draft) {
+  return guide::read_lab("mine", lab_text(draft), catalog::kind_resolver());
+}
 const world::Kind& kind(const char* name) { return *catalog::find_kind(name); }
 
 TEST(CanvasDraft, EveryLabsSystemRoundTrips) {
   for (const auto& file : catalog::lab_files()) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
-    const Draft draft = draft_of(lab.title, lab.seed, lab.system);
-    ASSERT_EQ(trouble_with(draft), "") << file.name;
-    EXPECT_TRUE(troubles_of(draft.system).empty()) << file.name;
-    EXPECT_EQ(guide::write_system(read(draft).system), guide::write_system(lab.system)) << file.name;
+    const Draft draft = make_draft(lab.title, lab.seed, lab.system);
+    ASSERT_EQ(validation_error(draft), "") << file.name;
+    EXPECT_TRUE(diagnose_system(draft.system).empty()) << file.name;
+    EXPECT_EQ(guide::format_system_toml(read(draft).system), guide::format_system_toml(lab.system))
+        << file.name;
     EXPECT_EQ(read(draft).seed, lab.seed);
   }
 }
@@ -37,35 +40,41 @@ TEST(CanvasDraft, BoxesAreWhereTheyWereLeftWhenTheFileIsOpenedAgain) {
   Draft draft = shop();
   draft.spots[1] = {-40, 333};
   const guide::Lab saved = read(draft);
-  const Draft again = draft_of(saved, saved.title, saved.seed, saved.system);
+  const Draft again = make_draft(saved, saved.title, saved.seed, saved.system);
   EXPECT_EQ(again.spots, draft.spots);
   EXPECT_EQ(lab_text(again), saved.text) << "saving it again changes nothing";
 }
 
 TEST(CanvasDraft, EveryLabKeepsItsTextStepsAndChallenges) {
-  const auto trimmed = [](const std::string& text) { return text.substr(std::min(text.size(), text.find_first_not_of('\n'))); };
-  const auto steps_of = [](const guide::Lab& lab) { return lab.text.substr(std::min(lab.text.size(), lab.text.find("\n## "))); };
+  const auto trimmed = [](const std::string& text) {
+    return text.substr(std::min(text.size(), text.find_first_not_of('\n')));
+  };
+  const auto steps_of = [](const guide::Lab& lab) {
+    return lab.text.substr(std::min(lab.text.size(), lab.text.find("\n## ")));
+  };
   for (const auto& file : catalog::lab_files()) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
-    Draft draft = draft_of(lab, "Mine", 9, lab.system);
+    Draft draft = make_draft(lab, "Mine", 9, lab.system);
     draft.system.link.delay = milliseconds(17);
     const guide::Lab copy = read(draft);
-    EXPECT_EQ(std::tuple(copy.title, copy.seed, copy.family, copy.number), std::tuple("Mine", 9u, "my systems", 0u));
+    EXPECT_EQ(std::tuple(copy.title, copy.seed, copy.family, copy.number),
+              std::tuple("Mine", 9u, "my systems", 0u));
     EXPECT_EQ(copy.system.link.delay, milliseconds(17));
     EXPECT_EQ(trimmed(copy.prose), trimmed(lab.prose)) << file.name;
     EXPECT_EQ(steps_of(copy), steps_of(lab)) << file.name;
-    EXPECT_EQ(std::tuple(copy.summary, copy.limit), std::tuple(lab.summary, lab.limit)) << file.name;
+    EXPECT_EQ(std::tuple(copy.summary, copy.limit), std::tuple(lab.summary, lab.limit))
+        << file.name;
   }
 }
 
 TEST(CanvasDraft, StepsThatNameARemovedGroupAreLeftOut) {
   const guide::Lab lab = catalog::load_lab("cache-stampede");
-  Draft draft = draft_of(lab, "Mine", 1, lab.system);
-  EXPECT_FALSE(drops_steps(draft));
+  Draft draft = make_draft(lab, "Mine", 1, lab.system);
+  EXPECT_FALSE(would_drop_lab_steps(draft));
   remove_group(draft, 1);
   connect(draft, 1, 0);
-  EXPECT_TRUE(drops_steps(draft));
-  EXPECT_EQ(trouble_with(draft), "");
+  EXPECT_TRUE(would_drop_lab_steps(draft));
+  EXPECT_EQ(validation_error(draft), "");
   EXPECT_TRUE(read(draft).steps.empty());
   EXPECT_NE(read(draft).prose.find("C1 is a cache"), std::string::npos);
 }
@@ -75,10 +84,12 @@ TEST(CanvasDraft, EverythingThatCanBeSetIsInTheFile) {
   world::System& system = draft.system;
   system.link = {milliseconds(7), milliseconds(2), 4096, {}};
   system.disk = {milliseconds(3), false};
-  system.gateway.clients = 7, system.judge = false;
-  for (const auto& info : system.groups[2].kind->settings) set_value(system.groups[2].settings, info, info.initial);
+  system.gateway.clients = 7;
+  system.judge = false;
+  for (const auto& info : system.groups[2].kind->settings)
+    set_setting_override(system.groups[2].settings, info, info.initial);
   const world::System back = read(draft).system;
-  EXPECT_EQ(guide::write_system(back), guide::write_system(system));
+  EXPECT_EQ(guide::format_system_toml(back), guide::format_system_toml(system));
   EXPECT_TRUE(back.groups[2].settings.empty()) << "what is as by default is not written down";
   EXPECT_EQ(back.gateway.clients, 7u);
 }
@@ -86,12 +97,14 @@ TEST(CanvasDraft, EverythingThatCanBeSetIsInTheFile) {
 TEST(CanvasDraft, BoxesLieApartAndCallersAtTheLeft) {
   for (const auto& file : catalog::lab_files()) {
     const world::System system = catalog::load_lab(std::string(file.name)).system;
-    const auto spots = arranged(system);
+    const auto spots = auto_layout(system);
     for (std::size_t i = 0; i < spots.size(); ++i) {
       for (std::size_t j = 0; j < i; ++j)
-        EXPECT_TRUE(std::abs(spots[i].x - spots[j].x) > kBoxSize.x || std::abs(spots[i].y - spots[j].y) > kBoxSize.y)
+        EXPECT_TRUE(std::abs(spots[i].x - spots[j].x) > kBoxSize.x ||
+                    std::abs(spots[i].y - spots[j].y) > kBoxSize.y)
             << file.name;
-      for (const std::size_t to : called_by(system, i)) EXPECT_LT(spots[i].x, spots[to].x) << file.name;
+      for (const std::size_t to : callees_of(system, i))
+        EXPECT_LT(spots[i].x, spots[to].x) << file.name;
     }
   }
 }
@@ -100,22 +113,28 @@ TEST(CanvasDraft, BoxesLieApartAndCallersAtTheLeft) {
 TEST(CanvasDraft, EveryChangeCanBeUndone) {
   core::Rng rng(5);
   Draft draft = shop();
-  Edits edits;
-  edits.rest(draft);
+  UndoHistory edits;
+  edits.checkpoint(draft);
   std::vector<Draft> states{draft};
-  const auto same = [](const Draft& a, const Draft& b) { return lab_text(a) == lab_text(b) && a.spots == b.spots; };
+  const auto same = [](const Draft& a, const Draft& b) {
+    return lab_text(a) == lab_text(b) && a.spots == b.spots;
+  };
   while (states.size() <= 1000) {
-    const std::size_t count = draft.spots.size(), which = rng.below(count), other = rng.below(count);
+    const std::size_t count = draft.spots.size(), which = rng.below(count),
+                      other = rng.below(count);
     const std::uint64_t what = rng.below(8);
     if (what == 0) draft.title = "T" + std::to_string(rng.below(100));
     if (what == 1) draft.system.groups[which].count = 1 + rng.below(9);
     if (what == 2) draft.system.link.delay = milliseconds(rng.below(50));
     if (what == 3) rename_group(draft, which, "g" + std::to_string(states.size()));
-    if (what == 4 && count < 8) add_group(draft, *catalog::kinds()[rng.below(catalog::kinds().size())], {});
+    if (what == 4 && count < 8)
+      add_group(draft, *catalog::kinds()[rng.below(catalog::kinds().size())], {});
     if (what == 5 && count > 1) remove_group(draft, which);
-    if (what == 6) is_connected(draft.system, which, other) ? disconnect(draft, which, other) : connect(draft, which, other);
+    if (what == 6)
+      is_connected(draft.system, which, other) ? disconnect(draft, which, other)
+                                               : connect(draft, which, other);
     if (what == 7) draft.spots[which].x += 10;
-    edits.rest(draft);
+    edits.checkpoint(draft);
     if (!same(draft, states.back())) states.push_back(draft);
   }
   for (std::size_t i = states.size() - 1; i-- > 0;) {
@@ -133,13 +152,19 @@ TEST(CanvasDraft, EveryChangeCanBeUndone) {
 TEST(CanvasDraft, ExplainsWhatIsWrong) {
   Draft draft = shop();
   draft.title = " ";
-  EXPECT_EQ(trouble_with(draft), "The system needs a title.");
-  draft = shop(), draft.seed = "many";
-  EXPECT_EQ(trouble_with(draft), "The seed must be an integer, such as 42.");
-  draft = shop(), draft.system.groups[0].name = "two words";
-  EXPECT_NE(trouble_with(draft).find("a group's name must be one short word"), std::string::npos) << trouble_with(draft);
-  EXPECT_EQ(trouble_with(Draft{}), "Drag a mechanism onto the canvas, or start from a template.");
-  draft = shop(), draft.title = "A\n```system\n[[group]]\nkind = \"flood\"\n```";
+  EXPECT_EQ(validation_error(draft), "The system needs a title.");
+  draft = shop();
+  draft.seed = "many";
+  EXPECT_EQ(validation_error(draft), "The seed must be an integer, such as 42.");
+  draft = shop();
+  draft.system.groups[0].name = "two words";
+  EXPECT_NE(validation_error(draft).find("a group's name must be one short word"),
+            std::string::npos)
+      << validation_error(draft);
+  EXPECT_EQ(validation_error(Draft{}),
+            "Drag a mechanism onto the canvas, or start from a template.");
+  draft = shop();
+  draft.title = "A\n```system\n[[group]]\nkind = \"flood\"\n```";
   EXPECT_EQ(read(draft).system.groups.size(), 5u) << "a title cannot break out of its line";
 }
 
@@ -148,11 +173,12 @@ TEST(CanvasDraft, EveryInvalidConnectionHasAWorkingFix) {
   std::size_t refused = 0;
   for (const auto* from : catalog::kinds())
     for (const auto* to : catalog::kinds()) {
-      if (from->requests.empty() || fits(*from, *to)) continue;
+      if (from->requests.empty() || can_connect(*from, *to)) continue;
       Draft draft;
-      add_group(draft, *from, {}), add_group(draft, *to, {300, 0});
+      add_group(draft, *from, {});
+      add_group(draft, *to, {300, 0});
       connect(draft, 0, 1);
-      const auto troubles = troubles_of(draft.system);
+      const auto troubles = diagnose_system(draft.system);
       ASSERT_FALSE(troubles.empty());
       EXPECT_EQ(troubles[0].from, 0u);
       EXPECT_EQ(troubles[0].to, 1u);
@@ -160,8 +186,9 @@ TEST(CanvasDraft, EveryInvalidConnectionHasAWorkingFix) {
       ++refused;
       for (const auto& help : troubles[0].helps) {
         Draft helped = draft;
-        give_help(helped, troubles[0], help);
-        for (const auto& left : troubles_of(helped.system)) EXPECT_EQ(left.from, kNoGroup) << from->name << " " << to->name;
+        apply_fix(helped, troubles[0], help);
+        for (const auto& left : diagnose_system(helped.system))
+          EXPECT_EQ(left.from, kNoGroup) << from->name << " " << to->name;
       }
     }
   EXPECT_GT(refused, 50u);
@@ -171,36 +198,41 @@ TEST(CanvasDraft, EverySingleKindCanBeCompletedByTheSuggestedFixes) {
   for (const auto* alone : catalog::kinds()) {
     Draft draft;
     add_group(draft, *alone, {});
-    EXPECT_EQ(troubles_of(draft.system).empty(), trouble_with(draft).empty()) << alone->name;
-    for (int i = 0; i < 3 && !troubles_of(draft.system).empty(); ++i) {
-      const Trouble trouble = troubles_of(draft.system).front();
+    EXPECT_EQ(diagnose_system(draft.system).empty(), validation_error(draft).empty())
+        << alone->name;
+    for (int i = 0; i < 3 && !diagnose_system(draft.system).empty(); ++i) {
+      const Diagnostic trouble = diagnose_system(draft.system).front();
       ASSERT_FALSE(trouble.helps.empty()) << alone->name;
-      give_help(draft, trouble, trouble.helps.front());
+      apply_fix(draft, trouble, trouble.helps.front());
     }
-    EXPECT_EQ(trouble_with(draft), "") << alone->name;
+    EXPECT_EQ(validation_error(draft), "") << alone->name;
   }
 }
 
 TEST(CanvasDraft, AMissingDependencyIsAdded) {
   Draft draft;
   add_group(draft, kind("shard"), {});
-  const auto troubles = troubles_of(draft.system);
+  const auto troubles = diagnose_system(draft.system);
   ASSERT_EQ(troubles.size(), 1u);
   ASSERT_FALSE(troubles[0].helps.empty());
-  give_help(draft, troubles[0], troubles[0].helps[0]);
-  EXPECT_TRUE(troubles_of(draft.system).empty());
-  EXPECT_EQ(trouble_with(draft), "");
+  apply_fix(draft, troubles[0], troubles[0].helps[0]);
+  EXPECT_TRUE(diagnose_system(draft.system).empty());
+  EXPECT_EQ(validation_error(draft), "");
 }
 
 TEST(CanvasDraft, SettingChangesAreCommandsAndOtherChangesNeedARestart) {
   const Draft before = shop();
   Draft after = before;
   const auto& infos = after.system.groups[2].kind->settings;
-  const auto workers = std::find_if(infos.begin(), infos.end(), [](const auto& info) { return info.name == "workers"; });
-  set_value(after.system.groups[2].settings, *workers, "9");
-  set_value(after.system.groups[2].settings,
-            *std::find_if(infos.begin(), infos.end(), [](const auto& i) { return i.name == "time"; }), "7ms");
-  EXPECT_EQ(commands_between(before.system, after.system), (std::vector<std::string>{"set shop workers=9", "set shop time=7ms"}));
+  const auto workers = std::find_if(infos.begin(), infos.end(),
+                                    [](const auto& info) { return info.name == "workers"; });
+  set_setting_override(after.system.groups[2].settings, *workers, "9");
+  set_setting_override(
+      after.system.groups[2].settings,
+      *std::find_if(infos.begin(), infos.end(), [](const auto& i) { return i.name == "time"; }),
+      "7ms");
+  EXPECT_EQ(setting_change_commands(before.system, after.system),
+            (std::vector<std::string>{"set shop workers=9", "set shop time=7ms"}));
   EXPECT_FALSE(needs_restart(before.system, after.system));
   after.system.groups[2].count = 3;
   EXPECT_TRUE(needs_restart(before.system, after.system));

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "app/window/pages/canvas/running.h"
+#include "app/window/pages/canvas/live_edit.h"
 #include "labs/engine/catalog/labs.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/pictures.h"
@@ -20,7 +20,7 @@ struct Building {
           ImGui::SetCursorPos(px(340, 8));
           ImGui::Dummy({1, 1});
           if (!canvas.is_open()) return;
-          canvas.draw_head(commands);
+          canvas.draw_header(commands);
           ImGui::SetCursorPos({0, px(44)});
           ImGui::BeginChild("place", {0, 0}, false, ImGuiWindowFlags_NoScrollbar);
           const auto view = playing != nullptr ? std::optional(playing->view()) : std::nullopt;
@@ -28,24 +28,24 @@ struct Building {
           ImGui::EndChild();
         }) {
     stage.scale = scale;
-    canvas.save = [this](const std::string& text, const Saved&) {
+    canvas.save = [this](const std::string& text, const SavedLab&) {
       saved.push_back(text);
       return std::string("/tmp/system.md");
     };
-    canvas.kept = KeptDrafts(folder / "drafts");
+    canvas.kept = DraftStore(folder / "drafts");
     canvas.open();
     tester.frame(2);
   }
   ImVec2 on_sheet(float across, float down) {
-    const Probe* const sheet = stage.find("sheet");
+    const TestProbe* const sheet = stage.find("sheet");
     return {sheet->least.x + (sheet->greatest.x - sheet->least.x) * across,
             sheet->least.y + (sheet->greatest.y - sheet->least.y) * down};
   }
   void put(const std::string& kind, float across, float down) {
-    tester.drag({tester.centre("part:" + kind), on_sheet(across, down)});
+    tester.drag({tester.center("part:" + kind), on_sheet(across, down)});
   }
   void pull(const std::string& from, const std::string& to) {
-    tester.drag({tester.centre("out:" + from), tester.centre("box:" + to)});
+    tester.drag({tester.center("out:" + from), tester.center("box:" + to)});
   }
   std::size_t nodes() const {
     std::size_t count = 0;
@@ -58,7 +58,7 @@ struct Building {
   std::vector<std::string> saved;
   ActionQueue commands;
   SystemCanvas canvas;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
@@ -66,29 +66,35 @@ TEST(Canvas, ASystemOfSixNodesIsBuiltAndRunByMouseAlone) {
   Building b;
   b.tester.click("template:Empty");
   ASSERT_TRUE(b.canvas.draft.system.groups.empty());
-  b.put("users", 0.15f, 0.3f), b.put("service", 0.45f, 0.3f), b.put("quorum-store", 0.8f, 0.3f);
+  b.put("users", 0.15f, 0.3f);
+  b.put("service", 0.45f, 0.3f);
+  b.put("quorum-store", 0.8f, 0.3f);
   ASSERT_EQ(b.nodes(), 6u) << b.tester.all();
-  b.pull("users", "service"), b.pull("service", "quorum-store");
+  b.pull("users", "service");
+  b.pull("service", "quorum-store");
   EXPECT_TRUE(b.tester.sees("line:users>service") && b.tester.sees("line:service>quorum-store"));
   save_picture(b.stage, "canvas-six");
   b.tester.click("button:Run");
   EXPECT_TRUE(b.saved.empty());
   EXPECT_FALSE(b.canvas.is_open());
-  const auto lab = guide::read_lab("x", program::text_of(wanted<OpenLab>(b.commands).at(0).lab), catalog::all_kinds());
+  const auto lab = guide::read_lab("x", program::text_of(wanted<OpenLab>(b.commands).at(0).lab),
+                                   catalog::kind_resolver());
   EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"quorum-store"});
 }
 
 TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
   Building b;
   b.tester.click("template:Empty");
-  b.put("users", 0.2f, 0.3f), b.put("raft", 0.7f, 0.3f);
+  b.put("users", 0.2f, 0.3f);
+  b.put("raft", 0.7f, 0.3f);
   b.pull("users", "raft");
   EXPECT_TRUE(b.tester.sees("text:These two cannot talk to each other")) << b.tester.all();
   save_picture(b.stage, "canvas-refused");
   b.tester.click("button:Run");
   EXPECT_TRUE(wanted<OpenLab>(b.commands).empty()) << "it cannot run";
   b.tester.click("button:Add Key-value clients");
-  EXPECT_TRUE(b.tester.sees("line:kv-client>raft") && !b.tester.sees("line:users>raft")) << b.tester.all();
+  EXPECT_TRUE(b.tester.sees("line:kv-client>raft") && !b.tester.sees("line:users>raft"))
+      << b.tester.all();
   b.tester.click("button:Run");
   EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);
 }
@@ -110,7 +116,7 @@ TEST(Canvas, ADanglingConnectionSuggestsTargets) {
   Building b;
   b.tester.click("template:Empty");
   b.put("users", 0.2f, 0.3f);
-  b.tester.drag({b.tester.centre("out:users"), b.on_sheet(0.6f, 0.3f)});
+  b.tester.drag({b.tester.center("out:users"), b.on_sheet(0.6f, 0.3f)});
   b.tester.frame(2);
   EXPECT_FALSE(b.tester.sees("menu:Raft cluster")) << "users do not speak with it";
   b.tester.click("menu:Service");
@@ -121,8 +127,8 @@ TEST(Canvas, BoxesAndLinesAreMovedRemovedAndRestored) {
   Building b;
   const auto text = [&] { return lab_text(b.canvas.draft); };
   const std::string first = text();
-  const Spot spot = b.canvas.draft.spots[0];
-  const ImVec2 at = b.tester.centre("box:users");
+  const BoxPosition spot = b.canvas.draft.spots[0];
+  const ImVec2 at = b.tester.center("box:users");
   b.tester.drag({at, {at.x, at.y + 60}});
   EXPECT_GT(b.canvas.draft.spots[0].y, spot.y + 20);
   b.tester.click("button:Undo");
@@ -154,12 +160,14 @@ TEST(Canvas, TheSelectedBoxIsConfiguredOnTheRight) {
   EXPECT_EQ(wanted<OpenLab>(b.commands).at(0).lab, "cascade-and-recovery");
   std::string more;
   for (const auto& probe : b.stage.probes())
-    if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:")) more = probe.name;
+    if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:"))
+      more = probe.name;
   b.tester.click(more);
   b.tester.click("switch:drop late");
   EXPECT_NE(lab_text(b.canvas.draft).find("drop_late"), std::string::npos) << b.tester.all();
   b.tester.click("switch:drop late");
-  EXPECT_EQ(lab_text(b.canvas.draft).find("drop_late"), std::string::npos) << "as by default: not written down";
+  EXPECT_EQ(lab_text(b.canvas.draft).find("drop_late"), std::string::npos)
+      << "as by default: not written down";
 }
 
 TEST(Canvas, MeasurementsAreShownBesideTheEstimate) {
@@ -171,7 +179,7 @@ TEST(Canvas, MeasurementsAreShownBesideTheEstimate) {
   EXPECT_NEAR(measured.groups[0].capacity, 200, 20);
   EXPECT_NEAR(measured.groups[2].offered, 200, 30);
   b.playing = &playing;
-  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
   b.tester.frame(2);
   EXPECT_NE(b.tester.all().find(". Measured: "), std::string::npos) << b.tester.all();
   save_picture(b.stage, "canvas-measured");
@@ -190,31 +198,35 @@ TEST(Canvas, ASettingThatIsChangedReachesTheLiveRun) {
   Building b;
   playing.run_to(500ms);
   b.playing = &playing;
-  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
   b.tester.frame(2);
   b.tester.click("box:store");
   if (!b.tester.sees("switch:drop late"))
     for (const auto& probe : std::vector(b.stage.probes()))
-      if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:")) b.tester.click(probe.name);
+      if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:"))
+        b.tester.click(probe.name);
   b.tester.click("switch:drop late");
   b.tester.frame(2);
-  for (const Give& give : wanted<Give>(b.commands)) playing.want(give);
+  for (const IssueCommand& give : wanted<IssueCommand>(b.commands)) playing.want(give);
   playing.rest();
   playing.run_to(600ms);
-  EXPECT_EQ(find_value(system_of(playing.view()).groups[0].settings, "drop_late"), nullptr) << "back to the default, which is on";
-  EXPECT_NE(find_value(playing.view().lab.system.groups[0].settings, "drop_late"), nullptr);
+  EXPECT_EQ(find_setting_override(current_system(playing.view()).groups[0].settings, "drop_late"),
+            nullptr)
+      << "back to the default, which is on";
+  EXPECT_NE(find_setting_override(playing.view().lab.system.groups[0].settings, "drop_late"),
+            nullptr);
 }
 
 TEST(Canvas, AChangedSystemTakesOverTheRunWithItsCommandsAtTheirTimes) {
   Playing playing("cache-stampede");
   Building b;
   playing.run_to(300ms);
-  playing.want(Give{"set users.rate=50"});
+  playing.want(IssueCommand{"set users.rate=50"});
   playing.rest();
   playing.run_to(600ms);
   const std::size_t nodes = playing.view().run.header().nodes.size();
   b.playing = &playing;
-  b.canvas.edit(playing.view(), core::kNobody, b.labs);
+  b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
   const std::size_t added = copy_group(b.canvas.draft, 2);
   const std::string name = b.canvas.draft.system.groups[added].name;
   b.tester.frame(2);
@@ -222,31 +234,36 @@ TEST(Canvas, AChangedSystemTakesOverTheRunWithItsCommandsAtTheirTimes) {
   b.tester.click("button:Apply");
   playing.want(wanted<ReplaceSystem>(b.commands).at(0));
   playing.rest();
-  const View view = playing.view();
+  const RunView view = playing.view();
   EXPECT_EQ(view.run.header().nodes.size(), nodes + 1);
   EXPECT_EQ(view.run.header().nodes.back().group, name);
   EXPECT_EQ(view.at, core::kStart + 600ms);
-  EXPECT_EQ(session::script_of(session::commands_of(view.run)), "at 300ms set users.rate=50\n");
-  EXPECT_EQ(*find_value(view.lab.system.groups[2].settings, "rate"), "200") << "until the command changes it";
-  EXPECT_EQ(*find_value(system_of(view).groups[2].settings, "rate"), "50");
+  EXPECT_EQ(session::to_script(session::commands_of(view.run)), "at 300ms set users.rate=50\n");
+  EXPECT_EQ(*find_setting_override(view.lab.system.groups[2].settings, "rate"), "200")
+      << "until the command changes it";
+  EXPECT_EQ(*find_setting_override(current_system(view).groups[2].settings, "rate"), "50");
 }
 
 TEST(Canvas, AnUnwritableFileIsReportedAndNothingIsOpened) {
   Building b;
-  b.canvas.save = [](const std::string&, const Saved&) -> std::string { throw std::runtime_error("the disk is full"); };
-  b.canvas.kept = KeptDrafts("/proc/none");
+  b.canvas.save = [](const std::string&, const SavedLab&) -> std::string {
+    throw std::runtime_error("the disk is full");
+  };
+  b.canvas.kept = DraftStore("/proc/none");
   b.tester.click("button:Save as lab");
   b.tester.click("button:Run");
-  ASSERT_EQ(wanted<Say>(b.commands).size(), 2u);
-  EXPECT_NE(wanted<Say>(b.commands)[0].text.find("the disk is full"), std::string::npos);
+  ASSERT_EQ(wanted<ShowToast>(b.commands).size(), 2u);
+  EXPECT_NE(wanted<ShowToast>(b.commands)[0].text.find("the disk is full"), std::string::npos);
   EXPECT_TRUE(wanted<OpenLab>(b.commands).empty());
 }
 
 TEST(Canvas, NothingIsClippedAtAnySizeAndScale) {
-  const std::tuple<int, int, float> sizes[] = {{1600, 1000, 1.0f}, {1280, 800, 1.0f}, {1600, 1000, 2.0f}, {2560, 1440, 2.0f}};
+  const std::tuple<int, int, float> sizes[] = {
+      {1600, 1000, 1.0f}, {1280, 800, 1.0f}, {1600, 1000, 2.0f}, {2560, 1440, 2.0f}};
   for (const auto& [width, height, scale] : sizes) {
     Building b(width, height, scale);
-    const std::string name = std::to_string(width) + "x" + std::to_string(height) + " at " + std::to_string(scale);
+    const std::string name =
+        std::to_string(width) + "x" + std::to_string(height) + " at " + std::to_string(scale);
     EXPECT_EQ(b.tester.clipped(), "") << name;
     b.tester.click("box:shop");
     EXPECT_EQ(b.tester.clipped(), "") << name;

@@ -1,4 +1,5 @@
-// The transaction desk by mouse and keys: anomalies, levels, steps that are dragged, typed and taken one by one.
+// The transaction desk by mouse and keys: anomalies, levels, steps that are dragged, typed and
+// taken one by one.
 #include "app/window/pages/desk/desk.h"
 
 #include <gtest/gtest.h>
@@ -18,14 +19,15 @@ struct Sitting {
   }
   std::string steps() const { return text_of(window_desk.script()); }
   TransactionDesk window_desk;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
 TEST(TransactionDesk, OneClickShowsAnAnomalyAndAnotherLevelPreventsIt) {
   Sitting s;
   s.tester.click("cell:P4@read-committed");
-  EXPECT_TRUE(s.tester.sees("text:Anomaly: lost-update") && s.tester.sees("outcome:1:10")) << s.tester.all();
+  EXPECT_TRUE(s.tester.sees("text:Anomaly: lost-update") && s.tester.sees("outcome:1:10"))
+      << s.tester.all();
   save_picture(s.stage, "desk-lost-update");
   s.tester.click("choice:Snapshot");
   EXPECT_TRUE(s.tester.sees("T2:aborted") && s.tester.sees("outcome:4:aborted")) << s.tester.all();
@@ -38,12 +40,16 @@ TEST(TransactionDesk, AStepIsDraggedToAnotherMoment) {
   s.tester.click("cell:G-single@read-committed");
   const std::string before = s.steps();
   // T1 reads y before T2 writes, so the anomaly is gone.
-  s.tester.drag({s.tester.centre("step:5"), {s.tester.centre("step:5").x, s.tester.centre("step:2").y}});
-  EXPECT_EQ(s.steps(), "given x 10 y 20\nT1 get x\nT1 get y\nT2 put x 12\nT2 put y 18\nT2 commit\nT1 commit\n") << before;
+  s.tester.drag(
+      {s.tester.center("step:5"), {s.tester.center("step:5").x, s.tester.center("step:2").y}});
+  EXPECT_EQ(s.steps(),
+            "given x 10 y 20\nT1 get x\nT1 get y\nT2 put x 12\nT2 put y 18\nT2 commit\nT1 commit\n")
+      << before;
   EXPECT_TRUE(s.tester.sees("outcome:2:20")) << s.tester.all();
   EXPECT_FALSE(s.tester.sees("text:Anomaly: read skew (G-single)")) << s.tester.all();
   // And to the other transaction.
-  s.tester.drag({s.tester.centre("step:2"), {s.tester.centre("step:3").x, s.tester.centre("step:2").y}});
+  s.tester.drag(
+      {s.tester.center("step:2"), {s.tester.center("step:3").x, s.tester.center("step:2").y}});
   EXPECT_NE(s.steps().find("T2 get y"), std::string::npos) << s.steps();
 }
 
@@ -78,7 +84,8 @@ TEST(TransactionDesk, LocksAndWaitsAppearAsTheStepsAreTaken) {
 }
 
 TEST(TransactionDesk, NothingIsClippedAtAnySizeAndScale) {
-  const std::tuple<int, int, float> sizes[] = {{1600, 1000, 1.0f}, {1280, 800, 1.0f}, {2560, 1440, 2.0f}};
+  const std::tuple<int, int, float> sizes[] = {
+      {1600, 1000, 1.0f}, {1280, 800, 1.0f}, {2560, 1440, 2.0f}};
   for (const auto& [width, height, scale] : sizes) {
     Sitting s(width, height, scale);
     EXPECT_EQ(s.tester.clipped(), "") << width << " at " << scale;

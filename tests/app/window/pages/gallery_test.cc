@@ -13,7 +13,7 @@ namespace {
 std::vector<guide::Lab> all_labs() {
   std::vector<guide::Lab> labs;
   for (const auto& file : catalog::lab_files())
-    labs.push_back(guide::read_lab(std::string(file.name), file.text, catalog::all_kinds()));
+    labs.push_back(guide::read_lab(std::string(file.name), file.text, catalog::kind_resolver()));
   return labs;
 }
 
@@ -30,16 +30,16 @@ struct Browsing {
   }
   std::vector<std::string> opened() const {
     std::vector<std::string> all;
-    for (const auto& one : wanted<OpenLab>(commands)) all.push_back(one.lab);
+    for (const auto& item : wanted<OpenLab>(commands)) all.push_back(item.lab);
     return all;
   }
   std::vector<guide::Lab> labs = all_labs();
   std::map<std::string, library::LabProgress> progress;
   std::vector<library::RunEntry> runs;
-  Offers offers;
+  StartupNotices offers;
   ActionQueue commands;
   Gallery gallery;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
@@ -64,7 +64,8 @@ TEST(Gallery, PointsOutTheFirstLabToNewcomersOnly) {
 }
 
 TEST(Gallery, KnowsWhichLabsAreStartedAndFinished) {
-  const auto cards = lab_cards(all_labs(), {{"raft-elections", done(2)}, {"raft-losing-the-leader", done(4)}}, "");
+  const auto cards =
+      lab_cards(all_labs(), {{"raft-elections", done(2)}, {"raft-losing-the-leader", done(4)}}, "");
   for (const auto& card : cards) {
     EXPECT_EQ(card.begun, card.name == "raft-elections") << card.name;
     EXPECT_EQ(card.finished, card.name == "raft-losing-the-leader") << card.name;
@@ -81,8 +82,9 @@ TEST(Gallery, SearchingFindsAllOfItsWordsInAnyOrderAndCase) {
 TEST(Gallery, AnEmblemShowsWhatALabDoes) {
   const auto has = [](const std::string& name, EmblemShape::Kind kind) {
     const guide::Lab lab = catalog::load_lab(name);
-    const auto shapes = emblem_of(lab.system, deeds_of(lab));
-    return std::any_of(shapes.begin(), shapes.end(), [&](const auto& shape) { return shape.kind == kind; });
+    const auto shapes = make_emblem(lab.system, faults_in_lab(lab));
+    return std::any_of(shapes.begin(), shapes.end(),
+                       [&](const auto& shape) { return shape.kind == kind; });
   };
   EXPECT_TRUE(has("raft-losing-the-leader", EmblemShape::Kind::cut));
   EXPECT_FALSE(has("raft-elections", EmblemShape::Kind::cut));
@@ -96,7 +98,7 @@ TEST(Gallery, NoEmblemReachesFarOutOfItsSquareAtAnyNodeCount) {
     world::System system;
     system.groups.push_back({"servers", nullptr, count, {}, {}});
     system.groups.push_back({"clients", nullptr, 1, {}, {}});
-    const auto shapes = emblem_of(system, {true, true, true, true});
+    const auto shapes = make_emblem(system, {true, true, true, true});
     EXPECT_LT(shapes.size(), 80u);
     for (const auto& shape : shapes) {
       EXPECT_LE(std::abs(shape.x), 1.1f);
@@ -107,15 +109,16 @@ TEST(Gallery, NoEmblemReachesFarOutOfItsSquareAtAnyNodeCount) {
 
 TEST(Gallery, ArrowsMoveOverFamiliesRowByRow) {
   CardGrid grid;
-  grid.columns = 3, grid.families = {0, 0, 0, 0, 1, 1};  // Rows: 012 / 3 / 45
-  EXPECT_EQ(grid.moved(0, 1, 0), 1u);
-  EXPECT_EQ(grid.moved(1, 0, 1), 3u);
-  EXPECT_EQ(grid.moved(3, 0, 1), 4u);
-  EXPECT_EQ(grid.moved(5, 0, -1), 3u);
-  EXPECT_EQ(grid.moved(3, 0, -1), 0u);
-  EXPECT_EQ(grid.moved(0, 0, -1), 0u);
-  EXPECT_EQ(grid.moved(5, 1, 0), 5u);
-  EXPECT_EQ(grid.moved(5, 0, 1), 5u);
+  grid.columns = 3;
+  grid.families = {0, 0, 0, 0, 1, 1};  // Rows: 012 / 3 / 45
+  EXPECT_EQ(grid.neighbor_index(0, 1, 0), 1u);
+  EXPECT_EQ(grid.neighbor_index(1, 0, 1), 3u);
+  EXPECT_EQ(grid.neighbor_index(3, 0, 1), 4u);
+  EXPECT_EQ(grid.neighbor_index(5, 0, -1), 3u);
+  EXPECT_EQ(grid.neighbor_index(3, 0, -1), 0u);
+  EXPECT_EQ(grid.neighbor_index(0, 0, -1), 0u);
+  EXPECT_EQ(grid.neighbor_index(5, 1, 0), 5u);
+  EXPECT_EQ(grid.neighbor_index(5, 0, 1), 5u);
 }
 
 TEST(Gallery, ACardOpensItsLab) {
@@ -169,7 +172,9 @@ TEST(Gallery, TypingInTheSearchFieldFiltersTheLabs) {
 TEST(Gallery, OffersAnInterruptedRun) {
   Browsing b;
   library::RunEntry run;
-  run.path = "/tmp/a.run", run.name = "Elections, Monday", run.cut_off = true;
+  run.path = "/tmp/a.run";
+  run.name = "Elections, Monday";
+  run.cut_off = true;
   b.runs = {run};
   b.tester.frame();
   b.tester.click("button:Open it");
@@ -179,25 +184,30 @@ TEST(Gallery, OffersAnInterruptedRun) {
 
 TEST(Gallery, OffersToResume) {
   Browsing b;
-  const library::LastLook last{"/tmp/a.run", "Elections", core::kStart + std::chrono::milliseconds(12'480), "S3", ""};
+  const library::LastView last{"/tmp/a.run", "Elections",
+                               core::kStart + std::chrono::milliseconds(12'480), "S3", ""};
   b.offers.last = &last;
   b.tester.frame();
-  EXPECT_TRUE(b.tester.sees("text:Continue your last run: Elections at 00:12.480")) << b.tester.all();
+  EXPECT_TRUE(b.tester.sees("text:Continue your last run: Elections at 00:12.480"))
+      << b.tester.all();
   b.tester.click("button:Continue");
-  EXPECT_EQ(wanted<Continue>(b.commands).size(), 1u);
+  EXPECT_EQ(wanted<ResumeLastRun>(b.commands).size(), 1u);
 }
 
 // It is the same run: one offer is enough, and it leads back to the moment.
 TEST(Gallery, AnInterruptedRunThatCanBeResumedIsOfferedOnce) {
   Browsing b;
-  const library::LastLook last{"/tmp/a.run", "Elections", core::kStart, "", ""};
+  const library::LastView last{"/tmp/a.run", "Elections", core::kStart, "", ""};
   library::RunEntry run;
-  run.path = "/tmp/a.run", run.name = "Elections, Monday", run.cut_off = true;
-  b.runs = {run}, b.offers.last = &last;
+  run.path = "/tmp/a.run";
+  run.name = "Elections, Monday";
+  run.cut_off = true;
+  b.runs = {run};
+  b.offers.last = &last;
   b.tester.frame();
   EXPECT_FALSE(b.tester.sees("button:Continue"));
   b.tester.click("button:Open it");
-  EXPECT_EQ(wanted<Continue>(b.commands).size(), 1u);
+  EXPECT_EQ(wanted<ResumeLastRun>(b.commands).size(), 1u);
 }
 
 TEST(Gallery, ShowsACrashReportUntilItIsDismissed) {
@@ -208,13 +218,15 @@ TEST(Gallery, ShowsACrashReportUntilItIsDismissed) {
   ASSERT_EQ(wanted<CopyText>(b.commands).size(), 1u);
   EXPECT_EQ(wanted<CopyText>(b.commands)[0].text, b.offers.report);
   b.tester.click("button:Dismiss");
-  EXPECT_EQ(wanted<ReportSeen>(b.commands).size(), 1u);
+  EXPECT_EQ(wanted<DismissCrashReport>(b.commands).size(), 1u);
 }
 
 TEST(Gallery, AUserLabCanBeDeletedFromItsCardAndRestored) {
   Browsing b(1280, 12000);
   b.labs.push_back(b.labs.front());
-  b.labs.back().name = "/home/me/labs/mine.md", b.labs.back().title = "Mine", b.labs.back().family = "Yours";
+  b.labs.back().name = "/home/me/labs/mine.md";
+  b.labs.back().title = "Mine";
+  b.labs.back().family = "Yours";
   b.tester.frame();
   EXPECT_FALSE(b.tester.sees("delete:raft-elections")) << "the program's own stay";
   b.tester.click("delete:/home/me/labs/mine.md");
@@ -233,7 +245,10 @@ TEST(Gallery, ShowsTheFiveLatestRuns) {
   Browsing b;
   for (int i = 0; i < 8; ++i) {
     library::RunEntry run;
-    run.path = "/tmp/" + std::to_string(i), run.name = "run " + std::to_string(i), run.when = 1700000000 + i, run.bytes = 1000000;
+    run.path = "/tmp/" + std::to_string(i);
+    run.name = "run " + std::to_string(i);
+    run.when = 1700000000 + i;
+    run.bytes = 1000000;
     b.runs.push_back(run);
   }
   b.tester.frame();
@@ -248,24 +263,27 @@ TEST(Gallery, AsksForANewExperiment) {
   Browsing b;
   b.tester.frame();
   b.tester.click("button:New experiment");
-  ASSERT_EQ(wanted<Ask>(b.commands).size(), 1u);
-  EXPECT_EQ(wanted<Ask>(b.commands)[0].dialog, "new");
+  ASSERT_EQ(wanted<OpenDialog>(b.commands).size(), 1u);
+  EXPECT_EQ(wanted<OpenDialog>(b.commands)[0].dialog, "new");
 }
 
 TEST(Gallery, NothingIsClippedAtAnySizeAndScale) {
-  const std::tuple<int, int, float> sizes[] = {{1280, 720, 1.0f},  {1280, 720, 0.75f}, {2560, 1440, 1.0f},
-                                               {2560, 1440, 2.0f}, {1280, 720, 2.5f},  {700, 900, 1.0f}};
+  const std::tuple<int, int, float> sizes[] = {{1280, 720, 1.0f},  {1280, 720, 0.75f},
+                                               {2560, 1440, 1.0f}, {2560, 1440, 2.0f},
+                                               {1280, 720, 2.5f},  {700, 900, 1.0f}};
   for (const auto& [width, height, scale] : sizes) {
     Browsing b(width, height, scale);
     b.progress["raft-elections"] = done(2);
-    const library::LastLook last{"/tmp/a.run", "What a leader owes", core::kStart, "", ""};
+    const library::LastView last{"/tmp/a.run", "What a leader owes", core::kStart, "", ""};
     b.labs.push_back(b.labs.front());
-    b.labs.back().name = "/home/me/labs/mine.md", b.labs.back().title = "An experiment of my own",
+    b.labs.back().name = "/home/me/labs/mine.md";
+    b.labs.back().title = "An experiment of my own";
     b.labs.back().family = "Your own";
     b.offers = {&last, "/tmp/crash-20261121-170400-7.txt"};
     b.tester.frame();
     EXPECT_EQ(b.tester.clipped(), "") << width << "x" << height << " at " << scale;
-    save_picture(b.stage, "gallery-offers-" + std::to_string(width) + "-" + std::to_string(static_cast<int>(scale * 100)));
+    save_picture(b.stage, "gallery-offers-" + std::to_string(width) + "-" +
+                              std::to_string(static_cast<int>(scale * 100)));
   }
 }
 

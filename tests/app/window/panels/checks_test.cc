@@ -5,7 +5,7 @@
 #include <chrono>
 #include <thread>
 
-#include "labs/analysis/check/generate.h"
+#include "labs/analysis/check/history_generator.h"
 #include "mechanisms/core/codec.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/pictures.h"
@@ -19,25 +19,34 @@ using check::Verdict;
 using std::chrono::milliseconds;
 
 const std::string kChecked =
-    "# Checks\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = 3\n\n[[group]]\nname = \"clients\"\nkind = "
+    "# Checks\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = "
+    "3\n\n[[group]]\nname = \"clients\"\nkind = "
     "\"kv-client\"\nto = [\"servers\"]\n```\n";
 
 // Writes a history into a recording, one entry per millisecond.
 class Clients {
  public:
   explicit Clients(Scene& scene) : scene_(scene) {}
-  std::uint64_t begin(std::uint64_t process, core::Function function, const std::string& key, const std::string& value = {}) {
+  std::uint64_t begin(std::uint64_t process, core::Function function, const std::string& key,
+                      const std::string& value = {}) {
     record::Event event;
-    event.at = core::kStart + milliseconds(++now_), event.kind = record::EventKind::invoke, event.node = 4;
+    event.at = core::kStart + milliseconds(++now_);
+    event.kind = record::EventKind::invoke;
+    event.node = 4;
     scene_.add(event, {}, core::encode(core::Invocation{++id_, process, function, key, value, {}}));
     return id_;
   }
-  void end(std::uint64_t id, std::optional<std::string> value = {}, core::Outcome outcome = core::Outcome::ok) {
+  void end(std::uint64_t id, std::optional<std::string> value = {},
+           core::Outcome outcome = core::Outcome::ok) {
     record::Event event;
-    event.at = core::kStart + milliseconds(++now_), event.kind = record::EventKind::complete, event.node = 4;
+    event.at = core::kStart + milliseconds(++now_);
+    event.kind = record::EventKind::complete;
+    event.node = 4;
     scene_.add(event, {}, core::encode(core::Completion{id, outcome, std::move(value)}));
   }
-  void put(const std::string& key, const std::string& value) { end(begin(1, core::Function::put, key, value)); }
+  void put(const std::string& key, const std::string& value) {
+    end(begin(1, core::Function::put, key, value));
+  }
   void get(const std::string& key, std::optional<std::string> value) {
     end(begin(1, core::Function::get, key), std::move(value));
   }
@@ -48,18 +57,19 @@ class Clients {
   std::uint64_t id_ = 0;
 };
 
-Finding judged(const Scene& scene, std::size_t last, check::Promise promise = check::Promise::linearizable) {
+CheckResult judged(const Scene& scene, std::size_t last,
+                   check::Promise promise = check::Promise::linearizable) {
   OperationLog log;
   EXPECT_TRUE(log.read(scene.run, scene.run.size(), scene.run.size()));
   const std::atomic<bool> stop{false};
-  return judge(log.copy(), last, promise, stop);
+  return check_guarantee(log.copy(), last, promise, stop);
 }
 
 struct Looking {
   Looking()
       : stage(1200, 600), tester(stage, [this] {
           checks.draw(scene.view(), scene.selection, scene.commands);
-          checks.draw_state(scene.view(), {600, 590});
+          checks.draw_tab_status_icon(scene.view(), {600, 590});
         }) {}
   // Waits until the checker thread has a result.
   bool wait_for(const std::string& name) {
@@ -71,18 +81,18 @@ struct Looking {
     return tester.sees(name);
   }
   Scene scene{kChecked};
-  Checks checks;
-  Stage stage;
+  ChecksPanel checks;
+  HeadlessUi stage;
   Tester tester;
 };
 
-TEST(Checks, AStaleReadIsFoundAndExplained) {
+TEST(ChecksPanel, AStaleReadIsFoundAndExplained) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.put("k", "a");
   clients.put("k", "b");
   clients.get("k", "a");
-  const Finding f = judged(scene, 0);
+  const CheckResult f = judged(scene, 0);
   EXPECT_EQ(f.answer, Verdict::Answer::broken);
   EXPECT_NE(f.reason.find("cannot be linearized"), std::string::npos);
   ASSERT_EQ(f.operations.size(), 3u) << "both writes belong to it";
@@ -90,34 +100,35 @@ TEST(Checks, AStaleReadIsFoundAndExplained) {
   EXPECT_EQ(f.operations[2].place.end_row, 5u);
 }
 
-TEST(Checks, EachPromiseIsCheckedAndReportedWithItsOperations) {
+TEST(ChecksPanel, EachPromiseIsCheckedAndReportedWithItsOperations) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.put("k", "a");
   clients.put("k", "b");
   clients.get("k", "a");
-  const Finding own = judged(scene, 0, check::Promise::read_your_writes);
+  const CheckResult own = judged(scene, 0, check::Promise::read_your_writes);
   EXPECT_EQ(own.answer, Verdict::Answer::broken);
-  EXPECT_NE(own.reason.find("a process does not see its own write"), std::string::npos) << own.reason;
+  EXPECT_NE(own.reason.find("a process does not see its own write"), std::string::npos)
+      << own.reason;
   EXPECT_EQ(own.operations.size(), 3u);
   EXPECT_EQ(judged(scene, 0, check::Promise::monotonic_reads).answer, Verdict::Answer::kept);
 }
 
-TEST(Checks, AnExcerptForAWeakerPromiseOmitsOperationsThatDependOnOmittedOnes) {
+TEST(ChecksPanel, AnExcerptForAWeakerPromiseOmitsOperationsThatDependOnOmittedOnes) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.put("k", "a");
   for (int i = 0; i < 20; ++i) clients.get("k", "a");
   clients.put("j", "x");
   clients.get("j", "x");
-  const Finding f = judged(scene, 5, check::Promise::causal);
+  const CheckResult f = judged(scene, 5, check::Promise::causal);
   EXPECT_EQ(f.answer, Verdict::Answer::kept) << f.reason;
   EXPECT_EQ(f.judged, 2u) << "who wrote `a` is not among the last five";
   clients.get("j", std::nullopt);
   EXPECT_EQ(judged(scene, 5, check::Promise::causal).answer, Verdict::Answer::broken);
 }
 
-TEST(Checks, TheQuietMarkEnablesTheConvergenceCheck) {
+TEST(ChecksPanel, TheQuietMarkEnablesTheConvergenceCheck) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.put("k", "a");
@@ -130,14 +141,14 @@ TEST(Checks, TheQuietMarkEnablesTheConvergenceCheck) {
   EXPECT_EQ(judged(scene, 0, check::Promise::convergent).answer, Verdict::Answer::broken);
 }
 
-TEST(Checks, AnExcerptBeginsWhereTheValueOfAKeyIsCertain) {
+TEST(ChecksPanel, AnExcerptBeginsWhereTheValueOfAKeyIsCertain) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.put("k", "a");
   for (int i = 0; i < 20; ++i) clients.get("k", "a");
   OperationLog log;
   log.read(scene.run, scene.run.size(), scene.run.size());
-  const Excerpt excerpt = excerpt_of(log.copy(), 3, check::Promise::linearizable);
+  const HistoryExcerpt excerpt = make_excerpt(log.copy(), 3, check::Promise::linearizable);
   EXPECT_EQ(excerpt.operations, 3u);
   EXPECT_EQ(excerpt.left_out, 18u);
   // Without the earlier operations, the reads of `a` could not be explained.
@@ -146,7 +157,7 @@ TEST(Checks, AnExcerptBeginsWhereTheValueOfAKeyIsCertain) {
   EXPECT_EQ(judged(scene, 3).answer, Verdict::Answer::broken);
 }
 
-TEST(Checks, AnUnansweredOperationMayStillTakeEffectWithinAnExcerpt) {
+TEST(ChecksPanel, AnUnansweredOperationMayStillTakeEffectWithinAnExcerpt) {
   Scene scene(kChecked);
   Clients clients(scene);
   clients.end(clients.begin(7, core::Function::put, "k", "late"), {}, core::Outcome::unknown);
@@ -156,12 +167,15 @@ TEST(Checks, AnUnansweredOperationMayStillTakeEffectWithinAnExcerpt) {
   EXPECT_EQ(judged(scene, 2).answer, Verdict::Answer::kept);
 }
 
-TEST(Checks, NoExcerptOfAnAtomicObjectsHistoryIsWrong) {
+TEST(ChecksPanel, NoExcerptOfAnAtomicObjectsHistoryIsWrong) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     core::Rng rng(seed);
-    check::Shape shape;
-    shape.clients = 4, shape.operations = 40, shape.keys = 3, shape.unknown = seed % 2 == 0 ? 0.05 : 0;
-    const check::History history = check::generate(check::Model::kv, shape, rng);
+    check::WorkloadShape shape;
+    shape.clients = 4;
+    shape.operations = 40;
+    shape.keys = 3;
+    shape.unknown = seed % 2 == 0 ? 0.05 : 0;
+    const check::History history = check::generate_history(check::Model::kv, shape, rng);
     Scene scene(kChecked);
     // Sorted by position, as in a recording.
     std::map<std::uint64_t, std::pair<std::size_t, bool>> moments;
@@ -173,12 +187,16 @@ TEST(Checks, NoExcerptOfAnAtomicObjectsHistoryIsWrong) {
     for (const auto& [position, moment] : moments) {
       const auto& o = all[moment.first];
       record::Event event;
-      event.at = core::kStart + milliseconds(position), event.node = 4;
+      event.at = core::kStart + milliseconds(position);
+      event.node = 4;
       event.kind = moment.second ? record::EventKind::invoke : record::EventKind::complete;
-      const std::uint64_t process = o.end == check::Operation::kNever ? 1000 + moment.first : o.process;
+      const std::uint64_t process =
+          o.end == check::Operation::kNever ? 1000 + moment.first : o.process;
       scene.add(event, {},
-                moment.second ? core::encode(core::Invocation{moment.first + 1, process, o.function, o.key, o.value, o.expected})
-                              : core::encode(core::Completion{moment.first + 1, o.outcome, o.result}));
+                moment.second
+                    ? core::encode(core::Invocation{moment.first + 1, process, o.function, o.key,
+                                                    o.value, o.expected})
+                    : core::encode(core::Completion{moment.first + 1, o.outcome, o.result}));
     }
     for (const std::size_t last : {std::size_t{5}, std::size_t{20}, std::size_t{60}})
       EXPECT_EQ(judged(scene, last).answer, Verdict::Answer::kept)
@@ -186,7 +204,7 @@ TEST(Checks, NoExcerptOfAnAtomicObjectsHistoryIsWrong) {
   }
 }
 
-TEST(Checks, TheLogReadsInPiecesAndItsCopyDoesNotGrow) {
+TEST(ChecksPanel, TheLogReadsInPiecesAndItsCopyDoesNotGrow) {
   Scene scene(kChecked);
   Clients clients(scene);
   for (int i = 0; i < 1500; ++i) clients.put("k", std::to_string(i));
@@ -200,12 +218,13 @@ TEST(Checks, TheLogReadsInPiecesAndItsCopyDoesNotGrow) {
   EXPECT_EQ(log.size(), 3000u);
 }
 
-TEST(Checks, AnAbandonedSearchStops) {
+TEST(ChecksPanel, AnAbandonedSearchStops) {
   Scene scene(kChecked);
   Clients clients(scene);
   // Many unanswered appends: there are too many orders to try.
   for (std::uint64_t i = 0; i < 40; ++i)
-    clients.begin(100 + i, core::Function::append, "k", std::string(1, static_cast<char>('a' + i % 26)));
+    clients.begin(100 + i, core::Function::append, "k",
+                  std::string(1, static_cast<char>('a' + i % 26)));
   for (int i = 0; i < 30; ++i) clients.get("k", std::string(static_cast<std::size_t>(i + 1), 'a'));
   OperationLog log;
   log.read(scene.run, scene.run.size(), scene.run.size());
@@ -214,28 +233,32 @@ TEST(Checks, AnAbandonedSearchStops) {
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20));
 }
 
-TEST(Checks, PromisesHoldUntilTheMomentAtWhichOneBreaks) {
+TEST(ChecksPanel, PromisesHoldUntilTheMomentAtWhichOneBreaks) {
   Scene scene(kChecked);
   scene.command(milliseconds(10), "mark here");
-  ASSERT_EQ(promise_rows(scene.view()).size(), 1u);
-  EXPECT_EQ(promise_rows(scene.view())[0].state, Promise::State::holds);
+  ASSERT_EQ(invariant_rows(scene.view()).size(), 1u);
+  EXPECT_EQ(invariant_rows(scene.view())[0].state, InvariantRow::State::holds);
   record::Event event;
-  event.at = core::kStart + milliseconds(50), event.kind = record::EventKind::violation, event.node = 2;
+  event.at = core::kStart + milliseconds(50);
+  event.kind = record::EventKind::violation;
+  event.node = 2;
   const std::string why = "two leaders in term 3";
   const auto row = scene.add(event, "raft", core::Bytes(why.begin(), why.end()));
-  const Promise broken = promise_rows(scene.view())[0];
-  EXPECT_EQ(broken.state, Promise::State::broken);
+  const InvariantRow broken = invariant_rows(scene.view())[0];
+  EXPECT_EQ(broken.state, InvariantRow::State::broken);
   EXPECT_EQ(broken.row, row);
   EXPECT_EQ(broken.node, "S2");
   EXPECT_EQ(broken.reason, why);
   scene.at = core::kStart + milliseconds(20);
-  EXPECT_EQ(promise_rows(scene.view())[0].state, Promise::State::later);
+  EXPECT_EQ(invariant_rows(scene.view())[0].state, InvariantRow::State::later);
 }
 
-TEST(Checks, ABrokenPromiseIsShownAndJumpedTo) {
+TEST(ChecksPanel, ABrokenPromiseIsShownAndJumpedTo) {
   Looking l;
   record::Event event;
-  event.at = core::kStart + milliseconds(50), event.kind = record::EventKind::violation, event.node = 2;
+  event.at = core::kStart + milliseconds(50);
+  event.kind = record::EventKind::violation;
+  event.node = 2;
   const std::string why = "two leaders in term 3";
   const auto row = l.scene.add(event, "raft", core::Bytes(why.begin(), why.end()));
   l.tester.frame();
@@ -247,7 +270,7 @@ TEST(Checks, ABrokenPromiseIsShownAndJumpedTo) {
   EXPECT_EQ(wanted<Seek>(l.scene.commands)[0].to, event.at);
 }
 
-TEST(Checks, StoppingAtAViolationCanBeToggled) {
+TEST(ChecksPanel, StoppingAtAViolationCanBeToggled) {
   Looking l;
   l.tester.frame();
   EXPECT_TRUE(l.tester.sees("checks:kept")) << l.tester.all();
@@ -264,24 +287,25 @@ void read_stale(Scene& scene) {
   clients.get("k", "a");
 }
 
-TEST(Checks, CheckNowFindsAStaleReadAndLeadsToIt) {
+TEST(ChecksPanel, CheckNowFindsAStaleReadAndLeadsToIt) {
   Looking l;
   read_stale(l.scene);
   l.tester.frame();
   EXPECT_TRUE(l.tester.sees("text:Not checked yet."));
   l.tester.click("button:Check now");
   ASSERT_TRUE(l.wait_for("verdict:not linearizable")) << l.tester.all();
-  EXPECT_EQ(l.checks.state_colour(l.scene.view()), theme().bad);
-  for (const auto& probe : l.stage.probes()) EXPECT_EQ(probe.name.find("process"), std::string::npos) << probe.name;
+  EXPECT_EQ(l.checks.tab_status_color(l.scene.view()), theme().bad);
+  for (const auto& probe : l.stage.probes())
+    EXPECT_EQ(probe.name.find("process"), std::string::npos) << probe.name;
   l.tester.click("button:00:00.005 to 00:00.006");
   EXPECT_EQ(l.scene.selection.row, 5u);
   // The diagram zooms in on it.
-  EXPECT_EQ(wanted<Show>(l.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<ShowPanel>(l.scene.commands).size(), 1u);
   EXPECT_FALSE(l.scene.selection.follow);
   EXPECT_LE(l.scene.selection.to - l.scene.selection.from, milliseconds(50));
 }
 
-TEST(Checks, AnyPromiseCanBeChosenAndLinksToItsWitness) {
+TEST(ChecksPanel, AnyPromiseCanBeChosenAndLinksToItsWitness) {
   Looking l;
   read_stale(l.scene);
   l.tester.frame();
@@ -302,7 +326,7 @@ TEST(Checks, AnyPromiseCanBeChosenAndLinksToItsWitness) {
   EXPECT_FALSE(l.tester.sees("verdict:not read-your-writes"));
   l.tester.click("button:00:00.005 to 00:00.006");
   EXPECT_EQ(l.scene.selection.row, 5u);
-  EXPECT_EQ(wanted<Show>(l.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<ShowPanel>(l.scene.commands).size(), 1u);
 }
 
 // A send of "a" and "b", and two polls that both return "a".
@@ -313,7 +337,7 @@ void deliver_twice(Scene& scene) {
   clients.end(clients.begin(3, core::Function::poll, "p1", "readers"), "0=a");
 }
 
-TEST(Checks, AHistoryOfMessagesPreselectsTheirPromises) {
+TEST(ChecksPanel, AHistoryOfMessagesPreselectsTheirPromises) {
   Looking l;
   l.tester.frame();
   EXPECT_FALSE(l.tester.sees("check:lossless"));
@@ -332,7 +356,7 @@ TEST(Checks, AHistoryOfMessagesPreselectsTheirPromises) {
   EXPECT_EQ(l.scene.selection.row, 5u) << "the second poll";
 }
 
-TEST(Checks, ALabAboutIsolationPreselectsItsLevels) {
+TEST(ChecksPanel, ALabAboutIsolationPreselectsItsLevels) {
   Looking l;
   l.scene.lab.steps = catalog::load_lab("write-skew").steps;
   read_stale(l.scene);
@@ -342,7 +366,7 @@ TEST(Checks, ALabAboutIsolationPreselectsItsLevels) {
   EXPECT_FALSE(l.tester.sees("check:read-committed")) << "the lab does not name it";
 }
 
-TEST(Checks, WhatTheUserChoseIsNotReplacedWhenMessagesArrive) {
+TEST(ChecksPanel, WhatTheUserChoseIsNotReplacedWhenMessagesArrive) {
   Looking l;
   l.tester.frame();
   l.tester.click("check:causal");
@@ -352,7 +376,7 @@ TEST(Checks, WhatTheUserChoseIsNotReplacedWhenMessagesArrive) {
   EXPECT_FALSE(l.tester.sees("verdict:not duplicate-free"));
 }
 
-TEST(Checks, LooksOnlyAtWhatHadHappenedByTheMoment) {
+TEST(ChecksPanel, LooksOnlyAtWhatHadHappenedByTheMoment) {
   Looking l;
   read_stale(l.scene);
   l.scene.at = core::kStart + milliseconds(4);
@@ -361,7 +385,7 @@ TEST(Checks, LooksOnlyAtWhatHadHappenedByTheMoment) {
   ASSERT_TRUE(l.wait_for("verdict:linearizable")) << l.tester.all();
 }
 
-TEST(Checks, KeepCheckingCoversLaterOperations) {
+TEST(ChecksPanel, KeepCheckingCoversLaterOperations) {
   Looking l;
   Clients clients(l.scene);
   clients.put("k", "a");
@@ -374,24 +398,29 @@ TEST(Checks, KeepCheckingCoversLaterOperations) {
 }
 
 // Write skew: neither transaction saw what the other one wrote.
-TEST(Checks, AnAnomalyOfTransactionsIsDrawnAsAGraph) {
+TEST(ChecksPanel, AnAnomalyOfTransactionsIsDrawnAsAGraph) {
   Looking l;
   Clients clients(l.scene);
   const std::string one = R"([[:r "x" nil] [:w "y" 1]])", other = R"([[:r "y" nil] [:w "x" 2]])";
-  const auto first = clients.begin(1, core::Function::txn, "", one), second = clients.begin(2, core::Function::txn, "", other);
-  clients.end(first, one), clients.end(second, other);
+  const auto first = clients.begin(1, core::Function::txn, "", one),
+             second = clients.begin(2, core::Function::txn, "", other);
+  clients.end(first, one);
+  clients.end(second, other);
   EXPECT_EQ(judged(l.scene, 0, check::Promise::serializable).graph.edges.size(), 2u);
   EXPECT_TRUE(judged(l.scene, 0, check::Promise::snapshot_isolation).graph.nodes.empty());
   l.tester.frame();
   l.tester.click("button:Transactions, messages");
-  l.tester.click("check:linearizable"), l.tester.click("check:serializable");
+  l.tester.click("check:linearizable");
+  l.tester.click("check:serializable");
   l.tester.click("button:Check now");
   ASSERT_TRUE(l.wait_for("transaction:T2")) << l.tester.all();
-  EXPECT_TRUE(l.tester.sees("edge:T1 did not see x of T2") && l.tester.sees("edge:T2 did not see y of T1")) << l.tester.all();
+  EXPECT_TRUE(l.tester.sees("edge:T1 did not see x of T2") &&
+              l.tester.sees("edge:T2 did not see y of T1"))
+      << l.tester.all();
   save_picture(l.stage, "checks-write-skew");
 }
 
-TEST(Checks, AFrameIsShortWhileMuchIsJudged) {
+TEST(ChecksPanel, AFrameIsShortWhileMuchIsJudged) {
   Looking l;
   Clients clients(l.scene);
   for (int i = 0; i < 30000; ++i) clients.put("k" + std::to_string(i % 10), std::to_string(i));

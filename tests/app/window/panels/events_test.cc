@@ -1,6 +1,6 @@
 #include "app/window/panels/events/events.h"
 
-#include "app/window/widgets/decode.h"
+#include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/body_text.h"
 #include "scene.h"
 #include "tests/app/window/playing.h"
@@ -39,17 +39,17 @@ class EventsInput : public testing::Test {
     return timeline::kNone;
   }
   Playing playing;
-  Events panel;
+  EventsPanel panel;
   ActionQueue commands;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
 TEST(EventsOfNoRun, SayThatNothingHasHappenedYet) {
   // Uses no world, because its thread might already have started.
   Scene scene("# T\n\n```system\n[[group]]\nkind = \"raft\"\ncount = 3\n```\n");
-  Events panel;
-  Stage stage(1100, 420);
+  EventsPanel panel;
+  HeadlessUi stage(1100, 420);
   Tester tester(stage, [&] { panel.draw(scene.view(), scene.selection, scene.commands); });
   tester.frame(2);
   EXPECT_TRUE(tester.sees("empty:Nothing has happened yet. Press Play to see every event here."));
@@ -94,20 +94,22 @@ TEST_F(EventsInput, ListAndCountOnlyMatchingEvents) {
   play();
   std::size_t notes = 0;
   const auto view = playing.view();
-  for (std::size_t i = 0; i < view.run.size(); ++i) notes += view.run.at(i).event.kind == record::EventKind::note ? 1 : 0;
+  for (std::size_t i = 0; i < view.run.size(); ++i)
+    notes += view.run.at(i).event.kind == record::EventKind::note ? 1 : 0;
   ASSERT_GT(notes, 0u);
   filter("kind:note");
-  EXPECT_EQ(panel.results(), notes);
+  EXPECT_EQ(panel.match_count(), notes);
   EXPECT_TRUE(tester.sees("results:" + std::to_string(notes)));
 }
 
 TEST_F(EventsInput, KeepTheListWhileTheFilterIsInvalidAndSayWhy) {
   play();
   filter("kind:note");
-  const std::size_t notes = panel.results();
+  const std::size_t notes = panel.match_count();
   filter("kind:noet");
-  EXPECT_EQ(panel.results(), notes);
-  EXPECT_TRUE(tester.sees("filter error:unknown event kind `noet`, did you mean `note`?")) << tester.all();
+  EXPECT_EQ(panel.match_count(), notes);
+  EXPECT_TRUE(tester.sees("filter error:unknown event kind `noet`, did you mean `note`?"))
+      << tester.all();
 }
 
 TEST_F(EventsInput, AreFilteredByWhatIsTyped) {
@@ -118,7 +120,7 @@ TEST_F(EventsInput, AreFilteredByWhatIsTyped) {
   EXPECT_EQ(playing.selection.filter, "kind:note");
   tester.click("button:Clear the filter");
   searched();
-  EXPECT_EQ(panel.results(), rows());
+  EXPECT_EQ(panel.match_count(), rows());
 }
 
 TEST_F(EventsInput, UseAnExampleFromTheHelpOnClick) {
@@ -176,37 +178,41 @@ TEST_F(EventsInput, CopyResultsAndFilterFromTheMenu) {
   filter("kind:note");
   tester.click(row(first_shown()), 1);
   tester.frame(2);
-  tester.click("item:Copy all " + std::to_string(panel.results()) + " results as CSV");
+  tester.click("item:Copy all " + std::to_string(panel.match_count()) + " results as CSV");
   ASSERT_EQ(commands.all().size(), 1u) << tester.all();
   const std::string csv = std::get<CopyText>(commands.all()[0]).text;
-  EXPECT_EQ(static_cast<std::size_t>(std::count(csv.begin(), csv.end(), '\n')), panel.results() + 1);
+  EXPECT_EQ(static_cast<std::size_t>(std::count(csv.begin(), csv.end(), '\n')),
+            panel.match_count() + 1);
   EXPECT_TRUE(csv.starts_with("row,time_s,node,kind,type,peer,text\n"));
 }
 
-// Ten million rows of 15 points exceed a float's precision, but every row must still be shown exactly once.
+// Ten million rows of 15 points exceed a float's precision, but every row must still be shown
+// exactly once.
 TEST(EventsList, ScrollsTenMillionRowsOneByOne) {
   constexpr std::size_t kRows = 10'000'000;
   record::RunHeader header;
   header.nodes.push_back({1, "S1", "raft", "servers"});
   record::Recording run(header);
   for (std::size_t i = 0; i < kRows; ++i)
-    run.on_event({core::kStart + std::chrono::microseconds(i), i + 1, record::EventKind::note, 1, 0, 0, 0, 0}, {});
+    run.on_event({core::kStart + std::chrono::microseconds(i), i + 1, record::EventKind::note, 1, 0,
+                  0, 0, 0},
+                 {});
   timeline::Timeline line(run);
   while (!line.catch_up(std::chrono::milliseconds(100))) {}
   const guide::Lab lab;
   const session::Status status;
-  const timeline::Moment moment = line.moment(line.end());
-  const std::vector<BranchName> branches;
-  const std::vector<Overlay> overlays;
-  View view{lab,   run, line,  status, moment, line.end(), line.end(), false,    false, 1,
-            false, 0,   false, false,  true,   branches,   0,          overlays, 1};
+  const timeline::ClusterSnapshot moment = line.snapshot_at(line.end());
+  const std::vector<BranchInfo> branches;
+  const std::vector<OverlaidRun> overlays;
+  RunView view{lab,   run, line,  status, moment, line.end(), line.end(), false,    false, 1,
+               false, 0,   false, false,  true,   branches,   0,          overlays, 1};
   Selection selection;
-  Events panel;
+  EventsPanel panel;
   ActionQueue commands;
-  Stage stage(1100, 420);
+  HeadlessUi stage(1100, 420);
   Tester tester(stage, [&] { panel.draw(view, selection, commands); });
-  for (int i = 0; i < 5000 && panel.results() < kRows; ++i) tester.frame();
-  ASSERT_EQ(panel.results(), kRows);
+  for (int i = 0; i < 5000 && panel.match_count() < kRows; ++i) tester.frame();
+  ASSERT_EQ(panel.match_count(), kRows);
   const auto shown = [&] {
     std::vector<std::size_t> rows;
     for (const auto& probe : stage.probes())
@@ -219,23 +225,26 @@ TEST(EventsList, ScrollsTenMillionRowsOneByOne) {
   ASSERT_GT(before.size(), 8u);
   for (std::size_t i = 1; i < before.size(); ++i) EXPECT_EQ(before[i], before[i - 1] + 1);
   for (std::size_t i = 2; i < before.size(); ++i)
-    EXPECT_NEAR(tester.centre("row:" + std::to_string(before[i])).y - tester.centre("row:" + std::to_string(before[i - 1])).y,
-                tester.centre("row:" + std::to_string(before[2])).y - tester.centre("row:" + std::to_string(before[1])).y, 0.01);
+    EXPECT_NEAR(tester.center("row:" + std::to_string(before[i])).y -
+                    tester.center("row:" + std::to_string(before[i - 1])).y,
+                tester.center("row:" + std::to_string(before[2])).y -
+                    tester.center("row:" + std::to_string(before[1])).y,
+                0.01);
   tester.wheel({400, 300}, -1);
   tester.frame(2);
   EXPECT_EQ(shown().front(), before.front() + 5);
   tester.click("row:9000003");
   EXPECT_EQ(selection.row, 9'000'003u);
-  const ImVec2 thumb = tester.centre("scrollbar");
+  const ImVec2 thumb = tester.center("scrollbar");
   tester.drag({thumb, {thumb.x, 700}});
   tester.frame(2);
   EXPECT_EQ(shown().back(), kRows - 1);
-  tester.drag({tester.centre("scrollbar"), {thumb.x, -300}});
+  tester.drag({tester.center("scrollbar"), {thumb.x, -300}});
   tester.frame(2);
   EXPECT_EQ(shown().front(), 0u);
 }
 
-TEST(Decode, DeliveriesSayWhatWasSent) {
+TEST(BodyDecoder, DeliveriesSayWhatWasSent) {
   Playing playing;
   playing.run_to(1s);
   const auto view = playing.view();
@@ -244,13 +253,14 @@ TEST(Decode, DeliveriesSayWhatWasSent) {
     const auto at = view.run.at(row);
     if (at.event.kind != record::EventKind::deliver) continue;
     const auto sent = view.run.at(view.line.row_of(at.event.ref));
-    EXPECT_EQ(said_text(view.line, at.event, at.body), catalog::body_text(view.run, sent.event, sent.body));
+    EXPECT_EQ(sent_message_text(view.line, at.event, at.body),
+              catalog::body_text(view.run, sent.event, sent.body));
     ++seen;
   }
   EXPECT_GT(seen, 10u);
 }
 
-TEST(Decode, CellsThatASpreadsheetWouldTakeForFormulasBeginWithAnApostrophe) {
+TEST(BodyDecoder, CellsThatASpreadsheetWouldTakeForFormulasBeginWithAnApostrophe) {
   record::RunHeader header;
   header.nodes.push_back({1, "=cmd()", "raft", "servers"});
   record::Recording run(header);

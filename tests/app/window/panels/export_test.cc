@@ -16,7 +16,8 @@ struct Opened {
   Opened() {
     library::write_run(folder / "a.run", 4s, 3);
     ExportDialog::Source source;
-    source.path = folder / "a.run", source.name = "Split votes";
+    source.path = folder / "a.run";
+    source.name = "Split votes";
     source.shown = {core::kStart + 1500ms, core::kStart + 3500ms};
     dialog.open(source, {});
     tester.frame(3);
@@ -31,7 +32,7 @@ struct Opened {
     tester.frame(3);
   }
   record::Folder folder;
-  Stage stage{900, 640};
+  HeadlessUi stage{900, 640};
   ExportDialog dialog;
   ActionQueue commands;
   Tester tester{stage, [this] { dialog.draw(commands); }};
@@ -73,7 +74,8 @@ TEST(ExportDialog, APlotExportLetsTheUserChooseMetrics) {
   opened.tester.type("no_such_metric");
   opened.tester.click("button:Export");
   opened.wait();
-  EXPECT_NE(opened.tester.all().find("no metric `no_such_metric`"), std::string::npos) << opened.tester.all();
+  EXPECT_NE(opened.tester.all().find("no metric `no_such_metric`"), std::string::npos)
+      << opened.tester.all();
   EXPECT_FALSE(fs::exists(opened.folder / "Split-votes.svg"));
 }
 

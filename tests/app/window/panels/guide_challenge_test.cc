@@ -72,15 +72,16 @@ crash all
 
 struct Trying {
   explicit Trying(const std::string& title)
-      : scene(kLab),
-        stage(420, 900),
-        tester(stage, [this] { guide.draw(scene.view(), progress, scene.selection, scene.commands, [] { button("Below"); }); }) {
+      : scene(kLab), stage(420, 900), tester(stage, [this] {
+          guide.draw(scene.view(), progress, scene.selection, scene.commands,
+                     [] { button("Below"); });
+        }) {
     scene.status.attempt.emplace().title = title;
   }
   Scene scene;
   library::LabProgress progress;
-  Guide guide;
-  Stage stage;
+  GuidePanel guide;
+  HeadlessUi stage;
   Tester tester;
 };
 
@@ -106,15 +107,16 @@ TEST(GuideChallenge, ABugIsNamedAndNothingShowsWhichItIs) {
   EXPECT_FALSE(t.tester.sees("button:Below")) << "the settings would reveal the bug";
   t.tester.click("radio:It forgets its vote");
   t.tester.click("button:This is the bug");
-  ASSERT_EQ(wanted<NameBug>(t.scene.commands).size(), 1u) << t.tester.all();
-  EXPECT_EQ(wanted<NameBug>(t.scene.commands)[0].bug, 1u);
+  ASSERT_EQ(wanted<GuessBug>(t.scene.commands).size(), 1u) << t.tester.all();
+  EXPECT_EQ(wanted<GuessBug>(t.scene.commands)[0].bug, 1u);
   t.scene.status.attempt->state = State::won;
   t.tester.frame();
   EXPECT_TRUE(t.tester.sees("challenge:won"));
   EXPECT_TRUE(t.tester.sees("button:Below"));
 }
 
-// The whole window, by mouse: a challenge is tried, lost, tried again and won, and its best score is there the next time.
+// The whole window, by mouse: a challenge is tried, lost, tried again and won, and its best score
+// is there the next time.
 TEST(GuideChallenge, AnAttemptIsLostThenWonAndTheBestScoreIsKept) {
   Whole whole;
   std::filesystem::create_directories(whole.data("mine"));
@@ -123,11 +125,11 @@ TEST(GuideChallenge, AnAttemptIsLostThenWonAndTheBestScoreIsKept) {
   const auto state = [&] { return whole.view().status.attempt->state; };
   const auto click = [&](const std::string& button) {
     ASSERT_TRUE(whole.until([&] { return whole.sees(button); })) << button << whole.all();
-    whole.window().settle();  // Let the panel's layout settle.
+    whole.window().draw_until_stable();  // Let the panel's layout settle.
     whole.click(button);
   };
   whole.want(OpenLab{lab, {}, false, {}});
-  whole.shell().want(TryChallenge{0});
+  whole.shell().enqueue(StartChallenge{0});
   whole.window().frame(0.001);
   whole.window().frame(0.001);
   ASSERT_TRUE(whole.view().status.attempt) << "never the lab's first step in its place";
@@ -137,11 +139,13 @@ TEST(GuideChallenge, AnAttemptIsLostThenWonAndTheBestScoreIsKept) {
   whole.want(SetSpeed{0});
   ASSERT_TRUE(whole.until([&] { return state() == State::lost; }));
   EXPECT_EQ(whole.view().status.attempt->why, "Time is up.");
-  EXPECT_TRUE(whole.until([&] { return whole.sees("challenge:lost") && whole.sees("text:Hint"); })) << whole.all();
+  EXPECT_TRUE(whole.until([&] { return whole.sees("challenge:lost") && whole.sees("text:Hint"); }))
+      << whole.all();
 
   click("button:Start again");
-  ASSERT_TRUE(whole.until([&] { return whole.view().end == core::kStart && state() == State::open; }));
-  for (const char* const command : {"crash S1", "crash S2"}) whole.want(Give{command});
+  ASSERT_TRUE(
+      whole.until([&] { return whole.view().end == core::kStart && state() == State::open; }));
+  for (const char* const command : {"crash S1", "crash S2"}) whole.want(IssueCommand{command});
   click("button:Start");
   ASSERT_TRUE(whole.until([&] { return state() == State::won; }));
   EXPECT_TRUE(whole.until([&] { return whole.sees("challenge:won"); })) << whole.all();
@@ -149,7 +153,7 @@ TEST(GuideChallenge, AnAttemptIsLostThenWonAndTheBestScoreIsKept) {
 
   whole.start_again();
   whole.want(OpenLab{lab, {}, false, {}});
-  whole.want(TryChallenge{0});
+  whole.want(StartChallenge{0});
   const auto best = [&] { return whole.all().find("2 commands") != std::string::npos; };
   EXPECT_TRUE(whole.until(best)) << whole.all();
 }

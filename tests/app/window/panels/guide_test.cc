@@ -82,9 +82,10 @@ A majority elects a new leader.
 
 struct Walking {
   explicit Walking(const std::string& text = kTwoSteps, int width = 420, int height = 1100)
-      : scene(text),
-        stage(width, height),
-        tester(stage, [this] { guide.draw(scene.view(), progress, scene.selection, scene.commands, [] { button("Below"); }); }) {
+      : scene(text), stage(width, height), tester(stage, [this] {
+          guide.draw(scene.view(), progress, scene.selection, scene.commands,
+                     [] { button("Below"); });
+        }) {
     scene.status.guide.done_at.resize(scene.lab.steps.size());
   }
   void go_to(std::size_t step) {
@@ -93,23 +94,27 @@ struct Walking {
     g.step = step;
     g.lines.clear();
     if (step < scene.lab.steps.size())
-      for (const auto& c : scene.lab.steps[step].until) g.lines.push_back({c.text, "0", false, false, {}, c.hold});
+      for (const auto& c : scene.lab.steps[step].until)
+        g.lines.push_back({c.text, "0", false, false, {}, c.hold});
   }
   Scene scene;
   library::LabProgress progress;
-  Guide guide;
-  Stage stage;
+  GuidePanel guide;
+  HeadlessUi stage;
   Tester tester;
 };
 
-TEST(Guide, AGoalFillsWhileItHoldsAndIsCheckedWhenItHasHeldLongEnough) {
+TEST(GuidePanel, AGoalFillsWhileItHoldsAndIsCheckedWhenItHasHeldLongEnough) {
   Walking p;
   p.go_to(0);
   auto& line = p.scene.status.guide.lines[0];
-  const auto goal = [&] { return guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, {}).goals.at(0); };
+  const auto goal = [&] {
+    return build_guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, {}).goals.at(0);
+  };
   EXPECT_EQ(goal().state, Goal::State::waits);
   EXPECT_EQ(goal().held, "must hold for 3 s");
-  line.holds = true, line.held = milliseconds(1500);
+  line.holds = true;
+  line.held = milliseconds(1500);
   EXPECT_EQ(goal().state, Goal::State::holding);
   EXPECT_DOUBLE_EQ(goal().part, 0.5);
   EXPECT_EQ(goal().held, "holding for 1.50 s of 3 s");
@@ -117,7 +122,7 @@ TEST(Guide, AGoalFillsWhileItHoldsAndIsCheckedWhenItHasHeldLongEnough) {
   EXPECT_EQ(goal().state, Goal::State::done);
 }
 
-TEST(Guide, ShowsTheStepWithItsGoalsAndTheirValues) {
+TEST(GuidePanel, ShowsTheStepWithItsGoalsAndTheirValues) {
   Walking p;
   p.go_to(0);
   p.tester.frame();
@@ -127,7 +132,7 @@ TEST(Guide, ShowsTheStepWithItsGoalsAndTheirValues) {
   EXPECT_EQ(p.tester.clipped(), "");
 }
 
-TEST(Guide, ShowsOnePhaseAtATimeAndHidesTheAnswerUntilItIsLockedIn) {
+TEST(GuidePanel, ShowsOnePhaseAtATimeAndHidesTheAnswerUntilItIsLockedIn) {
   Walking p;
   p.go_to(1);
   p.tester.frame();
@@ -135,15 +140,16 @@ TEST(Guide, ShowsOnePhaseAtATimeAndHidesTheAnswerUntilItIsLockedIn) {
   const auto told = [&] {
     const std::string all = p.tester.all();
     return p.tester.sees("button:Do it for me") || p.tester.sees("goal:count(leader) == 2:waits") ||
-           all.find("wait in vain") != std::string::npos || all.find("command:isolate leader") != std::string::npos;
+           all.find("wait in vain") != std::string::npos ||
+           all.find("command:isolate leader") != std::string::npos;
   };
   EXPECT_FALSE(told()) << p.tester.all();
   p.tester.click("radio:Nothing");
   EXPECT_FALSE(told()) << "choosing is not deciding";
-  EXPECT_TRUE(wanted<Answered>(p.scene.commands).empty());
+  EXPECT_TRUE(wanted<RecordAnswer>(p.scene.commands).empty());
   p.tester.click("button:certain");
   p.tester.click("button:Lock it in");
-  const auto answers = wanted<Answered>(p.scene.commands);
+  const auto answers = wanted<RecordAnswer>(p.scene.commands);
   ASSERT_EQ(answers.size(), 1u);
   EXPECT_EQ(answers[0].step, 1u);
   EXPECT_EQ(answers[0].choice, 0u);
@@ -165,13 +171,13 @@ TEST(Guide, ShowsOnePhaseAtATimeAndHidesTheAnswerUntilItIsLockedIn) {
   EXPECT_TRUE(p.tester.sees("wrong:Nothing")) << p.tester.all();
   EXPECT_TRUE(p.tester.sees("right:An election"));
   EXPECT_TRUE(p.tester.sees("other:Two elections"));
-  const auto y = [&](const char* name) { return p.tester.centre(name).y; };
+  const auto y = [&](const char* name) { return p.tester.center(name).y; };
   EXPECT_LT(y("text:Not what happened"), y("wrong:Nothing"));
   EXPECT_LT(y("wrong:Nothing"), y("text:What happened"));
   EXPECT_LT(y("text:What happened"), y("right:An election"));
 }
 
-TEST(Guide, WhoActsWithoutPredictingIsNotAskedAfterwards) {
+TEST(GuidePanel, WhoActsWithoutPredictingIsNotAskedAfterwards) {
   Walking p;
   p.go_to(1);
   p.scene.status.guide.acted = true;
@@ -183,24 +189,24 @@ TEST(Guide, WhoActsWithoutPredictingIsNotAskedAfterwards) {
   EXPECT_TRUE(p.tester.sees("radio:Nothing"));
 }
 
-TEST(Guide, AnAnswerComesWithItsQuestionIfThatWasSkipped) {
+TEST(GuidePanel, AnAnswerComesWithItsQuestionIfThatWasSkipped) {
   Walking p;
   p.go_to(1);
   p.scene.status.guide.acted = p.scene.status.guide.step_done = true;
   p.tester.frame(2);
-  EXPECT_LT(p.tester.centre("text:What happens?").y, p.tester.centre("right:An election").y);
+  EXPECT_LT(p.tester.center("text:What happens?").y, p.tester.center("right:An election").y);
 }
 
-TEST(Guide, AShortWindowStillShowsTheInstructions) {
+TEST(GuidePanel, AShortWindowStillShowsTheInstructions) {
   Walking p(kTwoSteps, 260, 400);
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
   p.tester.frame(5);
   ASSERT_TRUE(p.tester.sees("moment:Act")) << p.tester.all();
-  EXPECT_LT(p.tester.centre("text:Give").y + 60, p.stage.find("task")->least.y) << p.tester.all();
+  EXPECT_LT(p.tester.center("text:Give").y + 60, p.stage.find("task")->least.y) << p.tester.all();
 }
 
-TEST(Guide, ReadingAheadDoesNotTellAnAnswer) {
+TEST(GuidePanel, ReadingAheadDoesNotTellAnAnswer) {
   Walking p;
   p.go_to(0);
   p.tester.frame();
@@ -210,22 +216,23 @@ TEST(Guide, ReadingAheadDoesNotTellAnAnswer) {
     EXPECT_FALSE(p.tester.sees(name)) << name;
 }
 
-TEST(Guide, ACommandInTheTaskCanBeClicked) {
+TEST(GuidePanel, ACommandInTheTaskCanBeClicked) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
   p.tester.frame();
   p.tester.click("command:isolate leader");
-  const auto given = wanted<Give>(p.scene.commands);
+  const auto given = wanted<IssueCommand>(p.scene.commands);
   ASSERT_EQ(given.size(), 1u) << p.tester.all();
   EXPECT_EQ(given[0].command, "isolate leader");
   EXPECT_FALSE(p.tester.sees("ran:isolate leader"));
-  p.scene.status.guide.moments.push_back({{}, 1, {}, {}, 0, world::command_text(world::parse_command("isolate leader"))});
+  p.scene.status.guide.moments.push_back(
+      {{}, 1, {}, {}, 0, world::command_text(world::parse_command("isolate leader"))});
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("ran:isolate leader")) << p.tester.all();
 }
 
-TEST(Guide, AfterOneOfSeveralCommandsTheOthersAreStillThere) {
+TEST(GuidePanel, AfterOneOfSeveralCommandsTheOthersAreStillThere) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
@@ -235,30 +242,33 @@ TEST(Guide, AfterOneOfSeveralCommandsTheOthersAreStillThere) {
   EXPECT_TRUE(p.tester.sees("command:isolate leader")) << p.tester.all();
 }
 
-TEST(Guide, TheTaskIsAboveTheLabsDescription) {
+TEST(GuidePanel, TheTaskIsAboveTheLabsDescription) {
   std::string text = kTwoSteps;
   text.erase(text.find("## Watch"), text.find("## Cut") - text.find("## Watch"));
   Walking p(text);
   p.go_to(0);
   p.tester.frame();
-  EXPECT_TRUE(p.tester.sees("text:about") && !p.tester.sees("radio:Nothing")) << "first one learns who this is about";
+  EXPECT_TRUE(p.tester.sees("text:about") && !p.tester.sees("radio:Nothing"))
+      << "first one learns who this is about";
   p.tester.click("button:Start");
   EXPECT_TRUE(p.tester.sees("radio:Nothing"));
-  EXPECT_GT(p.tester.centre("text:about").y, p.tester.centre("text:leads.").y);
+  EXPECT_GT(p.tester.center("text:about").y, p.tester.center("text:leads.").y);
   p.progress.answers[{0, 0}] = 1;
   p.tester.frame();
-  EXPECT_GT(p.tester.centre("text:about").y, p.tester.centre("command:isolate leader").y);
+  EXPECT_GT(p.tester.center("text:about").y, p.tester.center("command:isolate leader").y);
 }
 
-TEST(Guide, TheOrderOfChoicesDependsOnlyOnTheSeed) {
+TEST(GuidePanel, TheOrderOfChoicesDependsOnlyOnTheSeed) {
   Walking p;
   p.go_to(1);
   std::set<std::size_t> firsts;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    GuideMemory memory;
+    GuideAnswers memory;
     memory.seed = seed;
     const auto order = [&] {
-      return guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, memory).questions.at(0).order;
+      return build_guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, memory)
+          .questions.at(0)
+          .order;
     };
     const auto once = order();
     EXPECT_EQ(once, order());
@@ -268,18 +278,20 @@ TEST(Guide, TheOrderOfChoicesDependsOnlyOnTheSeed) {
   EXPECT_EQ(firsts.size(), 3u);
 }
 
-TEST(Guide, NothingMovesWhileAGoalFills) {
+TEST(GuidePanel, NothingMovesWhileAGoalFills) {
   Walking p;
   p.go_to(0);
   p.tester.frame();
-  const auto before = p.tester.centre("button:Next event");
+  const auto before = p.tester.center("button:Next event");
   auto& line = p.scene.status.guide.lines[0];
-  line.holds = true, line.held = milliseconds(1500), line.now = "1 of these three servers, which is S2";
+  line.holds = true;
+  line.held = milliseconds(1500);
+  line.now = "1 of these three servers, which is S2";
   p.tester.frame();
-  EXPECT_EQ(p.tester.centre("button:Next event").y, before.y);
+  EXPECT_EQ(p.tester.center("button:Next event").y, before.y);
 }
 
-TEST(Guide, TheFirstAnswerIsFinal) {
+TEST(GuidePanel, TheFirstAnswerIsFinal) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;  // From an earlier session.
@@ -289,17 +301,17 @@ TEST(Guide, TheFirstAnswerIsFinal) {
   EXPECT_TRUE(p.tester.sees("text:1 step done \u00b7 prediction score 1 of 1")) << p.tester.all();
 }
 
-TEST(Guide, SkippingRevealsTheStepAndCountsNothing) {
+TEST(GuidePanel, SkippingRevealsTheStepAndCountsNothing) {
   Walking p;
   p.go_to(1);
   p.tester.frame();
   p.tester.click("button:Skip");
   EXPECT_TRUE(p.tester.sees("button:Do it for me"));
-  EXPECT_TRUE(wanted<Answered>(p.scene.commands).empty());
+  EXPECT_TRUE(wanted<RecordAnswer>(p.scene.commands).empty());
   EXPECT_TRUE(p.tester.sees("text:1 step done")) << p.tester.all();
 }
 
-TEST(Guide, HintsAreShownOnceAskedForAndCounted) {
+TEST(GuidePanel, HintsAreShownOnceAskedForAndCounted) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
@@ -307,12 +319,12 @@ TEST(Guide, HintsAreShownOnceAskedForAndCounted) {
   EXPECT_FALSE(p.tester.sees("text:Draw"));
   p.tester.click("button:Hint");
   p.tester.click("button:Hint");  // It has already been used.
-  ASSERT_EQ(wanted<HintUsed>(p.scene.commands).size(), 1u);
-  EXPECT_EQ(wanted<HintUsed>(p.scene.commands)[0].step, 1u);
+  ASSERT_EQ(wanted<RecordHint>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<RecordHint>(p.scene.commands)[0].step, 1u);
   EXPECT_TRUE(p.tester.sees("text:Draw")) << p.tester.all();
 }
 
-TEST(Guide, ACommandInAHintCanBeClicked) {
+TEST(GuidePanel, ACommandInAHintCanBeClicked) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
@@ -320,41 +332,46 @@ TEST(Guide, ACommandInAHintCanBeClicked) {
   p.tester.click("button:Hint");
   p.tester.frame(2);
   p.tester.click("command:heal");
-  ASSERT_EQ(wanted<Give>(p.scene.commands).size(), 1u);
-  EXPECT_EQ(wanted<Give>(p.scene.commands)[0].command, "heal");
+  ASSERT_EQ(wanted<IssueCommand>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<IssueCommand>(p.scene.commands)[0].command, "heal");
 }
 
-TEST(Guide, SaysWhereToLookForACommandButNotItsValue) {
+TEST(GuidePanel, SaysWhereToLookForACommandButNotItsValue) {
   const auto hint = [](const char* script) {
     guide::LabStep step;
     step.commands = world::parse_script(script);
-    return where_to_look(step);
+    return default_hint(step);
   };
   EXPECT_EQ(hint("crash leader\nrestart leader"), "Right-click the leader and look under *Life*.");
-  EXPECT_EQ(hint("loss C1 -> S1 20%"), "Right-click the link between C1 and S1 and look for *Loss*.");
-  EXPECT_EQ(hint("skew N2 -2s\nheal"), "Right-click N2 and look under *Clock*. Click *Heal* on a cut.");
+  EXPECT_EQ(hint("loss C1 -> S1 20%"),
+            "Right-click the link between C1 and S1 and look for *Loss*.");
+  EXPECT_EQ(hint("skew N2 -2s\nheal"),
+            "Right-click N2 and look under *Clock*. Click *Heal* on a cut.");
   EXPECT_EQ(hint("set users.call.retry.jitter=full\nset users.active=on"),
             "Scroll down in this panel to *Settings* and look for `jitter`.");
-  EXPECT_EQ(hint("set raft.flaw.forget_log=on"), "Scroll down in this panel and open *known bugs to switch on*.");
+  EXPECT_EQ(hint("set raft.flaw.forget_log=on"),
+            "Scroll down in this panel and open *known bugs to switch on*.");
 }
 
-TEST(Guide, EveryActOfEveryLabHasAHint) {
+TEST(GuidePanel, EveryActOfEveryLabHasAHint) {
   for (const auto& file : catalog::lab_files()) {
-    const guide::Lab lab = guide::read_lab(std::string(file.name), file.text, catalog::all_kinds());
+    const guide::Lab lab =
+        guide::read_lab(std::string(file.name), file.text, catalog::kind_resolver());
     for (std::size_t i = 0; i < lab.steps.size(); ++i) {
       if (lab.steps[i].commands.empty()) continue;
       session::GuideStatus status;
       status.step = i;
-      GuideMemory memory;
-      EXPECT_TRUE(guide_page(lab, status, true, {}, memory).can_hint) << file.name << " step " << i + 1;
+      GuideAnswers memory;
+      EXPECT_TRUE(build_guide_page(lab, status, true, {}, memory).can_hint)
+          << file.name << " step " << i + 1;
       memory.hints.insert(i);
-      const std::string hint = guide_page(lab, status, true, {}, memory).hint;
-      EXPECT_EQ(hint, lab.steps[i].hint.empty() ? where_to_look(lab.steps[i]) : lab.steps[i].hint);
+      const std::string hint = build_guide_page(lab, status, true, {}, memory).hint;
+      EXPECT_EQ(hint, lab.steps[i].hint.empty() ? default_hint(lab.steps[i]) : lab.steps[i].hint);
     }
   }
 }
 
-TEST(Guide, ATermInAQuestionCanBeClicked) {
+TEST(GuidePanel, ATermInAQuestionCanBeClicked) {
   std::string text = kTwoSteps;
   const std::string question = "What happens?";
   text.replace(text.find(question), question.size(), "Is there still a quorum?");
@@ -366,12 +383,14 @@ TEST(Guide, ATermInAQuestionCanBeClicked) {
   EXPECT_TRUE(p.tester.sees("moment:Predict"));
 }
 
-TEST(Guide, TheExplanationWaitsUntilSlowMotionHasShownTheEnd) {
+TEST(GuidePanel, TheExplanationWaitsUntilSlowMotionHasShownTheEnd) {
   Walking p;
   p.go_to(0);
-  p.scene.status.guide.step_done = true, p.scene.status.guide.done_at[0] = core::kStart + milliseconds(20);
+  p.scene.status.guide.step_done = true;
+  p.scene.status.guide.done_at[0] = core::kStart + milliseconds(20);
   p.scene.status.guide.lines[1].done = true;
-  p.scene.status.guide.moments.push_back({session::StepMoment::Kind::met, 0, {}, core::kStart + milliseconds(20), 1, ""});
+  p.scene.status.guide.moments.push_back(
+      {session::StepMilestone::Kind::met, 0, {}, core::kStart + milliseconds(20), 1, ""});
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("moment:Watch"));
   EXPECT_TRUE(p.tester.sees("goal:ops ok > 10:waits")) << "and so does the goal";
@@ -380,7 +399,7 @@ TEST(Guide, TheExplanationWaitsUntilSlowMotionHasShownTheEnd) {
   EXPECT_TRUE(p.tester.sees("moment:Explain"));
 }
 
-TEST(Guide, NoGoalIsMetBeforeTheAct) {
+TEST(GuidePanel, NoGoalIsMetBeforeTheAct) {
   Walking p;
   p.go_to(1);
   p.scene.status.guide.lines = {{"count(leader) == 2", "2", true, true, {}, {}}};
@@ -392,7 +411,7 @@ TEST(Guide, NoGoalIsMetBeforeTheAct) {
   EXPECT_TRUE(p.tester.sees("goal:count(leader) == 2:done")) << p.tester.all();
 }
 
-TEST(Guide, DoItForMeRunsAndShowsTheCommands) {
+TEST(GuidePanel, DoItForMeRunsAndShowsTheCommands) {
   Walking p;
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
@@ -401,25 +420,27 @@ TEST(Guide, DoItForMeRunsAndShowsTheCommands) {
   EXPECT_TRUE(p.tester.sees("text:isolate leader"));
   EXPECT_TRUE(p.tester.sees("text:wait 200ms"));
   p.tester.click("button:Do it for me");
-  EXPECT_EQ(wanted<GuideDo>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<GuideSolveStep>(p.scene.commands).size(), 1u);
 }
 
-TEST(Guide, CommandsAreThoseThatTheAuthorWroteAndDoWhatTheStepDoes) {
+TEST(GuidePanel, CommandsAreThoseThatTheAuthorWroteAndDoWhatTheStepDoes) {
   for (const auto& file : catalog::lab_files()) {
-    const guide::Lab lab = guide::read_lab(std::string(file.name), file.text, catalog::all_kinds());
+    const guide::Lab lab =
+        guide::read_lab(std::string(file.name), file.text, catalog::kind_resolver());
     for (std::size_t i = 0; i < lab.steps.size(); ++i) {
       session::GuideStatus status;
       status.step = i;
       std::vector<world::Command> shown;
-      for (const auto& line : guide_page(lab, status, true, {}, {}).commands)
+      for (const auto& line : build_guide_page(lab, status, true, {}, {}).commands)
         if (!line.starts_with("wait ")) shown.push_back(world::parse_command(line));
       ASSERT_EQ(shown.size(), lab.steps[i].commands.size()) << file.name;
-      for (std::size_t c = 0; c < shown.size(); ++c) EXPECT_EQ(shown[c], lab.steps[i].commands[c].command) << file.name;
+      for (std::size_t c = 0; c < shown.size(); ++c)
+        EXPECT_EQ(shown[c], lab.steps[i].commands[c].command) << file.name;
     }
   }
 }
 
-TEST(Guide, OffersTheNextStepWhenThisOneIsDone) {
+TEST(GuidePanel, OffersTheNextStepWhenThisOneIsDone) {
   Walking p;
   p.go_to(0);
   p.tester.frame();
@@ -431,7 +452,7 @@ TEST(Guide, OffersTheNextStepWhenThisOneIsDone) {
   EXPECT_EQ(wanted<GuideNext>(p.scene.commands).size(), 1u);
 }
 
-TEST(Guide, AKnownBugThatAnExplanationNamesCanBeTried) {
+TEST(GuidePanel, AKnownBugThatAnExplanationNamesCanBeTried) {
   std::string text = kTwoSteps;
   const std::string one = "One is enough.";
   text.replace(text.find(one), one.size(), "That is a real bug: `set raft.flaw.forget_vote=on`.");
@@ -443,19 +464,21 @@ TEST(Guide, AKnownBugThatAnExplanationNamesCanBeTried) {
   p.scene.status.guide.step_done = true;
   p.tester.frame();
   p.tester.click("button:Try the bug");
-  ASSERT_EQ(wanted<GuideRestart>(p.scene.commands).size(), 1u) << p.tester.all();
-  ASSERT_EQ(wanted<Give>(p.scene.commands).size(), 1u);
-  EXPECT_EQ(wanted<Give>(p.scene.commands)[0].command, "set raft.flaw.forget_vote=on");
+  ASSERT_EQ(wanted<GuideRestartStep>(p.scene.commands).size(), 1u) << p.tester.all();
+  ASSERT_EQ(wanted<IssueCommand>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<IssueCommand>(p.scene.commands)[0].command, "set raft.flaw.forget_vote=on");
 }
 
-TEST(Guide, TheEndShowsTheUsersRunBesideTheReferenceRun) {
+TEST(GuidePanel, TheEndShowsTheUsersRunBesideTheReferenceRun) {
   const std::string text =
-      "# One\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = 3\n```\n\n## Crash one\n\n"
+      "# One\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = 3\n```\n\n## "
+      "Crash one\n\n"
       "```do\nwait 1s\ncrash S1\n```\n\n```until\ncount(down) == 1\n```\n";
   record::RunHeader header;
   header.nodes = {{1, "S1", "raft", "servers"}};
-  const auto numbers = compare_with_solution(guide::read_lab("one", text, catalog::all_kinds()), 1, record::Recording(header),
-                                             core::kStart + std::chrono::seconds(90), 7, library::Task());
+  const auto numbers = compare_with_solution(
+      guide::read_lab("one", text, catalog::kind_resolver()), 1, record::Recording(header),
+      core::kStart + std::chrono::seconds(90), 7, library::Task());
   ASSERT_EQ(numbers.size(), 3u);
   EXPECT_EQ(numbers[0].own, strings::format_duration(std::chrono::seconds(90)));
   EXPECT_EQ(numbers[0].best, strings::format_duration(std::chrono::seconds(1)));
@@ -463,30 +486,30 @@ TEST(Guide, TheEndShowsTheUsersRunBesideTheReferenceRun) {
   EXPECT_EQ(numbers[1].best, "1");
 }
 
-TEST(Guide, EarlierStepsAreReadAgainAndRestartedFrom) {
+TEST(GuidePanel, EarlierStepsAreReadAgainAndRestartedFrom) {
   Walking p;
   p.go_to(1);
   p.tester.frame();
   p.tester.click("pip:1");
   EXPECT_TRUE(p.tester.sees("goal:ops ok > 10:waits")) << p.tester.all();
   p.tester.click("button:Restart from here");
-  ASSERT_EQ(wanted<GuideRestart>(p.scene.commands).size(), 1u);
-  EXPECT_EQ(wanted<GuideRestart>(p.scene.commands)[0].step, 0u);
+  ASSERT_EQ(wanted<GuideRestartStep>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<GuideRestartStep>(p.scene.commands)[0].step, 0u);
 }
 
-TEST(Guide, TheCurrentStepCanBeRestartedAndThePreviousOneReread) {
+TEST(GuidePanel, TheCurrentStepCanBeRestartedAndThePreviousOneReread) {
   Walking p;
   p.go_to(1);
   p.scene.command(milliseconds(20), "crash all");
   p.tester.frame();
   p.tester.click("button:Restart this step");
-  ASSERT_EQ(wanted<GuideRestart>(p.scene.commands).size(), 1u);
-  EXPECT_EQ(wanted<GuideRestart>(p.scene.commands)[0].step, 1u);
+  ASSERT_EQ(wanted<GuideRestartStep>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<GuideRestartStep>(p.scene.commands)[0].step, 1u);
   p.tester.click("button:Back");
   EXPECT_TRUE(p.tester.sees("goal:ops ok > 10:waits")) << p.tester.all();
 }
 
-TEST(Guide, AWorldThatWaitsForAPredictionStartsOnceItIsMade) {
+TEST(GuidePanel, AWorldThatWaitsForAPredictionStartsOnceItIsMade) {
   Walking p;
   p.go_to(1);
   p.tester.frame();
@@ -496,7 +519,7 @@ TEST(Guide, AWorldThatWaitsForAPredictionStartsOnceItIsMade) {
   EXPECT_EQ(wanted<Play>(p.scene.commands).size(), 1u);
 }
 
-TEST(Guide, AWorldThatTheUserPausedStaysPausedAfterAPrediction) {
+TEST(GuidePanel, AWorldThatTheUserPausedStaysPausedAfterAPrediction) {
   Walking p;
   p.go_to(1);
   p.scene.command(milliseconds(20), "heal");
@@ -505,7 +528,7 @@ TEST(Guide, AWorldThatTheUserPausedStaysPausedAfterAPrediction) {
   EXPECT_TRUE(wanted<Play>(p.scene.commands).empty());
 }
 
-TEST(Guide, TimeWaitsForAPredictionThatTimeAloneWouldAnswer) {
+TEST(GuidePanel, TimeWaitsForAPredictionThatTimeAloneWouldAnswer) {
   for (const bool acts : {true, false}) {
     Walking p;
     if (!acts) p.scene.lab.steps[1].commands.clear();
@@ -513,7 +536,7 @@ TEST(Guide, TimeWaitsForAPredictionThatTimeAloneWouldAnswer) {
     p.scene.command(milliseconds(20), "heal");
     bool playing = true;
     Tester tester(p.stage, [&] {
-      View view = p.scene.view();
+      RunView view = p.scene.view();
       view.playing = playing;
       p.guide.draw(view, p.progress, p.scene.selection, p.scene.commands);
       for (const Play& play : taken<Play>(p.scene.commands)) playing = play.on;
@@ -525,23 +548,25 @@ TEST(Guide, TimeWaitsForAPredictionThatTimeAloneWouldAnswer) {
   }
 }
 
-TEST(Guide, SaysWhenAStepTakesLong) {
+TEST(GuidePanel, SaysWhenAStepTakesLong) {
   Walking p;
   p.go_to(0);
   p.scene.status.guide.over = true;
   p.tester.frame();
-  EXPECT_NE(p.tester.all().find("is taking longer than usual"), std::string::npos) << p.tester.all();
+  EXPECT_NE(p.tester.all().find("is taking longer than usual"), std::string::npos)
+      << p.tester.all();
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
   p.tester.frame();
   EXPECT_NE(p.tester.all().find("press `Do it for me`"), std::string::npos) << p.tester.all();
   p.scene.status.guide.acted = true;
   p.tester.frame();
-  EXPECT_EQ(p.tester.all().find("press `Do it for me`"), std::string::npos) << "there is no such button while one watches";
+  EXPECT_EQ(p.tester.all().find("press `Do it for me`"), std::string::npos)
+      << "there is no such button while one watches";
   EXPECT_NE(p.tester.all().find("look at the task again"), std::string::npos);
 }
 
-TEST(Guide, TheEndSaysWhatWasLearnt) {
+TEST(GuidePanel, TheEndSaysWhatWasLearnt) {
   Walking p;
   p.go_to(2);
   p.progress.answers[{1, 0}] = 1;
@@ -553,33 +578,35 @@ TEST(Guide, TheEndSaysWhatWasLearnt) {
   EXPECT_TRUE(p.tester.sees("text:happens?") && p.tester.sees("text:election")) << p.tester.all();
   EXPECT_FALSE(p.tester.sees("text:about")) << "the introduction is not repeated";
   p.tester.click("button:All labs");
-  EXPECT_EQ(wanted<GoTo>(p.scene.commands).size(), 1u);
+  EXPECT_EQ(wanted<GoToPage>(p.scene.commands).size(), 1u);
 }
 
-TEST(Guide, TheEndListsSurprisesAndLinksBackToThem) {
+TEST(GuidePanel, TheEndListsSurprisesAndLinksBackToThem) {
   Walking p;
   p.go_to(2);
-  p.progress.answers[{1, 0}] = 0, p.progress.sure[{1, 0}] = 2;
+  p.progress.answers[{1, 0}] = 0;
+  p.progress.sure[{1, 0}] = 2;
   p.tester.frame();
-  EXPECT_NE(p.tester.all().find("You expected: Nothing, and you were certain."), std::string::npos) << p.tester.all();
+  EXPECT_NE(p.tester.all().find("You expected: Nothing, and you were certain."), std::string::npos)
+      << p.tester.all();
   p.tester.click("button:Cut it off");
   EXPECT_TRUE(p.tester.sees("right:An election")) << p.tester.all();
 }
 
-TEST(Guide, SuggestsTheNextLabByItsTitle) {
+TEST(GuidePanel, SuggestsTheNextLabByItsTitle) {
   EXPECT_FALSE(next_lab("no such lab").has_value());
   const auto next = next_lab("raft-elections");
   ASSERT_TRUE(next.has_value());
   EXPECT_EQ(next->title, "Losing the leader") << "in the order that teaches, not by name";
 }
 
-TEST(Guide, ALabWithoutStepsSuggestsWhatToDo) {
+TEST(GuidePanel, ALabWithoutStepsSuggestsWhatToDo) {
   Walking p("# Free\n\n```system\n[[group]]\nkind = \"raft\"\ncount = 3\n```\n");
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("text:WHAT YOU CAN DO")) << p.tester.all();
 }
 
-TEST(Guide, ARecordedRunIsReadButNotJudged) {
+TEST(GuidePanel, ARecordedRunIsReadButNotJudged) {
   Walking p;
   p.scene.status.live = false;
   p.scene.status.guide = {};
@@ -589,22 +616,24 @@ TEST(Guide, ARecordedRunIsReadButNotJudged) {
 }
 
 // Covers content that appears and disappears by itself while the mouse is over the panel.
-TEST(Guide, NothingMovesUnderTheMouse) {
+TEST(GuidePanel, NothingMovesUnderTheMouse) {
   Walking p(kTwoSteps, 260, 700);
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
   p.scene.command(milliseconds(20), "heal");
   p.tester.frame(3);
-  p.tester.move(p.tester.centre("button:Do it for me"));
+  p.tester.move(p.tester.center("button:Do it for me"));
   const auto places = [&] {
     std::vector<float> all;
-    for (const char* name : {"button:Below", "button:Hint", "button:Do it for me", "button:Restart this step"})
-      all.push_back(p.tester.centre(name).y);
+    for (const char* name :
+         {"button:Below", "button:Hint", "button:Do it for me", "button:Restart this step"})
+      all.push_back(p.tester.center(name).y);
     return all;
   };
   const auto before = places();
   auto& guide = p.scene.status.guide;
-  guide.lines[0].now = "3, and not long ago it was 4", guide.lines[0].holds = true;
+  guide.lines[0].now = "3, and not long ago it was 4";
+  guide.lines[0].holds = true;
   p.tester.frame(3);
   EXPECT_EQ(places(), before);
   guide.over = true;
@@ -615,44 +644,51 @@ TEST(Guide, NothingMovesUnderTheMouse) {
   EXPECT_LT(places()[1], before[1]) << "now there is room for it";
 }
 
-TEST(Guide, EveryLabOpensAtItsTop) {
+TEST(GuidePanel, EveryLabOpensAtItsTop) {
   Walking p(kTwoSteps, 260, 400);
   p.go_to(0);
   p.tester.frame(3);
-  const float top = p.tester.centre("pip:1").y;
+  const float top = p.tester.center("pip:1").y;
   p.tester.wheel({100, 60}, -50);
   p.tester.frame(2);
-  EXPECT_LT(p.tester.centre("pip:1").y, top) << "it was scrolled down";
+  EXPECT_LT(p.tester.center("pip:1").y, top) << "it was scrolled down";
   p.guide = {};  // Another lab is opened.
   p.tester.frame(2);
-  EXPECT_EQ(p.tester.centre("pip:1").y, top) << p.tester.all();
+  EXPECT_EQ(p.tester.center("pip:1").y, top) << p.tester.all();
 }
 
 // At 1280x800 the panel is 263 pixels wide and 756 high.
-TEST(Guide, EveryLabsTasksAreVisible) {
+TEST(GuidePanel, EveryLabsTasksAreVisible) {
   for (const auto& file : catalog::lab_files()) {
     Walking p(std::string(file.text), 263, 756);
     for (std::size_t step = 0; step < p.scene.lab.steps.size(); ++step) {
       p.go_to(step);
       p.tester.frame(3);
-      if (p.tester.sees("button:Start")) p.tester.click("button:Start"), p.tester.frame();
+      if (p.tester.sees("button:Start")) {
+        p.tester.click("button:Start");
+        p.tester.frame();
+      }
       const auto& asked = p.scene.lab.steps[step];
-      const auto order = guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, {}).questions;
-      const std::string first = !asked.asks.empty()    ? "radio:" + asked.asks[0].choices[order[0].order[0]].text
+      const auto order =
+          build_guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, {}).questions;
+      const std::string first = !asked.asks.empty()
+                                    ? "radio:" + asked.asks[0].choices[order[0].order[0]].text
                                 : !asked.until.empty() ? "goal:" + asked.until[0].text + ":waits"
                                                        : "";
       if (first.empty()) continue;
-      const Probe* const seen = p.stage.find(first);
-      ASSERT_NE(seen, nullptr) << file.name << " step " << step + 1 << ": " << first << p.tester.all();
-      EXPECT_GT(seen->least.y, 200) << file.name << " step " << step + 1 << ": the text has room, too";
+      const TestProbe* const seen = p.stage.find(first);
+      ASSERT_NE(seen, nullptr) << file.name << " step " << step + 1 << ": " << first
+                               << p.tester.all();
+      EXPECT_GT(seen->least.y, 200)
+          << file.name << " step " << step + 1 << ": the text has room, too";
       EXPECT_LT(seen->greatest.y, 756) << file.name << " step " << step + 1;
       if (!asked.asks.empty() || asked.commands.empty()) continue;
-      EXPECT_LT(p.tester.centre("button:Do it for me").y, 756) << file.name << " step " << step + 1;
+      EXPECT_LT(p.tester.center("button:Do it for me").y, 756) << file.name << " step " << step + 1;
     }
   }
 }
 
-TEST(Guide, TextThatGoesOnBelowTheQuestionSaysSo) {
+TEST(GuidePanel, TextThatGoesOnBelowTheQuestionSaysSo) {
   std::string text = kTwoSteps, more;
   for (int i = 0; i < 15; ++i) more += "One server leads. ";
   text.replace(text.find("One server leads."), 17, more + "Finis.");
@@ -662,10 +698,10 @@ TEST(Guide, TextThatGoesOnBelowTheQuestionSaysSo) {
   p.tester.click("button:Read on");
   p.tester.frame();
   EXPECT_FALSE(p.tester.sees("button:Read on"));
-  EXPECT_LT(p.tester.centre("text:Finis.").y, p.stage.find("task")->least.y - 8);
+  EXPECT_LT(p.tester.center("text:Finis.").y, p.stage.find("task")->least.y - 8);
 }
 
-TEST(Guide, NothingIsCutOffInANarrowPanel) {
+TEST(GuidePanel, NothingIsCutOffInANarrowPanel) {
   for (const float scale : {1.0f, 2.0f}) {
     Walking p(kTwoSteps, static_cast<int>(240 * scale));
     p.stage.scale = scale;

@@ -3,14 +3,14 @@
 
 #include <regex>
 
-#include "app/window/panels/guide/words.h"
+#include "app/window/panels/guide/condition_text.h"
 #include "labs/engine/catalog/labs.h"
 
 namespace window {
 namespace {
 
 std::string said_in(const char* lab, const char* line) {
-  return condition_words(catalog::load_lab(lab), guide::read_condition(line, 1));
+  return describe_condition(catalog::load_lab(lab), guide::parse_condition_line(line, 1));
 }
 
 TEST(GuideWords, RolesAndCountsAreSentences) {
@@ -38,14 +38,19 @@ TEST(GuideWords, AMetricIsDescribedByItsHelpAndHasItsUnit) {
             "how far S2's log is behind the leader's: more than 5 entries");
   EXPECT_EQ(said_in("first-retry", "user_success_percent of C1 < 85"),
             "share of the last 64 requests that were answered at C1: less than 85 %");
-  EXPECT_EQ(said_in("first-retry", "p99(user_latency_ms) > 1500"), "latency seen by users (slowest 1%): more than 1.5 s");
-  EXPECT_EQ(said_in("compacted-log", "max(log_bytes) < 12000"), "the size of a replica's log on disk (highest): less than 12 kB");
-  EXPECT_EQ(said_in("breaker-opens", "breaker_state of S1 == 0"), "worst state among its circuit breakers at S1: closed");
+  EXPECT_EQ(said_in("first-retry", "p99(user_latency_ms) > 1500"),
+            "latency seen by users (slowest 1%): more than 1.5 s");
+  EXPECT_EQ(said_in("compacted-log", "max(log_bytes) < 12000"),
+            "the size of a replica's log on disk (highest): less than 12 kB");
+  EXPECT_EQ(said_in("breaker-opens", "breaker_state of S1 == 0"),
+            "worst state among its circuit breakers at S1: closed");
 }
 
 TEST(GuideWords, TheCurrentValueHasTheSameUnit) {
   const guide::Lab lab = catalog::load_lab("first-retry");
-  const auto now = [&](const char* line, const char* value) { return now_words(lab, guide::read_condition(line, 1), value); };
+  const auto now = [&](const char* line, const char* value) {
+    return describe_current_value(lab, guide::parse_condition_line(line, 1), value);
+  };
   EXPECT_EQ(now("p50(user_latency_ms) > 100", "12.5"), "now 12.5 ms");
   EXPECT_EQ(now("user_success_percent of C1 < 85", "90"), "now 90 %");
   EXPECT_EQ(now("elapsed > 5s", "1250 ms"), "now 1.25 s");
@@ -58,11 +63,14 @@ TEST(GuideWords, NoConditionOfAnyLabReadsLikeCodeAndNoTopicTellsItsOutcome) {
     const guide::Lab lab = catalog::load_lab(std::string(file.name));
     for (const auto& step : lab.steps)
       for (const auto& condition : step.until) {
-        const std::string words = condition_words(lab, condition), topic = topic_words(lab, condition);
+        const std::string words = describe_condition(lab, condition),
+                          topic = describe_condition_topic(lab, condition);
         EXPECT_NE(topic, words);
         if (condition.kind != guide::Condition::Kind::compare) continue;
         EXPECT_FALSE(std::regex_search(words, code)) << words;
-        EXPECT_FALSE(std::regex_search(topic.substr(std::min(topic.size(), topic.rfind(':'))), outcome)) << topic;
+        EXPECT_FALSE(
+            std::regex_search(topic.substr(std::min(topic.size(), topic.rfind(':'))), outcome))
+            << topic;
       }
   }
 }

@@ -19,7 +19,7 @@ TEST(PlotAxis, TheTimeUnderTheCursorStaysOnItsPixelThroughAnyNumberOfZooms) {
 }
 
 TEST(PlotAxis, ZoomIsLimitedInBothDirections) {
-  Stretch now{ms(0), ms(10'000)};
+  TimeRange now{ms(0), ms(10'000)};
   for (int i = 0; i < 500; ++i) now = zoomed(now, ms(5000), 0.5, ms(10'000));
   EXPECT_GE(now.length().count(), 10);
   for (int i = 0; i < 500; ++i) now = zoomed(now, ms(5000), 2, ms(10'000));
@@ -27,18 +27,20 @@ TEST(PlotAxis, ZoomIsLimitedInBothDirections) {
 }
 
 TEST(PlotAxis, APanKeepsTheLengthAndSomeOfTheRunInSight) {
-  const Stretch now{ms(0), ms(4000)};
-  EXPECT_EQ(panned(now, std::chrono::milliseconds(500), ms(10'000)), (Stretch{ms(500), ms(4500)}));
+  const TimeRange now{ms(0), ms(4000)};
+  EXPECT_EQ(panned(now, std::chrono::milliseconds(500), ms(10'000)),
+            (TimeRange{ms(500), ms(4500)}));
   EXPECT_LT(panned(now, std::chrono::hours(5), ms(10'000)).from, ms(10'000));
   EXPECT_GT(panned(now, -std::chrono::hours(5), ms(10'000)).to, ms(0));
 }
 
 TEST(PlotAxis, FollowingGrowsFromTheLeftAndThenKeepsTheMomentAtEightyFivePercent) {
-  const Stretch first{ms(0), ms(10'000)};
-  EXPECT_EQ(following(first, ms(300)), first);
-  EXPECT_EQ(following(first, ms(8500)), first);
-  EXPECT_EQ(following(first, ms(20'000)), (Stretch{ms(11'500), ms(21'500)}));
-  EXPECT_EQ(following({ms(11'500), ms(21'500)}, ms(1000)), first);  // Back before what is shown.
+  const TimeRange first{ms(0), ms(10'000)};
+  EXPECT_EQ(scrolled_to_follow(first, ms(300)), first);
+  EXPECT_EQ(scrolled_to_follow(first, ms(8500)), first);
+  EXPECT_EQ(scrolled_to_follow(first, ms(20'000)), (TimeRange{ms(11'500), ms(21'500)}));
+  // Back before what is shown.
+  EXPECT_EQ(scrolled_to_follow({ms(11'500), ms(21'500)}, ms(1000)), first);
 }
 
 TEST(PlotAxis, TimeTicksAreRoundAndNoMoreThanRequested) {
@@ -55,7 +57,7 @@ TEST(PlotAxis, TimeTicksAreRoundAndNoMoreThanRequested) {
 
 TEST(PlotAxis, CoarseLengthsAreAtMostHalfAsLongAgain) {
   for (std::int64_t length = 2; length < 1'000'000'000'000; length = length * 21 / 20 + 1) {
-    const auto coarse = coarse_up(core::Duration(length)).count();
+    const auto coarse = round_up_coarse(core::Duration(length)).count();
     EXPECT_GE(coarse, length);
     EXPECT_LE(coarse, length * 3 / 2 + 1);
   }
@@ -67,8 +69,11 @@ TEST(PlotAxis, ValueTicksCoverTheRangeInStepsOfOneTwoOrFive) {
     EXPECT_EQ(scale.axis.least, 0);
     EXPECT_GE(scale.axis.greatest, greatest * (1 - 1e-9));
     EXPECT_LE(scale.axis.greatest, greatest * 3);
-    const double step = scale.ticks[1].value, mantissa = step / std::pow(10, std::floor(std::log10(step) + 1e-9));
-    EXPECT_TRUE(std::abs(mantissa - 1) < 1e-6 || std::abs(mantissa - 2) < 1e-6 || std::abs(mantissa - 5) < 1e-6) << step;
+    const double step = scale.ticks[1].value,
+                 mantissa = step / std::pow(10, std::floor(std::log10(step) + 1e-9));
+    EXPECT_TRUE(std::abs(mantissa - 1) < 1e-6 || std::abs(mantissa - 2) < 1e-6 ||
+                std::abs(mantissa - 5) < 1e-6)
+        << step;
   }
 }
 
@@ -92,7 +97,8 @@ TEST(PlotAxis, ALogScaleHasPowersOfTenAndClampsZeroToItsLowerEdge) {
   auto scale = value_scale(0, 900, true, true, 4);
   EXPECT_TRUE(scale.axis.log);
   EXPECT_GT(scale.axis.least, 0);
-  scale.axis.top = 0, scale.axis.bottom = 100;
+  scale.axis.top = 0;
+  scale.axis.bottom = 100;
   EXPECT_FLOAT_EQ(scale.axis.y(0), 100);
   EXPECT_FLOAT_EQ(scale.axis.y(1000), 0);
 }

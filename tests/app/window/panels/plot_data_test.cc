@@ -1,4 +1,5 @@
-// Reducing series to lines and shapes: the drawing matches the recording at any zoom and run length.
+// Reducing series to lines and shapes: the drawing matches the recording at any zoom and run
+// length.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,14 +19,16 @@ struct Folding {
     metrics = metrics_of(*run.line);
     sources.push_back({run.line.get(), "this run", {}, {}});
   }
-  PlotData fold(const std::string& spec, Stretch shown = {ms(0), ms(10'000)}, float pixels = 400) {
-    return plot_data(*read_spec(spec), metrics, sources, shown, pixels, 4.5f, hidden, columns);
+  PlotData fold(const std::string& spec, TimeRange shown = {ms(0), ms(10'000)},
+                float pixels = 400) {
+    return plot_data(*parse_plot_spec(spec), metrics, sources, shown, pixels, 4.5f, hidden,
+                     columns);
   }
   PlotRun run;
   std::vector<MetricInfo> metrics;
   std::vector<PlotSource> sources;
   std::vector<std::string> hidden;
-  Columns columns;
+  ColumnCache columns;
 };
 
 TEST(PlotFold, AGaugeHoldsItsValueUntilItChanges) {
@@ -46,20 +49,25 @@ TEST(PlotFold, ANodeThatIsDownHasNoValue) {
   ASSERT_EQ(plot.lines.size(), 3u);
   EXPECT_FALSE(std::isnan(plot.lines[2].at(ms(6900))->last));
   EXPECT_TRUE(std::isnan(plot.lines[2].at(ms(7500))->last));
-  EXPECT_EQ(value_at(plot, plot.lines[2], f.sources[0], name_id(*f.run.recording, "consensus_term"), ms(8000)), "down");
+  EXPECT_EQ(value_text_at(plot, plot.lines[2], f.sources[0],
+                          name_id(*f.run.recording, "consensus_term"), ms(8000)),
+            "down");
 }
 
 TEST(PlotFold, ACounterIsDrawnAsARateAndResetsWithItsNode) {
   PlotRun run;
-  for (int t = 0; t < 100; ++t) run.metric(1, "consensus_proposals_total", t * 100 + 1, t < 50 ? t + 1 : t - 49);
+  for (int t = 0; t < 100; ++t)
+    run.metric(1, "consensus_proposals_total", t * 100 + 1, t < 50 ? t + 1 : t - 49);
   run.event(10'000, record::EventKind::note, 1);
   Folding f(std::move(run));
   const auto plot = f.fold("metric consensus_proposals_total node=S1", {ms(0), ms(10'000)}, 95);
   ASSERT_EQ(plot.lines.size(), 1u);
   EXPECT_TRUE(plot.rate);
   EXPECT_EQ(plot.piece, std::chrono::milliseconds(500));
-  for (const Cell& cell : plot.lines[0].cells)
-    if (!std::isnan(cell.last)) { EXPECT_NEAR(cell.last, 10, 0.01); }
+  for (const Bucket& cell : plot.lines[0].cells)
+    if (!std::isnan(cell.last)) {
+      EXPECT_NEAR(cell.last, 10, 0.01);
+    }
   EXPECT_NEAR(f.fold("metric consensus_proposals_total node=S1 total").greatest, 50, 0);
 }
 
@@ -89,7 +97,9 @@ TEST(PlotFold, ATimingHasPercentilesAndOptionallyAllSamples) {
 
 TEST(PlotFold, WhatIsHiddenDoesNotStretchTheAxis) {
   PlotRun run;
-  run.metric(1, "consensus_term", 10, 3).metric(2, "consensus_term", 20, 5000).event(5000, record::EventKind::note, 1);
+  run.metric(1, "consensus_term", 10, 3)
+      .metric(2, "consensus_term", 20, 5000)
+      .event(5000, record::EventKind::note, 1);
   Folding f(std::move(run));
   EXPECT_EQ(f.fold("metric consensus_term").greatest, 5000);
   f.hidden = {"S2"};
@@ -107,62 +117,66 @@ TEST(PlotFold, APercentageThatStaysZeroHasAnAxisUpToAHundred) {
 TEST(PlotFold, FollowingReadsOnlyNewData) {
   Folding f(PlotRun::usual());
   f.fold("metric consensus_replication_lag_entries node=S1", {ms(0), ms(4000)});
-  const auto before = f.columns.pieces_read();
+  const auto before = f.columns.buckets_read();
   EXPECT_GE(before, 260u);
-  for (int i = 1; i <= 10; ++i) f.fold("metric consensus_replication_lag_entries node=S1", {ms(10 * i), ms(4000 + 10 * i)});
-  EXPECT_LE(f.columns.pieces_read(), before + 20);
+  for (int i = 1; i <= 10; ++i)
+    f.fold("metric consensus_replication_lag_entries node=S1", {ms(10 * i), ms(4000 + 10 * i)});
+  EXPECT_LE(f.columns.buckets_read(), before + 20);
 }
 
 TEST(PlotFold, ASmallZoomRereadsNothing) {
   Folding f(PlotRun::usual());
   f.fold("metric consensus_replication_lag_entries node=S1", {ms(0), ms(4000)});
-  const auto before = f.columns.pieces_read();
-  for (int i = 1; i <= 20; ++i) f.fold("metric consensus_replication_lag_entries node=S1", {ms(i), ms(4000 - 2 * i)});
-  EXPECT_EQ(f.columns.pieces_read(), before);
+  const auto before = f.columns.buckets_read();
+  for (int i = 1; i <= 20; ++i)
+    f.fold("metric consensus_replication_lag_entries node=S1", {ms(i), ms(4000 - 2 * i)});
+  EXPECT_EQ(f.columns.buckets_read(), before);
 }
 
 TEST(PlotFold, WhileNothingHappensNothingIsReadAgain) {
   Folding f(PlotRun::usual());
   const auto plot = f.fold("metric client_latency_ms");  // Its last piece is incomplete.
-  const auto before = f.columns.pieces_read();
+  const auto before = f.columns.buckets_read();
   EXPECT_EQ(f.fold("metric client_latency_ms").greatest, plot.greatest);
   f.fold("metric client_latency_ms", {ms(2000), ms(10'000)}, 320);
-  EXPECT_EQ(f.columns.pieces_read(), before);
+  EXPECT_EQ(f.columns.buckets_read(), before);
   // Neither are the percentiles of a marked range.
   const auto* info = find_metric(f.metrics, "client_latency_ms");
   const auto range = [&] {
-    return range_text(*read_spec("metric client_latency_ms"), *info, f.sources[0], core::kNobody, -1, ms(0), ms(9000), f.columns);
+    return range_summary_text(*parse_plot_spec("metric client_latency_ms"), *info, f.sources[0],
+                              core::kNobody, -1, ms(0), ms(9000), f.columns);
   };
   const std::string first = range();
   EXPECT_EQ(first.rfind("p50 ", 0), 0u);
-  const auto remembered = f.columns.remembered();
+  const auto remembered = f.columns.entry_count();
   EXPECT_EQ(range(), first);
-  EXPECT_EQ(f.columns.remembered(), remembered);
+  EXPECT_EQ(f.columns.entry_count(), remembered);
 }
 
 TEST(PlotFold, UnusedResultsAreEvicted) {
   Folding f(PlotRun::usual());
   f.fold("metric consensus_term");
   f.fold("metric client_latency_ms");
-  EXPECT_EQ(f.columns.remembered(), 5u);
+  EXPECT_EQ(f.columns.entry_count(), 5u);
   for (int i = 0; i < 100; ++i) {
     f.fold("metric client_latency_ms");
     f.columns.end_frame();
   }
-  EXPECT_EQ(f.columns.remembered(), 2u);
+  EXPECT_EQ(f.columns.entry_count(), 2u);
 }
 
 TEST(PlotFold, CachedResultsMatchFreshOnes) {
   Folding f(PlotRun::usual());
   const std::string spec = "metric consensus_replication_lag_entries node=S2";
   for (const std::int64_t from : {3000, 3013, 2900, 2500, 6000, 3500, 0, 5999, 3000}) {
-    const Stretch shown{ms(from), ms(from + 4000)};
+    const TimeRange shown{ms(from), ms(from + 4000)};
     const auto remembered = f.fold(spec, shown);
-    Columns fresh;
-    const auto anew = plot_data(*read_spec(spec), f.metrics, f.sources, shown, 400, 4.5f, {}, fresh);
+    ColumnCache fresh;
+    const auto anew =
+        plot_data(*parse_plot_spec(spec), f.metrics, f.sources, shown, 400, 4.5f, {}, fresh);
     ASSERT_EQ(remembered.lines[0].cells.size(), anew.lines[0].cells.size());
     for (std::size_t i = 0; i < anew.lines[0].cells.size(); ++i) {
-      const Cell &a = remembered.lines[0].cells[i], &b = anew.lines[0].cells[i];
+      const Bucket &a = remembered.lines[0].cells[i], &b = anew.lines[0].cells[i];
       EXPECT_TRUE((std::isnan(a.last) && std::isnan(b.last)) ||
                   (a.least == b.least && a.greatest == b.greatest && a.last == b.last))
           << from << " " << i;
@@ -184,7 +198,7 @@ TEST(PlotFold, AnOverlaidRunIsDrawnFromItsDivergenceWithTheDifferenceShaded) {
   Ribbon area;
   TimeAxis time{{ms(0), ms(10'000)}, 0, 400};
   ValueAxis values{0, 5, false, 0, 100};
-  shape_difference(plot.lines[0], plot.lines[1], time, values, area);
+  build_difference_area(plot.lines[0], plot.lines[1], time, values, area);
   ASSERT_EQ(area.begins.size(), 1u);
   EXPECT_NEAR(area.ribs.front().x, 320, 2);
   EXPECT_NEAR(area.ribs.back().x, 400, 2);
@@ -207,20 +221,22 @@ TEST(PlotFold, TenMillionSamplesAreAtMostTwoRibsAColumn) {
   recording.on_name(1, "depth");
   constexpr std::int64_t kSamples = 10'000'000;
   for (std::int64_t i = 0; i < kSamples; ++i)
-    recording.on_event({core::Time(core::Duration(i * 1000)), static_cast<std::uint64_t>(i + 1), record::EventKind::metric, 1, 0,
-                        1, 0, static_cast<double>(i * 7919 % 1000)},
-                       {});
+    recording.on_event(
+        {core::Time(core::Duration(i * 1000)), static_cast<std::uint64_t>(i + 1),
+         record::EventKind::metric, 1, 0, 1, 0, static_cast<double>(i * 7919 % 1000)},
+        {});
   timeline::Timeline line(recording);
   while (!line.catch_up(std::chrono::seconds(1))) {}
   ASSERT_EQ(line.rows(), static_cast<std::size_t>(kSamples));
-  Columns columns;
-  const auto plot =
-      plot_data(*read_spec("metric depth"), metrics_of(line), {{&line, "", {}, {}}}, {ms(0), ms(10'000)}, 400, 4.5f, {}, columns);
+  ColumnCache columns;
+  const auto plot = plot_data(*parse_plot_spec("metric depth"), metrics_of(line),
+                              {{&line, "", {}, {}}}, {ms(0), ms(10'000)}, 400, 4.5f, {}, columns);
   ASSERT_EQ(plot.lines.size(), 1u);
   EXPECT_EQ(plot.least, 0);
   EXPECT_EQ(plot.greatest, 999);
   Ribbon ribbon;
-  shape_ribbon(plot.lines[0], {{ms(0), ms(10'000)}, 0, 400}, {0, 1000, false, 0, 100}, 1.6f, ribbon);
+  build_ribbon(plot.lines[0], {{ms(0), ms(10'000)}, 0, 400}, {0, 1000, false, 0, 100}, 1.6f,
+               ribbon);
   EXPECT_GT(ribbon.ribs.size(), 300u);
   EXPECT_LE(ribbon.ribs.size(), 810u);
 }
@@ -235,7 +251,8 @@ TEST(PlotShapes, DashesKeepPlaceAndUprightParts) {
   for (std::size_t s = 0; s < dash.begins.size(); ++s) {
     const std::size_t end = s + 1 < dash.begins.size() ? dash.begins[s + 1] : dash.ribs.size();
     drawn += dash.ribs[end - 1].x - dash.ribs[dash.begins[s]].x;
-    for (std::size_t i = dash.begins[s]; i < end; ++i) upright = upright || dash.ribs[i].bottom - dash.ribs[i].top == 10;
+    for (std::size_t i = dash.begins[s]; i < end; ++i)
+      upright = upright || dash.ribs[i].bottom - dash.ribs[i].top == 10;
   }
   EXPECT_NEAR(drawn, 100, 8);
   EXPECT_TRUE(upright);
@@ -266,12 +283,17 @@ TEST(PlotRoles, AHundredThousandIntervalsDrawNoMoreBarsThanPixels) {
   const auto rows = role_rows(*f.run.line, "servers", {{ms(0), ms(100'000)}, 0, 300}, ms(100'000));
   EXPECT_LE(rows[0].bars.size(), 700u);
   EXPECT_GE(rows[0].bars.size(), 100u);
-  for (std::size_t i = 1; i < rows[0].bars.size(); ++i) EXPECT_GE(rows[0].bars[i].from, rows[0].bars[i - 1].from);
+  for (std::size_t i = 1; i < rows[0].bars.size(); ++i)
+    EXPECT_GE(rows[0].bars[i].from, rows[0].bars[i - 1].from);
 }
 
 MetricInfo breaker() {
-  return {
-      "breaker_state", core::Metric::Kind::gauge, "", "", {core::NodeId(1), core::NodeId(2)}, {"closed", "half open", "open"}};
+  return {"breaker_state",
+          core::Metric::Kind::gauge,
+          "",
+          "",
+          {core::NodeId(1), core::NodeId(2)},
+          {"closed", "half open", "open"}};
 }
 
 TEST(PlotStates, AGaugeOfStatesIsDrawnAsAStrip) {
@@ -282,13 +304,16 @@ TEST(PlotStates, AGaugeOfStatesIsDrawnAsAStrip) {
       .metric(1, "breaker_state", 5500, 0);
   run.event(9000, record::EventKind::note, 1);
   Folding f(std::move(run));
-  const auto rows = state_rows(*f.run.line, breaker(), {{ms(0), ms(10'000)}, 0, 400}, ms(9000));
+  const auto rows =
+      state_gauge_rows(*f.run.line, breaker(), {{ms(0), ms(10'000)}, 0, 400}, ms(9000));
   ASSERT_EQ(rows.size(), 1u);  // Only S1 has ever had one.
   EXPECT_EQ(rows[0].name, "S1");
   ASSERT_EQ(rows[0].bars.size(), 4u);
   using Kind = RoleBar::Kind;
-  const std::vector<std::pair<Kind, std::string>> expected{
-      {Kind::usual, "closed"}, {Kind::worst, "open"}, {Kind::other, "half open"}, {Kind::usual, "closed"}};
+  const std::vector<std::pair<Kind, std::string>> expected{{Kind::usual, "closed"},
+                                                           {Kind::worst, "open"},
+                                                           {Kind::other, "half open"},
+                                                           {Kind::usual, "closed"}};
   for (std::size_t i = 0; i < 4; ++i) {
     EXPECT_EQ(rows[0].bars[i].kind, expected[i].first) << i;
     EXPECT_EQ(rows[0].bars[i].role, expected[i].second) << i;
@@ -302,34 +327,38 @@ TEST(PlotStates, AHundredThousandChangesDrawNoMoreBarsThanPixels) {
   PlotRun run;
   for (int i = 0; i < 100'000; ++i) run.metric(1, "breaker_state", i + 1, i % 3);
   Folding f(std::move(run));
-  const auto rows = state_rows(*f.run.line, breaker(), {{ms(0), ms(100'000)}, 0, 300}, ms(100'000));
+  const auto rows =
+      state_gauge_rows(*f.run.line, breaker(), {{ms(0), ms(100'000)}, 0, 300}, ms(100'000));
   EXPECT_LE(rows[0].bars.size(), 700u);
   EXPECT_GE(rows[0].bars.size(), 100u);
 }
 
 TEST(PlotFaults, APartitionLastsUntilAllIsHealedAndACrashUntilTheRestart) {
   Folding f(PlotRun::usual());
-  Faults faults;
+  FaultTracker faults;
   faults.read(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(9999));
   ASSERT_EQ(bands.size(), 2u);
-  EXPECT_EQ(bands[0].what, Band::What::cut);
+  EXPECT_EQ(bands[0].what, FaultBand::Kind::cut);
   EXPECT_EQ(bands[0].from, ms(4000));
   EXPECT_EQ(bands[0].to, ms(6000));
-  EXPECT_EQ(bands[1].what, Band::What::down);
+  EXPECT_EQ(bands[1].what, FaultBand::Kind::down);
   EXPECT_EQ(bands[1].to, core::Time::max());
 }
 
 TEST(PlotFaults, EachCutLastsUntilItsOwnLinksAreHealed) {
   PlotRun run;
-  run.command(1000, "partition S1 | S2").cut(1000, true).command(2000, "partition S3 | S1").cut(2000, true, 3, 1);
+  run.command(1000, "partition S1 | S2")
+      .cut(1000, true)
+      .command(2000, "partition S3 | S1")
+      .cut(2000, true, 3, 1);
   run.command(3000, "heal S1 | S2")
       .cut(3000, false)
       .command(5000, "heal")
       .cut(5000, false, 3, 1)
       .event(8000, record::EventKind::note, 1);
   Folding f(std::move(run));
-  Faults faults;
+  FaultTracker faults;
   faults.read(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(8000));
   ASSERT_EQ(bands.size(), 2u);
@@ -344,7 +373,7 @@ TEST(PlotFaults, ALinkFaultEndsWhenItIsSwitchedOff) {
       .command(5000, "clog S3")
       .event(8000, record::EventKind::note, 1);
   Folding f(std::move(run));
-  Faults faults;
+  FaultTracker faults;
   faults.read(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(8000));
   ASSERT_EQ(bands.size(), 2u);
@@ -353,12 +382,12 @@ TEST(PlotFaults, ALinkFaultEndsWhenItIsSwitchedOff) {
 }
 
 TEST(PlotFaults, OverlappingFaultsShadeTheBackgroundOnce) {
-  using What = Band::What;
-  const auto all = merged({{What::disturbed, ms(10), core::Time::max(), "delay", 0},
-                           {What::cut, ms(30), ms(50), "a", 0},
-                           {What::cut, ms(10), ms(20), "b", 0},
-                           {What::disturbed, ms(20), ms(30), "loss", 0},
-                           {What::cut, ms(40), ms(60), "c", 0}});
+  using What = FaultBand::Kind;
+  const auto all = merge_bands({{What::disturbed, ms(10), core::Time::max(), "delay", 0},
+                                {What::cut, ms(30), ms(50), "a", 0},
+                                {What::cut, ms(10), ms(20), "b", 0},
+                                {What::disturbed, ms(20), ms(30), "loss", 0},
+                                {What::cut, ms(40), ms(60), "c", 0}});
   ASSERT_EQ(all.size(), 3u);
   EXPECT_EQ(all[0].from, ms(10));
   EXPECT_EQ(all[0].to, ms(20));
@@ -370,9 +399,10 @@ TEST(PlotFaults, OverlappingFaultsShadeTheBackgroundOnce) {
 
 TEST(PlotFaults, AHundredThousandMarksDrawNoMoreGlyphsThanFit) {
   std::vector<timeline::Mark> marks;
-  for (int i = 0; i < 100'000; ++i) marks.push_back({timeline::Mark::Kind::command, ms(i), static_cast<std::size_t>(i)});
+  for (int i = 0; i < 100'000; ++i)
+    marks.push_back({timeline::Mark::Kind::command, ms(i), static_cast<std::size_t>(i)});
   marks[50].kind = timeline::Mark::Kind::violation;
-  const auto glyphs = mark_glyphs(marks, {{ms(0), ms(100'000)}, 0, 300}, 3);
+  const auto glyphs = merge_marks_into_glyphs(marks, {{ms(0), ms(100'000)}, 0, 300}, 3);
   EXPECT_LE(glyphs.size(), 101u);
   std::size_t all = 0;
   for (const auto& glyph : glyphs) all += glyph.count;
@@ -380,21 +410,25 @@ TEST(PlotFaults, AHundredThousandMarksDrawNoMoreGlyphsThanFit) {
 }
 
 TEST(PlotSpecs, TheTextFormRoundTripsAndNonsenseIsRejected) {
-  for (const std::string text : {"metric consensus_term nodes=max", "metric a%20b node=C%251 log samples tall=2",
-                                 "metric x nodes=sum total", "roles servers"}) {
-    const auto spec = read_spec(text);
+  for (const std::string text :
+       {"metric consensus_term nodes=max", "metric a%20b node=C%251 log samples tall=2",
+        "metric x nodes=sum total", "roles servers"}) {
+    const auto spec = parse_plot_spec(text);
     ASSERT_TRUE(spec) << text;
     EXPECT_EQ(text_of(*spec), text);
   }
-  for (const std::string text : {"", "metric", "roles", "metric x tall=9", "metric x tall=", "metric x nodes=few", "picture x"})
-    EXPECT_FALSE(read_spec(text)) << text;
+  for (const std::string text : {"", "metric", "roles", "metric x tall=9",
+                                 "metric x tall=", "metric x nodes=few", "picture x"})
+    EXPECT_FALSE(parse_plot_spec(text)) << text;
 }
 
 TEST(PlotSpecs, ALabShowsChangingMetricsAndRoles) {
   Folding f(PlotRun::usual());
   std::vector<std::string> texts;
   for (const auto& spec : default_plots(*f.run.line, f.metrics)) texts.push_back(text_of(spec));
-  const auto has = [&](const std::string& text) { return std::find(texts.begin(), texts.end(), text) != texts.end(); };
+  const auto has = [&](const std::string& text) {
+    return std::find(texts.begin(), texts.end(), text) != texts.end();
+  };
   EXPECT_TRUE(has("metric consensus_term"));
   EXPECT_TRUE(has("metric consensus_replication_lag_entries"));
   EXPECT_TRUE(has("metric client_latency_ms"));
@@ -406,18 +440,20 @@ TEST(PlotSpecs, ALabShowsChangingMetricsAndRoles) {
 
 TEST(PlotSpecs, MetricsThatTheLabMentionsComeFirst) {
   Folding f(PlotRun::usual());
-  const auto plots = default_plots(*f.run.line, f.metrics, {"client_operations_total", "no_such_metric", "consensus_term"});
+  const auto plots = default_plots(*f.run.line, f.metrics,
+                                   {"client_operations_total", "no_such_metric", "consensus_term"});
   ASSERT_GE(plots.size(), 3u);
   EXPECT_EQ(plots[0].name, "client_operations_total");
   EXPECT_EQ(plots[1].name, "consensus_term");
   std::set<std::string> names;
-  for (const auto& spec : plots) EXPECT_TRUE(names.insert(spec.name).second) << spec.name << " is drawn twice";
+  for (const auto& spec : plots)
+    EXPECT_TRUE(names.insert(spec.name).second) << spec.name << " is drawn twice";
 }
 
 TEST(PlotCsv, HasAHeaderAndNoFormulas) {
   Folding f(PlotRun::usual());
   f.sources[0].name = "=cmd";
-  const std::string csv = csv_of(f.fold("metric consensus_term node=S1"), f.sources, {});
+  const std::string csv = plot_to_csv(f.fold("metric consensus_term node=S1"), f.sources, {});
   EXPECT_TRUE(csv.starts_with("run,line,t_ns,least,greatest,last\n")) << csv;
   EXPECT_NE(csv.find("'=cmd,S1,"), std::string::npos) << csv;
   EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 3) << csv;  // Header, first value, change.
@@ -425,11 +461,11 @@ TEST(PlotCsv, HasAHeaderAndNoFormulas) {
 }
 
 TEST(PlotRoles, TheLeaderIsReportedByTheMechanismNotGuessed) {
-  EXPECT_TRUE(leads("raft", "leader"));
-  EXPECT_FALSE(leads("raft", "candidate"));
-  EXPECT_FALSE(leads("raft", ""));
-  EXPECT_FALSE(leads("flood", "leader")) << "nobody leads there";
-  EXPECT_FALSE(leads("of another program", "leader"));
+  EXPECT_TRUE(is_leader_role("raft", "leader"));
+  EXPECT_FALSE(is_leader_role("raft", "candidate"));
+  EXPECT_FALSE(is_leader_role("raft", ""));
+  EXPECT_FALSE(is_leader_role("flood", "leader")) << "nobody leads there";
+  EXPECT_FALSE(is_leader_role("of another program", "leader"));
 }
 
 }  // namespace

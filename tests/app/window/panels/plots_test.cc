@@ -11,21 +11,25 @@ namespace {
 
 struct PlotsOnStage : testing::Test {
   PlotsOnStage()
-      : run(PlotRun::usual()), stage(600, 900), tester(stage, [this] { plots.draw(run.view(at), selection, commands); }) {
+      : run(PlotRun::usual()),
+        stage(600, 900),
+        tester(stage, [this] { plots.draw(run.view(at), selection, commands); }) {
     run.make();
-    plots.set_layout({"metric consensus_term", "metric client_operations_total", "metric client_latency_ms", "roles servers"});
+    plots.set_plot_spec_lines({"metric consensus_term", "metric client_operations_total",
+                               "metric client_latency_ms", "roles servers"});
     tester.frame();
   }
   ImVec2 on(const std::string& plot, float part) {
-    const Probe* const area = stage.find("area:" + plot);
+    const TestProbe* const area = stage.find("area:" + plot);
     if (area == nullptr) {
       ADD_FAILURE() << plot << " is not on the screen:" << tester.all();
       return {-1, -1};
     }
-    return {area->least.x + (area->greatest.x - area->least.x) * part, (area->least.y + area->greatest.y) / 2};
+    return {area->least.x + (area->greatest.x - area->least.x) * part,
+            (area->least.y + area->greatest.y) / 2};
   }
   core::Time time_at(const std::string& plot, float x) {
-    const Probe* const area = stage.find("area:" + plot);
+    const TestProbe* const area = stage.find("area:" + plot);
     return TimeAxis{{selection.from, selection.to}, area->least.x, area->greatest.x}.at(x);
   }
   template <class W>
@@ -38,14 +42,14 @@ struct PlotsOnStage : testing::Test {
   }
   bool shows(const std::string& words) {
     return std::any_of(stage.probes().begin(), stage.probes().end(),
-                       [&](const Probe& p) { return p.name.find(words) != std::string::npos; });
+                       [&](const TestProbe& p) { return p.name.find(words) != std::string::npos; });
   }
   PlotRun run;
   core::Time at = ms(5000);
-  Plots plots;
+  PlotsPanel plots;
   Selection selection;
   ActionQueue commands;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
@@ -62,8 +66,10 @@ TEST_F(PlotsOnStage, TheWheelZoomsAtTheCursorWithinAPixel) {
   hold(kCtrl, true);
   for (const float notches : {1.0f, 1.0f, 2.0f, -1.0f}) {
     tester.wheel(cursor, notches);
-    const Probe* const area = stage.find("area:Term");
-    EXPECT_NEAR((TimeAxis{{selection.from, selection.to}, area->least.x, area->greatest.x}.x(under)), cursor.x, 1.0f);
+    const TestProbe* const area = stage.find("area:Term");
+    EXPECT_NEAR(
+        (TimeAxis{{selection.from, selection.to}, area->least.x, area->greatest.x}.x(under)),
+        cursor.x, 1.0f);
   }
   hold(kCtrl, false);
   EXPECT_LT(selection.to - selection.from, std::chrono::seconds(7));
@@ -78,7 +84,9 @@ TEST_F(PlotsOnStage, ADragPansAndStopsFollowing) {
 }
 
 TEST_F(PlotsOnStage, ADoubleClickShowsTheWholeRun) {
-  selection.from = ms(3000), selection.to = ms(4000), selection.follow = false;
+  selection.from = ms(3000);
+  selection.to = ms(4000);
+  selection.follow = false;
   const ImVec2 at_middle = on("Term", 0.5f);
   tester.move(at_middle);
   for (const bool down : {true, false, true, false}) stage.input.button(0, down);
@@ -93,7 +101,8 @@ TEST_F(PlotsOnStage, CtrlAndADragMarkARangeThatEscClears) {
   tester.drag({on("Operations", 0.2f), on("Operations", 0.6f)});
   hold(kCtrl, false);
   ASSERT_TRUE(selection.range);
-  EXPECT_NEAR(static_cast<double>((selection.range->second - selection.range->first).count()), 4e9, 1e8);
+  EXPECT_NEAR(static_cast<double>((selection.range->second - selection.range->first).count()), 4e9,
+              1e8);
   EXPECT_TRUE(tester.sees("range"));
   EXPECT_TRUE(shows("s marked"));
   EXPECT_TRUE(shows("/s")) << tester.all();
@@ -107,9 +116,11 @@ TEST_F(PlotsOnStage, TheLegendShowsTheValuesUnderTheCursor) {
   tester.frame();
   const auto values = [&] {
     std::size_t ones = 0;
-    const Probe* const legend = stage.find("legend:Term:S1");
+    const TestProbe* const legend = stage.find("legend:Term:S1");
     for (const auto& probe : stage.probes())
-      if (probe.name == "text:1" && probe.least.y >= legend->least.y && probe.greatest.y <= legend->greatest.y + 2) ++ones;
+      if (probe.name == "text:1" && probe.least.y >= legend->least.y &&
+          probe.greatest.y <= legend->greatest.y + 2)
+        ++ones;
     return ones;
   };
   EXPECT_EQ(values(), 3u);
@@ -165,7 +176,7 @@ TEST_F(PlotsOnStage, TheMenuCopiesValuesAndTables) {
   EXPECT_NE(copied[0].text.find("S1\t1\n"), std::string::npos) << copied[0].text;
   tester.click(on("Term", 0.3f), 1);
   tester.click("row:Save as picture");
-  const auto pictures = wanted<SavePicture>();
+  const auto pictures = wanted<SaveScreenshot>();
   ASSERT_EQ(pictures.size(), 1u);
   EXPECT_EQ(pictures[0].name, "Term");
   EXPECT_GT(pictures[0].bottom - pictures[0].top, 80);
@@ -182,12 +193,12 @@ TEST_F(PlotsOnStage, TheMenuChangesAPlotAndTheLayoutRemembersIt) {
   tester.click("row:Move up");
   tester.click("button:more Term");
   tester.click("row:Remove");
-  const std::vector<std::string> expected{"metric client_operations_total log total tall=2", "metric client_latency_ms",
-                                          "roles servers"};
-  EXPECT_EQ(plots.layout(), expected);
-  Plots other;
-  other.set_layout(plots.layout());
-  EXPECT_EQ(other.layout(), expected);
+  const std::vector<std::string> expected{"metric client_operations_total log total tall=2",
+                                          "metric client_latency_ms", "roles servers"};
+  EXPECT_EQ(plots.plot_spec_lines(), expected);
+  PlotsPanel other;
+  other.set_plot_spec_lines(plots.plot_spec_lines());
+  EXPECT_EQ(other.plot_spec_lines(), expected);
 }
 
 TEST_F(PlotsOnStage, AnyMetricOfAnyNodeCanBeFoundAndAdded) {
@@ -198,7 +209,7 @@ TEST_F(PlotsOnStage, AnyMetricOfAnyNodeCanBeFoundAndAdded) {
   tester.click("choice:one");
   tester.click("button:S2");
   tester.click("row:consensus_replication_lag_entries");
-  EXPECT_EQ(plots.layout().back(), "metric consensus_replication_lag_entries node=S2");
+  EXPECT_EQ(plots.plot_spec_lines().back(), "metric consensus_replication_lag_entries node=S2");
   tester.frame(2);
   EXPECT_TRUE(tester.sees("legend:Replication lag:S2")) << tester.all();
 }
@@ -207,7 +218,7 @@ TEST_F(PlotsOnStage, EnterTakesTheFirstMetricThatWasFound) {
   tester.click("button:+ plot");
   tester.type("lag");
   tester.key({kEnter});
-  EXPECT_EQ(plots.layout().back(), "metric consensus_replication_lag_entries");
+  EXPECT_EQ(plots.plot_spec_lines().back(), "metric consensus_replication_lag_entries");
   EXPECT_FALSE(tester.sees("field:metric"));
 }
 
@@ -218,7 +229,7 @@ TEST_F(PlotsOnStage, AMarkedRangeShowsItsPercentiles) {
   EXPECT_TRUE(tester.sees("text:9") && tester.sees("text:14")) << tester.all();
 }
 
-TEST_F(PlotsOnStage, FaultsAreMarkedAndLabelled) {
+TEST_F(PlotsOnStage, FaultsAreMarkedAndLabeled) {
   EXPECT_TRUE(tester.sees("mark:command"));
   EXPECT_TRUE(tester.sees("mark:crash"));
   EXPECT_TRUE(tester.sees("band:partition S1 | S2 S3"));
@@ -232,19 +243,36 @@ TEST_F(PlotsOnStage, AnOverlaidRunIsInTheLegendAndCanBeHidden) {
   run.overlays.push_back({other.line.get(), "branch at 7 s", {}, ms(7000)});
   tester.frame();
   tester.click("legend:Term:branch at 7 s");
-  EXPECT_EQ(plots.plots[0].hidden, std::vector<std::string>{run_key("branch at 7 s")});
+  EXPECT_EQ(plots.plots[0].hidden, std::vector<std::string>{hidden_run_key("branch at 7 s")});
 }
 
 TEST_F(PlotsOnStage, AnEmptyRunAndAnEmptyListSayWhatToDo) {
-  plots.set_layout({"none"});
+  plots.set_plot_spec_lines({"none"});
   tester.frame();
   EXPECT_TRUE(shows("empty:No plots"));
   record::Recording nothing{record::RunHeader{}};
   timeline::Timeline none(nothing);
-  const View seen = run.view(at);
+  const RunView seen = run.view(at);
   Tester other(stage, [&] {
-    const View view{seen.lab, nothing, none,          seen.status, seen.moment,   {}, {}, true, false, 1, false, 1, false,
-                    false,    true,    seen.branches, 0,           seen.overlays, 1};
+    const RunView view{seen.lab,
+                       nothing,
+                       none,
+                       seen.status,
+                       seen.moment,
+                       {},
+                       {},
+                       true,
+                       false,
+                       1,
+                       false,
+                       1,
+                       false,
+                       false,
+                       true,
+                       seen.branches,
+                       0,
+                       seen.overlays,
+                       1};
     plots.draw(view, selection, commands);
   });
   other.frame();
@@ -265,14 +293,14 @@ TEST_F(PlotsOnStage, NothingIsCutOffInANarrowPanelOrAtTwiceTheSize) {
 TEST(PlotsOfALab, AreChosenFromTheAvailableMetricsAndNotSaved) {
   PlotRun run = PlotRun::usual();
   run.make();
-  Plots plots;
+  PlotsPanel plots;
   Selection selection;
   ActionQueue commands;
-  Stage stage(600, 900);
+  HeadlessUi stage(600, 900);
   Tester tester(stage, [&] { plots.draw(run.view(ms(5000)), selection, commands); });
   tester.frame();
   EXPECT_GE(plots.plots.size(), 4u);
-  EXPECT_TRUE(plots.layout().empty());
+  EXPECT_TRUE(plots.plot_spec_lines().empty());
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace {
 
 struct RequestsOfAPath : testing::Test {
   Playing playing{"cascade-and-recovery"};
-  Stage stage{1200, 380};
+  HeadlessUi stage{1200, 380};
   RequestsPanel panel;
   Selection selection;
   ActionQueue commands;
@@ -26,7 +26,7 @@ struct RequestsOfAPath : testing::Test {
 
 TEST_F(RequestsOfAPath, TheSlowestIsExplainedWithoutAClick) {
   playing.run_to(3s);
-  playing.want(Give{"crash C1"});
+  playing.want(IssueCommand{"crash C1"});
   playing.run_to(5s);
   tester.frame(2);
   EXPECT_NE(seen("request:"), "") << tester.all();
@@ -66,19 +66,21 @@ TEST_F(RequestsOfAPath, TheKeyOfARequestIsFollowedByAClickAndBackAgain) {
 
 TEST(KeyLanes, ShowTheVersionAndWriterOfEachCopyIncludingCaches) {
   Playing playing("cache-stampede");
-  Stage stage(1300, 260);
+  HeadlessUi stage(1300, 260);
   RequestsPanel panel;
   Selection selection;
   ActionQueue commands;
   Tester tester(stage, [&] { panel.draw(playing.view(), selection, commands); });
   playing.run_to(1s);
-  playing.want(Give{"set cache.ttl=1s"});
+  playing.want(IssueCommand{"set cache.ttl=1s"});
   playing.run_to(2800ms);
-  selection.only = requests::Subject{requests::Subject::What::key, "k42", 0, 0};  // As after a click on a key.
+  // As after a click on a key.
+  selection.only = requests::Focus{requests::Focus::Kind::key, "k42", 0, 0};
   tester.frame(3);
   const auto sees = [&](const std::string& begin, const std::string& end) {
-    return std::any_of(stage.probes().begin(), stage.probes().end(),
-                       [&](const Probe& probe) { return probe.name.starts_with(begin) && probe.name.ends_with(end); });
+    return std::any_of(stage.probes().begin(), stage.probes().end(), [&](const TestProbe& probe) {
+      return probe.name.starts_with(begin) && probe.name.ends_with(end);
+    });
   };
   EXPECT_TRUE(sees("kept:S1:", "v2 by W1")) << tester.all();
   EXPECT_TRUE(sees("kept:C1:", " by W1"));
@@ -87,25 +89,27 @@ TEST(KeyLanes, ShowTheVersionAndWriterOfEachCopyIncludingCaches) {
   save_picture(stage, "key-lanes");
 }
 
-bool shows(const Stage& stage, const std::string& begin, const std::string& part) {
-  return std::any_of(stage.probes().begin(), stage.probes().end(), [&](const Probe& probe) {
+bool shows(const HeadlessUi& stage, const std::string& begin, const std::string& part) {
+  return std::any_of(stage.probes().begin(), stage.probes().end(), [&](const TestProbe& probe) {
     return probe.name.starts_with(begin) && probe.name.find(part) != std::string::npos;
   });
 }
 
 TEST(KeyLanes, ShowWhatAnIsolatedLeaderCannotCommit) {
   Playing playing("raft-log-replication");
-  Stage stage(1300, 300);
+  HeadlessUi stage(1300, 300);
   RequestsPanel panel;
   Selection selection;
   ActionQueue commands;
   Tester tester(stage, [&] { panel.draw(playing.view(), selection, commands); });
   playing.run_to(1s);
-  for (const char* const command : {"set clients.active=off", "tell C1 put tea green"}) playing.want(Give{command});
+  for (const char* const command : {"set clients.active=off", "send C1 put tea green"})
+    playing.want(IssueCommand{command});
   playing.run_to(1500ms);
-  for (const char* const command : {"crash followers", "tell C1 put tea black"}) playing.want(Give{command});
+  for (const char* const command : {"crash followers", "send C1 put tea black"})
+    playing.want(IssueCommand{command});
   playing.run_to(2500ms);
-  selection.only = requests::Subject{requests::Subject::What::key, "tea", 0, 0};
+  selection.only = requests::Focus{requests::Focus::Kind::key, "tea", 0, 0};
   tester.frame(3);
   EXPECT_TRUE(shows(stage, "proposed:", "uncommitted: black")) << tester.all();
   EXPECT_TRUE(shows(stage, "kept:", "green"));
@@ -115,12 +119,12 @@ TEST(KeyLanes, ShowWhatAnIsolatedLeaderCannotCommit) {
 
 TEST(Waterfall, HasRowsForTheTimeInAQueueAndForEachDelivery) {
   Playing playing("poison-message");
-  Stage stage(1300, 300);
+  HeadlessUi stage(1300, 300);
   RequestsPanel panel;
   Selection selection;
   ActionQueue commands;
   Tester tester(stage, [&] { panel.draw(playing.view(), selection, commands); });
-  playing.want(Give{"set workers.poison=1"});
+  playing.want(IssueCommand{"set workers.poison=1"});
   playing.run_to(2s);
   tester.frame(2);
   EXPECT_TRUE(shows(stage, "hop:W", "attempt 2:failed after")) << tester.all();
@@ -132,8 +136,8 @@ TEST_F(RequestsOfAPath, ARequestIsShownAloneInTheSpaceTimeDiagram) {
   tester.frame(2);
   tester.click("button:In space-time");
   ASSERT_TRUE(selection.only);
-  EXPECT_EQ(selection.only->what, requests::Subject::What::request);
-  const auto shown = taken<Show>(commands);
+  EXPECT_EQ(selection.only->what, requests::Focus::Kind::request);
+  const auto shown = taken<ShowPanel>(commands);
   ASSERT_EQ(shown.size(), 1u);
   EXPECT_EQ(shown[0].panel, "space-time");
 }

@@ -1,5 +1,5 @@
-// A view for panel tests: a lab parsed from text, a recording that the test writes event by event, and a status that it sets
-// freely. No world runs.
+// A view for panel tests: a lab parsed from text, a recording that the test writes event by event,
+// and a status that it sets freely. No world runs.
 #pragma once
 #include <string>
 #include <vector>
@@ -12,7 +12,9 @@ namespace window {
 class Scene {
  public:
   explicit Scene(const std::string& lab_text)
-      : lab(guide::read_lab("scene", lab_text, catalog::all_kinds())), run(header(lab)), line(run) {
+      : lab(guide::read_lab("scene", lab_text, catalog::kind_resolver())),
+        run(header(lab)),
+        line(run) {
     status.live = true;
   }
 
@@ -30,16 +32,20 @@ class Scene {
   }
   std::size_t command(core::Duration when, const std::string& words) {
     record::Event event;
-    event.at = core::kStart + when, event.kind = record::EventKind::command;
+    event.at = core::kStart + when;
+    event.kind = record::EventKind::command;
     return add(event, {}, core::Bytes(words.begin(), words.end()));
   }
-  std::size_t setting(core::Duration when, core::NodeId node, const std::string& name, const std::string& value) {
+  std::size_t setting(core::Duration when, core::NodeId node, const std::string& name,
+                      const std::string& value) {
     record::Event event;
-    event.at = core::kStart + when, event.kind = record::EventKind::setting, event.node = node;
+    event.at = core::kStart + when;
+    event.kind = record::EventKind::setting;
+    event.node = node;
     return add(event, name, core::Bytes(value.begin(), value.end()));
   }
-  View view() {
-    moment = line.moment(at == core::Time{} ? end : at);
+  RunView view() {
+    moment = line.snapshot_at(at == core::Time{} ? end : at);
     return {lab,    run,
             line,   status,
             moment, at == core::Time{} ? end : at,
@@ -56,18 +62,20 @@ class Scene {
   record::Recording run;
   timeline::Timeline line;
   session::Status status;
-  timeline::Moment moment;
+  timeline::ClusterSnapshot moment;
   core::Time at{}, end{};  // If `at` is kStart, the view is at the end.
   bool stops = true;
-  std::vector<BranchName> branches;
-  std::vector<Overlay> overlays;
+  std::vector<BranchInfo> branches;
+  std::vector<OverlaidRun> overlays;
   Selection selection;
   ActionQueue commands;
 
  private:
   static record::RunHeader header(const guide::Lab& lab) {
     record::RunHeader header;
-    header.lab = lab.name, header.lab_text = lab.text, header.world = "simulated";
+    header.lab = lab.name;
+    header.lab_text = lab.text;
+    header.world = "simulated";
     core::NodeId id = 0;
     for (const auto& group : lab.system.groups)
       for (std::size_t i = 0; i < group.count; ++i) {
@@ -84,7 +92,7 @@ template <class W>
 std::vector<W> wanted(const ActionQueue& commands) {
   std::vector<W> found;
   for (const auto& action : commands.all())
-    if (const auto* one = std::get_if<W>(&action)) found.push_back(*one);
+    if (const auto* item = std::get_if<W>(&action)) found.push_back(*item);
   return found;
 }
 

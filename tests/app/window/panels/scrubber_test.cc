@@ -13,44 +13,52 @@ namespace {
 
 struct ScrubberOnStage : testing::Test {
   ScrubberOnStage()
-      : run(PlotRun::usual()), stage(800, 60), tester(stage, [this] { scrubber.draw(run.view(at), selection, commands); }) {
+      : run(PlotRun::usual()),
+        stage(800, 60),
+        tester(stage, [this] { scrubber.draw(run.view(at), selection, commands); }) {
     run.make();
-    selection.from = ms(2000), selection.to = ms(4000), selection.follow = false;
+    selection.from = ms(2000);
+    selection.to = ms(4000);
+    selection.follow = false;
     tester.frame();
   }
   ImVec2 on(std::int64_t time) {
-    const Probe* const strip = stage.find("strip");
-    return {TimeAxis{{core::kStart, run.line->end()}, strip->least.x, strip->greatest.x}.x(ms(time)),
-            (strip->least.y + strip->greatest.y) / 2};
+    const TestProbe* const strip = stage.find("strip");
+    return {
+        TimeAxis{{core::kStart, run.line->end()}, strip->least.x, strip->greatest.x}.x(ms(time)),
+        (strip->least.y + strip->greatest.y) / 2};
   }
   std::vector<core::Time> sought() {
     std::vector<core::Time> all;
     for (const auto& action : commands.take())
-      if (const Seek* const one = std::get_if<Seek>(&action)) all.push_back(one->to);
+      if (const Seek* const seek = std::get_if<Seek>(&action)) all.push_back(seek->to);
     return all;
   }
-  static double seconds(core::Time t) { return static_cast<double>(t.time_since_epoch().count()) / 1e9; }
+  static double seconds(core::Time t) {
+    return static_cast<double>(t.time_since_epoch().count()) / 1e9;
+  }
   PlotRun run;
   core::Time at = ms(5000);
   Scrubber scrubber;
   Selection selection;
   ActionQueue commands;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
 TEST_F(ScrubberOnStage, ShowsTheMomentAndWhenTheRunWasRecorded) {
   const record::WallTime began{std::chrono::seconds(1'795'281'852)};
-  run.recording->began(began);
+  run.recording->wall_start(began);
   tester.move(on(8000));
   tester.frame(2);
   EXPECT_NE(tester.all().find("tooltip:S3 is down"), std::string::npos) << tester.all();
-  EXPECT_NE(tester.all().find("\nbegan " + wall_text(began)), std::string::npos)
+  EXPECT_NE(tester.all().find("\nbegan " + format_wall_time(began)), std::string::npos)
       << "of what is shown there, too:" << tester.all();
   tester.move(on(500));
   tester.frame(2);
   EXPECT_NE(tester.all().find("tooltip:00:00."), std::string::npos) << tester.all();
-  EXPECT_NE(tester.all().find("\nbegan " + wall_text(began)), std::string::npos) << tester.all();
+  EXPECT_NE(tester.all().find("\nbegan " + format_wall_time(began)), std::string::npos)
+      << tester.all();
 }
 
 TEST_F(ScrubberOnStage, AClickOutsideTheFrameSeeksToThatMoment) {
@@ -65,7 +73,7 @@ TEST_F(ScrubberOnStage, AFlagSeeksToItsExactMoment) {
   const core::Time kept = ms(8000) + core::Duration(123'457);
   run.recording->set_bookmarks({{kept, "the lost write", true}});
   tester.frame();
-  const Probe* const flag = stage.find("flag:0");
+  const TestProbe* const flag = stage.find("flag:0");
   ASSERT_NE(flag, nullptr);
   tester.move({flag->least.x + 3, flag->least.y + 6});
   tester.frame(2);
@@ -138,7 +146,7 @@ TEST(ScrubberBranches, AreLinesThatAClickSelects) {
   playing.run_to(2s);
   playing.want(Fork{core::kStart + 1s});
   playing.run_to(1500ms);
-  Stage stage(800, 90);
+  HeadlessUi stage(800, 90);
   Scrubber scrubber;
   ActionQueue commands;
   Tester tester(stage, [&] { scrubber.draw(playing.view(), playing.selection, commands); });
@@ -161,11 +169,12 @@ TEST_F(ScrubberOnStage, FaultsHaveTicks) {
 TEST(ScrubberFold, OnlyIncompleteBarsAreRecounted) {
   PlotRun run = PlotRun::usual();
   run.make();
-  Activity activity;
+  ActivityHistogram activity;
   const auto first = activity.bars(*run.line, std::chrono::seconds(20), 200);
   const auto counted = activity.counted();
   EXPECT_GE(counted, 100u);
-  for (int i = 0; i < 10; ++i) EXPECT_EQ(activity.bars(*run.line, std::chrono::seconds(20), 200), first);
+  for (int i = 0; i < 10; ++i)
+    EXPECT_EQ(activity.bars(*run.line, std::chrono::seconds(20), 200), first);
   EXPECT_LE(activity.counted(), counted + 20);
   std::uint64_t all = 0;
   for (const auto bar : first) all += bar;
@@ -173,20 +182,20 @@ TEST(ScrubberFold, OnlyIncompleteBarsAreRecounted) {
 }
 
 TEST(ScrubberFold, TheStripOfAGrowingRunHasRoundLengthsAndRoom) {
-  EXPECT_EQ(strip_length(ms(300), true), std::chrono::seconds(10));
-  EXPECT_EQ(strip_length(ms(12'480), true), std::chrono::seconds(15));
-  EXPECT_EQ(strip_length(ms(12'480), false), std::chrono::milliseconds(12'480));
+  EXPECT_EQ(strip_duration(ms(300), true), std::chrono::seconds(10));
+  EXPECT_EQ(strip_duration(ms(12'480), true), std::chrono::seconds(15));
+  EXPECT_EQ(strip_duration(ms(12'480), false), std::chrono::milliseconds(12'480));
   for (std::int64_t end = 1; end < 100'000'000; end = end * 3 / 2 + 1)
-    EXPECT_GT(strip_length(ms(end), true), std::chrono::milliseconds(end));
+    EXPECT_GT(strip_duration(ms(end), true), std::chrono::milliseconds(end));
 }
 
 TEST(ScrubberFold, AFrameThatFillsTheStripDoesNotHinderScrubbing) {
-  EXPECT_EQ(grip_at(200, 0, 400, 300, 0, 400, 5), Grip::scrub);
-  EXPECT_EQ(grip_at(200, 100, 300, 250, 0, 400, 5), Grip::window);
-  EXPECT_EQ(grip_at(102, 100, 300, 250, 0, 400, 5), Grip::left_edge);
-  EXPECT_EQ(grip_at(299, 100, 300, 250, 0, 400, 5), Grip::right_edge);
-  EXPECT_EQ(grip_at(299, 100, 300, 301, 0, 400, 5), Grip::scrub);
-  EXPECT_EQ(grip_at(50, 100, 300, 250, 0, 400, 5), Grip::scrub);
+  EXPECT_EQ(drag_handle_at(200, 0, 400, 300, 0, 400, 5), DragHandle::scrub);
+  EXPECT_EQ(drag_handle_at(200, 100, 300, 250, 0, 400, 5), DragHandle::window);
+  EXPECT_EQ(drag_handle_at(102, 100, 300, 250, 0, 400, 5), DragHandle::left_edge);
+  EXPECT_EQ(drag_handle_at(299, 100, 300, 250, 0, 400, 5), DragHandle::right_edge);
+  EXPECT_EQ(drag_handle_at(299, 100, 300, 301, 0, 400, 5), DragHandle::scrub);
+  EXPECT_EQ(drag_handle_at(50, 100, 300, 250, 0, 400, 5), DragHandle::scrub);
 }
 
 }  // namespace

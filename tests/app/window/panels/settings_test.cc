@@ -55,16 +55,16 @@ struct Sliding {
   }
   std::vector<std::string> given() const {
     std::vector<std::string> all;
-    for (const auto& one : wanted<Give>(scene.commands)) all.push_back(one.command);
+    for (const auto& item : wanted<IssueCommand>(scene.commands)) all.push_back(item.command);
     return all;
   }
   Scene scene{kManySettings};
-  Settings settings;
-  Stage stage;
+  SettingsPanel settings;
+  HeadlessUi stage;
   Tester tester;
 };
 
-TEST(Settings, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
+TEST(SettingsPanel, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
   Sliding s;
   s.tester.click("value:nodes");
   s.tester.frame(2);
@@ -81,60 +81,63 @@ TEST(Settings, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
   EXPECT_FALSE(s.tester.sees("value:nodes")) << "a challenge fixes its system";
 }
 
-TEST(Settings, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
+TEST(SettingsPanel, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
   for (const auto* kind : catalog::kinds())
     for (const auto& info : kind->settings) {
       if (info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
           info.type != SettingInfo::Type::real)
         continue;
-      const Along a = along(info);
-      const double value = number_of(info, info.initial);
-      const double back = a.value_at(a.part_of(value));
+      const SliderScale a = slider_scale(info);
+      const double value = setting_to_number(info, info.initial);
+      const double back = a.value_at(a.fraction_of(value));
       EXPECT_NEAR(back, value, std::max(1e-6, value * 1e-6)) << kind->name << " " << info.name;
     }
-  EXPECT_TRUE(along(info_of("raft", "heartbeat")).logarithmic);
-  EXPECT_FALSE(along(info_of("raft", "lease_drift_bound")).logarithmic);
+  EXPECT_TRUE(slider_scale(info_of("raft", "heartbeat")).logarithmic);
+  EXPECT_FALSE(slider_scale(info_of("raft", "lease_drift_bound")).logarithmic);
 }
 
-TEST(Settings, EverySliderPositionIsAValidValue) {
+TEST(SettingsPanel, EverySliderPositionIsAValidValue) {
   for (const auto* kind : catalog::kinds())
     for (const auto& info : kind->settings) {
       const bool span = info.type == SettingInfo::Type::span;
-      if (!span && info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
-          info.type != SettingInfo::Type::real)
+      if (!span && info.type != SettingInfo::Type::count &&
+          info.type != SettingInfo::Type::duration && info.type != SettingInfo::Type::real)
         continue;
-      const Along a = along(info);
+      const SliderScale a = slider_scale(info);
       for (int i = 0; i <= 100; ++i) {
         const double value = a.value_at(i / 100.0);
-        const std::string text = span ? span_text(info, value, a.value_at(1)) : text_of(info, value);
+        const std::string text = span ? format_setting_range(info, value, a.value_at(1))
+                                      : number_to_setting(info, value);
         EXPECT_EQ(kind->check_setting(info.name, text), "") << info.name << " at " << i;
       }
     }
 }
 
-TEST(Settings, ANumberThatNoTypeHoldsIsStillAValue) {
+TEST(SettingsPanel, ANumberThatNoTypeHoldsIsStillAValue) {
   for (const char* name : {"election_timeout", "heartbeat", "max_batch_bytes"})
-    for (const double number : {1e300, -1e300, std::nan(""), std::numeric_limits<double>::infinity()}) {
+    for (const double number :
+         {1e300, -1e300, std::nan(""), std::numeric_limits<double>::infinity()}) {
       const auto& info = info_of("raft", name);
       core::Duration time{};
       std::uint64_t count = 0;
-      const std::string text = text_of(info, number);
+      const std::string text = number_to_setting(info, number);
       EXPECT_TRUE(core::parse(text, time) || core::parse(text, count)) << name << " " << text;
-      EXPECT_FALSE(shown_value(info, "1e300").empty());
+      EXPECT_FALSE(display_value(info, "1e300").empty());
     }
 }
 
-TEST(Settings, SaysValuesWithTheirUnits) {
-  EXPECT_EQ(shown_value(info_of("raft", "election_timeout"), "150ms..300ms"), "150\u2013300 ms");
-  EXPECT_EQ(shown_value(info_of("raft", "election_timeout"), "500ms..2s"), "500 ms\u20132 s");
-  EXPECT_EQ(shown_value(info_of("raft", "max_batch_bytes"), "65536"), "64 KiB");
-  EXPECT_EQ(shown_value(info_of("raft", "snapshot_after"), "10000"), "10 k entries");
-  EXPECT_EQ(shown_value(info_of("kv-client", "reads"), "0.2"), "20 %");
+TEST(SettingsPanel, SaysValuesWithTheirUnits) {
+  EXPECT_EQ(display_value(info_of("raft", "election_timeout"), "150ms..300ms"), "150\u2013300 ms");
+  EXPECT_EQ(display_value(info_of("raft", "election_timeout"), "500ms..2s"), "500 ms\u20132 s");
+  EXPECT_EQ(display_value(info_of("raft", "max_batch_bytes"), "65536"), "64 KiB");
+  EXPECT_EQ(display_value(info_of("raft", "snapshot_after"), "10000"), "10 k entries");
+  EXPECT_EQ(display_value(info_of("kv-client", "reads"), "0.2"), "20 %");
 }
 
-TEST(Settings, CurrentValuesIncludeChangesUpToTheMoment) {
+TEST(SettingsPanel, CurrentValuesIncludeChangesUpToTheMoment) {
   Scene scene(kManySettings);
-  for (const core::NodeId node : {1u, 2u, 3u}) scene.setting(milliseconds(100), node, "heartbeat", "20ms");
+  for (const core::NodeId node : {1u, 2u, 3u})
+    scene.setting(milliseconds(100), node, "heartbeat", "20ms");
   scene.setting(milliseconds(200), 2, "heartbeat", "30ms");
   scene.setting(milliseconds(300), 2, "flaw.forget_vote", "on");
   scene.setting(milliseconds(400), 4, "rate", "300");
@@ -155,7 +158,7 @@ TEST(Settings, CurrentValuesIncludeChangesUpToTheMoment) {
   EXPECT_EQ(value(milliseconds(50), 4, "rate"), "120");  // Back again.
 }
 
-TEST(Settings, InvalidChangesDoNotCauseAFailure) {
+TEST(SettingsPanel, InvalidChangesDoNotCauseAFailure) {
   Scene scene(kManySettings);
   scene.setting(milliseconds(100), 1, "", "");
   scene.setting(milliseconds(200), 9, "heartbeat", "20ms");
@@ -164,24 +167,25 @@ TEST(Settings, InvalidChangesDoNotCauseAFailure) {
   EXPECT_EQ(fold.at(scene.view())[0].find("heartbeat")->second, "70ms");
 }
 
-TEST(Settings, ADragIsOneCommandAndIsGivenOnRelease) {
+TEST(SettingsPanel, ADragIsOneCommandAndIsGivenOnRelease) {
   Sliding s;
-  const ImVec2 knob = s.tester.centre("slider:heartbeat");
+  const ImVec2 knob = s.tester.center("slider:heartbeat");
   s.tester.drag({knob, {knob.x + 60, knob.y}});
   ASSERT_EQ(s.given().size(), 1u) << s.tester.all();
   EXPECT_EQ(s.given()[0].substr(0, 22), "set servers heartbeat=");
   EXPECT_NE(s.given()[0], "set servers heartbeat=70ms");
 }
 
-TEST(Settings, AClickThatMovesNothingGivesNothing) {
+TEST(SettingsPanel, AClickThatMovesNothingGivesNothing) {
   Sliding s;
   s.tester.click("slider:heartbeat");
   EXPECT_TRUE(s.given().empty()) << s.given()[0];
 }
 
-TEST(Settings, MovingOneEndOfARangeKeepsTheOther) {
+TEST(SettingsPanel, MovingOneEndOfARangeKeepsTheOther) {
   Sliding s;
-  const ImVec2 low = s.tester.centre("low:election timeout"), high = s.tester.centre("high:election timeout");
+  const ImVec2 low = s.tester.center("low:election timeout"),
+               high = s.tester.center("high:election timeout");
   EXPECT_LT(low.x, high.x);
   s.tester.drag({high, {high.x + 40, high.y}});
   ASSERT_EQ(s.given().size(), 1u);
@@ -191,9 +195,10 @@ TEST(Settings, MovingOneEndOfARangeKeepsTheOther) {
   EXPECT_TRUE(s.given()[1].ends_with("..300ms")) << s.given()[1];
 }
 
-TEST(Settings, SwitchesAndResetsAreCommands) {
+TEST(SettingsPanel, SwitchesAndResetsAreCommands) {
   Sliding s;
-  for (const core::NodeId node : {1u, 2u, 3u}) s.scene.setting(milliseconds(10), node, "heartbeat", "20ms");
+  for (const core::NodeId node : {1u, 2u, 3u})
+    s.scene.setting(milliseconds(10), node, "heartbeat", "20ms");
   s.tester.frame();
   s.tester.click("switch:pre vote");
   s.tester.click("reset:heartbeat");
@@ -202,7 +207,7 @@ TEST(Settings, SwitchesAndResetsAreCommands) {
   EXPECT_EQ(s.given()[1], "set servers heartbeat=70ms") << "as the lab has it";
 }
 
-TEST(Settings, AValueCanBeTypedAndAnInvalidOneIsNotApplied) {
+TEST(SettingsPanel, AValueCanBeTypedAndAnInvalidOneIsNotApplied) {
   Sliding s;
   const auto type = [&](const std::string& words) {
     s.tester.click("value:heartbeat");
@@ -218,7 +223,7 @@ TEST(Settings, AValueCanBeTypedAndAnInvalidOneIsNotApplied) {
   EXPECT_EQ(s.given().size(), 1u);
 }
 
-TEST(Settings, OnlyValuesThatDifferFromTheLabAreMarked) {
+TEST(SettingsPanel, OnlyValuesThatDifferFromTheLabAreMarked) {
   Sliding s;
   EXPECT_FALSE(s.tester.sees("reset:heartbeat"));
   s.scene.setting(milliseconds(10), 1, "heartbeat", "20ms");
@@ -227,26 +232,27 @@ TEST(Settings, OnlyValuesThatDifferFromTheLabAreMarked) {
   EXPECT_FALSE(s.tester.sees("reset:election timeout"));
 }
 
-TEST(Settings, ASettingCanApplyToThePickedNodeOnly) {
+TEST(SettingsPanel, ASettingCanApplyToThePickedNodeOnly) {
   Sliding s;
   s.scene.selection.node = 2;
   s.tester.frame();
   s.tester.click("switch:pre vote");
   ASSERT_EQ(s.given().size(), 1u);
-  EXPECT_EQ(s.given()[0], "set servers pre_vote=off") << "a node that was picked for a crash is not meant";
+  EXPECT_EQ(s.given()[0], "set servers pre_vote=off")
+      << "a node that was picked for a crash is not meant";
   s.tester.click("choice:only S2");
   s.tester.click("switch:pre vote");
   EXPECT_EQ(s.given().back(), "set S2 pre_vote=off");
 }
 
-TEST(Settings, ShowsWhenNodesDiffer) {
+TEST(SettingsPanel, ShowsWhenNodesDiffer) {
   Sliding s;
   s.scene.setting(milliseconds(10), 2, "heartbeat", "30ms");
   s.tester.frame();
   EXPECT_TRUE(s.tester.sees("text:differs")) << s.tester.all();
 }
 
-TEST(Settings, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
+TEST(SettingsPanel, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
   Sliding s;
   EXPECT_FALSE(s.tester.sees("switch:commit old term"));
   s.tester.click("fold:known bugs to switch on");
@@ -255,7 +261,7 @@ TEST(Settings, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
   EXPECT_EQ(s.given()[0], "set servers flaw.commit_old_term=on");
 }
 
-TEST(Settings, SearchingFindsByNameAndByHelp) {
+TEST(SettingsPanel, SearchingFindsByNameAndByHelp) {
   Sliding s;
   s.tester.click("field:search settings");
   s.tester.type("snapshot");
@@ -264,12 +270,12 @@ TEST(Settings, SearchingFindsByNameAndByHelp) {
   EXPECT_FALSE(s.tester.sees("slider:heartbeat"));
 }
 
-TEST(Settings, LinksAndLoadAreCommandsForAll) {
+TEST(SettingsPanel, LinksAndLoadAreCommandsForAll) {
   Sliding s;
   EXPECT_TRUE(s.tester.sees("text:120 /s")) << s.tester.all();
-  const ImVec2 knob = s.tester.centre("slider:added delay");
+  const ImVec2 knob = s.tester.center("slider:added delay");
   s.tester.drag({knob, {knob.x + 120, knob.y}});
-  const ImVec2 load = s.tester.centre("slider:load");
+  const ImVec2 load = s.tester.center("slider:load");
   s.tester.drag({load, {load.x - 300, load.y}});
   ASSERT_EQ(s.given().size(), 2u);
   EXPECT_EQ(s.given()[0].substr(0, 10), "delay all ");
@@ -277,7 +283,7 @@ TEST(Settings, LinksAndLoadAreCommandsForAll) {
   EXPECT_EQ(s.given()[1], "load off");
 }
 
-TEST(Settings, ADelayMayBeADistributionThatIsTyped) {
+TEST(SettingsPanel, ADelayMayBeADistributionThatIsTyped) {
   Sliding s;
   s.tester.click("value:added delay");
   s.tester.frame(2);
@@ -287,16 +293,16 @@ TEST(Settings, ADelayMayBeADistributionThatIsTyped) {
   EXPECT_EQ(s.given(), std::vector<std::string>{"delay all pareto(1ms,2.5)"});
 }
 
-TEST(Settings, SwitchingWorldsNeedsConfirmation) {
+TEST(SettingsPanel, SwitchingWorldsNeedsConfirmation) {
   Sliding s;
   s.tester.click("choice:loopback");
-  EXPECT_TRUE(wanted<Reopen>(s.scene.commands).empty());
+  EXPECT_TRUE(wanted<RestartLab>(s.scene.commands).empty());
   s.tester.click("button:Restart in this world");
-  ASSERT_EQ(wanted<Reopen>(s.scene.commands).size(), 1u);
-  EXPECT_TRUE(wanted<Reopen>(s.scene.commands)[0].loopback);
+  ASSERT_EQ(wanted<RestartLab>(s.scene.commands).size(), 1u);
+  EXPECT_TRUE(wanted<RestartLab>(s.scene.commands)[0].loopback);
 }
 
-TEST(Settings, OnlyLongNamesAreClippedInANarrowPanel) {
+TEST(SettingsPanel, OnlyLongNamesAreClippedInANarrowPanel) {
   for (const float scale : {1.0f, 2.0f}) {
     Sliding s(static_cast<int>(260 * scale), static_cast<int>(2600 * scale), scale);
     EXPECT_EQ(s.tester.clipped(), "");

@@ -1,6 +1,6 @@
 #include "app/window/panels/space_time/space_time.h"
 
-#include "app/window/widgets/decode.h"
+#include "app/window/widgets/event_text.h"
 #include "labs/text/format.h"
 #include "scene.h"
 #include "tests/app/window/playing.h"
@@ -17,25 +17,29 @@ class SpaceTimeFold : public testing::Test {
   SpaceTimeFold() : run_(header()), line_(run_) {
     for (const char* const name : {"Ask", "Answer", "loss", "ok"}) run_.on_name(++names_, name);
     time.shown = {core::kStart, core::kStart + 100ms};
-    time.left = 0, time.right = 1000;  // 10 pixels per millisecond.
+    time.left = 0;
+    time.right = 1000;  // 10 pixels per millisecond.
     lanes = make_lanes(run_.header().nodes, {}, 0, 180, 10, 40);
   }
   static record::RunHeader header() {
     record::RunHeader h;
-    for (core::NodeId id = 1; id <= 3; ++id) h.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
+    for (core::NodeId id = 1; id <= 3; ++id)
+      h.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
     h.nodes.push_back({4, "C1", "kv-client", "clients"});
     return h;
   }
-  std::uint64_t tell(int ms, Kind kind, core::NodeId node, core::NodeId peer = 0, record::NameId type = 0,
-                     std::uint64_t ref = 0) {
-    run_.on_event({core::kStart + std::chrono::milliseconds(ms), ++id_, kind, node, peer, type, ref, 0}, {});
+  std::uint64_t tell(int ms, Kind kind, core::NodeId node, core::NodeId peer = 0,
+                     record::NameId type = 0, std::uint64_t ref = 0) {
+    run_.on_event(
+        {core::kStart + std::chrono::milliseconds(ms), ++id_, kind, node, peer, type, ref, 0}, {});
     return id_;
   }
-  const SpaceTimeShapes& fold(const std::function<void(SpaceTimeQuery&)>& change = [](SpaceTimeQuery&) {}) {
+  const SpaceTimeShapes& fold(const std::function<void(SpaceTimeQuery&)>& change =
+                                  [](SpaceTimeQuery&) {}) {
     while (!line_.catch_up(10ms)) {}
     SpaceTimeQuery ask{line_, lanes, time, nullptr, nullptr, {}};
     change(ask);
-    shape_space_time(ask, shapes);
+    layout_space_time(ask, shapes);
     return shapes;
   }
   record::Recording run_;
@@ -56,7 +60,7 @@ TEST_F(SpaceTimeFold, DrawsAnArrowFromWhereAMessageWasSentToWhereItArrived) {
   EXPECT_FLOAT_EQ(a.x1, 140);
   EXPECT_EQ(a.y0, lanes.all[0].y);
   EXPECT_EQ(a.y1, lanes.all[1].y);
-  EXPECT_EQ(a.ends, Arrow::End::arrives);
+  EXPECT_EQ(a.ends, Arrow::Delivery::arrives);
   EXPECT_EQ(a.send, 0u);
   EXPECT_EQ(a.end, 1u);
 }
@@ -67,7 +71,7 @@ TEST_F(SpaceTimeFold, EndsALostMessageOnItsWayNearerToTheEndThatLostIt) {
   tell(14, Kind::drop, 2, 1, 3, second);
   ASSERT_EQ(fold().arrows.size(), 2u);
   const float from = lanes.all[0].y, way = lanes.all[1].y - from;
-  EXPECT_EQ(shapes.arrows[0].ends, Arrow::End::lost);
+  EXPECT_EQ(shapes.arrows[0].ends, Arrow::Delivery::lost);
   EXPECT_LT(shapes.arrows[0].y1, from + way * 0.5f);
   EXPECT_GT(shapes.arrows[0].y1, from);
   EXPECT_GT(shapes.arrows[1].y1, from + way * 0.5f);
@@ -92,7 +96,7 @@ TEST_F(SpaceTimeFold, ShowsMessagesThatExtendBeyondTheVisibleRange) {
 TEST_F(SpaceTimeFold, ShowsAnInFlightMessageWithoutAnEnd) {
   tell(10, Kind::send, 1, 2, 1);
   ASSERT_EQ(fold().arrows.size(), 1u);
-  EXPECT_EQ(shapes.arrows[0].ends, Arrow::End::under_way);
+  EXPECT_EQ(shapes.arrows[0].ends, Arrow::Delivery::under_way);
   EXPECT_EQ(shapes.arrows[0].end, kNoRow);
 }
 
@@ -137,10 +141,11 @@ TEST_F(SpaceTimeFold, HighlightsAnEventsCausesAndPossibleEffectsAndDimsTheRest) 
   tell(19, Kind::deliver, 3, 2, 2, chosen);
   tell(20, Kind::deliver, 4, 1, 1, beside);
   fold();
-  const auto cone = line_.cone(2);
+  const auto cone = line_.causal_cone(2);
   fold([&](SpaceTimeQuery& ask) { ask.cone = &cone; });
   ASSERT_EQ(shapes.arrows.size(), 3u);
-  for (const Arrow& a : shapes.arrows) EXPECT_EQ(a.light, a.send == 3 ? Light::dimmed : Light::lit) << a.send;
+  for (const Arrow& a : shapes.arrows)
+    EXPECT_EQ(a.light, a.send == 3 ? Emphasis::dimmed : Emphasis::lit) << a.send;
 }
 
 TEST_F(SpaceTimeFold, ShowsHowEachEventRelatesToThePickedOne) {
@@ -151,21 +156,23 @@ TEST_F(SpaceTimeFold, ShowsHowEachEventRelatesToThePickedOne) {
   tell(17, Kind::command, 0);
   fold();
   const auto text = [&](std::size_t picked, std::size_t row) {
-    return order_text(line_.cone(picked), run_.at(row).event.node, row);
+    return causal_order_text(line_.causal_cone(picked), run_.at(row).event.node, row);
   };
   EXPECT_EQ(text(1, 0), "Before the selected event: it may be a cause of it");
   EXPECT_EQ(text(1, 2), "After the selected event: it may be an effect of it");
-  EXPECT_EQ(text(1, 3), "Concurrent with the selected event: neither can have influenced the other") << "though it is later";
+  EXPECT_EQ(text(1, 3), "Concurrent with the selected event: neither can have influenced the other")
+      << "though it is later";
   EXPECT_EQ(text(1, 1), "");
   EXPECT_EQ(text(1, 4), "") << "a command happens at no node";
-  EXPECT_EQ(order_text(timeline::Cone{}, 1, 0), "") << "nothing is picked";
+  EXPECT_EQ(causal_order_text(timeline::CausalCone{}, 1, 0), "") << "nothing is picked";
 }
 
 TEST_F(SpaceTimeFold, AnEventsCardSaysItsLamportStamp) {
   tell(10, Kind::note, 1);
   run_.on_event({core::kStart + 11ms, ++id_, Kind::note, 2, 0, 0, 0, 0, 137}, {});
   fold();
-  EXPECT_NE(event_card(line_, 1).find("event 2   Lamport 137"), std::string::npos) << event_card(line_, 1);
+  EXPECT_NE(event_details(line_, 1).find("event 2   Lamport 137"), std::string::npos)
+      << event_details(line_, 1);
 }
 
 TEST_F(SpaceTimeFold, OmitsHiddenTypesAndFilteredEvents) {
@@ -176,8 +183,9 @@ TEST_F(SpaceTimeFold, OmitsHiddenTypesAndFilteredEvents) {
   fold([&](SpaceTimeQuery& ask) { ask.hidden = &hidden; });
   ASSERT_EQ(shapes.arrows.size(), 1u);
   EXPECT_EQ(shapes.arrows[0].type, 2u);
-  fold(
-      [&](SpaceTimeQuery& ask) { ask.shows = [](std::size_t, const record::Event& e, core::BytesView) { return e.type == 1; }; });
+  fold([&](SpaceTimeQuery& ask) {
+    ask.shows = [](std::size_t, const record::Event& e, core::BytesView) { return e.type == 1; };
+  });
   ASSERT_EQ(shapes.arrows.size(), 1u);
   EXPECT_EQ(shapes.arrows[0].type, 1u);
 }
@@ -188,10 +196,10 @@ TEST_F(SpaceTimeFold, FindsWhatIsNearestToTheMouse) {
   tell(50, Kind::crash, 2);
   fold();
   const Arrow& a = shapes.arrows[0];
-  EXPECT_EQ(shape_at(shapes, (a.x0 + a.x1) / 2 + 2, (a.y0 + a.y1) / 2, 6), 0u);
-  EXPECT_EQ(shape_at(shapes, a.x1 + 1, a.y1, 6), 1u);
-  EXPECT_EQ(shape_at(shapes, 503, lanes.all[1].y + 2, 6), 2u);
-  EXPECT_EQ(shape_at(shapes, 800, lanes.all[1].y, 6), kNoRow);
+  EXPECT_EQ(hit_test(shapes, (a.x0 + a.x1) / 2 + 2, (a.y0 + a.y1) / 2, 6), 0u);
+  EXPECT_EQ(hit_test(shapes, a.x1 + 1, a.y1, 6), 1u);
+  EXPECT_EQ(hit_test(shapes, 503, lanes.all[1].y + 2, 6), 2u);
+  EXPECT_EQ(hit_test(shapes, 800, lanes.all[1].y, 6), kNoRow);
 }
 
 TEST(SpaceTimeLanes, PutAFoldedGroupOnOneLaneAndKeepItsDistances) {
@@ -213,12 +221,14 @@ TEST(SpaceTimeLanes, PutAFoldedGroupOnOneLaneAndKeepItsDistances) {
 
 TEST(SpaceTimeLanes, MakeAFoldedLaneThinAndKeepItsMessages) {
   record::RunHeader h;
-  for (core::NodeId id = 1; id <= 3; ++id) h.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
+  for (core::NodeId id = 1; id <= 3; ++id)
+    h.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
   const Lanes lanes = make_lanes(h.nodes, {{}, {2}}, 0, 1000, 10, 40);
-  EXPECT_TRUE(lanes.thin(2));
-  EXPECT_FALSE(lanes.thin(1));
+  EXPECT_TRUE(lanes.is_thin(2));
+  EXPECT_FALSE(lanes.is_thin(1));
   EXPECT_LT(lanes.all[1].height, lanes.all[0].height / 2);
-  EXPECT_NEAR(lanes.y(3) - lanes.y(1), 40 + 10, 1) << "the room goes to nobody else while there is enough";
+  EXPECT_NEAR(lanes.y(3) - lanes.y(1), 40 + 10, 1)
+      << "the room goes to nobody else while there is enough";
   const Lanes crowded = make_lanes(h.nodes, {{}, {1, 2, 3}}, 0, 5, 16, 40);
   EXPECT_GE(crowded.all[0].height, 12) << "its name must have room";
 }
@@ -233,7 +243,7 @@ TEST_F(SpaceTimeFold, AThinLaneOmitsDetailsButNotMessagesOrCrashes) {
   fold();
   EXPECT_EQ(shapes.arrows.size(), 1u);
   ASSERT_EQ(shapes.signs.size(), 1u);
-  EXPECT_EQ(shapes.signs[0].what, Sign::What::crash);
+  EXPECT_EQ(shapes.signs[0].what, EventMarker::Kind::crash);
   EXPECT_TRUE(shapes.operations.empty());
 }
 
@@ -265,13 +275,15 @@ class SpaceTimeInput : public testing::Test {
   // Shows this many milliseconds.
   void show(int from, int to) {
     sel().follow = false;
-    sel().from = core::kStart + std::chrono::milliseconds(from), sel().to = core::kStart + std::chrono::milliseconds(to);
+    sel().from = core::kStart + std::chrono::milliseconds(from);
+    sel().to = core::kStart + std::chrono::milliseconds(to);
     tester.frame(2);
   }
   Selection& sel() { return playing.selection; }
-  const Probe& ground() { return *stage.find("ground"); }
+  const TestProbe& ground() { return *stage.find("ground"); }
   double time_at(float x) {
-    const double part = static_cast<double>((x - ground().least.x) / (ground().greatest.x - ground().least.x));
+    const double part =
+        static_cast<double>((x - ground().least.x) / (ground().greatest.x - ground().least.x));
     return static_cast<double>(sel().from.time_since_epoch().count()) +
            part * static_cast<double>((sel().to - sel().from).count());
   }
@@ -279,25 +291,26 @@ class SpaceTimeInput : public testing::Test {
   ImVec2 nowhere() {
     for (float x = ground().least.x + 30; x < ground().greatest.x - 30; x += 7)
       for (float y = ground().least.y + 10; y < ground().greatest.y - 10; y += 5)
-        if (shape_at(panel.shapes(), x, y, 14) == kNoRow) return {x, y};
+        if (hit_test(panel.shapes(), x, y, 14) == kNoRow) return {x, y};
     ADD_FAILURE() << "there is no free place";
     return {};
   }
   Playing playing;
-  SpaceTime panel;
+  SpaceTimePanel panel;
   ActionQueue commands;
-  Stage stage;
+  HeadlessUi stage;
   Tester tester;
 };
 
-TEST(SpaceTime, SaysThatNothingHasHappenedYet) {
+TEST(SpaceTimePanel, SaysThatNothingHasHappenedYet) {
   // With a world, its thread would eventually record the nodes starting.
   Scene scene(catalog::load_lab("raft-elections").text);
-  Stage stage(1000, 400);
-  SpaceTime panel;
+  HeadlessUi stage(1000, 400);
+  SpaceTimePanel panel;
   Tester tester(stage, [&] { panel.draw(scene.view(), scene.selection, scene.commands); });
   tester.frame(2);
-  EXPECT_TRUE(tester.sees("empty:Nothing has happened yet. Press Play to see each message as an arrow."));
+  EXPECT_TRUE(
+      tester.sees("empty:Nothing has happened yet. Press Play to see each message as an arrow."));
 }
 
 TEST_F(SpaceTimeInput, ZoomAtTheMouseWithinAPixel) {
@@ -308,8 +321,8 @@ TEST_F(SpaceTimeInput, ZoomAtTheMouseWithinAPixel) {
   stage.input.key(kCtrl, true);
   for (int i = 0; i < 12; ++i) {
     tester.wheel(at, 1);
-    const double pixel =
-        static_cast<double>((sel().to - sel().from).count()) / static_cast<double>(ground().greatest.x - ground().least.x);
+    const double pixel = static_cast<double>((sel().to - sel().from).count()) /
+                         static_cast<double>(ground().greatest.x - ground().least.x);
     EXPECT_LE(std::abs(time_at(at.x) - before), pixel);
   }
   stage.input.key(kCtrl, false);
@@ -331,12 +344,13 @@ TEST_F(SpaceTimeInput, DragTheMomentByItsLine) {
   playing.want(Seek{core::kStart + 1s});
   tester.frame(2);
   commands.take();
-  const Probe moment = *stage.find("moment");
+  const TestProbe moment = *stage.find("moment");
   const float x = (moment.least.x + moment.greatest.x) / 2;
   tester.drag({{x, moment.least.y + 4}, {x + 90, moment.least.y + 4}});
   const auto sought = taken<Seek>(commands);
   ASSERT_FALSE(sought.empty());
-  EXPECT_NEAR(static_cast<double>(sought.back().to.time_since_epoch().count()), time_at(x + 90), 3e6);
+  EXPECT_NEAR(static_cast<double>(sought.back().to.time_since_epoch().count()), time_at(x + 90),
+              3e6);
   EXPECT_EQ(sel().from, core::kStart + 500ms) << "what is shown stays";
 }
 
@@ -360,7 +374,8 @@ TEST_F(SpaceTimeInput, SeekAndDeselectByAClickOnTheBackground) {
   const ImVec2 at = nowhere();
   tester.click(at);
   ASSERT_EQ(commands.all().size(), 1u);
-  EXPECT_NEAR(static_cast<double>(std::get<Seek>(commands.all()[0]).to.time_since_epoch().count()), time_at(at.x), 1e5);
+  EXPECT_NEAR(static_cast<double>(std::get<Seek>(commands.all()[0]).to.time_since_epoch().count()),
+              time_at(at.x), 1e5);
   EXPECT_EQ(sel().row, timeline::kNone);
 }
 
@@ -369,22 +384,23 @@ TEST_F(SpaceTimeInput, PickAnArrowShowItsFieldsAndDimUnrelatedEvents) {
   show(900, 960);
   const auto& arrows = panel.shapes().arrows;
   const auto found = std::find_if(arrows.begin(), arrows.end(), [&](const Arrow& a) {
-    return a.ends == Arrow::End::arrives && a.x1 < ground().greatest.x - 20 && a.x0 > ground().least.x + 20;
+    return a.ends == Arrow::Delivery::arrives && a.x1 < ground().greatest.x - 20 &&
+           a.x0 > ground().least.x + 20;
   });
   ASSERT_NE(found, arrows.end());
   const Arrow arrow = *found;
   tester.move({arrow.x1, arrow.y1});
   tester.frame(2);
   ASSERT_NE(sel().hovered_row, timeline::kNone);
-  const bool told =
-      std::any_of(stage.probes().begin(), stage.probes().end(), [](const Probe& p) { return p.name.starts_with("tip:"); });
+  const bool told = std::any_of(stage.probes().begin(), stage.probes().end(),
+                                [](const TestProbe& p) { return p.name.starts_with("tip:"); });
   EXPECT_TRUE(told) << tester.all();
   tester.click(ImVec2(arrow.x1, arrow.y1));
   ASSERT_NE(sel().row, timeline::kNone);
   tester.frame(2);
   EXPECT_TRUE(tester.sees("picked:" + std::to_string(sel().row)));
   EXPECT_TRUE(std::any_of(panel.shapes().arrows.begin(), panel.shapes().arrows.end(),
-                          [](const Arrow& a) { return a.light == Light::lit; }));
+                          [](const Arrow& a) { return a.light == Emphasis::lit; }));
   tester.key({kEscape});
   EXPECT_EQ(sel().row, timeline::kNone);
 }
@@ -422,7 +438,8 @@ TEST_F(SpaceTimeInput, MarkARangeByCtrlDragAndClearItByEscape) {
   stage.input.key(kCtrl, false);
   tester.frame();
   ASSERT_TRUE(sel().range);
-  EXPECT_NEAR(static_cast<double>((sel().range->second - sel().range->first).count()), time_at(at.x + 100) - time_at(at.x), 2e5);
+  EXPECT_NEAR(static_cast<double>((sel().range->second - sel().range->first).count()),
+              time_at(at.x + 100) - time_at(at.x), 2e5);
   EXPECT_EQ(sel().from, core::kStart + 900ms) << "it does not pan";
   tester.key({kEscape});
   EXPECT_FALSE(sel().range);
@@ -445,8 +462,9 @@ TEST_F(SpaceTimeInput, OfferEventActionsOnRightClick) {
   play();
   show(900, 960);
   const auto& arrows = panel.shapes().arrows;
-  const auto found = std::find_if(arrows.begin(), arrows.end(),
-                                  [&](const Arrow& a) { return a.ends == Arrow::End::arrives && a.x1 < 900 && a.x0 > 120; });
+  const auto found = std::find_if(arrows.begin(), arrows.end(), [&](const Arrow& a) {
+    return a.ends == Arrow::Delivery::arrives && a.x1 < 900 && a.x0 > 120;
+  });
   ASSERT_NE(found, arrows.end());
   const Arrow arrow = *found;
   tester.click(ImVec2(arrow.x1, arrow.y1), 1);
@@ -461,7 +479,7 @@ TEST_F(SpaceTimeInput, OfferEventActionsOnRightClick) {
   const auto asked = commands.take();
   ASSERT_EQ(asked.size(), 2u) << tester.all();
   EXPECT_EQ(std::get<Seek>(asked[0]).to, moment) << "what is given more is given there";
-  EXPECT_EQ(std::get<Ask>(asked[1]).dialog, "what if");
+  EXPECT_EQ(std::get<OpenDialog>(asked[1]).dialog, "what if");
   const std::size_t before = panel.shapes().arrows.size();
   tester.click(ImVec2(arrow.x1, arrow.y1), 1);
   tester.frame(2);
@@ -489,7 +507,9 @@ TEST_F(SpaceTimeInput, FoldUpAGroupFromTheMenuOfItsLane) {
 TEST_F(SpaceTimeInput, MakeOneLaneThinByItsTriangleAndWideAgain) {
   play();
   show(900, 960);
-  const auto height = [&] { return stage.find("lane:S2")->greatest.y - stage.find("lane:S2")->least.y; };
+  const auto height = [&] {
+    return stage.find("lane:S2")->greatest.y - stage.find("lane:S2")->least.y;
+  };
   const float before = height();
   tester.click("fold lane:S2");
   tester.frame(2);
@@ -503,7 +523,7 @@ TEST_F(SpaceTimeInput, MakeOneLaneThinByItsTriangleAndWideAgain) {
 }
 
 // The beginning of the tooltip, if there is one.
-std::string told(const Stage& stage) {
+std::string told(const HeadlessUi& stage) {
   for (const auto& probe : stage.probes())
     if (probe.name.starts_with("tip:")) return probe.name.substr(4);
   return "";
@@ -511,29 +531,30 @@ std::string told(const Stage& stage) {
 
 TEST_F(SpaceTimeInput, ShowTooltipsForRolesFaultsOperationsAndTheMoment) {
   play();
-  playing.want(Give{"isolate leader"});
+  playing.want(IssueCommand{"isolate leader"});
   playing.run_to(3s);
   show(1900, 2900);
   const auto over = [&](const std::string& name) {
-    tester.move(tester.centre(name));
+    tester.move(tester.center(name));
     tester.frame(2);
     return told(stage);
   };
   EXPECT_FALSE(tester.sees("moment")) << "it is later";
   show(1900, static_cast<int>(playing.view().at.time_since_epoch().count() / 1'000'000) + 300);
   EXPECT_EQ(over("moment"), "Current time");
-  EXPECT_TRUE(std::any_of(stage.probes().begin(), stage.probes().end(), [&](const Probe& p) {
+  EXPECT_TRUE(std::any_of(stage.probes().begin(), stage.probes().end(), [&](const TestProbe& p) {
     return p.name == "text:" + strings::format_exact_time(playing.view().at);
   })) << tester.all();
   std::string band, role;
-  for (const auto& probe : std::vector<Probe>(stage.probes())) {
+  for (const auto& probe : std::vector<TestProbe>(stage.probes())) {
     if (probe.name.starts_with("band:")) {
       // There is nothing else above the first lane.
       tester.move({(probe.least.x + probe.greatest.x) / 2, probe.least.y + 1});
       tester.frame(2);
       band = told(stage);
     }
-    if (probe.name.starts_with("role:") && probe.name.ends_with(" leader") && probe.greatest.x - probe.least.x > 40)
+    if (probe.name.starts_with("role:") && probe.name.ends_with(" leader") &&
+        probe.greatest.x - probe.least.x > 40)
       for (float x = probe.least.x + 5; x < probe.greatest.x && role.empty(); x += 3) {
         tester.move({x, (probe.least.y + probe.greatest.y) / 2});
         tester.frame(2);
@@ -557,27 +578,29 @@ TEST_F(SpaceTimeInput, HighlightEventsRelatedToTheSameRowOfAnotherBranch) {
   play();
   show(900, 960);
   const auto& arrows = panel.shapes().arrows;
-  const auto found = std::find_if(arrows.begin(), arrows.end(), [](const Arrow& a) { return a.ends == Arrow::End::arrives; });
+  const auto found = std::find_if(arrows.begin(), arrows.end(), [](const Arrow& a) {
+    return a.ends == Arrow::Delivery::arrives;
+  });
   ASSERT_NE(found, arrows.end());
   sel().row = found->end;
   tester.frame(2);
   const auto lit = [&] {
     std::vector<bool> all;
-    for (const Arrow& a : panel.shapes().arrows) all.push_back(a.light == Light::lit);
+    for (const Arrow& a : panel.shapes().arrows) all.push_back(a.light == Emphasis::lit);
     return all;
   };
   const auto before = lit();
   playing.want(Fork{core::kStart + 500ms});
-  playing.want(Give{"crash leader"});
+  playing.want(IssueCommand{"crash leader"});
   playing.run_to(2s);
   sel().row = found->end;
   show(900, 960);
   const auto there = lit();
-  SpaceTime fresh;
+  SpaceTimePanel fresh;
   Tester others(stage, [&] { fresh.draw(playing.view(), playing.selection, commands); });
   others.frame(2);
   std::vector<bool> right;
-  for (const Arrow& a : fresh.shapes().arrows) right.push_back(a.light == Light::lit);
+  for (const Arrow& a : fresh.shapes().arrows) right.push_back(a.light == Emphasis::lit);
   EXPECT_EQ(there, right) << "as a panel shows it that never saw the first branch";
   EXPECT_NE(there, before);
 }
@@ -608,8 +631,8 @@ struct BusySpaceTime : testing::Test {
     return "";
   }
   Playing playing{"raft-losing-the-leader"};
-  Stage stage{1000, 400};
-  SpaceTime panel;
+  HeadlessUi stage{1000, 400};
+  SpaceTimePanel panel;
   ActionQueue commands;
   Tester tester{stage, [this] { panel.draw(playing.view(), playing.selection, commands); }};
 };
@@ -619,11 +642,12 @@ TEST_F(BusySpaceTime, OpensWithSingleMessagesAroundTheLastDecisiveMoment) {
   EXPECT_EQ(panel.shapes().detail, 1);
   EXPECT_GT(panel.shapes().arrows.size(), 5u);
   EXPECT_LT(panel.shapes().arrows.size(), 600u);
-  EXPECT_EQ(playing.selection.to - playing.selection.from, core::Duration(10s)) << "the plots keep their stretch";
+  EXPECT_EQ(playing.selection.to - playing.selection.from, core::Duration(10s))
+      << "the plots keep their stretch";
 }
 
 TEST_F(BusySpaceTime, GroupsDenseMessagesIntoBandsWithCounts) {
-  playing.want(Give{"isolate leader"});
+  playing.want(IssueCommand{"isolate leader"});
   playing.run_to(3s);
   tester.frame(2);
   tester.click(seen("chip:close-up: "));
@@ -644,7 +668,7 @@ TEST_F(BusySpaceTime, ShowsTheLogOfEachServerAsABand) {
 TEST_F(BusySpaceTime, ShowsOneRequestAloneUntilItsChipIsClicked) {
   std::size_t invoke = playing.view().run.size() / 2;
   while (playing.view().run.at(invoke).event.kind != Kind::invoke) ++invoke;
-  playing.selection.only = requests::subject_of_request(playing.view().line, invoke);
+  playing.selection.only = requests::focus_on_request(playing.view().line, invoke);
   tester.frame(3);
   const std::string chip = seen("chip:only the request ");
   ASSERT_NE(chip, "") << tester.all();
@@ -656,29 +680,32 @@ TEST_F(BusySpaceTime, ShowsOneRequestAloneUntilItsChipIsClicked) {
   EXPECT_GT(panel.shapes().arrows.size(), 12u);
 }
 
-TEST(SpaceTime, ShowsOnlyASubsetOfTheNodes) {
+TEST(SpaceTimePanel, ShowsOnlyASubsetOfTheNodes) {
   Playing playing("cascade-and-recovery");
   playing.run_to(1s);
-  Stage stage(1000, 400);
-  SpaceTime panel;
+  HeadlessUi stage(1000, 400);
+  SpaceTimePanel panel;
   ActionQueue commands;
   Tester tester(stage, [&] { panel.draw(playing.view(), playing.selection, commands); });
-  const View view = playing.view();
+  const RunView view = playing.view();
   std::size_t row = view.moment.rows - 1;
-  while (row > 0 && (view.run.at(row).event.kind != Kind::send || requests::part_of(view.line, row).empty())) --row;
-  const std::string part = requests::part_of(view.line, row);
-  playing.selection.only = requests::Subject{requests::Subject::What::part, part, 0, 0};
+  while (row > 0 && (view.run.at(row).event.kind != Kind::send ||
+                     requests::node_part_at(view.line, row).empty()))
+    --row;
+  const std::string part = requests::node_part_at(view.line, row);
+  playing.selection.only = requests::Focus{requests::Focus::Kind::part, part, 0, 0};
   tester.frame(3);
   ASSERT_FALSE(panel.shapes().arrows.empty());
-  for (const auto& arrow : panel.shapes().arrows) EXPECT_EQ(requests::part_of(view.line, arrow.send), part);
+  for (const auto& arrow : panel.shapes().arrows)
+    EXPECT_EQ(requests::node_part_at(view.line, arrow.send), part);
 }
 
-TEST(SpaceTime, CutsOffNoTextHoweverNarrowItIs) {
+TEST(SpaceTimePanel, CutsOffNoTextHoweverNarrowItIs) {
   Playing playing;
   playing.run_to(1s);
   for (const int width : {1000, 640, 420}) {
-    Stage stage(width, 300);
-    SpaceTime panel;
+    HeadlessUi stage(width, 300);
+    SpaceTimePanel panel;
     ActionQueue commands;
     Tester tester(stage, [&] { panel.draw(playing.view(), playing.selection, commands); });
     tester.frame(3);
@@ -688,13 +715,13 @@ TEST(SpaceTime, CutsOffNoTextHoweverNarrowItIs) {
 }
 
 TEST_F(BusySpaceTime, ACrashGetsACloseUpThatSaysHowLongAgoItWas) {
-  playing.want(Give{"crash C1"});
+  playing.want(IssueCommand{"crash C1"});
   playing.rest();
   playing.run_to(playing.view().at.time_since_epoch() + 3s);
   tester.frame(2);
   EXPECT_TRUE(seen("chip:close-up: C1 crashes").ends_with("3.00 s ago")) << seen("chip:");
   ASSERT_TRUE(tester.sees("marked:C1 crashes")) << tester.all();
-  EXPECT_NEAR(tester.centre("marked:C1 crashes").y, tester.centre("lane:C1").y, 2);
+  EXPECT_NEAR(tester.center("marked:C1 crashes").y, tester.center("lane:C1").y, 2);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ namespace {
 
 struct TopologyCards : testing::Test {
   Playing playing{"cascade-and-recovery"};
-  Stage stage{960, 680};
+  HeadlessUi stage{960, 680};
   Topology panel;
   Selection selection;
   ActionQueue commands;
@@ -17,31 +17,33 @@ struct TopologyCards : testing::Test {
 
   void after(std::initializer_list<const char*> given, core::Duration end) {
     playing.run_to(2s);
-    for (const char* command : given) playing.want(Give{command});
+    for (const char* command : given) playing.want(IssueCommand{command});
     playing.run_to(end);
     tester.frame(2);
   }
   const DrawnNode& node(const std::string& name) const {
-    for (const auto& one : panel.drawing().nodes)
-      if (one.name.starts_with(name)) return one;
+    for (const auto& item : panel.drawing().nodes)
+      if (item.name.starts_with(name)) return item;
     throw std::out_of_range(name);
   }
   const DrawnFlow& flow(const std::string& from, const std::string& to) const {
     const auto nodes = playing.view().run.header().nodes;
     const auto id = [&](const std::string& name) {
-      return std::find_if(nodes.begin(), nodes.end(), [&](const auto& info) { return info.name == name; })->id;
+      return std::find_if(nodes.begin(), nodes.end(),
+                          [&](const auto& info) { return info.name == name; })
+          ->id;
     };
-    for (const auto& one : panel.drawing().flows)
-      if (one.both && one.from == id(from) && one.to == id(to)) return one;
+    for (const auto& item : panel.drawing().flows)
+      if (item.both && item.from == id(from) && item.to == id(to)) return item;
     throw std::out_of_range(from + " > " + to);
   }
 };
 
 TEST_F(TopologyCards, NothingIsRedInAHealthySystem) {
   after({}, 4s);
-  for (const auto& one : panel.drawing().nodes) {
-    EXPECT_TRUE(one.card) << one.name;
-    EXPECT_EQ(one.trouble, "") << one.name;
+  for (const auto& item : panel.drawing().nodes) {
+    EXPECT_TRUE(item.card) << item.name;
+    EXPECT_EQ(item.trouble, "") << item.name;
   }
   EXPECT_TRUE(panel.drawing().switches.empty());
   EXPECT_GT(flow("U1", "P1").rate, 50);
@@ -54,7 +56,7 @@ TEST_F(TopologyCards, AnOverloadAndItsEffectsAreVisible) {
   after({"set users.rate=300", "crash C1"}, 7s);
   EXPECT_NE(node("U1").trouble.find("/s fail"), std::string::npos) << node("U1").trouble;
   EXPECT_NE(node("S1").trouble.find("cache timeouts"), std::string::npos) << node("S1").trouble;
-  EXPECT_EQ(node("C1").look, DrawnNode::Look::down);
+  EXPECT_EQ(node("C1").look, DrawnNode::Appearance::down);
   EXPECT_GT(flow("S1", "C1").lost, 0.9 * flow("S1", "C1").rate) << "nobody answers";
   EXPECT_GT(flow("U1", "P1").again, 0);
   ASSERT_FALSE(panel.drawing().switches.empty());
@@ -66,9 +68,10 @@ struct CardsOfAGroup : testing::TestWithParam<int> {};
 INSTANTIATE_TEST_SUITE_P(Sizes, CardsOfAGroup, testing::Values(2, 6, 20));
 
 TEST_P(CardsOfAGroup, CardsDoNotOverlap) {
-  Playing playing(lab_session("cascade-and-recovery", {"services.count=" + std::to_string(GetParam())}));
+  Playing playing(
+      lab_session("cascade-and-recovery", {"services.count=" + std::to_string(GetParam())}));
   playing.run_to(1s);
-  Stage stage(700, 420);
+  HeadlessUi stage(700, 420);
   Topology panel;
   Selection selection;
   ActionQueue commands;

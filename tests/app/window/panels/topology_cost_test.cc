@@ -1,4 +1,5 @@
-// The cost of drawing a hundred nodes with five thousand messages, compared with a bare loop that draws as much.
+// The cost of drawing a hundred nodes with five thousand messages, compared with a bare loop that
+// draws as much.
 #include <gtest/gtest.h>
 
 #include "tests/bench/flood.h"
@@ -9,11 +10,12 @@ namespace {
 TEST(TopologyCost, AHundredNodesWithFiveThousandMessagesCostLittleMoreThanABareLoop) {
   bench::Flood flood(100, 50);
   flood.play(std::chrono::milliseconds(40));
-  const View view = flood.view();
+  const RunView view = flood.view();
   const bench::Cost cost = bench::topology_cost(view, bench::Sight(view), 60);
   EXPECT_GT(cost.messages, 4500u);
   EXPECT_LT(cost.times(), 2.5) << cost.whole_ms << " ms, the bare loop " << cost.bare_ms << " ms";
-  // The target, under any machine load: at most twice the cost, including a space-time diagram of 20,000 events.
+  // The target, under any machine load: at most twice the cost, including a space-time diagram of
+  // 20,000 events.
   bench::Below below(view);
   EXPECT_GE(below.events(), 19'000u);
   const bench::Cost both = bench::topology_cost(view, bench::Sight(view), 60, below.also());

@@ -1,4 +1,5 @@
-// Layout and cuts, without a window: where nodes lie, which links a line crosses, and which commands follow.
+// Layout and cuts, without a window: where nodes lie, which links a line crosses, and which
+// commands follow.
 #include <gtest/gtest.h>
 
 #include "app/window/panels/topology/cuts.h"
@@ -12,18 +13,22 @@ Nodes cluster(std::size_t servers, std::size_t clients = 0) {
   for (std::size_t i = 1; i <= servers; ++i)
     nodes.push_back({static_cast<core::NodeId>(i), "S" + std::to_string(i), "raft", "servers"});
   for (std::size_t i = 1; i <= clients; ++i)
-    nodes.push_back({static_cast<core::NodeId>(servers + i), "C" + std::to_string(i), "kv-client", "clients"});
+    nodes.push_back(
+        {static_cast<core::NodeId>(servers + i), "C" + std::to_string(i), "kv-client", "clients"});
   return nodes;
 }
 
 std::vector<world::Group> groups(bool clients) {
   std::vector<world::Group> all(1);
   all[0].name = "servers";
-  if (clients) all.emplace_back().name = "clients", all.back().to = {"servers"};
+  if (clients) {
+    all.emplace_back().name = "clients";
+    all.back().to = {"servers"};
+  }
   return all;
 }
 
-Places placed(const Nodes& nodes, const std::set<std::string>& opened = {}) {
+ClusterLayout placed(const Nodes& nodes, const std::set<std::string>& opened = {}) {
   return place_nodes(nodes, groups(nodes.back().group == "clients"), opened);
 }
 
@@ -31,12 +36,14 @@ Places placed(const Nodes& nodes, const std::set<std::string>& opened = {}) {
 std::vector<Point> upright(float x) { return {{x, -3000}, {x, 3000}}; }
 std::vector<Point> level(float y) { return {{-3000, y}, {3000, y}}; }
 
-std::vector<std::string> cut_by(const Nodes& nodes, const Places& places, const std::vector<Point>& line) {
+std::vector<std::string> cut_by(const Nodes& nodes, const ClusterLayout& places,
+                                const std::vector<Point>& line) {
   return cut_commands(nodes, places, crossed_links(places, line));
 }
 
 // The link states that a world would report after this partition.
-void cut(std::vector<timeline::LinkState>& links, core::NodeId a, core::NodeId b, bool both = true, int at_ms = 1000) {
+void cut(std::vector<timeline::LinkState>& links, core::NodeId a, core::NodeId b, bool both = true,
+         int at_ms = 1000) {
   timeline::LinkState link{a, b, core::kStart + std::chrono::milliseconds(at_ms), {}};
   link.faults.cut = true;
   links.push_back(link);
@@ -44,7 +51,8 @@ void cut(std::vector<timeline::LinkState>& links, core::NodeId a, core::NodeId b
   std::swap(link.from, link.to);
   links.push_back(link);
 }
-void cut_sides(std::vector<timeline::LinkState>& links, const Ids& a, const Ids& b, bool both = true) {
+void cut_sides(std::vector<timeline::LinkState>& links, const Ids& a, const Ids& b,
+               bool both = true) {
   for (const auto x : a)
     for (const auto y : b) cut(links, x, y, both);
 }
@@ -54,10 +62,11 @@ using Words = std::vector<std::string>;
 TEST(TopologyLayout, FiveServersAreARingThatBeginsOnTop) {
   const auto places = placed(cluster(5));
   ASSERT_EQ(places.sites.size(), 5u);
-  const Point middle = places.groups[0].centre;
+  const Point middle = places.groups[0].center;
   EXPECT_NEAR(places.of(1).at.x, middle.x, 0.01);
   EXPECT_LT(places.of(1).at.y, middle.y - 100);
-  for (const Site& site : places.sites) EXPECT_NEAR(distance(site.at, middle), places.groups[0].radius, 0.01);
+  for (const NodeSite& site : places.sites)
+    EXPECT_NEAR(distance(site.at, middle), places.groups[0].radius, 0.01);
   EXPECT_GT(places.of(2).at.x, middle.x) << "clockwise, as one reads a clock";
 }
 
@@ -67,7 +76,8 @@ TEST(TopologyLayout, NoTwoNodesTouchWhateverTheirNumber) {
     ASSERT_EQ(places.sites.size(), count);
     for (std::size_t i = 0; i < count; ++i)
       for (std::size_t j = i + 1; j < count; ++j)
-        EXPECT_GT(distance(places.sites[i].at, places.sites[j].at), 2 * kNodeRadius) << count << " nodes: " << i << " and " << j;
+        EXPECT_GT(distance(places.sites[i].at, places.sites[j].at), 2 * kNodeRadius)
+            << count << " nodes: " << i << " and " << j;
   }
 }
 
@@ -104,19 +114,23 @@ TEST(TopologyCuts, ALineThatSeparatesAGroupIsAPartition) {
   const auto nodes = cluster(5);
   const auto places = placed(nodes);
   // S2 and S3 lie at the right, S1 in the middle, S4 and S5 at the left.
-  EXPECT_EQ(cut_by(nodes, places, upright(places.groups[0].centre.x + 40)), Words{"partition S1 S4 S5 | S2 S3"});
-  EXPECT_EQ(cut_by(nodes, places, level(places.of(2).at.y + 60)), Words{"partition S1 S2 S5 | S3 S4"});
+  EXPECT_EQ(cut_by(nodes, places, upright(places.groups[0].center.x + 40)),
+            Words{"partition S1 S4 S5 | S2 S3"});
+  EXPECT_EQ(cut_by(nodes, places, level(places.of(2).at.y + 60)),
+            Words{"partition S1 S2 S5 | S3 S4"});
 }
 
 TEST(TopologyCuts, ALineThroughARingLeavesTheLinksOfClientsBehindItAlone) {
   const auto nodes = cluster(5, 1);
   const auto places = placed(nodes);
-  // Beside S5, which lies between the client and the ring: the client's links to all others are crossed, too.
-  const auto line = upright((places.of(5).at.x + places.groups[0].centre.x) / 2 - 40);
+  // Beside S5, which lies between the client and the ring: the client's links to all others are
+  // crossed, too.
+  const auto line = upright((places.of(5).at.x + places.groups[0].center.x) / 2 - 40);
   EXPECT_GT(crossed_links(places, line).size(), 4u);
-  EXPECT_EQ(cut_commands(nodes, places, meant_links(places, crossed_links(places, line))), Words{"partition S1 S2 S3 S4 | S5"});
+  EXPECT_EQ(cut_commands(nodes, places, links_to_cut(places, crossed_links(places, line))),
+            Words{"partition S1 S2 S3 S4 | S5"});
   const auto beside = upright(places.of(6).at.x + 90);
-  EXPECT_EQ(cut_commands(nodes, places, meant_links(places, crossed_links(places, beside))),
+  EXPECT_EQ(cut_commands(nodes, places, links_to_cut(places, crossed_links(places, beside))),
             Words{"partition C1 | S1 S2 S3 S4 S5"});
 }
 
@@ -124,7 +138,8 @@ TEST(TopologyCuts, ALineThatSeparatesNoNodesCutsSingleLinks) {
   const auto nodes = cluster(5);
   const auto places = placed(nodes);
   const Point middle = (places.of(3).at + places.of(4).at) * 0.5f;
-  EXPECT_EQ(cut_by(nodes, places, {middle - Point{0, 15}, middle + Point{0, 15}}), Words{"partition S3 | S4"});
+  EXPECT_EQ(cut_by(nodes, places, {middle - Point{0, 15}, middle + Point{0, 15}}),
+            Words{"partition S3 | S4"});
 }
 
 TEST(TopologyCuts, ALineAcrossNothingGivesNothing) {
@@ -141,13 +156,16 @@ TEST(TopologyCuts, ClientsStayConnectedUnlessTheLineCrossesTheirLinks) {
   // Around S1 alone, on the ring's side only, so the client's links are not crossed.
   const Point s1 = places.of(1).at;
   std::vector<Point> inner;
-  for (int i = 0; i <= 20; ++i) inner.push_back(s1 + towards(0.3f + 2.45f * static_cast<float>(i) / 20) * 70);
+  for (int i = 0; i <= 20; ++i)
+    inner.push_back(s1 + unit_vector(0.3f + 2.45f * static_cast<float>(i) / 20) * 70);
   EXPECT_EQ(cut_by(nodes, places, inner), Words{"partition S1 | S2 S3 S4 S5"});
   // Just in front of the client: crosses only its links.
   const Point client = places.of(6).at;
-  EXPECT_EQ(cut_by(nodes, places, {client + Point{60, -400}, client + Point{60, 900}}), Words{"partition C1 | S1 S2 S3 S4 S5"});
-  // Between two sides, crossing the client's links to the far side, so the client is on the near side.
-  const auto all = cut_by(nodes, places, upright(places.groups[0].centre.x + 40));
+  EXPECT_EQ(cut_by(nodes, places, {client + Point{60, -400}, client + Point{60, 900}}),
+            Words{"partition C1 | S1 S2 S3 S4 S5"});
+  // Between two sides, crossing the client's links to the far side, so the client is on the near
+  // side.
+  const auto all = cut_by(nodes, places, upright(places.groups[0].center.x + 40));
   EXPECT_EQ(all, Words{"partition S1 S4 S5 C1 | S2 S3"});
 }
 
@@ -155,12 +173,14 @@ TEST(TopologyCuts, EveryCommandFromALineParses) {
   for (const std::size_t count : {3u, 5u, 25u, 100u}) {
     const auto nodes = cluster(count, 1);
     const auto places = placed(nodes);
-    const Point middle = places.groups[0].centre;
+    const Point middle = places.groups[0].center;
     for (int turn = 0; turn < 12; ++turn) {
-      const Point way = towards(static_cast<float>(turn) * 0.26f) * 4000;
-      const auto commands = cut_by(nodes, places, {middle - way + Point{7, 5}, middle + way + Point{7, 5}});
+      const Point way = unit_vector(static_cast<float>(turn) * 0.26f) * 4000;
+      const auto commands =
+          cut_by(nodes, places, {middle - way + Point{7, 5}, middle + way + Point{7, 5}});
       EXPECT_FALSE(commands.empty());
-      for (const auto& command : commands) EXPECT_NO_THROW(world::parse_command(command)) << command;
+      for (const auto& command : commands)
+        EXPECT_NO_THROW(world::parse_command(command)) << command;
     }
   }
 }
@@ -169,24 +189,25 @@ TEST(TopologyCuts, ConsecutiveNodesAreWrittenAsARange) {
   const auto nodes = cluster(100);
   Ids ids;
   for (core::NodeId id = 1; id <= 60; ++id) ids.push_back(id);
-  EXPECT_EQ(who(nodes, ids), "S1..S60");
-  EXPECT_EQ(who(nodes, {5, 3, 4}), "S3 S4 S5");
+  EXPECT_EQ(format_node_list(nodes, ids), "S1..S60");
+  EXPECT_EQ(format_node_list(nodes, {5, 3, 4}), "S3 S4 S5");
 }
 
 TEST(TopologyCuts, UnknownNodesAreWrittenAsNumbers) {
   Nodes nodes = cluster(2);
   nodes[1].name = "a | b\ncrash all";
-  EXPECT_EQ(who(nodes, {1, 2}), "S1 2");
+  EXPECT_EQ(format_node_list(nodes, {1, 2}), "S1 2");
 }
 
 TEST(TopologyCuts, ABandSplitsThoseInsideFromTheRest) {
   const auto nodes = cluster(5, 1);
   const auto places = placed(nodes);
-  const Box band{{places.groups[0].centre.x + 20, -900}, {places.groups[0].centre.x + 900, 900}};
-  EXPECT_EQ(split_commands(nodes, places, band), Words{"partition S2 S3 | S1 S4 S5"});
-  EXPECT_TRUE(split_commands(nodes, places, {{9000, 0}, {9001, 1}}).empty());
+  const Box band{{places.groups[0].center.x + 20, -900}, {places.groups[0].center.x + 900, 900}};
+  EXPECT_EQ(isolate_box_commands(nodes, places, band), Words{"partition S2 S3 | S1 S4 S5"});
+  EXPECT_TRUE(isolate_box_commands(nodes, places, {{9000, 0}, {9001, 1}}).empty());
   const Point c = places.of(6).at;
-  EXPECT_EQ(split_commands(nodes, places, {c - Point{9, 9}, c + Point{9, 9}}), Words{"partition C1 | S1 S2 S3 S4 S5"});
+  EXPECT_EQ(isolate_box_commands(nodes, places, {c - Point{9, 9}, c + Point{9, 9}}),
+            Words{"partition C1 | S1 S2 S3 S4 S5"});
 }
 
 TEST(TopologyCuts, APartitionIsOneObjectWithItsSmallerSideFirst) {
@@ -194,22 +215,22 @@ TEST(TopologyCuts, APartitionIsOneObjectWithItsSmallerSideFirst) {
   const auto places = placed(nodes);
   std::vector<timeline::LinkState> links;
   cut_sides(links, {3}, {1, 2, 4, 5});
-  const auto cuts = present_cuts(places, links);
+  const auto cuts = active_cuts(places, links);
   ASSERT_EQ(cuts.size(), 1u);
   EXPECT_EQ(cuts[0].a, Ids{3});
   EXPECT_EQ(cuts[0].b, (Ids{1, 2, 4, 5}));
   EXPECT_TRUE(cuts[0].a_to_b && cuts[0].b_to_a && cuts[0].sides);
   EXPECT_EQ(cuts[0].since, core::kStart + std::chrono::seconds(1));
   EXPECT_EQ(heal_command(nodes, cuts[0]), "heal S3 | S1 S2 S4 S5");
-  EXPECT_EQ(again_command(nodes, cuts[0], true, false), "partition S3 -> S1 S2 S4 S5");
-  EXPECT_EQ(again_command(nodes, cuts[0], false, true), "partition S1 S2 S4 S5 -> S3");
+  EXPECT_EQ(cut_direction_command(nodes, cuts[0], true, false), "partition S3 -> S1 S2 S4 S5");
+  EXPECT_EQ(cut_direction_command(nodes, cuts[0], false, true), "partition S1 S2 S4 S5 -> S3");
 }
 
 TEST(TopologyCuts, AOneWayPartitionHasADirection) {
   const auto places = placed(cluster(5));
   std::vector<timeline::LinkState> links;
   cut_sides(links, {1, 2, 4, 5}, {3}, false);
-  const auto cuts = present_cuts(places, links);
+  const auto cuts = active_cuts(places, links);
   ASSERT_EQ(cuts.size(), 1u);
   EXPECT_FALSE(cuts[0].a_to_b);
   EXPECT_TRUE(cuts[0].b_to_a);
@@ -219,29 +240,33 @@ TEST(TopologyCuts, ThreeSidesAreTwoCutsAndHealingOneLeavesTheOther) {
   const auto nodes = cluster(5);
   const auto places = placed(nodes);
   std::vector<timeline::LinkState> links;
-  cut_sides(links, {1, 2}, {3, 4}), cut_sides(links, {1, 2}, {5}), cut_sides(links, {3, 4}, {5});
-  const auto cuts = present_cuts(places, links);
+  cut_sides(links, {1, 2}, {3, 4});
+  cut_sides(links, {1, 2}, {5});
+  cut_sides(links, {3, 4}, {5});
+  const auto cuts = active_cuts(places, links);
   ASSERT_EQ(cuts.size(), 2u);
-  EXPECT_EQ(heal_command(nodes, cuts[1]), "heal S5 | S1 S2") << "not S3 and S4: these are still cut off themselves";
+  EXPECT_EQ(heal_command(nodes, cuts[1]), "heal S5 | S1 S2")
+      << "not S3 and S4: these are still cut off themselves";
 }
 
 TEST(TopologyCuts, LinksThatSeparateNoNodesAreSeparateCuts) {
   const auto places = placed(cluster(5, 1));
   std::vector<timeline::LinkState> links;
-  cut(links, 1, 3), cut(links, 6, 2);
-  const auto cuts = present_cuts(places, links);
+  cut(links, 1, 3);
+  cut(links, 6, 2);
+  const auto cuts = active_cuts(places, links);
   ASSERT_EQ(cuts.size(), 2u);
-  for (const auto& one : cuts) EXPECT_FALSE(one.sides);
-  EXPECT_EQ(curve_of(places, cuts[1]).size(), 2u) << "a bar across the link";
+  for (const auto& item : cuts) EXPECT_FALSE(item.sides);
+  EXPECT_EQ(cut_curve(places, cuts[1]).size(), 2u) << "a bar across the link";
 }
 
 TEST(TopologyCuts, WhatALineCutsIsFoundAgainAsTheSameCut) {
   const auto nodes = cluster(5, 1);
   const auto places = placed(nodes);
-  const auto crossed = crossed_links(places, upright(places.groups[0].centre.x + 40));
+  const auto crossed = crossed_links(places, upright(places.groups[0].center.x + 40));
   std::vector<timeline::LinkState> links;
   for (const auto& [a, b] : crossed) cut(links, a, b);
-  const auto cuts = present_cuts(places, links);
+  const auto cuts = active_cuts(places, links);
   ASSERT_EQ(cuts.size(), 1u);
   EXPECT_EQ(heal_command(nodes, cuts[0]), "heal S2 S3 | S1 S4 S5 C1");
 }
@@ -249,16 +274,16 @@ TEST(TopologyCuts, WhatALineCutsIsFoundAgainAsTheSameCut) {
 TEST(TopologyCuts, TheCurveOfACutCrossesItsLinksAndNoOthers) {
   const auto nodes = cluster(5);
   const auto places = placed(nodes);
-  for (const auto& [a, b] :
-       std::vector<std::pair<Ids, Ids>>{{{3}, {1, 2, 4, 5}}, {{1}, {2, 3, 4, 5}}, {{1, 2}, {3, 4, 5}}, {{3, 4}, {1, 2, 5}}}) {
+  for (const auto& [a, b] : std::vector<std::pair<Ids, Ids>>{
+           {{3}, {1, 2, 4, 5}}, {{1}, {2, 3, 4, 5}}, {{1, 2}, {3, 4, 5}}, {{3, 4}, {1, 2, 5}}}) {
     std::vector<timeline::LinkState> links;
     cut_sides(links, a, b);
-    const auto curve = curve_of(places, present_cuts(places, links).at(0));
+    const auto curve = cut_curve(places, active_cuts(places, links).at(0));
     std::vector<std::pair<core::NodeId, core::NodeId>> wanted;
     for (const auto x : a)
       for (const auto y : b) wanted.push_back(std::minmax(x, y));
     std::sort(wanted.begin(), wanted.end());
-    EXPECT_EQ(crossed_links(places, curve), wanted) << who(nodes, a);
+    EXPECT_EQ(crossed_links(places, curve), wanted) << format_node_list(nodes, a);
   }
 }
 
@@ -267,16 +292,16 @@ TEST(TopologyCuts, ACutMovedToAnotherNodeCutsThatNode) {
   const auto places = placed(nodes);
   std::vector<timeline::LinkState> links;
   cut_sides(links, {3}, {1, 2, 4, 5});
-  const auto cuts = present_cuts(places, links);
-  const auto curve = curve_of(places, cuts.at(0), places.of(4).at - places.of(3).at);
+  const auto cuts = active_cuts(places, links);
+  const auto curve = cut_curve(places, cuts.at(0), places.of(4).at - places.of(3).at);
   EXPECT_EQ(cut_by(nodes, places, curve), Words{"partition S1 S2 S3 S5 | S4"});
 }
 
 TEST(TopologyPlane, ZoomingKeepsWhatIsUnderTheMouse) {
   Camera camera{0.8f, {312, 207}};
-  const Point mouse{411, 305}, under = camera.plane(mouse);
+  const Point mouse{411, 305}, under = camera.to_plane(mouse);
   for (int i = 0; i < 30; ++i) camera.zoom_at(mouse, camera.zoom * (i % 3 == 0 ? 0.7f : 1.25f));
-  EXPECT_LT(distance(camera.screen(under), mouse), 1);
+  EXPECT_LT(distance(camera.to_screen(under), mouse), 1);
 }
 
 }  // namespace

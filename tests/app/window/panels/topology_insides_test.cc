@@ -1,4 +1,5 @@
-// The internal state that nodes show on the stage, small and large, and the comparison of two nodes.
+// The internal state that nodes show on the stage, small and large, and the comparison of two
+// nodes.
 #include "app/window/panels/topology/topology.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
@@ -19,20 +20,21 @@ struct InsidesScene {
   void play(const std::vector<std::pair<core::Duration, std::string>>& given, core::Duration end) {
     for (const auto& [at, command] : given) {
       playing.run_to(at);
-      playing.want(Give{command});
+      playing.want(IssueCommand{command});
       playing.rest();
     }
     playing.run_to(end);
     tester.frame(2);
   }
   const DrawnNode& node(const std::string& name) const {
-    for (const auto& one : panel.drawing().nodes)
-      if (one.name.starts_with(name)) return one;
+    for (const auto& item : panel.drawing().nodes)
+      if (item.name.starts_with(name)) return item;
     throw std::out_of_range(name);
   }
   bool sees(const std::string& words) const {
-    return std::any_of(stage.probes().begin(), stage.probes().end(),
-                       [&](const Probe& probe) { return probe.name.find(words) != std::string::npos; });
+    return std::any_of(stage.probes().begin(), stage.probes().end(), [&](const TestProbe& probe) {
+      return probe.name.find(words) != std::string::npos;
+    });
   }
   void double_click(const std::string& name) {
     tester.click("node:" + name);
@@ -41,7 +43,7 @@ struct InsidesScene {
   }
 
   Playing playing;
-  Stage stage;
+  HeadlessUi stage;
   Topology panel;
   Selection selection;
   ActionQueue commands;
@@ -50,9 +52,10 @@ struct InsidesScene {
 
 TEST(TopologyInsides, ADatabaseShowsItsLocksWhoWaitsForWhomAndItsTree) {
   InsidesScene at("deadlock");
-  at.play({{100ms, "tell C1 txn add a1 1 add a2 1"}, {200ms, "tell C2 txn add a2 1 add a1 1"}}, 1s);
+  at.play({{100ms, "send C1 txn add a1 1 add a2 1"}, {200ms, "send C2 txn add a2 1 add a1 1"}}, 1s);
   at.double_click("D1");
-  for (const char* words : {"Lock holders and waiters", "Wait-for graph: deadlock", "picture:tag:a1  a2  a3  a4"})
+  for (const char* words :
+       {"Lock holders and waiters", "Wait-for graph: deadlock", "picture:tag:a1  a2  a3  a4"})
     EXPECT_TRUE(at.sees(words)) << words << at.tester.all();
 }
 
@@ -63,9 +66,10 @@ TEST(TopologyInsides, ARegistryStandsOffThePathOfRequests) {
 }
 
 TEST(TopologyInsides, LogsWindowsAndEstimatesAreDrawn) {
-  for (const auto& [lab, node, small, large] : {std::array{"slow-consumer", "R1", "strip:", "picture:cursor:"},
-                                                {"late-events", "W1", "windows:W1", "picture:windows"},
-                                                {"a-sample-that-lies", "C1", "node:C1", "picture:estimate"}}) {
+  for (const auto& [lab, node, small, large] :
+       {std::array{"slow-consumer", "R1", "strip:", "picture:cursor:"},
+        {"late-events", "W1", "windows:W1", "picture:windows"},
+        {"a-sample-that-lies", "C1", "node:C1", "picture:estimate"}}) {
     InsidesScene at(lab);
     at.play({}, 4s);
     EXPECT_TRUE(at.sees(small)) << lab;
@@ -102,12 +106,12 @@ TEST(TopologyInsides, SiblingsAreSeenOnTheNodeAndLargeOnADoubleClick) {
   InsidesScene at("siblings-and-merge");
   at.play({{1s, "set dynamo-client.sessions=3"}}, 2s);
   const auto split = [&]() -> const DrawnNode* {
-    for (const auto& one : at.panel.drawing().nodes)
-      if (one.trouble.find("siblings") != std::string::npos) return &one;
+    for (const auto& node : at.panel.drawing().nodes)
+      if (node.trouble.find("siblings") != std::string::npos) return &node;
     return nullptr;
   };
   for (int i = 0; i < 200 && split() == nullptr; ++i) {
-    at.playing.want(StepForward{session::Session::Unit::message});
+    at.playing.want(StepForward{session::Session::StepUnit::message});
     at.playing.rest();
     at.tester.frame();
   }
@@ -138,9 +142,9 @@ TEST(TopologyInsides, TwoLogsAreCompared) {
   InsidesScene at("raft-losing-the-leader");
   at.play({{1500ms, "isolate leader"}}, 3s);
   std::string old, now;
-  for (const auto& one : at.panel.drawing().nodes) {
-    if (one.title == "leader") now = one.name;
-    if (one.title == "leader of a past term") old = one.name;
+  for (const auto& node : at.panel.drawing().nodes) {
+    if (node.title == "leader") now = node.name;
+    if (node.title == "leader of a past term") old = node.name;
   }
   ASSERT_TRUE(!old.empty() && !now.empty());
   at.tester.click("node:" + now);
@@ -150,7 +154,8 @@ TEST(TopologyInsides, TwoLogsAreCompared) {
   at.stage.input.key(kCtrl, false);
   at.tester.frame(2);
   EXPECT_TRUE(at.sees("inside:")) << at.tester.all();
-  EXPECT_TRUE(at.sees("entries will be replaced by " + now) || at.sees("entries behind")) << at.tester.all();
+  EXPECT_TRUE(at.sees("entries will be replaced by " + now) || at.sees("entries behind"))
+      << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
   save_picture(at.stage, "insides-logs");
   // The same from the menu.
@@ -165,7 +170,8 @@ TEST(TopologyInsides, TwoLogsAreCompared) {
 TEST(TopologyInsides, EachPartShowsItsOwnLogAndTwoCopiesOfItAreCompared) {
   InsidesScene at("many-ranges", {"stores.ranges=14"});
   at.play({}, 2s);
-  const std::string one = at.panel.drawing().nodes[0].name, other = at.panel.drawing().nodes[1].name;
+  const std::string one = at.panel.drawing().nodes[0].name,
+                    other = at.panel.drawing().nodes[1].name;
   at.double_click(one);
   EXPECT_TRUE(at.sees("picture:" + one + " holds 14 ranges")) << at.tester.all();
   at.tester.click("picture:part:" + one + ":range 12");
@@ -187,18 +193,21 @@ TEST(TopologyInsides, SmallCirclesStillShowTheirClocksAndFaults) {
   InsidesScene at("clock-skew-and-ntp", 1120, 730, 2);
   at.play({{1s, "skew 2 +180ms"}}, 2s);
   ASSERT_EQ(at.node("T2").detail, 1);
-  EXPECT_TRUE(at.sees("chip:T2:clock +180 ms") && at.sees("clock:T2:wrong") && at.sees("clock:T1:right")) << at.tester.all();
+  EXPECT_TRUE(at.sees("chip:T2:clock +180 ms") && at.sees("clock:T2:wrong") &&
+              at.sees("clock:T1:right"))
+      << at.tester.all();
 }
 
 TEST(TopologyInsides, TheLabelOfACutCoversNeitherItsCurveNorTheLabelsOfNodes) {
   InsidesScene at("sloppy-quorum-and-hints", 600, 408);
   at.play({{1s, "isolate N3"}}, 2s);
-  const DrawnCut& cut = at.panel.cuts().drawn().at(0);
+  const DrawnCut& cut = at.panel.cuts().drawn_cuts().at(0);
   EXPECT_EQ(cut.words, "cut since 1.00 s");
-  for (const Point p : cut.curve) EXPECT_FALSE(cut.label.holds(p));
-  for (const Probe& probe : at.stage.probes())
+  for (const Point p : cut.curve) EXPECT_FALSE(cut.label.contains(p));
+  for (const TestProbe& probe : at.stage.probes())
     if (probe.name.starts_with("badge:") || probe.name.starts_with("tile:")) {
-      EXPECT_FALSE(overlap(cut.label, {pt(probe.least), pt(probe.greatest)})) << probe.name;
+      EXPECT_FALSE(overlap(cut.label, {to_point(probe.least), to_point(probe.greatest)}))
+          << probe.name;
     }
   EXPECT_TRUE(at.sees("badge:N1:")) << "the top node has room for its labels, too";
 }
@@ -229,7 +238,8 @@ TEST(TopologyInsides, AClockThatOthersDoubtIsMarked) {
   at.play({{2s, "skew 2 +180ms"}}, 6s);
   EXPECT_EQ(at.node("T2").trouble, "suspected by C1");
   ASSERT_TRUE(at.node("C1").clock);
-  EXPECT_LT(std::abs(at.node("C1").clock->off.count()), 10'000'000) << "it follows the two that agree";
+  EXPECT_LT(std::abs(at.node("C1").clock->off.count()), 10'000'000)
+      << "it follows the two that agree";
   save_picture(at.stage, "insides-clocks");
 }
 
@@ -237,13 +247,14 @@ TEST(TopologyInsides, ASilentNodeIsSuspectedByTheOthers) {
   InsidesScene at("sloppy-quorum-and-hints");
   at.play({{2s, "pause N2"}}, 4s);
   EXPECT_TRUE(at.node("N2").trouble.starts_with("suspected by ")) << at.node("N2").trouble;
-  EXPECT_EQ(at.node("N1").trouble, "") << "only N2 stands out, though keys have siblings everywhere";
+  EXPECT_EQ(at.node("N1").trouble, "")
+      << "only N2 stands out, though keys have siblings everywhere";
   save_picture(at.stage, "insides-suspected");
 }
 
 TEST(TopologyInsides, ABulkheadIsDrawnOnItsLine) {
   InsidesScene at("bulkhead-holds");
-  at.play({{1s, "set app.cache.isolating=on"}}, 3s);
+  at.play({{1s, "set app.cache.use_bulkhead=on"}}, 3s);
   ASSERT_FALSE(at.panel.drawing().gates.empty());
   EXPECT_EQ(at.panel.drawing().gates[0].gate.room, 5u);
   EXPECT_TRUE(at.sees(":bulkhead ") && at.sees(" of 5")) << at.tester.all();
@@ -254,7 +265,9 @@ TEST(TopologyInsides, ARateLimitIsDrawnAtTheEntranceThatItGuards) {
   InsidesScene at("rate-limits");
   at.play({}, 3s);
   const auto& gates = at.panel.drawing().gates;
-  EXPECT_TRUE(std::any_of(gates.begin(), gates.end(), [](const DrawnGate& one) { return one.gate.a_second; }));
+  EXPECT_TRUE(std::any_of(gates.begin(), gates.end(), [](const DrawnLimiter& drawn_limiter) {
+    return drawn_limiter.gate.a_second;
+  }));
   save_picture(at.stage, "insides-limits");
 }
 
@@ -265,7 +278,8 @@ TEST(TopologyInsides, ARequestsPathIsMarkedBetweenCircles) {
   const core::NodeId client = raft.node("C1").node, server = raft.node("S2").node;
   raft.selection.way = {{client, server}};
   raft.tester.frame();
-  EXPECT_TRUE(raft.sees("way:" + std::to_string(client) + ">" + std::to_string(server))) << raft.tester.all();
+  EXPECT_TRUE(raft.sees("way:" + std::to_string(client) + ">" + std::to_string(server)))
+      << raft.tester.all();
   save_picture(raft.stage, "insides-way");
 }
 
@@ -274,7 +288,8 @@ TEST(TopologyInsides, ARequestsPathIsMarkedOnTheLinesBetweenCards) {
   cards.play({}, 1s);
   cards.selection.way = {{cards.node("U1").node, cards.node("S1").node}};
   cards.tester.frame();
-  for (const DrawnFlow& flow : cards.panel.drawing().flows) EXPECT_EQ(flow.marked, flow.from == cards.node("U1").node);
+  for (const DrawnFlow& flow : cards.panel.drawing().flows)
+    EXPECT_EQ(flow.marked, flow.from == cards.node("U1").node);
   EXPECT_FALSE(cards.sees("way:")) << "once is enough";
 }
 
@@ -282,13 +297,15 @@ TEST(TopologyInsides, LinesBetweenCirclesShowRetriesAndFailures) {
   InsidesScene at("raft-losing-the-leader");
   // As when the run is too fast for single messages.
   const auto flows = [&] {
-    Lens lens{at.panel.camera(), {{0, 0}, {1000, 700}}, 1, 1, nullptr, nullptr};
-    KnownNames names;
+    Viewport lens{at.panel.camera(), {{0, 0}, {1000, 700}}, 1, 1, nullptr, nullptr};
+    NameCache names;
     names.read(at.playing.view().run, at.playing.view().run.size());
     Drawing drawing;
-    build_drawing(at.playing.view(), {}, at.panel.places(), names, lens, drawing);
-    Tester painting(at.stage,
-                    [&] { paint(*ImGui::GetWindowDrawList(), drawing, lay_out(drawing, lens.window), names, 1, 0, {}); });
+    build_drawing(at.playing.view(), {}, at.panel.cluster_layout(), names, lens, drawing);
+    Tester painting(at.stage, [&] {
+      paint_topology(*ImGui::GetWindowDrawList(), drawing, lay_out(drawing, lens.window), names, 1,
+                     0, {});
+    });
     painting.frame();
   };
   at.play({}, 1500ms);
@@ -316,14 +333,17 @@ TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
 
 TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   InsidesScene at("breaker-opens");
-  at.play({{500ms, "set services.store.breaking=all"}}, 1s);
+  at.play({{500ms, "set services.store.breakers=all"}}, 1s);
   EXPECT_FALSE(at.sees("badge:S1:"));
   at.double_click("S1");
   EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: closed")) << at.tester.all();
   at.play({{1s, "crash B1"}}, 1200ms);
   bool failures = false;
-  for (auto time = 1300ms; time < 5s && !at.sees("picture:switch:breaker for B1 and the others: open"); time += 100ms)
-    at.play({}, time), failures = failures || at.sees("badge:S1:");
+  for (auto time = 1300ms;
+       time < 5s && !at.sees("picture:switch:breaker for B1 and the others: open"); time += 100ms) {
+    at.play({}, time);
+    failures = failures || at.sees("badge:S1:");
+  }
   EXPECT_TRUE(failures);
   EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: open")) << at.tester.all();
   save_picture(at.stage, "insides-switch");
@@ -349,7 +369,7 @@ TEST(TopologyInsides, AClickOnAKeyFollowsIt) {
   at.tester.click("picture:key:N1:" + key);
   ASSERT_TRUE(at.selection.only);
   EXPECT_EQ(at.selection.only->name, key);
-  EXPECT_EQ(taken<Show>(at.commands).at(0).panel, "requests");
+  EXPECT_EQ(taken<ShowPanel>(at.commands).at(0).panel, "requests");
 }
 
 TEST(TopologyInsides, NoLineOfRequestsPassesBehindACard) {
@@ -359,7 +379,9 @@ TEST(TopologyInsides, NoLineOfRequestsPassesBehindACard) {
   for (const DrawnFlow& flow : at.panel.drawing().flows)
     for (const DrawnNode& node : at.panel.drawing().nodes)
       for (const float part : {0.1f, 0.3f, 0.5f, 0.7f, 0.9f})
-        EXPECT_FALSE((Box{node.at - node.half, node.at + node.half}.holds(flow.a + (flow.b - flow.a) * part))) << node.name;
+        EXPECT_FALSE((Box{node.at - node.half, node.at + node.half}.contains(
+            flow.a + (flow.b - flow.a) * part)))
+            << node.name;
 }
 
 TEST(TopologyInsides, ACardSaysWhichGroupItBelongsTo) {
@@ -381,7 +403,8 @@ TEST_P(TopologyInsidesSizes, NoWordsAreCutOff) {
   save_picture(at.stage, "insides-" + std::to_string(width) + "x" + std::to_string(height));
 }
 INSTANTIATE_TEST_SUITE_P(Sizes, TopologyInsidesSizes,
-                         testing::Values(std::tuple{1100, 640, 1.0f}, std::tuple{720, 460, 1.0f}, std::tuple{1900, 1200, 2.0f}));
+                         testing::Values(std::tuple{1100, 640, 1.0f}, std::tuple{720, 460, 1.0f},
+                                         std::tuple{1900, 1200, 2.0f}));
 
 }  // namespace
 }  // namespace window

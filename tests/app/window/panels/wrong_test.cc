@@ -15,7 +15,7 @@ struct WrongNow {
   void play(const std::vector<std::pair<core::Duration, std::string>>& given, core::Duration end) {
     for (const auto& [at, command] : given) {
       playing.run_to(at);
-      playing.want(Give{command});
+      playing.want(IssueCommand{command});
       playing.rest();
     }
     playing.run_to(end);
@@ -30,11 +30,12 @@ struct WrongNow {
   }
   bool says(const std::string& words) const {
     const auto all = said();
-    return std::any_of(all.begin(), all.end(), [&](const auto& one) { return one.find(words) != one.npos; });
+    return std::any_of(all.begin(), all.end(),
+                       [&](const auto& item) { return item.find(words) != item.npos; });
   }
 
   Playing playing;
-  Stage stage;
+  HeadlessUi stage;
   Topology panel;
   Selection selection;
   ActionQueue commands;
@@ -56,7 +57,7 @@ TEST(WrongOnTheStage, TheCauseIsListedBeforeItsEffects) {
 TEST(WrongOnTheStage, ACrashedLeaderLeavesAClusterWithoutOne) {
   WrongNow at("raft-elections");
   at.play({{2s, "crash leader"}}, 2s);
-  at.playing.want(StepForward{session::Session::Unit::message});
+  at.playing.want(StepForward{session::Session::StepUnit::message});
   at.playing.rest();
   at.tester.frame();
   EXPECT_TRUE(at.says(" down:since ")) << at.tester.all();
@@ -92,7 +93,7 @@ TEST(WrongOnTheStage, EntriesThatDoNotFitAreListedInATooltip) {
   WrongNow at("cascade-and-recovery", 500);
   at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 7s);
   ASSERT_FALSE(at.says("P1 +2"));
-  at.tester.move(at.tester.centre("more wrong"));
+  at.tester.move(at.tester.center("more wrong"));
   EXPECT_NE(at.tester.all().find("P1 +2"), std::string::npos) << at.tester.all();
 }
 

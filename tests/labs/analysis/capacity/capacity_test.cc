@@ -6,29 +6,31 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace {
 
 using namespace std::chrono_literals;
 
 world::System system_of(const std::string& groups) {
-  return guide::read_system("[link]\ndelay = \"1ms\"\n" + groups, catalog::all_kinds());
+  return guide::parse_system_toml("[link]\ndelay = \"1ms\"\n" + groups, catalog::kind_resolver());
 }
 
 // The fraction of user requests that succeeded in a run's last ten seconds.
 double served(world::System system, double rate) {
   for (auto& group : system.groups)
-    if (group.kind->name == "users") guide::apply_settings(system, {group.name + ".rate=" + std::to_string(rate)});
+    if (group.kind->name == "users")
+      guide::apply_settings(system, {group.name + ".rate=" + std::to_string(rate)});
   system.judge = false;
   world::SimulatedWorld world(system, 1);
-  guide::Facts facts(world.nodes());
-  facts.keep_little();
+  guide::RunStats facts(world.nodes());
+  facts.limit_retention();
   world.listen(&facts);
   world.run_for(10s);
   facts.begin_step();
   world.run_for(10s);
-  return facts.gained("user_answers_total") / facts.gained("user_requests_total");
+  return facts.counter_increase("user_answers_total") /
+         facts.counter_increase("user_requests_total");
 }
 
 struct Case {
@@ -105,14 +107,16 @@ settings = { workers = 2, time = "10ms", queue.length = 50 }
 
 // At 20% below the estimate the system is healthy; at 25% above it, requests fail.
 TEST(Capacity, IsWithinAQuarterOfTheMeasuredCapacity) {
-  for (const auto& one : kCases) {
-    const world::System system = system_of(one.groups);
+  for (const auto& entry : kCases) {
+    const world::System system = system_of(entry.groups);
     const auto estimate = catalog::estimate_capacity(system);
-    ASSERT_TRUE(estimate.first) << one.name;
-    EXPECT_EQ(system.groups[*estimate.first].name, one.first) << one.name;
-    EXPECT_DOUBLE_EQ(estimate.offered, 50) << one.name;
-    EXPECT_GT(served(system, estimate.holds / 1.25), 0.97) << one.name << " should hold " << estimate.holds;
-    EXPECT_LT(served(system, estimate.holds * 1.25), 0.95) << one.name << " should not hold more than " << estimate.holds;
+    ASSERT_TRUE(estimate.first) << entry.name;
+    EXPECT_EQ(system.groups[*estimate.first].name, entry.first) << entry.name;
+    EXPECT_DOUBLE_EQ(estimate.offered, 50) << entry.name;
+    EXPECT_GT(served(system, estimate.holds / 1.25), 0.97)
+        << entry.name << " should hold " << estimate.holds;
+    EXPECT_LT(served(system, estimate.holds * 1.25), 0.95)
+        << entry.name << " should not hold more than " << estimate.holds;
   }
 }
 
@@ -121,26 +125,29 @@ TEST(Capacity, OfAStoreWithoutWorkersIsLimitedByItsClientsSessions) {
   struct Store {
     const char *name, *clients, *settings;
   };
-  for (const Store& store : {Store{"raft", "kv-client", ""}, Store{"raft", "kv-client", "read_mode = \"lease\""},
-                             Store{"paxos", "kv-client", ""}, Store{"replica", "replica-client", ""},
-                             Store{"replica", "replica-client", "mode = \"sync\""}, Store{"dynamo", "dynamo-client", ""}}) {
-    world::System system =
-        system_of("[[group]]\nname = \"store\"\nkind = \"" + std::string(store.name) + "\"\ncount = 5\nsettings = { " +
-                  store.settings + " }\n[[group]]\nname = \"clients\"\nkind = \"" + store.clients +
-                  "\"\nto = [\"store\"]\nsettings = { sessions = 20, rate = 50000, reads = 0.5 }\n");
+  for (const Store& store :
+       {Store{"raft", "kv-client", ""}, Store{"raft", "kv-client", "read_mode = \"lease\""},
+        Store{"paxos", "kv-client", ""}, Store{"replica", "replica-client", ""},
+        Store{"replica", "replica-client", "mode = \"sync\""},
+        Store{"dynamo", "dynamo-client", ""}}) {
+    world::System system = system_of(
+        "[[group]]\nname = \"store\"\nkind = \"" + std::string(store.name) +
+        "\"\ncount = 5\nsettings = { " + store.settings +
+        " }\n[[group]]\nname = \"clients\"\nkind = \"" + store.clients +
+        "\"\nto = [\"store\"]\nsettings = { sessions = 20, rate = 50000, reads = 0.5 }\n");
     const std::string name = std::string(store.name) + " " + store.settings;
     const auto estimate = catalog::estimate_capacity(system);
     ASSERT_TRUE(estimate.first) << name;
     EXPECT_EQ(*estimate.first, 0u) << name;
     system.judge = false;
     world::SimulatedWorld world(system, 1);
-    guide::Facts facts(world.nodes());
-    facts.keep_little();
+    guide::RunStats facts(world.nodes());
+    facts.limit_retention();
     world.listen(&facts);
     world.run_for(1s);
     facts.begin_step();
     world.run_for(1s);
-    const double taken = facts.gained("client_operations_total");
+    const double taken = facts.counter_increase("client_operations_total");
     EXPECT_NEAR(estimate.holds, taken, taken / 4) << name;
   }
 }
@@ -150,13 +157,14 @@ TEST(Capacity, PredictsTheHitRateOfACache) {
   system.judge = false;
   const auto estimate = catalog::estimate_capacity(system);
   world::SimulatedWorld world(system, 1);
-  guide::Facts facts(world.nodes());
-  facts.keep_little();
+  guide::RunStats facts(world.nodes());
+  facts.limit_retention();
   world.listen(&facts);
   world.run_for(600s);  // Keys that were never written cannot be cached.
   facts.begin_step();
   world.run_for(100s);
-  const double hits = facts.gained("service_cache_hits_total"), misses = facts.gained("service_cache_misses_total");
+  const double hits = facts.counter_increase("service_cache_hits_total"),
+               misses = facts.counter_increase("service_cache_misses_total");
   ASSERT_TRUE(estimate.groups[2].hit_rate);
   EXPECT_NEAR(*estimate.groups[2].hit_rate, hits / (hits + misses), 0.05);
 }

@@ -1,17 +1,18 @@
-// What each caching strategy promises to readers, checked on histories from whole simulated worlds. The weaker strategies do lose
-// what they do not promise.
+// What each caching strategy promises to readers, checked on histories from whole simulated worlds.
+// The weaker strategies do lose what they do not promise.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/condition.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "labs/guide/system_toml.h"
 
 namespace {
 
-guide::Kinds cache_kinds() {
-  return {[](std::string_view name) { return catalog::find_kind(name); }, [] { return std::vector<std::string>{}; }};
+guide::KindResolver cache_kinds() {
+  return {[](std::string_view name) { return catalog::find_kind(name); },
+          [] { return std::vector<std::string>{}; }};
 }
 
 // A store, one cache in front of it, and users who constantly read and write a few keys.
@@ -30,17 +31,19 @@ kind = "cache"
 count = 1
 to = ["store"]
 settings = { )" +
-         cache + R"(, ttl = "500ms", entries = 3, lock_timeout = "1s", store = { timeout = "60ms" } }
+         cache +
+         R"(, ttl = "500ms", entries = 3, lock_timeout = "1s", store = { timeout = "60ms" } }
 [[group]]
 name = "users"
 kind = "users"
 to = ["cache"]
-settings = { rate = 150, patience = "2s", keys = { count = 5 }, mix = { reads = 0.7, appends = 0.3 }, call = { timeout = "2s" } }
+settings = { rate = 150, deadline = "2s", keys = { count = 5 }, mix = { reads = 0.7, appends = 0.3 }, call = { timeout = "2s" } }
 )";
 }
 
 // Two services that share a cache and a store.
-std::string beside_a_store(const std::string& service, const std::string& cache, double reads = 0.6) {
+std::string beside_a_store(const std::string& service, const std::string& cache,
+                           double reads = 0.6) {
   return R"([link]
 delay = "1ms"
 jitter = "20ms"
@@ -66,14 +69,14 @@ settings = { time = "1ms", )" +
 name = "users"
 kind = "users"
 to = ["backends"]
-settings = { rate = 100, patience = "2s", keys = { count = 3 }, mix = { reads = )" +
+settings = { rate = 100, deadline = "2s", keys = { count = 3 }, mix = { reads = )" +
          core::text(reads) + R"( }, call = { timeout = "2s" } }
 )";
 }
 
 struct CacheRun {
   CacheRun(const std::string& system, std::uint64_t seed)
-      : world(guide::read_system(system, cache_kinds()), seed), facts(world.nodes()) {
+      : world(guide::parse_system_toml(system, cache_kinds()), seed), facts(world.nodes()) {
     world.listen(&facts);
   }
   CacheRun& passes(core::Duration time) {
@@ -86,10 +89,10 @@ struct CacheRun {
   }
   bool holds(const std::string& condition) {
     facts.at(world.now());
-    return guide::evaluate(guide::read_condition(condition, 1), facts).holds;
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
   }
   world::SimulatedWorld world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 
 TEST(CachePromises, ReadsThroughACacheAreLinearizableDespiteMessageLoss) {
@@ -120,7 +123,10 @@ TEST(CachePromises, WriteBackIsLinearizableUntilItCrashes) {
 TEST(CachePromises, AFlushThatForgetsARewriteLosesItWithoutAnyCrash) {
   int lost = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    CacheRun run(before_a_store("mode = \"write_back\", flush_after = \"100ms\", flaw = { forget_rewrite = true }"), seed);
+    CacheRun run(
+        before_a_store(
+            "mode = \"write_back\", flush_after = \"100ms\", flaw = { forget_rewrite = true }"),
+        seed);
     lost += run.passes(std::chrono::seconds(6)).holds("not linearizable");
   }
   EXPECT_GE(lost, 9);
@@ -131,13 +137,14 @@ TEST(CachePromises, ServingStaleValuesDuringAFetchIsNotLinearizable) {
   run.passes(std::chrono::seconds(3));
   EXPECT_TRUE(run.holds("linearizable"));
   // A write bypasses the cache, so the cache does not know about it.
-  CacheRun past(before_a_store("mode = \"read_through\", stale_while_revalidate = \"1h\"") + R"([[group]]
+  CacheRun past(
+      before_a_store("mode = \"read_through\", stale_while_revalidate = \"1h\"") + R"([[group]]
 name = "others"
 kind = "users"
 to = ["store"]
 settings = { rate = 20, keys = { count = 5 }, mix = { reads = 0 } }
 )",
-                1);
+      1);
   past.passes(std::chrono::seconds(5));
   EXPECT_TRUE(past.holds("not linearizable"));
 }
@@ -151,14 +158,16 @@ TEST(CachePromises, CacheAsideServesAStaleValueOnlyUntilItExpires) {
   EXPECT_TRUE(keep.holds("convergent"));
 }
 
-// The cache-aside race: a write overtakes a fill. Either leases or versions reject the fill; without both, some seed soon brings
-// the old value back.
+// The cache-aside race: a write overtakes a fill. Either leases or versions reject the fill;
+// without both, some seed soon brings the old value back.
 TEST(CachePromises, TheRaceOfCacheAsideIsFoundByASearchAndOnlyWithoutBothGuards) {
   const auto found = [](const std::string& flaws) {
     int seeds = 0;
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       CacheRun run(beside_a_store("on_write = \"invalidate\"", ", ttl = \"1h\"" + flaws), seed);
-      run.passes(std::chrono::seconds(6)).does("set users.mix.reads=1").passes(std::chrono::seconds(2));
+      run.passes(std::chrono::seconds(6))
+          .does("set users.mix.reads=1")
+          .passes(std::chrono::seconds(2));
       EXPECT_TRUE(run.holds("sum(service_cache_hits_total) > 30"));
       seeds += run.holds("not linearizable");
     }

@@ -1,4 +1,5 @@
-// The promises to producers and consumers, each with one history that keeps it and one that breaks it.
+// The promises to producers and consumers, each with one history that keeps it and one that breaks
+// it.
 #include "labs/analysis/check/messages/messages.h"
 
 #include <gtest/gtest.h>
@@ -11,8 +12,8 @@ namespace {
 using Answer = check::Verdict::Answer;
 using check::Promise;
 
-// `1 send p a b @4`, `1 send! p a` (failed), `1 send? p a` (unknown), `2 poll p 4=a 5=b`, `2 poll/G p 4=a`, `quiet`. Operations
-// are separated by `;`.
+// `1 send p a b @4`, `1 send! p a` (failed), `1 send? p a` (unknown), `2 poll p 4=a 5=b`,
+// `2 poll/G p 4=a`, `quiet`. Operations are separated by `;`.
 check::History history(const std::string& text) {
   check::History all;
   std::uint64_t id = 0;
@@ -21,57 +22,77 @@ check::History history(const std::string& text) {
     auto words = core::split_words(text.substr(at, end - at));
     at = end + 1;
     if (words.at(0) == "quiet") {
-      all.quiet();
+      all.mark_quiescent();
       continue;
     }
     core::Completion told{++id, core::Outcome::ok};
-    if (words.back()[0] == '@') told.version = words.back().substr(1), words.pop_back();
+    if (words.back()[0] == '@') {
+      told.version = words.back().substr(1);
+      words.pop_back();
+    }
     std::string rest;
     for (std::size_t i = 3; i < words.size(); ++i) rest += (i == 3 ? "" : " ") + words[i];
     const bool polls = words[1].starts_with("poll");
     if (words[1] == "send!") told.outcome = core::Outcome::failed;
     if (words[1] == "send?") told.outcome = core::Outcome::unknown;
     if (polls) told.value = rest;
-    all.begin({id, std::stoull(words[0]), polls ? core::Function::poll : core::Function::send, words[2],
-               polls ? words[1].substr(std::min<std::size_t>(5, words[1].size())) : rest, ""});
+    all.begin({id, std::stoull(words[0]), polls ? core::Function::poll : core::Function::send,
+               words[2], polls ? words[1].substr(std::min<std::size_t>(5, words[1].size())) : rest,
+               ""});
     all.end(told);
   }
   return all;
 }
 check::Verdict judged_as_messages(const std::string& text, Promise promise) {
-  return check::judge(history(text), promise, check::Model::kv);
+  return check::check_promise(history(text), promise, check::Model::kv);
 }
-Answer answer(const std::string& text, Promise promise) { return judged_as_messages(text, promise).answer; }
+Answer answer(const std::string& text, Promise promise) {
+  return judged_as_messages(text, promise).answer;
+}
 
 TEST(Messages, AreLostWhenAGroupSkipsThem) {
-  const auto verdict = judged_as_messages("1 send p a b c @0; 2 poll p 0=a; 2 poll p 2=c", Promise::lossless);
+  const auto verdict =
+      judged_as_messages("1 send p a b c @0; 2 poll p 0=a; 2 poll p 2=c", Promise::lossless);
   EXPECT_EQ(verdict.answer, Answer::broken);
   EXPECT_EQ(verdict.reason,
-            "lost-write: process 1 sent \"b\" to p, acknowledged at offset 1; the consumers got the message at offset 2, but "
+            "lost-write: process 1 sent \"b\" to p, acknowledged at offset 1; the consumers got "
+            "the message at offset 2, but "
             "never this one");
   EXPECT_EQ(verdict.relevant, (std::vector<std::size_t>{0, 2}));
-  EXPECT_EQ(answer("1 send p a b c @0; 2 poll p 0=a 1=b", Promise::lossless), Answer::kept) << "c may still come";
-  EXPECT_EQ(answer("1 send p a b @0; 2 poll p 1=b", Promise::lossless), Answer::kept) << "it began there";
-  EXPECT_EQ(answer("1 send p a @0; 1 send? p b; 1 send p c @1; 2 poll p 0=a 1=c", Promise::lossless), Answer::kept)
+  EXPECT_EQ(answer("1 send p a b c @0; 2 poll p 0=a 1=b", Promise::lossless), Answer::kept)
+      << "c may still come";
+  EXPECT_EQ(answer("1 send p a b @0; 2 poll p 1=b", Promise::lossless), Answer::kept)
+      << "it began there";
+  EXPECT_EQ(
+      answer("1 send p a @0; 1 send? p b; 1 send p c @1; 2 poll p 0=a 1=c", Promise::lossless),
+      Answer::kept)
       << "nobody was promised b";
-  EXPECT_EQ(answer("1 send p a @0; 1 send p b @1; 2 poll/x p 0=a 1=b; 3 poll/y p 0=a; 3 poll/y p 2=c", Promise::lossless),
-            Answer::broken)
+  EXPECT_EQ(
+      answer("1 send p a @0; 1 send p b @1; 2 poll/x p 0=a 1=b; 3 poll/y p 0=a; 3 poll/y p 2=c",
+             Promise::lossless),
+      Answer::broken)
       << "one group's polls do not help another";
-  EXPECT_EQ(answer("1 send p a @0; 1 send p b @1", Promise::lossless), Answer::unknown) << "nobody polls";
+  EXPECT_EQ(answer("1 send p a @0; 1 send p b @1", Promise::lossless), Answer::unknown)
+      << "nobody polls";
 }
 
 TEST(Messages, WithoutAcknowledgementsAreLostWhenALaterOneFromTheirProducerArrived) {
-  EXPECT_EQ(answer("1 send p a; 1 send p b; 1 send p c; 2 poll p 0=a 1=c", Promise::lossless), Answer::broken);
-  EXPECT_EQ(answer("1 send p a; 3 send p b; 1 send p c; 2 poll p 0=a 1=c", Promise::lossless), Answer::kept) << "b may be late";
+  EXPECT_EQ(answer("1 send p a; 1 send p b; 1 send p c; 2 poll p 0=a 1=c", Promise::lossless),
+            Answer::broken);
+  EXPECT_EQ(answer("1 send p a; 3 send p b; 1 send p c; 2 poll p 0=a 1=c", Promise::lossless),
+            Answer::kept)
+      << "b may be late";
 }
 
 TEST(Messages, AreDuplicatedInTheLogOrByTheGroup) {
   EXPECT_NE(judged_as_messages("1 send p a @0; 2 poll p 0=a; 3 poll p 0=a", Promise::duplicate_free)
                 .reason.find("both times from offset 0"),
             std::string::npos);
-  EXPECT_NE(judged_as_messages("1 send p a @1; 2 poll p 0=a 1=a", Promise::duplicate_free).reason.find("from offsets 0 and 1"),
+  EXPECT_NE(judged_as_messages("1 send p a @1; 2 poll p 0=a 1=a", Promise::duplicate_free)
+                .reason.find("from offsets 0 and 1"),
             std::string::npos);
-  EXPECT_EQ(answer("1 send p a @0; 2 poll/x p 0=a; 3 poll/y p 0=a", Promise::duplicate_free), Answer::kept)
+  EXPECT_EQ(answer("1 send p a @0; 2 poll/x p 0=a; 3 poll/y p 0=a", Promise::duplicate_free),
+            Answer::kept)
       << "every group gets every message";
 }
 
@@ -84,26 +105,31 @@ TEST(Messages, AreReorderedWhenOffsetsGoBackOrChange) {
   EXPECT_EQ(reason("1 send p a @0; 3 poll p 0=b"), "inconsistent-offsets");
   EXPECT_EQ(reason("3 poll p 1=b; 3 poll p 0=a"), "nonmonotonic-poll");
   EXPECT_EQ(reason("1 send p a @5; 1 send p b @4; 3 poll p 4=b"), "nonmonotonic-send");
-  EXPECT_EQ(reason("1 send p a @0; 2 send p b @1; 3 poll p 0=a 1=b; 4 poll p 0=a; 3 poll q 0=c"), "");
+  EXPECT_EQ(reason("1 send p a @0; 2 send p b @1; 3 poll p 0=a 1=b; 4 poll p 0=a; 3 poll q 0=c"),
+            "");
 }
 
 TEST(Messages, ArePhantomsWhenNeverSent) {
   EXPECT_EQ(answer("1 send p a @0; 2 poll p 0=a 1=x", Promise::phantom_free), Answer::broken);
   EXPECT_EQ(answer("1 send! p a; 2 poll p 0=a", Promise::phantom_free), Answer::broken);
   EXPECT_EQ(answer("1 send? p a; 2 poll p 0=a", Promise::phantom_free), Answer::kept);
-  EXPECT_EQ(answer("1 send! p a; 1 send p a @0; 2 poll p 0=a", Promise::phantom_free), Answer::kept);
+  EXPECT_EQ(answer("1 send! p a; 1 send p a @0; 2 poll p 0=a", Promise::phantom_free),
+            Answer::kept);
 }
 
 TEST(Messages, AreStaleWhenStillMissingAfterQuiet) {
   EXPECT_EQ(answer("1 send p a b @0; 2 poll p 0=a", Promise::caught_up), Answer::unknown);
   EXPECT_EQ(answer("1 send p a b @0; 2 poll p 0=a; quiet", Promise::caught_up), Answer::broken);
-  EXPECT_EQ(answer("1 send p a b @0; 2 poll p 0=a; quiet; 2 poll p 1=b; 1 send p c @2", Promise::caught_up), Answer::kept);
+  EXPECT_EQ(answer("1 send p a b @0; 2 poll p 0=a; quiet; 2 poll p 1=b; 1 send p c @2",
+                   Promise::caught_up),
+            Answer::kept);
 }
 
 TEST(Messages, HaveDifferentPromisesFromReadsAndWrites) {
   EXPECT_EQ(answer("1 send p a @0; 2 poll p 0=a", Promise::linearizable), Answer::unknown);
-  EXPECT_EQ(check::promises_for(history("1 send p a @0")), check::promises_of("messages"));
-  EXPECT_EQ(check::promises_of("all").size(), 10u);
+  EXPECT_EQ(check::applicable_promises(history("1 send p a @0")),
+            check::promises_kept_by("messages"));
+  EXPECT_EQ(check::promises_kept_by("all").size(), 10u);
 }
 
 TEST(Messages, FromJepsensKafkaWorkloadAreParsed) {
@@ -115,8 +141,10 @@ TEST(Messages, FromJepsensKafkaWorkloadAreParsed) {
       "{:process 1, :type :ok, :f :subscribe, :value [1 2]}\n"
       "{:process 1, :type :invoke, :f :txn, :value [[:poll]]}\n";
   const auto answer_to = [&](const std::string& polled, Promise promise) {
-    return check::judge(check::read_history(sent + "{:process 1, :type :ok, :f :txn, :value [[:poll {1 [" + polled + "]}]]}"),
-                        promise, check::Model::kv)
+    return check::check_promise(
+               check::read_history(sent + "{:process 1, :type :ok, :f :txn, :value [[:poll {1 [" +
+                                   polled + "]}]]}"),
+               promise, check::Model::kv)
         .answer;
   };
   EXPECT_EQ(answer_to("[5 10] [6 11]", Promise::phantom_free), Answer::kept);
@@ -140,7 +168,7 @@ TEST(Messages, ATransactionMayReadAnOffsetAgainAndAQueueMaySkipOne) {
         "{:process 1, :type :invoke, :f :poll, :value [[:poll]]}\n"
         "{:process 1, :type :ok, :f :poll, :value [[:poll {1 [" +
         records + "]}]], :mode \"" + mode + "\"}";
-    return check::judge(check::read_history(text), promise, check::Model::kv).answer;
+    return check::check_promise(check::read_history(text), promise, check::Model::kv).answer;
   };
   EXPECT_EQ(polled("[6 11] [6 11]", "", Promise::duplicate_free), Answer::broken);
   EXPECT_EQ(polled("[6 11] [6 11]", "transactional", Promise::duplicate_free), Answer::kept);

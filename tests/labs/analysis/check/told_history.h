@@ -1,6 +1,9 @@
 // A one-line notation for sequential histories: `1 w x a; 2 r x a; 2 r y -`.
-//   P w K V   P w? K V (no response)   P w! K V (failed)   P r K V   P r K - (nothing)   P r K V|V (siblings)
-//   P cas K V V   P new K V   P new! K V (found one)   P del K   P app K V   quiet          a ` @1.2` suffix gives the version
+//   P w K V       P w? K V (no response)   P w! K V (failed)
+//   P r K V       P r K - (nothing)        P r K V|V (siblings)
+//   P cas K V V   P new K V                P new! K V (found one)
+//   P del K       P app K V                quiet
+// A ` @1.2` suffix gives the version.
 #pragma once
 #include <gtest/gtest.h>
 
@@ -24,7 +27,10 @@ inline std::vector<std::string> split(const std::string& text, char by) {
 
 inline void tell(check::History& history, std::uint64_t id, std::vector<std::string> words) {
   core::Completion end{id, core::Outcome::ok};
-  if (words.back().starts_with("@")) end.version = words.back().substr(1), words.pop_back();
+  if (words.back().starts_with("@")) {
+    end.version = words.back().substr(1);
+    words.pop_back();
+  }
   core::Invocation begin{id, std::stoull(words.at(0)), {}, words.at(2), "", ""};
   const std::string& what = words.at(1);
   if (what == "r") {
@@ -61,7 +67,7 @@ inline check::History history(const std::string& text) {
   for (const auto& line : split(text, ';')) {
     const auto words = core::split_words(line);
     if (words.empty()) continue;
-    if (words[0] == "quiet") all.quiet();
+    if (words[0] == "quiet") all.mark_quiescent();
     else tell(all, ++id, words);
   }
   return all;
@@ -70,7 +76,8 @@ inline check::History history(const std::string& text) {
 // Formats a history in this notation, for failure messages.
 inline std::string line(const check::History& history) {
   std::string all;
-  for (const auto& o : history.operations()) all += check::words(o) + (o.version.empty() ? "" : " @" + o.version) + "; ";
+  for (const auto& o : history.operations())
+    all += check::format_operation(o) + (o.version.empty() ? "" : " @" + o.version) + "; ";
   return all;
 }
 

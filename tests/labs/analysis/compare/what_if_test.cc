@@ -14,17 +14,23 @@ replay::Recipe base() { return recipe_for("raft-elections", 5, 3s, kGiven); }
 
 WhatIf a_setting(const std::string& assignment) { return {assignment, 0, "", {}}; }
 WhatIf without(std::size_t which) { return {"", which, "", {}}; }
-WhatIf instead_of(std::size_t which, const std::string& command) { return {"", which, command, {}}; }
-WhatIf one_more(core::Duration when, const std::string& command) { return {"", 0, command, at(when)}; }
+WhatIf instead_of(std::size_t which, const std::string& command) {
+  return {"", which, command, {}};
+}
+WhatIf one_more(core::Duration when, const std::string& command) {
+  return {"", 0, command, at(when)};
+}
 
-Parting parting(const replay::Recipe& other) { return part(*recorded(base()), *recorded(other), kNobody); }
-Parting parting(const WhatIf& what) { return parting(changed(base(), what).recipe); }
+Divergence parting(const replay::Recipe& other) {
+  return find_divergence(*recorded(base()), *recorded(other), kNobody);
+}
+Divergence parting(const WhatIf& what) { return parting(apply_what_if(base(), what).recipe); }
 
 TEST(WhatIf, NothingChangedIsTheSameRun) {
   EXPECT_EQ(parting(base()).row, timeline::kNone);
   // Also when it is read from a file, and written to one.
   const record::Folder folder;
-  const auto made = replay::make(base(), folder / "a.run", kNobody);
+  const auto made = replay::record_recipe(base(), folder / "a.run", kNobody);
   EXPECT_TRUE(made.refused.empty());
   const auto recipe = replay::recipe_of(*made.recording);
   EXPECT_EQ(recipe.commands.size(), 2u);
@@ -32,7 +38,7 @@ TEST(WhatIf, NothingChangedIsTheSameRun) {
 }
 
 TEST(WhatIf, AnAddedCommandDivergesWhereItIsGiven) {
-  const auto other = changed(base(), one_more(1500ms, "crash S1"));
+  const auto other = apply_what_if(base(), one_more(1500ms, "crash S1"));
   ASSERT_EQ(other.recipe.commands.size(), 3u);
   EXPECT_EQ(other.recipe.commands[1].at, at(1500ms));
   EXPECT_EQ(other.words, "with crash S1 at 1.5s");
@@ -43,7 +49,9 @@ TEST(WhatIf, AnAddedCommandDivergesWhereItIsGiven) {
 }
 
 TEST(WhatIf, ACommandAtTheTimeOfAnotherComesAfterIt) {
-  EXPECT_EQ(world::command_text(changed(base(), one_more(1s, "mark after")).recipe.commands[1].command), "mark after");
+  EXPECT_EQ(world::command_text(
+                apply_what_if(base(), one_more(1s, "mark after")).recipe.commands[1].command),
+            "mark after");
 }
 
 TEST(WhatIf, ARemovedCommandDivergesWhereItWasGiven) {
@@ -51,11 +59,11 @@ TEST(WhatIf, ARemovedCommandDivergesWhereItWasGiven) {
   EXPECT_EQ(where.at, at(2s));
   EXPECT_NE(where.baseline.find("heal"), std::string::npos) << where.baseline;
   EXPECT_NE(parting(without(1)).baseline.find("partition"), std::string::npos);
-  EXPECT_EQ(changed(base(), without(2)).words, "without command 2, heal");
+  EXPECT_EQ(apply_what_if(base(), without(2)).words, "without command 2, heal");
 }
 
 TEST(WhatIf, AReplacementCommandKeepsTheOriginalTime) {
-  const auto other = changed(base(), instead_of(1, "crash leader"));
+  const auto other = apply_what_if(base(), instead_of(1, "crash leader"));
   EXPECT_EQ(other.words, "with crash leader in place of command 1, partition leader | rest");
   ASSERT_EQ(other.recipe.commands.size(), 2u);
   EXPECT_EQ(other.recipe.commands[0].at, at(1s));
@@ -66,7 +74,7 @@ TEST(WhatIf, AReplacementCommandKeepsTheOriginalTime) {
 }
 
 TEST(WhatIf, AChangedSettingAppliesFromTheStart) {
-  const auto other = changed(base(), a_setting("raft.heartbeat=20ms"));
+  const auto other = apply_what_if(base(), a_setting("raft.heartbeat=20ms"));
   EXPECT_EQ(other.recipe.header.settings.back(), "raft.heartbeat=20ms");
   EXPECT_EQ(other.since, core::kStart);
   EXPECT_LT(parting(other.recipe).at, at(1s));
@@ -76,24 +84,29 @@ TEST(WhatIf, AChangedSettingAppliesFromTheStart) {
 }
 
 TEST(WhatIf, ARejectedCommandChangesNothingAndIsReported) {
-  const auto refused = replay::make(changed(base(), one_more(0s, "crash leader")).recipe, "", kNobody);
+  const auto refused = replay::record_recipe(
+      apply_what_if(base(), one_more(0s, "crash leader")).recipe, "", kNobody);
   EXPECT_EQ(refused.refused.size(), 1u) << "nobody leads at the start";
-  EXPECT_EQ(part(*recorded(base()), *refused.recording, kNobody).row, timeline::kNone);
+  EXPECT_EQ(find_divergence(*recorded(base()), *refused.recording, kNobody).row, timeline::kNone);
 }
 
 std::string why(const replay::Recipe& recipe, const WhatIf& what) {
   try {
-    changed(recipe, what);
-  } catch (const BadChange& bad) { return bad.what(); }
+    apply_what_if(recipe, what);
+  } catch (const BadChange& bad) {
+    return bad.what();
+  }
   return "it can be changed so";
 }
 
 TEST(WhatIf, AnInvalidChangeIsRejectedWithAReason) {
   EXPECT_NE(why(base(), one_more(99s, "heal")).find("nothing at 99s"), std::string::npos);
   EXPECT_NE(why(base(), one_more(1s, "crahs S1")).find("did you mean `crash`?"), std::string::npos);
-  EXPECT_NE(why(base(), instead_of(1, "crahs S1")).find("did you mean `crash`?"), std::string::npos);
+  EXPECT_NE(why(base(), instead_of(1, "crahs S1")).find("did you mean `crash`?"),
+            std::string::npos);
   EXPECT_NE(why(base(), without(3)).find("commands 1 to 2"), std::string::npos);
-  EXPECT_NE(why(recipe_for("raft-elections", 5, 1s), without(1)).find("no command"), std::string::npos);
+  EXPECT_NE(why(recipe_for("raft-elections", 5, 1s), without(1)).find("no command"),
+            std::string::npos);
   EXPECT_NE(why(base(), a_setting("raft.hartbeat=1ms")).find("heartbeat"), std::string::npos);
 }
 
@@ -111,19 +124,21 @@ TEST(WhatIf, ExactlyOneThingMustChange) {
         << what.setting << what.without << what.command;
 }
 
-// A run from another build may behave differently in this one. Then the change is not what caused the difference.
+// A run from another build may behave differently in this one. Then the change is not what caused
+// the difference.
 TEST(WhatIf, DivergingBeforeTheChangeGivesNoAnswer) {
-  const auto other = changed(base(), without(2));
-  EXPECT_NO_THROW(expect_same_past(parting(other.recipe), other, "faultline 0.0.1"));
-  EXPECT_NO_THROW(expect_same_past(parting(base()), other, "faultline 0.0.1")) << "they never part";
+  const auto other = apply_what_if(base(), without(2));
+  EXPECT_NO_THROW(require_same_prefix(parting(other.recipe), other, "faultline 0.0.1"));
+  EXPECT_NO_THROW(require_same_prefix(parting(base()), other, "faultline 0.0.1"))
+      << "they never part";
   const auto early = parting(without(1));
   try {
-    expect_same_past(early, other, "faultline 0.0.1");
+    require_same_prefix(early, other, "faultline 0.0.1");
     FAIL() << "they part at 1 s, and the change is at 2 s";
-  } catch (const replay::NotAgain& no) {
-    EXPECT_NE(
-        std::string(no.what()).find("the replay diverges at 1s, before the change: given the same commands, faultline 0.0.1"),
-        std::string::npos)
+  } catch (const replay::NotReproducible& no) {
+    EXPECT_NE(std::string(no.what()).find("the replay diverges at 1s, before the change: given the "
+                                          "same commands, faultline 0.0.1"),
+              std::string::npos)
         << no.what();
   }
 }

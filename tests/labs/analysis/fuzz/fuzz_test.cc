@@ -1,4 +1,5 @@
-// The fuzzer: it holds each run to its promises, shrinks each failure and saves it as a lab file. targets_test.cc has its targets.
+// The fuzzer: it holds each run to its promises, shrinks each failure and saves it as a lab file.
+// targets_test.cc has its targets.
 #include "labs/analysis/fuzz/fuzz.h"
 
 #include <gtest/gtest.h>
@@ -18,20 +19,21 @@
 namespace {
 
 using namespace promises;
-using check::Plan;
-using Failure = check::Run::Failure;
+using check::FuzzPlan;
+using Failure = check::FuzzResult::Failure;
 
 const check::FuzzTarget& raft() { return *catalog::find_fuzz_target("raft"); }
 const check::FuzzTarget& single_leader() { return *catalog::find_fuzz_target("single-leader"); }
 const check::FuzzTarget& dynamo() { return *catalog::find_fuzz_target("dynamo"); }
 guide::Lab lab_of(const std::string& text) {
-  return guide::read_lab(
-      "found", text, {[](std::string_view name) { return catalog::find_kind(name); }, [] { return std::vector<std::string>{}; }});
+  return guide::read_lab("found", text,
+                         {[](std::string_view name) { return catalog::find_kind(name); },
+                          [] { return std::vector<std::string>{}; }});
 }
 guide::LabResult run_lab_text(const std::string& text) {
   const guide::Lab lab = lab_of(text);
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   return guide::run_lab(lab, world, facts, {});
 }
@@ -43,24 +45,27 @@ class EveryRaftFlaw : public testing::TestWithParam<std::string> {};
 TEST_P(EveryRaftFlaw, IsShrunkAndReproducedAsALab) {
   const auto seed = fuzzing::revealing_seed(fuzzing::known_flaw("raft", GetParam()));
   ASSERT_TRUE(seed);
-  const Plan plan = check::make_plan(raft(), *seed, {GetParam()});
-  const check::Run run = check::run_plan(plan);
-  const Plan shortest = check::shrink(plan, run);
-  const check::Run again = check::run_plan(shortest);
+  const FuzzPlan plan = check::make_plan(raft(), *seed, {GetParam()});
+  const check::FuzzResult run = check::run_plan(plan);
+  const FuzzPlan shortest = check::shrink(plan, run);
+  const check::FuzzResult again = check::run_plan(shortest);
   EXPECT_EQ(again.failure, run.failure);
   EXPECT_LE(shortest.script.size(), plan.script.size());
   EXPECT_LE(shortest.draw.safety, plan.draw.safety);
-  const auto result = run_lab_text(check::plan_text(shortest, again));
+  const auto result = run_lab_text(check::plan_as_lab_file(shortest, again));
   EXPECT_FALSE(result.passed());
-  if (again.failure == Failure::violation) { EXPECT_EQ(result.violation, again.reason); }
+  if (again.failure == Failure::violation) {
+    EXPECT_EQ(result.violation, again.reason);
+  }
 }
-INSTANTIATE_TEST_SUITE_P(, EveryRaftFlaw, testing::ValuesIn(raft().flaws), [](const auto& flaw) { return flaw.param; });
+INSTANTIATE_TEST_SUITE_P(, EveryRaftFlaw, testing::ValuesIn(raft().flaws),
+                         [](const auto& flaw) { return flaw.param; });
 
 TEST(Fuzz, ThePlanOfASeedIsAlwaysTheSame) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const Plan a = check::make_plan(raft(), seed, {}), b = check::make_plan(raft(), seed, {});
+    const FuzzPlan a = check::make_plan(raft(), seed, {}), b = check::make_plan(raft(), seed, {});
     EXPECT_EQ(a.script, b.script);
-    EXPECT_EQ(check::plan_text(a, {}), check::plan_text(b, {}));
+    EXPECT_EQ(check::plan_as_lab_file(a, {}), check::plan_as_lab_file(b, {}));
   }
 }
 
@@ -70,21 +75,26 @@ TEST(Fuzz, WithoutFlawsEveryModeOfSingleLeaderReplicationKeepsWhatItPromises) {
   const std::uint64_t seeds = long_run() ? 5000 : 100;
   std::map<std::string, std::uint64_t> operations;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const Plan plan = check::make_plan(single_leader(), seed, {});
-    check::Run run = check::run_plan(plan);
-    if (seed % 20 == 0) run = check::run_again(plan, run);
+    const FuzzPlan plan = check::make_plan(single_leader(), seed, {});
+    check::FuzzResult run = check::run_plan(plan);
+    if (seed % 20 == 0) run = check::check_determinism(plan, run);
     ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-    // Whether a single total order exists is sometimes too hard to decide; session guarantees never are.
+    // Whether a single total order exists is sometimes too hard to decide; session guarantees never
+    // are.
     if (plan.draw.promises.size() > 1) {
       EXPECT_EQ(run.undecided, "") << "seed " << seed << ": what nobody can judge, nobody watches";
     }
-    operations[plan.draw.promises.empty() ? "nothing" : core::text(plan.draw.promises.front())] += run.operations;
+    operations[plan.draw.promises.empty() ? "nothing" : core::text(plan.draw.promises.front())] +=
+        run.operations;
   }
-  for (const char* promised : {"linearizable", "sequential", "nothing"}) EXPECT_GT(operations[promised], seeds * 5) << promised;
-  for (const char* promised : {"read-your-writes", "monotonic-writes"}) EXPECT_GT(operations[promised], seeds) << promised;
+  for (const char* promised : {"linearizable", "sequential", "nothing"})
+    EXPECT_GT(operations[promised], seeds * 5) << promised;
+  for (const char* promised : {"read-your-writes", "monotonic-writes"})
+    EXPECT_GT(operations[promised], seeds) << promised;
 }
 
-// Some seed of a weaker mode must break each stronger promise. Otherwise the promise is vacuous, or is not being checked.
+// Some seed of a weaker mode must break each stronger promise. Otherwise the promise is vacuous, or
+// is not being checked.
 struct Loses {
   const char* name;
   const check::FuzzTarget& (*target)();
@@ -98,7 +108,7 @@ TEST_P(WeakerMode, LosesWhatItDoesNotPromise) {
   for (const check::Promise promise : GetParam().lost) {
     bool lost = false;
     for (std::uint64_t seed = GetParam().first; seed <= GetParam().last && !lost; ++seed) {
-      Plan plan = check::make_plan(GetParam().target(), seed, {});
+      FuzzPlan plan = check::make_plan(GetParam().target(), seed, {});
       if (plan.draw.promises != GetParam().promised) continue;
       plan.draw.promises = {promise};
       lost = check::run_plan(plan).failure == Failure::promise;
@@ -107,51 +117,59 @@ TEST_P(WeakerMode, LosesWhatItDoesNotPromise) {
   }
 }
 
-const Loses kLoses[] = {{"ATokenAtReplicas", single_leader, {kSeq}, {kLin}, 1, 60},
-                        {"ACarefulFailoverLosesWhatWasOnlyRead", single_leader, {kRyw, kMw}, {kLin, kMr}, 1, 4000},
-                        {"ACarefulFailoverWritesAgainWhatWasRead", single_leader, {kRyw, kMw}, {kWfr}, 21500, 21700},
-                        {"AnyReplicaWithoutATokenIsOld", single_leader, {kMw, kWfr}, {kRyw, kMr}, 1, 300},
-                        {"ACarelessFailover", single_leader, {}, {kLin, kRyw, kMr}, 1, 300},
-                        {"QuorumsThatDoNotOverlap", dynamo, {}, {kRyw, kMr}, 1, 100},
-                        {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 1, 2000},
-                        {"ReadsOfAllReplicas", dynamo, {kRyw, kMr}, {kLin}, 1, 100}};
+const Loses kLoses[] = {
+    {"ATokenAtReplicas", single_leader, {kSeq}, {kLin}, 1, 60},
+    {"ACarefulFailoverLosesWhatWasOnlyRead", single_leader, {kRyw, kMw}, {kLin, kMr}, 1, 4000},
+    {"ACarefulFailoverWritesAgainWhatWasRead", single_leader, {kRyw, kMw}, {kWfr}, 21500, 21700},
+    {"AnyReplicaWithoutATokenIsOld", single_leader, {kMw, kWfr}, {kRyw, kMr}, 1, 300},
+    {"ACarelessFailover", single_leader, {}, {kLin, kRyw, kMr}, 1, 300},
+    {"QuorumsThatDoNotOverlap", dynamo, {}, {kRyw, kMr}, 1, 100},
+    {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 1, 2000},
+    {"ReadsOfAllReplicas", dynamo, {kRyw, kMr}, {kLin}, 1, 100}};
 INSTANTIATE_TEST_SUITE_P(Each, WeakerMode, testing::ValuesIn(kLoses),
                          [](const auto& param) { return std::string(param.param.name); });
 
 // --- What is reported besides violations.
 
-// A read that a leader serves by a lease which has run out is stale, though each process still sees its own order.
+// A read that a leader serves by a lease which has run out is stale, though each process still sees
+// its own order.
 TEST(Fuzz, ARunIsHeldToThePromisesThatItsDrawNamesAndItsFailureSaysWhich) {
-  const std::uint64_t seed = fuzzing::revealing_seed(fuzzing::known_flaw("raft", "lease_without_margin")).value();
-  Plan plan = check::make_plan(raft(), seed, {"lease_without_margin"});
-  ASSERT_EQ(plan.draw.promises, std::vector<check::Promise>{check::Promise::linearizable}) << "unless a mechanism promises less";
-  const check::Run run = check::run_plan(plan);
+  const std::uint64_t seed =
+      fuzzing::revealing_seed(fuzzing::known_flaw("raft", "lease_without_margin")).value();
+  FuzzPlan plan = check::make_plan(raft(), seed, {"lease_without_margin"});
+  ASSERT_EQ(plan.draw.promises, std::vector<check::Promise>{check::Promise::linearizable})
+      << "unless a mechanism promises less";
+  const check::FuzzResult run = check::run_plan(plan);
   EXPECT_EQ(run.promise, check::Promise::linearizable);
   EXPECT_EQ(check::failure_text(run), "the history is not linearizable");
   plan.draw.promises = {};
   EXPECT_EQ(check::run_plan(plan).failure, Failure::none) << "nothing was promised";
   plan.draw.promises = {check::Promise::monotonic_writes, check::Promise::linearizable};
-  const check::Run second = check::run_plan(plan);
+  const check::FuzzResult second = check::run_plan(plan);
   EXPECT_EQ(second.promise, check::Promise::linearizable) << "the first that is broken";
-  const std::string text = check::plan_text(plan, second);
+  const std::string text = check::plan_as_lab_file(plan, second);
   EXPECT_NE(text.find("no violation\nmonotonic-writes\nlinearizable\n"), std::string::npos) << text;
   EXPECT_FALSE(run_lab_text(text).passed());
 }
 
-// Consumers that stop for good leave no gap and break no invariant, and the producers are still served.
+// Consumers that stop for good leave no gap and break no invariant, and the producers are still
+// served.
 TEST(Fuzz, MessagesThatAreNeverReadAreFoundByTheDrainAndByTheSavedLab) {
-  Plan plan;
+  FuzzPlan plan;
   for (std::uint64_t seed = 1; plan.draw.drain.empty(); ++seed)
     plan = check::make_plan(*catalog::find_fuzz_target("log"), seed, {});
   plan.script.clear();
   plan.draw.safety = std::chrono::seconds(5);
-  const auto lab_finishes = [&](const check::Run& run) { return run_lab_text(check::plan_text(plan, run)).steps.at(1).done; };
-  const check::Run clean = check::run_plan(plan);
+  const auto lab_finishes = [&](const check::FuzzResult& run) {
+    return run_lab_text(check::plan_as_lab_file(plan, run)).steps.at(1).done;
+  };
+  const check::FuzzResult clean = check::run_plan(plan);
   ASSERT_EQ(clean.failure, Failure::none) << clean.reason;
   EXPECT_TRUE(lab_finishes(clean));
 
-  plan.script.emplace_back(std::chrono::seconds(4), world::parse_command("set consumers active=off"));
-  const check::Run stale = check::run_plan(plan);
+  plan.script.emplace_back(std::chrono::seconds(4),
+                           world::parse_command("set consumers active=off"));
+  const check::FuzzResult stale = check::run_plan(plan);
   ASSERT_EQ(stale.failure, Failure::promise) << stale.undecided;
   EXPECT_EQ(stale.promise, check::Promise::caught_up) << stale.reason;
   EXPECT_FALSE(lab_finishes(stale));
@@ -160,10 +178,15 @@ TEST(Fuzz, MessagesThatAreNeverReadAreFoundByTheDrainAndByTheSavedLab) {
 }
 
 // Messages take longer than any timeout, so no node can win an election.
-Plan nobody_can_win() {
-  Plan plan;
-  world::Group servers{"servers", catalog::find_kind("raft"), 3, {}, {{"election_timeout", "20ms..22ms"}, {"pre_vote", "off"}}};
-  world::Group clients{"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"think", "10ms"}}};
+FuzzPlan nobody_can_win() {
+  FuzzPlan plan;
+  world::Group servers{"servers",
+                       catalog::find_kind("raft"),
+                       3,
+                       {},
+                       {{"election_timeout", "20ms..22ms"}, {"pre_vote", "off"}}};
+  world::Group clients{
+      "clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"think", "10ms"}}};
   plan.draw.system.groups = {servers, clients};
   plan.draw.system.link.delay = std::chrono::milliseconds(50);
   plan.draw.safety = std::chrono::seconds(1);
@@ -174,20 +197,24 @@ Plan nobody_can_win() {
 
 TEST(Fuzz, TransactionsOfSeveralKeysSeeOneCopyThroughACrashOfTheLeader) {
   for (const char* kind : {"raft", "replica"}) {
-    Plan plan;
+    FuzzPlan plan;
     const bool raft = std::string(kind) == "raft";
-    plan.draw.system.groups = {
-        {"servers", catalog::find_kind(kind), 3, {}, {}},
-        {"clients",
-         catalog::find_kind(raft ? "kv-client" : "replica-client"),
-         2,
-         {"servers"},
-         {{"transactions", "0.4"}, {"counters", "0.2"}, {"sets", "0.2"}, {"keys", "3"}, {"think", "5ms"}}}};
+    plan.draw.system.groups = {{"servers", catalog::find_kind(kind), 3, {}, {}},
+                               {"clients",
+                                catalog::find_kind(raft ? "kv-client" : "replica-client"),
+                                2,
+                                {"servers"},
+                                {{"transactions", "0.4"},
+                                 {"counters", "0.2"},
+                                 {"sets", "0.2"},
+                                 {"keys", "3"},
+                                 {"think", "5ms"}}}};
     plan.draw.system.link.delay = std::chrono::milliseconds(1);
     plan.draw.promises = {check::Promise::linearizable};
     plan.draw.safety = std::chrono::seconds(3);
-    if (raft) plan.script.emplace_back(std::chrono::seconds(1), world::parse_command("crash leader"));
-    const check::Run run = check::run_plan(plan);
+    if (raft)
+      plan.script.emplace_back(std::chrono::seconds(1), world::parse_command("crash leader"));
+    const check::FuzzResult run = check::run_plan(plan);
     EXPECT_EQ(run.failure, Failure::none) << check::failure_text(run);
     EXPECT_EQ(run.undecided, "");
     EXPECT_GT(run.operations, 300u);
@@ -195,8 +222,8 @@ TEST(Fuzz, TransactionsOfSeveralKeysSeeOneCopyThroughACrashOfTheLeader) {
 }
 
 TEST(Fuzz, ASystemThatServesNoClientAfterHealingIsReportedAsNotAlive) {
-  Plan plan = nobody_can_win();
-  const check::Run run = check::run_plan(plan);
+  FuzzPlan plan = nobody_can_win();
+  const check::FuzzResult run = check::run_plan(plan);
   EXPECT_EQ(run.failure, Failure::not_alive);
   EXPECT_EQ(run.ended, plan.draw.safety + plan.draw.converge) << "it waits for as long as it says";
   plan.draw.system.link.delay = std::chrono::milliseconds(1);
@@ -204,64 +231,76 @@ TEST(Fuzz, ASystemThatServesNoClientAfterHealingIsReportedAsNotAlive) {
 }
 
 TEST(Fuzz, ALivenessFailureIsShrunkAndReproducedAsALab) {
-  const Plan shortest = check::shrink(nobody_can_win(), check::run_plan(nobody_can_win()));
+  const FuzzPlan shortest = check::shrink(nobody_can_win(), check::run_plan(nobody_can_win()));
   EXPECT_TRUE(shortest.script.empty()) << "no fault is needed";
-  const check::Run run = check::run_plan(shortest);
+  const check::FuzzResult run = check::run_plan(shortest);
   EXPECT_EQ(run.failure, Failure::not_alive);
-  EXPECT_FALSE(run_lab_text(check::plan_text(shortest, run)).passed());
+  EXPECT_FALSE(run_lab_text(check::plan_as_lab_file(shortest, run)).passed());
 }
 
-// The collector still has its last estimate when everything heals, and is left without one only later.
+// The collector still has its last estimate when everything heals, and is left without one only
+// later.
 TEST(Fuzz, ALivenessFailureThatBeginsAfterHealingIsReproducedAsALab) {
-  Plan plan = check::make_plan(*catalog::find_fuzz_target("sampling"), 707246, {});
-  plan.script = {{plan.draw.safety - std::chrono::milliseconds(990), world::parse_command("set services rate=0")}};
-  const check::Run run = check::run_plan(plan);
+  FuzzPlan plan = check::make_plan(*catalog::find_fuzz_target("sampling"), 707246, {});
+  plan.script = {{plan.draw.safety - std::chrono::milliseconds(990),
+                  world::parse_command("set services rate=0")}};
+  const check::FuzzResult run = check::run_plan(plan);
   ASSERT_EQ(run.failure, Failure::not_alive);
-  EXPECT_FALSE(run_lab_text(check::plan_text(plan, run)).passed());
+  EXPECT_FALSE(run_lab_text(check::plan_as_lab_file(plan, run)).passed());
 }
 
-// The search skips commands that have no target, such as `resume all` when no node is paused. So must its lab.
+// The search skips commands that have no target, such as `resume all` when no node is paused. So
+// must its lab.
 TEST(Fuzz, ASavedLabPassesOnceTheBugIsGone) {
-  Plan plan = nobody_can_win();
+  FuzzPlan plan = nobody_can_win();
   plan.script.emplace_back(std::chrono::milliseconds(200), world::parse_command("crash 1"));
-  std::string text = check::plan_text(plan, check::run_plan(plan));
+  std::string text = check::plan_as_lab_file(plan, check::run_plan(plan));
   EXPECT_FALSE(run_lab_text(text).passed());
   text.replace(text.find("\"50ms\""), 6, "\"1ms\"");
-  EXPECT_EQ(run_lab_text(text).why_not(), "");
+  EXPECT_EQ(run_lab_text(text).failure_reason(), "");
   text.replace(text.find("\"found\""), 7, "\"mine\"");
-  EXPECT_FALSE(run_lab_text(text).refused.empty()) << "in a lab that somebody wrote, that is a mistake";
+  EXPECT_FALSE(run_lab_text(text).refused.empty())
+      << "in a lab that somebody wrote, that is a mistake";
 }
 
 // Without its monitor, a primary with a lease serves no client, whatever else happens.
 TEST(Fuzz, ShrinkingALivenessFailureKeepsAViableSystem) {
-  Plan plan;
-  world::Group servers{"servers", catalog::find_kind("replica"), 2, {}, {{"lease", "80ms"}, {"heartbeat", "8ms"}}};
-  world::Group clients{"clients", catalog::find_kind("replica-client"), 1, {"servers"}, {{"think", "10ms"}}};
-  world::Group watch{"watch", catalog::find_kind("monitor"), 1, {"servers"}, {{"interval", "20ms"}, {"lease", "80ms"}}};
+  FuzzPlan plan;
+  world::Group servers{
+      "servers", catalog::find_kind("replica"), 2, {}, {{"lease", "80ms"}, {"heartbeat", "8ms"}}};
+  world::Group clients{
+      "clients", catalog::find_kind("replica-client"), 1, {"servers"}, {{"think", "10ms"}}};
+  world::Group watch{"watch",
+                     catalog::find_kind("monitor"),
+                     1,
+                     {"servers"},
+                     {{"interval", "20ms"}, {"lease", "80ms"}}};
   plan.draw.system.groups = {servers, clients, watch};
   plan.draw.system.link.delay = std::chrono::milliseconds(2);
   plan.draw.safety = std::chrono::seconds(1);
   plan.draw.converge = std::chrono::seconds(2);
   // Healing does not undo this: clients give up before any response can arrive.
-  plan.script.emplace_back(std::chrono::milliseconds(100), world::parse_command("set replica-client.give_up=1ms"));
-  const check::Run run = check::run_plan(plan);
+  plan.script.emplace_back(std::chrono::milliseconds(100),
+                           world::parse_command("set replica-client.give_up=1ms"));
+  const check::FuzzResult run = check::run_plan(plan);
   ASSERT_EQ(run.failure, Failure::not_alive);
-  Plan shortest = check::shrink(plan, run);
+  FuzzPlan shortest = check::shrink(plan, run);
   EXPECT_EQ(check::run_plan(shortest).failure, Failure::not_alive);
   EXPECT_EQ(shortest.script.size(), 1u);
   shortest.script.clear();
-  EXPECT_EQ(check::run_plan(shortest).failure, Failure::none) << "without the fault it must live, or the fault explains nothing";
+  EXPECT_EQ(check::run_plan(shortest).failure, Failure::none)
+      << "without the fault it must live, or the fault explains nothing";
 }
 
 TEST(Fuzz, APlanRoundTripsThroughALab) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const Plan plan = check::make_plan(raft(), seed, {});
-    const guide::Lab lab = lab_of(check::plan_text(plan, {}));
+    const FuzzPlan plan = check::make_plan(raft(), seed, {});
+    const guide::Lab lab = lab_of(check::plan_as_lab_file(plan, {}));
     EXPECT_EQ(lab.seed, plan.seed);
     // TOML tables have no order.
     world::System system = plan.draw.system;
     for (auto& group : system.groups) std::sort(group.settings.begin(), group.settings.end());
-    EXPECT_EQ(guide::write_system(lab.system), guide::write_system(system));
+    EXPECT_EQ(guide::format_system_toml(lab.system), guide::format_system_toml(system));
     ASSERT_GT(lab.steps.front().commands.size(), plan.script.size());
     core::Duration at{};
     for (std::size_t i = 0; i < plan.script.size(); ++i) {
@@ -274,13 +313,13 @@ TEST(Fuzz, APlanRoundTripsThroughALab) {
 }
 
 TEST(Fuzz, ANondeterministicRunIsCaught) {
-  const Plan plan = check::make_plan(raft(), 3, {});
-  check::Run run = check::run_plan(plan);
-  EXPECT_EQ(check::run_again(plan, run).failure, run.failure);
+  const FuzzPlan plan = check::make_plan(raft(), 3, {});
+  check::FuzzResult run = check::run_plan(plan);
+  EXPECT_EQ(check::check_determinism(plan, run).failure, run.failure);
   // Simulate nondeterminism by substituting another seed's events.
-  Plan other = plan;
+  FuzzPlan other = plan;
   ++other.seed;
-  EXPECT_EQ(check::run_again(other, run).failure, Failure::not_deterministic);
+  EXPECT_EQ(check::check_determinism(other, run).failure, Failure::not_deterministic);
 }
 
 }  // namespace

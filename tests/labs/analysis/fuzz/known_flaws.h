@@ -1,4 +1,5 @@
-// For each flaw of each fuzz target, a seed that reveals it, so that tests need not search: see known_flaws.txt.
+// For each flaw of each fuzz target, a seed that reveals it, so that tests need not search: see
+// known_flaws.txt.
 #pragma once
 #include <fstream>
 #include <iostream>
@@ -16,12 +17,12 @@ struct KnownFlaw {
   std::string target;
   std::string flaw;
   std::uint64_t seed = 0;  // 0: too rare for the fuzzer.
-  check::Run::Failure failure{};
+  check::FuzzResult::Failure failure{};
 };
 
 inline std::vector<KnownFlaw> known_flaws() {
-  using enum check::Run::Failure;
-  const std::map<std::string, check::Run::Failure> failures{
+  using enum check::FuzzResult::Failure;
+  const std::map<std::string, check::FuzzResult::Failure> failures{
       {"violation", violation}, {"promise", promise}, {"not_alive", not_alive}, {"none", none}};
   std::vector<KnownFlaw> all;
   std::ifstream in(source_path("tests/labs/analysis/fuzz/known_flaws.txt"));
@@ -41,7 +42,8 @@ inline KnownFlaw known_flaw(const std::string& target, const std::string& flaw) 
   throw std::out_of_range("known_flaws.txt has no line for `" + target + " " + flaw + "`");
 }
 
-// The known seed. A change to the mechanism or the fuzzer gives every seed another run, and then this searches for a new one.
+// The known seed. A change to the mechanism or the fuzzer gives every seed another run, and then
+// this searches for a new one.
 inline std::optional<std::uint64_t> revealing_seed(const KnownFlaw& known) {
   const check::FuzzTarget& target = *catalog::find_fuzz_target(known.target);
   const auto reveals = [&](std::uint64_t seed) {
@@ -50,7 +52,8 @@ inline std::optional<std::uint64_t> revealing_seed(const KnownFlaw& known) {
   if (reveals(known.seed)) return known.seed;
   for (std::uint64_t seed = 1; seed <= 600; ++seed) {
     if (!reveals(seed)) continue;
-    std::cout << "known_flaws.txt is out of date: " << known.target << " " << known.flaw << " " << seed << std::endl;
+    std::cout << "known_flaws.txt is out of date: " << known.target << " " << known.flaw << " "
+              << seed << std::endl;
     return seed;
   }
   return std::nullopt;

@@ -5,20 +5,22 @@
 
 namespace {
 
-check::Run::Failure failure_with_liar(const char* target, std::uint64_t seed, world::Lie lie) {
-  return check::run_plan(check::make_plan(*catalog::find_fuzz_target(target), seed, {}, lie)).failure;
+check::FuzzResult::Failure failure_with_liar(const char* target, std::uint64_t seed,
+                                             world::ByzantineMode lie) {
+  return check::run_plan(check::make_plan(*catalog::find_fuzz_target(target), seed, {}, lie))
+      .failure;
 }
 
 TEST(FuzzWithLiars, OneNodeThatEquivocatesBreaksRaftAndPaxos) {
-  using enum check::Run::Failure;
+  using enum check::FuzzResult::Failure;
   for (const char* target : {"raft", "paxos"}) {
     std::uint64_t broken = 0;
     for (std::uint64_t seed = 1; seed <= 30 && broken == 0; ++seed)
-      if (const auto failure = failure_with_liar(target, seed, world::Lie::equivocate);
+      if (const auto failure = failure_with_liar(target, seed, world::ByzantineMode::equivocate);
           failure == violation || failure == promise)
         broken = seed;
     ASSERT_NE(broken, 0u) << target;
-    EXPECT_EQ(failure_with_liar(target, broken, world::Lie::off), none) << target;
+    EXPECT_EQ(failure_with_liar(target, broken, world::ByzantineMode::off), none) << target;
   }
 }
 

@@ -1,4 +1,5 @@
-// Fuzzes request paths: under any fault and protection, nothing is left in flight once the load stops.
+// Fuzzes request paths: under any fault and protection, nothing is left in flight once the load
+// stops.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -9,7 +10,7 @@
 
 namespace {
 
-using Failure = check::Run::Failure;
+using Failure = check::FuzzResult::Failure;
 
 const check::FuzzTarget& path() { return *catalog::find_fuzz_target("path"); }
 
@@ -17,11 +18,13 @@ const check::FuzzTarget& path() { return *catalog::find_fuzz_target("path"); }
 class UnderWay : public record::Listener {
  public:
   void on_name(record::NameId id, std::string_view name) override {
-    for (const char* gauge : {"requests_in_flight", "upstream_requests_active", "request_queue_length"})
+    for (const char* gauge :
+         {"requests_in_flight", "upstream_requests_active", "request_queue_length"})
       if (name == gauge) watched_[id] = name;
   }
   void on_event(const record::Event& e, core::BytesView) override {
-    if (e.kind == record::EventKind::metric && watched_.count(e.type) > 0) last[{e.node, watched_[e.type]}] = e.value;
+    if (e.kind == record::EventKind::metric && watched_.count(e.type) > 0)
+      last[{e.node, watched_[e.type]}] = e.value;
   }
   std::map<std::pair<core::NodeId, std::string>, double> last;
 
@@ -40,7 +43,7 @@ void apply_if_possible(world::World& world, const world::Command& command) {
 TEST(PathFuzz, NothingIsLeftInFlightAfterTheLoadStops) {
   double most = 0;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const check::Plan plan = check::make_plan(path(), seed, {});
+    const check::FuzzPlan plan = check::make_plan(path(), seed, {});
     world::SimulatedWorld world(plan.draw.system, plan.seed);
     UnderWay under_way;
     world.listen(&under_way);
@@ -49,8 +52,8 @@ TEST(PathFuzz, NothingIsLeftInFlightAfterTheLoadStops) {
       apply_if_possible(world, command);
     }
     for (const auto& [gauge, value] : under_way.last) most = std::max(most, value);
-    for (const char* command :
-         {"stop", "heal", "clog all off", "loss all off", "resume all", "restart all", "set users.active=off"})
+    for (const char* command : {"stop", "heal", "clog all off", "loss all off", "resume all",
+                                "restart all", "set users.active=off"})
       apply_if_possible(world, world::parse_command(command));
     world.run_for(std::chrono::seconds(20));
     for (const auto& [gauge, value] : under_way.last)

@@ -10,7 +10,7 @@
 namespace fuzzing {
 namespace {
 
-using Failure = check::Run::Failure;
+using Failure = check::FuzzResult::Failure;
 
 std::string as_test_name(std::string name) {
   std::ranges::replace(name, '-', '_');
@@ -32,7 +32,9 @@ Expectation expectation_for(const std::string& target) {
       // 922: the replicas were split between two views, and did not find each other.
       {"pbft", {.seeds = 20, .min_operations = 20, .once_failed = {922}}},
       // fuzz_test.cc tries more seeds, and checks each mode.
-      {"single-leader", {.seeds = 20, .once_failed = {29, 48, 143, 198, 461, 495, 577, 729, 1098, 1253, 2600, 3185}}},
+      {"single-leader",
+       {.seeds = 20,
+        .once_failed = {29, 48, 143, 198, 461, 495, 577, 729, 1098, 1253, 2600, 3185}}},
       {"shards", {.seeds = 150}},
       {"path", {.seeds = 100, .min_operations = 20}},
       {"cache", {.seeds = 150}},
@@ -45,8 +47,9 @@ Expectation expectation_for(const std::string& target) {
       {"coordination", {.once_failed = {315}}},
       {"election", {.seeds = 100}},
       {"lease-election", {.seeds = 100}},
-      // A leader that restarted within its epoch treated a lagging replica as in sync. 581: a watermark stayed beyond the end of
-      // a damaged log. 774: an unclean election was forgotten when its winner died before taking over.
+      // A leader that restarted within its epoch treated a lagging replica as in sync. 581: a
+      // watermark stayed beyond the end of a damaged log. 774: an unclean election was forgotten
+      // when its winner died before taking over.
       {"log", {.min_operations = 100, .once_failed = {160, 303, 336, 581, 774, 943}}},
       {"queue", {.seeds = 60, .min_operations = 100}},
       // False alarms: more posts than fit into the time to recover, and no requests at all.
@@ -63,10 +66,10 @@ Expectation expectation_for(const std::string& target) {
 }
 
 struct FuzzTargets : testing::TestWithParam<std::size_t> {
-  check::Run run_seed(std::uint64_t seed, bool twice) const {
-    const check::Plan plan = check::make_plan(target, seed, {});
-    const check::Run run = check::run_plan(plan);
-    return twice ? check::run_again(plan, run) : run;
+  check::FuzzResult run_seed(std::uint64_t seed, bool twice) const {
+    const check::FuzzPlan plan = check::make_plan(target, seed, {});
+    const check::FuzzResult run = check::run_plan(plan);
+    return twice ? check::check_determinism(plan, run) : run;
   }
 
   const check::FuzzTarget& target = catalog::fuzz_targets()[GetParam()];
@@ -74,20 +77,23 @@ struct FuzzTargets : testing::TestWithParam<std::size_t> {
 };
 
 TEST_P(FuzzTargets, WithoutFlawsEverySeedIsCleanAndOneInTenRunsTheSameTwice) {
-  const std::uint64_t seeds = trials(std::max<std::uint64_t>(2, expected.seeds / 10), expected.seeds, 5000);
+  const std::uint64_t seeds =
+      trials(std::max<std::uint64_t>(2, expected.seeds / 10), expected.seeds, 5000);
   std::uint64_t events = 0;
   std::uint64_t operations = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    const check::Run run = run_seed(seed, /*twice=*/seed % 10 == 1);
+    const check::FuzzResult run = run_seed(seed, /*twice=*/seed % 10 == 1);
     ASSERT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
-    if (expected.always_decided) { EXPECT_EQ(run.undecided, "") << "seed " << seed; }
+    if (expected.always_decided) {
+      EXPECT_EQ(run.undecided, "") << "seed " << seed;
+    }
     events += run.events;
     operations += run.operations;
   }
   EXPECT_GT(events, seeds * 200);
   EXPECT_GE(operations, seeds * expected.min_operations) << "clients must have been served";
   for (const std::uint64_t seed : expected.once_failed) {
-    const check::Run run = run_seed(seed, /*twice=*/tier() != Tier::quick);
+    const check::FuzzResult run = run_seed(seed, /*twice=*/tier() != Tier::quick);
     EXPECT_EQ(run.failure, Failure::none) << "seed " << seed << ": " << run.reason;
   }
 }
@@ -99,12 +105,16 @@ TEST_P(FuzzTargets, EveryFlawIsFoundAtASeedThatIsCleanWithoutIt) {
     if (known.seed == 0) continue;
     const auto seed = revealing_seed(known);
     ASSERT_TRUE(seed) << "no seed finds " << flaw;
-    EXPECT_EQ(run_seed(*seed, /*twice=*/false).failure, Failure::none) << "seed " << *seed << " also fails without " << flaw;
+    EXPECT_EQ(run_seed(*seed, /*twice=*/false).failure, Failure::none)
+        << "seed " << *seed << " also fails without " << flaw;
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(, FuzzTargets, testing::Range(std::size_t{0}, catalog::fuzz_targets().size()),
-                         [](const auto& index) { return as_test_name(catalog::fuzz_targets()[index.param].name); });
+INSTANTIATE_TEST_SUITE_P(, FuzzTargets,
+                         testing::Range(std::size_t{0}, catalog::fuzz_targets().size()),
+                         [](const auto& index) {
+                           return as_test_name(catalog::fuzz_targets()[index.param].name);
+                         });
 
 }  // namespace
 }  // namespace fuzzing

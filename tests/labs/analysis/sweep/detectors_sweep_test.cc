@@ -1,8 +1,9 @@
-// The sweep of the lab how-long-to-wait: detection time against false alarms as the network gets worse.
+// The sweep of the lab how-long-to-wait: detection time against false alarms as the network gets
+// worse.
 #include <gtest/gtest.h>
 
-#include "labs/analysis/sweep/study.h"
 #include "labs/analysis/sweep/summary.h"
+#include "labs/analysis/sweep/sweep_analysis.h"
 #include "labs/engine/catalog/labs.h"
 
 namespace sweep {
@@ -11,22 +12,25 @@ namespace {
 // Chen, Toueg and Aguilera (2002) judge a detector by these two numbers.
 TEST(DetectorsSweep, AsJitterGrowsATimeoutPaysInFalseAlarmsAndPhiInDetectionTime) {
   const guide::Lab lab = catalog::load_lab("how-long-to-wait");
-  Stored stored;
-  stored.grid.program = "test", stored.grid.lab = lab.name, stored.grid.lab_text = lab.text;
+  SweepResults stored;
+  stored.grid.program = "test";
+  stored.grid.lab = lab.name;
+  stored.grid.lab_text = lab.text;
   for (const std::string axis : {"nodes.detector=heartbeat,phi", "link.jitter=0ms,200ms,400ms"}) {
     EXPECT_NE(lab.text.find("--set " + axis), std::string::npos) << "the lab shows this sweep";
-    stored.grid.axes.push_back(read_axis(axis));
+    stored.grid.axes.push_back(parse_axis(axis));
   }
-  const Prepared prepared(stored.grid, lab);
-  for (std::uint64_t run = 0; run < stored.grid.runs(); ++run) {
-    Outcome outcome;
-    ASSERT_TRUE(do_run(
+  const PreparedSweep prepared(stored.grid, lab);
+  for (std::uint64_t run = 0; run < stored.grid.run_count(); ++run) {
+    RunOutcome outcome;
+    ASSERT_TRUE(execute_run(
         prepared, run, "", [] { return true; }, outcome));
-    stored.lines[run] = line_of(stored.grid, outcome);
+    stored.lines[run] = format_result_line(stored.grid, outcome);
   }
-  const Study study(stored);
+  const SweepAnalysis study(stored);
   const auto curve = [&](const std::string& figure, std::size_t detector) {
-    const auto place = std::find(study.figures().begin(), study.figures().end(), figure) - study.figures().begin();
+    const auto place = std::find(study.figure_names().begin(), study.figure_names().end(), figure) -
+                       study.figure_names().begin();
     std::vector<double> points;
     for (std::size_t jitter = 0; jitter < 3; ++jitter)
       points.push_back(study.values(place, study.cell_at({detector, jitter})).at(0));
@@ -41,7 +45,8 @@ TEST(DetectorsSweep, AsJitterGrowsATimeoutPaysInFalseAlarmsAndPhiInDetectionTime
   EXPECT_GT(curve(time, 1)[1], 250);
   EXPECT_GT(curve(time, 1)[2], curve(time, 1)[1]);
   for (const double count : curve(alarms, 1)) EXPECT_LT(count, 5);
-  EXPECT_EQ(summarize(stored.grid, stored.lines, {alarms})[0].figures[0].value().median, 0) << "and a number in the table";
+  EXPECT_EQ(summarize(stored.grid, stored.lines, {alarms})[0].figures[0].value().median, 0)
+      << "and a number in the table";
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// A full or missing disk: the run continues and reports it, and the data stored earlier stays readable.
+// A full or missing disk: the run continues and reports it, and the data stored earlier stays
+// readable.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -19,15 +20,15 @@ TEST(DiskFull, TheRunGoesOnSaysSoAndTheFileHoldsWhatCameBefore) {
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
   tell(recording, 0, 5000);
-  while (store.stored() < 5000) std::this_thread::yield();
-  store.inject("PRAGMA max_page_count = 200");
+  while (store.stored_rows() < 5000) std::this_thread::yield();
+  store.inject_sql_for_test("PRAGMA max_page_count = 200");
   tell(recording, 5000, 300'000);
   store.finish();
-  EXPECT_NE(store.trouble().find("full"), std::string::npos) << store.trouble();
-  EXPECT_NE(store.trouble().find("a.run"), std::string::npos) << store.trouble();
+  EXPECT_NE(store.error_message().find("full"), std::string::npos) << store.error_message();
+  EXPECT_NE(store.error_message().find("a.run"), std::string::npos) << store.error_message();
   EXPECT_EQ(differs_from_made(recording, 300'000), "") << "the run in memory is whole";
   const auto opened = open_run(folder / "a.run");
-  EXPECT_EQ(opened->size(), store.stored());
+  EXPECT_EQ(opened->size(), store.stored_rows());
   EXPECT_GE(opened->size(), 5000u);
   EXPECT_LT(opened->size(), 300'000u);
   EXPECT_EQ(differs_from_made(*opened, opened->size()), "");
@@ -39,14 +40,14 @@ TEST(DiskFull, TheFileIsValidWhicheverPageFails) {
     Folder folder;
     Recording recording(made_header());
     RunStore store(recording, folder / "a.run");
-    store.inject(("PRAGMA max_page_count = " + std::to_string(pages)).c_str());
+    store.inject_sql_for_test(("PRAGMA max_page_count = " + std::to_string(pages)).c_str());
     tell_names(recording);
     for (std::uint64_t i = 0; i < 60'000; i += 200) tell(recording, i, i + 200);
     store.finish();
-    EXPECT_NE(store.trouble(), "");
+    EXPECT_NE(store.error_message(), "");
     EXPECT_EQ(recording.size(), 60'000u);
     const auto opened = open_run(folder / "a.run");
-    EXPECT_EQ(opened->size(), store.stored());
+    EXPECT_EQ(opened->size(), store.stored_rows());
     EXPECT_EQ(differs_from_made(*opened, opened->size()), "");
   }
 }
@@ -57,11 +58,11 @@ TEST(DiskFull, WhatWasDroppedFromMemoryIsStillReadFromTheFile) {
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
   tell(recording, 0, 10 * kChunkRows);
-  while (store.stored() < 10 * kChunkRows) std::this_thread::yield();
-  store.inject("PRAGMA max_page_count = 10");
+  while (store.stored_rows() < 10 * kChunkRows) std::this_thread::yield();
+  store.inject_sql_for_test("PRAGMA max_page_count = 10");
   tell(recording, 10 * kChunkRows, 20 * kChunkRows);
   store.finish();
-  EXPECT_NE(store.trouble(), "");
+  EXPECT_NE(store.error_message(), "");
   EXPECT_GE(recording.size(), 10 * kChunkRows);
   EXPECT_EQ(differs_from_made(recording, recording.size()), "");
 }
@@ -72,15 +73,15 @@ TEST(DiskFull, TheMemoryStaysWithinItsBudgetAndTheRecordingSaysWhereItEnds) {
   Recording recording(made_header(), kBudget);
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
-  store.inject("PRAGMA max_page_count = 20");
+  store.inject_sql_for_test("PRAGMA max_page_count = 20");
   tell(recording, 0, 1'000'000);
   store.finish();
-  EXPECT_NE(store.trouble(), "");
-  EXPECT_LE(recording.memory(), kBudget);
+  EXPECT_NE(store.error_message(), "");
+  EXPECT_LE(recording.memory_usage(), kBudget);
   ASSERT_EQ(recording.gaps().size(), 1u);
   EXPECT_EQ(recording.gaps()[0].first, recording.size() + 1);
   EXPECT_EQ(recording.gaps()[0].events, 1'000'000 - recording.size());
-  EXPECT_EQ(recording.lost(), 1'000'000 - recording.size());
+  EXPECT_EQ(recording.lost_event_count(), 1'000'000 - recording.size());
   EXPECT_GT(recording.size(), 10'000u);
   EXPECT_LT(recording.size(), 1'000'000u);
   EXPECT_EQ(differs_from_made(recording, recording.size()), "");
@@ -93,15 +94,15 @@ TEST(DiskFull, AWriteErrorFromTheSystemIsHandledTheSame) {
     RunStore store(recording, folder / "a.run");
     tell_names(recording);
     tell(recording, 0, 5000);
-    while (store.stored() < 5000) std::this_thread::yield();
+    while (store.stored_rows() < 5000) std::this_thread::yield();
     {
       const FilesEndAt limit(4'000'001);  // In the middle of a page.
       tell(recording, 5000, 300'000);
       store.finish();
     }
-    EXPECT_NE(store.trouble(), "");
-    EXPECT_GE(store.stored(), 5000u);
-    EXPECT_LT(store.stored(), 300'000u);
+    EXPECT_NE(store.error_message(), "");
+    EXPECT_GE(store.stored_rows(), 5000u);
+    EXPECT_LT(store.stored_rows(), 300'000u);
     EXPECT_EQ(differs_from_made(recording, 300'000), "");
   }
   const auto opened = open_run(folder / "a.run");

@@ -1,5 +1,6 @@
-// A disk that fills up during recording and has room again later: storing pauses in time and resumes automatically. Events that
-// could not be kept anywhere become a gap that the file and every reader know about.
+// A disk that fills up during recording and has room again later: storing pauses in time and
+// resumes automatically. Events that could not be kept anywhere become a gap that the file and
+// every reader know about.
 #include "labs/engine/record/gaps.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +21,11 @@ constexpr std::uint64_t kMegabyte = 1'000'000;
 
 Event command(std::uint64_t i) {
   Event event = made_event(i).event;
-  event.kind = EventKind::command, event.type = 0, event.node = event.peer = core::kNobody, event.ref = 0, event.value = 0;
+  event.kind = EventKind::command;
+  event.type = 0;
+  event.node = event.peer = core::kNobody;
+  event.ref = 0;
+  event.value = 0;
   return event;
 }
 
@@ -30,9 +35,11 @@ std::string differs_between_gaps(const Recording& recording) {
   std::uint64_t last = 0;
   recording.visit(0, recording.size(), [&](const Event& event, core::BytesView body) {
     const MadeEvent made = made_event(event.id - 1);
-    const bool same =
-        event.kind == EventKind::command ? event == command(event.id - 1) : event == made.event && text_of(body) == made.body;
-    if (difference.empty() && (!same || event.id <= last)) difference = "event " + std::to_string(event.id);
+    const bool same = event.kind == EventKind::command
+                          ? event == command(event.id - 1)
+                          : event == made.event && text_of(body) == made.body;
+    if (difference.empty() && (!same || event.id <= last))
+      difference = "event " + std::to_string(event.id);
     last = event.id;
   });
   return difference;
@@ -40,7 +47,9 @@ std::string differs_between_gaps(const Recording& recording) {
 
 TEST(Gaps, AreMergedWhenAdjacentAndRoundTrip) {
   const auto gap = [](std::uint64_t first, std::uint64_t last, Gap::Cause cause) {
-    return Gap{first, last, core::Time(core::Duration(first)), core::Time(core::Duration(last)), last - first, cause};
+    return Gap{
+        first,        last, core::Time(core::Duration(first)), core::Time(core::Duration(last)),
+        last - first, cause};
   };
   Gaps gaps;
   add_gap(gaps, gap(100, 200, Gap::Cause::disk));
@@ -49,20 +58,22 @@ TEST(Gaps, AreMergedWhenAdjacentAndRoundTrip) {
   ASSERT_EQ(gaps.size(), 2u);
   EXPECT_EQ(gaps[0].last, 20u);
   EXPECT_EQ(gaps[0].events, 18u);
-  EXPECT_EQ(read_gaps(gaps_lines(gaps)), gaps);
+  EXPECT_EQ(parse_gaps(serialize_gaps(gaps)), gaps);
   add_gap(gaps, gap(15, 300, Gap::Cause::limit));
   ASSERT_EQ(gaps.size(), 1u);
   EXPECT_EQ(gaps[0].first, 1u);
-  for (const char* bad : {"1", "1 2 3 4 5 fire\n", "2 1 3 4 5 disk\n", "1 2 3 4 -5 disk\n", "5 9 1 1 1 disk\n3 9 1 1 1 disk\n"})
-    EXPECT_THROW(read_gaps(bad), BadRun) << bad;
+  for (const char* bad : {"1", "1 2 3 4 5 fire\n", "2 1 3 4 5 disk\n", "1 2 3 4 -5 disk\n",
+                          "5 9 1 1 1 disk\n3 9 1 1 1 disk\n"})
+    EXPECT_THROW(parse_gaps(bad), BadRun) << bad;
 }
 
 // A run with 50,000 stored events, on a disk whose free space the test controls.
 struct NearlyFullDisk : testing::Test {
-  explicit NearlyFullDisk(std::size_t memory = Recording::kDefaultBudget) : recording(made_header(), memory) {
+  explicit NearlyFullDisk(std::size_t memory = Recording::kDefaultBudget)
+      : recording(made_header(), memory) {
     tell_names(recording);
     tell(recording, 0, 50'000);
-    EXPECT_TRUE(eventually([&] { return store.stored() == 50'000; }));
+    EXPECT_TRUE(eventually([&] { return store.stored_rows() == 50'000; }));
   }
   Folder folder;
   MadeDisk disk;
@@ -74,19 +85,20 @@ struct NearlyFullDiskAndLittleMemory : NearlyFullDisk {
 };
 
 TEST_F(NearlyFullDisk, StoringPausesInTimeAndResumesWithoutLoss) {
-  EXPECT_EQ(store.trouble(), "");
+  EXPECT_EQ(store.error_message(), "");
   disk.free = 200 * kMegabyte;
   tell(recording, 50'000, 60'000);
-  ASSERT_TRUE(eventually([&] { return !store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return !store.error_message().empty(); }));
   const StoreStatus status = store.status();
-  EXPECT_NE(store.trouble().find("nearly full, with 200 MB left"), std::string::npos) << store.trouble();
-  EXPECT_EQ(status.stored_until, made_event(store.stored() - 1).event.at);
-  ASSERT_TRUE(eventually([&] { return store.status().unsaved == 60'000 - store.stored(); }));
+  EXPECT_NE(store.error_message().find("nearly full, with 200 MB left"), std::string::npos)
+      << store.error_message();
+  EXPECT_EQ(status.stored_until, made_event(store.stored_rows() - 1).event.at);
+  ASSERT_TRUE(eventually([&] { return store.status().unsaved == 60'000 - store.stored_rows(); }));
   EXPECT_EQ(status.lost, 0u);
-  EXPECT_EQ(open_run(folder / "a.run")->size(), store.stored()) << "it is whole up to there";
+  EXPECT_EQ(open_run(folder / "a.run")->size(), store.stored_rows()) << "it is whole up to there";
   EXPECT_EQ(fs::file_size(folder / "a.run-wal"), 0u) << "and one file, should the program end now";
   disk.free = 10'000 * kMegabyte;
-  ASSERT_TRUE(eventually([&] { return store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return store.error_message().empty(); }));
   tell(recording, 60'000, 70'000);
   store.finish();
   const auto opened = open_run(folder / "a.run");
@@ -97,28 +109,31 @@ TEST_F(NearlyFullDisk, StoringPausesInTimeAndResumesWithoutLoss) {
 TEST_F(NearlyFullDiskAndLittleMemory, DroppedEventsBecomeAGapButCommandsAreKept) {
   disk.free = 0;
   tell(recording, 50'000, 50'001);
-  ASSERT_TRUE(eventually([&] { return !store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return !store.error_message().empty(); }));
   tell(recording, 50'001, 400'000);
   recording.on_event(command(400'000), {});
   tell(recording, 400'001, 500'000);
-  ASSERT_GT(recording.lost(), 100'000u);
-  EXPECT_LT(recording.memory(), std::size_t{8} << 20);
+  ASSERT_GT(recording.lost_event_count(), 100'000u);
+  EXPECT_LT(recording.memory_usage(), std::size_t{8} << 20);
   ASSERT_TRUE(eventually([&] { return store.status().lost > 100'000; }));
-  EXPECT_NE(store.trouble().find("events are lost"), std::string::npos) << store.trouble();
+  EXPECT_NE(store.error_message().find("events are lost"), std::string::npos)
+      << store.error_message();
   disk.free = 10'000 * kMegabyte;
-  ASSERT_TRUE(eventually([&] { return store.trouble().empty(); }));
+  ASSERT_TRUE(eventually([&] { return store.error_message().empty(); }));
   tell(recording, 500'000, 600'000);
   store.finish();
   const auto opened = open_run(folder / "a.run");
   ASSERT_EQ(opened->gaps().size(), 1u);
   const Gap gap = opened->gaps()[0];
   EXPECT_EQ(gap.cause, Gap::Cause::disk);
-  EXPECT_EQ(gap.events, recording.lost());
+  EXPECT_EQ(gap.events, recording.lost_event_count());
   EXPECT_EQ(opened->size() + gap.events, 600'000u) << "each event is there or counted as missing";
   EXPECT_EQ(differs_between_gaps(*opened), "");
   EXPECT_EQ(opened->at(opened->size() - 1).event.id, 600'000u);
   std::size_t commands = 0;
-  opened->visit(0, opened->size(), [&](const Event& event, core::BytesView) { commands += event.kind == EventKind::command; });
+  opened->visit(0, opened->size(), [&](const Event& event, core::BytesView) {
+    commands += event.kind == EventKind::command;
+  });
   EXPECT_EQ(commands, 1u);
   EXPECT_EQ(opened->digest(), recording.digest());
 }
@@ -128,7 +143,8 @@ TEST_F(NearlyFullDisk, ARunThatEndsWhilePausedRecordsItsGap) {
   tell(recording, 50'000, 60'000);
   recording.on_event(command(60'000), {});
   store.finish();
-  EXPECT_NE(store.trouble().find("a.run holds the run only up to"), std::string::npos) << store.trouble();
+  EXPECT_NE(store.error_message().find("a.run holds the run only up to"), std::string::npos)
+      << store.error_message();
   const auto opened = open_run(folder / "a.run");
   EXPECT_EQ(opened->size(), 50'001u);
   EXPECT_EQ(opened->at(50'000).event, command(60'000));
@@ -139,7 +155,7 @@ TEST_F(NearlyFullDisk, ARunThatEndsWhilePausedRecordsItsGap) {
 // With a size limit, the file always stays below it.
 TEST(FileLimit, KeepsTheNewestPartCommandsAndWhatIsAroundBookmarks) {
   Folder folder;
-  constexpr std::uint64_t kLimit = RunStore::kLeastLimit, kRows = 1'000'000;
+  constexpr std::uint64_t kLimit = RunStore::kMinLimit, kRows = 1'000'000;
   Recording recording(made_header(), 8 << 20);
   std::uintmax_t most = 0;
   {
@@ -150,20 +166,24 @@ TEST(FileLimit, KeepsTheNewestPartCommandsAndWhatIsAroundBookmarks) {
       if (i == 300'000) recording.set_bookmarks({{made_event(290'000).event.at, "here", false}});
       tell(recording, i + (i == 100'000), i + 5000);
       std::error_code error;
-      most = std::max(most, fs::file_size(folder / "a.run", error) + fs::file_size(folder / "a.run-wal", error));
+      most = std::max(most, fs::file_size(folder / "a.run", error) +
+                                fs::file_size(folder / "a.run-wal", error));
     }
     store.finish();
-    EXPECT_EQ(store.trouble(), "");
+    EXPECT_EQ(store.error_message(), "");
   }
   EXPECT_LE(most, kLimit);
   EXPECT_EQ(recording.size(), kRows);
   // In the live run, rows keep their numbers.
   EXPECT_EQ(recording.at(100'000).event, command(100'000));
   EXPECT_EQ(recording.at(290'000).event, made_event(290'000).event);
-  EXPECT_EQ(recording.at(200'000).event.kind, EventKind::note) << "an empty one stands for what is gone";
+  EXPECT_EQ(recording.at(200'000).event.kind, EventKind::note)
+      << "an empty one stands for what is gone";
   EXPECT_EQ(recording.at(kRows - 1).event, made_event(kRows - 1).event);
   std::uint64_t last = 0;
-  recording.visit(0, kRows, [&](const Event& event, core::BytesView) { EXPECT_GT(event.id, std::exchange(last, event.id)); });
+  recording.visit(0, kRows, [&](const Event& event, core::BytesView) {
+    EXPECT_GT(event.id, std::exchange(last, event.id));
+  });
 
   const auto opened = open_run(folder / "a.run");
   EXPECT_GT(opened->size(), 60'000u);

@@ -1,5 +1,5 @@
-// A synthetic run for recording tests: a few nodes that send, deliver, log and measure. The same seed gives the same events, so a
-// test can verify a recording without keeping a copy of it.
+// A synthetic run for recording tests: a few nodes that send, deliver, log and measure. The same
+// seed gives the same events, so a test can verify a recording without keeping a copy of it.
 #pragma once
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -86,7 +86,7 @@ class TemporaryFilesIn {
   std::optional<std::string> before_;
 };
 
-inline RunHeader made_header(Level level = Level::bodies) {
+inline RunHeader made_header(DetailLevel level = DetailLevel::bodies) {
   RunHeader header;
   header.program = "faultline 0.1.0";
   header.lab = "made-up";
@@ -95,7 +95,8 @@ inline RunHeader made_header(Level level = Level::bodies) {
   header.seed = 7;
   header.settings = {"raft.election_timeout=150ms..300ms"};
   header.level = level;
-  for (core::NodeId id = 1; id <= 5; ++id) header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
+  for (core::NodeId id = 1; id <= 5; ++id)
+    header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
   return header;
 }
 
@@ -110,7 +111,8 @@ inline const std::vector<std::string>& made_names() {
 }
 
 inline void tell_names(Listener& listener) {
-  for (std::size_t i = 0; i < made_names().size(); ++i) listener.on_name(static_cast<NameId>(i + 1), made_names()[i]);
+  for (std::size_t i = 0; i < made_names().size(); ++i)
+    listener.on_name(static_cast<NameId>(i + 1), made_names()[i]);
 }
 
 struct MadeEvent {
@@ -127,24 +129,36 @@ inline MadeEvent made_event(std::uint64_t i) {
   made.event.stamp = i / 2 + 3;
   switch (i % 6) {
     case 0:
-      made.event.kind = EventKind::send, made.event.peer = static_cast<core::NodeId>((i + 1) % 5 + 1), made.event.type = 1;
+      made.event.kind = EventKind::send;
+      made.event.peer = static_cast<core::NodeId>((i + 1) % 5 + 1);
+      made.event.type = 1;
       made.body.assign(20 + i % 40, static_cast<char>('a' + i % 26));
       break;
     case 1:
-      made.event.kind = EventKind::deliver, made.event.peer = 1, made.event.type = 1, made.event.ref = i;
+      made.event.kind = EventKind::deliver;
+      made.event.peer = 1;
+      made.event.type = 1;
+      made.event.ref = i;
       break;
     case 2:
-      made.event.kind = EventKind::timer, made.event.type = 3, made.event.value = 4;
+      made.event.kind = EventKind::timer;
+      made.event.type = 3;
+      made.event.value = 4;
       break;
     case 3:
-      made.event.kind = EventKind::metric, made.event.type = 4, made.event.value = static_cast<double>(i) / 7;
+      made.event.kind = EventKind::metric;
+      made.event.type = 4;
+      made.event.value = static_cast<double>(i) / 7;
       break;
     case 4:
-      made.event.kind = EventKind::note, made.event.ref = i;
+      made.event.kind = EventKind::note;
+      made.event.ref = i;
       made.body = "note " + std::to_string(i);
       break;
     default:
-      made.event.kind = EventKind::persist, made.event.type = 3, made.body = "log";
+      made.event.kind = EventKind::persist;
+      made.event.type = 3;
+      made.body = "log";
       break;
   }
   return made;
@@ -158,16 +172,20 @@ inline void tell(Listener& listener, std::uint64_t begin, std::uint64_t end) {
   }
 }
 
-inline std::string text_of(core::BytesView body) { return {reinterpret_cast<const char*>(body.data()), body.size()}; }
+inline std::string text_of(core::BytesView body) {
+  return {reinterpret_cast<const char*>(body.data()), body.size()};
+}
 
-// Empty if this recording (at Level::bodies) holds exactly the first `rows` synthetic events; otherwise the first difference.
+// Empty if this recording (at Level::bodies) holds exactly the first `rows` synthetic events;
+// otherwise the first difference.
 inline std::string differs_from_made(const Recording& recording, std::uint64_t rows) {
   if (recording.size() != rows) return "holds " + std::to_string(recording.size()) + " rows";
   std::string difference;
   std::uint64_t i = 0;
   recording.visit(0, rows, [&](const Event& event, core::BytesView body) {
     const MadeEvent made = made_event(i);
-    if (difference.empty() && !(event == made.event && text_of(body) == made.body)) difference = "row " + std::to_string(i);
+    if (difference.empty() && !(event == made.event && text_of(body) == made.body))
+      difference = "row " + std::to_string(i);
     ++i;
   });
   return difference;

@@ -17,7 +17,8 @@ namespace {
 
 namespace fs = std::filesystem;
 constexpr std::size_t kMiB = std::size_t{1} << 20;
-// Allowed beyond the budget: the growing chunk, chunks waiting for the disk, and one chunk that was read back.
+// Allowed beyond the budget: the growing chunk, chunks waiting for the disk, and one chunk that was
+// read back.
 constexpr std::size_t kLeeway = 8 * kMiB;
 
 // Peak resident memory of this process in bytes, or 0 if the system does not report it.
@@ -33,7 +34,7 @@ std::size_t tell_and_weigh(Recording& recording, std::uint64_t rows) {
   std::size_t most = 0;
   for (std::uint64_t i = 0; i < rows; i += 10'000) {
     tell(recording, i, std::min(rows, i + 10'000));
-    most = std::max(most, recording.memory());
+    most = std::max(most, recording.memory_usage());
   }
   return most;
 }
@@ -51,14 +52,18 @@ TEST(Memory, ALongRunWithAFileStaysWithinItsBudgetAndIsReadBackWhole) {
     EXPECT_LT(tell_and_weigh(recording, rows), budget + kLeeway);
     store.finish();
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    RecordProperty("events_per_second", std::to_string(static_cast<std::uint64_t>(static_cast<double>(rows) / took.count())));
-    EXPECT_EQ(store.trouble(), "");
+    RecordProperty(
+        "events_per_second",
+        std::to_string(static_cast<std::uint64_t>(static_cast<double>(rows) / took.count())));
+    EXPECT_EQ(store.error_message(), "");
   }
   EXPECT_EQ(differs_from_made(recording, rows), "");
-  EXPECT_LT(recording.memory(), budget + kLeeway) << "what was read back counts, too";
+  EXPECT_LT(recording.memory_usage(), budget + kLeeway) << "what was read back counts, too";
   const auto opened = open_run(folder / "a.run");
   EXPECT_EQ(differs_from_made(*opened, rows), "");
-  if (!kSanitized) { EXPECT_LT(peak_memory() - before, 3 * budget) << "also the process as a whole stays small"; }
+  if (!kSanitized) {
+    EXPECT_LT(peak_memory() - before, 3 * budget) << "also the process as a whole stays small";
+  }
   RecordProperty("peak_mib", std::to_string(peak_memory() / kMiB));
 }
 
@@ -75,9 +80,10 @@ TEST(Memory, ALoadedRunKeepsLittleOfWhatWasReadBack) {
     }
   }
   const auto opened = open_run(folder / "a.run");
-  EXPECT_LT(opened->memory(), kMiB) << "nothing is read before somebody asks";
-  opened->visit(0, opened->size(), [](const Event&, core::BytesView body) { ASSERT_EQ(body.size(), 4000u); });
-  EXPECT_LT(opened->memory(), 200 * kMiB) << "a quarter of the budget, and one chunk";
+  EXPECT_LT(opened->memory_usage(), kMiB) << "nothing is read before somebody asks";
+  opened->visit(0, opened->size(),
+                [](const Event&, core::BytesView body) { ASSERT_EQ(body.size(), 4000u); });
+  EXPECT_LT(opened->memory_usage(), 200 * kMiB) << "a quarter of the budget, and one chunk";
 }
 
 TEST(Memory, WithoutAFileAShortRunCreatesNone) {
@@ -86,7 +92,7 @@ TEST(Memory, WithoutAFileAShortRunCreatesNone) {
   Recording recording(made_header(), 16 * kMiB);
   const Spill spill(recording);
   tell(recording, 0, 3 * kChunkRows);
-  EXPECT_FALSE(spill.began());
+  EXPECT_FALSE(spill.has_started());
   EXPECT_TRUE(fs::is_empty(folder.path()));
 }
 
@@ -100,8 +106,8 @@ TEST(Memory, WithoutAFileALongRunSpillsIntoAnUnnamedTemporaryOne) {
     const Spill spill(recording);
     tell_names(recording);
     EXPECT_LT(tell_and_weigh(recording, kRows), 8 * kMiB + kLeeway);
-    EXPECT_TRUE(spill.began());
-    EXPECT_EQ(spill.trouble(), "");
+    EXPECT_TRUE(spill.has_started());
+    EXPECT_EQ(spill.error_message(), "");
     EXPECT_TRUE(fs::is_empty(folder.path())) << "a name would outlive a killed process";
     EXPECT_EQ(differs_from_made(recording, kRows), "");
     digest = recording.digest();
@@ -121,11 +127,13 @@ TEST(Memory, ASpillThatEndsDoesNotStoreTheRestFirst) {
   Recording recording(made_header(), 40 * kMiB);
   auto spill = std::make_unique<Spill>(recording);
   std::uint64_t rows = 0;
-  for (; !spill->began(); rows += 100) tell(recording, rows, rows + 100);
+  for (; !spill->has_started(); rows += 100) tell(recording, rows, rows + 100);
   ASSERT_GT(rows, 20 * kChunkRows);
   const auto began = std::chrono::steady_clock::now();
   spill.reset();
-  if (!kSanitized) { EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(300)); }
+  if (!kSanitized) {
+    EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(300));
+  }
   EXPECT_EQ(recording.size(), rows);
   EXPECT_EQ(recording.at(rows - 1).event, made_event(rows - 1).event);
 }
@@ -139,8 +147,8 @@ TEST(Memory, WhenNoTemporaryFileCanBeMadeTheRunGoesOnAndSaysSo) {
     const FilesEndAt limit(0);
     tell(recording, 0, 6 * kChunkRows);
   }
-  EXPECT_TRUE(spill.began());
-  EXPECT_NE(spill.trouble(), "");
+  EXPECT_TRUE(spill.has_started());
+  EXPECT_NE(spill.error_message(), "");
   EXPECT_EQ(differs_from_made(recording, 6 * kChunkRows), "");
 }
 

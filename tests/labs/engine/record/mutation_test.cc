@@ -1,5 +1,5 @@
-// A run file that was damaged, by accident or on purpose, opens or is rejected. It never causes a crash, a hang or excessive
-// memory use.
+// A run file that was damaged, by accident or on purpose, opens or is rejected. It never causes a
+// crash, a hang or excessive memory use.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -18,7 +18,8 @@ class Mutant : public testing::Test {
   void SetUp() override {
     write_sound_run(folder_ / "small", 900);
     write_sound_run(folder_ / "large", kChunkRows + 900);
-    small_ = bytes_in(folder_ / "small"), large_ = bytes_in(folder_ / "large");
+    small_ = bytes_in(folder_ / "small");
+    large_ = bytes_in(folder_ / "large");
     ASSERT_EQ(read_whole(folder_ / "small"), "");
     ASSERT_EQ(read_whole(folder_ / "large"), "");
   }
@@ -57,7 +58,8 @@ TEST_F(Mutant, WithFlippedBits) {
 TEST_F(Mutant, TruncatedAnywhere) {
   for (int trial = 0; trial < trials<int>(150, 2000); ++trial) {
     const std::string& bytes = sound();
-    const std::size_t length = trial % 2 == 0 ? below(bytes.size()) : below(bytes.size() / 8192) * 8192;
+    const std::size_t length =
+        trial % 2 == 0 ? below(bytes.size()) : below(bytes.size() / 8192) * 8192;
     try_bytes(bytes.substr(0, length));
   }
 }
@@ -88,7 +90,8 @@ TEST_F(Mutant, WithAHeaderOfAnotherFile) {
   for (int trial = 0; trial < trials<int>(300, 4000); ++trial) {
     std::string bytes = sound();
     const char odd[] = {0, 1, 2, 127, -128, -1, static_cast<char>(chance_())};
-    for (std::size_t changes = 1 + below(3); changes > 0; --changes) bytes[16 + below(84)] = odd[below(sizeof odd)];
+    for (std::size_t changes = 1 + below(3); changes > 0; --changes)
+      bytes[16 + below(84)] = odd[below(sizeof odd)];
     try_bytes(bytes);
   }
 }
@@ -119,10 +122,12 @@ TEST_F(Mutant, WithAbsurdValues) {
                                         "zeroblob(3000000)",
                                         "randomblob(100)",
                                         "CAST(x'ff00fe' AS TEXT)"};
-  const std::vector<std::string> places{
-      "events SET row",  "events SET id",  "events SET t_ns",  "events SET kind", "events SET node", "events SET peer",
-      "events SET type", "events SET ref", "events SET value", "events SET body", "names SET id",    "names SET name",
-      "nodes SET id",    "nodes SET kind", "meta SET value",   "meta SET key",    "kinds SET name"};
+  const std::vector<std::string> places{"events SET row",  "events SET id",   "events SET t_ns",
+                                        "events SET kind", "events SET node", "events SET peer",
+                                        "events SET type", "events SET ref",  "events SET value",
+                                        "events SET body", "names SET id",    "names SET name",
+                                        "nodes SET id",    "nodes SET kind",  "meta SET value",
+                                        "meta SET key",    "kinds SET name"};
   for (int trial = 0; trial < trials<int>(400, 6000); ++trial) {
     write_bytes(folder_ / "mutant", sound());
     const std::string& place = places[below(places.size())];
@@ -143,9 +148,14 @@ TEST_F(Mutant, WithAnInvalidRunHeader) {
       changed[below(changed.size())] = static_cast<std::uint8_t>(chance_());
     if (trial % 3 == 0) changed.resize(below(changed.size()));
     std::string hex;
-    for (const std::uint8_t byte : changed) hex += "0123456789abcdef"[byte >> 4], hex += "0123456789abcdef"[byte & 15];
+    for (const std::uint8_t byte : changed) {
+      hex += "0123456789abcdef"[byte >> 4];
+      hex += "0123456789abcdef"[byte & 15];
+    }
     write_bytes(folder_ / "mutant", small_);
-    ASSERT_EQ(change(folder_ / "mutant", "UPDATE meta SET value = x'" + hex + "' WHERE key = 'header'"), "");
+    ASSERT_EQ(
+        change(folder_ / "mutant", "UPDATE meta SET value = x'" + hex + "' WHERE key = 'header'"),
+        "");
     ++tried_;
     if (read_whole(folder_ / "mutant").empty()) ++read_;
   }
@@ -160,18 +170,21 @@ TEST_F(Mutant, WithADamagedLogBesideIt) {
     RunStore store(recording, folder_ / "going");
     tell_names(recording);
     tell(recording, 0, 900);
-    while (store.stored() < 900) std::this_thread::yield();
-    bytes = bytes_in(folder_ / "going"), log = bytes_in(folder_ / "going-wal");
+    while (store.stored_rows() < 900) std::this_thread::yield();
+    bytes = bytes_in(folder_ / "going");
+    log = bytes_in(folder_ / "going-wal");
   }
   ASSERT_GT(log.size(), 32u);
   for (int trial = 0; trial < trials<int>(200, 3000); ++trial) {
     std::string changed = log;
     if (trial % 4 == 0) changed.resize(below(log.size()));
     for (std::size_t flips = below(4); flips > 0 && !changed.empty(); --flips)
-      changed[below(trial % 2 == 0 ? std::min<std::size_t>(changed.size(), 64) : changed.size())] = static_cast<char>(chance_());
+      changed[below(trial % 2 == 0 ? std::min<std::size_t>(changed.size(), 64) : changed.size())] =
+          static_cast<char>(chance_());
     write_bytes(folder_ / "mutant-wal", changed);
     try_bytes(trial % 3 == 0 ? small_ : bytes);
-    EXPECT_EQ(bytes_in(folder_ / "mutant-wal"), changed) << "what lies beside a file is never touched";
+    EXPECT_EQ(bytes_in(folder_ / "mutant-wal"), changed)
+        << "what lies beside a file is never touched";
   }
 }
 

@@ -1,4 +1,5 @@
-// The next chunk of a file is loaded while the current one is processed, and no chunk is loaded needlessly.
+// The next chunk of a file is loaded while the current one is processed, and no chunk is loaded
+// needlessly.
 #include "labs/engine/record/read_ahead.h"
 
 #include <gtest/gtest.h>
@@ -55,7 +56,8 @@ TEST_F(ReadAheadOf, ASequentialReadLoadsEachChunkOnce) {
 TEST_F(ReadAheadOf, RandomAccessLoadsOnlyTheRequestedChunks) {
   {
     ReadAhead ahead(std::make_unique<Counted>(counted), 8);
-    for (const std::size_t i : {5u, 2u, 4u, 1u}) EXPECT_EQ(ahead.load(i)->first_row, i * kChunkRows);
+    for (const std::size_t i : {5u, 2u, 4u, 1u})
+      EXPECT_EQ(ahead.load(i)->first_row, i * kChunkRows);
   }
   EXPECT_EQ(loads(), (std::vector<int>{0, 1, 1, 0, 1, 1, 0, 0}));
 }

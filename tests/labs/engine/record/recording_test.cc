@@ -35,7 +35,7 @@ TEST(Recording, AnEmptyOneHasNoRowsAndNoEnd) {
 }
 
 TEST(Recording, WithoutBodiesKeepsTheEventsButNotTheMessages) {
-  Recording recording(made_header(Level::events));
+  Recording recording(made_header(DetailLevel::events));
   tell(recording, 0, 600);
   ASSERT_EQ(recording.size(), 600u);
   int notes = 0;
@@ -47,7 +47,7 @@ TEST(Recording, WithoutBodiesKeepsTheEventsButNotTheMessages) {
 }
 
 TEST(Recording, AnOutlineHasGapsInTheIdsButNotInTheRows) {
-  Recording recording(made_header(Level::outline));
+  Recording recording(made_header(DetailLevel::outline));
   tell(recording, 0, 600);
   ASSERT_EQ(recording.size(), 200u);
   for (std::size_t row = 0; row < recording.size(); ++row) {
@@ -60,8 +60,9 @@ TEST(Recording, AnOutlineHasGapsInTheIdsButNotInTheRows) {
 TEST(Recording, FindsTheFirstRowOfAnyMoment) {
   Recording recording(made_header());
   tell(recording, 0, kSeveralChunks);
-  for (const std::uint64_t row : {std::uint64_t{0}, std::uint64_t{1}, std::uint64_t{kChunkRows - 1}, std::uint64_t{kChunkRows},
-                                  std::uint64_t{kChunkRows + 1}, std::uint64_t{2 * kChunkRows}, kSeveralChunks - 1}) {
+  for (const std::uint64_t row : {std::uint64_t{0}, std::uint64_t{1}, std::uint64_t{kChunkRows - 1},
+                                  std::uint64_t{kChunkRows}, std::uint64_t{kChunkRows + 1},
+                                  std::uint64_t{2 * kChunkRows}, kSeveralChunks - 1}) {
     const core::Time at = made_event(row).event.at;
     EXPECT_EQ(recording.first_at_or_after(at), row / 3 * 3) << row;
     EXPECT_EQ(recording.first_at_or_after(at - core::Duration(1)), row / 3 * 3) << row;
@@ -69,7 +70,8 @@ TEST(Recording, FindsTheFirstRowOfAnyMoment) {
   EXPECT_EQ(recording.first_at_or_after(core::Time::max()), recording.size());
 }
 
-std::uint64_t digest_of(Level level, std::uint64_t rows, std::uint64_t changed_row = ~std::uint64_t{0},
+std::uint64_t digest_of(DetailLevel level, std::uint64_t rows,
+                        std::uint64_t changed_row = ~std::uint64_t{0},
                         const std::function<void(MadeEvent&)>& change = {}) {
   Recording recording(made_header(level));
   tell_names(recording);
@@ -83,16 +85,18 @@ std::uint64_t digest_of(Level level, std::uint64_t rows, std::uint64_t changed_r
 
 TEST(Recording, EqualRunsHaveEqualDigestsAndAnyChangeShows) {
   constexpr std::uint64_t kRows = kChunkRows + 50;
-  const std::uint64_t whole = digest_of(Level::bodies, kRows);
-  EXPECT_EQ(digest_of(Level::bodies, kRows), whole);
-  EXPECT_NE(digest_of(Level::bodies, kRows - 1), whole);
-  EXPECT_NE(digest_of(Level::events, kRows), whole);
+  const std::uint64_t whole = digest_of(DetailLevel::bodies, kRows);
+  EXPECT_EQ(digest_of(DetailLevel::bodies, kRows), whole);
+  EXPECT_NE(digest_of(DetailLevel::bodies, kRows - 1), whole);
+  EXPECT_NE(digest_of(DetailLevel::events, kRows), whole);
   const std::uint64_t row = kChunkRows + 10;
   for (const auto& change : std::vector<std::function<void(MadeEvent&)>>{
-           [](MadeEvent& m) { m.event.at += core::Duration(1); }, [](MadeEvent& m) { ++m.event.node; },
-           [](MadeEvent& m) { m.event.value = 1; }, [](MadeEvent& m) { m.event.kind = EventKind::crash; },
-           [](MadeEvent& m) { ++m.event.ref; }, [](MadeEvent& m) { m.event.type = 2; }, [](MadeEvent& m) { m.body += "x"; }})
-    EXPECT_NE(digest_of(Level::bodies, kRows, row, change), whole);
+           [](MadeEvent& m) { m.event.at += core::Duration(1); },
+           [](MadeEvent& m) { ++m.event.node; }, [](MadeEvent& m) { m.event.value = 1; },
+           [](MadeEvent& m) { m.event.kind = EventKind::crash; },
+           [](MadeEvent& m) { ++m.event.ref; }, [](MadeEvent& m) { m.event.type = 2; },
+           [](MadeEvent& m) { m.body += "x"; }})
+    EXPECT_NE(digest_of(DetailLevel::bodies, kRows, row, change), whole);
 }
 
 TEST(Recording, ReplayedIntoAnotherItIsTheSameRun) {
@@ -108,8 +112,8 @@ TEST(Recording, ALineDescribesAnEvent) {
   Recording recording(made_header());
   tell_names(recording);
   tell(recording, 0, 4);
-  EXPECT_EQ(line_text(recording, recording.at(0).event), "0s S1 send S2 RequestVote");
-  EXPECT_EQ(line_text(recording, recording.at(1).event), "0s S2 deliver S1 RequestVote");
+  EXPECT_EQ(format_event_line(recording, recording.at(0).event), "0s S1 send S2 RequestVote");
+  EXPECT_EQ(format_event_line(recording, recording.at(1).event), "0s S2 deliver S1 RequestVote");
 }
 
 // Run it under -fsanitize=thread.
@@ -135,7 +139,8 @@ TEST(Recording, ManyThreadsMayReadWhileOneWrites) {
   tell_names(recording);
   tell(recording, 0, kSanitized ? kSeveralChunks : 10 * kSeveralChunks);
   done = true;
-  first.join(), second.join();
+  first.join();
+  second.join();
   EXPECT_EQ(wrong, 0u);
   EXPECT_GT(looked, 0u);
 }

@@ -25,27 +25,31 @@ namespace {
 namespace fs = std::filesystem;
 
 // Records `rows` synthetic events to a file and returns the recording's digest.
-std::uint64_t make_file(const std::string& path, std::uint64_t rows, Level level = Level::bodies) {
+std::uint64_t make_file(const std::string& path, std::uint64_t rows,
+                        DetailLevel level = DetailLevel::bodies) {
   Recording recording(made_header(level));
   RunStore store(recording, path);
   tell_names(recording);
   tell(recording, 0, rows);
   store.finish();
-  EXPECT_EQ(store.trouble(), "");
-  EXPECT_EQ(store.stored(), recording.size());
+  EXPECT_EQ(store.error_message(), "");
+  EXPECT_EQ(store.stored_rows(), recording.size());
   return recording.digest();
 }
 
 TEST(RunStore, AFileOpenedAgainIsTheSameRunAtEveryLevel) {
-  for (const Level level : {Level::bodies, Level::events, Level::outline}) {
+  for (const DetailLevel level : {DetailLevel::bodies, DetailLevel::events, DetailLevel::outline}) {
     Folder folder;
     const std::uint64_t digest = make_file(folder / "a.run", 3 * kChunkRows + 77, level);
     const auto opened = open_run(folder / "a.run");
     EXPECT_EQ(opened->digest(), digest);
     EXPECT_EQ(opened->header(), made_header(level));
     ASSERT_EQ(opened->names(), made_names().size() + 1);
-    for (std::size_t i = 0; i < made_names().size(); ++i) EXPECT_EQ(opened->name(static_cast<NameId>(i + 1)), made_names()[i]);
-    if (level == Level::bodies) { EXPECT_EQ(differs_from_made(*opened, 3 * kChunkRows + 77), ""); }
+    for (std::size_t i = 0; i < made_names().size(); ++i)
+      EXPECT_EQ(opened->name(static_cast<NameId>(i + 1)), made_names()[i]);
+    if (level == DetailLevel::bodies) {
+      EXPECT_EQ(differs_from_made(*opened, 3 * kChunkRows + 77), "");
+    }
   }
 }
 
@@ -55,24 +59,24 @@ TEST(RunStore, TheStartTimeIsKeptAndIsNotPartOfTheRun) {
   const std::uint64_t silent = make_file(folder / "silent.run", 100);
   {
     Recording recording(made_header());
-    recording.began(began);
+    recording.wall_start(began);
     RunStore store(recording, folder / "a.run");
     tell_names(recording);
     tell(recording, 0, 100);
   }
   const auto opened = open_run(folder / "a.run");
-  EXPECT_EQ(opened->began(), began);
-  EXPECT_EQ(read_brief(folder / "a.run").began, began);
+  EXPECT_EQ(opened->wall_start(), began);
+  EXPECT_EQ(read_run_summary(folder / "a.run").began, began);
   EXPECT_EQ(opened->digest(), silent) << "the digest does not see it";
   EXPECT_EQ(opened->header(), made_header());
   // Like older files of the same format.
-  EXPECT_EQ(open_run(folder / "silent.run")->began(), std::nullopt);
-  EXPECT_EQ(read_brief(folder / "silent.run").began, std::nullopt);
+  EXPECT_EQ(open_run(folder / "silent.run")->wall_start(), std::nullopt);
+  EXPECT_EQ(read_run_summary(folder / "silent.run").began, std::nullopt);
 }
 
 TEST(RunStore, AnEmptyRunAndOneOfExactlyAChunkRoundTrip) {
-  for (const std::uint64_t rows :
-       {std::uint64_t{0}, std::uint64_t{1}, std::uint64_t{kChunkRows}, std::uint64_t{kChunkRows + 1}}) {
+  for (const std::uint64_t rows : {std::uint64_t{0}, std::uint64_t{1}, std::uint64_t{kChunkRows},
+                                   std::uint64_t{kChunkRows + 1}}) {
     Folder folder;
     make_file(folder / "a.run", rows);
     const auto opened = open_run(folder / "a.run");
@@ -126,8 +130,9 @@ TEST(RunStore, OddValuesAndBodiesComeBackBitForBit) {
                                    -9223372036854775808.0,
                                    1.0 / 3,
                                    Limits::max()};
-  const std::vector<std::string> bodies{"",         std::string(1, '\0'),   std::string(70'000, '\xff'), "\"a\",\n'b'\r\n",
-                                        "\xc3\x28", std::string("a\0b", 3), std::string(3 << 20, 'x')};
+  const std::vector<std::string> bodies{
+      "",         std::string(1, '\0'),   std::string(70'000, '\xff'), "\"a\",\n'b'\r\n",
+      "\xc3\x28", std::string("a\0b", 3), std::string(3 << 20, 'x')};
   std::uint64_t digest = 0;
   {
     Recording recording(made_header());
@@ -139,7 +144,9 @@ TEST(RunStore, OddValuesAndBodiesComeBackBitForBit) {
     for (const double value : values)
       for (const auto& body : bodies) {
         ++event.id;
-        event.value = value, event.kind = EventKind::note, event.type = static_cast<NameId>(event.id % 4);
+        event.value = value;
+        event.kind = EventKind::note;
+        event.type = static_cast<NameId>(event.id % 4);
         recording.on_event(event, bytes_of(body));
       }
     store.finish();
@@ -151,7 +158,9 @@ TEST(RunStore, OddValuesAndBodiesComeBackBitForBit) {
   for (std::size_t row = 0; row < opened->size(); ++row) {
     const double was = values[row / bodies.size()] + 0.0, is = opened->at(row).event.value;
     if (std::isnan(was)) EXPECT_TRUE(std::isnan(is)) << row;
-    else EXPECT_EQ(std::bit_cast<std::uint64_t>(is), std::bit_cast<std::uint64_t>(was)) << was << " came back as " << is;
+    else
+      EXPECT_EQ(std::bit_cast<std::uint64_t>(is), std::bit_cast<std::uint64_t>(was))
+          << was << " came back as " << is;
     EXPECT_EQ(text_of(opened->at(row).body), bodies[row % bodies.size()]) << row;
   }
   EXPECT_EQ(opened->digest(), digest);
@@ -177,7 +186,8 @@ TEST(RunStore, ANameIsInTheFileBeforeTheFirstEventThatUsesIt) {
 
 TEST(RunStore, TheWholeRunCanBeReadWhileItIsStoredAndWhileTheFileIsFinished) {
   Folder folder;
-  Recording recording(made_header(), 1 << 20);  // A small budget: nearly all is read back from the file.
+  // A small budget: nearly all is read back from the file.
+  Recording recording(made_header(), 1 << 20);
   RunStore store(recording, folder / "a.run");
   std::atomic<bool> done{false};
   std::atomic<std::uint64_t> wrong{0}, looked{0};
@@ -205,9 +215,10 @@ TEST(RunStore, TheWholeRunCanBeReadWhileItIsStoredAndWhileTheFileIsFinished) {
   store.finish();
   EXPECT_TRUE(eventually([&, seen = looked.load()] { return looked > seen + 20; }));
   done = true;
-  first.join(), second.join();
+  first.join();
+  second.join();
   EXPECT_EQ(wrong, 0u);
-  EXPECT_EQ(store.trouble(), "");
+  EXPECT_EQ(store.error_message(), "");
   EXPECT_EQ(differs_from_made(recording, rows), "");
   EXPECT_EQ(differs_from_made(*open_run(folder / "a.run"), rows), "");
 }
@@ -236,8 +247,8 @@ TEST(RunStore, AnyNameIsTreatedAsAPlainFileName) {
   Folder folder;
   const fs::path before = fs::current_path();
   fs::current_path(folder.path());
-  for (const char* name :
-       {"file:a.run", "a run?mode=memory", "a#b%41.run", ":memory:", "-wal", "it's \"a\" run", "l\xc3\xa4uft.run"}) {
+  for (const char* name : {"file:a.run", "a run?mode=memory", "a#b%41.run", ":memory:", "-wal",
+                           "it's \"a\" run", "l\xc3\xa4uft.run"}) {
     make_file(name, 500);
     EXPECT_TRUE(fs::exists(folder / name)) << name;
     EXPECT_EQ(differs_from_made(*open_run(name), 500), "") << name;
@@ -251,17 +262,19 @@ TEST(RunStore, AFileOfAnEarlierWriterWithItsLogBesideItOpensToo) {
   RunStore store(recording, folder / "a.run");
   tell_names(recording);
   tell(recording, 0, 1000);
-  EXPECT_TRUE(eventually([&] { return store.stored() == 1000; }));
+  EXPECT_TRUE(eventually([&] { return store.stored_rows() == 1000; }));
   // As a killed process leaves it.
   fs::copy_file(folder / "a.run", folder / "b.run");
   fs::copy_file(folder / "a.run-wal", folder / "b.run-wal");
   const auto size = fs::file_size(folder / "b.run-wal");
   EXPECT_EQ(differs_from_made(*open_run(folder / "b.run"), 1000), "");
-  EXPECT_EQ(fs::file_size(folder / "b.run-wal"), size) << "what lies beside a file is never touched";
+  EXPECT_EQ(fs::file_size(folder / "b.run-wal"), size)
+      << "what lies beside a file is never touched";
   EXPECT_FALSE(fs::exists(folder / "b.run-shm"));
   Folder elsewhere;
   fs::create_symlink(folder / "b.run", elsewhere / "link");
-  EXPECT_EQ(differs_from_made(*open_run(elsewhere / "link"), 1000), "") << "a link's log lies beside what the link names";
+  EXPECT_EQ(differs_from_made(*open_run(elsewhere / "link"), 1000), "")
+      << "a link's log lies beside what the link names";
 }
 
 TEST(RunStore, ALiveRunCanBeOpenedByAnotherReader) {
@@ -276,9 +289,9 @@ TEST(RunStore, ALiveRunCanBeOpenedByAnotherReader) {
       std::this_thread::sleep_for(std::chrono::microseconds(500));
     }
   });
-  EXPECT_TRUE(eventually([&] { return store.stored() > 0; }));
+  EXPECT_TRUE(eventually([&] { return store.stored_rows() > 0; }));
   for (int i = 0; i < trials<int>(8, 100); ++i) {
-    const std::size_t safe = store.stored();
+    const std::size_t safe = store.stored_rows();
     const auto opened = open_run(folder / "a.run");
     EXPECT_GE(opened->size(), safe);
     EXPECT_EQ(differs_from_made(*opened, opened->size()), "");
@@ -294,8 +307,10 @@ TEST(RunStore, StoresWithin200MillisecondsWhatWasRecordedSlowly) {
   for (std::uint64_t i = 0; i < 20; ++i) {
     tell(recording, i, i + 1);
     const auto began = std::chrono::steady_clock::now();
-    EXPECT_TRUE(eventually([&] { return store.stored() == i + 1; }));
-    if (!kSanitized) { EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(200)); }
+    EXPECT_TRUE(eventually([&] { return store.stored_rows() == i + 1; }));
+    if (!kSanitized) {
+      EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(200));
+    }
   }
 }
 

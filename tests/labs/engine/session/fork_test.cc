@@ -10,14 +10,16 @@ namespace session {
 namespace {
 
 // The first row up to this moment in which two recordings differ, if any.
-std::string first_difference(const record::Recording& a, const record::Recording& b, core::Time until) {
+std::string first_difference(const record::Recording& a, const record::Recording& b,
+                             core::Time until) {
   const std::size_t rows = a.first_at_or_after(until + 1ns);
-  if (b.first_at_or_after(until + 1ns) != rows) return "not as many events: " + std::to_string(rows);
+  if (b.first_at_or_after(until + 1ns) != rows)
+    return "not as many events: " + std::to_string(rows);
   for (std::size_t row = 0; row < rows; ++row) {
     const record::Row x = a.at(row), y = b.at(row);
     const bool same = x.event == y.event && a.name(x.event.type) == b.name(y.event.type) &&
                       std::equal(x.body.begin(), x.body.end(), y.body.begin(), y.body.end());
-    if (!same) return line_text(a, x.event) + " | " + line_text(b, y.event);
+    if (!same) return format_event_line(a, x.event) + " | " + format_event_line(b, y.event);
   }
   return "";
 }
@@ -38,7 +40,7 @@ struct Fork : testing::Test {
   }
   void give(core::Duration moment, const char* line) {
     to(*parent, moment);
-    parent->give(world::parse_command(line));
+    parent->submit(world::parse_command(line));
     EXPECT_TRUE(settled(*parent).refused.empty());
   }
 };
@@ -59,11 +61,11 @@ TEST_F(Fork, HasTheSamePastAndIsPausedAtItsMoment) {
 TEST_F(Fork, HasTheSameFutureWithoutOtherCommandsAndAnotherWithThem) {
   const auto same = parent->fork(at(6s)), other = parent->fork(at(6s));
   to(*same, 8s);
-  same->give(world::parse_command("skew 2 +180ms"));
+  same->submit(world::parse_command("skew 2 +180ms"));
   to(*same, 10s);
   EXPECT_EQ(same->recording().digest(), parent->recording().digest());
   settled(*other);
-  other->give(world::parse_command("crash 1"));
+  other->submit(world::parse_command("crash 1"));
   to(*other, 10s);
   EXPECT_EQ(first_difference(parent->recording(), other->recording(), at(6s) - 1ns), "");
   EXPECT_NE(other->recording().digest(), parent->recording().digest());
@@ -89,7 +91,7 @@ TEST_F(Fork, OfAForkWhoseParentIsGone) {
   auto fork = parent->fork(at(9s));
   settled(*fork);
   const auto past = parent->recording().digest();
-  fork->give(world::parse_command("crash 3"));
+  fork->submit(world::parse_command("crash 3"));
   settled(*fork);
   auto second = fork->fork(at(9s));
   fork.reset();
@@ -109,7 +111,7 @@ TEST_F(Fork, CannotBeAheadOfItsParent) {
 TEST_F(Fork, RequestsWaitUntilItsPastIsRebuilt) {
   const auto fork = parent->fork(at(9s));
   fork->run_until(at(11s));
-  fork->give(world::Mark{"here"});
+  fork->submit(world::MarkCommand{"here"});
   EXPECT_EQ(settled(*fork).now, at(11s));
   EXPECT_EQ(first_difference(parent->recording(), fork->recording(), at(9s) - 1ns), "");
   const auto given = commands_of(fork->recording());
@@ -124,13 +126,13 @@ TEST_F(Fork, IsRecordedToItsOwnFileAndALoadedRunIsForkedAsWell) {
   }
   Session loaded(record::open_run(folder / "fork.run"));
   EXPECT_EQ(loaded.recording().digest(), parent->recording().digest());
-  EXPECT_EQ(loaded.origin().lab.name, "raft-elections");
+  EXPECT_EQ(loaded.config().lab.name, "raft-elections");
   const Status status = quiet(loaded);
   EXPECT_FALSE(status.live);
   EXPECT_FALSE(status.working);
   EXPECT_EQ(status.now, loaded.recording().end());
   EXPECT_EQ(status.own_commands, 4u);
-  loaded.step(Session::Unit::event);
+  loaded.step(Session::StepUnit::event);
   loaded.run_until(at(30s));
   EXPECT_EQ(quiet(loaded).now, status.now) << "nothing happens in it any more";
   const auto fork = loaded.fork(at(9s));
@@ -145,20 +147,23 @@ TEST_F(Fork, ReportsARunThatCanNoLongerBeReproduced) {
   parent->recording().replay_to(*altered);
   Session loaded(altered);
   const auto fork = loaded.fork(at(9s));
-  EXPECT_NE(settled(*fork).trouble.find("the replay diverged"), std::string::npos) << settled(*fork).trouble;
+  EXPECT_NE(settled(*fork).trouble.find("the replay diverged"), std::string::npos)
+      << settled(*fork).trouble;
 }
 
 TEST_F(Fork, IsRejectedWithAReasonIfTheLabCannotBeRead) {
   record::RunHeader header = parent->recording().header();
   header.lab_text = "# Nothing\n";
   Session loaded(std::make_shared<record::Recording>(header));
-  EXPECT_EQ(loaded.origin().lab.text, "# Nothing\n");
+  EXPECT_EQ(loaded.config().lab.text, "# Nothing\n");
   EXPECT_THROW(loaded.fork(at(0s)), world::BadCommand);
   header = parent->recording().header();
   header.settings = {"raft.nonsense=1"};
-  EXPECT_THROW(Session(std::make_shared<record::Recording>(header)).fork(at(0s)), world::BadCommand);
+  EXPECT_THROW(Session(std::make_shared<record::Recording>(header)).fork(at(0s)),
+               world::BadCommand);
   header.world = "loopback";
-  EXPECT_THROW(Session(std::make_shared<record::Recording>(header)).fork(at(0s)), world::BadCommand);
+  EXPECT_THROW(Session(std::make_shared<record::Recording>(header)).fork(at(0s)),
+               world::BadCommand);
 }
 
 TEST_F(Fork, EndsPromptlyInTheMiddleOfItsPast) {

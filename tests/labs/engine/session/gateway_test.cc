@@ -1,4 +1,5 @@
-// A session's gateway: a real client can connect while the world runs on its thread, but not after the gateway is closed.
+// A session's gateway: a real client can connect while the world runs on its thread, but not after
+// the gateway is closed.
 #include <gtest/gtest.h>
 
 #include <asio/connect.hpp>
@@ -16,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 std::unique_ptr<Session> over_sockets(bool loopback) {
-  Origin origin;
+  SessionConfig origin;
   origin.lab = catalog::load_lab("raft-log-replication");
   origin.loopback = loopback;
   origin.settings = {"clients.active=off"};
@@ -41,18 +42,20 @@ std::string asked(const std::string& address, const std::string& bytes, std::siz
 TEST(SessionGateways, LetARealClientInAndItsOperationsAreRecorded) {
   const auto session = over_sockets(true);
   session->stop_at_violation(false);
-  session->as_fast_as_it_goes();
+  session->run_at_max_speed();
   session->open_gateway("resp");
   ASSERT_TRUE(eventually([&] { return session->status().gateways.size() == 1; }));
   const std::string address = session->status().gateways[0].addresses.at(0);
   EXPECT_TRUE(address.starts_with("127.0.0.1:"));
-  EXPECT_EQ(asked(address, "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$2\r\n42\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n", 13),
+  EXPECT_EQ(asked(address,
+                  "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$2\r\n42\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n", 13),
             "+OK\r\n$2\r\n42\r\n");
   ASSERT_TRUE(eventually([&] { return session->status().gateways[0].asked >= 2; }));
   const auto& run = session->recording();
   std::size_t begun = 0;
-  run.visit(0, run.size(),
-            [&](const record::Event& event, core::BytesView) { begun += event.kind == record::EventKind::invoke ? 1 : 0; });
+  run.visit(0, run.size(), [&](const record::Event& event, core::BytesView) {
+    begun += event.kind == record::EventKind::invoke ? 1 : 0;
+  });
   EXPECT_EQ(begun, 2u);
   session->close_gateway("resp");
   ASSERT_TRUE(eventually([&] { return session->status().gateways.empty(); }));
@@ -68,14 +71,16 @@ TEST(SessionGateways, ASimulatedWorldHasNone) {
 
 TEST(SessionGateways, AnUnknownGatewayIsRejectedWithAReason) {
   const auto session = over_sockets(true);
-  session->as_fast_as_it_goes();
+  session->run_at_max_speed();
   session->open_gateway("gopher");
   session->open_gateway("resp:0.0.0.0:7000");
   session->open_gateway("resp@S1");
   ASSERT_TRUE(eventually([&] { return session->status().refused.size() == 3; }));
-  EXPECT_NE(session->status().refused[0].why.find("there is no gateway `gopher`"), std::string::npos);
+  EXPECT_NE(session->status().refused[0].why.find("there is no gateway `gopher`"),
+            std::string::npos);
   EXPECT_NE(session->status().refused[1].why.find("only listen on 127.0.0.1"), std::string::npos);
-  EXPECT_NE(session->status().refused[2].why.find("C1"), std::string::npos) << "the clients are named";
+  EXPECT_NE(session->status().refused[2].why.find("C1"), std::string::npos)
+      << "the clients are named";
   EXPECT_TRUE(session->status().gateways.empty());
 }
 

@@ -1,4 +1,5 @@
-// Sessions that end while real clients are busy: no gateway code may run after the gateway is destroyed.
+// Sessions that end while real clients are busy: no gateway code may run after the gateway is
+// destroyed.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -28,19 +29,23 @@ struct Busy {
   explicit Busy(Session& session) {
     const std::vector<std::pair<std::string, std::string>> spoken{
         {"resp", redis_requests()},
-        {"memcached", "incr n 1\r\nset n 0 0 1\r\n1\r\nget n a b c\r\ngets n\r\nset a 0 0 3 noreply\r\nabc\r\ndelete a\r\n"},
+        {"memcached",
+         "incr n 1\r\nset n 0 0 1\r\n1\r\nget n a b c\r\ngets n\r\nset a 0 0 3 "
+         "noreply\r\nabc\r\ndelete a\r\n"},
         {"http",
-         "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nxGET /kv/a HTTP/1.1\r\nHost: localhost\r\n\r\n"},
+         "PUT /kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nxGET /kv/a "
+         "HTTP/1.1\r\nHost: localhost\r\n\r\n"},
         {"metrics", "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"}};
     for (const auto& [protocol, requests] : spoken) session.open_gateway(protocol);
     EXPECT_TRUE(eventually([&] { return session.status().gateways.size() == spoken.size(); }));
     for (const auto& gateway : session.status().gateways) {
-      const auto port =
-          static_cast<std::uint16_t>(std::stoul(gateway.addresses.at(0).substr(gateway.addresses.at(0).find(':') + 1)));
+      const auto port = static_cast<std::uint16_t>(
+          std::stoul(gateway.addresses.at(0).substr(gateway.addresses.at(0).find(':') + 1)));
       for (const auto& [protocol, requests] : spoken)
         if (protocol == gateway.protocol)
           for (const Habit habit : {Habit::busy, Habit::deaf, Habit::restless, Habit::babbling})
-            crowds.push_back(std::make_unique<Crowd>(port, habit, protocol == "resp" ? 10 : 3, requests));
+            crowds.push_back(
+                std::make_unique<Crowd>(port, habit, protocol == "resp" ? 10 : 3, requests));
     }
   }
   std::vector<std::unique_ptr<Crowd>> crowds;
@@ -51,21 +56,24 @@ guide::Lab quiet_raft() {
   guide::Lab lab;
   lab.name = lab.title = "raft";
   lab.system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
-  lab.system.groups.push_back(
-      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}, {"give_up", "1s"}}});
+  lab.system.groups.push_back({"clients",
+                               catalog::find_kind("kv-client"),
+                               1,
+                               {"servers"},
+                               {{"active", "off"}, {"give_up", "1s"}}});
   lab.system.link.delay = 1ms;
   lab.system.disk.files = false;
   return lab;
 }
 
 std::unique_ptr<Session> raft_over_sockets() {
-  Origin origin;
+  SessionConfig origin;
   origin.lab = quiet_raft();
   origin.loopback = true;
   origin.program = "faultline test";
   auto session = std::make_unique<Session>(std::move(origin));
   session->stop_at_violation(false);
-  session->as_fast_as_it_goes();
+  session->run_at_max_speed();
   return session;
 }
 
@@ -80,7 +88,8 @@ TEST(GatewaysUnderLoad, ASessionEndsWhileItsClientsAreBusy) {
     auto session = raft_over_sockets();
     const Busy busy(*session);
     EXPECT_TRUE(eventually([&] { return operations(*session) > 300; })) << operations(*session);
-    std::this_thread::sleep_for(std::chrono::milliseconds(7 * round));  // Not always at the same moment.
+    // Not always at the same moment.
+    std::this_thread::sleep_for(std::chrono::milliseconds(7 * round));
     EXPECT_EQ(session->status().trouble, "");
     session.reset();
   }
@@ -91,11 +100,12 @@ TEST(GatewaysUnderLoad, AGatewayClosesAndOpensAgainWhileItsClientsAreBusyAndTheW
   for (int round = 0; round < 2; ++round) {
     const Busy busy(*session);
     EXPECT_TRUE(eventually([&] { return operations(*session) > 300; })) << operations(*session);
-    session->give(world::parse_command(round % 2 == 0 ? "crash C1" : "crash leader"));
+    session->submit(world::parse_command(round % 2 == 0 ? "crash C1" : "crash leader"));
     std::this_thread::sleep_for(5ms);
-    for (const char* protocol : {"http", "resp", "metrics", "memcached"}) session->close_gateway(protocol);
+    for (const char* protocol : {"http", "resp", "metrics", "memcached"})
+      session->close_gateway(protocol);
     EXPECT_TRUE(eventually([&] { return session->status().gateways.empty(); }));
-    session->give(world::parse_command("restart all"));
+    session->submit(world::parse_command("restart all"));
     const core::Time closed = session->status().now;
     EXPECT_TRUE(eventually([&] { return session->status().now > closed + 50ms; }));
     EXPECT_EQ(session->status().trouble, "");

@@ -1,4 +1,5 @@
-// A world on its own thread: it runs up to its limit, pauses on request, and produces the same run as one without a thread.
+// A world on its own thread: it runs up to its limit, pauses on request, and produces the same run
+// as one without a thread.
 #include "labs/engine/session/session.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +16,8 @@ namespace session {
 namespace {
 
 // The same lab, without a thread: these commands at these times.
-std::uint64_t digest_without_session(const Origin& origin, const std::vector<Given>& given, core::Time end) {
+std::uint64_t digest_without_session(const SessionConfig& origin,
+                                     const std::vector<TimedCommand>& given, core::Time end) {
   world::System system = origin.lab.system;
   guide::apply_settings(system, origin.settings);
   world::SimulatedWorld world(system, origin.seed);
@@ -23,9 +25,9 @@ std::uint64_t digest_without_session(const Origin& origin, const std::vector<Giv
   header.nodes = world.nodes();
   record::Recording recording(header);
   world.listen(&recording);
-  for (const auto& one : given) {
-    world.run_until(one.at);
-    world.apply(one.command);
+  for (const auto& item : given) {
+    world.run_until(item.at);
+    world.apply(item.command);
   }
   world.run_until(end);
   return recording.digest();
@@ -34,8 +36,8 @@ std::uint64_t digest_without_session(const Origin& origin, const std::vector<Giv
 TEST(Session, BeginsAtTimeZeroWithItsNodesStarted) {
   const record::WallTime before = std::chrono::system_clock::now();
   Session session(origin());
-  EXPECT_GE(session.recording().began(), before) << "when it began is known";
-  EXPECT_LE(session.recording().began(), std::chrono::system_clock::now());
+  EXPECT_GE(session.recording().wall_start(), before) << "when it began is known";
+  EXPECT_LE(session.recording().wall_start(), std::chrono::system_clock::now());
   const Status status = settled(session);
   EXPECT_EQ(status.now, core::kStart);
   EXPECT_TRUE(status.live);
@@ -43,7 +45,7 @@ TEST(Session, BeginsAtTimeZeroWithItsNodesStarted) {
   EXPECT_GE(status.events, 5u);
   EXPECT_EQ(session.recording().size(), status.events);
   EXPECT_EQ(session.recording().header().lab, "raft-elections");
-  EXPECT_EQ(session.recording().header().level, record::Level::bodies);
+  EXPECT_EQ(session.recording().header().level, record::DetailLevel::bodies);
   EXPECT_EQ(session.forked_at(), core::kStart);
 }
 
@@ -58,18 +60,19 @@ TEST(Session, RunsToItsLimitAndPauses) {
 }
 
 TEST(Session, MakesTheSameRunAsTheWorldAloneWithTheSameCommandsAndTimes) {
-  Origin from = origin();
+  SessionConfig from = origin();
   from.settings = {"raft.heartbeat=40ms"};
   Session session(from);
   // It is not paused first, so the time at which each command lands is part of the run's input.
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   while (session.status().now < at(2s)) std::this_thread::sleep_for(1ms);
-  for (const char* line : {"crash leader", "restart all", "flap 1 2 | 3 4 5 every 300ms for 1s", "skew 2 +180ms", "stop"}) {
+  for (const char* line : {"crash leader", "restart all", "flap 1 2 | 3 4 5 every 300ms for 1s",
+                           "skew 2 +180ms", "stop"}) {
     const core::Time now = session.status().now;
-    session.give(world::parse_command(line));
+    session.submit(world::parse_command(line));
     while (session.status().now < now + 2s) std::this_thread::sleep_for(1ms);
   }
-  session.stand();
+  session.pause();
   const core::Time end = settled(session).now;
   ASSERT_TRUE(session.status().refused.empty()) << session.status().refused[0].why;
   const auto given = commands_of(session.recording());
@@ -77,9 +80,10 @@ TEST(Session, MakesTheSameRunAsTheWorldAloneWithTheSameCommandsAndTimes) {
   EXPECT_EQ(session.status().own_commands, 5u);
   EXPECT_EQ(digest_without_session(from, given, end), session.recording().digest());
   // As a script, too: the same commands at the same moments.
-  std::vector<Given> again;
+  std::vector<TimedCommand> again;
   core::Time when = core::kStart;
-  for (auto& line : world::parse_script(script_of(given))) again.push_back({when += line.wait, std::move(line.command)});
+  for (auto& line : world::parse_script(to_script(given)))
+    again.push_back({when += line.wait, std::move(line.command)});
   EXPECT_EQ(digest_without_session(from, again, end), session.recording().digest());
   auto other = given;
   other[0].at -= 1ms;
@@ -90,13 +94,14 @@ TEST(Session, SimultaneousCommandsRunInOrderEachWithItsEffects) {
   Session session(origin());
   session.run_until(at(2s));
   settled(session);
-  for (const char* line : {"majority-ring", "crash 2", "restart 2", "stop"}) session.give(world::parse_command(line));
+  for (const char* line : {"majority-ring", "crash 2", "restart 2", "stop"})
+    session.submit(world::parse_command(line));
   session.run_until(at(3s));
   EXPECT_TRUE(settled(session).refused.empty());
   const auto given = commands_of(session.recording());
   ASSERT_EQ(given.size(), 4u);
-  for (const auto& one : given) EXPECT_EQ(one.at, at(2s));
-  EXPECT_EQ(digest_without_session(session.origin(), given, at(3s)), session.recording().digest());
+  for (const auto& item : given) EXPECT_EQ(item.at, at(2s));
+  EXPECT_EQ(digest_without_session(session.config(), given, at(3s)), session.recording().digest());
 }
 
 TEST(Session, CommandsOfARecordingAreThoseUntilAMoment) {
@@ -104,7 +109,7 @@ TEST(Session, CommandsOfARecordingAreThoseUntilAMoment) {
   for (const auto moment : {1s, 2s, 3s}) {
     session.run_until(at(moment));
     settled(session);
-    session.give(world::Mark{"here"});
+    session.submit(world::MarkCommand{"here"});
   }
   settled(session);
   EXPECT_EQ(commands_of(session.recording()).size(), 3u);
@@ -115,10 +120,10 @@ TEST(Session, CommandsOfARecordingAreThoseUntilAMoment) {
 
 TEST(Session, PausesPromptlyOnRequest) {
   Session session(origin());
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   while (session.status().now < at(1s)) std::this_thread::sleep_for(1ms);
   EXPECT_TRUE(session.status().working);
-  session.stand();
+  session.pause();
   const auto began = std::chrono::steady_clock::now();
   const core::Time stood = settled(session).now;
   EXPECT_LT(std::chrono::steady_clock::now() - began, kSanitized ? 1000ms : 100ms);
@@ -131,7 +136,7 @@ TEST(Session, OneEventAtATime) {
   session.run_until(at(1s));
   std::uint64_t events = settled(session).events;
   for (int i = 0; i < 20; ++i) {
-    session.step(Session::Unit::event);
+    session.step(Session::StepUnit::event);
     const Status status = settled(session);
     EXPECT_GT(status.events, events);
     EXPECT_EQ(session.recording().end(), status.now);
@@ -145,16 +150,17 @@ TEST(Session, StepsOneMessageAtATimeOncePerRequest) {
   settled(session);
   const auto deliveries = [&] {
     std::size_t n = 0;
-    session.recording().visit(0, session.recording().size(), [&](const record::Event& event, core::BytesView) {
-      n += event.kind == record::EventKind::deliver;
-    });
+    session.recording().visit(0, session.recording().size(),
+                              [&](const record::Event& event, core::BytesView) {
+                                n += event.kind == record::EventKind::deliver;
+                              });
     return n;
   };
   const std::size_t before = deliveries();
-  session.step(Session::Unit::message);
+  session.step(Session::StepUnit::message);
   settled(session);
   EXPECT_EQ(deliveries(), before + 1);
-  for (int i = 0; i < 5; ++i) session.step(Session::Unit::message);
+  for (int i = 0; i < 5; ++i) session.step(Session::StepUnit::message);
   settled(session);
   EXPECT_EQ(deliveries(), before + 6);
 }
@@ -163,19 +169,19 @@ TEST(Session, PausingEndsAStepThatWaitsForAMessageThatNeverComes) {
   Session session(origin());
   session.run_until(at(1s));
   settled(session);
-  session.give(world::parse_command("partition 1 | 2 | 3 | 4 | 5 | 6"));
+  session.submit(world::parse_command("partition 1 | 2 | 3 | 4 | 5 | 6"));
   session.run_until(at(2s));
   settled(session);
-  session.step(Session::Unit::message);
+  session.step(Session::StepUnit::message);
   std::this_thread::sleep_for(20ms);
   EXPECT_TRUE(session.status().working) << "time passes, and nobody hears anything";
-  session.stand();
+  session.pause();
   EXPECT_GT(settled(session).now, at(2s));
 }
 
 TEST(Session, PausesAtTheEventThatBreaksAPromise) {
   Session session(broken_origin());
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   const Status status = settled(session);
   ASSERT_TRUE(status.violated.has_value());
   EXPECT_EQ(status.now, *status.violated);
@@ -189,10 +195,10 @@ TEST(Session, DoesNotRunPastAnUnseenViolation) {
   Session session(broken_origin());
   std::atomic<int> stood = 0;
   session.on_change([&] { ++stood; });
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   // No status() here: that would count as seeing it.
   std::this_thread::sleep_for(kSanitized ? 3000ms : 500ms);
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   const Status status = settled(session);
   ASSERT_TRUE(status.violated.has_value());
   EXPECT_EQ(status.now, *status.violated);
@@ -213,8 +219,8 @@ TEST(Session, ARejectedCommandIsReportedAndTheWorldContinues) {
   Session session(origin());
   session.run_until(at(1s));
   settled(session);
-  session.give(world::parse_command("crash 9"));
-  session.give(world::parse_command("resume all"));
+  session.submit(world::parse_command("crash 9"));
+  session.submit(world::parse_command("resume all"));
   session.run_until(at(2s));
   const Status status = settled(session);
   ASSERT_EQ(status.refused.size(), 2u);
@@ -239,31 +245,31 @@ TEST(Session, ItsVersionRisesWithEachChangeAndOnlyThen) {
   EXPECT_GT(settled(session).version, version);
   EXPECT_GT(calls, 0);
   version = quiet(session).version;
-  session.give(world::Mark{"here"});
+  session.submit(world::MarkCommand{"here"});
   EXPECT_GT(settled(session).version, version);
 }
 
 TEST(Session, ReportsItsSpeedAndWhetherItIsPaused) {
   Session session(origin());
-  session.as_fast_as_it_goes();
+  session.run_at_max_speed();
   std::this_thread::sleep_for(500ms);
   const Status going = session.status();
   EXPECT_GT(going.speed, 1);
   EXPECT_GT(going.events_per_second, 1000);
-  session.stand();
+  session.pause();
   EXPECT_EQ(quiet(session).speed, 0);
 }
 
 TEST(Session, AWorldWhoseTimeIsStuckFailsAndStopsForGood) {
-  Origin from;
+  SessionConfig from;
   from.lab.system.groups.push_back({"nodes", catalog::find_kind("flood"), 5, {}, {}});
   Session session(from);
   session.run_until(at(10s));
   Status status = settled(session);
   EXPECT_EQ(status.trouble.find("simulated time is stuck"), 0u) << status.trouble;
-  session.give(world::Mark{"too late"});
-  session.step(Session::Unit::event);
-  session.as_fast_as_it_goes();
+  session.submit(world::MarkCommand{"too late"});
+  session.step(Session::StepUnit::event);
+  session.run_at_max_speed();
   status = settled(session);
   ASSERT_EQ(status.refused.size(), 1u);
   EXPECT_NE(status.refused[0].why.find("simulated time is stuck"), std::string::npos);
@@ -274,9 +280,9 @@ TEST(Session, ManyCanBeCreatedAndDestroyedQuicklyAtAnyPoint) {
   const auto began = std::chrono::steady_clock::now();
   for (int i = 0; i < 60; ++i) {
     Session session(i % 3 == 0 ? broken_origin() : origin());
-    if (i % 2 == 0) session.as_fast_as_it_goes();
-    if (i % 5 == 0) session.give(world::parse_command("crash 1"));
-    if (i % 7 == 0) session.step(Session::Unit::message);
+    if (i % 2 == 0) session.run_at_max_speed();
+    if (i % 5 == 0) session.submit(world::parse_command("crash 1"));
+    if (i % 7 == 0) session.step(Session::StepUnit::message);
     if (i % 4 == 0) std::this_thread::sleep_for(2ms);
     std::unique_ptr<Session> fork;
     if (i % 4 == 0 && session.status().now > at(100ms)) fork = session.fork(at(100ms));
@@ -288,12 +294,12 @@ TEST(Session, KeepsItsRunInAFileThatIsCompleteAfterwards) {
   const record::Folder folder;
   std::uint64_t digest = 0;
   {
-    Origin from = origin();
+    SessionConfig from = origin();
     from.path = folder / "a.run";
     Session session(from);
     session.run_until(at(20s));
     settled(session);
-    session.give(world::parse_command("crash leader"));
+    session.submit(world::parse_command("crash leader"));
     session.run_until(at(30s));
     const Status status = quiet(session);
     EXPECT_EQ(status.stored, status.events) << "what is stored is told also while it stands";
@@ -306,19 +312,19 @@ TEST(Session, KeepsItsRunInAFileThatIsCompleteAfterwards) {
 }
 
 TEST(Session, ALongRunStaysWithinItsMemory) {
-  Origin from = origin();
+  SessionConfig from = origin();
   from.memory = std::size_t{8} << 20;
   Session session(from);
   session.run_until(at(kSanitized ? 30s : 120s));
   const Status status = settled(session);
   EXPECT_EQ(status.trouble, "");
   EXPECT_EQ(session.recording().size(), status.events);
-  EXPECT_LT(session.recording().memory(), std::size_t{16} << 20);
+  EXPECT_LT(session.recording().memory_usage(), std::size_t{16} << 20);
   EXPECT_EQ(commands_of(session.recording()).size(), 0u) << "reads all of it back";
 }
 
 TEST(Session, RunsOverSocketsInRealTimeAndHasNoForks) {
-  Origin from = origin();
+  SessionConfig from = origin();
   from.loopback = true;
   Session session(from);
   const auto began = std::chrono::steady_clock::now();
@@ -328,8 +334,8 @@ TEST(Session, RunsOverSocketsInRealTimeAndHasNoForks) {
   EXPECT_GE(status.now, at(700ms));
   EXPECT_GE(std::chrono::steady_clock::now() - began, 650ms);
   EXPECT_GT(status.events, 100u);
-  session.give(world::parse_command("crash 1"));
-  session.step(Session::Unit::message);
+  session.submit(world::parse_command("crash 1"));
+  session.step(Session::StepUnit::message);
   EXPECT_EQ(settled(session).own_commands, 1u);
   EXPECT_EQ(session.recording().header().world, "loopback");
   EXPECT_THROW(session.fork(at(100ms)), world::BadCommand);

@@ -17,8 +17,8 @@ using namespace std::chrono_literals;
 
 inline core::Time at(core::Duration since_start) { return core::Time(since_start); }
 
-inline Origin origin(const std::string& lab = "raft-elections") {
-  Origin origin;
+inline SessionConfig origin(const std::string& lab = "raft-elections") {
+  SessionConfig origin;
   origin.lab = catalog::load_lab(lab);
   origin.seed = origin.lab.seed;
   origin.program = "faultline test";
@@ -26,8 +26,8 @@ inline Origin origin(const std::string& lab = "raft-elections") {
 }
 
 // A run in which a promise breaks after ten seconds.
-inline Origin broken_origin() {
-  Origin origin;
+inline SessionConfig broken_origin() {
+  SessionConfig origin;
   origin.lab.name = "counting";
   origin.lab.system.groups.push_back({"servers", &tally::tally_kind(), 5, {}, {}});
   origin.lab.system.link.delay = 1ms;
@@ -37,8 +37,10 @@ inline Origin broken_origin() {
 
 // Its status once it has handled all requests.
 inline Status settled(Session& session) {
-  const auto patience = std::chrono::steady_clock::now() + 300s;  // Long labs on a busy machine take more than a minute.
-  while (session.status().working && std::chrono::steady_clock::now() < patience) std::this_thread::sleep_for(1ms);
+  // Long labs on a busy machine take more than a minute.
+  const auto patience = std::chrono::steady_clock::now() + 300s;
+  while (session.status().working && std::chrono::steady_clock::now() < patience)
+    std::this_thread::sleep_for(1ms);
   const Status status = session.status();
   EXPECT_FALSE(status.working) << "it does not come to a stand";
   return status;

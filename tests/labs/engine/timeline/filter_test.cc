@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "labs/engine/timeline/search.h"
+#include "labs/engine/timeline/filter_search.h"
 #include "made.h"
 
 namespace timeline {
@@ -15,11 +15,14 @@ class Filters : public testing::Test {
  protected:
   Filters() : recording_(header()) {
     names_ = {"RequestVote", "AppendEntries", "partition", "latency"};
-    for (std::size_t i = 0; i < names_.size(); ++i) recording_.on_name(static_cast<record::NameId>(i + 1), names_[i]);
-    tell(0, EventKind::command, 0, 0, 0, 0, "isolate S1");                                                 // 0
-    tell(1, EventKind::send, 1, 2, 1, 0, "RequestVote{term=3 candidate=1}");                               // 1
-    tell(2, EventKind::send, 2, 1, 2, 0, "AppendEntries{term=2 entries=[Entry{term=1 word=\"Set X\"}]}");  // 2
-    tell(3, EventKind::deliver, 2, 1, 1, 2, "");                                                           // 3
+    for (std::size_t i = 0; i < names_.size(); ++i)
+      recording_.on_name(static_cast<record::NameId>(i + 1), names_[i]);
+    tell(0, EventKind::command, 0, 0, 0, 0, "isolate S1");                    // 0
+    tell(1, EventKind::send, 1, 2, 1, 0, "RequestVote{term=3 candidate=1}");  // 1
+    // 2
+    tell(2, EventKind::send, 2, 1, 2, 0,
+         "AppendEntries{term=2 entries=[Entry{term=1 word=\"Set X\"}]}");
+    tell(3, EventKind::deliver, 2, 1, 1, 2, "");          // 3
     tell(4, EventKind::drop, 2, 1, 3, 3, "");             // 4: S2 -> S1, lost at S2.
     tell(5, EventKind::metric, 1, 0, 4, 0, "", 40);       // 5
     tell(6, EventKind::note, 2, 0, 0, 0, "steps down");   // 6
@@ -27,30 +30,34 @@ class Filters : public testing::Test {
   }
   static record::RunHeader header() {
     auto h = header_of(3);
-    h.nodes[2].name = "C1", h.nodes[2].group = "clients";
+    h.nodes[2].name = "C1";
+    h.nodes[2].group = "clients";
     return h;
   }
-  void tell(int ms, EventKind kind, core::NodeId node, core::NodeId peer, record::NameId type, std::uint64_t ref,
-            const std::string& body, double value = 0) {
-    recording_.on_event({core::kStart + std::chrono::milliseconds(ms), recording_.size() + 1, kind, node, peer, type, ref, value,
-                         1000 + recording_.size()},
+  void tell(int ms, EventKind kind, core::NodeId node, core::NodeId peer, record::NameId type,
+            std::uint64_t ref, const std::string& body, double value = 0) {
+    recording_.on_event({core::kStart + std::chrono::milliseconds(ms), recording_.size() + 1, kind,
+                         node, peer, type, ref, value, 1000 + recording_.size()},
                         {reinterpret_cast<const std::uint8_t*>(body.data()), body.size()});
   }
-  static std::string decode(const Event&, core::BytesView body) { return {body.begin(), body.end()}; }
+  static std::string decode(const Event&, core::BytesView body) {
+    return {body.begin(), body.end()};
+  }
   // The rows that match a filter, such as "1 3".
   std::string rows(const std::string& text) {
-    const auto compiled = compile(text, recording_, decode);
+    const auto compiled = compile_filter(text, recording_, decode);
     if (const auto* error = std::get_if<FilterError>(&compiled)) return "error: " + error->words;
     std::string out;
     for (std::size_t row = 0; row < recording_.size(); ++row) {
       const auto at = recording_.at(row);
-      if (std::get<Filter>(compiled).matches(row, at.event, at.body)) out += (out.empty() ? "" : " ") + std::to_string(row);
+      if (std::get<Filter>(compiled).matches(row, at.event, at.body))
+        out += (out.empty() ? "" : " ") + std::to_string(row);
     }
     return out;
   }
   // The position and message of the error.
   std::string error(const std::string& text) {
-    const auto compiled = compile(text, recording_, decode);
+    const auto compiled = compile_filter(text, recording_, decode);
     const auto* bad = std::get_if<FilterError>(&compiled);
     if (bad == nullptr) return "none";
     EXPECT_LE(bad->at + bad->length, text.size());
@@ -140,10 +147,12 @@ TEST_F(Filters, SayWhereAndWhyTheyAreWrong) {
   EXPECT_EQ(error("a or"), "2+2 `or` needs a condition on both sides");
   EXPECT_EQ(error("or a"), "0+2 `or` needs a condition on both sides");
   EXPECT_EQ(error("/ab"), "0+3 the regular expression is missing its closing `/`");
-  EXPECT_EQ(error("/a(/"), "0+4 invalid regular expression: a bracket or a backslash may be missing");
-  EXPECT_EQ(error("/" + std::string(40'000, 'a') + "/"), "0+40002 a regular expression can have at most 1,000 characters");
+  EXPECT_EQ(error("/a(/"),
+            "0+4 invalid regular expression: a bracket or a backslash may be missing");
+  EXPECT_EQ(error("/" + std::string(40'000, 'a') + "/"),
+            "0+40002 a regular expression can have at most 1,000 characters");
   EXPECT_EQ(error("/(a)\\1/"), "0+7 backreferences (such as `\\1`) are not supported");
-  EXPECT_LT(error("colour:" + std::string(5000, 'x')).size(), 300u);
+  EXPECT_LT(error("color:" + std::string(5000, 'x')).size(), 300u);
   EXPECT_LT(error("t>" + std::string(5000, 'x')).size(), 300u);
   EXPECT_LT(error("node:" + std::string(5000, 'x')).size(), 300u);
   EXPECT_EQ(error("t>soon"), "0+6 `t` must be compared with a time such as `12.5s`, not `soon`");
@@ -160,13 +169,13 @@ TEST_F(Filters, RejectNestingThatWouldOverflowTheStack) {
 TEST_F(Filters, ExamplesOfTheHelpAreAllValid) {
   const record::Recording five(header_of(5));
   for (const auto& example : filter_examples()) {
-    const auto compiled = compile(example.filter, five, decode);
+    const auto compiled = compile_filter(example.filter, five, decode);
     EXPECT_TRUE(std::holds_alternative<Filter>(compiled)) << example.filter;
   }
 }
 
 TEST_F(Filters, KnowNamesThatAreAddedLater) {
-  const auto compiled = compile("type:Snapshot", recording_, decode);
+  const auto compiled = compile_filter("type:Snapshot", recording_, decode);
   const auto& filter = std::get<Filter>(compiled);
   EXPECT_FALSE(filter.matches(1, recording_.at(1).event, {}));
   recording_.on_name(5, "SnapshotReply");
@@ -184,10 +193,11 @@ TEST_F(Filters, NoInputMakesThemThrow) {
   }
 }
 
-TEST(Search, FindsTheSameRowsInManySmallStepsAsAtOnce) {
+TEST(FilterSearch, FindsTheSameRowsInManySmallStepsAsAtOnce) {
   const auto recording = made(3, 20'000);
-  const auto filter = std::get<Filter>(compile("kind:drop or (node:S2 kind:timer)", *recording, {}));
-  Search search(*recording);
+  const auto filter =
+      std::get<Filter>(compile_filter("kind:drop or (node:S2 kind:timer)", *recording, {}));
+  FilterSearch search(*recording);
   search.begin(filter);
   int steps = 0;
   while (!search.advance(recording->size(), std::chrono::microseconds(0))) ++steps;
@@ -205,12 +215,12 @@ TEST(Search, FindsTheSameRowsInManySmallStepsAsAtOnce) {
   EXPECT_EQ(search.next(expected.back()), kNone);
   EXPECT_EQ(search.previous(expected.front()), kNone);
   EXPECT_EQ(search.before(expected[4]), 4u);
-  EXPECT_TRUE(search.has(expected[4]));
+  EXPECT_TRUE(search.is_match(expected[4]));
 }
 
-TEST(Search, WithoutAFilterEveryRowIsAResultAndNothingIsKept) {
+TEST(FilterSearch, WithoutAFilterEveryRowIsAResultAndNothingIsKept) {
   const auto recording = made(3, 1000);
-  Search search(*recording);
+  FilterSearch search(*recording);
   search.begin({});
   EXPECT_TRUE(search.advance(recording->size(), std::chrono::microseconds(0)));
   EXPECT_EQ(search.size(), recording->size());
@@ -218,16 +228,17 @@ TEST(Search, WithoutAFilterEveryRowIsAResultAndNothingIsKept) {
   EXPECT_EQ(search.next(17), 18u);
 }
 
-TEST(Search, FiltersAMillionEventsInThreeTenthsOfASecondWhenItNeedsNoBodies) {
+TEST(FilterSearch, FiltersAMillionEventsInThreeTenthsOfASecondWhenItNeedsNoBodies) {
   const auto recording = made(5, 1'000'000);
   for (const char* const text : {"kind:drop", "node:S1 -type:Request", "from:S1 to:S2 t>1ms"}) {
     double best = 1e9;
     for (int round = 0; round < 5 && best > 0.3; ++round) {
-      Search search(*recording);
-      search.begin(std::get<Filter>(compile(text, *recording, {})));
+      FilterSearch search(*recording);
+      search.begin(std::get<Filter>(compile_filter(text, *recording, {})));
       const auto began = std::chrono::steady_clock::now();
       while (!search.advance(recording->size(), std::chrono::milliseconds(2))) {}
-      best = std::min(best, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
+      best = std::min(
+          best, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
       EXPECT_GT(search.size(), 100u);
     }
     EXPECT_LE(best, 0.3) << text;

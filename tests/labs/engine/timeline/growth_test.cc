@@ -8,7 +8,7 @@
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/record/spill.h"
-#include "labs/engine/timeline/parts.h"
+#include "labs/engine/timeline/time_buckets.h"
 #include "tests/labs/engine/record/made_run.h"
 #include "tests/labs/engine/timeline/plain.h"
 #include "tests/support/sanitized.h"
@@ -23,18 +23,21 @@ void expect_same(const Timeline& a, const Timeline& b, std::uint64_t seed, int q
   ASSERT_EQ(a.rows(), b.rows());
   ASSERT_EQ(a.end(), b.end());
   for (int i = 0; i < questions; ++i) {
-    const core::Time at(rng.between({}, a.end().time_since_epoch())), from(rng.between({}, at.time_since_epoch()));
-    ASSERT_EQ(difference(a.moment(at), b.moment(at)), "");
-    ASSERT_TRUE(same(a.flights(at), b.flights(at)));
-    ASSERT_TRUE(same(a.flows(from, at), b.flows(from, at)));
+    const core::Time at(rng.between({}, a.end().time_since_epoch())),
+        from(rng.between({}, at.time_since_epoch()));
+    ASSERT_EQ(difference(a.snapshot_at(at), b.snapshot_at(at)), "");
+    ASSERT_TRUE(same(a.in_flight_at(at), b.in_flight_at(at)));
+    ASSERT_TRUE(same(a.traffic_between(from, at), b.traffic_between(from, at)));
     const std::size_t row = rng.below(a.rows());
-    ASSERT_EQ(a.cone(row).past_until, b.cone(row).past_until);
-    ASSERT_EQ(a.cone(row).future_from, b.cone(row).future_from);
+    ASSERT_EQ(a.causal_cone(row).past_until, b.causal_cone(row).past_until);
+    ASSERT_EQ(a.causal_cone(row).future_from, b.causal_cone(row).future_from);
     std::vector<std::uint32_t> counts(50), more_counts(50);
-    a.activity(from, at, 1, counts), b.activity(from, at, 1, more_counts);
+    a.event_counts(from, at, 1, counts);
+    b.event_counts(from, at, 1, more_counts);
     ASSERT_EQ(counts, more_counts);
     std::vector<double> curve(10), other(10);
-    a.percentile(latency, core::kNobody, 0.9, from, at, curve), b.percentile(latency, core::kNobody, 0.9, from, at, other);
+    a.percentile(latency, core::kNobody, 0.9, from, at, curve);
+    b.percentile(latency, core::kNobody, 0.9, from, at, other);
     for (std::size_t k = 0; k < curve.size(); ++k)
       ASSERT_TRUE(curve[k] == other[k] || (std::isnan(curve[k]) && std::isnan(other[k])));
   }
@@ -69,9 +72,9 @@ TEST(TimelineGrowth, AnswersInBetweenAreRightForWhatIsKnownThen) {
     const Plain plain(recording);
     const core::Time end = timeline.end(), past(end.time_since_epoch() * 2 / 3);
     for (const core::Time at : {end, past}) {
-      ASSERT_TRUE(same(timeline.flights(at), plain.flights(at)));
-      ASSERT_EQ(difference(timeline.moment(at), plain.moment(at)), "");
-      ASSERT_TRUE(same(timeline.flows(past, at), plain.flows(past, at)));
+      ASSERT_TRUE(same(timeline.in_flight_at(at), plain.flights(at)));
+      ASSERT_EQ(difference(timeline.snapshot_at(at), plain.moment(at)), "");
+      ASSERT_TRUE(same(timeline.traffic_between(past, at), plain.flows(past, at)));
     }
   }
 }
@@ -90,8 +93,11 @@ TEST(TimelineGrowth, ItReadsWhileAnotherThreadRecords) {
     ++looks;
     if (timeline.rows() == 0) continue;
     const core::Time at(rng.between({}, timeline.end().time_since_epoch()));
-    timeline.moment(at), timeline.flights(at), timeline.flows(core::kStart, at), timeline.cone(rng.below(timeline.rows()));
-    EXPECT_LE(timeline.moment(timeline.end()).rows, timeline.rows());
+    timeline.snapshot_at(at);
+    timeline.in_flight_at(at);
+    timeline.traffic_between(core::kStart, at);
+    timeline.causal_cone(rng.below(timeline.rows()));
+    EXPECT_LE(timeline.snapshot_at(timeline.end()).rows, timeline.rows());
   }
   writer.join();
   know(timeline);
@@ -106,16 +112,19 @@ TEST(TimelineGrowth, ChunksThatWereDroppedAreReadBack) {
   record::Spill spill(small);
   Timeline live(small);
   Made run(41), same_run(41);
-  run.tell_names(small), same_run.tell_names(whole);
+  run.tell_names(small);
+  same_run.tell_names(whole);
   while (small.size() < 200'000) {
-    run.tell(small, 10'000), same_run.tell(whole, 10'000);
+    run.tell(small, 10'000);
+    same_run.tell(whole, 10'000);
     live.catch_up(std::chrono::milliseconds(1));
   }
-  EXPECT_TRUE(spill.began());
-  EXPECT_LT(small.memory(), whole.memory() / 2);
+  EXPECT_TRUE(spill.has_started());
+  EXPECT_LT(small.memory_usage(), whole.memory_usage() / 2);
   know(live);
   Timeline late(small), of_whole(whole);
-  know(late), know(of_whole);
+  know(late);
+  know(of_whole);
   expect_same(live, of_whole, 42, 3);
   expect_same(late, of_whole, 43, 3);
 }
@@ -131,20 +140,21 @@ TEST(TimelineGrowth, ALoadedRunMatchesItsLiveRun) {
   }
   const auto loaded = record::open_run(folder / "run");
   Timeline a(*live), b(*loaded);
-  know(a), know(b);
+  know(a);
+  know(b);
   expect_same(a, b, 52, 10);
 }
 
 TEST(TimelineGrowth, WithoutMessagesRecordedThereAreNone) {
   Shape shape;
-  shape.level = record::Level::outline;
+  shape.level = record::DetailLevel::outline;
   const auto recording = made(61, 30'000, shape);
   const Plain plain(*recording);
   Timeline timeline(*recording);
   know(timeline);
   const core::Time middle = plain.rows[plain.rows.size() / 2].at;
-  EXPECT_TRUE(timeline.flights(middle).empty());
-  EXPECT_EQ(difference(timeline.moment(middle), plain.moment(middle)), "");
+  EXPECT_TRUE(timeline.in_flight_at(middle).empty());
+  EXPECT_EQ(difference(timeline.snapshot_at(middle), plain.moment(middle)), "");
 }
 
 TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
@@ -155,7 +165,9 @@ TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
   for (bool all = false; !all;) {
     const auto began = std::chrono::steady_clock::now();
     all = timeline.catch_up(std::chrono::microseconds(300));
-    over.push_back(std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began).count());
+    over.push_back(
+        std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began)
+            .count());
   }
   ASSERT_GT(over.size(), 5u);
   // Another process may take the CPU for a while, so check the typical update.
@@ -167,7 +179,9 @@ TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
 TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
   const std::size_t events = kSanitized ? 300'000 : trials<std::size_t>(700'000, 10'000'000);
   Shape shape;
-  shape.malformed = false, shape.nodes = 12, shape.delay = std::chrono::milliseconds(2),
+  shape.malformed = false;
+  shape.nodes = 12;
+  shape.delay = std::chrono::milliseconds(2);
   shape.lost = 0.2;  // Thousands are in flight at a time.
   record::Recording recording(header_of(shape.nodes), std::size_t{4} << 30);
   Made run(81, shape);
@@ -175,10 +189,11 @@ TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
   run.tell(recording, events);
   Timeline timeline(recording);
   know(timeline);
-  EXPECT_LE(timeline.memory(), 16 * timeline.rows());
+  EXPECT_LE(timeline.memory_usage(), 16 * timeline.rows());
   std::vector<EventKind> fate(events + 2);  // How each send ended, by its number.
   recording.visit(0, recording.size(), [&](const record::Event& e, core::BytesView) {
-    if (e.kind == EventKind::drop && e.ref < fate.size() && fate[e.ref] == EventKind::send) fate[e.ref] = e.kind;
+    if (e.kind == EventKind::drop && e.ref < fate.size() && fate[e.ref] == EventKind::send)
+      fate[e.ref] = e.kind;
     if ((e.kind == EventKind::deliver || e.kind == EventKind::send) && e.ref < fate.size())
       fate[e.kind == EventKind::send ? e.id : e.ref] = e.kind;
   });
@@ -188,27 +203,30 @@ TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
     const core::Time from(rng.between({}, end / (i + 2))), to(rng.between(end / 2, end));
     std::map<std::pair<core::NodeId, core::NodeId>, std::pair<std::uint64_t, std::uint64_t>> links;
     std::vector<std::uint32_t> expected(40), found(40);
-    const Parts parts(from, to, found.size());
+    const TimeBuckets parts(from, to, found.size());
     std::size_t part = 0;
-    recording.visit(timeline.row_at(from - core::Duration(1)), timeline.row_at(to - core::Duration(1)),
+    recording.visit(timeline.first_row_after(from - core::Duration(1)),
+                    timeline.first_row_after(to - core::Duration(1)),
                     [&](const record::Event& e, core::BytesView) {
                       if (e.kind == EventKind::send) {
                         auto& [sent, lost] = links[{e.node, e.peer}];
-                        ++sent, lost += fate[e.id] == EventKind::drop ? 1 : 0;
+                        ++sent;
+                        lost += fate[e.id] == EventKind::drop ? 1 : 0;
                       }
                       while (e.at.time_since_epoch().count() >= parts.begin(part + 1)) ++part;
                       expected[part] += e.node == 3 ? 1 : 0;
                     });
-    const auto flows = timeline.flows(from, to);
+    const auto flows = timeline.traffic_between(from, to);
     ASSERT_EQ(flows.size(), links.size());
-    for (const Flow& flow : flows) {
+    for (const LinkTraffic& flow : flows) {
       ASSERT_EQ(flow.sent, (links[{flow.from, flow.to}].first));
       ASSERT_EQ(flow.lost, (links[{flow.from, flow.to}].second));
     }
-    timeline.activity(from, to, 3, found);
+    timeline.event_counts(from, to, 3, found);
     std::uint64_t all = 0, all_expected = 0;
     for (std::size_t k = 0; k < found.size(); ++k) {
-      all += found[k], all_expected += expected[k];
+      all += found[k];
+      all_expected += expected[k];
       ASSERT_NEAR(found[k], expected[k], 20 + 0.02 * expected[k]);
     }
     ASSERT_NEAR(static_cast<double>(all), static_cast<double>(all_expected), 40);
@@ -229,9 +247,13 @@ TEST(TimelineGrowth, AQueryOnALongRunCostsNoMoreThanOneOnAShortRun) {
     for (int i = 0; i < 201; ++i) {
       const core::Time at(rng.between({}, timeline.end().time_since_epoch()));
       const auto began = std::chrono::steady_clock::now();
-      timeline.moment(at), timeline.flights(at), timeline.flows(at, at + core::Duration(100'000)),
-          timeline.cone(timeline.row_at(at) - (i > 0 ? 1 : 0));
-      micros.push_back(std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began).count());
+      timeline.snapshot_at(at);
+      timeline.in_flight_at(at);
+      timeline.traffic_between(at, at + core::Duration(100'000));
+      timeline.causal_cone(timeline.first_row_after(at) - (i > 0 ? 1 : 0));
+      micros.push_back(
+          std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began)
+              .count());
     }
     std::nth_element(micros.begin(), micros.begin() + 100, micros.end());
     return micros[100];

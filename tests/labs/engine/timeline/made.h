@@ -1,5 +1,5 @@
-// A synthetic run with everything that a timeline has to find, and a reference reading of it: row by row from the start, as
-// timeline.h specifies. The same seed gives the same run.
+// A synthetic run with everything that a timeline has to find, and a reference reading of it: row
+// by row from the start, as timeline.h specifies. The same seed gives the same run.
 #pragma once
 #include <deque>
 #include <map>
@@ -21,7 +21,7 @@ inline core::Time at_ns(std::int64_t ns) { return core::Time(core::Duration(ns))
 
 struct Shape {
   core::NodeId nodes = 5;
-  record::Level level = record::Level::bodies;
+  record::DetailLevel level = record::DetailLevel::bodies;
   core::Duration gap{1000};      // Maximum time between two events.
   core::Duration delay{20'000};  // Maximum message delay.
   double lost = 0.05, duplicate = 0.05, unended = 0.01;
@@ -31,19 +31,36 @@ struct Shape {
   bool malformed = true;     // Now and then a body is nonsense, or a number.
 };
 
-inline record::RunHeader header_of(core::NodeId nodes, record::Level level = record::Level::bodies) {
+inline record::RunHeader header_of(core::NodeId nodes,
+                                   record::DetailLevel level = record::DetailLevel::bodies) {
   record::RunHeader header;
-  header.program = "faultline 0.1.0", header.lab = "made-up", header.world = "simulated", header.level = level;
-  for (core::NodeId id = 1; id <= nodes; ++id) header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
+  header.program = "faultline 0.1.0";
+  header.lab = "made-up";
+  header.world = "simulated";
+  header.level = level;
+  for (core::NodeId id = 1; id <= nodes; ++id)
+    header.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
   return header;
 }
 
 inline const std::vector<std::string>& words() {
-  static const std::vector<std::string> all{"RequestVote", "AppendEntries", "loss",   "election", "heartbeat",
-                                            "latency",     "term",          "leader", "follower", "flap"};
+  static const std::vector<std::string> all{"RequestVote", "AppendEntries", "loss", "election",
+                                            "heartbeat",   "latency",       "term", "leader",
+                                            "follower",    "flap"};
   return all;
 }
-enum Word : record::NameId { request_vote = 1, append_entries, loss, election, heartbeat, latency, term, leader, follower, flap };
+enum Word : record::NameId {
+  request_vote = 1,
+  append_entries,
+  loss,
+  election,
+  heartbeat,
+  latency,
+  term,
+  leader,
+  follower,
+  flap
+};
 
 class Made {
  public:
@@ -51,7 +68,8 @@ class Made {
     for (core::NodeId node = 1; node <= shape.nodes; ++node) first_.push_back(node);
   }
   void tell_names(record::Listener& listener) const {
-    for (std::size_t i = 0; i < words().size(); ++i) listener.on_name(static_cast<record::NameId>(i + 1), words()[i]);
+    for (std::size_t i = 0; i < words().size(); ++i)
+      listener.on_name(static_cast<record::NameId>(i + 1), words()[i]);
   }
   // Adds roughly this many events.
   void tell(record::Listener& listener, std::size_t events) {
@@ -67,22 +85,29 @@ class Made {
     bool drop;
   };
   core::NodeId some_node() { return static_cast<core::NodeId>(1 + rng_.below(shape_.nodes)); }
-  std::uint64_t emit(EventKind kind, core::NodeId node, core::NodeId peer = 0, record::NameId type = 0, std::uint64_t ref = 0,
-                     double value = 0, core::BytesView body = {}) {
+  std::uint64_t emit(EventKind kind, core::NodeId node, core::NodeId peer = 0,
+                     record::NameId type = 0, std::uint64_t ref = 0, double value = 0,
+                     core::BytesView body = {}) {
     if (shape_.gaps_in_ids && rng_.chance(0.1)) ++id_;
     listener_->on_event({core::Time(now_), ++id_, kind, node, peer, type, ref, value}, body);
     return id_;
   }
   // Occasionally returns garbage instead.
   core::Bytes body(core::Bytes bytes) {
-    if (shape_.malformed && rng_.chance(0.05)) bytes.resize(rng_.below(bytes.size() + 1)), bytes.push_back(0xff);
+    if (shape_.malformed && rng_.chance(0.05)) {
+      bytes.resize(rng_.below(bytes.size() + 1));
+      bytes.push_back(0xff);
+    }
     return bytes;
   }
   void send(core::NodeId from) {
     core::NodeId to = some_node();
     if (shape_.apart && (from - to) % 2 != 0) to = from;
     const auto type = static_cast<record::NameId>(1 + rng_.below(2));
-    const auto id = emit(EventKind::send, from, to, type, 0, id_ % 5 == 0 ? 1 : id_ % 7 == 0 ? 2 : 0);
+    const auto id = emit(EventKind::send, from, to, type, 0,
+                         id_ % 5 == 0   ? 1
+                         : id_ % 7 == 0 ? 2
+                                        : 0);
     if (rng_.chance(shape_.unended)) return;
     const auto copy = [&](bool drop) {
       under_way_.emplace(now_ + rng_.between({}, shape_.delay), Packet{from, to, type, id, drop});
@@ -93,7 +118,8 @@ class Made {
     if (rng_.chance(shape_.duplicate)) copy(rng_.chance(shape_.lost));
   }
   void arrive(const Packet& p) {
-    emit(p.drop ? EventKind::drop : EventKind::deliver, p.to, p.from, p.drop ? record::NameId{loss} : p.type,
+    emit(p.drop ? EventKind::drop : EventKind::deliver, p.to, p.from,
+         p.drop ? record::NameId{loss} : p.type,
          shape_.malformed && rng_.chance(0.005) ? rng_.below(id_ + 100) : p.send);
   }
   void step() {
@@ -118,17 +144,20 @@ class Made {
       case 2:
       case 3:
         emit(EventKind::arm, node, 0, rng_.chance(0.5) ? election : heartbeat, id_, 0,
-             body(core::encode(record::Armed{rng_.below(3), rng_.chance(0.2) ? core::kStart : core::Time(now_ + shape_.delay)})));
+             body(core::encode(record::TimerSetting{
+                 rng_.below(3),
+                 rng_.chance(0.2) ? core::kStart : core::Time(now_ + shape_.delay)})));
         return;
       case 4:
       case 5:
-        emit(EventKind::timer, node, 0, rng_.chance(0.5) ? election : heartbeat, 0, static_cast<double>(rng_.below(3)));
+        emit(EventKind::timer, node, 0, rng_.chance(0.5) ? election : heartbeat, 0,
+             static_cast<double>(rng_.below(3)));
         return;
       case 6:
       case 7:
       case 8:
       case 9:
-        emit(EventKind::metric, node, 0, latency, id_, rng_.unit() * rng_.unit() * 100);
+        emit(EventKind::metric, node, 0, latency, id_, rng_.uniform01() * rng_.uniform01() * 100);
         return;
       case 10:
         emit(EventKind::metric, node, 0, term, id_, static_cast<double>(id_ / 100));
@@ -136,7 +165,8 @@ class Made {
       case 11:
       case 12: {
         const core::Bytes shown = core::encode(rng_.next());
-        emit(EventKind::show, node, 0, rng_.chance(0.1) ? leader : follower, 0, static_cast<double>(id_ / 200), shown);
+        emit(EventKind::show, node, 0, rng_.chance(0.1) ? leader : follower, 0,
+             static_cast<double>(id_ / 200), shown);
         return;
       }
       case 13:
@@ -201,7 +231,8 @@ class Made {
   std::multimap<core::Duration, Packet> under_way_;
 };
 
-inline std::unique_ptr<record::Recording> made(std::uint64_t seed, std::size_t events, const Shape& shape = {}) {
+inline std::unique_ptr<record::Recording> made(std::uint64_t seed, std::size_t events,
+                                               const Shape& shape = {}) {
   auto recording = std::make_unique<record::Recording>(header_of(shape.nodes, shape.level));
   Made run(seed, shape);
   run.tell_names(*recording);

@@ -23,7 +23,8 @@ TEST(PercentileDefinition, TheRankIsTheNearestOrTheOneBelow) {
   for (std::size_t count = 1; count <= 2000; ++count)
     for (const std::size_t percent : {10, 50, 90, 99}) {
       const std::size_t nearest_rank = (percent * count + 99) / 100;
-      const std::size_t rank = timeline::percentile_index(static_cast<double>(percent) / 100, count) + 1;
+      const std::size_t rank =
+          timeline::percentile_index(static_cast<double>(percent) / 100, count) + 1;
       ASSERT_LE(nearest_rank - rank, percent == 50 ? 0u : 1u) << "p" << percent << " of " << count;
     }
 }

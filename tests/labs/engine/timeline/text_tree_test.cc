@@ -28,10 +28,16 @@ struct Outer {
 
 TEST(TextTree, FindsEveryMemberOfAStructAsItWasWritten) {
   Outer outer;
-  outer.term = 3, outer.inner = {{7, "a } b"}, {8, "q\"="}}, outer.by[4] = {9, ""}, outer.named["k k"] = 5, outer.pair = {1, 2};
-  outer.bytes = {1, 2, 3}, outer.set = {6, 7}, outer.lasts = core::Duration(1'500'000);
+  outer.term = 3;
+  outer.inner = {{7, "a } b"}, {8, "q\"="}};
+  outer.by[4] = {9, ""};
+  outer.named["k k"] = 5;
+  outer.pair = {1, 2};
+  outer.bytes = {1, 2, 3};
+  outer.set = {6, 7};
+  outer.lasts = core::Duration(1'500'000);
   const std::string text = core::text(outer);
-  const TextTree tree = read_text_tree(text);
+  const TextTree tree = parse_text_tree(text);
   ASSERT_EQ(tree.shape, TextTree::Shape::structure) << text;
   EXPECT_EQ(tree.type, "Outer");
   ASSERT_EQ(tree.parts.size(), 9u);
@@ -55,28 +61,31 @@ TEST(TextTree, FindsEveryMemberOfAStructAsItWasWritten) {
 }
 
 TEST(TextTree, TreatsMalformedTextAsOneValue) {
-  for (const std::string text :
-       {"", "malformed: too short", "Shown{term=3", "a}b", "[1 2", "S{=3}", "\"open", "S{a=[}", "x[1]", "{{{{"}) {
-    const TextTree tree = read_text_tree(text);
+  for (const std::string text : {"", "malformed: too short", "Shown{term=3", "a}b", "[1 2", "S{=3}",
+                                 "\"open", "S{a=[}", "x[1]", "{{{{"}) {
+    const TextTree tree = parse_text_tree(text);
     EXPECT_EQ(tree.shape, TextTree::Shape::plain) << text;
     EXPECT_EQ(tree.value, text);
   }
-  EXPECT_EQ(read_text_tree("S{}").shape, TextTree::Shape::structure);
-  EXPECT_EQ(read_text_tree("[]").shape, TextTree::Shape::list);
+  EXPECT_EQ(parse_text_tree("S{}").shape, TextTree::Shape::structure);
+  EXPECT_EQ(parse_text_tree("[]").shape, TextTree::Shape::list);
 }
 
 TEST(TextTree, TreatsDeepNestingAsOneValueInsteadOfOverflowingTheStack) {
   const std::string deep = std::string(200'000, '[') + std::string(200'000, ']');
-  EXPECT_EQ(read_text_tree(deep).shape, TextTree::Shape::plain);
+  EXPECT_EQ(parse_text_tree(deep).shape, TextTree::Shape::plain);
 }
 
 TEST(TextTree, FindsFieldsAtAnyDepthButNotWithinStrings) {
   const std::string text = R"(A{term=3 inner=[B{term=4 note="term=9 x"}] long_term=5 list=[term])";
   std::vector<std::string> found;
-  EXPECT_FALSE(any_field(text, "term", [&](std::string_view v) { return found.emplace_back(v), false; }));
+  EXPECT_FALSE(any_field_matches(text, "term", [&](std::string_view v) {
+    found.emplace_back(v);
+    return false;
+  }));
   EXPECT_EQ(found, (std::vector<std::string>{"3", "4"}));
-  EXPECT_TRUE(any_field(text, "note", [&](std::string_view v) { return v == "term=9 x"; }));
-  EXPECT_FALSE(any_field(text, "missing", [](std::string_view) { return true; }));
+  EXPECT_TRUE(any_field_matches(text, "note", [&](std::string_view v) { return v == "term=9 x"; }));
+  EXPECT_FALSE(any_field_matches(text, "missing", [](std::string_view) { return true; }));
 }
 
 }  // namespace

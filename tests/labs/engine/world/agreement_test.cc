@@ -1,5 +1,6 @@
-// A user of the agreement interface submits its own commands and applies them in the order in which they come back. Here that is
-// a list of sayings, replicated on three nodes. Nothing more is needed, and any protocol will do.
+// A user of the agreement interface submits its own commands and applies them in the order in which
+// they come back. Here that is a list of sayings, replicated on three nodes. Nothing more is
+// needed, and any protocol will do.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/labs.h"
@@ -22,12 +23,12 @@ class Node {
 
  public:
   static constexpr std::tuple kParts{&Node::order_};
-  struct Durable : core::Nothing {
+  struct Durable : core::NoDurableState {
     core::DurableParts<Server, "order"> order;
     static constexpr std::tuple kParts{&Durable::order};
   };
   using Messages = core::Types<>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
   using Commands = core::Types<Said>;
   using Settings = typename Server::Settings;
   struct Insides {
@@ -45,19 +46,21 @@ class Node {
     on_part(step, order_, 0);
   }
   void on_part(core::Step& step, core::Parts<Server, "order">&, std::uint64_t) {
-    for (const consensus::News& news : order_.find(0)->take_news()) {
-      if (const auto* decided = std::get_if<consensus::Decided>(&news))
+    for (const consensus::Notification& news : order_.find(0)->drain_notifications()) {
+      if (const auto* decided = std::get_if<consensus::DecidedCommand>(&news))
         said_.push_back(decided->command.as<Said>().value().words);
-      if (const auto* restored = std::get_if<consensus::Restored>(&news))
+      if (const auto* restored = std::get_if<consensus::RestoredSnapshot>(&news))
         said_ = core::decode<std::vector<std::string>>(restored->state);
     }
     if (order_.find(0)->wants_snapshot(step))
-      order_.act(step, 0, [&](Server& server) { server.compact(step, core::encode(said_)); });
+      order_.with_part(step, 0, [&](Server& server) { server.compact(step, core::encode(said_)); });
   }
   void on_settings(core::Step&, const Settings&) {}
   std::string on_admin_command(core::Step& step, std::string_view words) {
-    consensus::Taken taken;
-    order_.act(step, 0, [&](Server& server) { taken = server.propose(step, Said{core::split_words(words).at(1)}); });
+    consensus::ProposeResult taken;
+    order_.with_part(step, 0, [&](Server& server) {
+      taken = server.propose(step, Said{core::split_words(words).at(1)});
+    });
     on_part(step, order_, 0);
     return taken ? "" : "somebody else leads";
   }
@@ -85,7 +88,7 @@ struct AnAgreement : testing::Test {
   }
   void say(int from, int until) {
     for (int i = from; i < until; ++i) {
-      world.apply("tell leader say w" + std::to_string(i));
+      world.apply("send leader say w" + std::to_string(i));
       world.run_for(20ms);
       told.push_back("w" + std::to_string(i));
     }
@@ -119,7 +122,7 @@ TYPED_TEST(AnAgreement, GivesAllNodesTheSameStateThroughCrashesAndSnapshots) {
   this->world.run_for(1s);
   this->say(40, 41);  // A commit in this leader's term reveals the earlier commits.
   for (const core::NodeId node : {1u, 2u, 3u}) EXPECT_EQ(this->heard(node), this->told) << node;
-  EXPECT_FALSE(this->world.violated());
+  EXPECT_FALSE(this->world.has_violation());
 }
 
 TEST(AgreementText, ShowsCommandsInTheirOwnersTextForm) {
@@ -187,12 +190,13 @@ linearizable
 no violation
 ```
 )";
-  const guide::Lab lab = guide::read_lab("one-word", text, catalog::all_kinds());
+  const guide::Lab lab = guide::read_lab("one-word", text, catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   EXPECT_TRUE(guide::run_lab(lab, world, facts, {}).passed());
 }
-INSTANTIATE_TEST_SUITE_P(Each, InALab, testing::Values("raft", "paxos"), [](const auto& one) { return std::string(one.param); });
+INSTANTIATE_TEST_SUITE_P(Each, InALab, testing::Values("raft", "paxos"),
+                         [](const auto& item) { return std::string(item.param); });
 
 }  // namespace

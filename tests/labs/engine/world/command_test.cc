@@ -62,7 +62,7 @@ const char* const kGood[] = {"partition 1 2 | 3 4 5",
                              "load off",
                              "set heartbeat=20ms",
                              "set 3 raft.pre_vote=off",
-                             "tell 1 put x \"a b\"",
+                             "send 1 put x \"a b\"",
                              "deliver",
                              "deliver S1 S2",
                              "deliver S1 S2 3",
@@ -97,10 +97,11 @@ TEST(Command, RoundTrips) {
 
 // Quotes may appear anywhere in a word, even where no user would write them.
 TEST(Command, TellPassesEverythingAfterTheNode) {
-  for (const char* line : {"tell 12 put x \"a b\"", "tell 1\"2\" put x \"a b\"", "te\"ll\" \"12\"  put x \"a b\" \r"}) {
+  for (const char* line : {"send 12 put x \"a b\"", "send 1\"2\" put x \"a b\"",
+                           "se\"nd\" \"12\"  put x \"a b\" \r"}) {
     const auto command = parse_command(line);
     const auto& tell = std::get<world::NodeCommand>(command);
-    EXPECT_EQ(tell.who, world::Who{"12"}) << line;
+    EXPECT_EQ(tell.who, world::NodeSelector{"12"}) << line;
     EXPECT_EQ(tell.words, "put x \"a b\"") << line;
   }
 }
@@ -108,16 +109,19 @@ TEST(Command, TellPassesEverythingAfterTheNode) {
 TEST(Command, EveryFormIsListedWithHelp) {
   for (const char* line : kGood) {
     const std::string verb = std::string(line).substr(0, std::string(line).find(' '));
-    const auto& forms = world::command_forms();
-    EXPECT_TRUE(std::any_of(forms.begin(), forms.end(), [&](const auto& f) { return f.verb == verb && !f.help.empty(); }))
-        << verb;
+    const auto& forms = world::command_syntaxes();
+    EXPECT_TRUE(std::any_of(forms.begin(), forms.end(), [&](const auto& f) {
+      return f.verb == verb && !f.help.empty();
+    })) << verb;
   }
 }
 
 std::string error(std::string_view line) {
   try {
     parse_command(line);
-  } catch (const world::BadCommand& bad) { return bad.what(); }
+  } catch (const world::BadCommand& bad) {
+    return bad.what();
+  }
   return "";
 }
 
@@ -125,8 +129,10 @@ TEST(Command, AnInvalidOneSaysWhatWasExpected) {
   EXPECT_NE(error("partitoin 1 | 2").find("did you mean `partition`"), std::string::npos);
   EXPECT_NE(error("partition 1 2").find("usage: partition A.. | B.."), std::string::npos);
   EXPECT_NE(error("delay 1 <-> 2 fast").find("a duration such as 20ms"), std::string::npos);
-  EXPECT_NE(error("delay 1 <-> 2 fast").find("a distribution such as pareto(1ms,2.5)"), std::string::npos);
-  EXPECT_NE(error("delay 1 <-> 2 paretto(1ms,2)").find("did you mean `pareto`?"), std::string::npos);
+  EXPECT_NE(error("delay 1 <-> 2 fast").find("a distribution such as pareto(1ms,2.5)"),
+            std::string::npos);
+  EXPECT_NE(error("delay 1 <-> 2 paretto(1ms,2)").find("did you mean `pareto`?"),
+            std::string::npos);
   EXPECT_NE(error("delay 1 <-> 2 -5ms").find("cannot be negative"), std::string::npos);
   EXPECT_NE(error("loss all 150%").find("between 0% and 100%"), std::string::npos);
   EXPECT_NE(error("set heartbeat").find("name=value"), std::string::npos);
@@ -140,31 +146,38 @@ TEST(Command, AnInvalidOneSaysWhatWasExpected) {
 
 // As text it would be two words, and a run's commands are kept as text.
 TEST(Command, NoNameContainsSpaces) {
-  for (const char* line : {"pause \"a key\"", "partition 1 -> \"2 3\"", "clog \"\"", "isolate \"a\tb\"", "tell \"a b\" put x",
-                           "set \"a b\" x=1", "bridge \"a b\" 1 2"})
-    EXPECT_NE(error(line).find("is not a valid name: names cannot contain spaces"), std::string::npos)
+  for (const char* line :
+       {"pause \"a key\"", "partition 1 -> \"2 3\"", "clog \"\"", "isolate \"a\tb\"",
+        "send \"a b\" put x", "set \"a b\" x=1", "bridge \"a b\" 1 2"})
+    EXPECT_NE(error(line).find("is not a valid name: names cannot contain spaces"),
+              std::string::npos)
         << line << ": " << error(line);
 }
 
 // `isolate 1 | 2` would be kept as a partition of three.
 TEST(Command, TheGroupSeparatorIsNotANode) {
-  for (const char* line : {"isolate 1 | 2", "crash 1 -> 2", "pause 1 <-> 2", "slow 1 | 2 10ms", "skew 1 | 2 +5ms"})
-    EXPECT_NE(error(line).find("expected nodes only"), std::string::npos) << line << ": " << error(line);
+  for (const char* line :
+       {"isolate 1 | 2", "crash 1 -> 2", "pause 1 <-> 2", "slow 1 | 2 10ms", "skew 1 | 2 +5ms"})
+    EXPECT_NE(error(line).find("expected nodes only"), std::string::npos)
+        << line << ": " << error(line);
 }
 
 TEST(Command, AnInvalidOneIsTruncatedInTheError) {
   const std::string much(50'000, 'x');
-  for (const std::string& line :
-       {much, "skew 2 " + much, "heal " + much + " y", "set " + much, "delay " + much + " 1ms off x", "wait 1s " + much})
+  for (const std::string& line : {much, "skew 2 " + much, "heal " + much + " y", "set " + much,
+                                  "delay " + much + " 1ms off x", "wait 1s " + much})
     EXPECT_LT(error(line).size(), 600u) << line.substr(0, 20);
 }
 
 TEST(Command, AnUnknownDiskFaultListsTheDiskFaults) {
-  EXPECT_NE(error("disk 1 bitflip").find("`bitflip` is not a disk fault; expected one of ok, slow, full, failing, torn"),
-            std::string::npos);
+  EXPECT_NE(
+      error("disk 1 bitflip")
+          .find("`bitflip` is not a disk fault; expected one of ok, slow, full, failing, torn"),
+      std::string::npos);
   EXPECT_NE(error("disk 1 tron").find("did you mean `torn`?"), std::string::npos);
   EXPECT_NE(error("disk 1 slwo 5ms").find("did you mean `slow`?"), std::string::npos);
-  EXPECT_NE(error("disk 1 failing").find("expected the percentage of failing writes after `failing`, such as 5%"),
+  EXPECT_NE(error("disk 1 failing")
+                .find("expected the percentage of failing writes after `failing`, such as 5%"),
             std::string::npos);
   EXPECT_NE(error("disk 1 slow").find("expected the time per write"), std::string::npos);
   EXPECT_NE(error("disk 1 slow -5ms").find("cannot be negative"), std::string::npos);
@@ -173,15 +186,19 @@ TEST(Command, AnUnknownDiskFaultListsTheDiskFaults) {
 }
 
 TEST(Command, ACompositeRejectsUnknownArgumentsAndShowsItsUsage) {
-  for (const char* line : {"majority-ring every 5s", "bridge every 1s", "swizzle-clog every 1s", "bridge 1 | 2 3"}) {
+  for (const char* line :
+       {"majority-ring every 5s", "bridge every 1s", "swizzle-clog every 1s", "bridge 1 | 2 3"}) {
     EXPECT_NE(error(line).find("is not allowed here"), std::string::npos) << line;
     EXPECT_NE(error(line).find("usage: "), std::string::npos) << line;
   }
-  EXPECT_NE(error("flap 1 | 2 every 1us").find("from 1ms to a year after `every`, not `1us`"), std::string::npos);
+  EXPECT_NE(error("flap 1 | 2 every 1us").find("from 1ms to a year after `every`, not `1us`"),
+            std::string::npos);
   EXPECT_NE(error("strobe-skews 1ms every 999us").find("from 1ms"), std::string::npos);
   EXPECT_NE(error("flap 1 | 2 every 1s for 1000000h").find("to a year"), std::string::npos);
-  EXPECT_NE(error("majority-ring for").find("`for` must appear once, at the end, with a time"), std::string::npos);
-  EXPECT_EQ(parse_command("flap 1 | 2 for 5s every 1s"), parse_command("flap 1 | 2 every 1s for 5s"));
+  EXPECT_NE(error("majority-ring for").find("`for` must appear once, at the end, with a time"),
+            std::string::npos);
+  EXPECT_EQ(parse_command("flap 1 | 2 for 5s every 1s"),
+            parse_command("flap 1 | 2 every 1s for 5s"));
 }
 
 TEST(Command, EveryTruncationIsParsedOrRejectedWithAReason) {
@@ -190,7 +207,9 @@ TEST(Command, EveryTruncationIsParsedOrRejectedWithAReason) {
       try {
         const auto command = parse_command(line.substr(0, n));
         EXPECT_EQ(parse_command(command_text(command)), command) << line.substr(0, n);
-      } catch (const world::BadCommand& bad) { EXPECT_STRNE(bad.what(), ""); }
+      } catch (const world::BadCommand& bad) {
+        EXPECT_STRNE(bad.what(), "");
+      }
     }
 }
 
@@ -207,8 +226,8 @@ TEST(Command, RandomMutationsNeverEscapeAsAnotherError) {
 }
 
 TEST(Script, LinesWaitAndComeAtTheirTime) {
-  const auto script =
-      world::parse_script("# a story\nload 100\nwait 1s\nwait 500ms\ncrash leader\nat 4s restart 1\n\nheal\nwait 2s\n");
+  const auto script = world::parse_script(
+      "# a story\nload 100\nwait 1s\nwait 500ms\ncrash leader\nat 4s restart 1\n\nheal\nwait 2s\n");
   ASSERT_EQ(script.size(), 5u);
   EXPECT_EQ(script[0].wait, core::Duration{});
   EXPECT_EQ(script[1].wait, std::chrono::milliseconds(1500));
@@ -222,9 +241,12 @@ TEST(Script, AnErrorNamesItsLine) {
   try {
     world::parse_script("heal\n\ncrsh 1\n");
     FAIL();
-  } catch (const world::BadCommand& bad) { EXPECT_NE(std::string(bad.what()).find("line 3: "), std::string::npos); }
+  } catch (const world::BadCommand& bad) {
+    EXPECT_NE(std::string(bad.what()).find("line 3: "), std::string::npos);
+  }
   EXPECT_THROW(world::parse_script("at 5s heal\nat 4s heal"), world::BadCommand);
-  EXPECT_EQ(world::parse_script("\"at\" 1\"s\"\theal").at(0).wait, std::chrono::seconds(1)) << "quotes may stand anywhere";
+  EXPECT_EQ(world::parse_script("\"at\" 1\"s\"\theal").at(0).wait, std::chrono::seconds(1))
+      << "quotes may stand anywhere";
 }
 
 }  // namespace

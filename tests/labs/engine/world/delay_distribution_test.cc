@@ -1,5 +1,5 @@
-// Random delays: each distribution has the expected quantiles, round-trips through text, and gives the same delays on every
-// compiler.
+// Random delays: each distribution has the expected quantiles, round-trips through text, and gives
+// the same delays on every compiler.
 #include "labs/engine/world/delay_distribution.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,8 @@ std::vector<double> drawn_ms(const char* text, std::size_t count = 100'000) {
   const DelayDistribution distribution(text);
   core::Rng rng(1);
   std::vector<double> all;
-  for (std::size_t i = 0; i < count; ++i) all.push_back(static_cast<double>(distribution.draw(rng).count()) / 1e6);
+  for (std::size_t i = 0; i < count; ++i)
+    all.push_back(static_cast<double>(distribution.draw(rng).count()) / 1e6);
   std::sort(all.begin(), all.end());
   return all;
 }
@@ -62,7 +63,8 @@ TEST(DelayDistribution, IsNeverMoreThanAnHourHoweverHeavyItsTail) {
 }
 
 TEST(DelayDistribution, RoundTrips) {
-  for (const char* text : {"exponential(5ms)", "pareto(235us,10)", "lognormal(5ms,0.8)", "quantiles(0:1ms,0.5:2ms,0.999:40.5ms)",
+  for (const char* text : {"exponential(5ms)", "pareto(235us,10)", "lognormal(5ms,0.8)",
+                           "quantiles(0:1ms,0.5:2ms,0.999:40.5ms)",
                            "0.9122*pareto(235us,10)+0.0878*exponential(602.41us)", ""})
     EXPECT_EQ(DelayDistribution(text).text(), text);
   EXPECT_EQ(DelayDistribution("38%*pareto(1.05ms,1.51)+62%*exponential(5ms)").text(),
@@ -77,45 +79,49 @@ TEST(DelayDistribution, ADelayIsFixedOrRandomOrBoth) {
   } good[] = {{"20ms", "20ms", 20ms, ""},
               {"+20ms", "20ms", 20ms, ""},
               {"pareto(1ms, 2.5)", "pareto(1ms,2.5)", 0ms, "pareto(1ms,2.5)"},
-              {"75ms + 50%*pareto(1ms,2) + 50%*exponential(5ms)", "75ms+0.5*pareto(1ms,2)+0.5*exponential(5ms)", 75ms,
+              {"75ms + 50%*pareto(1ms,2) + 50%*exponential(5ms)",
+               "75ms+0.5*pareto(1ms,2)+0.5*exponential(5ms)", 75ms,
                "0.5*pareto(1ms,2)+0.5*exponential(5ms)"}};
   for (const auto& [text, written, fixed, distribution] : good) {
     Duration read_fixed{};
     std::string read_distribution;
-    EXPECT_EQ(world::read_delay(text, read_fixed, read_distribution), "") << text;
+    EXPECT_EQ(world::parse_link_delay(text, read_fixed, read_distribution), "") << text;
     EXPECT_EQ(read_fixed, fixed) << text;
     EXPECT_EQ(read_distribution, distribution) << text;
     EXPECT_EQ(world::delay_text(fixed, distribution), written);
   }
-  for (const char* bad : {"", "fast", "20ms+", "20ms+30ms", "+pareto(1ms,2)", "pareto(1ms,2)+20ms", "20ms+30ms+pareto(1ms,2)"}) {
+  for (const char* bad : {"", "fast", "20ms+", "20ms+30ms", "+pareto(1ms,2)", "pareto(1ms,2)+20ms",
+                          "20ms+30ms+pareto(1ms,2)"}) {
     Duration fixed = 7ms;
     std::string distribution = "as before";
-    EXPECT_NE(world::read_delay(bad, fixed, distribution), "") << bad;
+    EXPECT_NE(world::parse_link_delay(bad, fixed, distribution), "") << bad;
     EXPECT_EQ(distribution, "as before") << bad;
     EXPECT_EQ(fixed, 7ms) << bad;
   }
 }
 
 TEST(DelayDistribution, AnInvalidOneSaysWhatIsWrongWithIt) {
-  const std::pair<const char*, const char*> bad[] = {{"paretto(1ms,2)", "did you mean `pareto`?"},
-                                                     {"uniform(1ms)", "expected exponential, pareto, lognormal or quantiles"},
-                                                     {"pareto(1ms)", "pareto takes the minimum and alpha"},
-                                                     {"pareto(1ms,0)", "alpha between"},
-                                                     {"exponential(1ms,2)", "exponential takes the mean"},
-                                                     {"exponential(-1ms)", "between 0 and an hour"},
-                                                     {"exponential(fast)", "a duration such as"},
-                                                     {"lognormal(1ms,x)", "sigma between"},
-                                                     {"quantiles(50%)", "a quantile such as"},
-                                                     {"quantiles(50%:2ms,40%:3ms)", "quantiles must increase"},
-                                                     {"quantiles(50%:2ms,60%:1ms)", "quantiles must increase"},
-                                                     {"50%*pareto(1ms,2)+40%*exponential(1ms)", "add up to 100%, not 90%"},
-                                                     {"pareto(1ms,2", "a distribution such as"}};
+  const std::pair<const char*, const char*> bad[] = {
+      {"paretto(1ms,2)", "did you mean `pareto`?"},
+      {"uniform(1ms)", "expected exponential, pareto, lognormal or quantiles"},
+      {"pareto(1ms)", "pareto takes the minimum and alpha"},
+      {"pareto(1ms,0)", "alpha between"},
+      {"exponential(1ms,2)", "exponential takes the mean"},
+      {"exponential(-1ms)", "between 0 and an hour"},
+      {"exponential(fast)", "a duration such as"},
+      {"lognormal(1ms,x)", "sigma between"},
+      {"quantiles(50%)", "a quantile such as"},
+      {"quantiles(50%:2ms,40%:3ms)", "quantiles must increase"},
+      {"quantiles(50%:2ms,60%:1ms)", "quantiles must increase"},
+      {"50%*pareto(1ms,2)+40%*exponential(1ms)", "add up to 100%, not 90%"},
+      {"pareto(1ms,2", "a distribution such as"}};
   for (const auto& [text, why] : bad) {
     try {
       DelayDistribution read{text};
       ADD_FAILURE() << text << " was read";
     } catch (const world::BadDistribution& said) {
-      EXPECT_NE(std::string(said.what()).find(why), std::string::npos) << text << ": " << said.what();
+      EXPECT_NE(std::string(said.what()).find(why), std::string::npos)
+          << text << ": " << said.what();
     }
   }
 }
@@ -143,10 +149,10 @@ TEST(Links, DelaysAreDrawnInTheDirectionThatWasNamed) {
   slow.distribution = "pareto(50ms,3)";
   links.set_faults(1, 2, slow);
   const core::Time now(1s);
-  EXPECT_GE(links.pass(1, 2, 10, now).arrival, now + 51ms);
-  EXPECT_EQ(links.pass(2, 1, 10, now).arrival, now + 1ms);
+  EXPECT_GE(links.transmit(1, 2, 10, now).arrival, now + 51ms);
+  EXPECT_EQ(links.transmit(2, 1, 10, now).arrival, now + 1ms);
   links.set_faults(1, 2, {});
-  EXPECT_EQ(links.pass(1, 2, 10, now + 10min).arrival, now + 10min + 1ms);
+  EXPECT_EQ(links.transmit(1, 2, 10, now + 10min).arrival, now + 10min + 1ms);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Every fault means the same in both worlds: each scenario runs in the simulated and in the loopback world.
+// Every fault means the same in both worlds: each scenario runs in the simulated and in the
+// loopback world.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -30,19 +31,24 @@ struct Faults : testing::TestWithParam<Where> {
     world->run_for(30ms);  // Let the connections open.
   }
 
-  std::uint64_t total(core::NodeId node) const { return world->node(node) ? tally::total(*world->node(node)) : 0; }
+  std::uint64_t total(core::NodeId node) const {
+    return world->node(node) ? tally::total(*world->node(node)) : 0;
+  }
   // Runs until the condition holds, for at most 5 seconds.
   template <class Holds>
   bool comes(const Holds& holds) {
     for (int i = 0; i < 500 && !holds(); ++i) world->run_for(10ms);
     return holds();
   }
-  std::size_t delivered(core::NodeId node) const { return log.count(EventKind::deliver, "Tick", node); }
+  std::size_t delivered(core::NodeId node) const {
+    return log.count(EventKind::deliver, "Tick", node);
+  }
   // The transit times of the messages that 1 has sent to a node since an event.
   std::vector<core::Duration> travels(core::NodeId to, std::uint64_t since) const {
     std::vector<core::Duration> all;
     for (const auto& line : log.lines)
-      if (line.event.kind == EventKind::deliver && line.type == "Tick" && line.event.node == to && line.event.ref > since)
+      if (line.event.kind == EventKind::deliver && line.type == "Tick" && line.event.node == to &&
+          line.event.ref > since)
         all.push_back(line.event.at - log.lines[line.event.ref - 1].event.at);
     return all;
   }
@@ -60,7 +66,8 @@ struct Faults : testing::TestWithParam<Where> {
   std::size_t faulty_links() const {
     std::size_t n = 0;
     for (core::NodeId a = 1; a <= 5; ++a)
-      for (core::NodeId b = 1; b <= 5; ++b) n += a != b && world->link(a, b) != world::LinkFaults{};
+      for (core::NodeId b = 1; b <= 5; ++b)
+        n += a != b && world->link_faults(a, b) != world::LinkFaults{};
     return n;
   }
   std::size_t skewed_clocks() const {
@@ -125,7 +132,8 @@ TEST_P(Faults, ASlowNodeTakesItsTimeForEachStep) {
   for (const auto& line : log.lines) {
     if (line.event.id <= since || line.event.node != 2) continue;
     if (line.event.kind == EventKind::deliver && arrived == core::Time{}) arrived = line.event.at;
-    if (line.event.kind == EventKind::persist && arrived != core::Time{} && counted == core::Time{}) counted = line.event.at;
+    if (line.event.kind == EventKind::persist && arrived != core::Time{} && counted == core::Time{})
+      counted = line.event.at;
   }
   ASSERT_NE(counted, core::Time{});
   EXPECT_GE(counted - arrived, 40ms);
@@ -169,12 +177,13 @@ TEST_P(Faults, AOneWayPartitionCutsOneDirection) {
   const auto answers = [&] { return log.count(EventKind::drop, "partition", 2); };
   world->apply("partition 2 -> 1");
   world->apply("partition 1 -> 3");
-  world->apply("tell 1 tick");
-  EXPECT_TRUE(comes([&] { return delivered(2) == before + 1 && answers() == 1; })) << "heard, and the answer is lost";
+  world->apply("send 1 tick");
+  EXPECT_TRUE(comes([&] { return delivered(2) == before + 1 && answers() == 1; }))
+      << "heard, and the answer is lost";
   EXPECT_EQ(delivered(3), before);
   world->apply("heal 2 -> 1");
-  EXPECT_FALSE(world->link(2, 1).cut);
-  EXPECT_TRUE(world->link(1, 3).cut);
+  EXPECT_FALSE(world->link_faults(2, 1).cut);
+  EXPECT_TRUE(world->link_faults(1, 3).cut);
 }
 
 TEST_P(Faults, ASlowDiskDelaysEachWriteUntilItIsHealed) {
@@ -183,9 +192,11 @@ TEST_P(Faults, ASlowDiskDelaysEachWriteUntilItIsHealed) {
   world->run_for(300ms);
   std::set<core::Time> syncs;
   for (const auto& line : log.lines)
-    if (line.event.id > since && line.event.kind == EventKind::persist && line.event.node == 2) syncs.insert(line.event.at);
+    if (line.event.id > since && line.event.kind == EventKind::persist && line.event.node == 2)
+      syncs.insert(line.event.at);
   EXPECT_GE(syncs.size(), 2u);
-  const auto sent = log.count(EventKind::send, "Heard", 2), counted = log.count(EventKind::persist, "Count", 2);
+  const auto sent = log.count(EventKind::send, "Heard", 2),
+             counted = log.count(EventKind::persist, "Count", 2);
   EXPECT_LE(sent, counted) << "nothing leaves before it is durable";
   world->apply("disk 2 ok");
   EXPECT_TRUE(comes([&] { return total(2) + 1 >= total(3); }));
@@ -223,9 +234,10 @@ TEST_P(Faults, LoadAndSetChangeRunningNodes) {
 
 // Lamport's clock condition, for every way in which one event can precede another.
 TEST_P(Faults, EveryEventHasAGreaterStampThanAllThatCameBeforeIt) {
-  const char* const commands[] = {"loss all 20%",  "duplicate all 20%", "crash 2", "partition 1 | 3",
-                                  "corrupt 4 50%", "restart 2",         "heal",    "pause 5",
-                                  "skew 3 +1s",    "resume 5",          "crash 4", "restart 4"};
+  const char* const commands[] = {
+      "loss all 20%",  "duplicate all 20%", "crash 2", "partition 1 | 3",
+      "corrupt 4 50%", "restart 2",         "heal",    "pause 5",
+      "skew 3 +1s",    "resume 5",          "crash 4", "restart 4"};
   for (const char* command : commands) {
     world->apply(command);
     world->run_for(40ms);
@@ -285,26 +297,29 @@ TEST_P(Faults, IncompatibleSettingsAreRejectedAndChangeNothing) {
   }
   EXPECT_EQ(world->node(1)->get("rate"), "0");
   world->apply("set 2 rate=9");
-  EXPECT_EQ(world->node(2)->get("rate"), "9") << "where the other setting is another one, it may be";
+  EXPECT_EQ(world->node(2)->get("rate"), "9")
+      << "where the other setting is another one, it may be";
 }
 
 TEST_P(Faults, EachCompositeChangesLinksOrClocksAndStopUndoesIt) {
-  for (const char* command :
-       {"majority-ring", "bridge", "flap 1 | 2 3 every 20ms", "swizzle-clog for 400ms", "strobe-skews 200ms every 20ms"}) {
+  for (const char* command : {"majority-ring", "bridge", "flap 1 | 2 3 every 20ms",
+                              "swizzle-clog for 400ms", "strobe-skews 200ms every 20ms"}) {
     world->apply(command);
     EXPECT_TRUE(comes([&] { return faulty_links() + skewed_clocks() > 0; })) << command;
     world->apply("stop");
     EXPECT_EQ(faulty_links() + skewed_clocks(), 0u) << command;
     const auto commands = log.count(EventKind::command);
     world->run_for(100ms);
-    EXPECT_EQ(log.count(EventKind::command), commands) << command << ": nothing planned happens any more";
+    EXPECT_EQ(log.count(EventKind::command), commands)
+        << command << ": nothing planned happens any more";
     EXPECT_EQ(faulty_links() + skewed_clocks(), 0u) << command;
   }
 }
 
 TEST_P(Faults, ATimedCompositeEndsOnTime) {
-  for (const char* command : {"majority-ring for 300ms", "bridge for 300ms", "flap 1 | 2 3 every 20ms for 300ms",
-                              "swizzle-clog for 300ms", "strobe-skews 200ms every 20ms for 300ms"}) {
+  for (const char* command :
+       {"majority-ring for 300ms", "bridge for 300ms", "flap 1 | 2 3 every 20ms for 300ms",
+        "swizzle-clog for 300ms", "strobe-skews 200ms every 20ms for 300ms"}) {
     world->apply(command);
     EXPECT_TRUE(comes([&] { return faulty_links() + skewed_clocks() > 0; })) << command;
     world->run_for(400ms);
@@ -313,10 +328,12 @@ TEST_P(Faults, ATimedCompositeEndsOnTime) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Both, Faults, testing::Values(Where::simulated, Where::loopback),
-                         [](const auto& each) { return each.param == Where::simulated ? "simulated" : "loopback"; });
+                         [](const auto& each) {
+                           return each.param == Where::simulated ? "simulated" : "loopback";
+                         });
 
 // Manual control, message by message, as in RaftScope. Only a simulated network can be frozen.
-TEST(ByHand, OneMessageArrivesAnotherIsLostAndATimerGoesOff) {
+TEST(ManualDelivery, OneMessageArrivesAnotherIsLostAndATimerGoesOff) {
   world::System system;
   system.groups.push_back({"servers", &tally::tally_kind(), 3, {}, {}});
   world::SimulatedWorld world(system, 1);

@@ -1,10 +1,10 @@
-// A write is done, but its reply is lost. By the time the retry gets through, the server has forgotten the session. It must not do
-// the write again, and must say so.
+// A write is done, but its reply is lost. By the time the retry gets through, the server has
+// forgotten the session. It must not do the write again, and must say so.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "mechanisms/traffic/clients/session_table.h"
 
 namespace {
@@ -23,12 +23,16 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
   world::System system;
   system.link.delay = 1ms;
   system.groups = {{"servers", catalog::find_kind(store.server), 1, {}, {}},
-                   {"clients", catalog::find_kind(store.client), 2, {"servers"}, {{"active", "off"}, {"give_up", "1h"}}}};
+                   {"clients",
+                    catalog::find_kind(store.client),
+                    2,
+                    {"servers"},
+                    {{"active", "off"}, {"give_up", "1h"}}}};
   world::SimulatedWorld world(system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   const auto write = [&](const std::string& client) {
-    world.apply("tell " + client + " " + store.write);
+    world.apply("send " + client + " " + store.write);
     world.run_for(30ms);
   };
   world.run_for(2s);
@@ -36,28 +40,30 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
   world.apply("partition S1 -> C1");
   write("C1");
   world.apply("partition C1 -> S1");
-  for (std::uint32_t session = 0; session < 2 * clients::kMostSessions; ++session) {
+  for (std::uint32_t session = 0; session < 2 * clients::kMaxSessions; ++session) {
     write("C2");
     world.apply("crash C2");
     world.apply("restart C2");
   }
-  ASSERT_EQ(facts.operations(core::Outcome::unknown), 0u);
+  ASSERT_EQ(facts.operation_count(core::Outcome::unknown), 0u);
   world.apply("heal");
   world.run_for(3s);
-  EXPECT_EQ(facts.operations(core::Outcome::unknown), 1u);
-  const std::uint64_t done = facts.operations(core::Outcome::ok);
+  EXPECT_EQ(facts.operation_count(core::Outcome::unknown), 1u);
+  const std::uint64_t done = facts.operation_count(core::Outcome::ok);
   write("C1");
   world.run_for(1s);
-  EXPECT_EQ(facts.operations(core::Outcome::ok), done + 1) << "the client goes on with a new session";
+  EXPECT_EQ(facts.operation_count(core::Outcome::ok), done + 1)
+      << "the client goes on with a new session";
   EXPECT_EQ(facts.violation(), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(, ForgottenSession,
-                         testing::Values(SessionStore{"raft", "kv-client", "put k v"},
-                                         SessionStore{"database", "transaction-client", "txn add a1 1"},
-                                         SessionStore{"saga", "transaction-client", "txn add a1 1"},
-                                         SessionStore{"spanner", "transaction-client", "txn add a1 1"},
-                                         SessionStore{"table", "table-client", "put k v"}),
-                         [](const auto& one) { return one.param.server; });
+INSTANTIATE_TEST_SUITE_P(
+    , ForgottenSession,
+    testing::Values(SessionStore{"raft", "kv-client", "put k v"},
+                    SessionStore{"database", "transaction-client", "txn add a1 1"},
+                    SessionStore{"saga", "transaction-client", "txn add a1 1"},
+                    SessionStore{"spanner", "transaction-client", "txn add a1 1"},
+                    SessionStore{"table", "table-client", "put k v"}),
+    [](const auto& item) { return item.param.server; });
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Nodes that lie (labs/engine/world/liar.h): what each lie does to a protocol that trusts every node, and that it is recorded like any
-// other fault.
+// Nodes that lie (labs/engine/world/byzantine_node.h): what each lie does to a protocol that trusts
+// every node, and that it is recorded like any other fault.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -18,7 +18,11 @@ struct Lies : testing::Test {
   static world::System raft(std::size_t servers) {
     world::System system;
     system.groups.push_back({"servers", catalog::find_kind("raft"), servers, {}, {}});
-    system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"sessions", "8"}, {"think", "5ms"}}});
+    system.groups.push_back({"clients",
+                             catalog::find_kind("kv-client"),
+                             1,
+                             {"servers"},
+                             {{"sessions", "8"}, {"think", "5ms"}}});
     system.link.delay = 1ms;
     return system;
   }
@@ -27,7 +31,8 @@ struct Lies : testing::Test {
   std::size_t sent(core::NodeId from, core::NodeId to) const {
     std::size_t count = 0;
     for (const auto& line : log.lines)
-      count += line.event.kind == EventKind::send && line.event.node == from && line.event.peer == to;
+      count +=
+          line.event.kind == EventKind::send && line.event.node == from && line.event.peer == to;
     return count;
   }
 
@@ -37,10 +42,10 @@ struct Lies : testing::Test {
 
 TEST_F(Lies, OneEquivocatingServerBreaksRaft) {
   world.run_for(1s);
-  ASSERT_FALSE(world.violated());
+  ASSERT_FALSE(world.has_violation());
   world.apply("lie leader equivocate");
   world.run_for(2s);
-  EXPECT_TRUE(world.violated()) << "two servers that never lied have different entries";
+  EXPECT_TRUE(world.has_violation()) << "two servers that never lied have different entries";
 }
 
 TEST_F(Lies, ALiarsStateIsNotChecked) {
@@ -51,11 +56,11 @@ TEST_F(Lies, ALiarsStateIsNotChecked) {
     if (other != leader) world.apply("crash " + std::to_string(other));
   world.apply("lie " + it + " equivocate");
   world.run_for(1s);
-  EXPECT_FALSE(world.violated()) << "whoever is left has lied";
+  EXPECT_FALSE(world.has_violation()) << "whoever is left has lied";
   world.apply("lie " + it + " off");
   world.apply("restart all");
   world.run_for(1s);
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
 }
 
 TEST_F(Lies, ASilentNodeHearsAndSaysNothing) {
@@ -63,7 +68,8 @@ TEST_F(Lies, ASilentNodeHearsAndSaysNothing) {
   const core::NodeId leader = world.select({"leader"}).front();
   const core::NodeId other = leader == 1 ? 2 : 1;
   world.apply("lie " + std::to_string(other) + " silent");
-  const std::size_t dropped = log.count(EventKind::drop, "withheld"), heard = log.count(EventKind::deliver, "", other);
+  const std::size_t dropped = log.count(EventKind::drop, "withheld"),
+                    heard = log.count(EventKind::deliver, "", other);
   const std::size_t arrived = log.count(EventKind::deliver, "", leader);
   world.run_for(500ms);
   EXPECT_GT(log.count(EventKind::drop, "withheld"), dropped + 5);
@@ -71,14 +77,15 @@ TEST_F(Lies, ASilentNodeHearsAndSaysNothing) {
   EXPECT_GT(log.count(EventKind::deliver, "", leader), arrived) << "the third answers";
   for (auto line = log.lines.rbegin(); line->event.at > core::Time(1100ms); ++line)
     EXPECT_FALSE(line->event.kind == EventKind::deliver && line->event.peer == other);
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
 }
 
 TEST_F(Lies, AForgedMessageCanBeReadAndSaysSomethingElse) {
   world.apply("lie 2 forge");
   world.run_for(3s);
   std::size_t malformed = 0;
-  for (const auto& line : log.lines) malformed += line.event.kind == EventKind::drop && line.type == "malformed";
+  for (const auto& line : log.lines)
+    malformed += line.event.kind == EventKind::drop && line.type == "malformed";
   // Some are well-formed and still refused, because they make no sense.
   EXPECT_LT(malformed, sent(2, 1) + sent(2, 3));
   for (const auto& line : log.lines)
@@ -100,7 +107,7 @@ TEST_F(Lies, AReplayedMessageWasSentBefore) {
   for (std::size_t i = begin; i < log.lines.size(); ++i) {
     const auto& line = log.lines[i];
     if (line.event.kind != EventKind::send || std::to_string(line.event.node) != liar) continue;
-    if (line.event.value == static_cast<double>(core::Traffic::again)) {
+    if (line.event.value == static_cast<double>(core::TrafficClass::again)) {
       ++again;
       EXPECT_TRUE(before.contains(line.type + line.body));
     }
@@ -113,11 +120,15 @@ TEST_F(Lies, ARunWithLiarsIsTheSameEachTime) {
   tally::Log again;
   world::SimulatedWorld twin(raft(3), 1);
   twin.listen(&again);
-  for (world::SimulatedWorld* one : {&world, &twin})
+  for (world::SimulatedWorld* item : {&world, &twin})
     for (const char* how : {"equivocate", "forge", "replay", "silent", "off"}) {
-      one->apply(std::string("lie 2 ") + how);
-      one->run_for(300ms);
-      if (std::string_view(how) == "equivocate") one->apply("crash 2"), one->apply("restart 2"), one->run_for(300ms);
+      item->apply(std::string("lie 2 ") + how);
+      item->run_for(300ms);
+      if (std::string_view(how) == "equivocate") {
+        item->apply("crash 2");
+        item->apply("restart 2");
+        item->run_for(300ms);
+      }
     }
   EXPECT_TRUE(log == again);
 }
@@ -126,10 +137,12 @@ TEST_F(Lies, ALieIsPartOfANodesEnvironment) {
   world.run_for(5ms);
   world.apply("lie 2 forge");
   const std::string body = log.last(EventKind::environment)->body;
-  EXPECT_EQ(core::decode<world::NodeEnvironment>(core::Bytes(body.begin(), body.end())).lie, world::Lie::forge);
+  EXPECT_EQ(core::decode<world::NodeEnvironment>(core::Bytes(body.begin(), body.end())).lie,
+            world::ByzantineMode::forge);
   world.apply("lie 2 off");
   const std::string honest = log.last(EventKind::environment)->body;
-  EXPECT_EQ(core::decode<world::NodeEnvironment>(core::Bytes(honest.begin(), honest.end())), world::NodeEnvironment{});
+  EXPECT_EQ(core::decode<world::NodeEnvironment>(core::Bytes(honest.begin(), honest.end())),
+            world::NodeEnvironment{});
 }
 
 }  // namespace

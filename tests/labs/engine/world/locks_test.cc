@@ -1,24 +1,26 @@
-// Clients of a coordination service: a lock, a semaphore or a barrier's gate has the right number of holders, and a holder that
-// dies or stalls is replaced.
+// Clients of a coordination service: a lock, a semaphore or a barrier's gate has the right number
+// of holders, and a holder that dies or stalls is replaced.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace {
 
 using namespace std::chrono_literals;
 
 struct Workers {
-  Workers(std::size_t count, const world::SettingValues& settings) : world(system(count, settings), 1), facts(world.nodes()) {
+  Workers(std::size_t count, const world::SettingValues& settings)
+      : world(system(count, settings), 1), facts(world.nodes()) {
     world.listen(&facts);
     world.run_for(2s);
   }
   static world::System system(std::size_t count, const world::SettingValues& settings) {
     world::System all;
     all.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {}});
-    all.groups.push_back({"workers", catalog::find_kind("lock-client"), count, {"servers", "disk"}, settings});
+    all.groups.push_back(
+        {"workers", catalog::find_kind("lock-client"), count, {"servers", "disk"}, settings});
     all.groups.push_back({"disk", catalog::find_kind("locked-store"), 1, {}, {}});
     all.link.delay = 1ms;
     return all;
@@ -26,19 +28,24 @@ struct Workers {
   std::size_t holders() const {
     std::size_t count = 0;
     for (const auto& node : world.nodes())
-      count += world.node(node.id) != nullptr && world.node(node.id)->role_info().role == "holder" ? 1 : 0;
+      count += world.node(node.id) != nullptr && world.node(node.id)->role_info().role == "holder"
+                   ? 1
+                   : 0;
     return count;
   }
   // The maximum at any moment during this time.
   std::size_t most_holders(core::Duration during) {
     std::size_t most = 0;
-    for (core::Duration passed{}; passed < during; passed += 1ms) world.run_for(1ms), most = std::max(most, holders());
+    for (core::Duration passed{}; passed < during; passed += 1ms) {
+      world.run_for(1ms);
+      most = std::max(most, holders());
+    }
     return most;
   }
-  double sum(const char* metric) const { return facts.total(metric); }
+  double sum(const char* metric) const { return facts.counter_total(metric); }
 
   world::SimulatedWorld world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 
 TEST(Locks, HaveTheRightNumberOfHolders) {
@@ -50,19 +57,19 @@ TEST(Locks, HaveTheRightNumberOfHolders) {
                   {"read-write-lock", "1", 4, 6},
                   {"read-write-lock", "0", 1, 1},
                   {"barrier", "0", 3, 6}};  // Two groups can pass one right after the other.
-  for (const auto& one : expected)
+  for (const auto& item : expected)
     for (const char* herd : {"off", "on"}) {
-      Workers w(6, {{"recipe", one.recipe},
-                    {"readers", one.readers},
-                    {"places", "3"},
-                    {"herd", herd},
+      Workers w(6, {{"recipe", item.recipe},
+                    {"readers", item.readers},
+                    {"permits", "3"},
+                    {"watch_all", herd},
                     {"hold", "50ms"},
                     {"think", "5ms"}});
       const std::size_t most = w.most_holders(2s);
-      EXPECT_GE(most, one.least) << one.recipe;
-      EXPECT_LE(most, one.most) << one.recipe;
-      EXPECT_GT(w.sum("lock_acquired_total"), 15) << one.recipe;
-      EXPECT_FALSE(w.world.violated());
+      EXPECT_GE(most, item.least) << item.recipe;
+      EXPECT_LE(most, item.most) << item.recipe;
+      EXPECT_GT(w.sum("lock_acquired_total"), 15) << item.recipe;
+      EXPECT_FALSE(w.world.has_violation());
     }
 }
 
@@ -82,7 +89,7 @@ TEST(Locks, ADeadHolderIsReplacedWhenItsSessionEnds) {
 // If all clients watch the whole queue, each departure wakes all of them.
 TEST(Locks, AHerdReadsManyTimesAsOftenAsAQueue) {
   const auto events = [](const char* herd) {
-    Workers w(30, {{"herd", herd}, {"hold", "10ms"}, {"think", "1ms"}});
+    Workers w(30, {{"watch_all", herd}, {"hold", "10ms"}, {"think", "1ms"}});
     w.world.run_for(3s);
     return w.sum("coordination_watch_events_total") / w.sum("lock_acquired_total");
   };
@@ -102,14 +109,15 @@ TEST(Locks, AFencingTokenStopsAHolderThatComesBack) {
     ASSERT_EQ(w.holders(), 2u);
     w.world.apply("resume all");
     w.world.run_for(1s);
-    EXPECT_EQ(w.world.violated(), flaw);
+    EXPECT_EQ(w.world.has_violation(), flaw);
     EXPECT_EQ(w.sum("locked_store_fenced_total") > 0, !flaw);
     EXPECT_EQ(w.holders(), 1u) << "it has learnt it by now";
   }
 }
 
 // Chubby (Burrows, 2006), section 2.8: a client keeps its own, conservative estimate of its lease.
-// If a client counts from when it sent its request, only the rate of its clock matters, not the offset.
+// If a client counts from when it sent its request, only the rate of its clock matters, not the
+// offset.
 TEST(Locks, TheServicesClockTellsAClientNothing) {
   for (const bool flaw : {false, true}) {
     Workers w(2, {{"hold", "1h"}, {"session_timeout", "500ms"}});
@@ -119,7 +127,7 @@ TEST(Locks, TheServicesClockTellsAClientNothing) {
     w.world.run_for(1s);
     w.world.apply("partition holder | servers disk");
     w.world.run_for(2s);
-    EXPECT_EQ(w.world.violated(), flaw);
+    EXPECT_EQ(w.world.has_violation(), flaw);
   }
 }
 

@@ -1,9 +1,10 @@
-// A path with a cache over real sockets: users, a service, a cache beside it, and a sharded store behind both.
+// A path with a cache over real sockets: users, a service, a cache beside it, and a sharded store
+// behind both.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace {
 
@@ -13,10 +14,16 @@ using namespace std::chrono_literals;
 world::System cached_path(const std::string& on_write) {
   world::System system;
   system.groups.push_back({"store", catalog::find_kind("shard"), 2, {}, {{"time", "1ms"}}});
-  system.groups.push_back(
-      {"placement", catalog::find_kind("placement"), 1, {"store"}, {{"shards", "4"}, {"order", "slot"}, {"interval", "100ms"}}});
-  system.groups.push_back(
-      {"cache", catalog::find_kind("cache"), 1, {}, {{"mode", "aside"}, {"ttl", "1h"}, {"hit_rate_window", "1s"}}});
+  system.groups.push_back({"placement",
+                           catalog::find_kind("placement"),
+                           1,
+                           {"store"},
+                           {{"shards", "4"}, {"order", "slot"}, {"interval", "100ms"}}});
+  system.groups.push_back({"cache",
+                           catalog::find_kind("cache"),
+                           1,
+                           {},
+                           {{"mode", "aside"}, {"ttl", "1h"}, {"hit_rate_window", "1s"}}});
   system.groups.push_back({"services",
                            catalog::find_kind("service"),
                            1,
@@ -26,35 +33,42 @@ world::System cached_path(const std::string& on_write) {
                             {"store.route", "table"},
                             {"store.retry.attempts", "5"},
                             {"store.retry.base", "20ms"}}});
-  system.groups.push_back(
-      {"users",
-       catalog::find_kind("users"),
-       1,
-       {"services"},
-       {{"rate", "200"}, {"keys.count", "10"}, {"mix.reads", "0.9"}, {"patience", "5s"}, {"call.timeout", "5s"}}});
+  system.groups.push_back({"users",
+                           catalog::find_kind("users"),
+                           1,
+                           {"services"},
+                           {{"rate", "200"},
+                            {"keys.count", "10"},
+                            {"mix.reads", "0.9"},
+                            {"deadline", "5s"},
+                            {"call.timeout", "5s"}}});
   return system;
 }
 
-double total(const guide::Facts& facts, std::string_view metric) {
+double total(const guide::RunStats& facts, std::string_view metric) {
   double sum = 0;
-  if (const auto* all = facts.metric(metric))
+  if (const auto* all = facts.latest_values(metric))
     for (const auto& [node, value] : *all) sum += value;
   return sum;
 }
 
-// Runs until each key has been requested many times. Returns the hits, and the fetches from the store since the cache was warm.
+// Runs until each key has been requested many times. Returns the hits, and the fetches from the
+// store since the cache was warm.
 struct Seen {
   double hits = 0, fetched_again = 0, hit_rate = 0, lost = 0;
 };
 Seen seen(const std::string& on_write) {
   world::LoopbackWorld world(cached_path(on_write), 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
-  for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < 200; ++i) world.run_for(10ms);
+  for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < 200; ++i)
+    world.run_for(10ms);
   const double before = total(facts, "service_cache_misses_total");
   const double until = total(facts, "service_cache_hits_total") + 300;
-  for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < until; ++i) world.run_for(10ms);
-  return {total(facts, "service_cache_hits_total"), total(facts, "service_cache_misses_total") - before,
+  for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < until; ++i)
+    world.run_for(10ms);
+  return {total(facts, "service_cache_hits_total"),
+          total(facts, "service_cache_misses_total") - before,
           total(facts, "cache_hit_rate_percent"), total(facts, "service_invalidations_lost_total")};
 }
 

@@ -3,7 +3,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 
 namespace {
 
@@ -14,14 +14,17 @@ world::System path() {
                            catalog::find_kind("proxy"),
                            1,
                            {"servers"},
-                           {{"call.checking", "on"}, {"call.health.interval", "200ms"}, {"call.health.timeout", "150ms"}}});
-  system.groups.push_back({"users", catalog::find_kind("users"), 1, {"proxies"}, {{"rate", "200"}}});
+                           {{"call.health_checks", "on"},
+                            {"call.health.interval", "200ms"},
+                            {"call.health.timeout", "150ms"}}});
+  system.groups.push_back(
+      {"users", catalog::find_kind("users"), 1, {"proxies"}, {{"rate", "200"}}});
   return system;
 }
 
-double sum_of(const guide::Facts& facts, std::string_view metric) {
+double sum_of(const guide::RunStats& facts, std::string_view metric) {
   double sum = 0;
-  if (const auto* all = facts.metric(metric))
+  if (const auto* all = facts.latest_values(metric))
     for (const auto& [node, value] : *all) sum += value;
   return sum;
 }
@@ -29,13 +32,14 @@ double sum_of(const guide::Facts& facts, std::string_view metric) {
 TEST(LoopbackPath, UsersAreServedThroughAProxyEvenWhenAServerIsLost) {
   using namespace std::chrono_literals;
   world::LoopbackWorld world(path(), 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   world.run_for(2s);
   EXPECT_GT(sum_of(facts, "user_answers_total"), 200);
   EXPECT_EQ(sum_of(facts, "upstream_healthy"), 3);
-  ASSERT_NE(facts.metric("requests_answered_total"), nullptr);
-  EXPECT_EQ(facts.metric("requests_answered_total")->size(), 4u);  // The three, and the proxy.
+  ASSERT_NE(facts.latest_values("requests_answered_total"), nullptr);
+  // The three, and the proxy.
+  EXPECT_EQ(facts.latest_values("requests_answered_total")->size(), 4u);
   world.apply("crash S1");
   for (int i = 0; i < 500 && sum_of(facts, "upstream_healthy") != 2; ++i) world.run_for(10ms);
   EXPECT_EQ(sum_of(facts, "upstream_healthy"), 2);

@@ -1,4 +1,5 @@
-// A node's own port in a loopback run: what a program that does not belong to the run can learn there, and disturb.
+// A node's own port in a loopback run: what a program that does not belong to the run can learn
+// there, and disturb.
 #include <gtest/gtest.h>
 
 #include <asio/ip/tcp.hpp>
@@ -18,7 +19,10 @@ struct LoopbackPort : testing::Test {
   world::LoopbackWorld world{tally::five_nodes(), 1};
   tally::Log log;
   asio::io_context io;
-  LoopbackPort() { world.listen(&log), world.run_for(20ms); }
+  LoopbackPort() {
+    world.listen(&log);
+    world.run_for(20ms);
+  }
 
   tcp::socket connect(core::NodeId node, const std::string& greeting = "") {
     tcp::socket socket(io);
@@ -36,20 +40,24 @@ struct LoopbackPort : testing::Test {
   }
 };
 
-// The first bytes of every greeting are public. If a correct prefix were treated differently from a wrong one, an attacker could
-// guess the secret byte by byte.
+// The first bytes of every greeting are public. If a correct prefix were treated differently from a
+// wrong one, an attacker could guess the secret byte by byte.
 TEST_F(LoopbackPort, ACorrectGreetingPrefixIsAnsweredLikeAWrongOne) {
   const std::string right = "faultln1";
   std::vector<tcp::socket> guesses;
   for (std::size_t known = 0; known <= right.size(); ++known)
     guesses.push_back(connect(2, right.substr(0, known) + std::string(10 - known, 'x')));
   world.run_for(200ms);
-  for (auto& guess : guesses) EXPECT_EQ(answer(guess), asio::error::would_block) << "what is not whole is not judged";
-  for (int i = 0; i < 500 && world.strangers() < guesses.size(); ++i) world.run_for(10ms);
+  for (auto& guess : guesses)
+    EXPECT_EQ(answer(guess), asio::error::would_block) << "what is not whole is not judged";
+  for (int i = 0; i < 500 && world.rejected_connections() < guesses.size(); ++i)
+    world.run_for(10ms);
   for (auto& guess : guesses) EXPECT_EQ(answer(guess), asio::error::connection_reset);
 
-  auto wrong_at_once = connect(2, std::string(32, 'x')), right_until_the_secret = connect(2, right + std::string(24, 'x'));
-  for (int i = 0; i < 500 && world.strangers() < guesses.size() + 2; ++i) world.run_for(10ms);
+  auto wrong_at_once = connect(2, std::string(32, 'x')),
+       right_until_the_secret = connect(2, right + std::string(24, 'x'));
+  for (int i = 0; i < 500 && world.rejected_connections() < guesses.size() + 2; ++i)
+    world.run_for(10ms);
   EXPECT_EQ(answer(wrong_at_once), asio::error::connection_reset);
   EXPECT_EQ(answer(right_until_the_secret), asio::error::connection_reset);
 }
@@ -67,19 +75,22 @@ TEST_F(LoopbackPort, SilentConnectionsDoNotKeepNodesFromReconnecting) {
     world.apply("heal");
     const auto before = log.lines.size();
     const auto passes = [&](core::NodeId from, core::NodeId to) {
-      return std::any_of(log.lines.begin() + static_cast<std::ptrdiff_t>(before), log.lines.end(), [&](const auto& line) {
-        return line.event.kind == EventKind::deliver && line.event.peer == from && line.event.node == to;
-      });
+      return std::any_of(log.lines.begin() + static_cast<std::ptrdiff_t>(before), log.lines.end(),
+                         [&](const auto& line) {
+                           return line.event.kind == EventKind::deliver &&
+                                  line.event.peer == from && line.event.node == to;
+                         });
     };
     for (int i = 0; i < 300 && !(passes(1, 3) && passes(3, 1)); ++i) world.run_for(10ms);
     EXPECT_TRUE(passes(1, 3) && passes(3, 1));
-    // About three messages were in flight when the connections broke. A node that cannot reconnect loses three more
-    // every 10 ms.
+    // About three messages were in flight when the connections broke. A node that cannot reconnect
+    // loses three more every 10 ms.
     std::size_t lost = 0;
-    for (std::size_t i = before; i < log.lines.size(); ++i) lost += log.lines[i].event.kind == EventKind::drop;
+    for (std::size_t i = before; i < log.lines.size(); ++i)
+      lost += log.lines[i].event.kind == EventKind::drop;
     EXPECT_LT(lost, 30u) << "the first attempt to reconnect succeeds";
   }
-  EXPECT_GE(world.strangers(), 5u * 5 * 16) << "the node keeps at most 64 of them";
+  EXPECT_GE(world.rejected_connections(), 5u * 5 * 16) << "the node keeps at most 64 of them";
 }
 
 }  // namespace

@@ -15,7 +15,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/condition.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "tests/labs/engine/world/tally_log.h"
 
 namespace {
@@ -38,8 +38,12 @@ struct Loopback : testing::Test {
   Log log;
   Loopback() { world.listen(&log); }
 
-  std::uint64_t total(core::NodeId node) const { return world.node(node) ? tally::total(*world.node(node)) : 0; }
-  std::string file(core::NodeId node) const { return world.disks_folder() + "/node-" + std::to_string(node) + ".disk"; }
+  std::uint64_t total(core::NodeId node) const {
+    return world.node(node) ? tally::total(*world.node(node)) : 0;
+  }
+  std::string file(core::NodeId node) const {
+    return world.disks_folder() + "/node-" + std::to_string(node) + ".disk";
+  }
   // Runs until the condition holds, for at most 5 seconds.
   template <class Holds>
   bool comes(const Holds& holds) {
@@ -51,7 +55,8 @@ struct Loopback : testing::Test {
     std::set<std::uint64_t> open;
     for (const auto& line : log.lines) {
       if (line.event.kind == EventKind::send) open.insert(line.event.id);
-      if (line.event.kind == EventKind::deliver || line.event.kind == EventKind::drop) open.erase(line.event.ref);
+      if (line.event.kind == EventKind::deliver || line.event.kind == EventKind::drop)
+        open.erase(line.event.ref);
     }
     return open.size();
   }
@@ -108,7 +113,8 @@ TEST_F(Loopback, EveryListeningSocketIsOnLoopbackOnly) {
     while (in >> slot >> local >> remote >> state && std::getline(in, line)) {
       if (state != "0A") continue;
       const auto colon = local.find(':');
-      const auto port = static_cast<std::uint16_t>(std::stoul(local.substr(colon + 1), nullptr, 16));
+      const auto port =
+          static_cast<std::uint16_t>(std::stoul(local.substr(colon + 1), nullptr, 16));
       for (core::NodeId id = 1; id <= 5; ++id)
         if (port == world.port(id)) {
           EXPECT_EQ(local.substr(0, colon), "0100007F");
@@ -151,13 +157,14 @@ TEST_F(Loopback, LinkFaultsMeanWhatTheyMeanInTheSimulation) {
   EXPECT_GE(log.count(EventKind::drop, "corrupt", 4), 10u);
   EXPECT_EQ(total(3) + total(4), 0u);
   std::map<std::uint64_t, int> copies;
-  core::Duration travelled = 1h;
+  core::Duration traveled = 1h;
   for (const auto& line : log.lines) {
     if (line.event.kind != EventKind::deliver || line.type != "Tick") continue;
     if (line.event.node == 5) ++copies[line.event.ref];
-    if (line.event.node == 2) travelled = std::min(travelled, line.event.at - log.lines[line.event.ref - 1].event.at);
+    if (line.event.node == 2)
+      traveled = std::min(traveled, line.event.at - log.lines[line.event.ref - 1].event.at);
   }
-  EXPECT_GE(travelled, 40ms);
+  EXPECT_GE(traveled, 40ms);
   ASSERT_GT(copies.size(), 5u);
   EXPECT_EQ(copies.begin()->second, 2);
 }
@@ -185,14 +192,16 @@ TEST_F(Loopback, ACrashedSendersLastMessagesStillArrive) {
   world.run_for(50ms);
   world.apply("set active=off");
   world.run_for(50ms);
-  world.apply("tell 1 tick");
+  world.apply("send 1 tick");
   world.run_for(1us);  // Put on the sockets, not yet read.
   world.apply("crash 1");
   world.run_for(100ms);
   const auto* crash = log.last(EventKind::crash);
   std::size_t after = 0;
   for (const auto& line : log.lines)
-    if (line.event.kind == EventKind::deliver && line.type == "Tick" && line.event.id > crash->event.id) ++after;
+    if (line.event.kind == EventKind::deliver && line.type == "Tick" &&
+        line.event.id > crash->event.id)
+      ++after;
   EXPECT_EQ(log.count(EventKind::drop, "reset"), 0u);
   EXPECT_EQ(total(2), total(3));
   EXPECT_LE(after, 4u);
@@ -259,12 +268,13 @@ TEST_F(Loopback, AWipedDiskIsAnEmptyFile) {
 }
 
 TEST_F(Loopback, FaultsOfADisk) {
-  ASSERT_TRUE(comes([&] { return total(2) >= 3 && total(3) >= 3 && total(4) >= 3 && total(5) >= 3; }));
+  ASSERT_TRUE(
+      comes([&] { return total(2) >= 3 && total(3) >= 3 && total(4) >= 3 && total(5) >= 3; }));
   world.apply("disk 2 full");
   world.apply("disk 3 torn");
   world.apply("disk 4 lossy");
   world.apply("disk 5 slow 30ms");
-  const auto synced = world.disk(4).synced();
+  const auto synced = world.disk(4).synced_count();
   world.run_for(200ms);
   EXPECT_EQ(world.node(2), nullptr);
   EXPECT_EQ(world.node(3), nullptr);
@@ -281,10 +291,14 @@ TEST_F(Loopback, FaultsOfADisk) {
   // Each durable write on node 5 takes 30 ms, and writes that arrive meanwhile share the next one.
   std::vector<core::Time> persisted;
   for (const auto& line : log.lines)
-    if (line.event.kind == EventKind::persist && line.event.node == 5) persisted.push_back(line.event.at);
-  persisted.erase(std::unique(persisted.begin(), persisted.end(), [](auto a, auto b) { return b - a < 1ms; }), persisted.end());
+    if (line.event.kind == EventKind::persist && line.event.node == 5)
+      persisted.push_back(line.event.at);
+  persisted.erase(
+      std::unique(persisted.begin(), persisted.end(), [](auto a, auto b) { return b - a < 1ms; }),
+      persisted.end());
   ASSERT_GE(persisted.size(), 3u);
-  for (std::size_t i = persisted.size() - 2; i < persisted.size(); ++i) EXPECT_GE(persisted[i] - persisted[i - 1], 29ms);
+  for (std::size_t i = persisted.size() - 2; i < persisted.size(); ++i)
+    EXPECT_GE(persisted[i] - persisted[i - 1], 29ms);
 }
 
 TEST(LoopbackDisks, AreGoneWithTheWorldUnlessAFolderWasNamed) {
@@ -304,7 +318,7 @@ TEST(LoopbackDisks, AreGoneWithTheWorldUnlessAFolderWasNamed) {
   }
   EXPECT_TRUE(std::filesystem::exists(named + "/node-2.disk"));
   // A new run does not start from this one's files.
-  EXPECT_THROW(world::LoopbackWorld(five(true), 1, named), world::Trouble);
+  EXPECT_THROW(world::LoopbackWorld(five(true), 1, named), world::OsError);
   std::filesystem::remove_all(named);
 }
 
@@ -338,7 +352,7 @@ TEST_F(Loopback, ForeignConnectionsAreRejectedAndTheClusterContinues) {
   auto guesser = connect();
   asio::write(guesser, asio::buffer(std::string("faultln1") + std::string(24, 'x')));
   EXPECT_TRUE(comes([&] { return closed(guesser); }));
-  EXPECT_EQ(world.strangers(), 2u);
+  EXPECT_EQ(world.rejected_connections(), 2u);
 
   std::vector<tcp::socket> idle;
   for (int i = 0; i < 300; ++i) {
@@ -347,7 +361,8 @@ TEST_F(Loopback, ForeignConnectionsAreRejectedAndTheClusterContinues) {
   }
   const auto before = total(2);
   EXPECT_TRUE(comes([&] { return total(2) > before + 5; }));
-  EXPECT_TRUE(comes([&] { return world.strangers() == 302; }));  // At once, or after a second of silence.
+  // At once, or after a second of silence.
+  EXPECT_TRUE(comes([&] { return world.rejected_connections() == 302; }));
 }
 
 // --- Raft, over sockets and files, under faults.
@@ -355,16 +370,20 @@ TEST_F(Loopback, ForeignConnectionsAreRejectedAndTheClusterContinues) {
 TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("kv-client"), 2, {"servers"}, {{"sessions", "4"}, {"think", "2ms"}, {"keys", "3"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("kv-client"),
+                           2,
+                           {"servers"},
+                           {{"sessions", "4"}, {"think", "2ms"}, {"keys", "3"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&log);
   world.listen(&facts);
   world.run_for(1s);
-  for (const char* command : {"crash leader", "loss all 20%", "partition 1 2 | 3 4 5 reset", "heal", "restart all",
-                              "isolate leader", "skew 2 +100ms", "heal", "crash followers", "restart all", "loss all off"}) {
+  for (const char* command : {"crash leader", "loss all 20%", "partition 1 2 | 3 4 5 reset", "heal",
+                              "restart all", "isolate leader", "skew 2 +100ms", "heal",
+                              "crash followers", "restart all", "loss all off"}) {
     try {
       world.apply(command);
     } catch (const world::BadCommand&) {
@@ -373,10 +392,10 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
     world.run_for(400ms);
   }
   world.run_for(1s);
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
   EXPECT_GE(log.count(EventKind::crash), 3u);
   EXPECT_GT(log.count(EventKind::complete, "ok"), 200u);
-  const auto verdict = check::linearizable(facts.history(), check::Model::kv);
+  const auto verdict = check::check_linearizable(facts.history(), check::Model::kv);
   EXPECT_EQ(verdict.answer, check::Verdict::Answer::kept) << verdict.reason;
 }
 
@@ -390,20 +409,26 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
                            {},
                            {{"timeout", "50ms"},
                             {"suspect", "100ms"},
-                            {"suspect_most", "400ms"},
+                            {"max_suspect", "400ms"},
                             {"handoff_every", "200ms"},
                             {"anti_entropy_every", "200ms"}}});
   system.groups.push_back({"clients",
                            catalog::find_kind("dynamo-client"),
                            2,
                            {"nodes"},
-                           {{"sessions", "4"}, {"think", "5ms"}, {"keys", "20"}, {"reads", "0.4"}, {"give_up", "300ms"}}});
+                           {{"sessions", "4"},
+                            {"think", "5ms"},
+                            {"keys", "20"},
+                            {"reads", "0.4"},
+                            {"give_up", "300ms"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&log);
   world.listen(&facts);
-  const auto holds = [&](const char* condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; };
+  const auto holds = [&](const char* condition) {
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
+  };
   const auto comes = [&](const char* condition) {
     for (int i = 0; i < 1000 && !holds(condition); ++i) world.run_for(10ms);
     return holds(condition);
@@ -424,35 +449,40 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
   EXPECT_TRUE(comes("sum(hints) > 5"));
   world.apply("heal");
   EXPECT_TRUE(comes("sum(hints) == 0"));
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
   EXPECT_GT(log.count(EventKind::complete, "ok"), 50u);
 }
 
 TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {
   world::System system;
   system.groups.push_back(
-      {"nodes", catalog::find_kind("dynamo"), 5, {}, {{"members", "4"}, {"handoff_every", "200ms"}, {"gossip_every", "200ms"}}});
-  system.groups.push_back({"clients",
-                           catalog::find_kind("dynamo-client"),
-                           1,
-                           {"nodes"},
-                           {{"sessions", "4"}, {"think", "5ms"}, {"keys", "100"}, {"reads", "0.4"}}});
+      {"nodes",
+       catalog::find_kind("dynamo"),
+       5,
+       {},
+       {{"members", "4"}, {"handoff_every", "200ms"}, {"gossip_every", "200ms"}}});
+  system.groups.push_back(
+      {"clients",
+       catalog::find_kind("dynamo-client"),
+       1,
+       {"nodes"},
+       {{"sessions", "4"}, {"think", "5ms"}, {"keys", "100"}, {"reads", "0.4"}}});
   world::LoopbackWorld world(system, 7);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   const auto comes = [&](const char* condition) {
-    const auto read = guide::read_condition(condition, 1);
+    const auto read = guide::parse_condition_line(condition, 1);
     for (int i = 0; i < 1000 && !guide::evaluate(read, facts).holds; ++i) world.run_for(10ms);
     return guide::evaluate(read, facts).holds;
   };
   world.run_for(500ms);
-  world.apply("tell N5 join");
+  world.apply("send N5 join");
   EXPECT_TRUE(comes("min(ring_members) == 5"));
   EXPECT_TRUE(comes("keys of N5 > 20"));
-  world.apply("tell N1 leave");
+  world.apply("send N1 leave");
   EXPECT_TRUE(comes("max(ring_members) == 4"));
   EXPECT_TRUE(comes("keys of N1 == 0"));
-  EXPECT_FALSE(world.violated());
+  EXPECT_FALSE(world.has_violation());
 }
 
 }  // namespace

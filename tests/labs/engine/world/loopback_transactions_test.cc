@@ -1,4 +1,5 @@
-// The transactions family over real sockets and files: each kind serves, loses a node, gets it back, and keeps its promises.
+// The transactions family over real sockets and files: each kind serves, loses a node, gets it
+// back, and keeps its promises.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -13,7 +14,7 @@ struct TransactionsCase {
   const char* progress;  // A condition that shows what the kind is about.
   const char* promise;
 };
-void PrintTo(const TransactionsCase& one, std::ostream* out) { *out << one.name; }
+void PrintTo(const TransactionsCase& item, std::ostream* out) { *out << item.name; }
 
 class LoopbackTransactions : public testing::TestWithParam<TransactionsCase> {};
 
@@ -22,16 +23,25 @@ TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
   const TransactionsCase& one = GetParam();
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(one.kind), 3, {}, one.settings});
-  system.groups.push_back({"clients", catalog::find_kind(one.client), 2, {"servers"}, {{"think", "5ms"}, {"timeout", "200ms"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind(one.client),
+                           2,
+                           {"servers"},
+                           {{"think", "5ms"}, {"timeout", "200ms"}}});
   if (one.kind == std::string("saga"))
-    system.groups[1].settings.insert(system.groups[1].settings.end(), {{"transfers", "1"}, {"audits", "0"}, {"update", "add"}});
-  // Otherwise one session may change a row's value before another looks it up, which would count as a miss.
+    system.groups[1].settings.insert(system.groups[1].settings.end(),
+                                     {{"transfers", "1"}, {"audits", "0"}, {"update", "add"}});
+  // Otherwise one session may change a row's value before another looks it up, which would count as
+  // a miss.
   if (one.kind == std::string("table"))
-    system.groups[1].settings.insert(system.groups[1].settings.end(), {{"values", "1"}, {"keys", "100000"}});
+    system.groups[1].settings.insert(system.groups[1].settings.end(),
+                                     {{"values", "1"}, {"keys", "100000"}});
   world::LoopbackWorld world(system, 1);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
-  const auto holds = [&](const char* condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; };
+  const auto holds = [&](const char* condition) {
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
+  };
   const auto comes_true = [&](const char* condition) {
     for (int i = 0; i < 1500 && !holds(condition); ++i) world.run_for(20ms);
     return holds(condition);
@@ -53,15 +63,19 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(TransactionsCase{"database",
                                      "database",
                                      "transaction-client",
-                                     {{"control", "locking"}, {"patience", "200ms"}},
+                                     {{"control", "locking"}, {"attempt_timeout", "200ms"}},
                                      "sent(Vote) > 10",
                                      "strict-serializable"},
-                    TransactionsCase{
-                        "orchestrated", "saga", "transaction-client", {}, "sent(DoStep) > 10", "sum(saga_accounts_sum) == 1000"},
+                    TransactionsCase{"orchestrated",
+                                     "saga",
+                                     "transaction-client",
+                                     {},
+                                     "sent(DoStep) > 10",
+                                     "sum(saga_accounts_sum) == 1000"},
                     TransactionsCase{"choreographed",
                                      "saga",
                                      "transaction-client",
-                                     {{"way", "choreographed"}},
+                                     {{"style", "choreographed"}},
                                      "sent(HandOver) > 10",
                                      "sum(saga_accounts_sum) == 1000"},
                     TransactionsCase{"table",
@@ -73,7 +87,7 @@ INSTANTIATE_TEST_SUITE_P(
                     TransactionsCase{"replicated",
                                      "replicated-database",
                                      "transaction-client",
-                                     {{"control", "locking"}, {"patience", "200ms"}},
+                                     {{"control", "locking"}, {"attempt_timeout", "200ms"}},
                                      "sent(Vote) > 10",
                                      "strict-serializable"},
                     TransactionsCase{"spanner",
@@ -82,6 +96,6 @@ INSTANTIATE_TEST_SUITE_P(
                                      {{"split_keys", "3"}},
                                      "sum(store_splits_total) > 0",
                                      "strict-serializable"}),
-    [](const auto& one) { return std::string(one.param.name); });
+    [](const auto& kind) { return std::string(kind.param.name); });
 
 }  // namespace

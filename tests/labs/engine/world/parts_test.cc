@@ -1,5 +1,5 @@
-// Composite nodes in a world: each part has its own names, timers and disk, and a restart restores them all. The parts are the
-// nodes of tally.h, unchanged.
+// Composite nodes in a world: each part has its own names, timers and disk, and a restart restores
+// them all. The parts are the nodes of tally.h, unchanged.
 #include "mechanisms/core/parts.h"
 
 #include <gtest/gtest.h>
@@ -30,7 +30,7 @@ class Node {
     using Writes = core::Types<Opened, Closed>;
     void apply(const Opened& write) { open.insert(write.hall); }
     void apply(const Closed& write) { open.erase(write.hall); }
-    void image(core::Step& step) const {
+    void write_snapshot(core::Step& step) const {
       for (const auto hall : open) step.persist(Opened{hall});
     }
     std::set<std::uint64_t> open;
@@ -38,7 +38,7 @@ class Node {
     static constexpr std::tuple kParts{&Durable::halls};
   };
   using Messages = core::Types<>;
-  using Alarms = core::Types<>;
+  using Timers = core::Types<>;
   struct Settings {
     FIELDS(Settings)
     static constexpr std::array<core::Setting, 0> kDeclared{};
@@ -47,7 +47,8 @@ class Node {
     std::uint64_t halls{};
     FIELDS(Insides, halls)
   };
-  static constexpr std::array kAdminCommands{core::AdminCommand{"open N", ""}, core::AdminCommand{"close N", ""}};
+  static constexpr std::array kAdminCommands{core::AdminCommand{"open N", ""},
+                                             core::AdminCommand{"close N", ""}};
 
   Node(const core::Roster& roster, const Settings&, Durable found) : roster_(roster) {
     for (const auto hall : found.open) halls_.put(hall, {roster, {}, found.halls.take(hall)});
@@ -59,8 +60,13 @@ class Node {
     const auto all = core::split_words(words);
     std::uint64_t hall = 0;
     core::parse(all.at(1), hall);
-    if (all[0] == "open") step.persist(Opened{hall}), halls_.add(step, hall, {roster_, {}, {}});
-    else step.persist(Closed{hall}), halls_.remove(step, hall);
+    if (all[0] == "open") {
+      step.persist(Opened{hall});
+      halls_.add(step, hall, {roster_, {}, {}});
+    } else {
+      step.persist(Closed{hall});
+      halls_.remove(step, hall);
+    }
     return "";
   }
   Insides insides() const { return {halls_.numbers().size()}; }
@@ -89,7 +95,8 @@ struct PartsInAWorld : testing::Test {
     world.listen(&log);
     world.run_for(1ms);
     for (const char* hall : {"1", "2"})
-      for (const char* node : {"1", "2", "3"}) world.apply(std::string("tell ") + node + " open " + hall);
+      for (const char* node : {"1", "2", "3"})
+        world.apply(std::string("send ") + node + " open " + hall);
     world.run_for(100ms);
   }
   std::uint64_t total(core::NodeId node, std::string_view hall) const {
@@ -124,11 +131,11 @@ TEST_F(PartsInAWorld, ComeBackWithTheirOwnerFromOneDisk) {
 }
 
 TEST_F(PartsInAWorld, RemovedOnesGetNoMoreTimersOrMessages) {
-  world.apply("tell 2 close 1");
+  world.apply("send 2 close 1");
   world.run_for(50ms);
   EXPECT_GT(log.count(EventKind::drop, "not understood", 2), 2u);
   EXPECT_GT(log.count(EventKind::deliver, "hall 1 / Tick", 3), 5u) << "elsewhere it goes on";
-  world.apply("tell 1 close 1");
+  world.apply("send 1 close 1");
   const auto rung = log.count(EventKind::timer, "hall 1 / tick");
   world.run_for(100ms);
   EXPECT_EQ(log.count(EventKind::timer, "hall 1 / tick"), rung);
@@ -140,7 +147,7 @@ TEST_F(PartsInAWorld, RemovedOnesGetNoMoreTimersOrMessages) {
 
 TEST_F(PartsInAWorld, KeepTheirOwnPromises) {
   world.run_for(11s);
-  ASSERT_TRUE(world.violated());
+  ASSERT_TRUE(world.has_violation());
   EXPECT_EQ(log.last(EventKind::violation)->body, "hall 1: somebody counted beyond 1,000");
 }
 

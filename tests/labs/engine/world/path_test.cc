@@ -1,5 +1,5 @@
-// A request path whose store is replicated by Raft: users see a linearizable history under leader, network and service faults,
-// and nothing is applied twice even though every layer retries.
+// A request path whose store is replicated by Raft: users see a linearizable history under leader,
+// network and service faults, and nothing is applied twice even though every layer retries.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -11,19 +11,22 @@ namespace {
 using namespace std::chrono_literals;
 
 struct Path {
-  explicit Path(std::uint64_t seed, const world::SettingValues& of_stores = {}, const char* kind = "quorum-store")
+  explicit Path(std::uint64_t seed, const world::SettingValues& of_stores = {},
+                const char* kind = "quorum-store")
       : world(system(of_stores, kind), seed), facts(world.nodes()) {
     world.listen(&facts);
   }
   static world::System system(const world::SettingValues& of_stores, const char* kind) {
     world::System all;
     all.groups.push_back({"stores", catalog::find_kind(kind), 3, {}, of_stores});
-    all.groups.push_back(
-        {"services",
-         catalog::find_kind("service"),
-         2,
-         {"stores"},
-         {{"store.route", "table"}, {"store.timeout", "200ms"}, {"store.retry.attempts", "6"}, {"store.retry.base", "20ms"}}});
+    all.groups.push_back({"services",
+                          catalog::find_kind("service"),
+                          2,
+                          {"stores"},
+                          {{"store.route", "table"},
+                           {"store.timeout", "200ms"},
+                           {"store.retry.attempts", "6"},
+                           {"store.retry.base", "20ms"}}});
     all.groups.push_back({"users",
                           catalog::find_kind("users"),
                           2,
@@ -31,7 +34,7 @@ struct Path {
                           {{"rate", "0"},
                            {"sessions", "3"},
                            {"think", "10ms"},
-                           {"patience", "3s"},
+                           {"deadline", "3s"},
                            {"keys.count", "5"},
                            {"mix.reads", "0.4"},
                            {"mix.appends", "0.5"},
@@ -40,18 +43,21 @@ struct Path {
                            {"call.retry.base", "20ms"}}});
     return all;
   }
-  bool holds(const char* condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; }
+  bool holds(const char* condition) {
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
+  }
 
   world::SimulatedWorld world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 
 TEST(QuorumPath, IsLinearizableThroughCrashesAndPartitions) {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     Path path(seed);
     path.world.run_for(2s);
-    for (const char* command : {"crash leader", "restart all", "isolate leader", "heal", "loss all 20%", "loss all off",
-                                "partition leader | rest", "heal", "duplicate all 30%", "crash services", "restart all"}) {
+    for (const char* command : {"crash leader", "restart all", "isolate leader", "heal",
+                                "loss all 20%", "loss all off", "partition leader | rest", "heal",
+                                "duplicate all 30%", "crash services", "restart all"}) {
       path.world.apply(command);
       path.world.run_for(700ms);
     }
@@ -60,7 +66,7 @@ TEST(QuorumPath, IsLinearizableThroughCrashesAndPartitions) {
     EXPECT_TRUE(path.holds("ops ok > 300")) << seed;
     EXPECT_TRUE(path.holds("gained(upstream_retries_total) > 10")) << seed;
     EXPECT_TRUE(path.holds("linearizable")) << seed;
-    EXPECT_FALSE(path.world.violated()) << seed;
+    EXPECT_FALSE(path.world.has_violation()) << seed;
   }
 }
 
@@ -76,14 +82,19 @@ TEST(QuorumPath, WithoutSessionsARetryIsAppliedTwice) {
   EXPECT_TRUE(doubled);
 }
 
-// Forty Raft groups on three nodes. Groups that lose their leader in a crash elect another, and later hand leadership back.
+// Forty Raft groups on three nodes. Groups that lose their leader in a crash elect another, and
+// later hand leadership back.
 TEST(QuorumPath, ACrashedNodeLosesItsLeadershipsAndGetsThemBack) {
   Path path(1,
-            {{"ranges", "40"}, {"return_leads", "500ms"}, {"raft.heartbeat", "100ms"}, {"raft.election_timeout", "300ms..600ms"}},
+            {{"ranges", "40"},
+             {"rebalance_leaders", "500ms"},
+             {"raft.heartbeat", "100ms"},
+             {"raft.election_timeout", "300ms..600ms"}},
             "ranges");
   path.world.run_for(5s);
   for (const char* node : {"S1", "S2", "S3"})
-    EXPECT_TRUE(path.holds((std::string("store_ranges_led of ") + node + " >= 13").c_str())) << node;
+    EXPECT_TRUE(path.holds((std::string("store_ranges_led of ") + node + " >= 13").c_str()))
+        << node;
   path.world.apply("crash S2");
   path.world.run_for(3s);
   EXPECT_TRUE(path.holds("max(store_ranges_led) >= 20"));
@@ -92,18 +103,18 @@ TEST(QuorumPath, ACrashedNodeLosesItsLeadershipsAndGetsThemBack) {
   EXPECT_TRUE(path.holds("store_ranges_led of S2 >= 13"));
   EXPECT_TRUE(path.holds("ops ok > 200"));
   EXPECT_TRUE(path.holds("linearizable"));
-  EXPECT_FALSE(path.world.violated());
+  EXPECT_FALSE(path.world.has_violation());
 }
 
 TEST(QuorumPath, ACommandCanTargetOneRange) {
   Path path(1, {{"ranges", "3"}}, "ranges");
   path.world.run_for(2s);
-  path.world.apply("tell stores range 2 / snapshot");
+  path.world.apply("send stores range 2 / snapshot");
   path.world.run_for(10ms);
-  EXPECT_EQ(path.facts.total("range 2 / consensus_snapshots_total"), 3);
-  EXPECT_EQ(path.facts.total("range 1 / consensus_snapshots_total"), 0);
+  EXPECT_EQ(path.facts.counter_total("range 2 / consensus_snapshots_total"), 3);
+  EXPECT_EQ(path.facts.counter_total("range 1 / consensus_snapshots_total"), 0);
   EXPECT_TRUE(path.holds("sum(consensus_snapshots_total) == 3"));
-  EXPECT_THROW(path.world.apply("tell S1 range 9 / snapshot"), world::BadCommand);
+  EXPECT_THROW(path.world.apply("send S1 range 9 / snapshot"), world::BadCommand);
 }
 
 TEST(QuorumPath, WithoutAQuorumNothingIsAnsweredAndThenServiceResumes) {

@@ -1,4 +1,5 @@
-// Byzantine replicas: one liar breaks Raft (lies_test.cc) but not PBFT; two liars of four do break it.
+// Byzantine replicas: one liar breaks Raft (lies_test.cc) but not PBFT; two liars of four do break
+// it.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -14,8 +15,11 @@ using record::EventKind;
 world::System pbft_system(std::size_t replicas) {
   world::System system;
   system.groups.push_back({"replicas", catalog::find_kind("pbft"), replicas, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("pbft-client"), 2, {"replicas"}, {{"sessions", "2"}, {"think", "20ms"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("pbft-client"),
+                           2,
+                           {"replicas"},
+                           {{"sessions", "2"}, {"think", "20ms"}}});
   system.link.delay = 1ms;
   return system;
 }
@@ -24,7 +28,8 @@ struct Outcome {
   bool violated = false;
   std::size_t served = 0;  // In the last second.
 };
-Outcome with_liars(std::size_t replicas, const std::vector<std::string>& lies, std::uint64_t seed = 1) {
+Outcome with_liars(std::size_t replicas, const std::vector<std::string>& lies,
+                   std::uint64_t seed = 1) {
   world::SimulatedWorld world(pbft_system(replicas), seed);
   world.run_for(200ms);
   for (const auto& lie : lies) world.apply(lie);
@@ -32,7 +37,7 @@ Outcome with_liars(std::size_t replicas, const std::vector<std::string>& lies, s
   tally::Log log;
   world.listen(&log);
   world.run_for(1s);
-  return {world.violated(), log.count(EventKind::complete, "ok")};
+  return {world.has_violation(), log.count(EventKind::complete, "ok")};
 }
 
 TEST(PbftLies, OneLiarOfFourBreaksNothingWhateverItDoes) {
@@ -44,7 +49,9 @@ TEST(PbftLies, OneLiarOfFourBreaksNothingWhateverItDoes) {
     }
 }
 
-TEST(PbftLies, TwoLiarsOfFourBreakIt) { EXPECT_TRUE(with_liars(4, {"lie 1 2 equivocate"}).violated); }
+TEST(PbftLies, TwoLiarsOfFourBreakIt) {
+  EXPECT_TRUE(with_liars(4, {"lie 1 2 equivocate"}).violated);
+}
 
 TEST(PbftLies, FiveReplicasSurviveOneFailureAsFourDoAndSevenSurviveTwo) {
   EXPECT_GT(with_liars(5, {"lie 1 silent"}).served, 20u);

@@ -27,7 +27,9 @@ struct Simulated : testing::Test {
   std::string error(std::string_view command) {
     try {
       world.apply(command);
-    } catch (const world::BadCommand& bad) { return bad.what(); }
+    } catch (const world::BadCommand& bad) {
+      return bad.what();
+    }
     return "";
   }
 };
@@ -184,8 +186,10 @@ TEST_F(Simulated, LinksDelayLoseDuplicateCorruptAndLimit) {
   EXPECT_EQ(log.count(EventKind::drop, "corrupt"), 1u);
   world.run_for(1ms);
   EXPECT_EQ(total(2), 1u);
-  for (const char* off : {"delay 1 -> 2 off", "loss 1 -> 3 off", "duplicate 1 -> 4 off", "corrupt 1 -> 5 off"}) world.apply(off);
-  for (core::NodeId to = 2; to <= 5; ++to) EXPECT_EQ(world.link(1, to), world::LinkFaults{});
+  for (const char* off :
+       {"delay 1 -> 2 off", "loss 1 -> 3 off", "duplicate 1 -> 4 off", "corrupt 1 -> 5 off"})
+    world.apply(off);
+  for (core::NodeId to = 2; to <= 5; ++to) EXPECT_EQ(world.link_faults(1, to), world::LinkFaults{});
   world.apply("bandwidth 1 -> 2 100");
   world.run_for(15ms);
   EXPECT_EQ(total(2), 1u) << "two bytes at a hundred a second take 20 ms";
@@ -236,7 +240,8 @@ TEST_F(Simulated, ClocksSkewDriftAndJump) {
   const auto ticks = log.count(EventKind::timer);
   world.apply("drift 1 +100%");
   world.run_for(1s);
-  EXPECT_NEAR(static_cast<double>(log.count(EventKind::timer) - ticks), 200, 2) << "a fast clock's timers ring twice as often";
+  EXPECT_NEAR(static_cast<double>(log.count(EventKind::timer) - ticks), 200, 2)
+      << "a fast clock's timers ring twice as often";
 }
 
 TEST_F(Simulated, SelectorsFindNodesByNumberNameGroupRoleAndRest) {
@@ -247,8 +252,8 @@ TEST_F(Simulated, SelectorsFindNodesByNumberNameGroupRoleAndRest) {
   EXPECT_EQ(world.select({"servers"}).size(), 5u);
   EXPECT_EQ(world.select({"all"}).size(), 5u);
   world.apply("isolate leader");
-  EXPECT_TRUE(world.link(1, 5).cut);
-  EXPECT_FALSE(world.link(2, 5).cut);
+  EXPECT_TRUE(world.link_faults(1, 5).cut);
+  EXPECT_FALSE(world.link_faults(2, 5).cut);
   EXPECT_NE(error("crash 9").find("expected a number from 1 to 5"), std::string::npos);
   EXPECT_NE(error("crash leadr").find("follower"), std::string::npos);
 }
@@ -279,15 +284,15 @@ TEST_F(Simulated, SettingsChangeAtRunTimeAndOutliveACrash) {
 }
 
 TEST_F(Simulated, NodesReceiveAdminCommandsAndMayRefuse) {
-  world.apply("tell 1 tick");
-  EXPECT_NE(error("tell 2 tick").find("S2: not the leader"), std::string::npos);
+  world.apply("send 1 tick");
+  EXPECT_NE(error("send 2 tick").find("S2: not the leader"), std::string::npos);
   EXPECT_EQ(log.count(EventKind::refuse, "", 2), 1u);
   world.apply("crash 3");
-  EXPECT_NE(error("tell 3 tick").find("S3 is not running"), std::string::npos);
+  EXPECT_NE(error("send 3 tick").find("S3 is not running"), std::string::npos);
 }
 
 TEST_F(Simulated, ABugCrashesTheNodeAndSaysWhere) {
-  world.apply("tell 2 bug");
+  world.apply("send 2 bug");
   ASSERT_NE(log.last(EventKind::crash), nullptr);
   EXPECT_NE(log.last(EventKind::crash)->body.find("tally.h"), std::string::npos);
   world.run_for(20ms);
@@ -300,7 +305,7 @@ TEST_F(Simulated, ABrokenInvariantIsReportedOnce) {
   EXPECT_EQ(log.count(EventKind::violation), 0u);
   world.run_for(100ms);
   EXPECT_EQ(log.count(EventKind::violation, "tally"), 1u);
-  EXPECT_TRUE(world.violated());
+  EXPECT_TRUE(world.has_violation());
 }
 
 TEST_F(Simulated, CountersAddUpAndGaugesAreRecordedWhenTheyChange) {
@@ -308,7 +313,8 @@ TEST_F(Simulated, CountersAddUpAndGaugesAreRecordedWhenTheyChange) {
   const auto metric = [&](std::string_view name) {
     double value = -1;
     for (const auto& line : log.lines)
-      if (line.event.kind == EventKind::metric && line.type == name && line.event.node == 2) value = line.event.value;
+      if (line.event.kind == EventKind::metric && line.type == name && line.event.node == 2)
+        value = line.event.value;
     return value;
   };
   EXPECT_EQ(metric("tally_heard_total"), 3);
@@ -320,12 +326,12 @@ TEST_F(Simulated, CompositesExpandIntoCommandsAndStopUndoesThem) {
   world.run_for(95ms);
   EXPECT_EQ(log.count(EventKind::command), 11u);
   world.run_for(20ms);
-  EXPECT_FALSE(world.link(1, 2).cut);
+  EXPECT_FALSE(world.link_faults(1, 2).cut);
   world.apply("majority-ring");
   world.run_for(1ms);
   std::size_t cut = 0;
   for (core::NodeId a = 1; a <= 5; ++a)
-    for (core::NodeId b = 1; b <= 5; ++b) cut += a != b && world.link(a, b).cut;
+    for (core::NodeId b = 1; b <= 5; ++b) cut += a != b && world.link_faults(a, b).cut;
   EXPECT_EQ(cut, 10u) << "each of five sees two others, and not the other two";
   world.apply("swizzle-clog for 1s");
   world.apply("strobe-skews 200ms every 50ms");
@@ -336,7 +342,9 @@ TEST_F(Simulated, CompositesExpandIntoCommandsAndStopUndoesThem) {
   world.run_for(1ms);
   for (core::NodeId a = 1; a <= 5; ++a) {
     for (core::NodeId b = 1; b <= 5; ++b)
-      if (a != b) { EXPECT_EQ(world.link(a, b), world::LinkFaults{}) << a << " " << b; }
+      if (a != b) {
+        EXPECT_EQ(world.link_faults(a, b), world::LinkFaults{}) << a << " " << b;
+      }
     EXPECT_EQ(world.skew(a), 0ms);
   }
   const auto commands = log.count(EventKind::command);
@@ -348,7 +356,8 @@ TEST_F(Simulated, AFlapWithoutAnEndGoesOnUntilStop) {
   world.apply("set active=off");
   world.apply("flap 1 | 2 every 1ms");
   world.run_for(2s);
-  EXPECT_EQ(log.count(EventKind::command), 2003u) << "every millisecond, the first and the last one, too";
+  EXPECT_EQ(log.count(EventKind::command), 2003u)
+      << "every millisecond, the first and the last one, too";
   world.apply("stop");
   world.apply("flap 1 | 2 every 7s");
   world.apply("strobe-skews 2 200ms every 7s");
@@ -357,7 +366,7 @@ TEST_F(Simulated, AFlapWithoutAnEndGoesOnUntilStop) {
   world.run_for(70s);
   EXPECT_EQ(log.count(EventKind::command), commands + 20);
   world.apply("stop");
-  EXPECT_FALSE(world.link(1, 2).cut);
+  EXPECT_FALSE(world.link_faults(1, 2).cut);
   EXPECT_EQ(world.skew(2), 0ms);
 }
 
@@ -365,10 +374,11 @@ TEST_F(Simulated, ATimedRingOrBridgeHealsOnTime) {
   const auto cuts = [&] {
     std::size_t cut = 0;
     for (core::NodeId a = 1; a <= 5; ++a)
-      for (core::NodeId b = 1; b <= 5; ++b) cut += a != b && world.link(a, b).cut;
+      for (core::NodeId b = 1; b <= 5; ++b) cut += a != b && world.link_faults(a, b).cut;
     return cut;
   };
-  for (const auto& [command, expected] : {std::pair("majority-ring for 1s", 10u), std::pair("bridge for 1s", 8u)}) {
+  for (const auto& [command, expected] :
+       {std::pair("majority-ring for 1s", 10u), std::pair("bridge for 1s", 8u)}) {
     world.apply(command);
     world.run_for(999ms);
     EXPECT_EQ(cuts(), expected) << command;
@@ -379,7 +389,8 @@ TEST_F(Simulated, ATimedRingOrBridgeHealsOnTime) {
 
 TEST_F(Simulated, NoNodeIsOnBothSidesOrHasALinkToItself) {
   world.run_for(1ms);
-  for (const char* line : {"partition 1 | 1", "partition leader | leader", "partition 1 2 -> 2 3", "flap 1 | 1 2 every 1s"})
+  for (const char* line : {"partition 1 | 1", "partition leader | leader", "partition 1 2 -> 2 3",
+                           "flap 1 | 1 2 every 1s"})
     EXPECT_NE(error(line).find("is on both sides"), std::string::npos) << line;
   EXPECT_NE(error("delay 1 -> 1 5ms").find("S1 has no link to itself"), std::string::npos);
   EXPECT_NE(error("clog leader <-> S1").find("S1 has no link to itself"), std::string::npos);
@@ -394,21 +405,26 @@ TEST(Settings, AnUnknownNameSuggestsTheClosestMatchOfAnyKind) {
   const auto refused = [&](std::string_view command) -> std::string {
     try {
       world.apply(command);
-    } catch (const world::BadCommand& bad) { return bad.what(); }
+    } catch (const world::BadCommand& bad) {
+      return bad.what();
+    }
     return "";
   };
-  EXPECT_NE(refused("set hartbeat=1ms").find("did you mean `heartbeat`?"), std::string::npos) << refused("set hartbeat=1ms");
+  EXPECT_NE(refused("set hartbeat=1ms").find("did you mean `heartbeat`?"), std::string::npos)
+      << refused("set hartbeat=1ms");
   EXPECT_NE(refused("set raft.hartbeat=1ms").find("did you mean `heartbeat`?"), std::string::npos);
   EXPECT_EQ(refused("set hartbeat=1ms").find("kv-client"), std::string::npos);
-  EXPECT_NE(refused("set nobody.heartbeat=1ms").find("no kind or group `nobody`"), std::string::npos);
+  EXPECT_NE(refused("set nobody.heartbeat=1ms").find("no kind or group `nobody`"),
+            std::string::npos);
 }
 
 // Faults of every sort, one after the other.
-const char* const kManyFaults[] = {"partition 1 2 | 3 4 5", "jitter all 5ms",  "loss all 10%", "duplicate all 10%",
-                                   "reorder all 30%",       "crash 3",         "heal",         "skew 2 +50ms",
-                                   "drift 4 +10%",          "disk 5 slow 3ms", "restart 3",    "pause 4",
-                                   "swizzle-clog for 1s",   "resume 4",        "slow 2 1ms",   "bandwidth all 64KiB",
-                                   "corrupt 1 -> 2 20%",    "majority-ring",   "tell 1 tick",  "stop"};
+const char* const kManyFaults[] = {
+    "partition 1 2 | 3 4 5", "jitter all 5ms",  "loss all 10%", "duplicate all 10%",
+    "reorder all 30%",       "crash 3",         "heal",         "skew 2 +50ms",
+    "drift 4 +10%",          "disk 5 slow 3ms", "restart 3",    "pause 4",
+    "swizzle-clog for 1s",   "resume 4",        "slow 2 1ms",   "bandwidth all 64KiB",
+    "corrupt 1 -> 2 20%",    "majority-ring",   "send 1 tick",  "stop"};
 
 std::size_t run_many_faults(world::SimulatedWorld& world, std::size_t from, std::size_t to) {
   std::size_t done = 0;
@@ -455,7 +471,8 @@ TEST(Determinism, ReseedingAtTheStartGivesTheRunOfThatSeed) {
   Log drawn, of_seed;
   world::SimulatedWorld one(five_nodes(), 41), other(five_nodes(), 42);
   one.reseed(42);
-  one.listen(&drawn), other.listen(&of_seed);
+  one.listen(&drawn);
+  other.listen(&of_seed);
   run_many_faults(one, 0, kAll);
   run_many_faults(other, 0, kAll);
   EXPECT_TRUE(drawn == of_seed);
@@ -466,9 +483,15 @@ TEST(Determinism, ReseedingLaterDivergesFromThere) {
   run_many_faults(original, 0, 8);
   world::SimulatedWorld same = original, fork = original, another = original;
   Log of_same, of_fork, of_another, of_original;
-  original.listen(&of_original), same.listen(&of_same), fork.listen(&of_fork), another.listen(&of_another);
-  same.reseed(7), fork.reseed(7), another.reseed(8);
-  for (world::SimulatedWorld* world : {&original, &same, &fork, &another}) run_many_faults(*world, 8, kAll);
+  original.listen(&of_original);
+  same.listen(&of_same);
+  fork.listen(&of_fork);
+  another.listen(&of_another);
+  same.reseed(7);
+  fork.reseed(7);
+  another.reseed(8);
+  for (world::SimulatedWorld* world : {&original, &same, &fork, &another})
+    run_many_faults(*world, 8, kAll);
   EXPECT_TRUE(of_same == of_fork);
   EXPECT_FALSE(of_same == of_another);
   EXPECT_FALSE(of_same == of_original);
@@ -485,7 +508,8 @@ TEST(Determinism, AListenerChangesNothing) {
   Log after_heard, after_unheard;
   heard.listen(&after_heard);
   unheard.listen(&after_unheard);
-  heard.run_for(1s), unheard.run_for(1s);
+  heard.run_for(1s);
+  unheard.run_for(1s);
   EXPECT_TRUE(after_heard == after_unheard);
   EXPECT_TRUE(first == second);
 }
@@ -498,13 +522,16 @@ TEST(Determinism, AnExtraNodeDoesNotDisturbTheOthers) {
   five.link.jitter = 3ms;
   world::SimulatedWorld small(five, 9), large(six, 9);
   Log of_small, of_large;
-  small.listen(&of_small), large.listen(&of_large);
-  small.run_for(500ms), large.run_for(500ms);
+  small.listen(&of_small);
+  large.listen(&of_large);
+  small.run_for(500ms);
+  large.run_for(500ms);
   std::vector<std::pair<core::Time, core::NodeId>> a, b;
   for (const auto& line : of_small.lines)
     if (line.event.kind == EventKind::deliver) a.emplace_back(line.event.at, line.event.node);
   for (const auto& line : of_large.lines)
-    if (line.event.kind == EventKind::deliver && line.event.node <= 5) b.emplace_back(line.event.at, line.event.node);
+    if (line.event.kind == EventKind::deliver && line.event.node <= 5)
+      b.emplace_back(line.event.at, line.event.node);
   EXPECT_EQ(a, b);
   EXPECT_GT(a.size(), 100u);
 }

@@ -1,5 +1,5 @@
-// Events that the world records about itself: timers being set, changes to links and node environments, and the source of each
-// command. Each is recorded when it changes, and only then.
+// Events that the world records about itself: timers being set, changes to links and node
+// environments, and the source of each command. Each is recorded when it changes, and only then.
 #include <gtest/gtest.h>
 
 #include "labs/engine/record/recording.h"
@@ -33,7 +33,8 @@ struct Surroundings : testing::Test {
   }
   world::NodeEnvironment around(core::NodeId node) const {
     for (auto it = log.lines.rbegin(); it != log.lines.rend(); ++it)
-      if (it->event.kind == EventKind::environment && it->event.node == node) return body_of<world::NodeEnvironment>(*it);
+      if (it->event.kind == EventKind::environment && it->event.node == node)
+        return body_of<world::NodeEnvironment>(*it);
     return {};
   }
   // The types of all commands so far, in order.
@@ -51,7 +52,8 @@ TEST_F(Surroundings, ASettingChangeIsRecordedForEachNodeThatHasIt) {
   EXPECT_EQ(log.last(EventKind::setting)->body, "20ms");
   EXPECT_EQ(caused(EventKind::setting, "set 2 3 period=30ms"), 2u);
   world.apply("crash 4");
-  EXPECT_EQ(caused(EventKind::setting, "set 4 period=30ms"), 1u) << "it will have it when it starts again";
+  EXPECT_EQ(caused(EventKind::setting, "set 4 period=30ms"), 1u)
+      << "it will have it when it starts again";
 }
 
 TEST_F(Surroundings, SettingATimerIsRecordedWithItsDeadline) {
@@ -60,18 +62,19 @@ TEST_F(Surroundings, SettingATimerIsRecordedWithItsDeadline) {
   EXPECT_EQ(line->event.node, 1);
   EXPECT_EQ(line->type, "tick");
   EXPECT_EQ(log.lines[line->event.ref - 1].event.kind, EventKind::restart);
-  EXPECT_EQ(body_of<record::Armed>(*line), (record::Armed{0, core::Time(10ms)}));
+  EXPECT_EQ(body_of<record::TimerSetting>(*line), (record::TimerSetting{0, core::Time(10ms)}));
   world.apply("drift 1 +25%");
   world.run_for(10ms);
   ASSERT_EQ(log.count(EventKind::arm), 2u) << "set again when it rang";
-  EXPECT_EQ(body_of<record::Armed>(*log.last(EventKind::arm)), (record::Armed{0, core::Time(18ms + 1ns)}))
+  EXPECT_EQ(body_of<record::TimerSetting>(*log.last(EventKind::arm)),
+            (record::TimerSetting{0, core::Time(18ms + 1ns)}))
       << "by the world's clock";
 }
 
 TEST_F(Surroundings, ALinksDistributionIsRecorded) {
   world.apply("delay 1 -> 2 20ms+pareto(1ms,2)");
-  EXPECT_EQ(body_of<world::LinkFaults>(*log.last(EventKind::link)), world.link(1, 2));
-  EXPECT_EQ(world.link(1, 2).distribution, "pareto(1ms,2)");
+  EXPECT_EQ(body_of<world::LinkFaults>(*log.last(EventKind::link)), world.link_faults(1, 2));
+  EXPECT_EQ(world.link_faults(1, 2).distribution, "pareto(1ms,2)");
 }
 
 TEST_F(Surroundings, ALinkIsRecordedOnlyWhenItsFaultsChange) {
@@ -81,13 +84,14 @@ TEST_F(Surroundings, ALinkIsRecordedOnlyWhenItsFaultsChange) {
   const auto* line = log.last(EventKind::link);
   EXPECT_EQ(line->event.node, 1);
   EXPECT_EQ(line->event.peer, 2);
-  EXPECT_EQ(body_of<world::LinkFaults>(*line), world.link(1, 2));
+  EXPECT_EQ(body_of<world::LinkFaults>(*line), world.link_faults(1, 2));
   EXPECT_EQ(caused(EventKind::link, "delay 1 -> 2 20ms"), 0u);
   EXPECT_EQ(caused(EventKind::link, "delay 1 -> 2 off"), 1u);
   EXPECT_EQ(body_of<world::LinkFaults>(*log.last(EventKind::link)), world::LinkFaults{});
   EXPECT_EQ(caused(EventKind::link, "clog 1 <-> 3"), 2u);
   EXPECT_TRUE(body_of<world::LinkFaults>(*log.last(EventKind::link)).clogged);
-  EXPECT_TRUE(body_of<world::LinkFaults>(*log.last(EventKind::link)).cut) << "all that is wrong with it";
+  EXPECT_TRUE(body_of<world::LinkFaults>(*log.last(EventKind::link)).cut)
+      << "all that is wrong with it";
   EXPECT_EQ(caused(EventKind::link, "heal"), 12u);
   EXPECT_EQ(caused(EventKind::link, "heal"), 0u);
   EXPECT_EQ(caused(EventKind::link, "crash 2"), 0u);
@@ -144,7 +148,8 @@ TEST_F(Surroundings, ARejectedCompositeInternsNoNewName) {
 }
 
 TEST_F(Surroundings, AnOutlineKeepsLinksAndSurroundingsAndNoTimers) {
-  for (const auto level : {record::Level::bodies, record::Level::events, record::Level::outline}) {
+  for (const auto level :
+       {record::DetailLevel::bodies, record::DetailLevel::events, record::DetailLevel::outline}) {
     world::SimulatedWorld fork(world);
     record::RunHeader header;
     header.level = level;
@@ -156,9 +161,11 @@ TEST_F(Surroundings, AnOutlineKeepsLinksAndSurroundingsAndNoTimers) {
     std::map<EventKind, std::size_t> kinds;
     recording.visit(0, recording.size(), [&](const record::Event& event, core::BytesView body) {
       ++kinds[event.kind];
-      if (event.kind == EventKind::arm) { EXPECT_FALSE(body.empty()); }
+      if (event.kind == EventKind::arm) {
+        EXPECT_FALSE(body.empty());
+      }
     });
-    EXPECT_EQ(kinds[EventKind::arm] > 0, level != record::Level::outline);
+    EXPECT_EQ(kinds[EventKind::arm] > 0, level != record::DetailLevel::outline);
     EXPECT_EQ(kinds[EventKind::link], 1u);
     EXPECT_EQ(kinds[EventKind::environment], 1u);
   }

@@ -1,5 +1,5 @@
-// A node kind for world tests: on every tick a leader sends the others a number, and they keep a durable count of what they
-// receive. It is small enough to predict every event.
+// A node kind for world tests: on every tick a leader sends the others a number, and they keep a
+// durable count of what they receive. It is small enough to predict every event.
 #pragma once
 #include <array>
 #include <string>
@@ -19,8 +19,8 @@ struct Heard {
   std::uint64_t number{};
   FIELDS(Heard, number)
 };
-enum class Alarm : std::uint8_t { tick };
-constexpr auto names(Alarm) { return std::array<std::string_view, 1>{"tick"}; }
+enum class TimerKind : std::uint8_t { tick };
+constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"tick"}; }
 
 struct Count {
   std::uint64_t total{};
@@ -32,11 +32,13 @@ struct Settings {
   bool active = true;
   double rate = 0;
   FIELDS(Settings, period, active, rate)
-  static constexpr auto kDeclared = std::array{core::Setting{"period", "1ms", "10s", "", "How often the leader ticks."},
-                                               core::Setting{"active", "", "", "", "Whether it ticks at all."},
-                                               core::Setting{"rate", "0", "1000", "/s", "Not used but to be set."}};
+  static constexpr auto kDeclared =
+      std::array{core::Setting{"period", "1ms", "10s", "", "How often the leader ticks."},
+                 core::Setting{"active", "", "", "", "Whether it ticks at all."},
+                 core::Setting{"rate", "0", "1000", "/s", "Not used but to be set."}};
   std::string conflict() const {
-    if (period == std::chrono::seconds(9) && rate == 9) return "a period of 9s and a rate of 9 exclude each other";
+    if (period == std::chrono::seconds(9) && rate == 9)
+      return "a period of 9s and a rate of 9 exclude each other";
     return {};
   }
 };
@@ -47,13 +49,15 @@ struct Insides {
   FIELDS(Insides, total, volatile_total)
 };
 
-inline constexpr core::Metric kHeard{"tally_heard_total", core::Metric::Kind::counter, "", "Numbers heard."};
-inline constexpr core::Metric kLast{"tally_last", core::Metric::Kind::gauge, "", "The last number."};
+inline constexpr core::Metric kHeard{"tally_heard_total", core::Metric::Kind::counter, "",
+                                     "Numbers heard."};
+inline constexpr core::Metric kLast{"tally_last", core::Metric::Kind::gauge, "",
+                                    "The last number."};
 
 class Node {
  public:
   using Messages = core::Types<Tick, Heard>;
-  using Alarms = core::Types<Alarm>;
+  using Timers = core::Types<TimerKind>;
   using Settings = tally::Settings;
   using Insides = tally::Insides;
   using Step = core::Step;
@@ -61,12 +65,13 @@ class Node {
     std::uint64_t total = 0;
     using Writes = core::Types<Count>;
     void apply(const Count& write) { total = write.total; }
-    void image(core::Step& step) const { step.persist(Count{total}); }
+    void write_snapshot(core::Step& step) const { step.persist(Count{total}); }
   };
   // The invariant: no count exceeds 1,000.
   struct Invariants {
     std::string after(std::span<const Node* const> all, std::size_t stepped) {
-      return all[stepped] && all[stepped]->durable_.total > 1000 ? "somebody counted beyond 1,000" : "";
+      return all[stepped] && all[stepped]->durable_.total > 1000 ? "somebody counted beyond 1,000"
+                                                                 : "";
     }
   };
   static constexpr std::array kAdminCommands{core::AdminCommand{"tick", "Tick now."},
@@ -76,7 +81,7 @@ class Node {
       : roster_(roster), settings_(settings), durable_(durable) {}
 
   void start(Step& step) {
-    if (leads()) step.set_timer(Alarm::tick, settings_.period);
+    if (leads()) step.set_timer(TimerKind::tick, settings_.period);
   }
   void on_message(Step& step, core::NodeId from, const Tick& tick) {
     step.persist(Count{++durable_.total});
@@ -86,8 +91,8 @@ class Node {
     step.send(from, Heard{tick.number});
   }
   void on_message(Step&, core::NodeId, const Heard&) { ++volatile_total_; }
-  void on_timer(Step& step, core::Timer<Alarm>) {
-    step.set_timer(Alarm::tick, settings_.period);
+  void on_timer(Step& step, core::Timer<TimerKind>) {
+    step.set_timer(TimerKind::tick, settings_.period);
     if (settings_.active) tick(step);
   }
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }

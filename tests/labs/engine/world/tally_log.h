@@ -30,7 +30,9 @@ struct Log : record::Listener {
   std::size_t count(EventKind kind, std::string_view type = {}, core::NodeId node = 0) const {
     std::size_t n = 0;
     for (const auto& line : lines)
-      if (line.event.kind == kind && (type.empty() || line.type == type) && (node == 0 || line.event.node == node)) ++n;
+      if (line.event.kind == kind && (type.empty() || line.type == type) &&
+          (node == 0 || line.event.node == node))
+        ++n;
     return n;
   }
   const Line* last(EventKind kind) const {
@@ -40,7 +42,9 @@ struct Log : record::Listener {
   }
   bool operator==(const Log& other) const {
     return std::equal(lines.begin(), lines.end(), other.lines.begin(), other.lines.end(),
-                      [](const Line& a, const Line& b) { return a.event == b.event && a.type == b.type && a.body == b.body; });
+                      [](const Line& a, const Line& b) {
+                        return a.event == b.event && a.type == b.type && a.body == b.body;
+                      });
   }
 };
 
@@ -57,7 +61,7 @@ inline world::System five_nodes() {
 }
 
 // What a node has counted durably.
-inline std::uint64_t total(const world::Hosted& node) {
+inline std::uint64_t total(const world::AnyNode& node) {
   core::Bytes shown;
   node.insides("", shown);
   return core::decode<Insides>(shown).total;

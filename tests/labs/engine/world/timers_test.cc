@@ -1,4 +1,5 @@
-// Timers, as a node sees them: set, set again, cancelled, while paused and while the clock is wrong.
+// Timers, as a node sees them: set, set again, cancelled, while paused and while the clock is
+// wrong.
 #include <gtest/gtest.h>
 
 #include "labs/engine/world/simulated.h"
@@ -10,8 +11,8 @@ namespace alarms {
 struct Ring {
   FIELDS(Ring)
 };
-enum class Alarm : std::uint8_t { one, two };
-constexpr auto names(Alarm) { return std::array<std::string_view, 2>{"one", "two"}; }
+enum class TimerKind : std::uint8_t { one, two };
+constexpr auto names(TimerKind) { return std::array<std::string_view, 2>{"one", "two"}; }
 
 // A timer with this key is set again for the same moment whenever it fires.
 constexpr std::uint64_t kEndless = 77;
@@ -19,8 +20,8 @@ constexpr std::uint64_t kEndless = 77;
 // Controls its timers on command: `set KEY 5ms`, `cancel KEY`, `both KEY 5ms` (cancels, then sets).
 struct Node {
   using Messages = core::Types<Ring>;
-  using Alarms = core::Types<Alarm>;
-  using Durable = core::Nothing;
+  using Timers = core::Types<TimerKind>;
+  using Durable = core::NoDurableState;
   struct Settings {
     FIELDS(Settings)
     static constexpr std::array<core::Setting, 0> kDeclared{};
@@ -30,23 +31,25 @@ struct Node {
     FIELDS(Insides, rings)
   };
   using Step = core::Step;
-  static constexpr std::array kAdminCommands{core::AdminCommand{"set KEY TIME", ""}, core::AdminCommand{"cancel KEY", ""}};
+  static constexpr std::array kAdminCommands{core::AdminCommand{"set KEY TIME", ""},
+                                             core::AdminCommand{"cancel KEY", ""}};
 
   Node(const core::Roster&, const Settings&, Durable) {}
   void start(Step&) {}
   void on_message(Step&, core::NodeId, const Ring&) {}
-  void on_timer(Step& step, core::Timer<Alarm> timer) {
+  void on_timer(Step& step, core::Timer<TimerKind> timer) {
     ++rings;
-    if (timer.key == kEndless) step.set_timer(Alarm::one, timer.key, {});
+    if (timer.key == kEndless) step.set_timer(TimerKind::one, timer.key, {});
   }
   void on_settings(Step&, const Settings&) {}
   std::string on_admin_command(Step& step, std::string_view words) {
     const auto all = core::split_words(words);
     std::uint64_t key = 0;
     core::parse(all.at(1), key);
-    if (all[0] != "set") step.cancel_timer(Alarm::one, key);
+    if (all[0] != "set") step.cancel_timer(TimerKind::one, key);
     core::Duration after{};
-    if (all[0] != "cancel" && core::parse(all.at(2), after)) step.set_timer(Alarm::one, key, after);
+    if (all[0] != "cancel" && core::parse(all.at(2), after))
+      step.set_timer(TimerKind::one, key, after);
     return "";
   }
   Insides insides() const { return {rings}; }
@@ -77,10 +80,11 @@ struct Timers : testing::Test {
     std::vector<std::pair<int, int>> all;
     for (const auto& line : log.lines)
       if (line.event.kind == record::EventKind::timer)
-        all.emplace_back(static_cast<int>(line.event.at.time_since_epoch() / 1ms), static_cast<int>(line.event.value));
+        all.emplace_back(static_cast<int>(line.event.at.time_since_epoch() / 1ms),
+                         static_cast<int>(line.event.value));
     return all;
   }
-  void tell(std::string_view words) { world.apply("tell 1 " + std::string(words)); }
+  void tell(std::string_view words) { world.apply("send 1 " + std::string(words)); }
   using Rung = std::vector<std::pair<int, int>>;
 };
 
@@ -127,23 +131,27 @@ TEST_F(Timers, DoNotFireWhenCancelledAndCanBeSetAgain) {
 
 TEST_F(Timers, AreRecordedAsSetWhenTheirDeadlineChangesAndAsCancelledOnlyIfSet) {
   const auto armed = [&] {
-    std::vector<record::Armed> all;
+    std::vector<record::TimerSetting> all;
     for (const auto& line : log.lines)
       if (line.event.kind == record::EventKind::arm)
-        all.push_back(core::decode<record::Armed>(core::Bytes(line.body.begin(), line.body.end())));
+        all.push_back(
+            core::decode<record::TimerSetting>(core::Bytes(line.body.begin(), line.body.end())));
     return all;
   };
   tell("set 1 10ms");
   tell("set 1 10ms");
-  EXPECT_EQ(armed(), (std::vector<record::Armed>{{1, core::Time(10ms)}})) << "the second changed nothing";
+  EXPECT_EQ(armed(), (std::vector<record::TimerSetting>{{1, core::Time(10ms)}}))
+      << "the second changed nothing";
   world.run_for(5ms);
   tell("set 1 10ms");
   tell("cancel 1");
   tell("cancel 1");
   tell("cancel 9");
-  EXPECT_EQ(armed(), (std::vector<record::Armed>{{1, core::Time(10ms)}, {1, core::Time(15ms)}, {1, core::kStart}}));
+  EXPECT_EQ(armed(), (std::vector<record::TimerSetting>{
+                         {1, core::Time(10ms)}, {1, core::Time(15ms)}, {1, core::kStart}}));
   tell("set 1 10ms");
-  EXPECT_EQ(armed().back(), (record::Armed{1, core::Time(15ms)})) << "set again after it was cancelled";
+  EXPECT_EQ(armed().back(), (record::TimerSetting{1, core::Time(15ms)}))
+      << "set again after it was cancelled";
   world.run_for(20ms);
   tell("cancel 1");
   EXPECT_EQ(armed().size(), 4u) << "it had rung";
@@ -189,20 +197,23 @@ TEST_F(Timers, FireInAForkAsInItsOriginal) {
 }
 
 TEST_F(Timers, AWorldWhoseTimeIsStuckReportsItAndStops) {
-  world.stop_listening(&log);
+  world.remove_listener(&log);
   tell("set 77 5ms");
   for (int again = 0; again < 2; ++again) {
     std::string why;
     try {
       world.run_for(100ms);
-    } catch (const world::BadCommand& bad) { why = bad.what(); }
+    } catch (const world::BadCommand& bad) {
+      why = bad.what();
+    }
     EXPECT_EQ(why.rfind("simulated time is stuck at 5ms", 0), 0u) << why;
     EXPECT_NE(why.find("Give the links a delay"), std::string::npos) << why;
     EXPECT_EQ(world.now().time_since_epoch(), 5ms);
   }
 }
 
-// A node that waits for a local time and is woken a nanosecond early would loop forever at that moment.
+// A node that waits for a local time and is woken a nanosecond early would loop forever at that
+// moment.
 TEST(NodeClock, NoTimerFiresEarlyByADriftingClock) {
   for (const std::int64_t ppm : {-900'000, -30'000, -1, 1, 7, 30'000, 2'000'000})
     for (const std::int64_t wait : {1, 2, 3, 33, 34, 1'000'003})
@@ -211,7 +222,8 @@ TEST(NodeClock, NoTimerFiresEarlyByADriftingClock) {
         clock.set_drift(core::kStart + core::Duration(17), ppm);
         const core::Time now = core::kStart + core::Duration(17 + at * 7);
         const core::Duration local(wait);
-        EXPECT_GE(clock.read(now + clock.in_world(local)), clock.read(now) + local) << ppm << " " << wait << " " << at;
+        EXPECT_GE(clock.read(now + clock.to_world_duration(local)), clock.read(now) + local)
+            << ppm << " " << wait << " " << at;
       }
 }
 

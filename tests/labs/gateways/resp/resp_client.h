@@ -1,4 +1,5 @@
-// A Redis client and the clusters it talks to, on the world's own loop. Nothing blocks; the test advances time.
+// A Redis client and the clusters it talks to, on the world's own loop. Nothing blocks; the test
+// advances time.
 #pragma once
 #include <gtest/gtest.h>
 
@@ -12,7 +13,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/gateways/resp/resp.h"
-#include "labs/gateways/resp/resp_words.h"
+#include "labs/gateways/resp/resp_codec.h"
 #include "mechanisms/core/text.h"
 
 namespace resp_test {
@@ -20,7 +21,8 @@ namespace resp_test {
 using namespace std::chrono_literals;
 using asio::ip::tcp;
 
-// The first reply in `bytes` in readable form, and its length: OK, (nil), 5, "text", [a b], -ERR ...
+// The first reply in `bytes` in readable form, and its length: OK, (nil), 5, "text", [a b], -ERR
+// ...
 inline std::optional<std::pair<std::string, std::size_t>> read_answer(std::string_view bytes) {
   const auto end = bytes.find("\r\n");
   if (end == bytes.npos) return std::nullopt;
@@ -42,10 +44,10 @@ inline std::optional<std::pair<std::string, std::size_t>> read_answer(std::strin
       if (line == "-1") return std::pair{std::string("(nil)"), at};
       std::string all = "[";
       for (long i = 0; i < std::stol(line); ++i) {
-        const auto one = read_answer(bytes.substr(at));
-        if (!one) return std::nullopt;
-        all += (i > 0 ? " " : "") + one->first;
-        at += one->second;
+        const auto entry = read_answer(bytes.substr(at));
+        if (!entry) return std::nullopt;
+        all += (i > 0 ? " " : "") + entry->first;
+        at += entry->second;
       }
       return std::pair{all + "]", at};
     }
@@ -63,7 +65,8 @@ inline std::string request(const std::vector<std::string>& words) {
 
 class Client {
  public:
-  Client(world::LoopbackWorld& world, std::uint16_t port, bool reads = true) : inside_(std::make_shared<Inside>(world.loop())) {
+  Client(world::LoopbackWorld& world, std::uint16_t port, bool reads = true)
+      : inside_(std::make_shared<Inside>(world.event_loop())) {
     std::error_code failed;
     inside_->socket.connect({asio::ip::address_v4::loopback(), port}, failed);
     inside_->closed = static_cast<bool>(failed);
@@ -86,10 +89,10 @@ class Client {
 
   // Removes it from the received data.
   std::optional<std::string> answer() {
-    auto one = read_answer(inside_->in);
-    if (!one) return std::nullopt;
-    inside_->in.erase(0, one->second);
-    return one->first;
+    auto entry = read_answer(inside_->in);
+    if (!entry) return std::nullopt;
+    inside_->in.erase(0, entry->second);
+    return entry->first;
   }
   std::size_t bytes() const { return inside_->all; }
   bool closed() const { return inside_->closed; }
@@ -105,19 +108,23 @@ class Client {
       if (out.empty()) return;
       writing = true;
       const auto now = std::make_shared<std::string>(std::exchange(out, {}));
-      asio::async_write(socket, asio::buffer(*now), [self = shared_from_this(), now](const std::error_code& failed, std::size_t) {
-        self->writing = false;
-        if (failed) self->closed = true;
-        else self->write();
-      });
+      asio::async_write(
+          socket, asio::buffer(*now),
+          [self = shared_from_this(), now](const std::error_code& failed, std::size_t) {
+            self->writing = false;
+            if (failed) self->closed = true;
+            else self->write();
+          });
     }
     void read() {
-      socket.async_read_some(asio::buffer(buffer), [self = shared_from_this()](const std::error_code& failed, std::size_t more) {
-        self->in.append(self->buffer, more);
-        self->all += more;
-        if (failed) self->closed = true;
-        else self->read();
-      });
+      socket.async_read_some(
+          asio::buffer(buffer),
+          [self = shared_from_this()](const std::error_code& failed, std::size_t more) {
+            self->in.append(self->buffer, more);
+            self->all += more;
+            if (failed) self->closed = true;
+            else self->read();
+          });
     }
     tcp::socket socket;
     char buffer[16384];
@@ -136,7 +143,10 @@ struct Cluster {
   std::unique_ptr<gateways::Gateway> gateway;
 
   Cluster(const world::System& system, core::NodeId of, const gateways::Limits& limits = {})
-      : world(system, 1), node(of), others(world), gateway(gateways::open_resp({world, node, others}, 0, limits)) {}
+      : world(system, 1),
+        node(of),
+        others(world),
+        gateway(gateways::open_resp({world, node, others}, 0, limits)) {}
 
   std::uint16_t port() const { return gateway->ports().front(); }
   // Runs until the condition holds or the time is up.
@@ -150,7 +160,9 @@ struct Cluster {
     return true;
   }
   // Arguments as on a command line: `SET k "a b"`.
-  std::string ask(Client& client, const std::string& line) { return ask(client, core::split_words(line)); }
+  std::string ask(Client& client, const std::string& line) {
+    return ask(client, core::split_words(line));
+  }
   std::string ask(Client& client, const std::vector<std::string>& words) {
     client.ask(words);
     return next(client);

@@ -1,4 +1,5 @@
-// A world that is sharded by slot acts as a Redis Cluster: requests to the wrong port are redirected, even while shards move.
+// A world that is sharded by slot acts as a Redis Cluster: requests to the wrong port are
+// redirected, even while shards move.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -17,20 +18,24 @@ using namespace std::chrono_literals;
 world::System sharded(const char* order, const char* shards = "3") {
   world::System system;
   const world::SettingValues patience{{"active", "off"},
-                                      {"patience", "2s"},
+                                      {"deadline", "2s"},
                                       {"call.route", "table"},
                                       {"call.timeout", "300ms"},
                                       {"call.retry.attempts", "20"},
                                       {"call.retry.base", "10ms"},
                                       {"call.retry.cap", "50ms"}};
-  system.groups.push_back(
-      {"shards", catalog::find_kind("shard"), 3, {}, {{"time", "100us"}, {"workers", "8"}, {"queue.length", "1000"}}});
+  system.groups.push_back({"shards",
+                           catalog::find_kind("shard"),
+                           3,
+                           {},
+                           {{"time", "100us"}, {"workers", "8"}, {"queue.length", "1000"}}});
   system.groups.push_back({"users", catalog::find_kind("users"), 1, {"shards"}, patience});
-  system.groups.push_back({"placement",
-                           catalog::find_kind("placement"),
-                           1,
-                           {"shards"},
-                           {{"order", order}, {"shards", shards}, {"active", "off"}, {"interval", "50ms"}}});
+  system.groups.push_back(
+      {"placement",
+       catalog::find_kind("placement"),
+       1,
+       {"shards"},
+       {{"order", order}, {"shards", shards}, {"active", "off"}, {"interval", "50ms"}}});
   system.disk.files = false;
   return system;
 }
@@ -42,20 +47,28 @@ struct RespCluster : testing::Test {
   int sent_on = 0;
 
   RespCluster() {
-    for (const auto port : cluster.gateway->ports()) clients[port] = std::make_unique<Client>(cluster.world, port);
-    EXPECT_TRUE(cluster.comes([&] { return told("CLUSTER INFO").find("cluster_state:ok") != std::string::npos; }));
+    for (const auto port : cluster.gateway->ports())
+      clients[port] = std::make_unique<Client>(cluster.world, port);
+    EXPECT_TRUE(cluster.comes(
+        [&] { return told("CLUSTER INFO").find("cluster_state:ok") != std::string::npos; }));
   }
   Client& at(std::size_t shard) { return *clients.at(cluster.gateway->ports()[shard - 1]); }
-  std::string told(const std::string& line, std::size_t shard = 1) { return cluster.ask(at(shard), line); }
+  std::string told(const std::string& line, std::size_t shard = 1) {
+    return cluster.ask(at(shard), line);
+  }
   std::string followed(const std::string& line) {
     std::string answer = told(line);
     for (int i = 0; i < 5 && answer.starts_with("-MOVED "); ++i) {
       ++sent_on;
-      answer = cluster.ask(*clients.at(static_cast<std::uint16_t>(std::stoul(answer.substr(answer.rfind(':') + 1)))), line);
+      answer = cluster.ask(
+          *clients.at(static_cast<std::uint16_t>(std::stoul(answer.substr(answer.rfind(':') + 1)))),
+          line);
     }
     return answer;
   }
-  std::string address(std::size_t shard) { return "127.0.0.1:" + std::to_string(cluster.gateway->ports()[shard - 1]); }
+  std::string address(std::size_t shard) {
+    return "127.0.0.1:" + std::to_string(cluster.gateway->ports()[shard - 1]);
+  }
 };
 
 TEST_F(RespCluster, EachShardNodeHasAPortAndRedirectsOtherKeys) {
@@ -84,20 +97,24 @@ TEST_F(RespCluster, ReportsTheOwnerOfEachSlot) {
   const auto ports = cluster.gateway->ports();
   const std::string id = std::string(39, '0');
   const auto node = [&](int i) {
-    return "[\"127.0.0.1\" " + std::to_string(ports[i - 1]) + " \"" + id + std::to_string(i) + "\" []]";
+    return "[\"127.0.0.1\" " + std::to_string(ports[i - 1]) + " \"" + id + std::to_string(i) +
+           "\" []]";
   };
-  EXPECT_EQ(told("CLUSTER SLOTS"), "[[0 5460 " + node(1) + "] [5461 10921 " + node(2) + "] [10922 16383 " + node(3) + "]]");
+  EXPECT_EQ(told("CLUSTER SLOTS"), "[[0 5460 " + node(1) + "] [5461 10921 " + node(2) +
+                                       "] [10922 16383 " + node(3) + "]]");
   EXPECT_EQ(told("CLUSTER MYID", 2), '"' + id + "2\"");
   EXPECT_EQ(told("CLUSTER KEYSLOT foo{hash_tag}"), "2515");
   EXPECT_EQ(told("CLUSTER KEYSLOT foo{}{bar}"), "8363");
   EXPECT_EQ(told("CLUSTER KEYSLOT foo{{bar}}zap"), "4015");
   const std::string nodes = told("CLUSTER NODES", 2);
   const std::string port = std::to_string(ports[1]);
-  EXPECT_NE(nodes.find(id + "2 127.0.0.1:" + port + "@" + port + ",S2 myself,master - 0 0 "), std::string::npos) << nodes;
+  EXPECT_NE(nodes.find(id + "2 127.0.0.1:" + port + "@" + port + ",S2 myself,master - 0 0 "),
+            std::string::npos)
+      << nodes;
   EXPECT_NE(nodes.find(" connected 5461-10921\n"), std::string::npos) << nodes;
   const std::string info = told("CLUSTER INFO");
-  for (const char* line :
-       {"cluster_slots_assigned:16384\r\n", "cluster_slots_ok:16384\r\n", "cluster_known_nodes:3\r\n", "cluster_size:3\r\n"})
+  for (const char* line : {"cluster_slots_assigned:16384\r\n", "cluster_slots_ok:16384\r\n",
+                           "cluster_known_nodes:3\r\n", "cluster_size:3\r\n"})
     EXPECT_NE(info.find(line), std::string::npos) << info;
   EXPECT_NE(told("CLUSTER SHARDS").find("\"slots\" [5461 10921] \"nodes\""), std::string::npos);
   EXPECT_NE(told("INFO cluster").find("cluster_enabled:1"), std::string::npos);
@@ -109,24 +126,27 @@ TEST_F(RespCluster, FollowingRedirectsFindsEveryKeyWhileShardsSplitAndMove) {
   std::map<std::string, std::string> written;
   const auto write = [&](int round) {
     for (int i = 0; i < 60; ++i) {
-      const std::string key = "key-" + std::to_string(i), value = std::to_string(round) + "." + std::to_string(i);
+      const std::string key = "key-" + std::to_string(i),
+                        value = std::to_string(round) + "." + std::to_string(i);
       EXPECT_EQ(followed("SET " + key + " " + value), "OK");
       written[key] = value;
     }
   };
   write(1);
   const std::string before = told("CLUSTER SLOTS");
-  cluster.world.apply("tell placement move 1 S3");
-  cluster.world.apply("tell placement split 2 at key-7");
+  cluster.world.apply("send placement move 1 S3");
+  cluster.world.apply("send placement split 2 at key-7");
   write(2);
   EXPECT_TRUE(cluster.comes([&] { return told("CLUSTER SLOTS") != before; }));
-  cluster.world.apply("tell placement move 3 S1");
+  cluster.world.apply("send placement move 3 S1");
   write(3);
   for (const auto& [key, value] : written) EXPECT_EQ(followed("GET " + key), '"' + value + '"');
-  EXPECT_TRUE(cluster.comes([&] { return told("CLUSTER NODES").find(",S1 myself,master") != std::string::npos; }));
+  EXPECT_TRUE(cluster.comes(
+      [&] { return told("CLUSTER NODES").find(",S1 myself,master") != std::string::npos; }));
   EXPECT_GT(sent_on, 0);
   // A key of shard 1, which S1 owned at first. A client with a stale map is redirected.
-  EXPECT_TRUE(cluster.comes([&] { return told("GET bar", 1) == "-MOVED 5061 " + address(3); })) << told("CLUSTER NODES");
+  EXPECT_TRUE(cluster.comes([&] { return told("GET bar", 1) == "-MOVED 5061 " + address(3); }))
+      << told("CLUSTER NODES");
 }
 
 TEST_F(RespCluster, ADownShardIsReportedAndTheOthersServe) {
@@ -162,7 +182,8 @@ TEST(RespNoCluster, AGatewayThatOpensLateServesNoSlotUntilItLearnsTheOwner) {
   cluster.gateway.reset();
   cluster.gateway = gateways::open_resp({cluster.world, cluster.node, cluster.others}, 0);
   Client client(cluster.world, cluster.gateway->ports()[2]);
-  EXPECT_EQ(cluster.ask(client, "GET foo"), "-CLUSTERDOWN Hash slot not served: its owner is not known yet");
+  EXPECT_EQ(cluster.ask(client, "GET foo"),
+            "-CLUSTERDOWN Hash slot not served: its owner is not known yet");
   cluster.world.apply("restart placement");
   EXPECT_TRUE(cluster.comes([&] { return cluster.ask(client, "GET foo") == "(nil)"; }));
 }
@@ -171,11 +192,11 @@ TEST(RespSlots, ANodeSettingHasItsLatestValue) {
   world::SimulatedWorld world(sharded("hash"), 1);
   EXPECT_EQ(world.setting(5, "order"), "hash");
   EXPECT_EQ(world.setting(5, "replicas"), "0");
-  EXPECT_EQ(world.setting(5, "flavour"), "");
+  EXPECT_EQ(world.setting(5, "flavor"), "");
   world.run_for(1ms);
   world.apply("set placement interval=2s");
   EXPECT_EQ(world.setting(5, "interval"), "2s");
-  EXPECT_TRUE(gateways::RespSlots::nodes_of(world).empty());
+  EXPECT_TRUE(gateways::RespSlots::shard_nodes(world).empty());
 }
 
 }  // namespace

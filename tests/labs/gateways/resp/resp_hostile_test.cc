@@ -21,11 +21,12 @@ TEST(RespHostile, RandomBytesHarmNoOtherClient) {
     Client bad(cluster.world, cluster.port());
     std::string bytes = round % 3 == 0 ? "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n" : "";
     for (std::uint64_t i = 1 + rng.below(200); i > 0; --i)
-      bytes += rng.chance(0.3) ? static_cast<char>(rng.below(256)) : letters[rng.below(letters.size())];
+      bytes +=
+          rng.chance(0.3) ? static_cast<char>(rng.below(256)) : letters[rng.below(letters.size())];
     bad.send(bytes);
     cluster.world.run_for(1ms);
   }
-  EXPECT_GT(cluster.gateway->cut_off(), 100u) << "too little of it was no request";
+  EXPECT_GT(cluster.gateway->dropped_count(), 100u) << "too little of it was no request";
   EXPECT_EQ(cluster.ask(good, "GET k"), "\"v\"");
   EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 1; }));
 }
@@ -46,7 +47,7 @@ TEST(RespHostile, AnInvalidRequestGetsAnErrorAndTheConnectionCloses) {
   EXPECT_EQ(told("POST / HTTP/1.1\r\n"), "-ERR this gateway speaks Redis' protocol, not HTTP");
   EXPECT_EQ(told("post x\r\n"), "-ERR this gateway speaks Redis' protocol, not HTTP");
   EXPECT_EQ(told("Host: 127.0.0.1:6379\r\n"), "-ERR this gateway speaks Redis' protocol, not HTTP");
-  EXPECT_EQ(cluster.gateway->cut_off(), 7u);
+  EXPECT_EQ(cluster.gateway->dropped_count(), 7u);
 }
 
 // As a web page would send it. None of the commands in its body may run.
@@ -63,7 +64,8 @@ TEST(RespHostile, AnUnfinishedRequestIsCutOffButAnIdleClientIsNot) {
   gateways::Limits limits;
   limits.stall = 200ms;
   Cluster cluster(raft_of_three(), 4, limits);
-  Client half(cluster.world, cluster.port()), drip(cluster.world, cluster.port()), quiet(cluster.world, cluster.port());
+  Client half(cluster.world, cluster.port()), drip(cluster.world, cluster.port()),
+      quiet(cluster.world, cluster.port());
   half.send("*2\r\n$3\r\nGET\r\n$100\r\nabc");
   const auto began = std::chrono::steady_clock::now();
   // Trickling single bytes does not keep it open either.
@@ -74,7 +76,7 @@ TEST(RespHostile, AnUnfinishedRequestIsCutOffButAnIdleClientIsNot) {
   EXPECT_TRUE(drip.closed());
   EXPECT_LT(std::chrono::steady_clock::now() - began, 2s);
   EXPECT_TRUE(cluster.comes([&] { return half.closed(); }));
-  EXPECT_EQ(cluster.gateway->cut_off(), 2u);
+  EXPECT_EQ(cluster.gateway->dropped_count(), 2u);
   EXPECT_EQ(cluster.ask(quiet, "PING"), "PONG");
 }
 
@@ -89,8 +91,9 @@ TEST(RespHostile, AHundredThousandUnreadRepliesTakeLittleMemoryAndThenTheConnect
   for (int i = 0; i < 100'000; ++i) all += "GET large\r\n";
   greedy.send(all);
   EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 1; })) << "he is still here";
-  EXPECT_EQ(cluster.gateway->cut_off(), 1u);
-  EXPECT_LT(cluster.gateway->asker.asked(), 20'000u) << "he was read though he read nothing";
+  EXPECT_EQ(cluster.gateway->dropped_count(), 1u);
+  EXPECT_LT(cluster.gateway->asker.request_count(), 20'000u)
+      << "he was read though he read nothing";
   EXPECT_EQ(cluster.ask(good, "PING"), "PONG");
 }
 
@@ -108,7 +111,8 @@ TEST(RespHostile, PendingRequestsHaveATotalLimit) {
   cluster.world.apply("partition 1 2 3 | 4");
   const std::string large = resp_test::request({"SET", "large", std::string(80'000, 'x')});
   std::vector<std::unique_ptr<Client>> greedy;
-  for (int i = 0; i < 20; ++i) greedy.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+  for (int i = 0; i < 20; ++i)
+    greedy.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   for (auto& client : greedy)
     for (int i = 0; i < 10; ++i) client->send(large);
   EXPECT_TRUE(cluster.comes([&] { return taken() > 700'000; }));
@@ -137,7 +141,8 @@ TEST(RespHostile, ThreeThousandConnectionsKeepNobodyFromBeingElectedOrServed) {
     crowd.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
     if (i % 100 == 0) cluster.world.run_for(2ms);
   }
-  ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 3000; })) << cluster.gateway->clients();
+  ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 3000; }))
+      << cluster.gateway->clients();
   for (auto& client : crowd) client->send("INCR n\r\n");
   for (auto& client : crowd) ASSERT_NE(cluster.next(*client)[0], '-');
   EXPECT_EQ(cluster.ask(*crowd[0], "GET n"), "\"3000\"");
@@ -149,14 +154,16 @@ TEST(RespHostile, AFullGatewayRejectsTheNextClient) {
   gateways::Limits limits;
   limits.clients = 2;
   Cluster cluster(raft_of_three(), 4, limits);
-  Client first(cluster.world, cluster.port()), second(cluster.world, cluster.port()), third(cluster.world, cluster.port());
+  Client first(cluster.world, cluster.port()), second(cluster.world, cluster.port()),
+      third(cluster.world, cluster.port());
   EXPECT_TRUE(cluster.comes([&] { return third.closed(); }));
   EXPECT_EQ(cluster.ask(first, "PING"), "PONG");
   EXPECT_EQ(cluster.ask(second, "PING"), "PONG");
-  EXPECT_EQ(cluster.gateway->cut_off(), 1u);
+  EXPECT_EQ(cluster.gateway->dropped_count(), 1u);
 }
 
-// Idle clients, waiting ones, and ones that have just sent a request are all closed with the gateway. The world keeps running.
+// Idle clients, waiting ones, and ones that have just sent a request are all closed with the
+// gateway. The world keeps running.
 TEST(RespHostile, AGatewayClosesWhileItsClientsWait) {
   Cluster cluster(raft_of_three(), 4);
   Client client(cluster.world, cluster.port());

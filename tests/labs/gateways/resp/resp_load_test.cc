@@ -1,4 +1,5 @@
-// The Redis gateway under load: memory use, fairness to other clients, and increment throughput on one key.
+// The Redis gateway under load: memory use, fairness to other clients, and increment throughput on
+// one key.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -32,7 +33,8 @@ std::string many_mgets() {
   return all;
 }
 
-// Servers as in the labs. A round trip has some latency, so the result depends little on the machine.
+// Servers as in the labs. A round trip has some latency, so the result depends little on the
+// machine.
 world::System with_delay(std::chrono::milliseconds delay) {
   auto system = raft_of_three();
   system.link.delay = delay;
@@ -40,8 +42,8 @@ world::System with_delay(std::chrono::milliseconds delay) {
 }
 
 // Responses per second for these closed-loop clients.
-double rate_of(Cluster& cluster, std::vector<std::unique_ptr<Client>>& clients, const std::vector<std::string>& words,
-               Clock::duration time = 1s) {
+double rate_of(Cluster& cluster, std::vector<std::unique_ptr<Client>>& clients,
+               const std::vector<std::string>& words, Clock::duration time = 1s) {
   std::size_t answered = 0;
   for (auto& client : clients) client->ask(words);
   const auto began = Clock::now();
@@ -50,7 +52,8 @@ double rate_of(Cluster& cluster, std::vector<std::unique_ptr<Client>>& clients, 
     for (auto& client : clients)
       for (; client->answer(); ++answered) client->ask(words);
   }
-  const double rate = static_cast<double>(answered) / std::chrono::duration<double>(Clock::now() - began).count();
+  const double rate =
+      static_cast<double>(answered) / std::chrono::duration<double>(Clock::now() - began).count();
   for (auto& client : clients) EXPECT_NE(cluster.next(*client), "(silence)");
   return rate;
 }
@@ -58,7 +61,8 @@ double rate_of(Cluster& cluster, std::vector<std::unique_ptr<Client>>& clients, 
 TEST(RespLoad, AThousandClientsThatDoNotReadTakeLittleMemoryAndDoNotStarveTheOthers) {
   Cluster cluster(with_delay(4ms), 4);
   std::vector<std::unique_ptr<Client>> good;
-  for (int i = 0; i < 2; ++i) good.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+  for (int i = 0; i < 2; ++i)
+    good.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   EXPECT_EQ(cluster.ask(*good[0], "SET k v"), "OK");
   const double alone = rate_of(cluster, good, {"GET", "k"});
   const std::size_t before = resident();
@@ -66,7 +70,8 @@ TEST(RespLoad, AThousandClientsThatDoNotReadTakeLittleMemoryAndDoNotStarveTheOth
   ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->clients() >= 1000; }, 60s));
   double beside = 0;
   std::size_t most = 0;
-  // With a spare core it is at least half the rate. Here the crowd, and maybe other tests, compete for the same cores.
+  // With a spare core it is at least half the rate. Here the crowd, and maybe other tests, compete
+  // for the same cores.
   for (int i = 0; i < 5 && beside <= alone / 5; ++i) {
     beside = std::max(beside, rate_of(cluster, good, {"GET", "k"}));
     most = std::max(most, resident());
@@ -88,18 +93,20 @@ TEST(RespLoad, TheLargestClientIsDisconnectedWhenTheTotalIsExceeded) {
   for (int i = 0; i < 100; ++i) mget += " large";
   greedy.send(mget + "\r\n");
   EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 1; }));
-  EXPECT_EQ(cluster.gateway->cut_off(), 1u);
+  EXPECT_EQ(cluster.gateway->dropped_count(), 1u);
   EXPECT_EQ(cluster.ask(good, "STRLEN large"), "500000");
 }
 
-// A shared counter: each increment depends on the previous one. Without batching they would be no faster than one client.
+// A shared counter: each increment depends on the previous one. Without batching they would be no
+// faster than one client.
 TEST(RespLoad, FiftyClientsIncrementOneKeyManyTimesFasterThanOne) {
   Cluster cluster(with_delay(4ms), 4);
   std::vector<std::unique_ptr<Client>> clients;
   clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   EXPECT_EQ(cluster.ask(*clients[0], "SET n 0"), "OK");
   const double one = rate_of(cluster, clients, {"INCR", "n"});
-  while (clients.size() < 50) clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+  while (clients.size() < 50)
+    clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   const double fifty = rate_of(cluster, clients, {"INCR", "n"});
   RecordProperty("one", std::to_string(one));
   RecordProperty("fifty", std::to_string(fifty));

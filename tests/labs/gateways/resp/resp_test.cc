@@ -1,10 +1,11 @@
-// Redis commands over a three-node Raft cluster: their replies, their order, and what happens to them in a crash.
+// Redis commands over a three-node Raft cluster: their replies, their order, and what happens to
+// them in a crash.
 #include "labs/gateways/resp/resp.h"
 
 #include <gtest/gtest.h>
 
 #include "labs/analysis/check/linearizability.h"
-#include "labs/guide/facts.h"
+#include "labs/guide/run_stats.h"
 #include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
@@ -117,7 +118,8 @@ TEST_F(Resp, KeysExpireByTheGatewaysClockAndAreDeleted) {
   EXPECT_EQ(ask("PEXPIRE k 50000 GT"), "0");
   EXPECT_EQ(ask("PEXPIRE k 50000 LT"), "1");
   EXPECT_EQ(ask("TTL k"), "50");
-  EXPECT_EQ(ask("EXPIRE k 1 NX GT"), "-ERR NX and XX, GT or LT options at the same time are not compatible");
+  EXPECT_EQ(ask("EXPIRE k 1 NX GT"),
+            "-ERR NX and XX, GT or LT options at the same time are not compatible");
   EXPECT_EQ(ask("EXPIRE k 1 WHEN"), "-ERR Unsupported option WHEN");
   EXPECT_EQ(ask("PERSIST k"), "1");
   EXPECT_EQ(ask("PERSIST k"), "0");
@@ -142,8 +144,10 @@ TEST_F(Resp, ErrorsUseRedisWording) {
   EXPECT_EQ(ask("CONFIG BAKE cake"), "-ERR unknown subcommand 'BAKE' of 'config'");
   EXPECT_EQ(ask("HELLO 4"), "-NOPROTO unsupported protocol version");
   EXPECT_EQ(ask("SELECT 1"), "-ERR DB index is out of range");
-  EXPECT_EQ(ask("DBSIZE"), "-ERR the number of keys is unknown: the cluster is accessed one key at a time");
-  EXPECT_EQ(ask("CLUSTER SLOTS").substr(0, 55), "-ERR This instance has cluster support disabled: the st");
+  EXPECT_EQ(ask("DBSIZE"),
+            "-ERR the number of keys is unknown: the cluster is accessed one key at a time");
+  EXPECT_EQ(ask("CLUSTER SLOTS").substr(0, 55),
+            "-ERR This instance has cluster support disabled: the st");
 }
 
 TEST_F(Resp, TheGatewayIdentifiesItself) {
@@ -154,19 +158,23 @@ TEST_F(Resp, TheGatewayIdentifiesItself) {
   EXPECT_EQ(ask("CLIENT SETNAME me"), "OK");
   EXPECT_EQ(ask("CLIENT GETNAME"), "\"me\"");
   EXPECT_EQ(ask("CLIENT SETINFO lib-name x"), "OK");
-  EXPECT_EQ(ask("CONFIG GET save append*"), "[\"save\" \"\" \"appendonly\" \"no\" \"appendfsync\" \"no\"]");
+  EXPECT_EQ(ask("CONFIG GET save append*"),
+            "[\"save\" \"\" \"appendonly\" \"no\" \"appendfsync\" \"no\"]");
   EXPECT_EQ(ask("HELLO 2").substr(0, 17), "[\"server\" \"redis\"");
   EXPECT_EQ(ask("COMMAND INFO get none"), "[[\"get\" 2 [readonly fast] 1 1 1 [] [] [] []] (nil)]");
   EXPECT_GT(std::stol(ask("COMMAND COUNT")), 30);
-  EXPECT_EQ(ask("COMMAND DOCS get"), "[\"get\" [\"summary\" \"Read a key.\" \"group\" \"string\"]]");
+  EXPECT_EQ(ask("COMMAND DOCS get"),
+            "[\"get\" [\"summary\" \"Read a key.\" \"group\" \"string\"]]");
   ask("GET none");
   const std::string info = ask("INFO");
-  for (const char* line : {"redis_mode:standalone\r\n", "connected_clients:1\r\n", "keyspace_misses:1\r\n", "nodes_up:4\r\n",
-                           "cluster_enabled:0\r\n", "read_modify_write:compare-and-swap\r\n", "client_node:C1\r\n"})
+  for (const char* line : {"redis_mode:standalone\r\n", "connected_clients:1\r\n",
+                           "keyspace_misses:1\r\n", "nodes_up:4\r\n", "cluster_enabled:0\r\n",
+                           "read_modify_write:compare-and-swap\r\n", "client_node:C1\r\n"})
     EXPECT_NE(info.find(line), std::string::npos) << line << "in\n" << info;
   std::string leader;
   for (core::NodeId id = 1; id <= 3; ++id)
-    if (cluster.world.node(id)->role_info().role == "leader") leader = cluster.world.nodes()[id - 1].name;
+    if (cluster.world.node(id)->role_info().role == "leader")
+      leader = cluster.world.nodes()[id - 1].name;
   EXPECT_NE(info.find("leader:" + leader + "\r\nterm:"), std::string::npos) << info;
   EXPECT_EQ(ask("INFO clients").find("# Server"), std::string::npos);
   client.send("QUIT\r\nPING\r\n");
@@ -222,7 +230,8 @@ TEST(RespCounting, NothingIsLostBetweenManyConnectionsAndTwoGateways) {
   const auto second = gateways::open_resp({cluster.world, 5, cluster.others}, 0);
   std::vector<std::unique_ptr<Client>> clients;
   for (int i = 0; i < 20; ++i)
-    clients.push_back(std::make_unique<Client>(cluster.world, i % 2 == 0 ? cluster.port() : second->ports()[0]));
+    clients.push_back(
+        std::make_unique<Client>(cluster.world, i % 2 == 0 ? cluster.port() : second->ports()[0]));
   for (auto& client : clients)
     for (int i = 0; i < 20; ++i) client->send("INCR n\r\nSETNX once x\r\n");
   int firsts = 0;
@@ -233,18 +242,21 @@ TEST(RespCounting, NothingIsLostBetweenManyConnectionsAndTwoGateways) {
     }
   EXPECT_EQ(firsts, 1);
   EXPECT_EQ(cluster.ask(*clients[0], "GET n"), "\"400\"");
-  EXPECT_EQ(cluster.ask(*clients[0], "INFO stats").find("swaps_tried_again:0\r\n"), std::string::npos)
+  EXPECT_EQ(cluster.ask(*clients[0], "INFO stats").find("swaps_tried_again:0\r\n"),
+            std::string::npos)
       << "the two gateways never met";
 }
 
 TEST(RespCounting, AStoreWithoutCasIncrementsByTakingTurns) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("dynamo"), 3, {}, {}});
-  system.groups.push_back({"clients", catalog::find_kind("dynamo-client"), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back(
+      {"clients", catalog::find_kind("dynamo-client"), 1, {"servers"}, {{"active", "off"}}});
   system.disk.files = false;
   Cluster cluster(system, 4);
   std::vector<std::unique_ptr<Client>> clients;
-  for (int i = 0; i < 10; ++i) clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+  for (int i = 0; i < 10; ++i)
+    clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   for (auto& client : clients)
     for (int i = 0; i < 10; ++i) client->ask({"INCR", "n"});
   for (auto& client : clients)
@@ -255,19 +267,24 @@ TEST(RespCounting, AStoreWithoutCasIncrementsByTakingTurns) {
   cluster.world.run_for(20ms);
   EXPECT_EQ(cluster.ask(*clients[0], "GET e"), "(nil)");
   EXPECT_EQ(cluster.ask(*clients[0], "GETDEL e"), "(nil)");
-  EXPECT_NE(cluster.ask(*clients[0], "INFO server").find("read_modify_write:turns"), std::string::npos);
+  EXPECT_NE(cluster.ask(*clients[0], "INFO server").find("read_modify_write:turns"),
+            std::string::npos);
 }
 
 TEST_F(Resp, ALabClientAndTheGatewaySeeEachOthersWrites) {
   EXPECT_EQ(ask("SET mine hello"), "OK");
   EXPECT_EQ(ask("SET brief bye PXAT 99999999999999"), "OK");
   std::string mine, brief;
-  cluster.gateway->asker.ask({core::Function::get, "mine", "", ""},
-                             [&](const gateways::Answer& a) { mine = a.value.value_or(""); });
-  cluster.gateway->asker.ask({core::Function::get, "brief", "", ""},
-                             [&](const gateways::Answer& a) { brief = a.value.value_or(""); });
-  cluster.gateway->asker.ask({core::Function::put, "his", "1.2.3", ""}, [](const gateways::Answer&) {});
-  ASSERT_TRUE(cluster.comes([&] { return !mine.empty() && !brief.empty() && cluster.gateway->asker.open() == 0; }));
+  cluster.gateway->asker.submit(
+      {core::Function::get, "mine", "", ""},
+      [&](const gateways::OperationResult& a) { mine = a.value.value_or(""); });
+  cluster.gateway->asker.submit(
+      {core::Function::get, "brief", "", ""},
+      [&](const gateways::OperationResult& a) { brief = a.value.value_or(""); });
+  cluster.gateway->asker.submit({core::Function::put, "his", "1.2.3", ""},
+                                [](const gateways::OperationResult&) {});
+  ASSERT_TRUE(cluster.comes(
+      [&] { return !mine.empty() && !brief.empty() && cluster.gateway->asker.open() == 0; }));
   EXPECT_EQ(mine, "hello");
   EXPECT_EQ(brief,
             "\x01"
@@ -290,11 +307,14 @@ TEST(RespFaults, ARequestPendingInALeaderCrashIsAnsweredByTheNextLeader) {
 TEST(RespFaults, ARequestPendingInAPartitionHasAnUnknownOutcome) {
   Cluster cluster(raft_of_three({{"give_up", "300ms"}}), 4);
   Client client(cluster.world, cluster.port());
-  ASSERT_TRUE(cluster.comes([&] { return cluster.ask(client, "SET k v") == "OK"; }));  // There is a leader.
+  // There is a leader.
+  ASSERT_TRUE(cluster.comes([&] { return cluster.ask(client, "SET k v") == "OK"; }));
   cluster.world.apply("partition 1 | 2 | 3 4");
-  EXPECT_EQ(cluster.ask(client, "SET k w"), "-ERR the request timed out; it may or may not have been applied");
+  EXPECT_EQ(cluster.ask(client, "SET k w"),
+            "-ERR the request timed out; it may or may not have been applied");
   EXPECT_EQ(cluster.ask(client, "GET k"), "-ERR the request timed out");
-  EXPECT_EQ(cluster.ask(client, "MSET a 1 b 2"), "-ERR the request timed out; it may or may not have been applied");
+  EXPECT_EQ(cluster.ask(client, "MSET a 1 b 2"),
+            "-ERR the request timed out; it may or may not have been applied");
   cluster.world.apply("heal");
   std::string got;
   EXPECT_TRUE(cluster.comes([&] { return (got = cluster.ask(client, "GET k")).front() == '"'; }));
@@ -321,24 +341,30 @@ TEST(RespFaults, ARequestPendingInAClientNodeCrashHasAnUnknownOutcome) {
 // The gateway's operations during leader crashes are recorded, and the recorded history is checked.
 TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
   Cluster cluster(raft_of_three({{"give_up", "2s"}}), 4);
-  guide::Facts facts(cluster.world.nodes());
+  guide::RunStats facts(cluster.world.nodes());
   cluster.world.listen(&facts);
   std::vector<std::unique_ptr<Client>> clients;
-  for (int i = 0; i < 8; ++i) clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+  for (int i = 0; i < 8; ++i)
+    clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
   std::vector<int> sent(8), answered(8);
   int done = 0, number = 0;
   const auto talk = [&](std::chrono::milliseconds length) {
     const auto end = cluster.world.now() + length;
     while (cluster.world.now() < end) {
       for (std::size_t i = 0; i < clients.size(); ++i) {
-        while (const auto answer = clients[i]->answer()) ++answered[i], done += (*answer)[0] == '-' ? 0 : 1;
+        while (const auto answer = clients[i]->answer()) {
+          ++answered[i];
+          done += (*answer)[0] == '-' ? 0 : 1;
+        }
         if (sent[i] - answered[i] >= 2) continue;
         const std::string key = "k" + std::to_string(number % 3);
         const char* const kinds[] = {"SET ", "GET ", "GETSET ", "DEL ", "SETNX ", "APPEND "};
         const int kind = (number / 3 + static_cast<int>(i)) % 6;
         const bool writes = kind != 1 && kind != 3;
-        clients[i]->send(kinds[kind] + key + (writes ? " v" + std::to_string(number) + ";" : "") + "\r\n");
-        ++sent[i], ++number;
+        clients[i]->send(kinds[kind] + key + (writes ? " v" + std::to_string(number) + ";" : "") +
+                         "\r\n");
+        ++sent[i];
+        ++number;
       }
       cluster.world.run_for(1ms);
     }
@@ -357,8 +383,8 @@ TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
   })) << "somebody was not answered";
   EXPECT_GE(facts.crashes, 2u);
   EXPECT_GT(done, 200);
-  EXPECT_FALSE(cluster.world.violated());
-  const auto verdict = check::linearizable(facts.history(), check::Model::kv);
+  EXPECT_FALSE(cluster.world.has_violation());
+  const auto verdict = check::check_linearizable(facts.history(), check::Model::kv);
   EXPECT_EQ(verdict.answer, check::Verdict::Answer::kept) << verdict.reason;
 }
 

@@ -1,4 +1,5 @@
-// MULTI, EXEC, WATCH and DISCARD: over Spanner's ranges, over databases with two-phase commit, and on a single Raft group.
+// MULTI, EXEC, WATCH and DISCARD: over Spanner's ranges, over databases with two-phase commit, and
+// on a single Raft group.
 #include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
@@ -9,7 +10,9 @@ world::System transactional(const std::string& kind) {
   system.groups[0].kind = catalog::find_kind(kind);
   system.groups[0].settings = {{"pause", "0s"}};
   if (kind == "spanner") system.groups[0].settings.emplace_back("clock_error", "100us");
-  else system.groups[0].settings.insert(system.groups[0].settings.end(), {{"control", "locking"}, {"deadlocks", "wound-wait"}});
+  else
+    system.groups[0].settings.insert(system.groups[0].settings.end(),
+                                     {{"control", "locking"}, {"deadlocks", "wound-wait"}});
   system.groups[1].kind = catalog::find_kind("transaction-client");
   return system;
 }
@@ -33,14 +36,20 @@ struct RespMulti : testing::TestWithParam<std::string> {
 };
 
 TEST_P(RespMulti, QueuedCommandsRunTogetherOrNotAtAll) {
-  EXPECT_EQ(ask({"SET k1 5", "MULTI", "INCR k1", "MSET k2 x k3 y", "DEL k3", "PING", "MGET k1 k2 k3", "EXEC"}),
+  EXPECT_EQ(ask({"SET k1 5", "MULTI", "INCR k1", "MSET k2 x k3 y", "DEL k3", "PING",
+                 "MGET k1 k2 k3", "EXEC"}),
             R"([6 OK 1 PONG ["6" "x" (nil)]])");
-  EXPECT_EQ(ask({"MULTI", "INCR k2", "INCR k1", "EXEC"}), "[-ERR value is not an integer or out of range 7]");
-  EXPECT_EQ(ask({"MULTI", "INCR k1", "GET", "EXEC"}), "-EXECABORT Transaction discarded because of previous errors.");
+  EXPECT_EQ(ask({"MULTI", "INCR k2", "INCR k1", "EXEC"}),
+            "[-ERR value is not an integer or out of range 7]");
+  EXPECT_EQ(ask({"MULTI", "INCR k1", "GET", "EXEC"}),
+            "-EXECABORT Transaction discarded because of previous errors.");
   EXPECT_EQ(ask({"MULTI", "INCR k1", "DISCARD", "EXEC"}), "-ERR EXEC without MULTI");
   EXPECT_EQ(ask({"MULTI", "EXEC", "GET k1"}), "\"7\"");
   const std::string bytes("a \"b\"\\\n\0\xff", 9);
-  one.ask({"MULTI"}), one.ask({"SET", bytes, bytes}), one.ask({"EXEC"}), one.ask({"GET", bytes});
+  one.ask({"MULTI"});
+  one.ask({"SET", bytes, bytes});
+  one.ask({"EXEC"});
+  one.ask({"GET", bytes});
   EXPECT_EQ(last_of(one, 4), '"' + bytes + '"');
 }
 
@@ -50,7 +59,7 @@ TEST_P(RespMulti, AWriteToAWatchedKeyFailsExec) {
   cluster.ask(other, "SET k1 1");
   EXPECT_EQ(ask({"MULTI", "INCR k3", "EXEC"}), "(nil)") << "even with the same value";
   ask({"WATCH k1"});
-  cluster.world.apply("tell clients txn put k1 2");
+  cluster.world.apply("send clients txn put k1 2");
   ASSERT_TRUE(cluster.comes([&] { return cluster.ask(other, "GET k1") == "\"2\""; }));
   EXPECT_EQ(ask({"MULTI", "INCR k3", "EXEC"}), "(nil)") << "written past the gateway";
   EXPECT_EQ(ask({"WATCH k1", "SET k1 3", "UNWATCH", "MULTI", "INCR k3", "EXEC"}), "[2]");
@@ -58,12 +67,16 @@ TEST_P(RespMulti, AWriteToAWatchedKeyFailsExec) {
 
 TEST_P(RespMulti, NoClientSeesAPartialTransactionWhileANodeCrashes) {
   for (int round = 0; round < 10; ++round) {
-    for (auto* client : {&one, &other}) send(*client, {"MULTI", "INCR k1", "INCR k2", "INCR k3", "EXEC"});
+    for (auto* client : {&one, &other})
+      send(*client, {"MULTI", "INCR k1", "INCR k2", "INCR k3", "EXEC"});
     if (round == 5) {
       cluster.world.run_for(std::chrono::milliseconds(1));
-      cluster.world.apply("crash 2"), cluster.world.apply("restart 2");
+      cluster.world.apply("crash 2");
+      cluster.world.apply("restart 2");
     }
-    const auto thrice = [](int n) { return "[" + std::to_string(n) + " " + std::to_string(n) + " " + std::to_string(n) + "]"; };
+    const auto thrice = [](int n) {
+      return "[" + std::to_string(n) + " " + std::to_string(n) + " " + std::to_string(n) + "]";
+    };
     const std::set<std::string> replies{last_of(one, 5), last_of(other, 5)};
     ASSERT_EQ(replies, (std::set{thrice(2 * round + 1), thrice(2 * round + 2)}));
   }

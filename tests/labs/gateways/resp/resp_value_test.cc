@@ -5,10 +5,10 @@
 
 namespace {
 
-using gateways::packed;
-using gateways::unpacked;
+using gateways::decode_value;
+using gateways::encode_value;
 
-TEST(RespValue, ValuesFromTheLabsClientsReadUnchanged) {
+TEST(ExpiringValue, ValuesFromTheLabsClientsReadUnchanged) {
   for (const std::string text : {"4.1.7", "4.1.7---------", "a;b;", "0", "\x01",
                                  "\x01"
                                  "abc",
@@ -17,41 +17,41 @@ TEST(RespValue, ValuesFromTheLabsClientsReadUnchanged) {
                                  "\x01"
                                  "999999999999999999999999\x01"
                                  "y"}) {
-    const auto found = unpacked(text, 1000);
+    const auto found = decode_value(text, 1000);
     ASSERT_TRUE(found.value) << text;
     EXPECT_EQ(found.value->text, text);
     EXPECT_FALSE(found.value->until);
   }
-  EXPECT_FALSE(unpacked(std::nullopt, 0).value);
+  EXPECT_FALSE(decode_value(std::nullopt, 0).value);
 }
 
-TEST(RespValue, APermanentValueIsStoredAsIsUnlessItLooksLikeAHeader) {
-  EXPECT_EQ(packed({"hello", {}}), "hello");
+TEST(ExpiringValue, APermanentValueIsStoredAsIsUnlessItLooksLikeAHeader) {
+  EXPECT_EQ(encode_value({"hello", {}}), "hello");
   for (const std::string text : {"", "\x01", "\x01\x01",
                                  "\x01"
                                  "5\x01"
                                  "x"}) {
-    const auto found = unpacked(packed({text, {}}), 1'000'000);
+    const auto found = decode_value(encode_value({text, {}}), 1'000'000);
     ASSERT_TRUE(found.value) << text;
     EXPECT_EQ(found.value->text, text);
     EXPECT_FALSE(found.value->until);
   }
 }
 
-TEST(RespValue, AnExpiringValueIsGoneExactlyAtItsDeadline) {
-  const std::string stored = packed({"v\x01w", 5000});
-  const auto before = unpacked(stored, 4999);
+TEST(ExpiringValue, AnExpiringValueIsGoneExactlyAtItsDeadline) {
+  const std::string stored = encode_value({"v\x01w", 5000});
+  const auto before = decode_value(stored, 4999);
   ASSERT_TRUE(before.value);
   EXPECT_EQ(before.value->text, "v\x01w");
   EXPECT_EQ(before.value->until, 5000);
-  const auto after = unpacked(stored, 5000);
+  const auto after = decode_value(stored, 5000);
   EXPECT_FALSE(after.value);
   EXPECT_TRUE(after.expired);
 }
 
-TEST(RespValue, AnEmptyStoredValueMeansAbsent) {
-  EXPECT_FALSE(unpacked("", 0).value);
-  EXPECT_FALSE(unpacked("", 0).expired);
+TEST(ExpiringValue, AnEmptyStoredValueMeansAbsent) {
+  EXPECT_FALSE(decode_value("", 0).value);
+  EXPECT_FALSE(decode_value("", 0).expired);
 }
 
 }  // namespace

@@ -14,7 +14,8 @@ TEST(MessageStyle, NoTwoMessagesOfAMechanismLookTheSame) {
   for (const std::string_view mechanism : {"consensus", "single_leader", "ntp"}) {
     std::set<std::string> messages;
     for (const auto* kind : catalog::kinds())
-      if (kind->mechanism == mechanism) messages.insert(kind->messages.begin(), kind->messages.end());
+      if (kind->mechanism == mechanism)
+        messages.insert(kind->messages.begin(), kind->messages.end());
     EXPECT_GE(messages.size(), 2u) << mechanism;
     std::map<std::pair<std::size_t, charts::Glyph>, std::string> seen;
     for (const auto& message : messages) {

@@ -9,15 +9,20 @@
 
 namespace exports {
 
-inline std::unique_ptr<record::Recording> lab_run(const char* name, std::uint64_t seed,
-                                                  record::Level level = record::Level::bodies) {
+inline std::unique_ptr<record::Recording> lab_run(
+    const char* name, std::uint64_t seed, record::DetailLevel level = record::DetailLevel::bodies) {
   const guide::Lab lab = catalog::load_lab(name);
   world::SimulatedWorld world(lab.system, seed);
-  guide::Facts facts(world.nodes());
+  guide::RunStats facts(world.nodes());
   world.listen(&facts);
   record::RunHeader header;
-  header.program = "faultline", header.lab = name, header.lab_text = lab.text, header.world = "simulated";
-  header.seed = seed, header.level = level, header.nodes = world.nodes();
+  header.program = "faultline";
+  header.lab = name;
+  header.lab_text = lab.text;
+  header.world = "simulated";
+  header.seed = seed;
+  header.level = level;
+  header.nodes = world.nodes();
   auto recording = std::make_unique<record::Recording>(header);
   world.listen(recording.get());
   guide::run_lab(lab, world, facts, {});

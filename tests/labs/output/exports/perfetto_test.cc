@@ -1,5 +1,6 @@
-// Debian has no Perfetto trace reader, so this checks the rules by which Perfetto accepts a file or silently drops parts of it
-// (json_trace_tokenizer.cc, json_trace_parser_impl.cc, and the format's description).
+// Debian has no Perfetto trace reader, so this checks the rules by which Perfetto accepts a file or
+// silently drops parts of it (json_trace_tokenizer.cc, json_trace_parser_impl.cc, and the format's
+// description).
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -15,7 +16,9 @@ namespace {
 using Json = nlohmann::json;
 using Track = std::pair<std::int64_t, std::int64_t>;
 
-std::int64_t ns(const Json& microseconds) { return std::llround(microseconds.get<double>() * 1000); }
+std::int64_t ns(const Json& microseconds) {
+  return std::llround(microseconds.get<double>() * 1000);
+}
 
 struct Trace {
   std::string text;
@@ -29,7 +32,8 @@ struct Trace {
     all = Json::parse(text);
     for (const auto& event : all["traceEvents"]) {
       ++phases[event["ph"]];
-      if (event["ph"] == "X") slices[track(event)].push_back({ns(event["ts"]), ns(event["ts"]) + ns(event["dur"])});
+      if (event["ph"] == "X")
+        slices[track(event)].push_back({ns(event["ts"]), ns(event["ts"]) + ns(event["dur"])});
     }
   }
   static Track track(const Json& event) { return {event["pid"], event["tid"]}; }
@@ -43,7 +47,7 @@ struct Trace {
 };
 
 std::string traced(const record::Recording& run, const record::Folder& folder) {
-  write(run, {find_format("perfetto"), folder / "a.json"});
+  export_recording(run, {find_format("perfetto"), folder / "a.json"});
   return folder / "a.json";
 }
 
@@ -55,7 +59,9 @@ TEST_P(PerfettoOfLabs, FollowTheReadersRules) {
   const Trace trace(traced(*run, folder));
   EXPECT_LT(trace.text.find("displayTimeUnit"), trace.text.find("traceEvents"));
   for (const auto& key : trace.all.items())
-    EXPECT_TRUE(key.key() == "displayTimeUnit" || key.key() == "otherData" || key.key() == "traceEvents") << key.key();
+    EXPECT_TRUE(key.key() == "displayTimeUnit" || key.key() == "otherData" ||
+                key.key() == "traceEvents")
+        << key.key();
   std::map<std::uint64_t, int> begun;
   for (const auto& event : trace.all["traceEvents"]) {
     const std::string phase = event["ph"];
@@ -63,17 +69,25 @@ TEST_P(PerfettoOfLabs, FollowTheReadersRules) {
     ASSERT_NE(std::string("MXsfCbei").find(phase), std::string::npos) << event;
     if (phase == "M") continue;
     ASSERT_TRUE(event["ts"].is_number()) << event;
-    if (phase == "X") { ASSERT_TRUE(event["dur"].is_number()) << event; }
+    if (phase == "X") {
+      ASSERT_TRUE(event["dur"].is_number()) << event;
+    }
     if (phase == "C") {
       for (const auto& value : event["args"]) ASSERT_TRUE(value.is_number()) << event;
     }
-    if (phase == "b" || phase == "e") { ASSERT_TRUE(event.contains("id") && event.contains("cat")) << event; }
-    if (phase == "i") { ASSERT_TRUE(event["s"] == "t" || event["s"] == "g") << event; }
+    if (phase == "b" || phase == "e") {
+      ASSERT_TRUE(event.contains("id") && event.contains("cat")) << event;
+    }
+    if (phase == "i") {
+      ASSERT_TRUE(event["s"] == "t" || event["s"] == "g") << event;
+    }
     if (phase == "s" || phase == "f") {
       EXPECT_EQ(event["cat"], "message");
       EXPECT_EQ(event["name"], "message");
     }
-    if (phase == "s") { ASSERT_EQ(++begun[event["id"]], 1) << event; }
+    if (phase == "s") {
+      ASSERT_EQ(++begun[event["id"]], 1) << event;
+    }
     if (phase == "f") {
       ASSERT_EQ(event["bp"], "e");
       ASSERT_EQ(begun.count(event["id"]), 1u) << event;
@@ -93,12 +107,14 @@ TEST_P(PerfettoOfLabs, SlicesOfATrackNestAndFlowsEndInSlices) {
     }
   EXPECT_GT(flows, 500u);
   for (auto& [track, slices] : trace.slices) {
-    std::stable_sort(slices.begin(), slices.end(),
-                     [](const auto& a, const auto& b) { return a.first != b.first ? a.first < b.first : a.second > b.second; });
+    std::stable_sort(slices.begin(), slices.end(), [](const auto& a, const auto& b) {
+      return a.first != b.first ? a.first < b.first : a.second > b.second;
+    });
     std::vector<std::int64_t> ends;
     for (const auto& [begin, end] : slices) {
       while (!ends.empty() && ends.back() <= begin) ends.pop_back();
-      ASSERT_TRUE(ends.empty() || end <= ends.back()) << "at " << begin << " of track " << track.first << "/" << track.second;
+      ASSERT_TRUE(ends.empty() || end <= ends.back())
+          << "at " << begin << " of track " << track.first << "/" << track.second;
       ends.push_back(end);
     }
   }
@@ -129,18 +145,20 @@ TEST_P(PerfettoOfLabs, ContainTheRunsEvents) {
   EXPECT_GE(roles.size(), 2u);
 }
 
-INSTANTIATE_TEST_SUITE_P(Export, PerfettoOfLabs, testing::Values("raft-losing-the-leader", "breaker-opens"), [](const auto& lab) {
-  std::string name = lab.param;
-  std::replace(name.begin(), name.end(), '-', '_');
-  return name;
-});
+INSTANTIATE_TEST_SUITE_P(Export, PerfettoOfLabs,
+                         testing::Values("raft-losing-the-leader", "breaker-opens"),
+                         [](const auto& lab) {
+                           std::string name = lab.param;
+                           std::replace(name.begin(), name.end(), '-', '_');
+                           return name;
+                         });
 
 TEST(ExportPerfetto, EachHopOfARequestIsASpanAtTheCallerAndOneAtTheServer) {
   const record::Folder folder;
   const auto run = lab_run("breaker-opens", 2);
-  Request request{find_format("perfetto"), folder / "a.json"};
+  ExportRequest request{find_format("perfetto"), folder / "a.json"};
   request.range.to = core::kStart + std::chrono::seconds(1);
-  write(*run, request);
+  export_recording(*run, request);
   const Trace trace(folder / "a.json");
   struct Span {
     std::int64_t begin = -1, end = -1;
@@ -150,8 +168,10 @@ TEST(ExportPerfetto, EachHopOfARequestIsASpanAtTheCallerAndOneAtTheServer) {
   for (const auto& event : trace.all["traceEvents"]) {
     if (event.value("cat", "") != "call" && event.value("cat", "") != "work") continue;
     Span& span = spans[{event["cat"].get<std::string>(), event["id"].get<std::uint64_t>()}];
-    ASSERT_EQ(std::exchange(event["ph"] == "b" ? span.begin : span.end, ns(event["ts"])), -1) << event;
-    span.node = run->node(event["pid"].get<std::uint32_t>())->name, span.name = event["name"];
+    ASSERT_EQ(std::exchange(event["ph"] == "b" ? span.begin : span.end, ns(event["ts"])), -1)
+        << event;
+    span.node = run->node(event["pid"].get<std::uint32_t>())->name;
+    span.name = event["name"];
   }
   std::set<std::string> hops;
   for (const auto& [id, work] : spans) {
@@ -175,11 +195,15 @@ TEST(ExportPerfetto, AnEmptyRunGivesAnEmptyTrace) {
 TEST(ExportPerfetto, NamesWithArbitraryBytesBecomeValidText) {
   const record::Folder folder;
   auto header = record::made_header();
-  header.lab = "a \"lab\" \xff", header.nodes[0].name = "S\"1\\";
+  header.lab = "a \"lab\" \xff";
+  header.nodes[0].name = "S\"1\\";
   record::Recording run(header);
   run.on_name(1, "type \"\n\xfe");
   record::Event event;
-  event.id = 1, event.kind = record::EventKind::note, event.node = 1, event.type = 1;
+  event.id = 1;
+  event.kind = record::EventKind::note;
+  event.node = 1;
+  event.type = 1;
   run.on_event(event, record::bytes_of("a\"b\x01\xff"));
   EXPECT_EQ(Trace(traced(run, folder)).phases.at("i"), 1u);
 }

@@ -1,4 +1,5 @@
-// Exports tested against the rules of their formats. tests/system/exports has those for which Debian has a reader.
+// Exports tested against the rules of their formats. tests/system/exports has those for which
+// Debian has a reader.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -23,32 +24,43 @@ using record::EventKind;
 using record::Folder;
 
 Range seconds(double from, double to) {
-  const auto at = [](double s) { return core::Time(core::Duration(static_cast<std::int64_t>(s * 1e9))); };
+  const auto at = [](double s) {
+    return core::Time(core::Duration(static_cast<std::int64_t>(s * 1e9)));
+  };
   return {at(from), at(to)};
 }
 
-// Nothing gets through a cut link, so its arrow is dashed. Losses are shown on the link where they happened.
+// Nothing gets through a cut link, so its arrow is dashed. Losses are shown on the link where they
+// happened.
 TEST(ExportDot, ALinkOnWhichNothingArrivesIsDashed) {
   Folder folder;
   record::Recording run(record::made_header());
-  run.on_name(1, "Ping"), run.on_name(2, "partition");
+  run.on_name(1, "Ping");
+  run.on_name(2, "partition");
   record::Event e;
   for (std::uint64_t i = 0; i < 6; ++i) {
     e = {};
-    e.id = 2 * i + 1, e.kind = EventKind::send, e.type = 1, e.node = 1, e.peer = static_cast<core::NodeId>(2 + i % 2);
+    e.id = 2 * i + 1;
+    e.kind = EventKind::send;
+    e.type = 1;
+    e.node = 1;
+    e.peer = static_cast<core::NodeId>(2 + i % 2);
     run.on_event(e, {});
     const auto to = e.peer;
-    e.ref = e.id, e.id = 2 * i + 2;
+    e.ref = e.id;
+    e.id = 2 * i + 2;
     e.kind = to == core::NodeId(2) ? EventKind::deliver : EventKind::drop;
     // One drop is recorded at the sender, the other at the receiver.
-    e.type = e.kind == EventKind::drop ? 2 : 1, e.node = i < 3 && to != core::NodeId(2) ? core::NodeId(1) : to,
+    e.type = e.kind == EventKind::drop ? 2 : 1;
+    e.node = i < 3 && to != core::NodeId(2) ? core::NodeId(1) : to;
     e.peer = e.node == core::NodeId(1) ? to : core::NodeId(1);
     run.on_event(e, {});
   }
   exported(run, "dot", folder / "a.dot");
   const std::string dot = content(folder / "a.dot");
   EXPECT_NE(dot.find("n1 -> n2 [label=\"3 Ping\"];"), std::string::npos) << dot;
-  EXPECT_NE(dot.find("n1 -> n3 [label=\"3 Ping, 3 lost\", style=dashed];"), std::string::npos) << dot;
+  EXPECT_NE(dot.find("n1 -> n3 [label=\"3 Ping, 3 lost\", style=dashed];"), std::string::npos)
+      << dot;
   EXPECT_EQ(dot.find("n3 -> n1"), std::string::npos);
 }
 
@@ -59,7 +71,8 @@ TEST(ExportMermaid, EveryLineIsOneThatMermaidReads) {
   const auto written = exported(*run, "mermaid", folder / "a.mmd", seconds(0, 0.4));
   EXPECT_EQ(written.warning, "");
   exported(*hostile_run(), "mermaid", folder / "evil.mmd");
-  const std::regex lax(R"(  (participant n\d+ as .*|n\d+(->>|--x)n\d+: .*|Note over n\d+(,n\d+)?: .*))");
+  const std::regex lax(
+      R"(  (participant n\d+ as .*|n\d+(->>|--x)n\d+: .*|Note over n\d+(,n\d+)?: .*))");
   for (const char* name : {"a.mmd", "evil.mmd"}) {
     const auto lines = lines_of(content(folder / name));
     ASSERT_GT(lines.size(), 20u);
@@ -72,7 +85,8 @@ TEST(ExportMermaid, EveryLineIsOneThatMermaidReads) {
   }
   EXPECT_NE(content(folder / "a.mmd").find("->>"), std::string::npos);
   EXPECT_NE(content(folder / "evil.mmd").find("--x"), std::string::npos);
-  EXPECT_NE(exported(*run, "mermaid", folder / "b.mmd").warning.find("500 lines"), std::string::npos);
+  EXPECT_NE(exported(*run, "mermaid", folder / "b.mmd").warning.find("500 lines"),
+            std::string::npos);
 }
 
 // ShiViz's default parser and the checks of its clocks (vectorTimestamp.js, logEvent.js).
@@ -94,7 +108,8 @@ struct ShiVizLog {
 TEST(ExportShiViz, EveryClockFollowsShiVizsRules) {
   Folder folder;
   const auto run = lab_run("raft-losing-the-leader", 3);
-  EXPECT_NE(exported(*run, "shiviz", folder / "whole.log").warning.find("more than 5,000 events"), std::string::npos);
+  EXPECT_NE(exported(*run, "shiviz", folder / "whole.log").warning.find("more than 5,000 events"),
+            std::string::npos);
   // Start in the middle, so that some messages were sent before the range.
   EXPECT_EQ(exported(*run, "shiviz", folder / "a.log", seconds(1, 1.5)).warning, "");
   exported(*hostile_run(), "shiviz", folder / "evil.log");
@@ -124,7 +139,7 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
   Folder folder;
   const auto run = lab_run("retry-storm", 1);
   const record::WallTime began{std::chrono::seconds(1'700'000'000)};
-  run->began(began);
+  run->wall_start(began);
   exported(*run, "otlp", folder / "a.json", seconds(0, 4));
   const auto all = nlohmann::json::parse(content(folder / "a.json")).at("resourceSpans");
   std::map<std::string, nlohmann::json> spans;  // By trace and span.
@@ -144,11 +159,14 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
     }
   }
   EXPECT_EQ(services, (std::set<std::string>{"S1", "U1"}));
-  const auto time = [](const nlohmann::json& span, const char* end) { return std::stoll(span.at(end).get<std::string>()); };
+  const auto time = [](const nlohmann::json& span, const char* end) {
+    return std::stoll(span.at(end).get<std::string>());
+  };
   std::size_t within = 0;
   for (const auto& [key, span] : spans) {
     EXPECT_LE(time(span, "startTimeUnixNano"), time(span, "endTimeUnixNano"));
-    EXPECT_GE(time(span, "startTimeUnixNano"), began.time_since_epoch().count()) << "Jaeger drops spans that start at 0";
+    EXPECT_GE(time(span, "startTimeUnixNano"), began.time_since_epoch().count())
+        << "Jaeger drops spans that start at 0";
     if (!span.contains("parentSpanId")) continue;
     const auto parent = spans.find(key.substr(0, 32) + span.at("parentSpanId").get<std::string>());
     ASSERT_NE(parent, spans.end());
@@ -163,16 +181,18 @@ TEST(ExportOtlp, HasSpansForReplicasAndBackOffs) {
   exported(*lab_run("raft-log-replication", 1), "otlp", folder / "a.json", seconds(0, 1));
   const std::string text = content(folder / "a.json");
   EXPECT_NE(text.find(R"("name":"AppendEntries to S)"), std::string::npos);
-  EXPECT_NE(text.find(R"("name":"back-off")"), std::string::npos) << "the clients wait for the first election";
+  EXPECT_NE(text.find(R"("name":"back-off")"), std::string::npos)
+      << "the clients wait for the first election";
 }
 
 TEST(ExportEdn, AHistoryGetsTheSameVerdictAsItsRun) {
   Folder folder;
   const auto judged = [](const check::History& h) {
-    return check::judge(h, check::Promise::linearizable, check::Model::kv).answer;
+    return check::check_promise(h, check::Promise::linearizable, check::Model::kv).answer;
   };
-  for (const auto& [lab, wanted] : {std::pair{"raft-losing-the-leader", check::Verdict::Answer::kept},
-                                    std::pair{"raft-stale-reads", check::Verdict::Answer::broken}}) {
+  for (const auto& [lab, wanted] :
+       {std::pair{"raft-losing-the-leader", check::Verdict::Answer::kept},
+        std::pair{"raft-stale-reads", check::Verdict::Answer::broken}}) {
     const auto run = lab_run(lab, 1);
     const std::string path = folder / (std::string(lab) + ".edn");
     exported(*run, "edn", path);
@@ -187,12 +207,15 @@ TEST(ExportEdn, AnUnknownOutcomeIsInfoAndEndsItsProcess) {
   const auto run = lab_run("cap-choice", 3);
   std::size_t unknown = 0;
   run->visit(0, run->size(), [&](const record::Event& e, core::BytesView body) {
-    unknown += e.kind == EventKind::complete && core::decode<core::Completion>(body).outcome == core::Outcome::unknown;
+    unknown += e.kind == EventKind::complete &&
+               core::decode<core::Completion>(body).outcome == core::Outcome::unknown;
   });
   exported(*run, "edn", folder / "a.edn");
   // As porcupine's tests read it.
-  const std::regex invoke(R"x(\{:process (\d+), :type :invoke, :f :(get|put|append), :key "(.*)", :value (nil|".*")\})x");
-  const std::regex end(R"x(\{:process (\d+), :type :(ok|fail|info), :f :(get|put|append), :key ".*", :value (nil|".*")\})x");
+  const std::regex invoke(
+      R"x(\{:process (\d+), :type :invoke, :f :(get|put|append), :key "(.*)", :value (nil|".*")\})x");
+  const std::regex end(
+      R"x(\{:process (\d+), :type :(ok|fail|info), :f :(get|put|append), :key ".*", :value (nil|".*")\})x");
   std::set<std::string> open, over;
   std::size_t info = 0, nemesis = 0;
   for (const auto& line : lines_of(content(folder / "a.edn"))) {
@@ -205,7 +228,10 @@ TEST(ExportEdn, AnUnknownOutcomeIsInfoAndEndsItsProcess) {
     } else {
       ASSERT_TRUE(std::regex_match(line, parts, end)) << line;
       ASSERT_EQ(open.erase(parts[1]), 1u) << line;
-      if (parts[2] == "info") ++info, over.insert(parts[1]);
+      if (parts[2] == "info") {
+        ++info;
+        over.insert(parts[1]);
+      }
     }
   }
   EXPECT_EQ(info, unknown);
@@ -215,7 +241,8 @@ TEST(ExportEdn, AnUnknownOutcomeIsInfoAndEndsItsProcess) {
 
 TEST(ExportEdn, ARunWithoutOperationsHasNoHistory) {
   Folder folder;
-  EXPECT_THROW(exported(record::Recording(record::made_header()), "edn", folder / "a.edn"), NotThis);
+  EXPECT_THROW(exported(record::Recording(record::made_header()), "edn", folder / "a.edn"),
+               UnsupportedExport);
   EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
 }
 

@@ -1,4 +1,5 @@
-// Exported tables match the recording when a JSON parser reads them, and an export destroys no file.
+// Exported tables match the recording when a JSON parser reads them, and an export destroys no
+// file.
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -38,7 +39,8 @@ TEST(ExportJson, AParserFindsTheHeaderAndEveryEvent) {
   EXPECT_EQ(lines[0]["level"], "bodies");
   EXPECT_EQ(lines[0]["settings"], nlohmann::json({"raft.election_timeout=150ms..300ms"}));
   ASSERT_EQ(lines[0]["nodes"].size(), 5u);
-  EXPECT_EQ(lines[0]["nodes"][4], nlohmann::json({{"name", "S5"}, {"kind", "raft"}, {"group", "servers"}}));
+  EXPECT_EQ(lines[0]["nodes"][4],
+            nlohmann::json({{"name", "S5"}, {"kind", "raft"}, {"group", "servers"}}));
   for (std::size_t i = 0; i + 1 < lines.size(); ++i) {
     const MadeEvent made = made_event(i);
     const auto& line = lines[i + 1];
@@ -46,7 +48,8 @@ TEST(ExportJson, AParserFindsTheHeaderAndEveryEvent) {
     ASSERT_EQ(line["id"], i + 1);
     ASSERT_EQ(line["kind"], names(EventKind{})[static_cast<std::size_t>(made.event.kind)]);
     ASSERT_EQ(line["node"], "S" + std::to_string(made.event.node));
-    ASSERT_EQ(line["peer"], made.event.peer == core::kNobody ? "" : "S" + std::to_string(made.event.peer));
+    ASSERT_EQ(line["peer"],
+              made.event.peer == core::kNobody ? "" : "S" + std::to_string(made.event.peer));
     ASSERT_EQ(line["type"], recording.name(made.event.type));
     ASSERT_EQ(line["ref"], made.event.ref);
     ASSERT_EQ(line["value"].get<double>(), made.event.value);
@@ -58,7 +61,8 @@ TEST(ExportJson, AnyTextIsOneString) {
   Folder folder;
   std::string all;
   for (int c = 0; c < 128; ++c) all += static_cast<char>(c);
-  const std::vector<std::string> texts{all, "\"}\n{\"", "\\", "\xc3\xa9 \xf0\x9f\x94\xa5 \xe2\x80\xa8", ""};
+  const std::vector<std::string> texts{all, "\"}\n{\"", "\\",
+                                       "\xc3\xa9 \xf0\x9f\x94\xa5 \xe2\x80\xa8", ""};
   const auto recording = noting(texts);
   written(*recording, "json", folder / "a.json", false);
   const auto lines = json_lines(folder / "a.json");
@@ -85,7 +89,8 @@ TEST(ExportJson, InvalidUtf8BytesAreReplacedOneByOne) {
   written(*recording, "json", folder / "a.json", false);
   const auto lines = json_lines(folder / "a.json");
   ASSERT_EQ(lines.size(), texts.size() + 1);
-  for (std::size_t i = 0; i < texts.size(); ++i) EXPECT_EQ(lines[i + 1]["body"], texts[i].second) << i;
+  for (std::size_t i = 0; i < texts.size(); ++i)
+    EXPECT_EQ(lines[i + 1]["body"], texts[i].second) << i;
 }
 
 TEST(Export, ARangeIncludesBothEnds) {
@@ -98,7 +103,9 @@ TEST(Export, ARangeIncludesBothEnds) {
   const auto lines = json_lines(folder / "a.json");
   EXPECT_EQ(lines[1]["id"], 301);
   EXPECT_EQ(lines.back()["id"], 603);
-  EXPECT_EQ(written(recording, "json", folder / "b.json", false, {core::Time::max(), core::Time::max()}), 0u);
+  EXPECT_EQ(
+      written(recording, "json", folder / "b.json", false, {core::Time::max(), core::Time::max()}),
+      0u);
 }
 
 TEST(Export, ALoadedRunExportsTheSame) {
@@ -114,9 +121,11 @@ TEST(Export, ALoadedRunExportsTheSame) {
     const std::string name(format.name), file = format.ending.empty() ? "/events.csv" : "";
     written(recording, name.c_str(), folder / (name + "-live"));
     written(*opened, name.c_str(), folder / (name + "-opened"));
-    std::ifstream live(folder / (name + "-live" + file)), loaded(folder / (name + "-opened" + file));
+    std::ifstream live(folder / (name + "-live" + file)),
+        loaded(folder / (name + "-opened" + file));
     EXPECT_GT(fs::file_size(folder / (name + "-live" + file)), 0u) << name;
-    EXPECT_EQ((std::string{std::istreambuf_iterator<char>(live), {}}), (std::string{std::istreambuf_iterator<char>(loaded), {}}));
+    EXPECT_EQ((std::string{std::istreambuf_iterator<char>(live), {}}),
+              (std::string{std::istreambuf_iterator<char>(loaded), {}}));
   }
 }
 
@@ -139,14 +148,16 @@ TEST(Export, OverwritesOnlyWhenForced) {
 TEST(Export, AFolderIsOverwrittenOnlyIfItHoldsNothingElse) {
   Folder folder;
   const auto recording = noting({"x"});
-  EXPECT_EQ(written(*recording, "csv", folder / "a/"), 1u) << "a slash at the end is how some write folders";
+  EXPECT_EQ(written(*recording, "csv", folder / "a/"), 1u)
+      << "a slash at the end is how some write folders";
   EXPECT_THROW(written(*recording, "csv", folder / "a"), StoreError);
   EXPECT_EQ(written(*noting({"x", "y"}), "csv", folder / "a", true), 2u);
   std::ofstream(folder / "a/thesis.txt") << "mine";
   EXPECT_THROW(written(*recording, "csv", folder / "a", true), StoreError);
   EXPECT_EQ(fs::file_size(folder / "a/thesis.txt"), 4u);
   EXPECT_TRUE(fs::exists(folder / "a/events.csv"));
-  EXPECT_THROW(written(*recording, "json", folder / "a", true), StoreError) << "a file does not take the place of a folder";
+  EXPECT_THROW(written(*recording, "json", folder / "a", true), StoreError)
+      << "a file does not take the place of a folder";
   std::ofstream(folder / "file") << "mine";
   EXPECT_THROW(written(*recording, "csv", folder / "file", true), StoreError);
 }

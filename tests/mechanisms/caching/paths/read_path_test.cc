@@ -1,4 +1,5 @@
-// The remedies for stampedes and late fills, as their sources describe them (read_path.h), and what each flaw breaks.
+// The remedies for stampedes and late fills, as their sources describe them (read_path.h), and what
+// each flaw breaks.
 #include "mechanisms/caching/paths/read_path.h"
 
 #include <gtest/gtest.h>
@@ -9,8 +10,8 @@ namespace caching {
 namespace {
 
 using namespace std::chrono_literals;
-using Answer = ReadPath::Answer;
-using Fill = ReadPath::Fill;
+using Answer = ReadPath::LookupStatus;
+using Fill = ReadPath::FillResult;
 
 struct ReadPathTest : ::testing::Test {
   ReadSettings settings;
@@ -20,8 +21,9 @@ struct ReadPathTest : ::testing::Test {
   ReadPath path{settings, cache};
 
   void begin() { path = ReadPath(settings, cache); }
-  ReadPath::Lookup look(const std::string& key = "k") { return path.look(key, now, rng); }
-  Fill fill(Lease lease, const std::string& value, Version version = 0, core::Duration took = 100ms) {
+  ReadPath::LookupResult look(const std::string& key = "k") { return path.lookup(key, now, rng); }
+  Fill fill(Lease lease, const std::string& value, Version version = 0,
+            core::Duration took = 100ms) {
     return path.fill("k", lease, value, version, took, now, rng);
   }
   // The value served, or nothing if it must be fetched or waited for.
@@ -46,7 +48,8 @@ TEST_F(ReadPathTest, AMissFetchesAndTheFillIsServedUntilItExpires) {
   EXPECT_EQ(path.counts().hit_rate_percent(), 50);
 }
 
-// Nishtala et al., section 3.2.1, thundering herds: one token per interval; the others are told to wait.
+// Nishtala et al., section 3.2.1, thundering herds: one token per interval; the others are told to
+// wait.
 TEST_F(ReadPathTest, WithALockOneOfAThousandFetches_Leases321) {
   std::set<Lease> leases;
   for (int i = 0; i < 1000; ++i) {
@@ -86,14 +89,15 @@ TEST_F(ReadPathTest, ALeaseTimesOutAndAnotherLeads) {
 }
 
 TEST_F(ReadPathTest, AFailedFetchPassesTheLeaseToTheNextReader) {
-  path.fail("k", look().lease);
+  path.fail_fetch("k", look().lease);
   const auto next = look();
   EXPECT_EQ(next.answer, Answer::fetch);
-  path.fail("k", next.lease - 1);  // Not the lease holder.
+  path.fail_fetch("k", next.lease - 1);  // Not the lease holder.
   EXPECT_EQ(look().answer, Answer::wait);
 }
 
-// Nishtala et al., section 3.2.1, stale sets: a delete between the miss and the set invalidates the token.
+// Nishtala et al., section 3.2.1, stale sets: a delete between the miss and the set invalidates the
+// token.
 TEST_F(ReadPathTest, AFillFromBeforeAnInvalidationIsRefused_Leases321) {
   const Lease early = look().lease;
   path.invalidate("k", 0, now);
@@ -120,7 +124,8 @@ TEST_F(ReadPathTest, ALateFillIsAcceptedIfItsVersionIsNew) {
   EXPECT_EQ(served(), "v7");
 }
 
-// A write-back cache knows a write's value but not yet its version, so the last version it has seen is older.
+// A write-back cache knows a write's value but not yet its version, so the last version it has seen
+// is older.
 TEST_F(ReadPathTest, AFillFromBeforeAChangeOfUnknownVersionIsLateWhateverItsVersionIs) {
   path.invalidate("k", 5, now);
   const Lease early = look().lease;
@@ -172,9 +177,9 @@ TEST_F(ReadPathTest, AnOlderVersionNeverOverwritesANewerAndWithTheFlawItDoes) {
     settings.flaws.older_overwrites = flaw;
     settings.lock = false;
     begin();
-    const Lease one = look().lease, two = look().lease;
+    const Lease lease = look().lease, two = look().lease;
     EXPECT_EQ(fill(two, "v9", 9), Fill::stored);
-    EXPECT_EQ(fill(one, "v8", 8), flaw ? Fill::stored : Fill::older);
+    EXPECT_EQ(fill(lease, "v8", 8), flaw ? Fill::stored : Fill::older);
     EXPECT_EQ(served(), flaw ? "v8" : "v9");
     EXPECT_EQ(path.write("k", "v7", 7, now, rng), flaw ? Fill::stored : Fill::older);
     EXPECT_EQ(path.write("k", "v10", 10, now, rng), Fill::stored);
@@ -210,16 +215,21 @@ TEST_F(ReadPathTest, AForgottenTombstoneRefusesWhatIsOlderWhateverItsKey) {
     path.invalidate("k", 0, now);
     if (by_count)
       for (int i = 0; i < 20; ++i) path.invalidate("n" + std::to_string(i), 0, now);
-    else now += settings.tombstone, path.expire(now);
-    EXPECT_LE(path.tombstones(), 10u);
+    else {
+      now += settings.tombstone;
+      path.expire(now);
+    }
+    EXPECT_LE(path.tombstone_count(), 10u);
     EXPECT_EQ(fill(early, "old"), Fill::late);
-    EXPECT_EQ(path.fill("bystander", bystander, "v", 0, 1ms, now, rng), Fill::late);  // A false positive.
+    // A false positive.
+    EXPECT_EQ(path.fill("bystander", bystander, "v", 0, 1ms, now, rng), Fill::late);
     EXPECT_EQ(fill(look().lease, "new"), Fill::stored);
     EXPECT_EQ(served(), "new");
   }
 }
 
-// RFC 5861, section 3: within the window the stale value is served, and one revalidates in the background.
+// RFC 5861, section 3: within the window the stale value is served, and one revalidates in the
+// background.
 TEST_F(ReadPathTest, StaleWhileRevalidateServesAndFetches_Rfc5861Section3) {
   settings.stale_while_revalidate = 30s;
   begin();
@@ -247,11 +257,11 @@ TEST_F(ReadPathTest, StaleIfErrorServesOnlyInPlaceOfAnError_Rfc5861Section4) {
   now += settings.ttl;
   const auto found = look();
   EXPECT_EQ(found.answer, Answer::fetch);
-  path.fail("k", found.lease);
-  ASSERT_NE(path.in_place_of_error("k", now), nullptr);
-  EXPECT_EQ(path.in_place_of_error("k", now)->value, "old");
+  path.fail_fetch("k", found.lease);
+  ASSERT_NE(path.stale_on_error("k", now), nullptr);
+  EXPECT_EQ(path.stale_on_error("k", now)->value, "old");
   now += 5min;
-  EXPECT_EQ(path.in_place_of_error("k", now), nullptr);
+  EXPECT_EQ(path.stale_on_error("k", now), nullptr);
 }
 
 TEST_F(ReadPathTest, RefreshAheadFetchesOnceOnTheFirstHitAfterItsThreshold) {
@@ -282,7 +292,7 @@ TEST_F(ReadPathTest, EarlyRefreshIsAsLikelyAsXFetchSays_Section3) {
   for (int i = 0; i < 20'000; ++i) early += look().answer == Answer::refresh ? 1 : 0;
   EXPECT_NEAR(early / 20'000.0, 0.3679, 0.012);
   settings.early_beta = 2;  // More eager: exp(-1/2) = 0.607.
-  path.tune(settings, cache, now);
+  path.reconfigure(settings, cache, now);
   early = 0;
   for (int i = 0; i < 20'000; ++i) early += look().answer == Answer::refresh ? 1 : 0;
   EXPECT_NEAR(early / 20'000.0, 0.6065, 0.012);
@@ -300,13 +310,17 @@ TEST_F(ReadPathTest, JitterSpreadsTheExpiryOfEntriesFilledTogether) {
   for (const std::uint32_t jitter : {0u, 20u}) {
     settings.jitter_percent = jitter;
     begin();
-    for (int i = 0; i < 1000; ++i) path.fill("k" + std::to_string(i), look("k" + std::to_string(i)).lease, "v", 0, 1ms, now, rng);
+    for (int i = 0; i < 1000; ++i)
+      path.fill("k" + std::to_string(i), look("k" + std::to_string(i)).lease, "v", 0, 1ms, now,
+                rng);
     std::set<core::Time> ends;
     core::Time first = core::Time::max(), last{};
-    path.cache().each([&](const std::string&, const ReadPath::Kept& kept, std::uint64_t, core::Time) {
-      ends.insert(kept.fresh_until);
-      first = std::min(first, kept.fresh_until), last = std::max(last, kept.fresh_until);
-    });
+    path.cache().for_each(
+        [&](const std::string&, const ReadPath::CachedValue& kept, std::uint64_t, core::Time) {
+          ends.insert(kept.fresh_until);
+          first = std::min(first, kept.fresh_until);
+          last = std::max(last, kept.fresh_until);
+        });
     if (jitter == 0) {
       EXPECT_EQ(ends.size(), 1u);
       EXPECT_EQ(last, now + settings.ttl);
@@ -320,22 +334,23 @@ TEST_F(ReadPathTest, JitterSpreadsTheExpiryOfEntriesFilledTogether) {
 }
 
 TEST_F(ReadPathTest, ExpiredStateIsDroppedAndCopiesAreEqual) {
-  for (int i = 0; i < 50; ++i) path.fill("k" + std::to_string(i), look("k" + std::to_string(i)).lease, "v", 0, 1ms, now, rng);
+  for (int i = 0; i < 50; ++i)
+    path.fill("k" + std::to_string(i), look("k" + std::to_string(i)).lease, "v", 0, 1ms, now, rng);
   look("led");
   path.invalidate("gone", 0, now);
   const ReadPath copy = path;
   EXPECT_EQ(copy, path);
   now += 10min;
   path.expire(now);
-  EXPECT_EQ(path.cache().entries(), 0u);
-  EXPECT_EQ(path.leases(), 0u);
-  EXPECT_EQ(path.tombstones(), 0u);
+  EXPECT_EQ(path.cache().entry_count(), 0u);
+  EXPECT_EQ(path.lease_count(), 0u);
+  EXPECT_EQ(path.tombstone_count(), 0u);
   EXPECT_NE(copy, path);
-  EXPECT_EQ(copy.cache().entries(), 50u);
+  EXPECT_EQ(copy.cache().entry_count(), 50u);
 }
 
-// Many readers and writers in any order, with slow fetches. With all guards on, no read returns a value from before a change that
-// the cache was told about. With a flaw on, one does.
+// Many readers and writers in any order, with slow fetches. With all guards on, no read returns a
+// value from before a change that the cache was told about. With a flaw on, one does.
 int stale_reads(const ReadSettings& settings, bool versions, std::uint64_t seed) {
   CacheSettings small;
   small.entries = 6;
@@ -362,9 +377,10 @@ int stale_reads(const ReadSettings& settings, bool versions, std::uint64_t seed)
       const std::size_t which = rng.below(under_way.size());
       const Fetch fetch = under_way[which];
       under_way.erase(under_way.begin() + static_cast<std::ptrdiff_t>(which));
-      path.fill(fetch.key, fetch.lease, std::to_string(fetch.read), versions ? fetch.read : 0, 10ms, now, rng);
+      path.fill(fetch.key, fetch.lease, std::to_string(fetch.read), versions ? fetch.read : 0, 10ms,
+                now, rng);
     } else {
-      const auto found = path.look(key, now, rng);
+      const auto found = path.lookup(key, now, rng);
       if (found.kept != nullptr) stale += found.kept->value != std::to_string(origin[key]) ? 1 : 0;
       if (found.lease != 0) under_way.push_back({key, found.lease, origin[key]});
     }
@@ -377,7 +393,11 @@ TEST(ReadPathHistories, NoReadIsStaleAfterAChangeUnlessAFlawIsOn) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed)
     for (const bool lock : {false, true}) {
       ReadSettings settings;
-      settings.ttl = 2s, settings.lock = lock, settings.lock_timeout = 100ms, settings.tombstone = 200ms, settings.tombstones = 4;
+      settings.ttl = 2s;
+      settings.lock = lock;
+      settings.lock_timeout = 100ms;
+      settings.tombstone = 200ms;
+      settings.tombstones = 4;
       settings.refresh_ahead_percent = 50;
       EXPECT_EQ(stale_reads(settings, false, seed), 0);
       EXPECT_EQ(stale_reads(settings, true, seed), 0);

@@ -1,4 +1,5 @@
-// What every cache guarantees under any policy (see cache.h): limits, expiry, removal notifications and copies.
+// What every cache guarantees under any policy (see cache.h): limits, expiry, removal notifications
+// and copies.
 #include "mechanisms/caching/policies/cache.h"
 
 #include <gtest/gtest.h>
@@ -18,14 +19,16 @@ std::vector<CacheSettings> every_policy(std::uint64_t entries, std::uint64_t byt
   for (std::size_t i = 0; i < names(Policy{}).size(); ++i) {
     CacheSettings& settings = all.emplace_back();
     settings.policy = static_cast<Policy>(i);
-    settings.entries = entries, settings.bytes = bytes;
+    settings.entries = entries;
+    settings.bytes = bytes;
   }
   return all;
 }
 
 CacheSettings lru_of(std::uint64_t entries, std::uint64_t bytes = 0) {
   CacheSettings settings;
-  settings.entries = entries, settings.bytes = bytes;
+  settings.entries = entries;
+  settings.bytes = bytes;
   return settings;
 }
 
@@ -37,7 +40,7 @@ TEST(Cache, KeepsWhatWasPutUntilItIsErased) {
     EXPECT_EQ(*cache.get("a", kNow), "one");
     EXPECT_TRUE(cache.put("a", "other", 5, kNever, kNow));
     EXPECT_EQ(*cache.get("a", kNow), "other");
-    EXPECT_EQ(cache.entries(), 1u);
+    EXPECT_EQ(cache.entry_count(), 1u);
     EXPECT_EQ(cache.bytes(), 5u);
     EXPECT_TRUE(cache.erase("a"));
     EXPECT_FALSE(cache.erase("a"));
@@ -66,28 +69,37 @@ TEST(Cache, LimitsHoldAndNoValueIsWrongOrExpiredWhateverHappens) {
         now += core::Duration(rng.below(3));
         const std::uint64_t key = rng.below(10) * rng.below(10);
         if (rng.chance(0.02)) {
-          known.erase(key), cache.erase(key);
+          known.erase(key);
+          cache.erase(key);
         } else if (rng.chance(0.02)) {
           cache.expire_some(now, 5);
         } else if (rng.chance(0.4)) {
           const std::uint64_t size = rng.chance(0.01) ? 0 : 1 + rng.below(60);
-          const core::Time expires = rng.chance(0.5) ? kNever : now + core::Duration(1 + rng.below(60));
+          const core::Time expires =
+              rng.chance(0.5) ? kNever : now + core::Duration(1 + rng.below(60));
           updates += cache.peek(key, now) != nullptr ? 1 : 0;
           known[key] = {step, size, expires};
-          EXPECT_TRUE(cache.put(key, step, size, expires, now, [&](std::uint64_t gone, std::uint64_t&& value, Why why) {
-            EXPECT_EQ(value, known.at(gone).value);
-            EXPECT_EQ(why == Why::expired, known.at(gone).expires <= now);
-            ++(why == Why::expired ? expired : evicted);
-          }));
+          EXPECT_TRUE(cache.put(key, step, size, expires, now,
+                                [&](std::uint64_t gone, std::uint64_t&& value, RemovalCause why) {
+                                  EXPECT_EQ(value, known.at(gone).value);
+                                  EXPECT_EQ(why == RemovalCause::expired,
+                                            known.at(gone).expires <= now);
+                                  ++(why == RemovalCause::expired ? expired : evicted);
+                                }));
         } else if (const auto* value = cache.get(key, now)) {
           EXPECT_EQ(*value, known.at(key).value);
           EXPECT_GT(known.at(key).expires, now);
         }
-        ASSERT_LE(cache.entries(), settings.entries);
-        if (bytes > 0) { ASSERT_LE(cache.bytes(), bytes); }
+        ASSERT_LE(cache.entry_count(), settings.entries);
+        if (bytes > 0) {
+          ASSERT_LE(cache.bytes(), bytes);
+        }
         std::uint64_t entries = 0, sum = 0;
-        cache.each([&](std::uint64_t, std::uint64_t, std::uint64_t size, core::Time) { ++entries, sum += size; });
-        ASSERT_EQ(entries, cache.entries());
+        cache.for_each([&](std::uint64_t, std::uint64_t, std::uint64_t size, core::Time) {
+          ++entries;
+          sum += size;
+        });
+        ASSERT_EQ(entries, cache.entry_count());
         ASSERT_EQ(sum, cache.bytes());
       }
     }
@@ -101,22 +113,23 @@ TEST(Cache, AValueExpiresExactlyAtItsDeadline) {
   cache.put("a", "one", 1, kNow + 10ms, kNow);
   EXPECT_NE(cache.get("a", kNow + 9ms), nullptr);
   EXPECT_EQ(cache.peek("a", kNow + 10ms), nullptr);
-  EXPECT_EQ(cache.entries(), 1u);  // No real lookup has removed it yet.
+  EXPECT_EQ(cache.entry_count(), 1u);  // No real lookup has removed it yet.
   std::string told;
   EXPECT_EQ(cache.get("a", kNow + 10ms,
-                      [&](const std::string& key, std::string&& value, Why why) {
-                        EXPECT_EQ(why, Why::expired);
+                      [&](const std::string& key, std::string&& value, RemovalCause why) {
+                        EXPECT_EQ(why, RemovalCause::expired);
                         told = key + value;
                       }),
             nullptr);
   EXPECT_EQ(told, "aone");
-  EXPECT_EQ(cache.entries(), 0u);
+  EXPECT_EQ(cache.entry_count(), 0u);
   EXPECT_EQ(cache.counts(), (Texts::Counts{1, 1, 0, 1, 0}));
 }
 
 TEST(Cache, ASweepDropsExpiredEntriesAndCanBeDoneInParts) {
   Texts cache(lru_of(100));
-  for (int i = 0; i < 90; ++i) cache.put(std::to_string(i), "x", 1, i % 3 == 0 ? kNow + 1s : kNever, kNow);
+  for (int i = 0; i < 90; ++i)
+    cache.put(std::to_string(i), "x", 1, i % 3 == 0 ? kNow + 1s : kNever, kNow);
   EXPECT_EQ(cache.expire(kNow), 0u);
   std::uint64_t found = 0;
   for (int i = 0; i < 9; ++i) {
@@ -125,7 +138,7 @@ TEST(Cache, ASweepDropsExpiredEntriesAndCanBeDoneInParts) {
     found += more;
   }
   EXPECT_EQ(found, 30u);
-  EXPECT_EQ(cache.entries(), 60u);
+  EXPECT_EQ(cache.entry_count(), 60u);
   EXPECT_EQ(cache.counts().expired, 30u);
   EXPECT_EQ(cache.counts().evictions, 0u);
 }
@@ -142,7 +155,7 @@ TEST(Cache, ALargeEntryEvictsManySmallOnesAndAnOversizedOneIsRejected) {
   for (const auto& settings : every_policy(0, 100)) {
     Texts cache(settings);
     std::string gone;
-    const auto tell = [&](const std::string& key, std::string&&, Why) { gone += key; };
+    const auto tell = [&](const std::string& key, std::string&&, RemovalCause) { gone += key; };
     for (const char* key : {"a", "b", "c", "d", "e"}) cache.put(key, "v", 20, kNever, kNow, tell);
     EXPECT_EQ(gone, "");
     EXPECT_TRUE(cache.put("f", "v", 90, kNever, kNow, tell));
@@ -150,11 +163,11 @@ TEST(Cache, ALargeEntryEvictsManySmallOnesAndAnOversizedOneIsRejected) {
     EXPECT_EQ(cache.bytes(), 90u);
     EXPECT_FALSE(cache.put("g", "v", 101, kNever, kNow, tell));
     EXPECT_EQ(cache.counts().refused, 1u);
-    EXPECT_EQ(cache.entries(), 1u);
+    EXPECT_EQ(cache.entry_count(), 1u);
     // A new value that is too large leaves no older one behind.
     EXPECT_FALSE(cache.put("f", "v", 101, kNever, kNow, tell));
     EXPECT_EQ(cache.peek("f", kNow), nullptr);
-    EXPECT_EQ(cache.entries(), 0u);
+    EXPECT_EQ(cache.entry_count(), 0u);
   }
 }
 
@@ -182,19 +195,23 @@ TEST(Cache, ASmallerLimitTakesEffectAtOnceAndANewPolicyKeepsTheEntries) {
     for (const auto& to : every_policy(40, 0)) {
       Texts cache(from);
       for (int i = 0; i < 60; ++i)
-        if (cache.get(std::to_string(i % 45), kNow) == nullptr) cache.put(std::to_string(i % 45), "v", 2, kNever, kNow);
+        if (cache.get(std::to_string(i % 45), kNow) == nullptr)
+          cache.put(std::to_string(i % 45), "v", 2, kNever, kNow);
       const std::uint64_t evictions = cache.counts().evictions;
-      cache.tune(to, kNow);
-      EXPECT_EQ(cache.entries(), 40u);
+      cache.reconfigure(to, kNow);
+      EXPECT_EQ(cache.entry_count(), 40u);
       EXPECT_EQ(cache.counts().evictions, evictions);
       std::uint64_t told = 0;
       CacheSettings tighter = to;
-      tighter.entries = 0, tighter.bytes = 30;
-      cache.tune(tighter, kNow, [&](const std::string&, std::string&&, Why) { ++told; });
-      EXPECT_EQ(cache.entries(), 15u) << core::text(from.policy) << " to " << core::text(to.policy);
+      tighter.entries = 0;
+      tighter.bytes = 30;
+      cache.reconfigure(tighter, kNow,
+                        [&](const std::string&, std::string&&, RemovalCause) { ++told; });
+      EXPECT_EQ(cache.entry_count(), 15u)
+          << core::text(from.policy) << " to " << core::text(to.policy);
       EXPECT_EQ(told, 25u);
       for (int i = 100; i < 200; ++i) cache.put(std::to_string(i), "v", 2, kNever, kNow);
-      EXPECT_EQ(cache.entries(), 15u);
+      EXPECT_EQ(cache.entry_count(), 15u);
     }
 }
 
@@ -214,16 +231,23 @@ TEST(Cache, SettingsAreDeclared) {
 
 // The index alone, with hashes that nearly all collide: 200 keys in three buckets.
 TEST(CacheIndex, FindsEverythingThroughGapsAndGrowth) {
-  Index index;
+  HashIndex index;
   std::map<Slot, std::uint64_t> hashes;
   core::Rng rng(5);
-  const auto hash_for = [](Slot slot) { return (slot % 3 == 0 ? 0xffffffffull : slot % 3 * 0x10000000ull) << 32; };
+  const auto hash_for = [](Slot slot) {
+    return (slot % 3 == 0 ? 0xffffffffull : slot % 3 * 0x10000000ull) << 32;
+  };
   for (int step = 0; step < 20'000; ++step) {
     const auto slot = static_cast<Slot>(rng.below(200));
     const auto same = [slot](Slot at) { return at == slot; };
     ASSERT_EQ(index.find(hash_for(slot), same), hashes.count(slot) > 0 ? slot : kNoSlot);
-    if (hashes.count(slot) > 0) index.erase(hash_for(slot), slot), hashes.erase(slot);
-    else index.insert(hash_for(slot), slot), hashes[slot] = hash_for(slot);
+    if (hashes.count(slot) > 0) {
+      index.erase(hash_for(slot), slot);
+      hashes.erase(slot);
+    } else {
+      index.insert(hash_for(slot), slot);
+      hashes[slot] = hash_for(slot);
+    }
   }
   EXPECT_GT(hashes.size(), 50u);
 }

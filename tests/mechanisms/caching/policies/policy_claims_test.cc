@@ -1,4 +1,5 @@
-// What the papers claim about their policies, by section. Most claims are comparisons with LRU or FIFO.
+// What the papers claim about their policies, by section. Most claims are comparisons with LRU or
+// FIFO.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -12,7 +13,8 @@ using Numbers = Cache<std::uint64_t, std::uint64_t>;
 
 CacheSettings settings_of(Policy policy, std::uint64_t entries) {
   CacheSettings settings;
-  settings.policy = policy, settings.entries = entries;
+  settings.policy = policy;
+  settings.entries = entries;
   return settings;
 }
 
@@ -22,10 +24,12 @@ bool ask(Numbers& cache, std::uint64_t key) {
   return false;
 }
 
-bool has(const Numbers& cache, std::uint64_t key) { return cache.peek(key, core::kStart) != nullptr; }
+bool has(const Numbers& cache, std::uint64_t key) {
+  return cache.peek(key, core::kStart) != nullptr;
+}
 
-// Requests a working set repeatedly, then scans three times the cache's capacity in new keys. Returns the percentage of the
-// working set that is left.
+// Requests a working set repeatedly, then scans three times the cache's capacity in new keys.
+// Returns the percentage of the working set that is left.
 int left_after_a_scan(Policy policy) {
   Numbers cache(settings_of(policy, 1000));
   for (int round = 0; round < 6; ++round)
@@ -43,13 +47,18 @@ TEST(PolicyClaims, AScanSweepsLruAndFifoClean) {
 
 TEST(PolicyClaims, ArcIsScanResistant_Section1) { EXPECT_EQ(left_after_a_scan(Policy::arc), 100); }
 
-TEST(PolicyClaims, S3FifoQuicklyDemotesAScan_Section4) { EXPECT_GE(left_after_a_scan(Policy::s3_fifo), 99); }
+TEST(PolicyClaims, S3FifoQuicklyDemotesAScan_Section4) {
+  EXPECT_GE(left_after_a_scan(Policy::s3_fifo), 99);
+}
 
-TEST(PolicyClaims, TinyLfuAdmitsNoScan_Section3) { EXPECT_GE(left_after_a_scan(Policy::w_tinylfu), 99); }
+TEST(PolicyClaims, TinyLfuAdmitsNoScan_Section3) {
+  EXPECT_GE(left_after_a_scan(Policy::w_tinylfu), 99);
+}
 
 TEST(PolicyClaims, LfuKeepsFrequentKeys) { EXPECT_EQ(left_after_a_scan(Policy::lfu), 100); }
 
-// Shah et al. have no aging, so once-popular keys stay forever. W-TinyLFU's reset (section 3.3) lets them go.
+// Shah et al. have no aging, so once-popular keys stay forever. W-TinyLFU's reset (section 3.3)
+// lets them go.
 TEST(PolicyClaims, LfuNeverForgetsOldPopularityAndTinyLfuDoes) {
   const auto old_ones_left = [](Policy policy) {
     Numbers cache(settings_of(policy, 100));
@@ -65,7 +74,8 @@ TEST(PolicyClaims, LfuNeverForgetsOldPopularityAndTinyLfuDoes) {
   EXPECT_LE(old_ones_left(Policy::w_tinylfu), 10);
 }
 
-// SIEVE section 3: a hit moves nothing ("lazy promotion"), so unvisited entries are evicted in arrival order.
+// SIEVE section 3: a hit moves nothing ("lazy promotion"), so unvisited entries are evicted in
+// arrival order.
 TEST(PolicyClaims, SievePromotesLazily_Section3) {
   Numbers cache(settings_of(Policy::sieve, 3));
   for (const std::uint64_t key : {1, 2, 3}) ask(cache, key);
@@ -81,7 +91,8 @@ TEST(PolicyClaims, SievePromotesLazily_Section3) {
   EXPECT_TRUE(has(cache, 1));
 }
 
-// FIFO-reinsertion: a hit saves an entry from one eviction; with k bits, from one per hit, up to 2^k - 1.
+// FIFO-reinsertion: a hit saves an entry from one eviction; with k bits, from one per hit, up to
+// 2^k - 1.
 TEST(PolicyClaims, ClockSkipsAnEntryOncePerHitUpToItsCounterLimit) {
   for (const std::uint32_t bits : {1u, 2u, 3u}) {
     CacheSettings settings = settings_of(Policy::clock, 1 + 1);
@@ -90,17 +101,25 @@ TEST(PolicyClaims, ClockSkipsAnEntryOncePerHitUpToItsCounterLimit) {
     ask(cache, 1);
     for (int i = 0; i < 100; ++i) ask(cache, 1);
     std::uint64_t turns = 0;
-    for (std::uint64_t key = 2; has(cache, 1); ++key) ask(cache, key), ++turns;
-    // The first new key fits. After that, the newer of the two entries is evicted each time 1 is skipped.
+    for (std::uint64_t key = 2; has(cache, 1); ++key) {
+      ask(cache, key);
+      ++turns;
+    }
+    // The first new key fits. After that, the newer of the two entries is evicted each time 1 is
+    // skipped.
     EXPECT_EQ(turns, (1u << bits) + 1) << bits;
   }
 }
 
 TEST(PolicyClaims, ArcAdaptsPTowardsWhatWasMissed_Section3) {
   Numbers cache(settings_of(Policy::arc, 10));
-  const auto p = [&] { return std::get<Arc>(cache.policy().any()).p(); };
-  for (std::uint64_t key = 0; key < 10; ++key) ask(cache, key), ask(cache, key);  // All in T2.
-  for (std::uint64_t key = 100; key < 105; ++key) ask(cache, key);                // T2's oldest leave for B2, T1's for B1.
+  const auto p = [&] { return std::get<Arc>(cache.policy().policy_variant()).target_t1_size(); };
+  for (std::uint64_t key = 0; key < 10; ++key) {
+    ask(cache, key);
+    ask(cache, key);  // All in T2.
+  }
+  // T2's oldest leave for B2, T1's for B1.
+  for (std::uint64_t key = 100; key < 105; ++key) ask(cache, key);
   EXPECT_EQ(p(), 0);
   ask(cache, 100);  // Remembered in B1: recency is worth more.
   EXPECT_GT(p(), 0);
@@ -122,7 +141,8 @@ TEST(PolicyClaims, S3FifoBringsAGhostBackIntoTheMainQueue_Section4) {
   EXPECT_FALSE(has(cache, 105));  // Came through S at the same time, and did not return.
 }
 
-// Section 3 of both papers: on skewed popularity all of these miss less than LRU, and LRU less than FIFO.
+// Section 3 of both papers: on skewed popularity all of these miss less than LRU, and LRU less than
+// FIFO.
 TEST(PolicyClaims, OnZipfTheNewerOnesMissLessThanLruAndLruLessThanFifo) {
   const auto hits = [](Policy policy) {
     Numbers cache(settings_of(policy, 500));
@@ -132,32 +152,35 @@ TEST(PolicyClaims, OnZipfTheNewerOnesMissLessThanLruAndLruLessThanFifo) {
     core::Rng rng(4);
     int count = 0;
     for (int i = 0; i < 200'000; ++i) {
-      const auto rank = std::lower_bound(until.begin(), until.end(), rng.unit() * sum) - until.begin();
+      const auto rank =
+          std::lower_bound(until.begin(), until.end(), rng.uniform01() * sum) - until.begin();
       count += ask(cache, static_cast<std::uint64_t>(rank)) ? 1 : 0;
     }
     return count;
   };
   const int lru = hits(Policy::lru);
   EXPECT_LT(hits(Policy::fifo), lru);
-  for (const Policy policy : {Policy::clock, Policy::lfu, Policy::arc, Policy::s3_fifo, Policy::sieve, Policy::w_tinylfu})
+  for (const Policy policy :
+       {Policy::clock, Policy::lfu, Policy::arc, Policy::s3_fifo, Policy::sieve, Policy::w_tinylfu})
     EXPECT_GT(hits(policy), lru) << core::text(policy);
 }
 
-// A hundred keys get half of all requests, and ten thousand get the rest (O'Neil, O'Neil, Weikum, The LRU-K Page Replacement
-// Algorithm, SIGMOD 1993, section 4.1). With room for a hundred, no policy can miss less than 49.4%; Caffeine's W-TinyLFU misses
-// 51.2%.
+// A hundred keys get half of all requests, and ten thousand get the rest (O'Neil, O'Neil, Weikum,
+// The LRU-K Page Replacement Algorithm, SIGMOD 1993, section 4.1). With room for a hundred, no
+// policy can miss less than 49.4%; Caffeine's W-TinyLFU misses 51.2%.
 TEST(PolicyClaims, TinyLfuKeepsTheHotterOfTwoPools) {
   Numbers cache(settings_of(Policy::w_tinylfu, 100));
   core::Rng rng(5);
   int missed = 0;
-  for (int i = 0; i < 100'000; ++i) missed += ask(cache, i % 2 == 0 ? rng.below(100) : 1000 + rng.below(10'000)) ? 0 : 1;
+  for (int i = 0; i < 100'000; ++i)
+    missed += ask(cache, i % 2 == 0 ? rng.below(100) : 1000 + rng.below(10'000)) ? 0 : 1;
   EXPECT_LT(missed, 51'800);
 }
 
 // TinyLFU section 3, and the guarantees of sketch.h.
 TEST(PolicyClaims, TheSketchNeverUndercountsAndSeldomOvercounts) {
-  Sketch sketch;
-  sketch.ensure(1000);
+  FrequencySketch sketch;
+  sketch.ensure_capacity(1000);
   std::map<std::uint64_t, std::uint32_t> truth;
   core::Rng rng(2);
   for (int i = 0; i < 4000; ++i) {
@@ -175,8 +198,8 @@ TEST(PolicyClaims, TheSketchNeverUndercountsAndSeldomOvercounts) {
 }
 
 TEST(PolicyClaims, TheSketchHalvesAllCountsAfterItsSample_Section33) {
-  Sketch sketch;
-  sketch.ensure(10);
+  FrequencySketch sketch;
+  sketch.ensure_capacity(10);
   for (int i = 0; i < 12; ++i) sketch.add(7);
   EXPECT_EQ(sketch.estimate(7), 12u);
   for (std::uint64_t i = 0; i < 87; ++i) sketch.add(core::fingerprint(2, i));
@@ -186,10 +209,10 @@ TEST(PolicyClaims, TheSketchHalvesAllCountsAfterItsSample_Section33) {
 }
 
 TEST(PolicyClaims, ASketchThatGrowsForgetsNothing) {
-  Sketch sketch;
-  sketch.ensure(8);
+  FrequencySketch sketch;
+  sketch.ensure_capacity(8);
   for (int i = 0; i < 9; ++i) sketch.add(core::fingerprint(3, std::uint64_t{1}));
-  sketch.ensure(1000);
+  sketch.ensure_capacity(1000);
   EXPECT_EQ(sketch.estimate(core::fingerprint(3, std::uint64_t{1})), 9u);
 }
 

@@ -1,5 +1,5 @@
-// Slow reference implementations of the replacement policies, straight from their papers: linear searches over lists of unit-size
-// entries. The front is newest.
+// Slow reference implementations of the replacement policies, straight from their papers: linear
+// searches over lists of unit-size entries. The front is newest.
 #pragma once
 #include <algorithm>
 #include <cstdint>
@@ -9,15 +9,17 @@
 #include <optional>
 #include <set>
 
+#include "mechanisms/caching/policies/frequency_sketch.h"
 #include "mechanisms/caching/policies/settings.h"
-#include "mechanisms/caching/policies/sketch.h"
 
 namespace caching::reference {
 
 using Key = std::uint64_t;
 using List = std::deque<Key>;
 
-inline bool in(const List& list, Key key) { return std::find(list.begin(), list.end(), key) != list.end(); }
+inline bool in(const List& list, Key key) {
+  return std::find(list.begin(), list.end(), key) != list.end();
+}
 inline bool cut(List& list, Key key) {
   const bool found = in(list, key);
   std::erase(list, key);
@@ -57,11 +59,15 @@ struct OneList : Model {
 
 struct Lru : OneList {
   using OneList::OneList;
-  void hit(Key key) override { cut(list, key), list.push_front(key); }
+  void hit(Key key) override {
+    cut(list, key);
+    list.push_front(key);
+  }
 };
 
-// The 1968 clock of pages with a hand: a new page replaces the victim, and the hand moves past it. Erased slots are removed from
-// the clock, and a page that fits without an eviction is inserted at the hand, so it is reached last.
+// The 1968 clock of pages with a hand: a new page replaces the victim, and the hand moves past it.
+// Erased slots are removed from the clock, and a page that fits without an eviction is inserted at
+// the hand, so it is reached last.
 struct Clock : Model {
   Clock(std::size_t c, int bits) : Model(c), most((1 << bits) - 1) {}
   int most;
@@ -73,11 +79,16 @@ struct Clock : Model {
     return at;
   }
   bool has(Key key) const override { return place(key) < dial.size(); }
-  void hit(Key key) override { dial[place(key)].second = std::min(most, dial[place(key)].second + 1); }
+  void hit(Key key) override {
+    dial[place(key)].second = std::min(most, dial[place(key)].second + 1);
+  }
   std::optional<Key> insert(Key key) override {
     std::optional<Key> gone;
     if (dial.size() == capacity) {
-      while (dial[hand].second > 0) --dial[hand].second, hand = (hand + 1) % dial.size();
+      while (dial[hand].second > 0) {
+        --dial[hand].second;
+        hand = (hand + 1) % dial.size();
+      }
       gone = dial[hand].first;
       dial[hand] = {key, 0};
       hand = (hand + 1) % dial.size();
@@ -102,7 +113,10 @@ struct Lfu : OneList {
   };
   std::map<Key, Use> uses;
   std::uint64_t clock = 0;
-  void hit(Key key) override { ++uses[key].times, uses[key].last = ++clock; }
+  void hit(Key key) override {
+    ++uses[key].times;
+    uses[key].last = ++clock;
+  }
   std::optional<Key> insert(Key key) override {
     const auto gone = OneList::insert(key);
     uses[key] = {1, ++clock};
@@ -110,7 +124,8 @@ struct Lfu : OneList {
   }
   Key evict() override {
     const Key least = *std::min_element(list.begin(), list.end(), [&](Key a, Key b) {
-      return uses[a].times != uses[b].times ? uses[a].times < uses[b].times : uses[a].last < uses[b].last;
+      return uses[a].times != uses[b].times ? uses[a].times < uses[b].times
+                                            : uses[a].last < uses[b].last;
     });
     cut(list, least);
     return least;
@@ -127,11 +142,18 @@ struct Arc : Model {
     if (!cut(t1, key)) cut(t2, key);
     t2.push_front(key);
   }
-  void erase(Key key) override { cut(t1, key), cut(t2, key); }
+  void erase(Key key) override {
+    cut(t1, key);
+    cut(t2, key);
+  }
   Key replace(bool in_b2) {
     const auto size = static_cast<double>(t1.size());
-    if (!t1.empty() && (t2.empty() || size > p || (in_b2 && size == p))) return b1.push_front(t1.back()), pop(t1);
-    return b2.push_front(t2.back()), pop(t2);
+    if (!t1.empty() && (t2.empty() || size > p || (in_b2 && size == p))) {
+      b1.push_front(t1.back());
+      return pop(t1);
+    }
+    b2.push_front(t2.back());
+    return pop(t2);
   }
   bool full() const { return t1.size() + t2.size() == capacity; }
   std::optional<Key> insert(Key key) override {
@@ -168,14 +190,18 @@ struct Arc : Model {
 
 // Algorithm 1 of the paper, with one eviction per call (see s3_fifo.h).
 struct S3Fifo : Model {
-  S3Fifo(std::size_t c, std::size_t percent) : Model(c), small(std::max<std::size_t>(1, c * percent / 100)) {}
+  S3Fifo(std::size_t c, std::size_t percent)
+      : Model(c), small(std::max<std::size_t>(1, c * percent / 100)) {}
   std::size_t small;
   List s, m;
   std::deque<std::optional<Key>> g;  // The newest first. One that came back keeps its place.
   std::map<Key, int> freq;
   bool has(Key key) const override { return in(s, key) || in(m, key); }
   void hit(Key key) override { freq[key] = std::min(3, freq[key] + 1); }
-  void erase(Key key) override { cut(s, key), cut(m, key); }
+  void erase(Key key) override {
+    cut(s, key);
+    cut(m, key);
+  }
   Key evict_main() {
     while (true) {
       const Key t = pop(m);
@@ -201,7 +227,8 @@ struct S3Fifo : Model {
   }
   std::optional<Key> insert(Key key) override {
     std::optional<Key> gone;
-    if (s.size() + m.size() == capacity) gone = s.size() >= small || m.empty() ? evict_small() : evict_main();
+    if (s.size() + m.size() == capacity)
+      gone = s.size() >= small || m.empty() ? evict_small() : evict_main();
     freq[key] = 0;
     const auto ghost = std::find(g.begin(), g.end(), key);
     (ghost != g.end() ? m : s).push_front(key);
@@ -223,7 +250,8 @@ struct Sieve : OneList {
   }
   void erase(Key key) override {
     if (hand == key) hand = newer(key);
-    cut(list, key), visited.erase(key);
+    cut(list, key);
+    visited.erase(key);
   }
   Key evict() override {
     Key at = hand.value_or(list.back());
@@ -234,7 +262,8 @@ struct Sieve : OneList {
   }
 };
 
-// Section 4: window, probation, protected. Its frequencies come from the real sketch, which is tested separately.
+// Section 4: window, probation, protected. Its frequencies come from the real sketch, which is
+// tested separately.
 struct WTinyLfu : Model {
   WTinyLfu(std::size_t c, std::size_t percent, std::size_t kept)
       : Model(c),
@@ -242,20 +271,27 @@ struct WTinyLfu : Model {
         protected_size(std::max<std::size_t>(1, (c - window_size) * kept / 100)) {}
   std::size_t window_size, protected_size;
   List window, probation, safe;
-  Sketch sketch;
+  FrequencySketch sketch;
   static std::uint64_t hash(Key key) { return core::fingerprint(0, key); }
   std::size_t size() const { return window.size() + probation.size() + safe.size(); }
-  bool has(Key key) const override { return in(window, key) || in(probation, key) || in(safe, key); }
-  void erase(Key key) override { cut(window, key), cut(probation, key), cut(safe, key); }
+  bool has(Key key) const override {
+    return in(window, key) || in(probation, key) || in(safe, key);
+  }
+  void erase(Key key) override {
+    cut(window, key);
+    cut(probation, key);
+    cut(safe, key);
+  }
   void hit(Key key) override {
     sketch.add(hash(key));
     if (cut(window, key)) return window.push_front(key);
-    cut(probation, key), cut(safe, key);
+    cut(probation, key);
+    cut(safe, key);
     safe.push_front(key);
     if (safe.size() > protected_size) probation.push_front(pop(safe));
   }
   std::optional<Key> insert(Key key) override {
-    sketch.ensure(size() + 1);
+    sketch.ensure_capacity(size() + 1);
     sketch.add(hash(key));
     window.push_front(key);
     std::optional<Key> candidate;

@@ -15,7 +15,8 @@ std::string with_one_liar(const pbft::Settings& settings) {
   all.unchecked.insert(1);
   const pbft::Signer liar(1);
   for (core::NodeId to = 2; to <= 4; ++to) {
-    const std::vector<pbft::Request> story{to == 2 ? Replicas::request(1, "a", 1) : Replicas::request(1, "b", 2)};
+    const std::vector<pbft::Request> story{to == 2 ? Replicas::request(1, "a", 1)
+                                                   : Replicas::request(1, "b", 2)};
     const pbft::Proposal proposal{0, 1, pbft::digest_of(story)};
     all.send(1, to, pbft::PrePrepare{0, 1, story, liar.sign(proposal)});
     all.send(1, to, pbft::Commit{proposal});
@@ -43,8 +44,10 @@ std::string with_a_change_of_views(const pbft::Settings& settings, core::Duratio
   all.run_for(10ms);
   all.crash(3);
   all.heal();
-  for (const core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)}) all.ask(id, 1, "b", 2);
-  all.tell(2, "change-view"), all.tell(4, "change-view");
+  for (const core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)})
+    all.ask(id, 1, "b", 2);
+  all.tell(2, "change-view");
+  all.tell(4, "change-view");
   all.run_for(1s);
   all.restart(3);
   all.run_for(500ms);

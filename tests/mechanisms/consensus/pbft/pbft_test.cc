@@ -10,8 +10,8 @@ namespace {
 using namespace std::chrono_literals;
 using pbft_tests::Replicas;
 
-// Section 4.2: a pre-prepare to each backup, a prepare from each backup to all others, and a commit from each replica to all
-// others.
+// Section 4.2: a pre-prepare to each backup, a prepare from each backup to all others, and a commit
+// from each replica to all others.
 TEST(Pbft, ARequestTakes24MessagesBetweenFourReplicasAnd84BetweenSeven) {
   for (const auto& [count, messages] : {std::pair<std::size_t, std::size_t>{4, 24}, {7, 84}}) {
     Replicas all(count);
@@ -56,7 +56,8 @@ TEST(Pbft, WhenThePrimaryIsSilentTheNextReplicaTakesOver) {
   EXPECT_EQ(all.broken(), "");
 }
 
-// Section 4.4: a request that any replica may have executed is prepared at a quorum, so the next view starts with it.
+// Section 4.4: a request that any replica may have executed is prepared at a quorum, so the next
+// view starts with it.
 TEST(Pbft, AnExecutedRequestKeepsItsNumberInTheNextView) {
   Replicas all(4);
   // Each message takes a millisecond: request, pre-prepare, prepare, commit.
@@ -64,15 +65,17 @@ TEST(Pbft, AnExecutedRequestKeepsItsNumberInTheNextView) {
   all.run_for(2500us);
   all.only_reach(3);
   all.run_for(10ms);
-  EXPECT_EQ(all.node(3).executed(), 1u);
-  EXPECT_EQ(all.node(2).executed(), 0u);
+  EXPECT_EQ(all.node(3).last_executed(), 1u);
+  EXPECT_EQ(all.node(2).last_executed(), 0u);
   all.crash(3);
   all.heal();
-  for (core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)}) all.ask(id, 1, "b", 2);
-  all.tell(2, "change-view"), all.tell(4, "change-view");
+  for (core::NodeId id : {core::NodeId(1), core::NodeId(2), core::NodeId(4)})
+    all.ask(id, 1, "b", 2);
+  all.tell(2, "change-view");
+  all.tell(4, "change-view");
   all.run_for(1s);
   EXPECT_GE(all.node(2).view(), 1u);
-  EXPECT_EQ(all.node(2).executed(), 2u);
+  EXPECT_EQ(all.node(2).last_executed(), 2u);
   all.restart(3);
   all.run_for(500ms);
   EXPECT_EQ(all.value(3), "b");
@@ -122,15 +125,19 @@ TEST(Pbft, ClientRequestsCannotBeForged) {
   pbft::Replica backup = all.node(2);
   EXPECT_THROW(backup.on_message(step, 1, forged), core::Malformed);
   forged.signature = pbft::Signer(1).sign(forged.command);
-  EXPECT_THROW(backup.on_message(step, 1, forged), core::Malformed) << "signed by the primary, which is not the client";
+  EXPECT_THROW(backup.on_message(step, 1, forged), core::Malformed)
+      << "signed by the primary, which is not the client";
   const pbft::Proposal proposal{0, 1, pbft::digest_of({forged})};
-  EXPECT_THROW(backup.on_message(step, 1, pbft::PrePrepare{0, 1, {forged}, pbft::Signer(1).sign(proposal)}), core::Malformed);
+  EXPECT_THROW(
+      backup.on_message(step, 1, pbft::PrePrepare{0, 1, {forged}, pbft::Signer(1).sign(proposal)}),
+      core::Malformed);
 }
 
 // The primary gives the same number to one request at some backups, and to another at the rest.
 void tell_two_stories(Replicas& all, core::NodeId liar, const std::set<core::NodeId>& first) {
   all.unchecked.insert(liar);
-  const std::vector<pbft::Request> stories[] = {{Replicas::request(1, "a", 1)}, {Replicas::request(1, "b", 2)}};
+  const std::vector<pbft::Request> stories[] = {{Replicas::request(1, "a", 1)},
+                                                {Replicas::request(1, "b", 2)}};
   for (core::NodeId to = 1; to <= 4; ++to) {
     if (to == liar) continue;
     const auto& story = stories[first.count(to) == 0];
@@ -149,13 +156,15 @@ TEST(Pbft, AnEquivocatingPrimaryIsReplaced) {
   all.ask_all(4, 1, "a");
   all.run_for(1s);
   EXPECT_EQ(all.broken(), "");
-  for (core::NodeId id = 2; id <= 4; ++id) EXPECT_EQ(all.node(id).executed(), all.node(2).executed());
-  EXPECT_GE(all.node(2).executed(), 1u);
+  for (core::NodeId id = 2; id <= 4; ++id)
+    EXPECT_EQ(all.node(id).last_executed(), all.node(2).last_executed());
+  EXPECT_GE(all.node(2).last_executed(), 1u);
 }
 
 TEST(Pbft, TwoLiarsOfFourBreakIt) {
   Replicas all(4);
-  all.crash(1), all.crash(2);
+  all.crash(1);
+  all.crash(2);
   tell_two_stories(all, 1, {3});
   tell_two_stories(all, 2, {3});
   all.run_for(20ms);

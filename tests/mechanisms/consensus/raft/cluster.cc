@@ -7,13 +7,16 @@ namespace raft {
 
 std::string ClusterInvariants::after(std::span<const StoreServer* const> all, std::size_t stepped) {
   std::vector<const Server*> servers;
-  for (const StoreServer* node : all) servers.push_back(node != nullptr ? &node->server() : nullptr);
+  for (const StoreServer* node : all)
+    servers.push_back(node != nullptr ? &node->server() : nullptr);
   const std::string violation = raft.after(servers, stepped);
   return violation.empty() ? store.after(all, stepped) : violation;
 }
 
-Cluster::Cluster(std::size_t servers, const raft::Settings& settings, std::uint64_t seed, StoreSettings store)
-    : Group(servers, {settings, store}, seed, {.rng_stream = "server", .cut_on_arrival = true, .stop_at_violation = true}),
+Cluster::Cluster(std::size_t servers, const raft::Settings& settings, std::uint64_t seed,
+                 StoreSettings store)
+    : Group(servers, {settings, store}, seed,
+            {.rng_stream = "server", .cut_on_arrival = true, .stop_at_violation = true}),
       weather_rng_(core::derive_seed(seed, "weather")) {
   for (const core::NodeId id : ids) member(id).disk.server.all.try_emplace(0);
 }
@@ -21,7 +24,9 @@ Cluster::Cluster(std::size_t servers, const raft::Settings& settings, std::uint6
 core::NodeId Cluster::leader() const {
   core::NodeId best = core::kNobody;
   for (const core::NodeId id : ids)
-    if (up(id) && (*this)[id].leads() && (best == core::kNobody || (*this)[id].term() > (*this)[best].term())) best = id;
+    if (up(id) && (*this)[id].is_leader() &&
+        (best == core::kNobody || (*this)[id].term() > (*this)[best].term()))
+      best = id;
   return best;
 }
 
@@ -36,7 +41,9 @@ void Cluster::send(core::NodeId from, core::NodeId to, const Message& message) {
   std::visit([&](const auto& m) { World::send(from, to, m); }, message);
 }
 
-void Cluster::settings_after_restart(const raft::Settings& settings) { node_settings.agreement = settings; }
+void Cluster::settings_after_restart(const raft::Settings& settings) {
+  node_settings.agreement = settings;
+}
 
 std::optional<ClientReply> Cluster::answer(std::uint64_t session, std::uint64_t serial) const {
   for (auto it = replies_.rbegin(); it != replies_.rend(); ++it)
@@ -55,21 +62,24 @@ void Cluster::set(core::NodeId id, const raft::Settings& settings, StoreSettings
 
 void Cluster::beat(core::NodeId id, int times) {
   for (; times > 0; --times) {
-    fire(id, Alarm::heartbeat);
+    fire(id, TimerKind::heartbeat);
     deliver();
   }
 }
 
 bool Cluster::elect(core::NodeId id) {
   pass(node_settings.agreement.election_timeout.high);
-  fire(id, Alarm::election);
+  fire(id, TimerKind::election);
   deliver();
-  return (*this)[id].leads();
+  return (*this)[id].is_leader();
 }
 
-void Cluster::ask(core::NodeId to, Command command, core::NodeId client) { send(client, to, ClientRequest{std::move(command)}); }
+void Cluster::ask(core::NodeId to, Command command, core::NodeId client) {
+  send(client, to, ClientRequest{std::move(command)});
+}
 
-std::uint64_t Cluster::begin(core::NodeId to, Function function, std::string key, std::string value, std::string expected) {
+std::uint64_t Cluster::begin(core::NodeId to, Function function, std::string key, std::string value,
+                             std::string expected) {
   ask(to, {1, ++serial_, function, std::move(key), std::move(value), std::move(expected)});
   deliver(kClient, to);
   return serial_;
@@ -89,13 +99,16 @@ void Cluster::replace_disk(core::NodeId id, raft::Durable disk) {
 
 void Cluster::transmit(const Packet& packet) {
   const bool client = packet.from >= kClient || packet.to >= kClient;
-  for (int copies = !client && weather_rng_.chance(weather.duplicate) ? 2 : 1; copies > 0; --copies) {
+  for (int copies = !client && weather_rng_.chance(weather.duplicate) ? 2 : 1; copies > 0;
+       --copies) {
     if (!client && weather_rng_.chance(weather.loss)) continue;
     post(packet, weather_rng_.within(weather.delay));
   }
 }
 
-void Cluster::receive_outside(const Packet& packet) { replies_.push_back(std::get<ClientReply>(packet.decode<Message>())); }
+void Cluster::receive_outside(const Packet& packet) {
+  replies_.push_back(std::get<ClientReply>(packet.decode<Message>()));
+}
 
 Durable disk_with_log(Term term, const std::vector<Term>& terms, core::NodeId voted_for) {
   Durable disk;
@@ -103,7 +116,8 @@ Durable disk_with_log(Term term, const std::vector<Term>& terms, core::NodeId vo
   SaveEntries save{1, {}};
   for (const Term t : terms) {
     const std::string value = std::to_string(t) + "." + std::to_string(save.entries.size() + 1);
-    save.entries.push_back({t, Command{1000 + save.entries.size(), 1, Function::put, "k", value, ""}});
+    save.entries.push_back(
+        {t, Command{1000 + save.entries.size(), 1, Function::put, "k", value, ""}});
   }
   if (!terms.empty()) disk.apply(save);
   return disk;
@@ -115,7 +129,8 @@ std::vector<Term> terms_of(const Log& log) {
   return terms;
 }
 
-AppendEntries appending(Term term, Index prev, Term prev_term, const std::vector<Entry>& entries, Index commit) {
+AppendEntries appending(Term term, Index prev, Term prev_term, const std::vector<Entry>& entries,
+                        Index commit) {
   return {term, prev, prev_term, commit, 0, entries};
 }
 

@@ -1,4 +1,5 @@
-// A Raft cluster for tests. Main verbs: elect, put, deliver, cut, crash. A cut link also drops the messages in flight.
+// A Raft cluster for tests. Main verbs: elect, put, deliver, cut, crash. A cut link also drops the
+// messages in flight.
 #pragma once
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
@@ -14,18 +15,19 @@ using consensus::Command;
 using consensus::Result;
 using consensus::Status;
 using consensus::Store;
-using consensus::StoreFacts;
+using consensus::StoreHistory;
 using consensus::StoreSettings;
 using core::Function;
 using StoreServer = consensus::StoreServer<Server>;
 using StoreInvariants = consensus::StoreInvariants<Server>;
 
 // Their messages and writes, as variants that tests can inspect.
-using Message = std::variant<RequestVote, VoteReply, AppendEntries, AppendReply, InstallSnapshot, SnapshotReply, TimeoutNow,
-                             ClientRequest, ClientReply>;
+using Message = std::variant<RequestVote, VoteReply, AppendEntries, AppendReply, InstallSnapshot,
+                             SnapshotReply, TimeoutNow, ClientRequest, ClientReply>;
 using Write = std::variant<SaveVote, SaveEntries, SaveSnapshot>;
 
-inline constexpr core::NodeId kClient = 100;  // Ids from here on are clients; messages to them are kept.
+// Ids from here on are clients; messages to them are kept.
+inline constexpr core::NodeId kClient = 100;
 
 // Those of Raft, then those of the store.
 struct ClusterInvariants {
@@ -44,21 +46,32 @@ class Cluster : public small_world::Group<StoreServer, ClusterInvariants> {
     double duplicate = 0;
   };
 
-  explicit Cluster(std::size_t servers, const raft::Settings& settings = {}, std::uint64_t seed = 1, StoreSettings store = {});
+  explicit Cluster(std::size_t servers, const raft::Settings& settings = {}, std::uint64_t seed = 1,
+                   StoreSettings store = {});
 
   // --- Inspection.
 
   const Server& operator[](core::NodeId id) const { return node(id).server(); }
   const Store& store(core::NodeId id) const { return node(id).store(); }
   const raft::Durable& disk(core::NodeId id) const { return member(id).disk.server.all.at(0); }
-  const StoreFacts& store_facts() const { return invariants_.store.facts(); }
+  const StoreHistory& store_facts() const { return invariants_.store.cluster_history(); }
   core::NodeId leader() const;  // The leader of the latest term, if any.
-  bool has_timer(core::NodeId id, Alarm kind) const { return member(id).timers.contains(timer(kind)); }
-  core::Duration timer_left(core::NodeId id, Alarm kind) const { return member(id).timers.at(timer(kind)) - now(); }
-  std::string value(core::NodeId id, const std::string& key) const { return store(id).read(key).value.value_or("none"); }
+  bool has_timer(core::NodeId id, TimerKind kind) const {
+    return member(id).timers.contains(timer(kind));
+  }
+  core::Duration timer_left(core::NodeId id, TimerKind kind) const {
+    return member(id).timers.at(timer(kind)) - now();
+  }
+  std::string value(core::NodeId id, const std::string& key) const {
+    return store(id).read(key).value.value_or("none");
+  }
   // The writes of this server's last step.
-  std::vector<Write> wrote(core::NodeId id) const { return said::writes<Write>(member(id).last_step); }
-  bool same_as(const Cluster& other) const { return World::same_as(other) && replies_ == other.replies_; }
+  std::vector<Write> wrote(core::NodeId id) const {
+    return said::writes<Write>(member(id).last_step);
+  }
+  bool same_as(const Cluster& other) const {
+    return World::same_as(other) && replies_ == other.replies_;
+  }
 
   // Messages in flight.
   std::vector<Message> sent(core::NodeId from, core::NodeId to) const;
@@ -77,7 +90,7 @@ class Cluster : public small_world::Group<StoreServer, ClusterInvariants> {
 
   // --- Actions.
 
-  void fire(core::NodeId id, Alarm kind) { World::fire(id, timer(kind)); }
+  void fire(core::NodeId id, TimerKind kind) { World::fire(id, timer(kind)); }
   void set(core::NodeId id, const raft::Settings& settings, StoreSettings store = {});
   void settings_after_restart(const raft::Settings& settings);
   void send(core::NodeId from, core::NodeId to, const Message& message);
@@ -89,13 +102,14 @@ class Cluster : public small_world::Group<StoreServer, ClusterInvariants> {
 
   void ask(core::NodeId to, Command command, core::NodeId client = kClient);
   // Session 1's next operation. Returns its serial number.
-  std::uint64_t begin(core::NodeId to, Function function, std::string key, std::string value = "", std::string expected = "");
+  std::uint64_t begin(core::NodeId to, Function function, std::string key, std::string value = "",
+                      std::string expected = "");
   std::uint64_t put(core::NodeId to, std::string key, std::string value);
 
   Weather weather;
 
  private:
-  static TimerKey timer(Alarm kind) { return {"", core::alarm_id(kind), 0}; }
+  static TimerKey timer(TimerKind kind) { return {"", core::timer_id(kind), 0}; }
   void transmit(const Packet& packet) override;
   void receive_outside(const Packet& packet) override;
 
@@ -104,12 +118,15 @@ class Cluster : public small_world::Group<StoreServer, ClusterInvariants> {
   std::uint64_t serial_ = 0;
 };
 
-// A disk whose log has entries of these terms, as in the paper's figures. Entries with the same index and term are equal.
-Durable disk_with_log(Term term, const std::vector<Term>& terms, core::NodeId voted_for = core::kNobody);
+// A disk whose log has entries of these terms, as in the paper's figures. Entries with the same
+// index and term are equal.
+Durable disk_with_log(Term term, const std::vector<Term>& terms,
+                      core::NodeId voted_for = core::kNobody);
 std::vector<Term> terms_of(const Log& log);
 
 // A message from the leader of this term.
-AppendEntries appending(Term term, Index prev, Term prev_term, const std::vector<Entry>& entries, Index commit = 0);
+AppendEntries appending(Term term, Index prev, Term prev_term, const std::vector<Entry>& entries,
+                        Index commit = 0);
 
 // Settings without the thesis's extensions, for the paper's claims about plain elections.
 Settings plain();

@@ -1,5 +1,5 @@
-// Found by the fuzzer, seed 13: if a reply takes longer than the heartbeat interval, a round is always open, so reads that waited
-// for a gap between rounds waited forever.
+// Found by the fuzzer, seed 13: if a reply takes longer than the heartbeat interval, a round is
+// always open, so reads that waited for a gap between rounds waited forever.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"

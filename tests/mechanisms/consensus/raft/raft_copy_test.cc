@@ -1,5 +1,5 @@
-// A server is a value: a copied cluster behaves exactly like the original, and the two are independent. Forks, world snapshots
-// and searches rely on this.
+// A server is a value: a copied cluster behaves exactly like the original, and the two are
+// independent. Forks, world snapshots and searches rely on this.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"

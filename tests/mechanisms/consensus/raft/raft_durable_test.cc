@@ -1,5 +1,6 @@
-// Durable state. A host compacts a disk to image(), so the image must be equivalent to all the writes. It must also match the
-// server's memory, or a restart would break a promise that the server made.
+// Durable state. A host compacts a disk to write_snapshot(), so the image must be equivalent to all
+// the writes. It must also match the server's memory, or a restart would break a promise that the
+// server made.
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 
@@ -9,7 +10,8 @@ namespace raft {
 namespace {
 
 bool equal(const Durable& a, const Durable& b) {
-  return a.term == b.term && a.voted_for == b.voted_for && a.snapshot == b.snapshot && a.entries == b.entries;
+  return a.term == b.term && a.voted_for == b.voted_for && a.snapshot == b.snapshot &&
+         a.entries == b.entries;
 }
 
 Durable fold(const std::vector<Write>& writes) {
@@ -26,7 +28,8 @@ Write draw_write(const Durable& disk) {
     case 0:
       return SaveVote{disk.term + number(3), static_cast<core::NodeId>(number(4))};
     case 1: {
-      SaveSnapshot snapshot{number(last + 4), 1 + number(4), {{1, 2, 3}, {}}, core::Bytes(number(5), 7)};
+      SaveSnapshot snapshot{
+          number(last + 4), 1 + number(4), {{1, 2, 3}, {}}, core::Bytes(number(5), 7)};
       // Usually a snapshot of this same log.
       if (snapshot.index > disk.snapshot.index && snapshot.index <= last && number(4) > 0)
         snapshot.term = disk.entries[snapshot.index - disk.snapshot.index - 1].term;
@@ -41,7 +44,7 @@ Write draw_write(const Durable& disk) {
 }
 
 TEST(RaftDurable, TheImageIsEquivalentToAllWrites) {
-  EXPECT_TRUE(rc::check("image() equals the fold of all writes", [] {
+  EXPECT_TRUE(rc::check("write_snapshot() equals the fold of all writes", [] {
     Durable disk;
     std::vector<Write> since_image;  // For a disk that is compacted occasionally.
     const auto steps = *rc::gen::inRange(0, 30);
@@ -74,7 +77,8 @@ TEST(RaftDurable, ALogThatIsReadAgainIsTheLogThatWasWritten) {
       }
       RC_ASSERT(log.base() == disk.snapshot.index);
       RC_ASSERT(log.last() == disk.snapshot.index + disk.entries.size());
-      for (Index at = log.first(); at <= log.last(); ++at) RC_ASSERT(log.at(at) == disk.entries[at - disk.snapshot.index - 1]);
+      for (Index at = log.first(); at <= log.last(); ++at)
+        RC_ASSERT(log.at(at) == disk.entries[at - disk.snapshot.index - 1]);
     }
   }));
 }
@@ -84,7 +88,8 @@ TEST(RaftDurable, EntriesThatLeaveAGapAreRefused) {
   disk.apply(SaveEntries{1, {{1, Noop{}}, {1, Noop{}}}});
   EXPECT_ANY_THROW(disk.apply(SaveEntries{4, {{1, Noop{}}}}));
   disk.apply(SaveSnapshot{2, 1, {}, {}});
-  EXPECT_ANY_THROW(disk.apply(SaveEntries{2, {{1, Noop{}}}})) << "what a snapshot covers is not written again";
+  EXPECT_ANY_THROW(disk.apply(SaveEntries{2, {{1, Noop{}}}}))
+      << "what a snapshot covers is not written again";
 }
 
 TEST(RaftDurable, AnOlderSnapshotDoesNotReplaceANewerOne) {
@@ -95,7 +100,8 @@ TEST(RaftDurable, AnOlderSnapshotDoesNotReplaceANewerOne) {
   EXPECT_EQ(disk.snapshot, (SaveSnapshot{5, 2, {{1}, {}}, {1}}));
 }
 
-// After every step of every server under random faults, a restart would recover the server's current state.
+// After every step of every server under random faults, a restart would recover the server's
+// current state.
 TEST(RaftDurable, WhatAServerHasPromisedIsOnItsDiskAfterEveryStep) {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     Settings settings;

@@ -1,5 +1,6 @@
-// The known bugs in settings.h. Each has a scenario that runs twice: with the bug a violation is caught, and with the same events
-// but no bug there is none. A flaw that goes unnoticed would teach nothing.
+// The known bugs in settings.h. Each has a scenario that runs twice: with the bug a violation is
+// caught, and with the same events but no bug there is none. A flaw that goes unnoticed would teach
+// nothing.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -33,21 +34,22 @@ void talk(Cluster& c, core::NodeId a, core::NodeId b) {
 // 1 gets 3's vote. 3 then crashes before 2 asks for its vote.
 Ending two_candidates_and_a_crash(const Settings& settings) {
   Cluster c(3, settings);
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.deliver(1, 3);
   c.deliver(3, 1);
-  EXPECT_TRUE(c[1].leads());
+  EXPECT_TRUE(c[1].is_leader());
   c.drop_all();  // No other server has heard of it yet.
   c.crash(3);
   c.restart(3);
-  c.fire(2, Alarm::election);
+  c.fire(2, TimerKind::election);
   c.deliver(2, 3);
   c.deliver(3, 2);
   EXPECT_EQ(c[2].term(), c[1].term());
-  return {c.broken(), c[2].leads() ? "two leaders" : "one leader"};
+  return {c.broken(), c[2].is_leader() ? "two leaders" : "one leader"};
 }
 
-// A write is on 1 and 2. 1 is cut off, 2 crashes, and 3, which lacks the write, stands for election.
+// A write is on 1 and 2. 1 is cut off, 2 crashes, and 3, which lacks the write, stands for
+// election.
 Ending a_majority_is_left(const Settings& settings) {
   Cluster c(3, settings);
   EXPECT_TRUE(c.elect(1));
@@ -59,9 +61,9 @@ Ending a_majority_is_left(const Settings& settings) {
   c.crash(2);
   c.restart(2);
   for (int i = 0; i < 3 && c.leader() != 3; ++i) c.elect(3);
-  if (!c[3].leads()) c.elect(2);
-  const core::NodeId next = c[3].leads() ? 3 : 2;
-  EXPECT_TRUE(c[next].leads());
+  if (!c[3].is_leader()) c.elect(2);
+  const core::NodeId next = c[3].is_leader() ? 3 : 2;
+  EXPECT_TRUE(c[next].is_leader());
   c.beat(next, 2);
   return {c.broken(), c.value(next, "x")};
 }
@@ -71,18 +73,18 @@ Ending figure_8(const Settings& settings) {
   Cluster c(5, settings);
   for (core::NodeId id = 1; id <= 5; ++id) c.replace_disk(id, disk_with_log(1, {1}));
   const auto elect = [&](core::NodeId id, std::vector<core::NodeId> voters) {
-    for (int tries = 0; tries < 4 && !c[id].leads(); ++tries) {
-      c.fire(id, Alarm::election);
+    for (int tries = 0; tries < 4 && !c[id].is_leader(); ++tries) {
+      c.fire(id, TimerKind::election);
       for (const auto voter : voters) {
         c.deliver(id, voter);
         c.deliver(voter, id);
       }
     }
-    EXPECT_TRUE(c[id].leads()) << id;
+    EXPECT_TRUE(c[id].is_leader()) << id;
     c.drop_all();
   };
   elect(1, {2, 3});  // (a)
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   talk(c, 1, 2);
   c.drop_all();
   EXPECT_EQ(terms_of(c[2].log()), (std::vector<Term>{1, 2}));
@@ -92,7 +94,7 @@ Ending figure_8(const Settings& settings) {
   c.crash(5);
   c.restart(1);
   elect(1, {2, 3});  // (c)
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   c.drop(1, 4);
   // The entry of term 2 reaches 3; that of the new term does not.
   for (int i = 0; i < 6 && c[3].log().last() < 2; ++i) {
@@ -107,7 +109,7 @@ Ending figure_8(const Settings& settings) {
   c.crash(1);
   c.restart(5);
   elect(5, {2, 3, 4});  // (d)
-  c.fire(5, Alarm::heartbeat);
+  c.fire(5, TimerKind::heartbeat);
   for (const core::NodeId id : {2u, 3u, 4u}) talk(c, 5, id);
   EXPECT_EQ(c[5].log().term(2), 3u);
   EXPECT_EQ(c[2].log().term(2), 3u);
@@ -125,13 +127,14 @@ Ending a_short_log_stands_for_election(const Settings& settings) {
   c.heal();
   c.drop_all();
   if (!c.elect(3)) c.elect(2);
-  const core::NodeId next = c[3].leads() ? 3 : 2;
-  EXPECT_TRUE(c[next].leads());
+  const core::NodeId next = c[3].is_leader() ? 3 : 2;
+  EXPECT_TRUE(c[next].is_leader());
   c.beat(next, 2);
   return {c.broken(), c.value(next, "x")};
 }
 
-// 1, whose clock is slow, is cut off; 2 is elected and accepts a write; a client still reads from 1.
+// 1, whose clock is slow, is cut off; 2 is elected and accepts a write; a client still reads from
+// 1.
 Ending a_read_at_a_slow_leader(const Settings& settings) {
   Cluster c(3, settings);
   c.set_clock_rate(1, 0.95);
@@ -140,9 +143,9 @@ Ending a_read_at_a_slow_leader(const Settings& settings) {
   c.beat(1);
   c.isolate(1);
   c.pass(settings.election_timeout.low + 1ms);
-  c.fire(2, Alarm::election);
+  c.fire(2, TimerKind::election);
   c.deliver();
-  EXPECT_TRUE(c[2].leads() && c[1].leads());
+  EXPECT_TRUE(c[2].is_leader() && c[1].is_leader());
   EXPECT_TRUE(c.done(c.put(2, "x", "new")));
   const auto serial = c.begin(1, Function::get, "x");
   c.deliver();
@@ -194,19 +197,23 @@ Settings with(const std::function<void(Settings&)>& change, Settings settings = 
 }
 
 std::vector<Flaw> flaws() {
-  const Settings one_by_one = with([](Settings& s) { s.max_batch_entries = s.max_in_flight = 1; }, plain());
+  const Settings one_by_one =
+      with([](Settings& s) { s.max_batch_entries = s.max_in_flight = 1; }, plain());
   const Settings lease = with([](Settings& s) { s.read_mode = ReadMode::lease; });
   const Settings three_of_five = with([](Settings& s) { s.voters = 3; }, plain());
   return {
-      {"forget_vote", &Flaws::forget_vote, two_candidates_and_a_crash, plain(), "Election Safety", "two leaders", "one leader"},
-      {"forget_log", &Flaws::forget_log, a_majority_is_left, plain(), "Leader Completeness", "none", "kept"},
-      {"commit_old_term", &Flaws::commit_old_term, figure_8, one_by_one, "Leader Completeness", "committed by counting",
-       "not committed"},
-      {"vote_for_shorter_log", &Flaws::vote_for_shorter_log, a_short_log_stands_for_election, Settings{}, "Leader Completeness",
-       "none", "kept"},
-      {"lease_without_margin", &Flaws::lease_without_margin, a_read_at_a_slow_leader, lease, "", "old", "no answer"},
-      {"change_by_two", &Flaws::change_by_two, two_members_more, three_of_five, "Leader Completeness", "both decide",
-       "one decides"},
+      {"forget_vote", &Flaws::forget_vote, two_candidates_and_a_crash, plain(), "Election Safety",
+       "two leaders", "one leader"},
+      {"forget_log", &Flaws::forget_log, a_majority_is_left, plain(), "Leader Completeness", "none",
+       "kept"},
+      {"commit_old_term", &Flaws::commit_old_term, figure_8, one_by_one, "Leader Completeness",
+       "committed by counting", "not committed"},
+      {"vote_for_shorter_log", &Flaws::vote_for_shorter_log, a_short_log_stands_for_election,
+       Settings{}, "Leader Completeness", "none", "kept"},
+      {"lease_without_margin", &Flaws::lease_without_margin, a_read_at_a_slow_leader, lease, "",
+       "old", "no answer"},
+      {"change_by_two", &Flaws::change_by_two, two_members_more, three_of_five,
+       "Leader Completeness", "both decide", "one decides"},
   };
 }
 
@@ -227,10 +234,12 @@ TEST_P(RaftFlaws, IsTheOnlyCause) {
   EXPECT_EQ(ending.broken, "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, RaftFlaws, testing::ValuesIn(flaws()), [](const auto& one) { return one.param.name; });
+INSTANTIATE_TEST_SUITE_P(Each, RaftFlaws, testing::ValuesIn(flaws()),
+                         [](const auto& item) { return item.param.name; });
 
 TEST(RaftFlawsTest, AStoreWithoutSessionsAppliesAWriteTwice) {
-  const Ending careless = a_write_that_is_sent_twice({1024, {true}}), right = a_write_that_is_sent_twice({});
+  const Ending careless = a_write_that_is_sent_twice({1024, {true}}),
+               right = a_write_that_is_sent_twice({});
   EXPECT_EQ(careless.seen, "aa");
   EXPECT_TRUE(careless.broken.starts_with("No write is applied twice")) << careless.broken;
   EXPECT_EQ(right.seen, "a");

@@ -1,12 +1,14 @@
-// Tests the checkers of Raft's invariants: each must fire on a hand-made violation, name the invariant, and accept legal states.
-// States that no correct run could reach are built from disks and forged messages.
+// Tests the checkers of Raft's invariants: each must fire on a hand-made violation, name the
+// invariant, and accept legal states. States that no correct run could reach are built from disks
+// and forged messages.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
 
 namespace raft {
 
-// No handler can make a server apply uncommitted entries. An explicit instantiation is allowed to name private members.
+// No handler can make a server apply uncommitted entries. An explicit instantiation is allowed to
+// name private members.
 Index& applied_of(Server& server);
 template <Index Server::*kMember>
 struct Reach {
@@ -26,7 +28,8 @@ Durable disk_of(Term term, const Writes& writes) {
   Durable disk;
   disk.apply(SaveVote{term, core::kNobody});
   SaveEntries save{1, {}};
-  for (const auto& [t, value] : writes) save.entries.push_back(entry(t, value, save.entries.size() + 1));
+  for (const auto& [t, value] : writes)
+    save.entries.push_back(entry(t, value, save.entries.size() + 1));
   if (!writes.empty()) disk.apply(save);
   return disk;
 }
@@ -36,8 +39,8 @@ struct Made {
   StoreServer whole;
   core::Rng rng{1};
 
-  explicit Made(core::NodeId id, const Durable& disk = {}, const Settings& settings = plain(), bool alone = false,
-                StoreSettings store = {})
+  explicit Made(core::NodeId id, const Durable& disk = {}, const Settings& settings = plain(),
+                bool alone = false, StoreSettings store = {})
       : whole({id, alone ? std::vector<core::NodeId>{id} : std::vector<core::NodeId>{1, 2, 3}, {}},
               StoreServer::Settings{settings, store}, {{}, {{{0, disk}}}}) {
     core::Step step;
@@ -54,17 +57,19 @@ struct Made {
   }
   Made& told(core::NodeId from, Term term, const Writes& writes, Index commit) {
     AppendEntries m{term, 0, 0, commit, 0, {}};
-    for (const auto& [t, value] : writes) m.entries.push_back(entry(t, value, m.entries.size() + 1));
+    for (const auto& [t, value] : writes)
+      m.entries.push_back(entry(t, value, m.entries.size() + 1));
     return hear(from, m);
   }
   // Stands for election and is given every vote.
   Made& win() {
     Server::Step step;
     step.rng = &rng;
-    core::ring(whole, step, "", core::alarm_id(Alarm::election), 0);
+    core::fire_timer(whole, step, "", core::timer_id(TimerKind::election), 0);
     for (const core::NodeId id : {1u, 2u, 3u})
-      if (id != server().id() && !server().leads()) hear(id, VoteReply{server().term(), true, false});
-    EXPECT_TRUE(server().leads());
+      if (id != server().id() && !server().is_leader())
+        hear(id, VoteReply{server().term(), true, false});
+    EXPECT_TRUE(server().is_leader());
     return *this;
   }
 };
@@ -74,15 +79,17 @@ class Watch {
   // Replaces the server with this id, as if it had just completed a step.
   std::string see(const Made& made) {
     const std::size_t at = made.server().id() - 1;
-    stores_[at] = &made.whole, all_[at] = &made.server();
+    stores_[at] = &made.whole;
+    all_[at] = &made.server();
     const std::string broken = invariants_.after(all_, at);
     return broken.empty() ? store_invariants_.after(stores_, at) : broken;
   }
   void down(core::NodeId id) {
-    all_[id - 1] = nullptr, stores_[id - 1] = nullptr;
+    all_[id - 1] = nullptr;
+    stores_[id - 1] = nullptr;
     EXPECT_EQ(invariants_.after(all_, id - 1), "");
   }
-  const Facts& facts() const { return invariants_.facts(); }
+  const ClusterHistory& facts() const { return invariants_.cluster_history(); }
 
  private:
   Invariants invariants_;
@@ -95,24 +102,24 @@ class Watch {
 
 TEST(RaftInvariants, TwoLeadersOfOneTermBreakElectionSafety) {
   Watch watch;
-  const Made one = Made(1).win(), two = Made(2).win();
-  ASSERT_EQ(one.server().term(), two.server().term());
-  EXPECT_EQ(watch.see(one), "");
+  const Made made = Made(1).win(), two = Made(2).win();
+  ASSERT_EQ(made.server().term(), two.server().term());
+  EXPECT_EQ(watch.see(made), "");
   EXPECT_EQ(watch.see(two), "Election Safety: server 1 and server 2 were both elected in term 1");
 }
 
 TEST(RaftInvariants, ALeaderIsRememberedWhenItIsGone) {
   Watch watch;
-  const Made one = Made(1).win(), two = Made(2).win();
-  EXPECT_EQ(watch.see(one), "");
+  const Made made = Made(1).win(), two = Made(2).win();
+  EXPECT_EQ(watch.see(made), "");
   watch.down(1);
   EXPECT_TRUE(watch.see(two).starts_with("Election Safety"));
 }
 
 TEST(RaftInvariants, LeadersOfTwoTermsMayCoexist) {
   Watch watch;
-  const Made one = Made(1).win(), two = Made(2, disk_of(1, {})).win();
-  EXPECT_EQ(watch.see(one), "");
+  const Made made = Made(1).win(), two = Made(2, disk_of(1, {})).win();
+  EXPECT_EQ(watch.see(made), "");
   EXPECT_EQ(watch.see(two), "");
   EXPECT_EQ(watch.facts().leaders, (std::map<Term, core::NodeId>{{1, 1}, {2, 2}}));
 }
@@ -124,14 +131,17 @@ TEST(RaftInvariants, ALeaderThatReplacesEntriesBreaksAppendOnly) {
   const Made before = Made(1, disk_of(3, {{1, "a"}, {2, "b"}})).win(),
              after = Made(1, disk_of(3, {{1, "a"}, {3, "c"}, {3, "d"}})).win();
   EXPECT_EQ(watch.see(before), "");
-  EXPECT_EQ(watch.see(after), "Leader Append-Only: server 1 changed its log while leader of term 4");
+  EXPECT_EQ(watch.see(after),
+            "Leader Append-Only: server 1 changed its log while leader of term 4");
 }
 
 TEST(RaftInvariants, ALeaderThatLosesEntriesBreaksAppendOnly) {
   Watch watch;
-  const Made before = Made(1, disk_of(3, {{1, "a"}, {2, "b"}})).win(), after = Made(1, disk_of(3, {{1, "a"}})).win();
+  const Made before = Made(1, disk_of(3, {{1, "a"}, {2, "b"}})).win(),
+             after = Made(1, disk_of(3, {{1, "a"}})).win();
   EXPECT_EQ(watch.see(before), "");
-  EXPECT_TRUE(watch.see(after).starts_with("Leader Append-Only")) << "its no-op is at another place now";
+  EXPECT_TRUE(watch.see(after).starts_with("Leader Append-Only"))
+      << "its no-op is at another place now";
 }
 
 TEST(RaftInvariants, AFollowerMayReplaceWhatIsNotCommitted) {
@@ -150,7 +160,8 @@ TEST(RaftInvariants, LogsThatMeetAgainAfterADifferenceBreakLogMatching) {
   const Made one(1, disk_of(3, {{1, "a"}, {3, "c"}})), two(2, disk_of(3, {{2, "b"}, {3, "c"}}));
   EXPECT_EQ(watch.see(one), "");
   EXPECT_EQ(watch.see(two),
-            "Log Matching: entry 2 of server 2 has the same term 3 as in another log, but the logs differ up to that entry");
+            "Log Matching: entry 2 of server 2 has the same term 3 as in another log, but the logs "
+            "differ up to that entry");
 }
 
 TEST(RaftInvariants, OneIndexAndTermWithTwoContentsBreaksLogMatching) {
@@ -163,7 +174,8 @@ TEST(RaftInvariants, OneIndexAndTermWithTwoContentsBreaksLogMatching) {
 
 TEST(RaftInvariants, LogsMayDifferAfterTheirCommonPrefix) {
   Watch watch;
-  const Made one(1, disk_of(3, {{1, "a"}, {2, "b"}})), two(2, disk_of(3, {{1, "a"}, {3, "c"}, {3, "d"}}));
+  const Made one(1, disk_of(3, {{1, "a"}, {2, "b"}})),
+      two(2, disk_of(3, {{1, "a"}, {3, "c"}, {3, "d"}}));
   EXPECT_EQ(watch.see(one), "");
   EXPECT_EQ(watch.see(two), "");
 }
@@ -176,7 +188,9 @@ TEST(RaftInvariants, ALaterLeaderWithoutACommittedEntryBreaksCompleteness) {
   one.told(3, 1, {{1, "a"}}, 1);
   const Made two = Made(2, disk_of(1, {})).win();
   EXPECT_EQ(watch.see(one), "");
-  EXPECT_EQ(watch.see(two), "Leader Completeness: server 2 leads term 2 without entry 1, which was committed in term 1");
+  EXPECT_EQ(
+      watch.see(two),
+      "Leader Completeness: server 2 leads term 2 without entry 1, which was committed in term 1");
 }
 
 TEST(RaftInvariants, ALaterLeaderWithAnotherEntryThereBreaksCompleteness) {
@@ -205,7 +219,9 @@ TEST(RaftInvariants, TwoCommittedEntriesAtOneIndexBreakStateMachineSafety) {
   one.told(3, 1, {{1, "a"}}, 1);
   two.told(3, 2, {{2, "b"}}, 1);
   EXPECT_EQ(watch.see(one), "");
-  EXPECT_EQ(watch.see(two), "State Machine Safety: server 2 has committed a different entry 1 from the one committed before");
+  EXPECT_EQ(watch.see(two),
+            "State Machine Safety: server 2 has committed a different entry 1 from the one "
+            "committed before");
 }
 
 TEST(RaftInvariants, AStoreThatDisagreesWithItsLogBreaksStateMachineSafety) {
@@ -218,7 +234,9 @@ TEST(RaftInvariants, AStoreThatDisagreesWithItsLogBreaksStateMachineSafety) {
   disk.apply(SaveSnapshot{1, 1, {{1, 2, 3}, {}}, core::encode(forged)});
   const Made two(2, disk);
   EXPECT_EQ(watch.see(one), "");
-  EXPECT_EQ(watch.see(two), "State Machine Safety: the store of server 2 after entry 1 differs from another server's");
+  EXPECT_EQ(
+      watch.see(two),
+      "State Machine Safety: the store of server 2 after entry 1 differs from another server's");
 }
 
 TEST(RaftInvariants, SnapshotsOfTheSameStoreAreAllowed) {
@@ -233,18 +251,20 @@ TEST(RaftInvariants, SnapshotsOfTheSameStoreAreAllowed) {
 
 // --- 6. No acknowledged write is lost, none is applied twice
 
-// The acknowledging server was alone and compacted immediately, so only the acknowledgement itself was observed.
+// The acknowledging server was alone and compacted immediately, so only the acknowledgement itself
+// was observed.
 TEST(RaftInvariants, ALaterLeaderWithoutAnAcknowledgedWriteBreaksThatPromise) {
   Watch watch;
   Settings settings = plain();
   settings.snapshot_after = 1;
   Made one(1, {}, settings, true);
   one.win().hear(kClient, ClientRequest{{9, 1, Function::put, "k", "v", ""}});
-  ASSERT_EQ(one.server().acknowledged(), 2u);
+  ASSERT_EQ(one.server().acknowledged_index(), 2u);
   const Made two = Made(2, disk_of(1, {})).win();
   EXPECT_EQ(watch.see(one), "");
   EXPECT_EQ(watch.see(two),
-            "No acknowledged write is lost: server 2 leads term 2 without entry 2, which was acknowledged to a client");
+            "No acknowledged write is lost: server 2 leads term 2 without entry 2, which was "
+            "acknowledged to a client");
 }
 
 TEST(RaftInvariants, AStoreThatAppliedMoreCommandsThanExistAppliedOneTwice) {
@@ -254,16 +274,18 @@ TEST(RaftInvariants, AStoreThatAppliedMoreCommandsThanExistAppliedOneTwice) {
     AppendEntries m{1, 0, 0, 3, 0, {entry(1, "a", 1), entry(1, "b", 2), entry(1, "a", 1)}};
     one.hear(3, m);
     ASSERT_EQ(one.server().applied(), 3u);
-    EXPECT_EQ(watch.see(one),
-              right ? "" : "No write is applied twice: server 1 has applied 3 commands up to entry 3, but there are 2");
+    EXPECT_EQ(watch.see(one), right ? ""
+                                    : "No write is applied twice: server 1 has applied 3 commands "
+                                      "up to entry 3, but there are 2");
   }
 }
 
-TEST(RaftInvariants, ARetryIsRecognisedAcrossStepsAndServers) {
+TEST(RaftInvariants, ARetryIsRecognizedAcrossStepsAndServers) {
   const StoreSettings careless{1024, {true}};
   Watch watch;
   Made one(1, {}, plain(), false, careless), two(2, {}, plain(), false, careless);
-  const AppendEntries first{1, 0, 0, 1, 0, {entry(1, "a", 1)}}, again{1, 1, 1, 2, 0, {entry(1, "a", 1)}};
+  const AppendEntries first{1, 0, 0, 1, 0, {entry(1, "a", 1)}},
+      again{1, 1, 1, 2, 0, {entry(1, "a", 1)}};
   EXPECT_EQ(watch.see(one.hear(3, first)), "");
   EXPECT_EQ(watch.see(two.hear(3, first)), "");
   EXPECT_TRUE(watch.see(two.hear(3, again)).starts_with("No write is applied twice: server 2"));
@@ -279,9 +301,11 @@ TEST(RaftInvariants, EntriesThatALoneServerCompactedUnobservedAreNotAViolation) 
   for (std::uint64_t i = 1; i <= 20; ++i) {
     one.hear(kClient, ClientRequest{{9, i, Function::put, "k", "v", ""}});
     one.hear(kClient, ClientRequest{{9, i, Function::put, "k", "v", ""}});
-    if (i % 3 == 0) { EXPECT_EQ(watch.see(one), ""); }
+    if (i % 3 == 0) {
+      EXPECT_EQ(watch.see(one), "");
+    }
   }
-  EXPECT_EQ(one.whole.store().done(), 20u);
+  EXPECT_EQ(one.whole.store().applied_count(), 20u);
 }
 
 // --- Monotonicity
@@ -339,7 +363,8 @@ TEST(RaftInvariants, AreSilentInAStormOfLegalChanges) {
       if (rng.chance(c.up(id) ? 0.05 : 0.3)) c.up(id) ? c.crash(id) : c.restart(id);
       const core::NodeId leader = c.leader();
       if (leader == core::kNobody) continue;
-      const Command command{1 + rng.below(5), 1 + static_cast<std::uint64_t>(i) / 10, Function::append, "k", "a", ""};
+      const Command command{
+          1 + rng.below(5), 1 + static_cast<std::uint64_t>(i) / 10, Function::append, "k", "a", ""};
       for (auto copies = 1 + rng.below(3); copies-- > 0; ++retries) c.ask(leader, command);
       if (rng.chance(0.05)) c.tell(leader, "remove " + std::to_string(id));
       if (rng.chance(0.05)) c.tell(leader, "change 1 2 3 4 5");

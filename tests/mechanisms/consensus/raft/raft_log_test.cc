@@ -20,7 +20,7 @@ TEST(RaftLog, AnEmptyLogEndsBeforeTheFirstEntryAndKnowsItsMembers) {
   EXPECT_EQ(log.last(), 0u);
   EXPECT_EQ(log.last_term(), 0u);
   EXPECT_EQ(log.first(), 1u);
-  EXPECT_FALSE(log.holds(0));
+  EXPECT_FALSE(log.has_entry(0));
   EXPECT_TRUE(log.knows_term(0));
   EXPECT_EQ(log.term(0), 0u);
   EXPECT_FALSE(log.knows_term(1));
@@ -34,8 +34,8 @@ TEST(RaftLog, EntriesAreNumberedFromOne) {
   EXPECT_EQ(log.last_term(), 4u);
   EXPECT_EQ(log.term(2), 1u);
   EXPECT_EQ(log.at(3).term, 4u);
-  EXPECT_TRUE(log.holds(1) && log.holds(3));
-  EXPECT_FALSE(log.holds(4));
+  EXPECT_TRUE(log.has_entry(1) && log.has_entry(3));
+  EXPECT_FALSE(log.has_entry(4));
 }
 
 TEST(RaftLog, ReturnsNothingForEntriesThatItDoesNotHold) {
@@ -93,24 +93,24 @@ TEST(RaftLog, TruncatingAConfigurationRestoresThePreviousOne) {
 
 TEST(RaftLog, ASnapshotKeepsTheEntriesThatFollowIt) {
   Log log = log_of({1, 1, 2, 3});
-  const auto before = log.version();
+  const auto before = log.change_count();
   log.compact(3, 2, members({1, 2, 3}));
   EXPECT_EQ(log.base(), 3u);
   EXPECT_EQ(log.base_term(), 2u);
   EXPECT_EQ(log.last(), 4u);
   EXPECT_EQ(log.at(4).term, 3u);
-  EXPECT_EQ(log.version(), before) << "nothing came or went at the end";
+  EXPECT_EQ(log.change_count(), before) << "nothing came or went at the end";
 }
 
 TEST(RaftLog, ASnapshotOfAnotherHistoryDiscardsTheLog) {
   Log log = log_of({1, 1, 2, 3});
   log.append({3, members({1})});
-  const auto before = log.version();
+  const auto before = log.change_count();
   log.compact(3, 9, members({4, 5}));
   EXPECT_EQ(log.last(), 3u);
   EXPECT_EQ(log.last_term(), 9u);
   EXPECT_EQ(log.config(), members({4, 5})) << "the configuration went with the entries";
-  EXPECT_NE(log.version(), before);
+  EXPECT_NE(log.change_count(), before);
 }
 
 TEST(RaftLog, ASnapshotBeyondTheEndDiscardsTheLog) {
@@ -147,15 +147,15 @@ TEST(RaftLog, ASnapshotCarriesTheConfigurationAsOfItsLastEntry) {
 
 TEST(RaftLog, TheVersionChangesWithEveryChangeAtTheEnd) {
   Log log = log_of({1});
-  auto before = log.version();
+  auto before = log.change_count();
   log.append(entry(2));
-  EXPECT_NE(log.version(), before);
-  before = log.version();
+  EXPECT_NE(log.change_count(), before);
+  before = log.change_count();
   log.truncate(2);
-  EXPECT_NE(log.version(), before);
-  before = log.version();
+  EXPECT_NE(log.change_count(), before);
+  before = log.change_count();
   log.truncate(2);
-  EXPECT_EQ(log.version(), before);
+  EXPECT_EQ(log.change_count(), before);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The claims of section 6 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each: membership changes. The
-// additions in Ongaro's thesis are in raft_thesis_test.cc.
+// The claims of section 6 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each:
+// membership changes. The additions in Ongaro's thesis are in raft_thesis_test.cc.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -9,21 +9,22 @@ namespace {
 
 using Ids = std::vector<core::NodeId>;
 
-// 1 leads 1 2 3 of six servers, and has just appended the joint configuration to 4 5 6, which have caught up.
+// 1 leads 1 2 3 of six servers, and has just appended the joint configuration to 4 5 6, which have
+// caught up.
 Cluster in_joint(const Settings& settings = {}) {
   Cluster c(6, with_voters(3, settings));
   EXPECT_TRUE(c.elect(1));
   c.beat(1);
   EXPECT_EQ(c.tell(1, "change 4 5 6"), "");
-  c.fire(1, Alarm::heartbeat);
-  while (!c[1].log().config().joint()) EXPECT_TRUE(c.deliver_one());
+  c.fire(1, TimerKind::heartbeat);
+  while (!c[1].log().config().is_joint()) EXPECT_TRUE(c.deliver_one());
   c.drop_all();
   return c;
 }
 
 // Sends heartbeats for as long as it leads.
 void beat(Cluster& c, core::NodeId id, int times) {
-  for (; times > 0 && c[id].leads(); --times) c.beat(id);
+  for (; times > 0 && c[id].is_leader(); --times) c.beat(id);
 }
 
 TEST(Paper_6, JointEntriesNeedAMajorityOfTheOldMembersAndOneOfTheNew) {
@@ -52,23 +53,23 @@ TEST(Paper_6, OneOfEachSideMayBeMissing) {
 
 TEST(Paper_6, AnElectionDuringAChangeNeedsBothMajorities) {
   Cluster c = in_joint(plain());
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   for (core::NodeId id = 2; id <= 6; ++id) c.deliver(1, id);
   c.drop_all();
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   for (core::NodeId id = 2; id <= 6; ++id) c.deliver(1, id);
   c.drop_all();
-  ASSERT_TRUE(c[2].log().config().joint() && c[5].log().config().joint());
+  ASSERT_TRUE(c[2].log().config().is_joint() && c[5].log().config().is_joint());
   c.crash(1);
-  c.fire(2, Alarm::election);
+  c.fire(2, TimerKind::election);
   c.deliver(2, 3);
   c.deliver(3, 2);
   c.deliver(2, 4);
   c.deliver(4, 2);
-  EXPECT_FALSE(c[2].leads()) << "two of the old three, one of the new";
+  EXPECT_FALSE(c[2].is_leader()) << "two of the old three, one of the new";
   c.deliver(2, 5);
   c.deliver(5, 2);
-  EXPECT_TRUE(c[2].leads());
+  EXPECT_TRUE(c[2].is_leader());
 }
 
 TEST(Paper_6, AServerUsesTheLatestConfigurationInItsLogCommittedOrNot) {
@@ -79,7 +80,7 @@ TEST(Paper_6, AServerUsesTheLatestConfigurationInItsLogCommittedOrNot) {
   ASSERT_EQ(c[1].commit(), 0u);
   EXPECT_EQ(c[1].log().config(), three);
   c.drop_all();
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   EXPECT_EQ(c.sent<RequestVote>(1, 3).size(), 1u);
   EXPECT_EQ(c.sent<RequestVote>(1, 4).size(), 0u) << "who is no member is not asked";
 }
@@ -98,7 +99,7 @@ TEST(Paper_6, TheNewConfigurationIsAppendedOnceTheJointOneIsCommitted) {
   const Index joint = c[1].log().last();
   while (c[1].commit() < joint) {
     ASSERT_EQ(c[1].log().config_index(), joint);
-    if (!c.deliver_one()) c.fire(1, Alarm::heartbeat);
+    if (!c.deliver_one()) c.fire(1, TimerKind::heartbeat);
   }
   EXPECT_EQ(c[1].log().config(), (Configuration{{4, 5, 6}, {}}));
   EXPECT_EQ(c[1].log().config_index(), joint + 1);
@@ -108,20 +109,20 @@ TEST(Paper_6, ALeaderThatIsNotInTheNewConfigurationStepsDownWhenThatIsCommitted)
   Cluster c = in_joint();
   const Index last = c[1].log().last() + 1;
   bool led_without_being_a_member = false;
-  for (int i = 0; i < 200 && c[1].leads(); ++i) {
-    led_without_being_a_member |= !c[1].log().config().votes(1);
-    if (!c.deliver_one()) c.fire(1, Alarm::heartbeat);
+  for (int i = 0; i < 200 && c[1].is_leader(); ++i) {
+    led_without_being_a_member |= !c[1].log().config().is_voter(1);
+    if (!c.deliver_one()) c.fire(1, TimerKind::heartbeat);
   }
   EXPECT_TRUE(led_without_being_a_member);
-  EXPECT_FALSE(c[1].leads());
+  EXPECT_FALSE(c[1].is_leader());
   EXPECT_EQ(c[1].commit(), last);
   EXPECT_EQ(c[1].role_info().role, "outsider");
 }
 
 TEST(Paper_6, ALeaderThatIsNotInTheNewConfigurationDoesNotCountItself) {
   Cluster c = in_joint();
-  while (c[1].log().config().joint()) {
-    if (!c.deliver_one()) c.fire(1, Alarm::heartbeat);
+  while (c[1].log().config().is_joint()) {
+    if (!c.deliver_one()) c.fire(1, TimerKind::heartbeat);
   }
   c.drop_all();
   const Index last = c[1].log().last();
@@ -147,8 +148,8 @@ TEST(Paper_6, NewServersCatchUpBeforeTheyVote) {
   c.isolate(3);
   EXPECT_TRUE(c.done(c.put(1, "x", "without them")));
   c.heal();
-  while (c[1].log().config().voters.size() == 3 && !c[1].log().config().joint()) {
-    if (!c.deliver_one()) c.fire(1, Alarm::heartbeat);
+  while (c[1].log().config().voters.size() == 3 && !c[1].log().config().is_joint()) {
+    if (!c.deliver_one()) c.fire(1, TimerKind::heartbeat);
   }
   EXPECT_GE(c[4].log().last(), 22u);
   EXPECT_GE(c[5].log().last(), 22u);
@@ -159,11 +160,11 @@ TEST(Paper_6, NewServersCatchUpBeforeTheyVote) {
 TEST(Paper_6, ANonMemberAcceptsEntriesAndDoesNotStandForElection) {
   Cluster c(4, with_voters(3));
   const Term before = c[4].term();
-  c.fire(4, Alarm::election);
+  c.fire(4, TimerKind::election);
   c.deliver();
   EXPECT_EQ(c[4].term(), before);
   EXPECT_EQ(c[4].role_info().role, "outsider");
-  EXPECT_TRUE(c.has_timer(4, Alarm::election)) << "it may be a member by the next time";
+  EXPECT_TRUE(c.has_timer(4, TimerKind::election)) << "it may be a member by the next time";
   c.send(1, 4, appending(1, 0, 0, {{1, Noop{}}}));
   c.deliver(1, 4);
   EXPECT_EQ(c[4].log().last(), 1u);
@@ -191,12 +192,12 @@ TEST(Paper_6, AServerThatHearsFromALeaderIgnoresARemovedServersElections) {
   ASSERT_EQ(c[1].log().config().voters, (Ids{1, 2, 3}));
   for (int i = 0; i < 5; ++i) {
     c.beat(1);
-    c.fire(4, Alarm::election);
+    c.fire(4, TimerKind::election);
     c.deliver();
   }
   EXPECT_GE(c[4].term(), term + 5);
   for (const core::NodeId id : {1u, 2u, 3u}) EXPECT_EQ(c[id].term(), term);
-  EXPECT_TRUE(c[1].leads());
+  EXPECT_TRUE(c[1].is_leader());
 }
 
 TEST(Paper_6, TheProtectionEndsAfterTheMinimumElectionTimeout) {
@@ -218,19 +219,20 @@ TEST(Paper_6, TheProtectionEndsAfterTheMinimumElectionTimeout) {
 
 TEST(Paper_6, TheNextLeaderFinishesAChange) {
   Cluster c = in_joint();
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   c.deliver(1, 2);
   c.deliver(2, 1);
   c.deliver(1, 2);
   c.drop_all();
-  ASSERT_TRUE(c[2].log().config().joint());
+  ASSERT_TRUE(c[2].log().config().is_joint());
   c.crash(1);
   c.elect(2);
   EXPECT_TRUE(c.noted(2, "leads in term 2"));
   beat(c, 2, 4);
   EXPECT_EQ(c[2].commit(), c[2].log().last());
-  for (const core::NodeId id : {4u, 5u, 6u}) EXPECT_EQ(c[id].log().config(), (Configuration{{4, 5, 6}, {}}));
-  EXPECT_FALSE(c[2].leads());
+  for (const core::NodeId id : {4u, 5u, 6u})
+    EXPECT_EQ(c[id].log().config(), (Configuration{{4, 5, 6}, {}}));
+  EXPECT_FALSE(c[2].is_leader());
   EXPECT_EQ(c.broken(), "");
 }
 

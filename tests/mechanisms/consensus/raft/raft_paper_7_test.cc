@@ -1,5 +1,5 @@
-// The claims of section 7 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each: log
-// compaction.
+// The claims of section 7 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each:
+// log compaction.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -141,10 +141,10 @@ TEST(Paper_7, ChunksAreSentInOrderAndEachOnceTheOneBeforeHasArrived) {
 
 TEST(Paper_7, AChunkResentByAHeartbeatDoesNotDuplicateTheNextOne) {
   Cluster slow = lagging();
-  slow.fire(1, Alarm::heartbeat);
+  slow.fire(1, TimerKind::heartbeat);
   slow.deliver(1, 3);
   slow.deliver(3, 1);  // It refuses entries: its log is too short.
-  slow.fire(1, Alarm::heartbeat);
+  slow.fire(1, TimerKind::heartbeat);
   const auto first = slow.sent<InstallSnapshot>(1, 3);
   ASSERT_EQ(first.size(), 2u);
   ASSERT_EQ(first[0].offset, first[1].offset);
@@ -169,7 +169,8 @@ struct Chunks {
     InstallSnapshot m = whole;
     m.offset = from;
     m.done = to == store.size();
-    m.data.assign(store.begin() + static_cast<std::ptrdiff_t>(from), store.begin() + static_cast<std::ptrdiff_t>(to));
+    m.data.assign(store.begin() + static_cast<std::ptrdiff_t>(from),
+                  store.begin() + static_cast<std::ptrdiff_t>(to));
     return deliver(m).wanted;
   }
   SnapshotReply deliver(const InstallSnapshot& m) {

@@ -1,5 +1,6 @@
-// The claims of section 8 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each: clients.
-// The additions in Ongaro's thesis are in raft_thesis_test.cc, and the client side is in store/client_test.cc.
+// The claims of section 8 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each:
+// clients. The additions in Ongaro's thesis are in raft_thesis_test.cc, and the client side is in
+// store/client_test.cc.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -79,17 +80,19 @@ TEST(Paper_8, ALeaderAnswersNoReadBeforeItHasCommittedInItsTerm) {
     c.crash(1);
     c.drop_all();
     c.pass(settings.election_timeout.high);
-    c.fire(2, Alarm::election);
-    while (!c[2].leads()) ASSERT_TRUE(c.deliver_one());
+    c.fire(2, TimerKind::election);
+    while (!c[2].is_leader()) ASSERT_TRUE(c.deliver_one());
     c.drop_all();
     const auto serial = c.begin(2, Function::get, "x");
-    c.fire(2, Alarm::heartbeat);
+    c.fire(2, TimerKind::heartbeat);
     c.deliver(2, 3);
     c.deliver(3, 2);
     c.deliver(2, kClient);
     ASSERT_LT(c[2].commit(), c[2].log().last());
-    EXPECT_FALSE(c.answer(1, serial)) << "a majority has answered, and still it does not know what is committed";
-    const auto another = c.begin(2, Function::get, "x");  // The round is over, and still nothing is committed.
+    EXPECT_FALSE(c.answer(1, serial))
+        << "a majority has answered, and still it does not know what is committed";
+    // The round is over, and still nothing is committed.
+    const auto another = c.begin(2, Function::get, "x");
     c.beat(2, 4);
     ASSERT_TRUE(c.answer(1, another));
     EXPECT_EQ(c.answer(1, another)->result.value, "new");
@@ -125,7 +128,7 @@ TEST(Paper_8, ALeaderThatWasReplacedAnswersNoRead) {
     c.isolate(1);
     ASSERT_TRUE(c.elect(2));
     ASSERT_TRUE(c.done(c.put(2, "x", "new")));
-    ASSERT_TRUE(c[1].leads()) << "it does not know";
+    ASSERT_TRUE(c[1].is_leader()) << "it does not know";
     const auto serial = c.begin(1, Function::get, "x");
     c.beat(1, 3);
     EXPECT_FALSE(c.answer(1, serial));

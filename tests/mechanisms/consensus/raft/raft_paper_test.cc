@@ -1,5 +1,5 @@
-// The claims of section 5 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each. Sections 6 to 8 are
-// in files of their own.
+// The claims of section 5 of the extended Raft paper (Ongaro and Ousterhout, 2014), one test each.
+// Sections 6 to 8 are in files of their own.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -7,7 +7,8 @@
 namespace raft {
 namespace {
 
-AppendEntries entries_of(Term term, Index prev, Term prev_term, const std::vector<Term>& terms, Index commit = 0) {
+AppendEntries entries_of(Term term, Index prev, Term prev_term, const std::vector<Term>& terms,
+                         Index commit = 0) {
   AppendEntries m{term, prev, prev_term, commit, 0, {}};
   for (const Term t : terms) m.entries.push_back({t, Noop{}});
   return m;
@@ -37,7 +38,7 @@ TEST(Paper_5_1, ALeaderOrCandidateThatFindsItsTermOutOfDateFollowsAtOnce) {
   EXPECT_EQ(c[1].role_info().role, "follower");
   EXPECT_EQ(c[1].term(), 9u);
 
-  c.fire(2, Alarm::election);
+  c.fire(2, TimerKind::election);
   ASSERT_EQ(c[2].role_info().role, "candidate");
   c.send(3, 2, VoteReply{12, false, false});
   c.deliver(3, 2);
@@ -72,7 +73,7 @@ TEST(Paper_5_2, ServersBeginAsFollowers) {
   for (const core::NodeId id : {1u, 2u, 3u}) {
     EXPECT_EQ(c[id].role_info().role, "follower");
     EXPECT_EQ(c[id].term(), 0u);
-    EXPECT_TRUE(c.has_timer(id, Alarm::election));
+    EXPECT_TRUE(c.has_timer(id, TimerKind::election));
   }
 }
 
@@ -80,9 +81,9 @@ TEST(Paper_5_2, ALeaderSendsHeartbeatsToAllFollowersAllTheTime) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));
   for (int i = 0; i < 3; ++i) {
-    ASSERT_TRUE(c.has_timer(1, Alarm::heartbeat));
-    EXPECT_LE(c.timer_left(1, Alarm::heartbeat), Settings{}.heartbeat);
-    c.fire(1, Alarm::heartbeat);
+    ASSERT_TRUE(c.has_timer(1, TimerKind::heartbeat));
+    EXPECT_LE(c.timer_left(1, TimerKind::heartbeat), Settings{}.heartbeat);
+    c.fire(1, TimerKind::heartbeat);
     for (const core::NodeId id : {2u, 3u}) {
       const auto beats = c.sent<AppendEntries>(1, id);
       ASSERT_EQ(beats.size(), 1u);
@@ -105,7 +106,7 @@ TEST(Paper_5_2, AFollowerThatHearsFromALeaderDoesNotStandForElection) {
 
 TEST(Paper_5_2, AFollowerThatHearsNothingIncrementsItsTermVotesForItselfAndAsksAllOthers) {
   Cluster c(5, plain());
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   EXPECT_EQ(c[1].role_info().role, "candidate");
   EXPECT_EQ(c[1].term(), 1u);
   EXPECT_EQ(c[1].voted_for(), 1u);
@@ -119,7 +120,7 @@ TEST(Paper_5_2, AFollowerThatHearsNothingIncrementsItsTermVotesForItselfAndAsksA
 
 TEST(Paper_5_2, ACandidateWinsWithTheVotesOfAMajorityAndNoFewer) {
   Cluster c(5, plain());
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.drop_all();
   c.send(2, 1, VoteReply{1, true, false});
   c.deliver(2, 1);
@@ -137,8 +138,8 @@ TEST(Paper_5_2, ACandidateWinsWithTheVotesOfAMajorityAndNoFewer) {
 
 TEST(Paper_5_2, AVoteOfAnEarlierTermDoesNotCount) {
   Cluster c(3, plain());
-  c.fire(1, Alarm::election);
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
+  c.fire(1, TimerKind::election);
   ASSERT_EQ(c[1].term(), 2u);
   c.drop_all();
   c.send(2, 1, VoteReply{1, true, false});
@@ -163,18 +164,18 @@ TEST(Paper_5_2, AServerVotesForAtMostOneCandidateInATermFirstComeFirstServed) {
 
 TEST(Paper_5_2, AWinnerNotifiesAllServersAtOnceToPreventNewElections) {
   Cluster c(5, plain());
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.deliver(1, 2);
   c.deliver(1, 3);
   c.deliver(2, 1);
   c.deliver(3, 1);
-  ASSERT_TRUE(c[1].leads());
+  ASSERT_TRUE(c[1].is_leader());
   for (const core::NodeId id : {2u, 3u, 4u, 5u}) EXPECT_EQ(c.sent<AppendEntries>(1, id).size(), 1u);
 }
 
 TEST(Paper_5_2, ACandidateThatHearsFromALegitimateLeaderFollowsIt) {
   Cluster c(3, plain());
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   ASSERT_EQ(c[1].term(), 1u);
   c.send(2, 1, AppendEntries{1, 0, 0, 0, 0, {}});
   c.deliver(2, 1);
@@ -184,8 +185,8 @@ TEST(Paper_5_2, ACandidateThatHearsFromALegitimateLeaderFollowsIt) {
 
 TEST(Paper_5_2, ACandidateIgnoresAnOldLeader) {
   Cluster c(3, plain());
-  c.fire(1, Alarm::election);
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
+  c.fire(1, TimerKind::election);
   ASSERT_EQ(c[1].term(), 2u);
   c.send(2, 1, AppendEntries{1, 0, 0, 0, 0, {}});
   c.deliver(2, 1);
@@ -194,19 +195,19 @@ TEST(Paper_5_2, ACandidateIgnoresAnOldLeader) {
 
 TEST(Paper_5_2, AfterASplitVoteACandidateTimesOutAndTriesTheNextTerm) {
   Cluster c(4, plain());
-  c.fire(1, Alarm::election);
-  c.fire(2, Alarm::election);
+  c.fire(1, TimerKind::election);
+  c.fire(2, TimerKind::election);
   c.deliver(1, 3);
   c.deliver(2, 4);
   c.deliver();
   ASSERT_EQ(c[1].role_info().role, "candidate");
   ASSERT_EQ(c[2].role_info().role, "candidate");
   ASSERT_EQ(c[1].term(), 1u);
-  ASSERT_TRUE(c.has_timer(1, Alarm::election));
-  c.fire(1, Alarm::election);
+  ASSERT_TRUE(c.has_timer(1, TimerKind::election));
+  c.fire(1, TimerKind::election);
   EXPECT_EQ(c[1].term(), 2u);
   c.deliver();
-  EXPECT_TRUE(c[1].leads());
+  EXPECT_TRUE(c[1].is_leader());
 }
 
 TEST(Paper_5_2, ElectionTimeoutsAreRedrawnFromTheWholeInterval) {
@@ -216,10 +217,11 @@ TEST(Paper_5_2, ElectionTimeoutsAreRedrawnFromTheWholeInterval) {
   std::set<core::Duration> drawn;
   for (int i = 0; i < 500; ++i) {
     c.set(1, plain());  // Arms the timer again.
-    const auto left = c.timer_left(1, Alarm::election);
+    const auto left = c.timer_left(1, TimerKind::election);
     EXPECT_GE(left, interval.low);
     EXPECT_LE(left, interval.high);
-    low = std::min(low, left), high = std::max(high, left);
+    low = std::min(low, left);
+    high = std::max(high, left);
     drawn.insert(left);
   }
   EXPECT_GT(drawn.size(), 490u);
@@ -304,10 +306,10 @@ TEST(Paper_5_3, CommittingAnEntryCommitsAllBeforeItIncludingThoseOfEarlierLeader
   c.heal();
   c.drop_all();
   // 2 gets the entry, but no other server knows that.
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   c.deliver(1, 2);
   c.drop_all();
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   c.deliver(1, 2);
   c.drop_all();
   ASSERT_EQ(c[2].log().last(), 2u);
@@ -366,12 +368,16 @@ TEST(Paper_5_3, ALateShortMessageTruncatesNothing) {
   EXPECT_EQ(c[1].log().last(), 3u);
 }
 
-// Figure 7: when a leader for term 8 comes to power, followers may lack entries, have extra ones, or both.
+// Figure 7: when a leader for term 8 comes to power, followers may lack entries, have extra ones,
+// or both.
 TEST(Paper_5_3, AllScenariosOfFigure7EndWithTheLeadersLog) {
   const std::vector<Term> leader = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
-  const std::vector<std::vector<Term>> followers = {
-      {1, 1, 1, 4, 4, 5, 5, 6, 6},          {1, 1, 1, 4},          {1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6},
-      {1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7}, {1, 1, 1, 4, 4, 4, 4}, {1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3}};
+  const std::vector<std::vector<Term>> followers = {{1, 1, 1, 4, 4, 5, 5, 6, 6},
+                                                    {1, 1, 1, 4},
+                                                    {1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6},
+                                                    {1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7},
+                                                    {1, 1, 1, 4, 4, 4, 4},
+                                                    {1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3}};
   for (const auto& theirs : followers) {
     Cluster c(3, plain());
     c.replace_disk(1, disk_with_log(7, leader));
@@ -412,7 +418,7 @@ TEST(Paper_5_3, ALeaderNeverOverwritesItsOwnEntries) {
   c.send(2, 1, entries_of(3, 0, 0, {3, 3, 3, 3, 3, 3}));  // From an earlier leader.
   c.deliver(2, 1);
   EXPECT_EQ(terms_of(c[1].log()), before);
-  EXPECT_TRUE(c[1].leads());
+  EXPECT_TRUE(c[1].is_leader());
 }
 
 TEST(Paper_5_3, ASlowMinorityDoesNotDelayCommits) {
@@ -437,14 +443,14 @@ TEST(Paper_5_4_1, AVoterRefusesACandidateWhoseLogIsLessUpToDate) {
       {{1, 1}, 1, 2, true},    {{2}, 1, 1, false}, {{2}, 5, 1, false},    {{1, 1, 2}, 2, 2, false},
       {{1, 1, 2}, 3, 2, true}, {{}, 0, 0, true},   {{1}, 0, 0, false},
   };
-  for (const auto& one : cases) {
+  for (const auto& item : cases) {
     Cluster c(3, plain());
-    c.replace_disk(1, disk_with_log(2, one.voter));
-    c.send(2, 1, RequestVote{3, one.last, one.last_term, false, false});
+    c.replace_disk(1, disk_with_log(2, item.voter));
+    c.send(2, 1, RequestVote{3, item.last, item.last_term, false, false});
     c.deliver(2, 1);
     ASSERT_EQ(c.sent<VoteReply>(1, 2).size(), 1u);
-    EXPECT_EQ(granted(c, 1, 2), one.granted) << one.last << " " << one.last_term;
-    EXPECT_EQ(c[1].voted_for(), one.granted ? 2u : 0u);
+    EXPECT_EQ(granted(c, 1, 2), item.granted) << item.last << " " << item.last_term;
+    EXPECT_EQ(c[1].voted_for(), item.granted ? 2u : 0u);
     EXPECT_EQ(c[1].term(), 3u);
   }
 }
@@ -452,10 +458,10 @@ TEST(Paper_5_4_1, AVoterRefusesACandidateWhoseLogIsLessUpToDate) {
 TEST(Paper_5_4_2, EntriesOfEarlierTermsAreNotCommittedByCountingReplicas) {
   Cluster c(3, plain());
   c.replace_disk(1, disk_with_log(2, {1, 2}));
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.deliver(1, 2);
   c.deliver(2, 1);
-  ASSERT_TRUE(c[1].leads());
+  ASSERT_TRUE(c[1].is_leader());
   ASSERT_EQ(c[1].term(), 3u);
   c.drop_all();
   // A majority holds the entries of terms 1 and 2, but not yet the leader's own from term 3.

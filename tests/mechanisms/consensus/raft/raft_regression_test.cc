@@ -1,5 +1,6 @@
 // Bugs that this Raft once had, one test each. The scripts snapshot_crash_in_the_middle,
-// removed_leader_restarts, session_forgotten, pipelining and add_server_down in golden/ hold others.
+// removed_leader_restarts, session_forgotten, pipelining and add_server_down in golden/ hold
+// others.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -7,13 +8,14 @@
 namespace raft {
 namespace {
 
-// 1 leads term 1, then 2 leads, then 1 again. A heartbeat from term 1 arrives late. Its round number is higher than that of the
-// pending read, so if the reply echoed it, the read would be treated as confirmed.
+// 1 leads term 1, then 2 leads, then 1 again. A heartbeat from term 1 arrives late. Its round
+// number is higher than that of the pending read, so if the reply echoed it, the read would be
+// treated as confirmed.
 TEST(RaftRegression, AReplyToAMessageOfAnEarlierTermConfirmsNoReadRound) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));
   c.beat(1, 30);
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   const auto late = c.drop(1, 3);
   ASSERT_EQ(late.size(), 1u);
   const auto old = std::get<AppendEntries>(late[0].decode<Message>());
@@ -47,7 +49,8 @@ TEST(RaftRegression, AReplyToAChunkOfAnEarlierTermConfirmsNoReadRound) {
   EXPECT_EQ(c.sent<SnapshotReply>(1, 3)[0].round, 0u);
 }
 
-// The leader, 2, removes itself and crashes before that is committed. Only its log is long enough to win.
+// The leader, 2, removes itself and crashes before that is committed. Only its log is long enough
+// to win.
 TEST(RaftRegression, AServerThatItsOwnLogHasRemovedMayCampaignUntilThatIsCommitted) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(2));
@@ -82,8 +85,8 @@ TEST(RaftRegression, ALeaderThatStepsDownRedirectsItsReadsToo) {
     c.deliver();
     ASSERT_FALSE(c.answer(1, first));
     c.pass(1s);
-    c.fire(1, Alarm::quorum);
-    ASSERT_FALSE(c[1].leads());
+    c.fire(1, TimerKind::quorum);
+    ASSERT_FALSE(c[1].is_leader());
     c.deliver();
     for (const auto serial : {first, second, write}) {
       ASSERT_TRUE(c.answer(1, serial)) << serial;
@@ -92,7 +95,8 @@ TEST(RaftRegression, ALeaderThatStepsDownRedirectsItsReadsToo) {
   }
 }
 
-// `not_leader` does not promise that nothing happens: the entry is in the log, and the next leader may commit it.
+// `not_leader` does not promise that nothing happens: the entry is in the log, and the next leader
+// may commit it.
 TEST(RaftRegression, ARedirectedWriteMayStillBeAppliedButOnlyOnce) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));

@@ -21,7 +21,7 @@ TEST(RaftReview, ANewLeaderFinishesAJointChangeThatItKnewToBeCommittedBeforeItLe
   c.crash(1);
   ASSERT_TRUE(c.elect(2));
   c.beat(2, 3);
-  EXPECT_FALSE(c[2].log().config().joint());
+  EXPECT_FALSE(c[2].log().config().is_joint());
   EXPECT_EQ(c[2].log().config().voters, (std::vector<core::NodeId>{2, 3, 4}));
   EXPECT_EQ(c.tell(2, "remove 4"), "");
   EXPECT_EQ(c.broken(), "");
@@ -89,7 +89,7 @@ TEST(RaftReview, AShorterTimeoutDoesNotShortenAPromiseThatWasGiven) {
   Settings hasty;
   hasty.election_timeout = {std::chrono::milliseconds(10), std::chrono::milliseconds(20)};
   c.set(3, hasty);
-  EXPECT_GE(c.timer_left(3, Alarm::election), Settings{}.election_timeout.low);
+  EXPECT_GE(c.timer_left(3, TimerKind::election), Settings{}.election_timeout.low);
   // Nor does it vote for another meanwhile.
   c.pass(std::chrono::milliseconds(30));
   c.send(2, 3, RequestVote{c[3].term() + 1, 99, 99, false, false});
@@ -121,7 +121,8 @@ TEST(RaftReview, AFollowerGetsItsSnapshotEvenWhileTheLeaderIsUnderLoad) {
   EXPECT_EQ(c.broken(), "");
 }
 
-// Forged: in a correct cluster no leader lacks a committed entry. The step must not be left half done.
+// Forged: in a correct cluster no leader lacks a committed entry. The step must not be left half
+// done.
 TEST(RaftReview, ReplacingACommittedEntryIsRejectedAndTheServerSurvives) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));
@@ -133,7 +134,7 @@ TEST(RaftReview, ReplacingACommittedEntryIsRejectedAndTheServerSurvives) {
   EXPECT_EQ(c.value(1, "x"), "1");
   EXPECT_TRUE(c.noted(1, "it is committed"));
   EXPECT_EQ(c.disk(1).term, c[1].term()) << "what it knows is on its disk";
-  EXPECT_TRUE(c.has_timer(1, Alarm::election)) << "it led, and must be able to stand again";
+  EXPECT_TRUE(c.has_timer(1, TimerKind::election)) << "it led, and must be able to stand again";
 }
 
 }  // namespace

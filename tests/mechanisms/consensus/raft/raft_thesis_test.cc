@@ -1,5 +1,6 @@
-// What Ongaro's thesis (Consensus: Bridging Theory and Practice, 2014) adds to the paper's sections 6 to 8, one test per claim:
-// single-server changes, leadership transfer, pre-vote, check-quorum, and reads that bypass the log.
+// What Ongaro's thesis (Consensus: Bridging Theory and Practice, 2014) adds to the paper's sections
+// 6 to 8, one test per claim: single-server changes, leadership transfer, pre-vote, check-quorum,
+// and reads that bypass the log.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/consensus/raft/cluster.h"
@@ -25,8 +26,8 @@ TEST(Thesis_3_10, TheLeaderHandsOverAtOnceToAnUpToDateServer) {
   ASSERT_EQ(c.tell(1, "transfer 2"), "");
   EXPECT_EQ(c.sent<TimeoutNow>(1, 2).size(), 1u);
   c.deliver();
-  EXPECT_TRUE(c[2].leads()) << "although everybody has just heard of a leader";
-  EXPECT_FALSE(c[1].leads());
+  EXPECT_TRUE(c[2].is_leader()) << "although everybody has just heard of a leader";
+  EXPECT_FALSE(c[1].is_leader());
   EXPECT_LT(c.now() - before, Settings{}.election_timeout.low);
 }
 
@@ -39,7 +40,7 @@ TEST(Thesis_3_10, ALaggingTargetIsCaughtUpFirst) {
   EXPECT_TRUE(c.sent<TimeoutNow>(1, 2).empty());
   c.heal();
   c.beat(1);
-  EXPECT_TRUE(c[2].leads());
+  EXPECT_TRUE(c[2].is_leader());
   EXPECT_EQ(c.value(2, "x"), "1");
 }
 
@@ -62,8 +63,8 @@ TEST(Thesis_3_10, TheLeaderResumesIfTheTargetDoesNotTakeOverInTime) {
   c.isolate(2);
   c.put(1, "x", "1");
   ASSERT_EQ(c.tell(1, "transfer 2"), "");
-  EXPECT_EQ(c.timer_left(1, Alarm::transfer), Settings{}.election_timeout.high);
-  c.fire(1, Alarm::transfer);
+  EXPECT_EQ(c.timer_left(1, TimerKind::transfer), Settings{}.election_timeout.high);
+  c.fire(1, TimerKind::transfer);
   EXPECT_TRUE(c.done(c.put(1, "x", "2")));
 }
 
@@ -128,10 +129,10 @@ TEST(Thesis_4_1, ANoOpChangeIsRejected) {
 
 TEST(Thesis_4_1, ALeaderChangesNoMembersBeforeItHasCommittedInItsTerm) {
   Cluster c(3, plain());
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.deliver(1, 2);
   c.deliver(2, 1);
-  ASSERT_TRUE(c[1].leads());
+  ASSERT_TRUE(c[1].is_leader());
   EXPECT_EQ(c.tell(1, "remove 3"), "it has not committed anything in its term yet: try again");
   c.deliver();
   EXPECT_EQ(c.tell(1, "remove 3"), "");
@@ -174,17 +175,22 @@ TEST(Thesis_4_2_1, ANewServerHasCaughtUpWhenItHasTheLogAsOfTheRoundsStart) {
     Cluster c(4, settings);
     ASSERT_TRUE(c.elect(1));
     c.cut(1, 4);
-    if (second_round) { ASSERT_EQ(c.tell(1, "add 4"), ""); }
+    if (second_round) {
+      ASSERT_EQ(c.tell(1, "add 4"), "");
+    }
     for (int i = 0; i < 5; ++i) c.put(1, "x", std::to_string(i));
-    if (second_round) c.pass(settings.election_timeout.low);  // The first, up to entry 1, was too slow.
+    // The first, up to entry 1, was too slow.
+    if (second_round) c.pass(settings.election_timeout.low);
     c.heal();
-    if (!second_round) { ASSERT_EQ(c.tell(1, "add 4"), ""); }
-    c.fire(1, Alarm::heartbeat);
-    for (int i = 0; i < 50 && !c[1].log().config().votes(4); ++i) {
+    if (!second_round) {
+      ASSERT_EQ(c.tell(1, "add 4"), "");
+    }
+    c.fire(1, TimerKind::heartbeat);
+    for (int i = 0; i < 50 && !c[1].log().config().is_voter(4); ++i) {
       c.deliver(1, 4);
       c.deliver(4, 1);
     }
-    EXPECT_TRUE(c[1].log().config().votes(4));
+    EXPECT_TRUE(c[1].log().config().is_voter(4));
     EXPECT_EQ(c[4].log().last(), 6u);
   }
 }
@@ -197,7 +203,7 @@ TEST(Thesis_4_2_1, ANewServerThatWasSentASnapshotHasCaughtUpWithIt) {
   ASSERT_EQ(c.tell(1, "add 4"), "");
   c.beat(1);
   EXPECT_EQ(c.sampled(4, kSnapshotsInstalled), 1);
-  EXPECT_TRUE(c[1].log().config().votes(4)) << "without waiting for another heartbeat";
+  EXPECT_TRUE(c[1].log().config().is_voter(4)) << "without waiting for another heartbeat";
 }
 
 TEST(Thesis_4_2_2, AServerThatWasRemovedDoesNotTakeOver) {
@@ -221,10 +227,10 @@ TEST(Thesis_4_2_2, ALeaderThatRemovesItselfLeadsUntilThatIsCommitted) {
   ASSERT_EQ(c.tell(1, "remove 1"), "");
   c.deliver(1, 2);
   c.deliver(2, 1);
-  EXPECT_TRUE(c[1].leads()) << "1 and 2 have it, but 1 does not count";
+  EXPECT_TRUE(c[1].is_leader()) << "1 and 2 have it, but 1 does not count";
   c.deliver(1, 3);
   c.deliver(3, 1);
-  EXPECT_FALSE(c[1].leads());
+  EXPECT_FALSE(c[1].is_leader());
   EXPECT_EQ(c[1].commit(), 2u);
   c.drop_all();
   ASSERT_TRUE(c.elect(2));
@@ -236,7 +242,7 @@ TEST(Thesis_4_2_2, ALeaderThatRemovesItselfLeadsUntilThatIsCommitted) {
 
 TEST(Thesis_9_6, AskingWhetherItCouldWinChangesNoTermAndNoVote) {
   Cluster c(3);
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   EXPECT_EQ(c[1].role_info().role, "pre-candidate");
   EXPECT_EQ(c[1].term(), 0u);
   EXPECT_TRUE(c.wrote(1).empty());
@@ -274,7 +280,7 @@ TEST(Thesis_9_6, APreVoteIsGrantedToManyButOnlyToLogsThatAreUpToDate) {
 
 TEST(Thesis_9_6, AMajorityMustThinkThatItCouldWin) {
   Cluster c(5);
-  c.fire(1, Alarm::election);
+  c.fire(1, TimerKind::election);
   c.drop_all();
   c.send(2, 1, VoteReply{1, true, true});
   c.send(2, 1, VoteReply{1, true, true});
@@ -294,15 +300,15 @@ TEST(Thesis_9_6, AServerThatWasCutOffIsNotDisruptiveWhenItIsBack) {
   c.isolate(3);
   for (int i = 0; i < 10; ++i) {
     c.pass(Settings{}.election_timeout.high);
-    c.fire(3, Alarm::election);
+    c.fire(3, TimerKind::election);
     c.beat(1);
   }
   EXPECT_EQ(c[3].term(), 1u);
   c.heal();
-  c.fire(3, Alarm::election);
+  c.fire(3, TimerKind::election);
   c.deliver();
   c.beat(1, 2);
-  EXPECT_TRUE(c[1].leads());
+  EXPECT_TRUE(c[1].is_leader());
   EXPECT_EQ(c[1].term(), 1u);
   EXPECT_EQ(c[3].leader(), 1u);
 }
@@ -317,16 +323,16 @@ TEST(Thesis_6_2, ALeaderThatDoesNotHearFromAMajorityStepsDown) {
   for (int i = 0; i < 3; ++i) {
     c.pass(Settings{}.election_timeout.high);
     c.beat(1);
-    c.fire(1, Alarm::quorum);
-    ASSERT_TRUE(c[1].leads()) << "2 still answers";
+    c.fire(1, TimerKind::quorum);
+    ASSERT_TRUE(c[1].is_leader()) << "2 still answers";
   }
   c.isolate(2);
   c.pass(Settings{}.election_timeout.high + 1ms);
-  c.fire(1, Alarm::quorum);
+  c.fire(1, TimerKind::quorum);
   EXPECT_EQ(c[1].role_info().role, "follower");
   EXPECT_EQ(c[1].term(), 1u);
-  EXPECT_FALSE(c.has_timer(1, Alarm::heartbeat));
-  EXPECT_TRUE(c.has_timer(1, Alarm::election));
+  EXPECT_FALSE(c.has_timer(1, TimerKind::heartbeat));
+  EXPECT_TRUE(c.has_timer(1, TimerKind::election));
 }
 
 TEST(Thesis_6_2, WithoutCheckQuorumItKeepsLeading) {
@@ -334,8 +340,8 @@ TEST(Thesis_6_2, WithoutCheckQuorumItKeepsLeading) {
   ASSERT_TRUE(c.elect(1));
   c.isolate(1);
   c.pass(10s);
-  c.fire(1, Alarm::quorum);
-  EXPECT_TRUE(c[1].leads());
+  c.fire(1, TimerKind::quorum);
+  EXPECT_TRUE(c[1].is_leader());
 }
 
 // --- 6.4 Reads without the log
@@ -344,7 +350,7 @@ TEST(Thesis_6_4, AReadWaitsForARoundThatBeganAfterItArrived) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));
   c.put(1, "x", "1");
-  c.fire(1, Alarm::heartbeat);
+  c.fire(1, TimerKind::heartbeat);
   const auto serial = c.begin(1, Function::get, "x");
   // The heartbeat's round started before the read.
   c.deliver(1, 2, 1);
@@ -402,13 +408,14 @@ TEST(Thesis_6_4_1, WithALeaseReadsAreAnsweredAtOnce) {
 
 TEST(Thesis_6_4_1, ALeaseBeginsWhenTheRoundWasSentAndEndsBeforeAnyoneElectsAnother) {
   const Settings settings = reading(ReadMode::lease);
-  const auto lease = std::chrono::duration_cast<core::Duration>(settings.election_timeout.low * 0.9);
+  const auto lease =
+      std::chrono::duration_cast<core::Duration>(settings.election_timeout.low * 0.9);
   for (const bool in_time : {true, false}) {
     Cluster c(3, settings);
     ASSERT_TRUE(c.elect(1));
     c.put(1, "x", "1");
     c.beat(1);
-    c.fire(1, Alarm::heartbeat);
+    c.fire(1, TimerKind::heartbeat);
     c.pass(20ms);  // Slow replies shorten the lease.
     c.deliver();
     c.isolate(1);
@@ -428,9 +435,9 @@ TEST(Thesis_6_4_1, ALeaseIsSafeAsLongAsClocksKeepToTheBoundAndNoLonger) {
     c.beat(1);
     c.isolate(1);
     c.pass(Settings{}.election_timeout.low + 1ms);
-    c.fire(2, Alarm::election);
+    c.fire(2, TimerKind::election);
     c.deliver();
-    ASSERT_TRUE(c[2].leads());
+    ASSERT_TRUE(c[2].is_leader());
     ASSERT_TRUE(c.done(c.put(2, "x", "new")));
     const auto serial = c.begin(1, Function::get, "x");
     c.deliver();
@@ -462,12 +469,12 @@ TEST(Thesis_6_4_1, ALeaderThatHandsOverHasNoLeaseAnyMore) {
   c.beat(1);
   ASSERT_EQ(c.tell(1, "transfer 2"), "");
   c.cut(1, 3);
-  c.fire(1, Alarm::transfer);  // It gives up, but the message is still in flight.
+  c.fire(1, TimerKind::transfer);  // It gives up, but the message is still in flight.
   c.deliver(1, 2);
   c.isolate(1);
   c.deliver();
-  ASSERT_TRUE(c[2].leads());
-  ASSERT_TRUE(c[1].leads());
+  ASSERT_TRUE(c[2].is_leader());
+  ASSERT_TRUE(c[1].is_leader());
   ASSERT_TRUE(c.done(c.put(2, "x", "new")));
   const auto serial = c.begin(1, Function::get, "x");
   c.deliver();
@@ -488,17 +495,17 @@ TEST(Thesis_6_4_1, ARestartedServerKeepsThePromiseThatItMayHaveGivenBefore) {
 TEST(Thesis_6_2, ANewLeaderAllowsTimeForServersItHasNotHeardFromYet) {
   Cluster c(3);
   c.pass(10s);
-  c.fire(2, Alarm::election);
+  c.fire(2, TimerKind::election);
   // Run until it leads. Its first messages are in flight.
-  while (!c[2].leads() && c.deliver_one()) {}
-  ASSERT_TRUE(c[2].leads());
+  while (!c[2].is_leader() && c.deliver_one()) {}
+  ASSERT_TRUE(c[2].is_leader());
   c.drop_all();
   c.pass(Settings{}.election_timeout.high);
-  c.fire(2, Alarm::quorum);
-  EXPECT_TRUE(c[2].leads()) << "its term has just begun";
+  c.fire(2, TimerKind::quorum);
+  EXPECT_TRUE(c[2].is_leader()) << "its term has just begun";
   c.pass(1ms);
-  c.fire(2, Alarm::quorum);
-  EXPECT_FALSE(c[2].leads());
+  c.fire(2, TimerKind::quorum);
+  EXPECT_FALSE(c[2].is_leader());
 }
 
 TEST(Thesis_6_2, ALeaderUsesANewHeartbeatIntervalImmediately) {
@@ -507,8 +514,8 @@ TEST(Thesis_6_2, ALeaderUsesANewHeartbeatIntervalImmediately) {
   Settings settings;
   settings.heartbeat = 7ms;
   c.set(1, settings);
-  EXPECT_EQ(c.timer_left(1, Alarm::heartbeat), 7ms);
-  EXPECT_FALSE(c.has_timer(1, Alarm::election));
+  EXPECT_EQ(c.timer_left(1, TimerKind::heartbeat), 7ms);
+  EXPECT_FALSE(c.has_timer(1, TimerKind::election));
 }
 
 }  // namespace

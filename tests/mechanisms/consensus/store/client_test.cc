@@ -1,5 +1,5 @@
-// The client of a replicated store: Raft paper, section 8; thesis, sections 6.2 and 6.3. There are no servers here; the test
-// supplies the replies.
+// The client of a replicated store: Raft paper, section 8; thesis, sections 6.2 and 6.3. There are
+// no servers here; the test supplies the replies.
 #include "mechanisms/consensus/store/client.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,10 @@ ClientSettings quiet() {  // Issues nothing by itself.
 // A client under test: it can be given commands and replies, made to wait, crashed and restarted.
 class Desk {
  public:
-  explicit Desk(const ClientSettings& settings = quiet(), std::uint64_t seed = 1) : settings_(settings), rng_(seed) { restart(); }
+  explicit Desk(const ClientSettings& settings = quiet(), std::uint64_t seed = 1)
+      : settings_(settings), rng_(seed) {
+    restart();
+  }
 
   void restart() {
     client_.emplace(core::Roster{100, {100}, {{"servers", {1, 2, 3}}}}, settings_, disk_);
@@ -40,21 +43,24 @@ class Desk {
     settings_ = settings;
     step([&](Client& client, Client::Step& s) { client.on_settings(s, settings); });
   }
-  void fire(Client::Alarm kind, std::uint64_t slot) {
+  void fire(Client::TimerKind kind, std::uint64_t slot) {
     ASSERT_EQ(timers_.erase({kind, slot}), 1u) << "the timer is not set";
     step([&](Client& client, Client::Step& s) { client.on_timer(s, {kind, slot}); });
   }
-  void reply(core::NodeId from, const Command& to, Status status, core::NodeId leader = core::kNobody,
-             std::optional<std::string> value = {}) {
+  void reply(core::NodeId from, const Command& to, Status status,
+             core::NodeId leader = core::kNobody, std::optional<std::string> value = {}) {
     const ClientReply m{to.session, to.serial, {status, std::move(value)}, leader};
     step([&](Client& client, Client::Step& s) { client.on_message(s, from, m); });
   }
-  bool has_timer(Client::Alarm kind, std::uint64_t slot) const { return timers_.count({kind, slot}) != 0; }
+  bool has_timer(Client::TimerKind kind, std::uint64_t slot) const {
+    return timers_.count({kind, slot}) != 0;
+  }
 
   // From the last step.
   std::vector<std::pair<core::NodeId, Command>> asked() const {
     std::vector<std::pair<core::NodeId, Command>> all;
-    for (const auto& send : last_.sends) all.emplace_back(send.to, last_.read<ClientRequest>(send.message).value().command);
+    for (const auto& send : last_.sends)
+      all.emplace_back(send.to, last_.read<ClientRequest>(send.message).value().command);
     return all;
   }
   core::NodeId target() const { return asked().at(0).first; }
@@ -76,7 +82,7 @@ class Desk {
     handler(*client_, last_);
     said::write_down(last_, disk_);
     for (const auto& change : last_.timers) {
-      const std::pair timer{said::alarm<Client::Alarm>(change), change.key};
+      const std::pair timer{said::timer_kind<Client::TimerKind>(change), change.key};
       timers_.erase(timer);
       if (change.set) timers_.insert(timer);
     }
@@ -87,7 +93,7 @@ class Desk {
   core::UniqueNumbers numbers_;
   Client::Durable disk_;
   std::optional<Client> client_;
-  std::set<std::pair<Client::Alarm, std::uint64_t>> timers_;
+  std::set<std::pair<Client::TimerKind, std::uint64_t>> timers_;
   Client::Step last_;
 };
 
@@ -102,7 +108,7 @@ TEST(ConsensusClient, TriesAgainWithTheSameSerialAtAnotherServer) {
   EXPECT_EQ(first.serial, 1u);
   std::set<core::NodeId> targets{d.target()};
   for (int i = 0; i < 2; ++i) {
-    d.fire(Client::Alarm::attempt, kTold);
+    d.fire(Client::TimerKind::attempt, kTold);
     EXPECT_EQ(d.command(), first);
     EXPECT_TRUE(said::invocations(d.last()).empty()) << "it is the same operation";
     targets.insert(d.target());
@@ -153,7 +159,7 @@ TEST(ConsensusClient, AfterOnePassThroughAllServersItWaitsForTheTimeout) {
   }
   EXPECT_EQ(asked, 4);
   EXPECT_FALSE(d.outcome());
-  d.fire(Client::Alarm::attempt, kTold);
+  d.fire(Client::TimerKind::attempt, kTold);
   EXPECT_EQ(d.command(), first);
   d.reply(d.target(), first, Status::not_leader, d.target() % 3 + 1);
   EXPECT_EQ(d.asked().size(), 1u) << "after the timeout it follows hints again";
@@ -173,7 +179,7 @@ TEST(ConsensusClient, EveryOperationAndEveryTimeoutStartsANewPassThroughAllServe
   d.tell("put k v");
   const Command first = d.command();
   EXPECT_EQ(turn(), 4);
-  d.fire(Client::Alarm::attempt, kTold);
+  d.fire(Client::TimerKind::attempt, kTold);
   EXPECT_EQ(turn(), 4);
   d.reply(1, first, Status::ok);
   ASSERT_EQ(d.outcome(), Outcome::ok);
@@ -187,12 +193,13 @@ TEST(ConsensusClient, ARedirectFromAServerThatItNoLongerAsksIsIgnored) {
   d.tell("put k v");
   const Command first = d.command();
   const core::NodeId before = d.target();
-  d.fire(Client::Alarm::attempt, kTold);
+  d.fire(Client::TimerKind::attempt, kTold);
   d.reply(before, first, Status::not_leader, before);
   EXPECT_TRUE(d.asked().empty());
 }
 
-// That server may have accepted the write before it stepped down, and the write may still be committed.
+// That server may have accepted the write before it stepped down, and the write may still be
+// committed.
 TEST(ConsensusClient, NeverReportsAWriteAsFailedBecauseAServerDoesNotLead) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Desk d(quiet(), seed);
@@ -202,11 +209,11 @@ TEST(ConsensusClient, NeverReportsAWriteAsFailedBecauseAServerDoesNotLead) {
     for (int i = 0; i < 50; ++i) {
       if (!d.asked().empty() && rng.chance(0.7))
         d.reply(d.target(), first, Status::not_leader, static_cast<core::NodeId>(rng.below(4)));
-      else d.fire(Client::Alarm::attempt, kTold);
+      else d.fire(Client::TimerKind::attempt, kTold);
       ASSERT_FALSE(d.outcome());
       for (const auto& [to, command] : d.asked()) ASSERT_EQ(command, first);
     }
-    d.fire(Client::Alarm::give_up, kTold);
+    d.fire(Client::TimerKind::give_up, kTold);
     EXPECT_EQ(d.outcome(), Outcome::unknown);
   }
 }
@@ -215,9 +222,9 @@ TEST(ConsensusClient, GivesUpWithUnknownAndNeverUsesThatSessionAgain) {
   Desk d;
   d.tell("put k v");
   const Command first = d.command();
-  d.fire(Client::Alarm::give_up, kTold);
+  d.fire(Client::TimerKind::give_up, kTold);
   EXPECT_EQ(d.outcome(), Outcome::unknown);
-  EXPECT_FALSE(d.has_timer(Client::Alarm::attempt, kTold));
+  EXPECT_FALSE(d.has_timer(Client::TimerKind::attempt, kTold));
   EXPECT_EQ(d.client().insides().unknown, 1u);
   d.tell("put k w");
   EXPECT_NE(d.command().session, first.session);
@@ -252,8 +259,8 @@ TEST(ConsensusClient, NumbersTheOperationsOfASessionConsecutively) {
   d.tell("put k v");
   const Command first = d.command();
   d.reply(1, first, Status::ok);
-  EXPECT_FALSE(d.has_timer(Client::Alarm::attempt, kTold));
-  EXPECT_FALSE(d.has_timer(Client::Alarm::give_up, kTold));
+  EXPECT_FALSE(d.has_timer(Client::TimerKind::attempt, kTold));
+  EXPECT_FALSE(d.has_timer(Client::TimerKind::give_up, kTold));
   d.tell("get k");
   const Command second = d.command();
   EXPECT_EQ(second.session, first.session);
@@ -277,14 +284,14 @@ TEST(ConsensusClient, ConcurrentManualOperationsHaveTheirOwnSessions) {
 
 TEST(ConsensusClient, AsksOneServerOnlyIfItIsToldTo) {
   ClientSettings settings = quiet();
-  settings.load.only = 3;
+  settings.load.only_server = 3;
   Desk d(settings);
   d.tell("put k v");
   const Command first = d.command();
   EXPECT_EQ(d.target(), 3u);
   d.reply(3, first, Status::not_leader, 1);
   EXPECT_TRUE(d.asked().empty());
-  d.fire(Client::Alarm::attempt, kTold);
+  d.fire(Client::TimerKind::attempt, kTold);
   EXPECT_EQ(d.target(), 3u);
   EXPECT_EQ(d.command(), first);
 }
@@ -302,8 +309,8 @@ TEST(ConsensusClient, BeginsTheNextOperationWhenTheLastHasEnded) {
   settings.load.sessions = 2;
   Desk d(settings);
   ASSERT_EQ(d.asked().size(), 2u);
-  const Command one = d.asked()[0].second;
-  d.reply(1, one, Status::ok);
+  const Command command = d.asked()[0].second;
+  d.reply(1, command, Status::ok);
   ASSERT_EQ(d.asked().size(), 1u);
   EXPECT_EQ(d.client().insides().open, 2u);
   const Command two = d.command();
@@ -322,11 +329,11 @@ TEST(ConsensusClient, WaitsForItsThinkTimeBetweenOperations) {
   settings.load.think = 10ms;
   Desk d(settings);
   EXPECT_TRUE(d.asked().empty());
-  d.fire(Client::Alarm::think, 0);
+  d.fire(Client::TimerKind::think, 0);
   ASSERT_EQ(d.asked().size(), 1u);
   d.reply(1, d.command(), Status::ok);
   EXPECT_TRUE(d.asked().empty());
-  EXPECT_TRUE(d.has_timer(Client::Alarm::think, 0));
+  EXPECT_TRUE(d.has_timer(Client::TimerKind::think, 0));
 }
 
 TEST(ConsensusClient, WithARateItIssuesOnlyWhatFindsAFreeSession) {
@@ -336,15 +343,16 @@ TEST(ConsensusClient, WithARateItIssuesOnlyWhatFindsAFreeSession) {
   Desk d(settings);
   EXPECT_TRUE(d.asked().empty());
   for (int i = 0; i < 2; ++i) {
-    d.fire(Client::Alarm::arrival, 0);
+    d.fire(Client::TimerKind::arrival, 0);
     EXPECT_EQ(d.asked().size(), 1u);
   }
-  d.fire(Client::Alarm::arrival, 0);
+  d.fire(Client::TimerKind::arrival, 0);
   EXPECT_TRUE(d.asked().empty());
-  EXPECT_TRUE(d.has_timer(Client::Alarm::arrival, 0));
+  EXPECT_TRUE(d.has_timer(Client::TimerKind::arrival, 0));
 }
 
-// Reads that bypass the log never reach the store, which must still recognize a session's first write.
+// Reads that bypass the log never reach the store, which must still recognize a session's first
+// write.
 TEST(ConsensusClient, ASessionThatHasOnlyReadSoFarCanStillWrite) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Desk d(quiet(), seed);
@@ -361,7 +369,7 @@ TEST(ConsensusClient, ASessionThatHasOnlyReadSoFarCanStillWrite) {
       d.reply(1, command, result.status);
       d.tell(rng.chance(0.5) ? "get k" : "put k v");
     }
-    EXPECT_EQ(store.done(), writes);
+    EXPECT_EQ(store.applied_count(), writes);
   }
 }
 

@@ -11,7 +11,7 @@ struct InvitedPaxosCopy : testing::Test {
   static paxos::Server invited(const consensus::RangeRecords& records) {
     return {{2, {1, 2, 3, 4}, {}},
             {},
-            consensus::detail::invited_log({7, {1, 2, 3}}, 2, records).paxos.take(0),
+            consensus::detail::make_invited_log({7, {1, 2, 3}}, 2, records).paxos.take(0),
             std::vector<core::NodeId>{}};
   }
   static paxos::Chosen members(paxos::Index slot, paxos::Generation generation) {
@@ -22,12 +22,14 @@ struct InvitedPaxosCopy : testing::Test {
     const paxos::Ballot ballot = generation * paxos::kGeneration + 1;
     step.clear();
     server.on_message(step, 1, paxos::Prepare{ballot, 10});
-    server.on_message(step, 1, paxos::Accept{ballot, 1, 0, 10, {core::Packed(consensus::Freeze{})}});
-    server.on_timer(step, {paxos::Alarm::election});
+    server.on_message(step, 1,
+                      paxos::Accept{ballot, 1, 0, 10, {core::Packed(consensus::Freeze{})}});
+    server.on_timer(step, {paxos::TimerKind::election});
     server.on_message(step, 1, paxos::Handover{ballot});
     const bool promises = !step.sent<paxos::Promise>().empty();
     EXPECT_EQ(server.last() == 10, promises);
-    EXPECT_EQ(step.sent<paxos::Prepare>().size(), promises ? 2u : 0u);  // To the other members, not to node 4.
+    // To the other members, not to node 4.
+    EXPECT_EQ(step.sent<paxos::Prepare>().size(), promises ? 2u : 0u);
     EXPECT_EQ(server.on_admin_command(step, "campaign").empty(), promises);
     return promises;
   }
@@ -49,7 +51,7 @@ TEST_F(InvitedPaxosCopy, TakesNoPartBeforeItHasTheStartOfTheLog) {
 // While it catches up, it passes through the generation whose promises it has discarded.
 TEST_F(InvitedPaxosCopy, AfterBeingDroppedTakesPartOnlyInLaterGenerations) {
   consensus::RangeRecords records;
-  records.apply(consensus::DropRange{7, paxos::kGeneration + 5});
+  records.apply(consensus::SaveRangeDropped{7, paxos::kGeneration + 5});
   paxos::Server server = invited(records);
   server.on_message(step, 1, members(1, 1));
   EXPECT_FALSE(takes_part(server, 1));

@@ -10,7 +10,9 @@ namespace {
 
 constexpr std::uint32_t kMany = 1024;
 
-std::uint64_t session(std::uint64_t client, std::uint64_t number) { return client << kSessionBits | number; }
+std::uint64_t session(std::uint64_t client, std::uint64_t number) {
+  return client << kSessionBits | number;
+}
 
 // A store that takes commands one after the other.
 struct Applied {
@@ -19,14 +21,18 @@ struct Applied {
   std::uint32_t max_sessions = kMany;
   bool no_sessions = false;
 
-  Result apply(std::uint64_t of, std::uint64_t serial, Function function, std::string key = "k", std::string value = "",
-               std::string expected = "") {
-    return store.apply({of, serial, function, std::move(key), std::move(value), std::move(expected), max_sessions}, no_sessions);
+  Result apply(std::uint64_t of, std::uint64_t serial, Function function, std::string key = "k",
+               std::string value = "", std::string expected = "") {
+    return store.apply(
+        {of, serial, function, std::move(key), std::move(value), std::move(expected), max_sessions},
+        no_sessions);
   }
   Result append(std::uint64_t of, std::uint64_t serial, std::string value = "a") {
     return apply(of, serial, Function::append, "k", std::move(value));
   }
-  std::string value(const std::string& key = "k") const { return store.read(key).value.value_or("none"); }
+  std::string value(const std::string& key = "k") const {
+    return store.read(key).value.value_or("none");
+  }
 };
 
 TEST(ConsensusStore, ImplementsItsOperations) {
@@ -44,7 +50,7 @@ TEST(ConsensusStore, ImplementsItsOperations) {
   EXPECT_EQ(s.apply(1, 8, Function::del), (Result{Status::ok, {}}));
   EXPECT_EQ(s.apply(1, 9, Function::del), (Result{Status::absent, {}}));
   EXPECT_EQ(s.store.keys(), 0u);
-  EXPECT_EQ(s.store.done(), 9u);
+  EXPECT_EQ(s.store.applied_count(), 9u);
 }
 
 TEST(ConsensusStore, CreatePutsAValueOnlyWhereThereIsNone) {
@@ -52,7 +58,8 @@ TEST(ConsensusStore, CreatePutsAValueOnlyWhereThereIsNone) {
   EXPECT_EQ(s.apply(1, 1, Function::create, "k", "a"), (Result{Status::ok, {}}));
   EXPECT_EQ(s.apply(1, 2, Function::create, "k", "b"), (Result{Status::mismatch, {}}));
   EXPECT_EQ(s.value(), "a");
-  EXPECT_EQ(s.apply(1, 1, Function::del).status, Status::expired) << "an earlier number does nothing";
+  EXPECT_EQ(s.apply(1, 1, Function::del).status, Status::expired)
+      << "an earlier number does nothing";
   EXPECT_EQ(s.apply(1, 3, Function::del), (Result{Status::ok, {}}));
   EXPECT_EQ(s.apply(1, 4, Function::create, "k", "b"), (Result{Status::ok, {}}));
   EXPECT_EQ(s.value(), "b");
@@ -63,9 +70,10 @@ TEST(ConsensusStore, ARetryGetsTheOriginalResultAndDoesNothing) {
   s.apply(1, 1, Function::put, "k", "a");
   s.apply(1, 2, Function::cas, "k", "b", "a");
   s.apply(2, 1, Function::put, "k", "c");
-  EXPECT_EQ(s.apply(1, 2, Function::cas, "k", "b", "a").status, Status::ok) << "done again it would be a mismatch";
+  EXPECT_EQ(s.apply(1, 2, Function::cas, "k", "b", "a").status, Status::ok)
+      << "done again it would be a mismatch";
   EXPECT_EQ(s.value(), "c");
-  EXPECT_EQ(s.store.done(), 3u);
+  EXPECT_EQ(s.store.applied_count(), 3u);
 }
 
 TEST(ConsensusStore, ARetryOfARejectedCommandIsRejectedEvenIfItWouldWorkNow) {
@@ -90,7 +98,7 @@ TEST(ConsensusStore, WithoutSessionsARetryIsAppliedAgain) {
   s.append(1, 1);
   s.append(1, 1);
   EXPECT_EQ(s.value(), "aa");
-  EXPECT_EQ(s.store.done(), 2u);
+  EXPECT_EQ(s.store.applied_count(), 2u);
 }
 
 TEST(ConsensusStore, GapsInASessionAreReadsThatTheStoreNeverSaw) {
@@ -151,7 +159,8 @@ TEST(ConsensusStore, NeverExceedsItsSessionLimit) {
     s.append(session(1, i), 1, "");
     if (i == 3) size = core::encode(s.store).size();
   }
-  EXPECT_LE(core::encode(s.store).size(), size + 20) << "one number a client remembers all that were forgotten";
+  EXPECT_LE(core::encode(s.store).size(), size + 20)
+      << "one number a client remembers all that were forgotten";
 }
 
 TEST(ConsensusStore, TheSameCommandsGiveTheSameStoreEvenAcrossASnapshot) {
@@ -159,16 +168,18 @@ TEST(ConsensusStore, TheSameCommandsGiveTheSameStoreEvenAcrossASnapshot) {
   Applied whole, resumed;
   whole.max_sessions = resumed.max_sessions = 4;
   for (int i = 0; i < 500; ++i) {
-    const auto of = session(1 + rng.below(3), 1 + static_cast<std::uint64_t>(i) / 40 + rng.below(3));
+    const auto of =
+        session(1 + rng.below(3), 1 + static_cast<std::uint64_t>(i) / 40 + rng.below(3));
     const auto serial = 1 + rng.below(4);
     const auto function = static_cast<Function>(rng.below(5));
     const auto key = std::to_string(rng.below(3));
-    ASSERT_EQ(whole.apply(of, serial, function, key, "v", "v"), resumed.apply(of, serial, function, key, "v", "v"));
+    ASSERT_EQ(whole.apply(of, serial, function, key, "v", "v"),
+              resumed.apply(of, serial, function, key, "v", "v"));
     if (rng.chance(0.2)) resumed.store = core::decode<Store>(core::encode(resumed.store));
   }
   EXPECT_EQ(whole.store, resumed.store);
-  EXPECT_GT(whole.store.done(), 20u);
-  EXPECT_LT(whole.store.done(), 500u);
+  EXPECT_GT(whole.store.applied_count(), 20u);
+  EXPECT_LT(whole.store.applied_count(), 500u);
 }
 
 TEST(ConsensusStore, AnEarlierSessionThatIsForgottenLaterLeavesTheLaterOneForgotten) {
@@ -183,10 +194,14 @@ TEST(ConsensusStore, AnEarlierSessionThatIsForgottenLaterLeavesTheLaterOneForgot
 
 TEST(ConsensusStore, TheDigestDependsOnTheCommandsAndTheirOrder) {
   Applied a, b, c, same;
-  a.append(1, 1, "x"), a.append(2, 1, "y");
-  b.append(2, 1, "y"), b.append(1, 1, "x");
-  c.append(1, 1, "x"), c.append(2, 1, "z");
-  same.append(1, 1, "x"), same.append(2, 1, "y");
+  a.append(1, 1, "x");
+  a.append(2, 1, "y");
+  b.append(2, 1, "y");
+  b.append(1, 1, "x");
+  c.append(1, 1, "x");
+  c.append(2, 1, "z");
+  same.append(1, 1, "x");
+  same.append(2, 1, "y");
   EXPECT_NE(a.store.digest(), b.store.digest());
   EXPECT_NE(a.store.digest(), c.store.digest());
   EXPECT_EQ(a.store.digest(), same.store.digest());

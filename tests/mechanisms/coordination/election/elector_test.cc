@@ -1,6 +1,7 @@
-// The bully and ring algorithms: their message costs against the closed forms, their guarantees, and their known bugs.
-// The papers: Garcia-Molina, Elections in a Distributed Computing System (1982); Chang and Roberts, An Improved Algorithm for
-// Decentralized Extrema-Finding in Circular Configurations of Processes (1979).
+// The bully and ring algorithms: their message costs against the closed forms, their guarantees,
+// and their known bugs. The papers: Garcia-Molina, Elections in a Distributed Computing System
+// (1982); Chang and Roberts, An Improved Algorithm for Decentralized Extrema-Finding in Circular
+// Configurations of Processes (1979).
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/coordination/election/group.h"
@@ -26,14 +27,15 @@ class EveryAlgorithm : public testing::TestWithParam<Algorithm> {};
 INSTANTIATE_TEST_SUITE_P(Each, EveryAlgorithm, testing::Values(Algorithm::bully, Algorithm::ring),
                          [](const auto& param) { return std::string(core::name_of(param.param)); });
 
-// Garcia-Molina, Assertion 2: once failures stop, there is a coordinator that all live nodes follow. Chang and Roberts:
-// only the highest number comes back to its sender.
+// Garcia-Molina, Assertion 2: once failures stop, there is a coordinator that all live nodes
+// follow. Chang and Roberts: only the highest number comes back to its sender.
 TEST_P(EveryAlgorithm, TheHighestLeadsAndWhenItDiesTheNext) {
   Group<Elector> g(6, with(GetParam()));
   g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{6u});
   EXPECT_EQ(g.with_role("follower"), 5u);
-  g.crash(6), g.crash(5);
+  g.crash(6);
+  g.crash(5);
   g.run_for(2s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{4u});
   g.restart(5);
@@ -77,11 +79,13 @@ TEST_P(EveryAlgorithm, AStickyLeaderIsKept) {
   }
 }
 
-// Garcia-Molina's bully algorithm: if the lowest node starts, each node challenges all higher ones, which answer and challenge in turn.
+// Garcia-Molina's bully algorithm: if the lowest node starts, each node challenges all higher ones,
+// which answer and challenge in turn.
 TEST(BullyElection, StartingAtTheLowestTakesNearlyNSquaredMessages) {
   for (const std::size_t n : {4u, 8u, 16u}) {
     Group<Elector> g(n, with(Algorithm::bully));
-    // n(n-1)/2 challenges and as many answers. The leader is alive, and announces that to each of its n-1 challengers.
+    // n(n-1)/2 challenges and as many answers. The leader is alive, and announces that to each of
+    // its n-1 challengers.
     EXPECT_EQ(messages_of_one_election(g, 1), static_cast<double>(n * n - 1));
   }
 }
@@ -90,7 +94,8 @@ TEST(BullyElection, StartingAtTheHighestTakesOneMessagePerNode) {
   EXPECT_EQ(messages_of_one_election(g, 16), 15);
 }
 
-// When the leader dies, all nodes notice at about the same time. If the highest has a head start, the others need not challenge.
+// When the leader dies, all nodes notice at about the same time. If the highest has a head start,
+// the others need not challenge.
 TEST(BullyElection, AHeadStartForTheHighestCuresTheStorm) {
   const auto messages = [](core::Duration head_start) {
     Settings settings = with(Algorithm::bully);
@@ -104,10 +109,12 @@ TEST(BullyElection, AHeadStartForTheHighestCuresTheStorm) {
     return g.total(kMessages) - before;
   };
   EXPECT_GT(messages(0ms), 200);
-  EXPECT_LT(messages(60ms), 32) << "one question to the dead, and the result to 14 others and the dead";
+  EXPECT_LT(messages(60ms), 32)
+      << "one question to the dead, and the result to 14 others and the dead";
 }
 
-// Chang and Roberts's message counts: if all start together, n(n+1)/2 messages at worst, 2n-1 at best, n H(n) on average, plus n to announce.
+// Chang and Roberts's message counts: if all start together, n(n+1)/2 messages at worst, 2n-1 at
+// best, n H(n) on average, plus n to announce.
 double messages_of_ring(std::size_t n, std::uint32_t order) {
   Settings settings = with(Algorithm::ring);
   settings.ring_order = order;
@@ -117,11 +124,14 @@ double messages_of_ring(std::size_t n, std::uint32_t order) {
   return g.total(kMessages);
 }
 TEST(RingElection, AscendingNumbersAreTheBestOrder) {
-  for (const std::size_t n : {4u, 16u}) EXPECT_EQ(messages_of_ring(n, 0), static_cast<double>(2 * n - 1 + n));
+  for (const std::size_t n : {4u, 16u})
+    EXPECT_EQ(messages_of_ring(n, 0), static_cast<double>(2 * n - 1 + n));
 }
 TEST(RingElection, TheWorstOrderTakesHalfTheSquare) {
   double most = 0;
-  for (std::uint32_t order = 1; order <= 40; ++order) most = std::max(most, messages_of_ring(4, order));  // There are six orders.
+  // There are six orders.
+  for (std::uint32_t order = 1; order <= 40; ++order)
+    most = std::max(most, messages_of_ring(4, order));
   EXPECT_EQ(most, 4 * 5 / 2 + 4);
 }
 TEST(RingElection, ARandomOrderTakesNLogNMessagesOnAverage) {
@@ -129,13 +139,15 @@ TEST(RingElection, ARandomOrderTakesNLogNMessagesOnAverage) {
     double harmonic = 0, sum = 0;
     for (std::size_t i = 1; i <= n; ++i) harmonic += 1.0 / static_cast<double>(i);
     const int orders = 100;
-    for (std::uint32_t order = 1; order <= orders; ++order) sum += messages_of_ring(n, order) / orders;
+    for (std::uint32_t order = 1; order <= orders; ++order)
+      sum += messages_of_ring(n, order) / orders;
     const double expected = static_cast<double>(n) * (harmonic + 1);
     EXPECT_NEAR(sum, expected, expected * 0.1) << n;
   }
 }
 
-// Messages take 1 ms here. In a ring, the highest number needs one round to come back, and the result nearly another.
+// Messages take 1 ms here. In a ring, the highest number needs one round to come back, and the
+// result nearly another.
 TEST(RingElection, ThereIsALeaderAfterOneRoundAndAllKnowItAfterTwo) {
   Group<Elector> g(10, with(Algorithm::ring));
   g.run_for(10ms - 500us);
@@ -145,7 +157,8 @@ TEST(RingElection, ThereIsALeaderAfterOneRoundAndAllKnowItAfterTwo) {
   g.run_for(9ms);
   EXPECT_EQ(g.with_role("follower"), 9u);
 }
-// At any group size, the highest live node waits for an answer from the dead one above it, and then announces itself.
+// At any group size, the highest live node waits for an answer from the dead one above it, and then
+// announces itself.
 TEST(BullyElection, ThereIsALeaderOneTimeoutAfterTheHighestWasAsked) {
   for (const std::size_t n : {4u, 16u}) {
     Group<Elector> g(n, with(Algorithm::bully));
@@ -163,7 +176,7 @@ TEST(BullyElection, ThereIsALeaderOneTimeoutAfterTheHighestWasAsked) {
 TEST(ElectorFlaws, FollowingAnyNodeIsCaught) {
   for (const bool on : {false, true}) {
     Settings settings;
-    settings.flaws.follow_anybody = on;
+    settings.flaws.follow_any_leader = on;
     Group<Elector> g(4, settings);
     g.run_for(1s);
     g.post(g.packet(2, 3, Victory{core::NodeId(2)}), 0ms);  // It was cut off, so its view is stale.
@@ -176,7 +189,7 @@ TEST(ElectorFlaws, FollowingAnyNodeIsCaught) {
 TEST(ElectorFlaws, WaitingForEverLeavesTheGroupWithoutALeader) {
   for (const bool on : {false, true}) {
     Settings settings;
-    settings.flaws.wait_for_ever = on;
+    settings.flaws.wait_forever = on;
     Group<Elector> g(3, settings);
     g.run_for(1s);
     g.crash(3);
@@ -191,12 +204,21 @@ TEST(ElectorFlaws, WaitingForEverLeavesTheGroupWithoutALeader) {
 TEST_P(EveryAlgorithm, NonsenseIsIgnored) {
   Group<Elector> g(3, with(GetParam()));
   g.run_for(1s);
-  const auto tell = [&](core::NodeId from, const auto& message) { g.post(g.packet(from, 1, message), 0ms); };
+  const auto tell = [&](core::NodeId from, const auto& message) {
+    g.post(g.packet(from, 1, message), 0ms);
+  };
   for (const core::NodeId from : {0u, 1u, 99u}) {
-    tell(from, Heartbeat{}), tell(from, Challenge{}), tell(from, Answer{}), tell(from, Victory{core::NodeId(99)});
-    tell(from, Candidate{1, core::NodeId(99), 1}), tell(from, Elected{1, core::NodeId(99), 2}), tell(from, Received{1});
+    tell(from, Heartbeat{});
+    tell(from, Challenge{});
+    tell(from, Answer{});
+    tell(from, Victory{core::NodeId(99)});
+    tell(from, Candidate{1, core::NodeId(99), 1});
+    tell(from, Elected{1, core::NodeId(99), 2});
+    tell(from, RingAck{1});
   }
-  tell(2, Victory{core::NodeId(99)}), tell(2, Candidate{1, core::NodeId(0), 3}), tell(2, Elected{1, core::NodeId(99), 4});
+  tell(2, Victory{core::NodeId(99)});
+  tell(2, Candidate{1, core::NodeId(0), 3});
+  tell(2, Elected{1, core::NodeId(99), 4});
   g.run_for(1s);
   EXPECT_EQ(g.leaders(), std::vector<core::NodeId>{3u});
 }

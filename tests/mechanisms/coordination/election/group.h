@@ -20,12 +20,13 @@ struct Group : small_world::Group<Node> {
     return all;
   }
   std::size_t with_role(std::string_view role) {
-    return static_cast<std::size_t>(std::count_if(
-        ids.begin(), ids.end(), [&](core::NodeId id) { return this->up(id) && this->node(id).role_info().role == role; }));
+    return static_cast<std::size_t>(std::count_if(ids.begin(), ids.end(), [&](core::NodeId id) {
+      return this->up(id) && this->node(id).role_info().role == role;
+    }));
   }
   // Also from itself.
-  void cut_off(core::NodeId one) {
-    for (const core::NodeId id : ids) this->cut(one, id);
+  void cut_off(core::NodeId node) {
+    for (const core::NodeId id : ids) this->cut(node, id);
   }
 };
 

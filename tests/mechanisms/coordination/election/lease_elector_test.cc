@@ -1,5 +1,6 @@
-// Leases: never two leaders under any loss, delay or crash; and the election storm in which no node wins.
-// Sections refer to Trencseni, Gazso and Reinhardt, PaxosLease: Diskless Paxos for Leases (2012).
+// Leases: never two leaders under any loss, delay or crash; and the election storm in which no node
+// wins. Sections refer to Trencseni, Gazso and Reinhardt, PaxosLease: Diskless Paxos for Leases
+// (2012).
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/coordination/election/group.h"
@@ -9,7 +10,8 @@ namespace {
 
 using Leases = Group<LeaseElector>;
 
-// Section 6, extending leases: a holder that asks again in time keeps its lease for as long as it likes.
+// Section 6, extending leases: a holder that asks again in time keeps its lease for as long as it
+// likes.
 TEST(LeaseElector, OneLeadsAsLongAsItLivesAndThenAnother) {
   Leases g(5, {});
   g.run_for(5s);
@@ -37,7 +39,8 @@ TEST(LeaseElector, AMinorityHasNoLeader) {
   EXPECT_EQ(g.broken(), "");
 }
 
-// Section 5, liveness. Without randomness, all nodes retry in lockstep forever. Each remedy ends that by itself.
+// Section 5, liveness. Without randomness, all nodes retry in lockstep forever. Each remedy ends
+// that by itself.
 TEST(LeaseElector, RandomnessEndsTheStorm) {
   const auto started = [](const LeaseSettings& settings) {
     Leases g(5, settings);
@@ -46,12 +49,14 @@ TEST(LeaseElector, RandomnessEndsTheStorm) {
     return g.total(kStarted);
   };
   LeaseSettings settings;
-  settings.retry.jitter = resilience::Jitter::none, settings.retry.factor = 1;
+  settings.retry.jitter = resilience::Jitter::none;
+  settings.retry.factor = 1;
   const double storm = started(settings);
   EXPECT_GT(storm, 500);
   settings.retry.factor = 2;
   EXPECT_LT(started(settings) * 4, storm) << "backing off makes it calmer, and elects nobody";
-  settings.retry.jitter = resilience::Jitter::full, settings.retry.factor = 1;
+  settings.retry.jitter = resilience::Jitter::full;
+  settings.retry.factor = 1;
   EXPECT_LT(started(settings), 60);
 }
 
@@ -78,11 +83,11 @@ std::string search(const LeaseSettings& settings, std::uint64_t seeds, double& w
     g.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, slowest); };
     for (int i = 0; i < 60; ++i) {
       g.run_for(rng.between(10ms, 800ms));
-      const core::NodeId one = static_cast<core::NodeId>(1 + rng.below(count));
-      if (rng.chance(0.2)) g.cut_off(one);
+      const core::NodeId node = static_cast<core::NodeId>(1 + rng.below(count));
+      if (rng.chance(0.2)) g.cut_off(node);
       else if (rng.chance(0.4)) g.heal();
-      else if (!g.up(one)) g.restart(one);
-      else if (rng.chance(0.3)) g.crash(one);
+      else if (!g.up(node)) g.restart(node);
+      else if (rng.chance(0.3)) g.crash(node);
     }
     won += g.total(kWon);
     if (!g.broken().empty()) return g.broken();
@@ -97,12 +102,15 @@ TEST(LeaseElector, ThereAreNeverTwoLeaders) {
   EXPECT_GT(won, 300);
 }
 
-// Section 3: a node starts its timer before it asks. The leader is cut off, and the others elect another as soon as they may.
+// Section 3: a node starts its timer before it asks. The leader is cut off, and the others elect
+// another as soon as they may.
 TEST(LeaseElectorFlaws, CountingFromTheGrantLetsTwoLead) {
   for (const bool on : {false, true}) {
     LeaseSettings settings;
     settings.flaws.count_from_grant = on;
-    settings.answer_timeout = 250ms, settings.max_drift = 0.01, settings.retry.base = 10ms;
+    settings.answer_timeout = 250ms;
+    settings.max_drift = 0.01;
+    settings.retry.base = 10ms;
     Leases g(5, settings);
     g.run_for(5s);
     const core::NodeId first = g.leaders().at(0);
@@ -124,7 +132,10 @@ TEST(LeaseElectorFlaws, ForgettingWhatWasGrantedLetsTwoLead) {
     const core::NodeId first = g.leaders().at(0);
     g.cut_off(first);
     for (const core::NodeId id : g.ids)
-      if (id != first) g.crash(id), g.restart(id);
+      if (id != first) {
+        g.crash(id);
+        g.restart(id);
+      }
     g.run_for(5s);
     EXPECT_EQ(g.broken().ends_with("lead at the same time"), on);
   }

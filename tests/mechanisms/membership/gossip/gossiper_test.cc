@@ -11,50 +11,55 @@ using namespace std::chrono_literals;
 
 struct Gossip : small_world::Group<Gossiper, Invariants> {
   using Group::Group;
-  std::size_t known(core::NodeId id) { return node(id).known().size(); }
+  std::size_t known(core::NodeId id) { return node(id).known_rumors().size(); }
 };
 
 // Guarantee 3, for each mode that offers it: seeds x cuts x crashes, and then all nodes agree.
 TEST(Gossiper, AllNodesEventuallyKnowEverything) {
-  std::size_t rumours = 0;
+  std::size_t rumors = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     core::Rng rng(core::derive_seed(seed, "faults"));
     Settings settings;
-    settings.spread = static_cast<Spread>(seed % 3), settings.exchange = static_cast<Exchange>(rng.below(3));
-    settings.backup = 5, settings.news_every = 2s;
+    settings.spread = static_cast<SpreadMethod>(seed % 3);
+    settings.exchange = static_cast<ExchangeMode>(rng.below(3));
+    settings.backup = 5;
+    settings.update_interval = 2s;
     const std::size_t count = 2 + rng.below(5);
     Gossip g(count, settings, seed);
     g.delay = [&](core::NodeId, core::NodeId) { return rng.between(0ms, 150ms); };
     const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
     for (int i = 0; i < 40; ++i) {
       g.run_for(rng.between(10ms, 500ms));
-      const core::NodeId one = any();
-      if (rng.chance(0.4)) g.cut_one_way(one, any());
+      const core::NodeId node = any();
+      if (rng.chance(0.4)) g.cut_one_way(node, any());
       else if (rng.chance(0.3)) g.heal();
-      else if (!g.up(one)) g.restart(one);
-      else if (rng.chance(0.3)) g.crash(one);
+      else if (!g.up(node)) g.restart(node);
+      else if (rng.chance(0.3)) g.crash(node);
     }
     g.heal();
     for (const core::NodeId id : g.ids)
       if (!g.up(id)) g.restart(id);
-    settings.news_every = 0s;
+    settings.update_interval = 0s;
     g.set(settings);
     g.run_for(30s);
     ASSERT_EQ(g.broken(), "") << "seed " << seed;
-    for (const core::NodeId id : g.ids) ASSERT_EQ(g.node(id).known(), g.node(1).known()) << "seed " << seed;
-    rumours += g.known(1);
+    for (const core::NodeId id : g.ids)
+      ASSERT_EQ(g.node(id).known_rumors(), g.node(1).known_rumors()) << "seed " << seed;
+    rumors += g.known(1);
   }
-  EXPECT_GT(rumours, 500u);
+  EXPECT_GT(rumors, 500u);
 }
 
-TEST(Gossiper, TheBackupReachesNodesThatARumourMissed) {
+TEST(Gossiper, TheBackupReachesNodesThatARumorMissed) {
   for (const std::uint32_t backup : {0u, 10u}) {
     Settings settings;
-    settings.interest = 1, settings.backup = backup;
+    settings.stop_after = 1;
+    settings.backup = backup;
     Gossip g(40, settings);
     g.tell(1, "say hello");
     g.run_for(20s);
-    const auto missed = std::count_if(g.ids.begin(), g.ids.end(), [&](core::NodeId id) { return g.known(id) == 0; });
+    const auto missed = std::count_if(g.ids.begin(), g.ids.end(),
+                                      [&](core::NodeId id) { return g.known(id) == 0; });
     EXPECT_EQ(missed == 0, backup != 0) << missed;
     EXPECT_EQ(g.node(1).role_info().role, "quiet");
   }
@@ -62,11 +67,11 @@ TEST(Gossiper, TheBackupReachesNodesThatARumourMissed) {
 
 TEST(Gossiper, AFloodEndsWhenTheModeChanges) {
   Settings settings;
-  settings.spread = Spread::flood;
+  settings.spread = SpreadMethod::flood;
   Gossip g(5, settings);
   g.tell(1, "say hello");
   g.run_for(1ms + 500us);  // No receipt has come yet.
-  settings.spread = Spread::rumours;
+  settings.spread = SpreadMethod::rumors;
   g.set(settings);
   g.run_for(1s);
   const double copies = g.sampled(1, kCopies);
@@ -96,32 +101,37 @@ TEST_P(GossipFlaws, IsCaughtAndIsTheOnlyCause) {
     EXPECT_EQ(g.broken().empty(), !on);
   }
 }
-INSTANTIATE_TEST_SUITE_P(Each, GossipFlaws,
-                         testing::Values(Flaw{"never_tired", &Flaws::never_tired, "Still spreads rumour 1 of node 2"},
-                                         Flaw{"forget_old_rumours", &Flaws::forget_old_rumours, "A node has forgotten a rumour"},
-                                         Flaw{"forget_numbers", &Flaws::forget_numbers,
-                                              "Two different rumours have the same id: rumour 1 of node 2"}),
-                         [](const auto& one) { return one.param.name; });
+INSTANTIATE_TEST_SUITE_P(
+    Each, GossipFlaws,
+    testing::Values(
+        Flaw{"spread_forever", &Flaws::spread_forever, "Still spreads rumor 1 of node 2"},
+        Flaw{"forget_old_rumors", &Flaws::forget_old_rumors, "A node has forgotten a rumor"},
+        Flaw{"forget_sequence", &Flaws::forget_sequence,
+             "Two different rumors have the same id: rumor 1 of node 2"}),
+    [](const auto& item) { return item.param.name; });
 
-TEST(Gossiper, RumoursWithoutAnOriginAndAbsurdOnesAreIgnored) {
-  for (const Spread spread : {Spread::rumours, Spread::anti_entropy, Spread::flood}) {
+TEST(Gossiper, RumorsWithoutAnOriginAndAbsurdOnesAreIgnored) {
+  for (const SpreadMethod spread :
+       {SpreadMethod::rumors, SpreadMethod::anti_entropy, SpreadMethod::flood}) {
     Settings settings;
     settings.spread = spread;
     Gossip g(3, settings);
-    const std::vector<Rumour> lies{{{core::NodeId(99), 1}, {}, "who"},
-                                   {{core::NodeId(2), 0}, {}, "none"},
-                                   {{core::NodeId(2), 1}, {}, std::string(100'000, 'x')}};
+    const std::vector<Rumor> lies{{{core::NodeId(99), 1}, {}, "who"},
+                                  {{core::NodeId(2), 0}, {}, "none"},
+                                  {{core::NodeId(2), 1}, {}, std::string(100'000, 'x')}};
     const auto tell = [&](const auto& message) { g.post(g.packet(2, 1, message), 0ms); };
     tell(News{lies});
-    tell(OldNews{{{core::NodeId(99), 1}}});
-    tell(Digest{{{{core::NodeId(99), ~std::uint64_t{0}}, {core::NodeId(2), ~std::uint64_t{0}}}}, true, true});
-    tell(Received{7});
+    tell(AlreadyKnown{{{core::NodeId(99), 1}}});
+    tell(Digest{{{{core::NodeId(99), ~std::uint64_t{0}}, {core::NodeId(2), ~std::uint64_t{0}}}},
+                true,
+                true});
+    tell(FloodAck{7});
     std::vector<std::string> values;
-    for (const Rumour& lie : lies) {
+    for (const Rumor& lie : lies) {
       const core::Bytes bytes = core::encode(lie);
       values.emplace_back(bytes.begin(), bytes.end());
     }
-    tell(Parcel{1, values});
+    tell(FloodBatch{1, values});
     g.run_for(1s);
     EXPECT_EQ(g.known(1), 0u);
   }

@@ -1,5 +1,6 @@
-// Read replicas of shards: one test per claim, then all claims at random, with three nodes, a lossy network, writes, moves,
-// splits, merges and crashes. A complete copy must equal its owner's data as of the write with the same number.
+// Read replicas of shards: one test per claim, then all claims at random, with three nodes, a lossy
+// network, writes, moves, splits, merges and crashes. A complete copy must equal its owner's data
+// as of the write with the same number.
 #include "mechanisms/partitioning/shards/read_replicas.h"
 
 #include <gtest/gtest.h>
@@ -15,22 +16,24 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Nodes with their shards and copies, wired as in the server. Messages wait here until they are delivered.
+// Nodes with their shards and copies, wired as in the server. Messages wait here until they are
+// delivered.
 class Readers {
  public:
   struct Flight {
     core::NodeId from{}, to{};
-    std::variant<MoveMessage, CopyMessage> message{};
+    std::variant<MoveMessage, ReadReplicaMessage> message{};
   };
 
-  explicit Readers(const CopySettings& copying, const Table& table, const MoveSettings& moving = quick())
+  explicit Readers(const ReadReplicaSettings& copying, const Table& table,
+                   const MoveSettings& moving = quick())
       : copy_settings(copying), move_settings(moving) {
     disks.resize(3);
     for (core::NodeId id = 1; id <= 3; ++id) {
       shard_stores.emplace_back(id, moving, Durable{});
       copies.emplace_back(id, copying);
-      Out out;
-      shard_stores.back().found(table, out);
+      StoreOutput out;
+      shard_stores.back().bootstrap(table, out);
       settle(id, out);
     }
   }
@@ -43,41 +46,47 @@ class Readers {
   ReadReplicas& copy(core::NodeId id) { return copies[id - 1]; }
 
   void put(core::NodeId owner, const std::string& point, std::optional<std::string> value) {
-    Out out;
+    StoreOutput out;
     shard_store(owner).put({}, {point, std::move(value)}, out);
     settle(owner, out);
   }
-  template <class Order>
-  std::string order(core::NodeId owner, const Order& one) {
-    Out out;
+  template <class KeyOrder>
+  std::string order(core::NodeId owner, const KeyOrder& key_order) {
+    StoreOutput out;
     std::string why;
-    if constexpr (std::is_same_v<Order, MoveShard>) why = shard_store(owner).order(now, one, out);
-    else why = shard_store(owner).order(one, out);
+    if constexpr (std::is_same_v<KeyOrder, MoveShard>)
+      why = shard_store(owner).execute_order(now, key_order, out);
+    else why = shard_store(owner).execute_order(key_order, out);
     settle(owner, out);
     return why;
   }
   void tick(core::NodeId id) {
-    Out out;
-    if (const auto due = shard_store(id).due(); due && *due <= now) shard_store(id).tick(now, out);
+    StoreOutput out;
+    if (const auto due = shard_store(id).next_deadline(); due && *due <= now)
+      shard_store(id).tick(now, out);
     settle(id, out);
-    CopyOut more;
-    copy(id).tick(now, shard_store(id).kept(), more);
+    ReadReplicaOutput more;
+    copy(id).tick(now, shard_store(id).shard_state(), more);
     send(id, more);
   }
   void deliver(const Flight& flight) {
-    Out out;
-    CopyOut more;
+    StoreOutput out;
+    ReadReplicaOutput more;
     const core::NodeId to = flight.to;
     if (const auto* move = std::get_if<MoveMessage>(&flight.message))
-      std::visit([&](const auto& m) { shard_store(to).on(now, flight.from, m, out); }, *move);
-    if (const auto* one = std::get_if<CopyMessage>(&flight.message)) {
-      if (const auto* ask = std::get_if<AskCopy>(one)) copy(to).on(flight.from, *ask, shard_store(to).kept(), more);
-      if (const auto* rows = std::get_if<CopyRows>(one)) copy(to).on(now, flight.from, *rows, more);
-      if (const auto* writes = std::get_if<CopyWrites>(one)) {
-        Out learned;
-        shard_store(to).learn(writes->shard, learned);
+      std::visit([&](const auto& m) { shard_store(to).on_message(now, flight.from, m, out); },
+                 *move);
+    if (const auto* item = std::get_if<ReadReplicaMessage>(&flight.message)) {
+      if (const auto* ask = std::get_if<FetchCopy>(item))
+        copy(to).on_message(flight.from, *ask, shard_store(to).shard_state(), more);
+      if (const auto* rows = std::get_if<CopyRows>(item))
+        copy(to).on_message(now, flight.from, *rows, more);
+      if (const auto* writes = std::get_if<CopyWrites>(item)) {
+        StoreOutput learned;
+        shard_store(to).update_route(writes->shard, learned);
         settle(to, learned);
-        copy(to).on(now, flight.from, *writes, shard_store(to).kept().known, rng, more);
+        copy(to).on_message(now, flight.from, *writes, shard_store(to).shard_state().known, rng,
+                            more);
       }
     }
     settle(to, out);
@@ -93,19 +102,19 @@ class Readers {
   }
   void crash(core::NodeId id) {
     Durable back;
-    for (const Change& change : disks[id - 1].image()) back.apply(change);
+    for (const DurableChange& change : disks[id - 1].write_snapshot()) back.apply(change);
     shard_stores[id - 1] = ShardStore(id, move_settings, back);
     copies[id - 1] = ReadReplicas(id, copy_settings);
-    Out out;
+    StoreOutput out;
     settle(id, out);
   }
   // A node's complete copy of a shard, or null.
-  const Copy* whole(core::NodeId id, ShardId shard = 1) {
+  const ReadReplica* whole(core::NodeId id, ShardId shard = 1) {
     const auto it = copy(id).all().find(shard);
-    return it == copy(id).all().end() || !it->second.whole() ? nullptr : &it->second;
+    return it == copy(id).all().end() || !it->second.is_complete() ? nullptr : &it->second;
   }
 
-  CopySettings copy_settings;
+  ReadReplicaSettings copy_settings;
   MoveSettings move_settings;
   core::Time now = core::kStart;
   core::Rng rng{5};
@@ -118,28 +127,35 @@ class Readers {
   std::uint32_t begun = 0;
 
  private:
-  void settle(core::NodeId id, const Out& out) {
-    CopyOut more;
-    const ShardState& kept = shard_store(id).kept();
-    for (const Change& change : out.changes) {
+  void settle(core::NodeId id, const StoreOutput& out) {
+    ReadReplicaOutput more;
+    const ShardState& kept = shard_store(id).shard_state();
+    for (const DurableChange& change : out.changes) {
       disks[id - 1].apply(change);
-      if (const auto* wrote = std::get_if<Wrote>(&change)) copy(id).wrote(kept.held.at(wrote->shard), wrote->row, more);
+      if (const auto* wrote = std::get_if<SaveRow>(&change))
+        copy(id).on_write(kept.held.at(wrote->shard), wrote->row, more);
     }
-    for (const auto& [shard, held] : kept.held) history.try_emplace({shard, held.shard.epoch.version, held.sequence}, held.store);
-    copy(id).look(now, kept, more);
-    for (const auto& one : out.sends) flights.push_back({id, one.to, one.message});
+    for (const auto& [shard, held] : kept.held)
+      history.try_emplace({shard, held.shard.epoch.version, held.sequence}, held.store);
+    copy(id).reconcile(now, kept, more);
+    for (const auto& item : out.sends) flights.push_back({id, item.to, item.message});
     send(id, more);
   }
-  void send(core::NodeId id, const CopyOut& out) {
+  void send(core::NodeId id, const ReadReplicaOutput& out) {
     begun += out.begun;
-    for (const auto& one : out.sends) flights.push_back({id, one.to, core::decode<CopyMessage>(core::encode(one.message))});
+    for (const auto& item : out.sends)
+      flights.push_back(
+          {id, item.to, core::decode<ReadReplicaMessage>(core::encode(item.message))});
   }
 };
 
-CopySettings copy_rules() {
-  CopySettings settings;
-  settings.announce = milliseconds(10), settings.resend = milliseconds(10), settings.max_lag = milliseconds(100);
-  settings.chunk_bytes = 1, settings.backlog = 20;
+ReadReplicaSettings copy_rules() {
+  ReadReplicaSettings settings;
+  settings.announce = milliseconds(10);
+  settings.resend = milliseconds(10);
+  settings.max_lag = milliseconds(100);
+  settings.chunk_bytes = 1;
+  settings.backlog = 20;
   return settings;
 }
 
@@ -147,19 +163,22 @@ CopySettings copy_rules() {
 struct CopyOfAll : testing::Test {
   Table table = partitioning::range_table({}, {1, 2, 3}, 1);
   Readers world{copy_rules(), table};
-  const Copy* serving(core::NodeId id = 2, Epoch epoch = {1, 1}) { return world.copy(id).serving(world.now, epoch, "a"); }
+  const ReadReplica* serving(core::NodeId id = 2, Epoch epoch = {1, 1}) {
+    return world.copy(id).serving(world.now, epoch, "a");
+  }
 };
 
 TEST_F(CopyOfAll, IsFilledAndThenReceivesEachWriteInOrder) {
   for (const char* key : {"a", "b", "c"}) world.put(1, key, "old");
   world.deliver_all();
   ASSERT_NE(serving(), nullptr);
-  EXPECT_EQ(serving()->store, world.shard_store(1).kept().held.at(1).store);
+  EXPECT_EQ(serving()->store, world.shard_store(1).shard_state().held.at(1).store);
   world.put(1, "a", "new");
   world.put(1, "b", std::nullopt);
-  EXPECT_EQ(*serving()->store.get("a"), "old") << "the owner has answered, and the copy has not heard of it: a stale read";
+  EXPECT_EQ(*serving()->store.get("a"), "old")
+      << "the owner has answered, and the copy has not heard of it: a stale read";
   world.deliver_all();
-  EXPECT_EQ(serving()->store, world.shard_store(1).kept().held.at(1).store);
+  EXPECT_EQ(serving()->store, world.shard_store(1).shard_state().held.at(1).store);
   EXPECT_EQ(world.begun, 1u);
 }
 
@@ -173,7 +192,7 @@ TEST_F(CopyOfAll, IsNotReadBeforeItIsComplete) {
   }
   ASSERT_EQ(world.copy(2).all().size(), 1u);
   EXPECT_EQ(serving(), nullptr);
-  EXPECT_TRUE(world.copy(2).expected({1, 1}, "a"));
+  EXPECT_TRUE(world.copy(2).should_have_copy({1, 1}, "a"));
   world.deliver_all();
   EXPECT_NE(serving(), nullptr);
 }
@@ -187,7 +206,7 @@ TEST_F(CopyOfAll, IncludesWritesMadeWhileItWasFilled) {
     world.deliver(first);
   }
   ASSERT_NE(serving(), nullptr);
-  EXPECT_EQ(serving()->store, world.shard_store(1).kept().held.at(1).store);
+  EXPECT_EQ(serving()->store, world.shard_store(1).shard_state().held.at(1).store);
 }
 
 TEST_F(CopyOfAll, RequestsALostWriteAndRebuildsIfTheOwnerNoLongerHasIt) {
@@ -224,13 +243,13 @@ TEST_F(CopyOfAll, IsNotReadAfterALongSilenceFromTheOwner) {
 TEST_F(CopyOfAll, IsReadAtTheEpochThatTheReaderAssumesAndAtNoOther) {
   world.deliver_all();
   EXPECT_EQ(serving(2, {1, 2}), nullptr);
-  ASSERT_EQ(world.order(1, CopyShard{1, {1, 1}, {2, 3}}), "");
+  ASSERT_EQ(world.order(1, SetReadReplicas{1, {1, 1}, {2, 3}}), "");
   world.deliver_all();
   EXPECT_EQ(serving(2, {1, 1}), nullptr);
   EXPECT_NE(serving(2, {1, 2}), nullptr);
   EXPECT_NE(serving(3, {1, 2}), nullptr);
   EXPECT_EQ(world.begun, 2u) << "that another has a copy, too, made nobody's anew";
-  ASSERT_EQ(world.order(1, CopyShard{1, {1, 2}, {3}}), "");
+  ASSERT_EQ(world.order(1, SetReadReplicas{1, {1, 2}, {3}}), "");
   world.deliver_all();
   EXPECT_EQ(serving(3, {1, 3})->shard.replicas, std::vector<core::NodeId>{3});
 }
@@ -268,7 +287,7 @@ TEST_F(CopyOfAll, IsRebuiltAfterACrashAndIgnoresEarlierMessages) {
   world.put(1, "a", "2");
   world.deliver_all();
   ASSERT_NE(serving(), nullptr);
-  const Copy before = *serving();
+  const ReadReplica before = *serving();
   world.deliver(late);
   EXPECT_EQ(*serving(), before);
 }
@@ -277,13 +296,16 @@ TEST_F(CopyOfAll, IsRebuiltAfterACrashAndIgnoresEarlierMessages) {
 
 class CopyChaos {
  public:
-  CopyChaos(std::uint64_t seed, const CopySettings& settings)
+  CopyChaos(std::uint64_t seed, const ReadReplicaSettings& settings)
       : rng_(seed), world_(settings, partitioning::range_table({"g", "p"}, {1, 2, 3}, 2), moves()) {
     world_.rng = core::Rng(seed + 100);
   }
   static MoveSettings moves() {
     MoveSettings settings;
-    settings.chunk_bytes = 40, settings.rate = 0, settings.resend = milliseconds(20), settings.give_up = milliseconds(300),
+    settings.chunk_bytes = 40;
+    settings.rate = 0;
+    settings.resend = milliseconds(20);
+    settings.give_up = milliseconds(300);
     settings.write_pause = milliseconds(100);
     return settings;
   }
@@ -295,7 +317,10 @@ class CopyChaos {
           order();
           break;
         case 1:
-          if (rng_.chance(0.1)) world_.crash(node()), ++crashes;
+          if (rng_.chance(0.1)) {
+            world_.crash(node());
+            ++crashes;
+          }
           break;
         case 2:
         case 3:
@@ -325,10 +350,11 @@ class CopyChaos {
       look();
     }
     for (core::NodeId id = 1; id <= 3 && broken.empty(); ++id)
-      for (const auto& [shard, held] : world_.shard_store(id).kept().held)
+      for (const auto& [shard, held] : world_.shard_store(id).shard_state().held)
         for (const core::NodeId other : held.shard.replicas) {
-          const Copy* copy = world_.whole(other, shard);
-          if (copy == nullptr || copy->store != held.store) broken = "a copy has not become what its owner has";
+          const ReadReplica* copy = world_.whole(other, shard);
+          if (copy == nullptr || copy->store != held.store)
+            broken = "a copy has not become what its owner has";
           else ++equal;
         }
   }
@@ -344,12 +370,13 @@ class CopyChaos {
     if (world_.flights.empty()) return;
     const std::size_t at = rng_.below(std::min<std::size_t>(world_.flights.size(), 12));
     const auto flight = world_.flights[at];
-    if (!rng_.chance(0.1)) world_.flights.erase(world_.flights.begin() + static_cast<std::ptrdiff_t>(at));
+    if (!rng_.chance(0.1))
+      world_.flights.erase(world_.flights.begin() + static_cast<std::ptrdiff_t>(at));
     if (!rng_.chance(0.1)) world_.deliver(flight);
   }
   void order() {
     const core::NodeId id = node();
-    const auto& held = world_.shard_store(id).kept().held;
+    const auto& held = world_.shard_store(id).shard_state().held;
     if (held.empty()) return;
     auto it = held.begin();
     std::advance(it, static_cast<std::ptrdiff_t>(rng_.below(held.size())));
@@ -360,14 +387,14 @@ class CopyChaos {
         why = world_.order(id, MoveShard{shard.id, shard.epoch, node()});
         break;
       case 1:
-        if (const std::string cut = it->second.store.middle(Order::key); !cut.empty())
+        if (const std::string cut = it->second.store.median_point(KeyOrder::key); !cut.empty())
           why = world_.order(id, SplitShard{shard.id, shard.epoch, cut, fresh_++});
         break;
       case 2: {
         std::vector<core::NodeId> nodes;
         for (core::NodeId other = 1; other <= 3; ++other)
           if (other != id && rng_.chance(0.7)) nodes.push_back(other);
-        why = world_.order(id, CopyShard{shard.id, shard.epoch, nodes});
+        why = world_.order(id, SetReadReplicas{shard.id, shard.epoch, nodes});
         break;
       }
       default:
@@ -382,11 +409,12 @@ class CopyChaos {
   void look() {
     for (core::NodeId id = 1; id <= 3 && broken.empty(); ++id)
       for (const auto& [shard, copy] : world_.copy(id).all()) {
-        if (!copy.whole()) continue;
+        if (!copy.is_complete()) continue;
         const std::uint64_t version = copy.shard.epoch.version;
         const auto was = world_.history.find({shard, version, copy.sequence});
         if (was == world_.history.end()) broken = "a copy has writes that its owner never did";
-        else if (was->second != copy.store) broken = "a copy differs from what its owner had after the same write";
+        else if (was->second != copy.store)
+          broken = "a copy differs from what its owner had after the same write";
         std::uint64_t& place = places_[{id, shard, version}];
         if (copy.sequence < place) broken = "the place of a copy went back";
         place = copy.sequence;
@@ -409,10 +437,16 @@ TEST(CopiesRandom, ACompleteCopyAlwaysMatchesAPastStateOfItsOwner) {
     ASSERT_EQ(chaos.broken, "") << seed;
     chaos.heal();
     ASSERT_EQ(chaos.broken, "") << seed << ", when all was well again";
-    crashes += chaos.crashes, checked += chaos.checked, equal += chaos.equal, orders += chaos.orders, begun += chaos.begun();
+    crashes += chaos.crashes;
+    checked += chaos.checked;
+    equal += chaos.equal;
+    orders += chaos.orders;
+    begun += chaos.begun();
   }
-  std::printf("%u copies begun, %d times looked at a whole one, %d equal at the end, %d orders, %d crashes\n", begun, checked,
-              equal, orders, crashes);
+  std::printf(
+      "%u copies begun, %d times looked at a whole one, %d equal at the end, %d orders, %d "
+      "crashes\n",
+      begun, checked, equal, orders, crashes);
   EXPECT_GT(begun, 300u);
   EXPECT_GT(checked, 10'000);
   EXPECT_GT(equal, 20);
@@ -421,7 +455,7 @@ TEST(CopiesRandom, ACompleteCopyAlwaysMatchesAPastStateOfItsOwner) {
 }
 
 TEST(CopiesRandom, ACopyThatDoesNotRequestALostWriteIsCaught) {
-  CopySettings settings = copy_rules();
+  ReadReplicaSettings settings = copy_rules();
   settings.flaws.skip_lost_writes = true;
   std::string broken;
   for (std::uint64_t seed = 1; seed <= 10 && broken.empty(); ++seed) {

@@ -1,4 +1,5 @@
-// Read replicas and salted keys in a request path: the placement that orders them, the routers that use them, and invariants.
+// Read replicas and salted keys in a request path: the placement that orders them, the routers that
+// use them, and invariants.
 #include <set>
 #include <stdexcept>
 
@@ -15,14 +16,19 @@ constexpr core::NodeId kRouter(7);
 
 ServiceSettings reading(ReadFrom from) {
   ServiceSettings settings;
-  settings.store.route = serving::Route::table, settings.store.read_from = from;
-  settings.store.timeout = 40ms, settings.store.retry.attempts = 3, settings.store.retry.base = 1ms;
+  settings.store.route = serving::RoutingMode::table;
+  settings.store.read_from = from;
+  settings.store.timeout = 40ms;
+  settings.store.retry.attempts = 3;
+  settings.store.retry.base = 1ms;
   return settings;
 }
 
 ServerSettings copying() {
   ServerSettings settings;
-  settings.copy.announce = 20ms, settings.copy.resend = 20ms, settings.copy.max_lag = 100ms;
+  settings.copy.announce = 20ms;
+  settings.copy.resend = 20ms;
+  settings.copy.max_lag = 100ms;
   return settings;
 }
 
@@ -44,7 +50,8 @@ TEST(ReplicasForReads, ShareTheReadsOfAKeyAndLeaveTheWritesToTheOwner) {
   EXPECT_EQ(s.c.table().find("k1")->replicas, (std::vector<core::NodeId>{kSecond, kThird}));
   for (int i = 0; i < 30; ++i) {
     s.c.ask(kRouter, Function::put, "k1", std::to_string(i));
-    EXPECT_EQ(s.c.ask(kRouter, Function::get, "k1").value, std::to_string(i)) << "the copies have heard of it by then";
+    EXPECT_EQ(s.c.ask(kRouter, Function::get, "k1").value, std::to_string(i))
+        << "the copies have heard of it by then";
   }
   EXPECT_EQ(s.read_at(kFirst), 0);
   EXPECT_GE(s.read_at(kSecond), 9);
@@ -68,13 +75,15 @@ TEST(ReplicasForReads, ServeStaleValuesWhileCutOffFromTheOwnerAndThenRedirect) {
   s.c.ask(kRouter, Function::put, "k1", "new");
   std::set<std::string> seen;
   for (int i = 0; i < 2; ++i) {
-    s.c.world.ask(kAsker, kRouter, request(900 + static_cast<std::uint64_t>(i), Function::get, "k1"));
+    s.c.world.ask(kAsker, kRouter,
+                  request(900 + static_cast<std::uint64_t>(i), Function::get, "k1"));
     s.c.world.run_for(10ms);
     seen.insert(s.c.world.scripted(kAsker).heard.back().value);
   }
   EXPECT_EQ(seen, (std::set<std::string>{"old", "new"})) << "what asynchronous copies cost";
   s.c.world.run_for(100ms);
-  for (int i = 0; i < 6; ++i) EXPECT_EQ(s.c.ask(kRouter, Function::get, "k1").value, "new") << "too old to be read";
+  for (int i = 0; i < 6; ++i)
+    EXPECT_EQ(s.c.ask(kRouter, Function::get, "k1").value, "new") << "too old to be read";
   EXPECT_GE(s.c.world.sampled(kSecond, sharding::kReplicaRefused), 2);
   EXPECT_EQ(s.c.world.broken(), "");
 }
@@ -85,7 +94,11 @@ TEST(ReplicasForReads, UsersCountGetsOlderThanWhatTheyHadSeen) {
   Copied s(ReadFrom::any, servers);
   s.c.told("copy 1 2");
   serving::UsersSettings users;
-  users.rate = 0, users.sessions = 2, users.think = 1ms, users.keys.count = 2, users.mix.reads = 0.5;
+  users.rate = 0;
+  users.sessions = 2;
+  users.think = 1ms;
+  users.keys.count = 2;
+  users.mix.reads = 0.5;
   users.call = reading(ReadFrom::any).store;
   s.c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
   s.c.world.run_for(500ms);
@@ -116,7 +129,8 @@ TEST(ReplicasForReads, AreCreatedAtStartIfConfiguredAndAgainAfterCrashesMovesAnd
   const auto copies = [&] {
     double sum = 0;
     s.c.world.run_for(200ms);
-    for (const auto id : {kFirst, kSecond, kThird}) sum += s.c.world.sampled(id, sharding::kReplicasOwned);
+    for (const auto id : {kFirst, kSecond, kThird})
+      sum += s.c.world.sampled(id, sharding::kReplicasOwned);
     return sum;
   };
   for (int i = 0; i < 9; ++i) s.c.ask(kRouter, Function::put, "k" + std::to_string(i), "v");
@@ -129,7 +143,8 @@ TEST(ReplicasForReads, AreCreatedAtStartIfConfiguredAndAgainAfterCrashesMovesAnd
   EXPECT_EQ(copies(), 3);
   EXPECT_EQ(s.c.told("split 1 at k1"), "");
   EXPECT_EQ(copies(), 4);
-  for (int i = 0; i < 9; ++i) EXPECT_EQ(s.c.ask(kRouter, Function::get, "k" + std::to_string(i)).value, "v");
+  for (int i = 0; i < 9; ++i)
+    EXPECT_EQ(s.c.ask(kRouter, Function::get, "k" + std::to_string(i)).value, "v");
   EXPECT_EQ(s.c.world.broken(), "");
 }
 
@@ -148,9 +163,15 @@ TEST(ReplicasForReads, CanBeOrderedByHandAndInvalidOrdersAreRejected) {
 
 TEST(ReplicasForReads, ThePlacementGivesThemToAShardWhoseReadsNoSplitWouldHalve) {
   DriverSettings driver;
-  driver.interval = 100ms, driver.order = Order::key, driver.cuts = "k3,k6";
-  driver.rules.split_load = 1, driver.rules.merge_bytes = 0, driver.rules.balance = sharding::Balance::nothing;
-  driver.rules.copy_reads = 10, driver.rules.copies = 1, driver.rules.cool_down = 300ms;
+  driver.interval = 100ms;
+  driver.order = KeyOrder::key;
+  driver.split_points = "k3,k6";
+  driver.rules.split_load = 1;
+  driver.rules.merge_bytes = 0;
+  driver.rules.balance = sharding::BalanceBy::nothing;
+  driver.rules.copy_reads = 10;
+  driver.rules.copies = 1;
+  driver.rules.cool_down = 300ms;
   ServerSettings settings = copying();
   settings.load_window = 300ms;
   Copied s(ReadFrom::any, settings, driver);
@@ -164,7 +185,11 @@ TEST(ReplicasForReads, ThePlacementGivesThemToAShardWhoseReadsNoSplitWouldHalve)
 std::string broken_with(const ServerSettings& settings, bool slow_parts = false) {
   Copied s(ReadFrom::any, settings);
   serving::UsersSettings users;
-  users.rate = 0, users.sessions = 4, users.think = 1ms, users.keys.count = 9, users.mix.reads = 0.5;
+  users.rate = 0;
+  users.sessions = 4;
+  users.think = 1ms;
+  users.keys.count = 9;
+  users.mix.reads = 0.5;
   users.call = reading(ReadFrom::any).store;
   s.c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
   s.c.world.run_for(300ms);
@@ -174,7 +199,11 @@ std::string broken_with(const ServerSettings& settings, bool slow_parts = false)
     s.c.world.run_for(slow_parts ? 40ms : 300ms);
     s.c.world.heal();
     s.c.world.run_for(300ms);
-    if (slow_parts) s.c.world.crash(kSecond), s.c.world.restart(kSecond), s.c.world.run_for(100ms);
+    if (slow_parts) {
+      s.c.world.crash(kSecond);
+      s.c.world.restart(kSecond);
+      s.c.world.run_for(100ms);
+    }
   }
   return s.c.world.broken();
 }
@@ -184,32 +213,42 @@ TEST(ReplicaInvariants, AreKeptAndBrokenByEachFlawOfACopy) {
   settings.copy.chunk_bytes = 1;
   EXPECT_EQ(broken_with(settings), "");
   EXPECT_EQ(broken_with(settings, true), "");
-  const auto flawed = [&](bool sharding::CopyFlaws::*flaw, bool slow_parts) {
+  const auto flawed = [&](bool sharding::ReadReplicaFlaws::*flaw, bool slow_parts) {
     ServerSettings with = settings;
     with.copy.flaws.*flaw = true;
     return broken_with(with, slow_parts);
   };
-  EXPECT_NE(flawed(&sharding::CopyFlaws::serve_partial_copy, true).find("was read before it was complete"), std::string::npos);
-  EXPECT_NE(flawed(&sharding::CopyFlaws::skip_lost_writes, false).find("differs from its owner's data"), std::string::npos);
-  EXPECT_NE(flawed(&sharding::CopyFlaws::replicas_lag_unseen, false).find("after it was last up to date"), std::string::npos);
+  EXPECT_NE(flawed(&sharding::ReadReplicaFlaws::serve_partial_copy, true)
+                .find("was read before it was complete"),
+            std::string::npos);
+  EXPECT_NE(flawed(&sharding::ReadReplicaFlaws::skip_lost_writes, false)
+                .find("differs from its owner's data"),
+            std::string::npos);
+  EXPECT_NE(flawed(&sharding::ReadReplicaFlaws::replicas_lag_unseen, false)
+                .find("after it was last up to date"),
+            std::string::npos);
 }
 
 // --- Salted keys.
 
 struct Salted : Copied {
-  static ServiceSettings with(partitioning::Together together) {
+  static ServiceSettings with(partitioning::CombineMode together) {
     ServiceSettings settings = reading(ReadFrom::owner);
-    settings.store.salt.keys = "k1,k2", settings.store.salt.ways = 6, settings.store.salt.together = together;
+    settings.store.salt.keys = "k1,k2";
+    settings.store.salt.salts = 6;
+    settings.store.salt.combine = together;
     return settings;
   }
-  explicit Salted(partitioning::Together together = partitioning::Together::newest)
+  explicit Salted(partitioning::CombineMode together = partitioning::CombineMode::newest)
       : Copied(ReadFrom::owner, copying(), slots()) {
     c.world.put<Service>(core::NodeId(8), with(together), {{kFirst, kSecond, kThird}});
     c.world.run_for(10ms);
   }
   static DriverSettings slots() {
     DriverSettings driver = Cluster::by_hand();
-    driver.order = Order::slot, driver.shards = 6, driver.cuts.clear();
+    driver.order = KeyOrder::slot;
+    driver.shards = 6;
+    driver.split_points.clear();
     return driver;
   }
   Reply ask(Function function, const std::string& value = "", const std::string& key = "k1") {
@@ -235,15 +274,20 @@ TEST(SaltedKeys, AreWrittenToManyShardsAndTheNewestIsRead) {
       << "who does not know of the salt sees none of it";
   int shards = 0;
   for (const auto id : {kFirst, kSecond, kThird})
-    for (const auto& [shard, held] : s.c.server(id).kept().held) shards += held.store.size() > 0 ? 1 : 0;
+    for (const auto& [shard, held] : s.c.server(id).shard_state().held)
+      shards += held.store.size() > 0 ? 1 : 0;
   EXPECT_GE(shards, 3);
-  EXPECT_EQ(s.ask(Function::append, "x").status, Status::failed) << "parts of a register cannot be put together from that";
+  EXPECT_EQ(s.ask(Function::append, "x").status, Status::failed)
+      << "parts of a register cannot be put together from that";
 }
 
 TEST(SaltedKeys, ACollectionIsReadAsAllItsParts) {
-  Salted s(partitioning::Together::all);
+  Salted s(partitioning::CombineMode::all);
   std::set<char> written;
-  for (char c = 'a'; c < 'p'; ++c) s.ask(Function::append, std::string(1, c)), written.insert(c);
+  for (char c = 'a'; c < 'p'; ++c) {
+    s.ask(Function::append, std::string(1, c));
+    written.insert(c);
+  }
   const std::string read = s.ask(Function::get).value;
   EXPECT_EQ(std::set<char>(read.begin(), read.end()), written);
   EXPECT_EQ(read.size(), written.size());
@@ -254,25 +298,34 @@ TEST(SaltedKeys, ACollectionIsReadAsAllItsParts) {
 TEST(SaltedKeys, AReadThatLacksAPartFailsBecauseThatPartMayBeTheNewest) {
   Salted s;
   for (int i = 0; i < 20; ++i) s.ask(Function::put, std::to_string(i));
-  s.c.world.crash(s.c.table().find(partitioning::point_of(Order::slot, partitioning::salted("k1", 3)))->owner);
+  s.c.world.crash(
+      s.c.table()
+          .find(partitioning::point_of(KeyOrder::slot, partitioning::salted_key("k1", 3)))
+          ->owner);
   s.c.world.ask(kAsker, core::NodeId(8), request(5000, Function::get, "k1", "", 100ms));
   s.c.world.run_for(200ms);
   const Reply& reply = s.c.world.scripted(kAsker).heard.back();
-  EXPECT_FALSE(serving::answered(reply.status));
+  EXPECT_FALSE(serving::is_answered(reply.status));
   EXPECT_FALSE(reply.missing.empty());
 }
 
 TEST(SaltedKeys, ValuesCarryStampsAndTheNewestWins) {
-  using partitioning::put_together;
-  using partitioning::Together;
-  const partitioning::Stamped kept{7, "v"}, deleted{9, std::nullopt};
-  EXPECT_EQ(partitioning::unstamped(partitioning::stamped(kept)), kept);
-  EXPECT_EQ(partitioning::unstamped(partitioning::stamped(deleted)), deleted);
-  EXPECT_EQ(partitioning::unstamped("plain"), (partitioning::Stamped{0, "plain"}));
-  EXPECT_EQ(put_together({{"a", "plain"}, {"b", stamped(kept)}}, Together::newest).value, "v");
-  EXPECT_EQ(put_together({{"a", stamped(deleted)}, {"b", stamped(kept)}}, Together::newest).value, std::nullopt);
-  EXPECT_EQ(put_together({}, Together::newest).value, std::nullopt);
-  EXPECT_EQ(put_together({{"a", "1;"}, {"b", "2;"}}, Together::all).value, "1;2;");
+  using partitioning::combine_parts;
+  using partitioning::CombineMode;
+  const partitioning::TimestampedValue kept{7, "v"}, deleted{9, std::nullopt};
+  EXPECT_EQ(partitioning::decode_timestamped(partitioning::encode_timestamped(kept)), kept);
+  EXPECT_EQ(partitioning::decode_timestamped(partitioning::encode_timestamped(deleted)), deleted);
+  EXPECT_EQ(partitioning::decode_timestamped("plain"),
+            (partitioning::TimestampedValue{0, "plain"}));
+  EXPECT_EQ(
+      combine_parts({{"a", "plain"}, {"b", encode_timestamped(kept)}}, CombineMode::newest).value,
+      "v");
+  EXPECT_EQ(combine_parts({{"a", encode_timestamped(deleted)}, {"b", encode_timestamped(kept)}},
+                          CombineMode::newest)
+                .value,
+            std::nullopt);
+  EXPECT_EQ(combine_parts({}, CombineMode::newest).value, std::nullopt);
+  EXPECT_EQ(combine_parts({{"a", "1;"}, {"b", "2;"}}, CombineMode::all).value, "1;2;");
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Queries over many shards: a service's upstream client scatters them by the routing table, and gathers the results.
+// Queries over many shards: a service's upstream client scatters them by the routing table, and
+// gathers the results.
 #include "tests/mechanisms/partitioning/shards/shard_cluster.h"
 
 namespace {
@@ -11,8 +12,10 @@ constexpr core::NodeId kService(7);
 
 ServiceSettings by_table() {
   ServiceSettings settings;
-  settings.store.route = serving::Route::table, settings.store.timeout = 40ms;
-  settings.store.retry.attempts = 3, settings.store.retry.base = 1ms;
+  settings.store.route = serving::RoutingMode::table;
+  settings.store.timeout = 40ms;
+  settings.store.retry.attempts = 3;
+  settings.store.retry.base = 1ms;
   settings.store.scatter.deadline = 100ms;
   return settings;
 }
@@ -24,7 +27,8 @@ struct Scanned {
 
 // A cluster holding k0 to k8, with a service in front of it.
 struct Scans {
-  explicit Scans(const ServiceSettings& settings = by_table(), const DriverSettings& driver = Cluster::by_hand())
+  explicit Scans(const ServiceSettings& settings = by_table(),
+                 const DriverSettings& driver = Cluster::by_hand())
       : c({}, driver) {
     c.world.put<Service>(kService, settings, {{kFirst, kSecond, kThird}});
     c.world.run_for(10ms);
@@ -46,10 +50,10 @@ struct Scans {
 };
 
 TEST(ScatterGather, FindsTheKeysOfARangeInTheirOrderWhateverTheOrderOfTheStore) {
-  for (const Order order : {Order::key, Order::slot, Order::hash}) {
+  for (const KeyOrder order : {KeyOrder::key, KeyOrder::slot, KeyOrder::hash}) {
     auto driver = Cluster::by_hand();
     driver.order = order;
-    if (order != Order::key) driver.cuts.clear();
+    if (order != KeyOrder::key) driver.split_points.clear();
     Scans s(by_table(), driver);
     const Scanned scanned = s.scan("k1", "k8");
     EXPECT_EQ(scanned.reply.status, Status::ok);
@@ -104,7 +108,7 @@ TEST(ScatterGather, FailsIfAPartialResultIsNotAllowed) {
 
 TEST(ScatterGather, WaitsForNoMoreShardsThanItNeeds) {
   auto settings = by_table();
-  settings.store.scatter.enough = 0.6;
+  settings.store.scatter.min_share = 0.6;
   Scans s(settings);
   s.c.world.crash(kSecond);
   EXPECT_EQ(s.scan("k0", "k9", 20ms).keys, "k0 k1 k2 k6 k7 k8");
@@ -112,7 +116,8 @@ TEST(ScatterGather, WaitsForNoMoreShardsThanItNeeds) {
 
 TEST(RoutingByTheTable, RefetchesTheTableAfterATimeout) {
   auto settings = by_table();
-  settings.store.retry.attempts = 8, settings.store.retry.base = 5ms;
+  settings.store.retry.attempts = 8;
+  settings.store.retry.base = 5ms;
   Scans s(settings);
   s.c.told("move 2 3");
   // No node is left that could redirect it.

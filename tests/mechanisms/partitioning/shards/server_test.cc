@@ -57,7 +57,8 @@ TEST(ShardServer, VersionsIncreaseAcrossOwners) {
     EXPECT_GT(version, last);
     last = version;
   };
-  newer(kFirst), newer(kFirst);
+  newer(kFirst);
+  newer(kFirst);
   c.told("move 1 3");
   newer(kThird);
   c.world.crash(kThird);
@@ -90,7 +91,8 @@ TEST(ShardServer, AnAddOrATransactionThatIsSentAgainGetsItsFirstResult) {
   c.told("split 1 at k2");
   EXPECT_EQ(c.ask(kFirst, Function::add, "k1", "5", {}, 77).value, "5");
   EXPECT_EQ(c.ask(kFirst, Function::txn, "k1", "get k1 put k2 x", {}, 78).value, read);
-  EXPECT_EQ(c.ask(kFirst, Function::txn, "k1", "get k1 put k2 x", {}, 80).status, Status::unsupported);
+  EXPECT_EQ(c.ask(kFirst, Function::txn, "k1", "get k1 put k2 x", {}, 80).status,
+            Status::unsupported);
 }
 
 TEST(ShardServer, AWriteWhoseConditionFailedFailsAgainWhenItsDuplicateArrives) {
@@ -120,7 +122,7 @@ TEST(ShardServer, WithoutNumbersARetriedWriteIsAppliedAgain) {
   EXPECT_EQ(c.ask(kFirst, Function::append, "k1", "a;", {}, 77).value, "a;a;");
   // A deleted key leaves nothing behind.
   c.ask(kFirst, Function::del, "k1");
-  EXPECT_EQ(c.server(kFirst).kept().held.at(1).store.size(), 0u);
+  EXPECT_EQ(c.server(kFirst).shard_state().held.at(1).store.size(), 0u);
 }
 
 TEST(ShardServer, ADeleteThatIsSentAgainDeletesNothingThatCameLater) {
@@ -145,7 +147,8 @@ TEST(ShardServer, ScansThePartOfARangeThatItOwns) {
   for (const char* key : {"k0", "k1", "k2"}) c.ask(kFirst, Function::put, key, key);
   c.ask(kFirst, Function::del, "k1");
   const Reply reply = c.ask(kFirst, Function::scan, "k0", "k9");
-  EXPECT_EQ(reply.items, (std::vector<std::pair<std::string, std::string>>{{"k0", "k0"}, {"k2", "k2"}}));
+  EXPECT_EQ(reply.items,
+            (std::vector<std::pair<std::string, std::string>>{{"k0", "k0"}, {"k2", "k2"}}));
 }
 
 TEST(Placement, SplitsAndMergesOnCommandOrSaysWhyNot) {
@@ -154,7 +157,7 @@ TEST(Placement, SplitsAndMergesOnCommandOrSaysWhyNot) {
   EXPECT_EQ(c.told("split 1 at k2"), "");
   EXPECT_EQ(c.table().shards.size(), 4u);
   EXPECT_EQ(c.table().find("k2")->id, 4u);
-  EXPECT_EQ(c.told("merge 1 2"), "the second is not the right neighbour of the first");
+  EXPECT_EQ(c.told("merge 1 2"), "the second is not the right neighbor of the first");
   EXPECT_EQ(c.told("merge 4 2"), "they are on different nodes: move one of them first");
   EXPECT_EQ(c.told("merge 1 4"), "");
   EXPECT_EQ(c.table().shards.size(), 3u);
@@ -188,13 +191,17 @@ TEST(Placement, LearnsFromReportsWhatItMissed) {
 
 TEST(Placement, SplitsAnOverloadedShardAutomaticallyAndSpreadsIt) {
   DriverSettings driver;
-  driver.interval = 100ms, driver.order = Order::key;
-  driver.rules.split_load = 10, driver.rules.merge_load = 1, driver.rules.cool_down = 500ms;
+  driver.interval = 100ms;
+  driver.order = KeyOrder::key;
+  driver.rules.split_load = 10;
+  driver.rules.merge_load = 1;
+  driver.rules.cool_down = 500ms;
   ServerSettings settings;
   settings.load_window = 300ms;
   Cluster c(settings, driver);
   ASSERT_EQ(c.table().shards.size(), 1u);
-  // Requests use the placement's own table. At 50 ms each that is at most 20 per second, so the load is low but sustained.
+  // Requests use the placement's own table. At 50 ms each that is at most 20 per second, so the
+  // load is low but sustained.
   for (int i = 0; i < 100; ++i) {
     const std::string key = "k" + std::to_string(i % 10);
     c.ask(c.table().find(key)->owner, Function::put, key, "v");
@@ -209,11 +216,20 @@ TEST(Placement, SplitsAnOverloadedShardAutomaticallyAndSpreadsIt) {
 
 TEST(ShardServer, ServesAllKeysWhileAShardIsMovedUnderLoad) {
   ServerSettings settings;
-  settings.move.chunk_bytes = 200, settings.move.window = 1, settings.move.close_below = 4;
+  settings.move.chunk_bytes = 200;
+  settings.move.window = 1;
+  settings.move.cutover_rows = 4;
   Cluster c(settings);
   serving::UsersSettings users;
-  users.rate = 0, users.sessions = 4, users.think = 2ms, users.keys.count = 9, users.mix.reads = 0.5, users.value_bytes = 100;
-  users.call.route = serving::Route::table, users.call.retry.attempts = 10, users.call.retry.base = 2ms;
+  users.rate = 0;
+  users.sessions = 4;
+  users.think = 2ms;
+  users.keys.count = 9;
+  users.mix.reads = 0.5;
+  users.value_bytes = 100;
+  users.call.route = serving::RoutingMode::table;
+  users.call.retry.attempts = 10;
+  users.call.retry.base = 2ms;
   constexpr core::NodeId kUsers(6);
   c.world.put<serving::Users>(kUsers, users, {{kFirst, kSecond, kThird}});
   c.world.run_for(1s);
@@ -234,10 +250,18 @@ TEST(ShardServer, ServesAllKeysWhileAShardIsMovedUnderLoad) {
 std::string broken_by(const ServerSettings& settings) {
   Cluster c(settings);
   serving::UsersSettings users;
-  users.rate = 0, users.sessions = 4, users.think = 1ms, users.keys.count = 9, users.mix.reads = 0.2;
-  users.call.route = serving::Route::table, users.call.retry.attempts = 10, users.call.retry.base = 2ms;
+  users.rate = 0;
+  users.sessions = 4;
+  users.think = 1ms;
+  users.keys.count = 9;
+  users.mix.reads = 0.2;
+  users.call.route = serving::RoutingMode::table;
+  users.call.retry.attempts = 10;
+  users.call.retry.base = 2ms;
   c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
-  c.world.delay = [](core::NodeId from, core::NodeId to) { return from == kThird || to == kThird ? 20ms : 1ms; };
+  c.world.delay = [](core::NodeId from, core::NodeId to) {
+    return from == kThird || to == kThird ? 20ms : 1ms;
+  };
   c.world.run_for(1s);
   for (int round = 0; round < 6; ++round) {
     c.world.tell(kPlacement, "move 1 " + std::to_string(round % 2 == 0 ? 3 : 1));
@@ -250,19 +274,28 @@ TEST(ShardInvariants, AreKeptAndBrokenByEachFlawOfAMove) {
   ServerSettings flawed, slow;
   EXPECT_EQ(broken_by(flawed), "");
   flawed.move.flaws.serve_after_handover = true;
-  EXPECT_NE(broken_by(flawed).find("to a shard it does not own"), std::string::npos) << broken_by(flawed);
+  EXPECT_NE(broken_by(flawed).find("to a shard it does not own"), std::string::npos)
+      << broken_by(flawed);
   // One row per round trip, so that writes happen during the move.
-  slow.move.chunk_bytes = 20, slow.move.window = 1, slow.move.close_below = 0;
+  slow.move.chunk_bytes = 20;
+  slow.move.window = 1;
+  slow.move.cutover_rows = 0;
   EXPECT_EQ(broken_by(slow), "");
   slow.move.flaws.copy_without_log = true;
-  EXPECT_NE(broken_by(slow).find("an acknowledged write is lost"), std::string::npos) << broken_by(slow);
+  EXPECT_NE(broken_by(slow).find("an acknowledged write is lost"), std::string::npos)
+      << broken_by(slow);
 }
 
 TEST(PlacementInvariants, AreBrokenByAPlacementThatDoesNotCoolDown) {
   for (const bool flaw : {false, true}) {
     DriverSettings driver;
-    driver.interval = 100ms, driver.order = Order::key, driver.cuts = "k2,k4,k6";
-    driver.rules.split_load = 0, driver.rules.merge_bytes = 0, driver.rules.cool_down = 2s, driver.rules.moves_per_minute = 10000;
+    driver.interval = 100ms;
+    driver.order = KeyOrder::key;
+    driver.split_points = "k2,k4,k6";
+    driver.rules.split_load = 0;
+    driver.rules.merge_bytes = 0;
+    driver.rules.cool_down = 2s;
+    driver.rules.moves_per_minute = 10000;
     driver.rules.flaws.no_cooldown = flaw;
     ServerSettings settings;
     settings.load_window = 500ms;
@@ -270,8 +303,10 @@ TEST(PlacementInvariants, AreBrokenByAPlacementThatDoesNotCoolDown) {
     sharding::DriverInvariants invariants;
     std::string broken;
     c.world.on_step = [&](core::NodeId id) {
-      const PlacementDriver* node = id == kPlacement ? &c.world.node(id).as<PlacementDriver>() : nullptr;
-      if (node != nullptr && broken.empty()) broken = invariants.after(std::vector<const PlacementDriver*>{node}, 0);
+      const PlacementDriver* node =
+          id == kPlacement ? &c.world.node(id).as<PlacementDriver>() : nullptr;
+      if (node != nullptr && broken.empty())
+        broken = invariants.after(std::vector<const PlacementDriver*>{node}, 0);
     };
     for (int i = 0; i < 120; ++i) {
       const std::string key = i % 3 == 0 ? "k3" : "k" + std::to_string(i % 8);

@@ -11,7 +11,7 @@
 namespace shard_cluster {
 
 using namespace path_world;
-using partitioning::Order;
+using partitioning::KeyOrder;
 using serving::Function;
 using serving::Reply;
 using serving::Status;
@@ -22,10 +22,12 @@ using sharding::ServerSettings;
 
 inline constexpr core::NodeId kFirst(1), kSecond(2), kThird(3), kPlacement(4), kAsker(5);
 
-// Three servers, a client, and a placement that issues no orders by itself. The shards are split at k3 and k6.
+// Three servers, a client, and a placement that issues no orders by itself. The shards are split at
+// k3 and k6.
 class Cluster {
  public:
-  explicit Cluster(ServerSettings settings = {}, DriverSettings driver = by_hand()) : settings_(settings) {
+  explicit Cluster(ServerSettings settings = {}, DriverSettings driver = by_hand())
+      : settings_(settings) {
     world.judge = [this](core::NodeId) { return judged(); };
     for (const auto id : {kFirst, kSecond, kThird}) world.put<Server>(id, settings);
     world.put<PlacementDriver>(kPlacement, driver, {{kFirst, kSecond, kThird}});
@@ -34,12 +36,16 @@ class Cluster {
   }
   static DriverSettings by_hand() {
     DriverSettings settings;
-    settings.active = false, settings.interval = 50ms, settings.order = Order::key, settings.cuts = "k3,k6";
+    settings.active = false;
+    settings.interval = 50ms;
+    settings.order = KeyOrder::key;
+    settings.split_points = "k3,k6";
     return settings;
   }
   // The response, if it arrives within 50 ms.
-  Reply ask(core::NodeId whom, Function function, const std::string& key, const std::string& value = "",
-            partitioning::Epoch epoch = {}, std::uint64_t operation = 0) {
+  Reply ask(core::NodeId whom, Function function, const std::string& key,
+            const std::string& value = "", partitioning::Epoch epoch = {},
+            std::uint64_t operation = 0) {
     auto r = request(++last_, function, key, value);
     r.epoch = epoch;
     if (operation != 0) r.operation = operation;
@@ -57,7 +63,9 @@ class Cluster {
     return why;
   }
   Server& server(core::NodeId id) { return world.node(id).as<Server>(); }
-  const partitioning::Table& table() { return world.node(kPlacement).as<PlacementDriver>().table(); }
+  const partitioning::Table& table() {
+    return world.node(kPlacement).as<PlacementDriver>().table();
+  }
 
   World world;
 

@@ -12,8 +12,10 @@ using Texts = std::set<std::string>;
 
 Settings strict(std::uint32_t n = 3, std::uint32_t r = 2, std::uint32_t w = 2) {
   Settings settings;
-  settings.n = n, settings.r = r, settings.w = w;
-  settings.quorum = Quorum::strict;
+  settings.n = n;
+  settings.r = r;
+  settings.w = w;
+  settings.quorum = QuorumMode::strict;
   settings.hinted_handoff = false;
   settings.read_repair = 0;
   return settings;
@@ -35,7 +37,8 @@ TEST(Section5, AnyNodeAcceptsARequestAndANonReplicaForwardsIt) {
     const std::string key = "k" + std::to_string(id);
     EXPECT_EQ(cluster.put(cluster.others(key)[0], key, "v").status, Status::ok);
     EXPECT_EQ(Cluster::texts(cluster.get(id, key)), Texts{"v"});
-    EXPECT_EQ(cluster.sampled(cluster.others(key)[0], kCoordinatedWrites), 0) << "it does not coordinate itself";
+    EXPECT_EQ(cluster.sampled(cluster.others(key)[0], kCoordinatedWrites), 0)
+        << "it does not coordinate itself";
   }
 }
 
@@ -60,7 +63,8 @@ TEST(Section5, AWriteIsForwardedOnlyOnceHoweverSlowTheCoordinatorIs) {
   cluster.run_for(3s);
   EXPECT_EQ(cluster.answer(id)->status, Status::ok);
   const auto read = cluster.get(owners[1], "k");
-  EXPECT_EQ(read.versions.values().size(), 1u) << "two that coordinate it would make two siblings of it";
+  EXPECT_EQ(read.versions.values().size(), 1u)
+      << "two that coordinate it would make two siblings of it";
 }
 
 TEST(Section5, ARequestThatTheNetworkDeliversTwiceIsAppliedOnce) {
@@ -72,7 +76,8 @@ TEST(Section5, ARequestThatTheNetworkDeliversTwiceIsAppliedOnce) {
     EXPECT_EQ(cluster.del(id, key, context).status, Status::ok);
   }
   cluster.run_for(3s);
-  for (core::NodeId id = 1; id <= 6; ++id) EXPECT_EQ(Cluster::texts(cluster.get(id, "k" + std::to_string(id))), Texts{""});
+  for (core::NodeId id = 1; id <= 6; ++id)
+    EXPECT_EQ(Cluster::texts(cluster.get(id, "k" + std::to_string(id))), Texts{""});
 }
 
 // --- 4.4: versions.
@@ -118,7 +123,8 @@ TEST(Section4_4, BothSidesOfAPartitionAcceptWritesThatBecomeSiblings) {
   cluster.run_for(2s);
   cluster.tell(1, "repair");
   cluster.run_for(1s);
-  for (const core::NodeId id : cluster.ids) EXPECT_EQ(cluster.values(id, "k"), (Texts{"left", "right"})) << id;
+  for (const core::NodeId id : cluster.ids)
+    EXPECT_EQ(cluster.values(id, "k"), (Texts{"left", "right"})) << id;
 }
 
 TEST(Section4_4, ADeletionIsAWriteThatOlderCopiesDoNotUndo) {
@@ -143,7 +149,8 @@ TEST(Section4_5, AWriteWaitsForWAndAReadForR) {
     for (std::uint32_t dead = 0; dead <= 2; ++dead) {
       Cluster cluster(3, strict(3, 1, w));
       for (std::uint32_t id = 3; id > 3 - dead; --id) cluster.crash(id);
-      EXPECT_EQ(cluster.put(1, "k", "v").status == Status::ok, 3 - dead >= w) << w << " of " << 3 - dead;
+      EXPECT_EQ(cluster.put(1, "k", "v").status == Status::ok, 3 - dead >= w)
+          << w << " of " << 3 - dead;
     }
   for (std::uint32_t r = 1; r <= 3; ++r)
     for (std::uint32_t dead = 0; dead <= 2; ++dead) {
@@ -157,7 +164,8 @@ TEST(Section4_5, LatencyIsThatOfTheSlowestOfTheWThatAreWaitedFor) {
   for (std::uint32_t w = 1; w <= 3; ++w) {
     Cluster cluster(3, strict(3, 1, w));
     cluster.message_delay = [](core::NodeId from, core::NodeId to, const Message&) {
-      const core::NodeId slower = from >= kClient || to >= kClient ? core::kNobody : std::max(from, to);
+      const core::NodeId slower =
+          from >= kClient || to >= kClient ? core::kNobody : std::max(from, to);
       return core::Duration(slower * 10ms);
     };
     const auto id = cluster.ask(1, {0, Function::put, "k", "v", {}, 0, 0, 0});
@@ -178,7 +186,8 @@ TEST(Section4_5, ARequestCanSetItsOwnNRW) {
   const auto id = cluster.ask(1, {0, Function::put, "k", "v", {}, 5, 0, 5});
   EXPECT_EQ(cluster.wait_for(id).status, Status::ok);
   cluster.run_for(10s);
-  for (const core::NodeId node : cluster.ids) EXPECT_EQ(cluster.values(node, "k"), Texts{"v"}) << "also those beyond the usual N";
+  for (const core::NodeId node : cluster.ids)
+    EXPECT_EQ(cluster.values(node, "k"), Texts{"v"}) << "also those beyond the usual N";
   const auto refused = cluster.wait_for(cluster.ask(1, {0, Function::put, "k", "v", {}, 2, 0, 3}));
   EXPECT_EQ(refused.status, Status::refused);
   EXPECT_EQ(refused.why, "W = 3 can never be reached: N = 2, and there are 5 nodes");
@@ -208,7 +217,10 @@ TEST(Section4_5, WithoutROverlappingWAReadMayNotSeeTheWrite) {
 TEST(Section4_6, ASloppyQuorumTakesWritesWhenAStrictOneCannot) {
   for (const bool sloppy : {false, true}) {
     Settings settings = strict();
-    if (sloppy) settings.quorum = Quorum::sloppy, settings.hinted_handoff = true;
+    if (sloppy) {
+      settings.quorum = QuorumMode::sloppy;
+      settings.hinted_handoff = true;
+    }
     Cluster cluster(6, settings);
     const auto owners = cluster.owners("k");
     cluster.crash(owners[1]);
@@ -310,7 +322,8 @@ TEST(Section4_8_2, SuspicionIsLocalAndEndsWhenTheOtherIsHeard) {
 
 TEST(Section4_8_2, ADeadNodeIsRetriedLessAndLessOften) {
   Settings settings;
-  settings.suspect = 100ms, settings.suspect_most = 800ms;
+  settings.suspect = 100ms;
+  settings.max_suspect = 800ms;
   Cluster cluster(3, settings);
   cluster.isolate(3);
   cluster.put(1, "k", "v");
@@ -360,7 +373,8 @@ TEST(Section4_7, AntiEntropyRepairsReplicasThatReadsAndHintsMissed) {
   cluster.run_for(30s);
   for (int i = 0; i < 40; ++i) {
     const std::string key = "k" + std::to_string(i);
-    for (const core::NodeId id : cluster.owners(key)) EXPECT_EQ(cluster.values(id, key), Texts{"v" + key}) << id << key;
+    for (const core::NodeId id : cluster.owners(key))
+      EXPECT_EQ(cluster.values(id, key), Texts{"v" + key}) << id << key;
   }
   EXPECT_GT(cluster.total(kSyncKeys), 0);
   EXPECT_EQ(cluster.broken(), "");
@@ -368,9 +382,11 @@ TEST(Section4_7, AntiEntropyRepairsReplicasThatReadsAndHintsMissed) {
 
 TEST(Section4_7, EqualReplicasExchangeOneDigestPerArcAndADifferenceMovesOnlyItsKeys) {
   Settings settings = strict(3, 1, 3);
-  settings.points = 4;
+  settings.virtual_nodes = 4;
   Cluster cluster(3, settings);
-  for (int i = 0; i < 300; ++i) cluster.put(1 + static_cast<core::NodeId>(i % 3), "k" + std::to_string(i), std::string(500, 'v'));
+  for (int i = 0; i < 300; ++i)
+    cluster.put(1 + static_cast<core::NodeId>(i % 3), "k" + std::to_string(i),
+                std::string(500, 'v'));
   cluster.run_for(1s);
   cluster.tell(1, "repair");
   cluster.run_for(1s);

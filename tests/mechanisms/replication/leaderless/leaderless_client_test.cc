@@ -1,4 +1,5 @@
-// A leaderless client, driven by hand: the context it sends back, how it merges, and how it reports unanswered operations.
+// A leaderless client, driven by hand: the context it sends back, how it merges, and how it reports
+// unanswered operations.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -14,7 +15,8 @@ using core::Outcome;
 
 class Driven {
  public:
-  explicit Driven(const ClientSettings& settings) : client_(core::Roster{9, {9}, {{"nodes", {1, 2, 3}}}, {}}, settings, {}) {
+  explicit Driven(const ClientSettings& settings)
+      : client_(core::Roster{9, {9}, {{"nodes", {1, 2, 3}}}, {}}, settings, {}) {
     step_.rng = &rng_;
     step_.numbers = &numbers_;
     next([&] { client_.start(step_); });
@@ -30,7 +32,7 @@ class Driven {
     const Request request = last_;
     next([&] { client_.on_message(step_, 1, Reply{request.id, status, "", versions}); });
   }
-  void fire(Client::Alarm kind, std::uint64_t slot = 0) {
+  void fire(Client::TimerKind kind, std::uint64_t slot = 0) {
     next([&] { client_.on_timer(step_, {kind, slot}); });
   }
   void pass(core::Duration d) { step_.now += d; }
@@ -56,7 +58,7 @@ class Driven {
   Request last_;
 };
 
-ClientSettings idle(Merge merge = Merge::all) {
+ClientSettings idle(SiblingMerge merge = SiblingMerge::all) {
   ClientSettings settings;
   settings.load.active = false;
   settings.merge = merge;
@@ -95,7 +97,8 @@ TEST(LeaderlessClient, ReturnsSiblingsAsTheyAre) {
 }
 
 TEST(LeaderlessClient, OrMergesThemAsSetsOrTakesTheNewest) {
-  for (const auto& [merge, value] : {std::pair{Merge::set, "bread eggs milk"}, std::pair{Merge::newest, "milk eggs"}}) {
+  for (const auto& [merge, value] : {std::pair{SiblingMerge::set, "bread eggs milk"},
+                                     std::pair{SiblingMerge::newest, "milk eggs"}}) {
     Driven client(idle(merge));
     client.tell("get cart");
     client.answer(siblings());
@@ -105,15 +108,18 @@ TEST(LeaderlessClient, OrMergesThemAsSetsOrTakesTheNewest) {
 }
 
 TEST(LeaderlessClient, WritesTheUnionOfWhatItReadWithOneWordMore) {
-  ClientSettings settings = idle(Merge::set);
-  settings.load.active = true, settings.load.keys = 1, settings.load.reads = 0;
+  ClientSettings settings = idle(SiblingMerge::set);
+  settings.load.active = true;
+  settings.load.keys = 1;
+  settings.load.reads = 0;
   Driven client(settings);
-  client.fire(Client::Alarm::think);
+  client.fire(Client::TimerKind::think);
   client.answer(siblings());
-  client.fire(Client::Alarm::think);
+  client.fire(Client::TimerKind::think);
   const auto words = core::split_words(client.asked().value);
   EXPECT_EQ(words.size(), 4u) << client.asked().value;
-  for (const char* word : {"milk", "bread", "eggs"}) EXPECT_NE(std::find(words.begin(), words.end(), word), words.end());
+  for (const char* word : {"milk", "bread", "eggs"})
+    EXPECT_NE(std::find(words.begin(), words.end(), word), words.end());
 }
 
 TEST(LeaderlessClient, ADeletedValueIsAbsent) {
@@ -130,32 +136,33 @@ TEST(LeaderlessClient, AReadIsRetriedElsewhereAndAWriteIsNot) {
   client.tell("get k");
   const core::NodeId first = client.target();
   const auto id = client.asked().id;
-  client.fire(Client::Alarm::attempt, 1);  // Manual operations run next to its own session.
+  client.fire(Client::TimerKind::attempt, 1);  // Manual operations run next to its own session.
   EXPECT_NE(client.target(), first);
   EXPECT_EQ(client.asked().id, id);
   client.answer({});
   client.tell("put k v");
-  client.fire(Client::Alarm::attempt, 1);  // Manual operations run next to its own session.
+  client.fire(Client::TimerKind::attempt, 1);  // Manual operations run next to its own session.
   EXPECT_TRUE(client.step().sends.empty());
 }
 
 TEST(LeaderlessClient, ReportsUnknownForAWriteThatMayStillApplyAndFailedForARejectedOne) {
-  for (const auto& [status, outcome] :
-       {std::pair{Status::unavailable, Outcome::unknown}, std::pair{Status::refused, Outcome::failed}}) {
+  for (const auto& [status, outcome] : {std::pair{Status::unavailable, Outcome::unknown},
+                                        std::pair{Status::refused, Outcome::failed}}) {
     Driven client(idle());
     client.tell("put k v");
     const auto process = said::invocations(client.step()).at(0).process;
     client.answer({}, status);
     EXPECT_EQ(client.ended().outcome, outcome);
     client.tell("put k w");
-    EXPECT_EQ(said::invocations(client.step()).at(0).process != process, outcome == Outcome::unknown);
+    EXPECT_EQ(said::invocations(client.step()).at(0).process != process,
+              outcome == Outcome::unknown);
   }
   Driven client(idle());
   client.tell("get k");
   client.answer({}, Status::unavailable);
   EXPECT_EQ(client.ended().outcome, Outcome::failed) << "a read does nothing";
   client.tell("put k v");
-  client.fire(Client::Alarm::give_up, 1);
+  client.fire(Client::TimerKind::give_up, 1);
   EXPECT_EQ(client.ended().outcome, Outcome::unknown);
 }
 
@@ -169,17 +176,19 @@ TEST(LeaderlessClient, DoesNotReportNotFoundForARejectedDelete) {
 TEST(LeaderlessClient, AProbeReadsWhatItWroteAndCountsWhetherItIsSeen) {
   for (const bool stale : {false, true}) {
     ClientSettings settings;
-    settings.probe = true, settings.probe_wait = 20ms;
+    settings.probe = true;
+    settings.probe_wait = 20ms;
     Driven client(settings);
-    client.fire(Client::Alarm::think);
+    client.fire(Client::TimerKind::think);
     const Request write = client.asked();
     EXPECT_EQ(write.function, Function::put);
     client.answer(siblings());
     const auto& timers = client.step().timers;
     EXPECT_TRUE(std::any_of(timers.begin(), timers.end(), [](const auto& t) {
-      return t.set && said::alarm<Client::Alarm>(t) == Client::Alarm::think && t.after == 20ms;
+      return t.set && said::timer_kind<Client::TimerKind>(t) == Client::TimerKind::think &&
+             t.after == 20ms;
     }));
-    client.fire(Client::Alarm::think);
+    client.fire(Client::TimerKind::think);
     EXPECT_EQ(client.asked().function, Function::get);
     EXPECT_EQ(client.asked().key, write.key);
     client.answer(stale ? Versions{} : siblings());

@@ -1,5 +1,5 @@
-// An invariant (invariants.h) catches each known bug, in a scenario that is clean without the bug. Also shows what last write
-// wins does not guarantee.
+// An invariant (invariants.h) catches each known bug, in a scenario that is clean without the bug.
+// Also shows what last write wins does not guarantee.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/leaderless/cluster.h"
@@ -63,7 +63,7 @@ TEST(LeaderlessFlaw, MergeByClock) {
 
 TEST(LeaderlessFlaw, CountHintAsW) {
   Settings settings;
-  settings.quorum = Quorum::strict;
+  settings.quorum = QuorumMode::strict;
   settings.read_repair = 0;
   const auto what = broken(&Flaws::count_hint_as_w, settings, [](Cluster& cluster) {
     const auto owners = cluster.owners("k");
@@ -74,7 +74,8 @@ TEST(LeaderlessFlaw, CountHintAsW) {
     cluster.isolate(owners[0]);
     cluster.get(owners[1], "k");
   });
-  EXPECT_NE(what.find("with R + W > N a read sees every acknowledged write"), std::string::npos) << what;
+  EXPECT_NE(what.find("with R + W > N a read sees every acknowledged write"), std::string::npos)
+      << what;
 }
 
 TEST(LeaderlessFlaw, StaleContext) {
@@ -94,7 +95,8 @@ TEST(LeaderlessFlaw, LeaveAtOnce) {
     cluster.tell(6, "leave");
     cluster.run_for(10s);
   });
-  EXPECT_NE(what.find("a key is given up only when all that keep it have it"), std::string::npos) << what;
+  EXPECT_NE(what.find("a key is given up only when all that keep it have it"), std::string::npos)
+      << what;
 }
 
 TEST(LeaderlessFlaw, CollectAtOnce) {
@@ -106,7 +108,9 @@ TEST(LeaderlessFlaw, CollectAtOnce) {
     EXPECT_EQ(cluster.del(owners[0], "k", context).status, Status::ok);
     cluster.run_for(3s);
   });
-  EXPECT_NE(what.find("a deletion is forgotten only when nobody who keeps the key has anything older"), std::string::npos)
+  EXPECT_NE(
+      what.find("a deletion is forgotten only when nobody who keeps the key has anything older"),
+      std::string::npos)
       << what;
 }
 
@@ -114,7 +118,7 @@ TEST(LeaderlessFlaw, CollectAtOnce) {
 
 TEST(LastWriteWins, AnAcknowledgedWriteByASlowClockIsNeverSeen) {
   Settings settings;
-  settings.conflicts = Conflicts::newest;
+  settings.conflicts = ConflictResolution::newest;
   Cluster cluster(3, settings);
   cluster.run_for(10s);
   cluster.set_clock(2, -2s);
@@ -128,7 +132,7 @@ TEST(LastWriteWins, AnAcknowledgedWriteByASlowClockIsNeverSeen) {
 
 TEST(LastWriteWins, OneOfTwoConcurrentWritesIsLost) {
   Settings settings;
-  settings.conflicts = Conflicts::newest;
+  settings.conflicts = ConflictResolution::newest;
   Cluster cluster(3, settings);
   cluster.put(1, "k", "a");
   cluster.put(2, "k", "b");
@@ -137,10 +141,11 @@ TEST(LastWriteWins, OneOfTwoConcurrentWritesIsLost) {
 
 TEST(LastWriteWins, ManyWritesInTheSameMomentLeaveTheSameOneEverywhere) {
   Settings settings;
-  settings.conflicts = Conflicts::newest;
+  settings.conflicts = ConflictResolution::newest;
   Cluster cluster(3, settings);
   for (int i = 0; i < 30; ++i)
-    cluster.ask(1 + static_cast<core::NodeId>(i % 3), {0, Function::put, "k", std::to_string(i), {}, 0, 0, 0});
+    cluster.ask(1 + static_cast<core::NodeId>(i % 3),
+                {0, Function::put, "k", std::to_string(i), {}, 0, 0, 0});
   cluster.run_for(2s);
   EXPECT_EQ(cluster.values(1, "k").size(), 1u);
   EXPECT_EQ(cluster.values(1, "k"), cluster.values(2, "k"));

@@ -1,5 +1,6 @@
-// Many seeds of crashes, cuts, loss and arbitrary client writes: no invariant is broken. After healing and a quiet period, all
-// replicas of a key are equal (guarantee 4) and hold every acknowledged write that was not replaced.
+// Many seeds of crashes, cuts, loss and arbitrary client writes: no invariant is broken. After
+// healing and a quiet period, all replicas of a key are equal (guarantee 4) and hold every
+// acknowledged write that was not replaced.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/leaderless/cluster.h"
@@ -16,10 +17,13 @@ struct Written {
 class Chaos {
  public:
   // With `moving`, some of the nodes join and leave. With `deleting`, values are also deleted.
-  explicit Chaos(std::uint64_t seed, const Settings& settings, std::size_t nodes = 5, bool moving = false, bool deleting = false)
+  explicit Chaos(std::uint64_t seed, const Settings& settings, std::size_t nodes = 5,
+                 bool moving = false, bool deleting = false)
       : rng_(seed), cluster_(nodes, settings, seed), moving_(moving), deleting_(deleting) {
     if (moving) cluster_.duplicate = 0.05;
-    cluster_.message_delay = [this](core::NodeId, core::NodeId, const Message&) { return rng_.between(100us, 30ms); };
+    cluster_.message_delay = [this](core::NodeId, core::NodeId, const Message&) {
+      return rng_.between(100us, 30ms);
+    };
   }
   void run() {
     for (int i = 0; i < 250; ++i) {
@@ -42,19 +46,22 @@ class Chaos {
       for (const core::NodeId id : owners) {
         const Versions* other = cluster_[id].find(key);
         ASSERT_EQ(other == nullptr, first == nullptr) << key;
-        if (first) { EXPECT_EQ(*other, *first) << key << " at " << id; }
+        if (first) {
+          EXPECT_EQ(*other, *first) << key << " at " << id;
+        }
       }
     }
   }
   // Every requested join and leave has completed, and all nodes know about it.
   void expect_settled() {
     for (const core::NodeId id : cluster_.ids) {
-      const Standing standing = cluster_[id].standing();
-      EXPECT_TRUE(standing == Standing::in || standing == Standing::out) << id << " is " << core::name_of(standing);
+      const MemberState standing = cluster_[id].member_state();
+      EXPECT_TRUE(standing == MemberState::in || standing == MemberState::out)
+          << id << " is " << core::name_of(standing);
       EXPECT_EQ(cluster_[id].ring(), cluster_[1].ring()) << id;
       for (const auto& [place, versions] : cluster_[id].keys()) {
         const auto owners = cluster_.owners(place.second);
-        EXPECT_TRUE(among(owners, id)) << id << " keeps " << place.second;
+        EXPECT_TRUE(contains_node(owners, id)) << id << " keeps " << place.second;
       }
     }
   }
@@ -63,7 +70,8 @@ class Chaos {
     std::size_t all = 0;
     for (const Written& w : acknowledged_)
       for (const auto& context : deleted_[w.key])
-        all += context.covers(w.version) && cluster_.values(cluster_.owners(w.key)[0], w.key).count(w.value) != 0;
+        all += context.covers(w.version) &&
+               cluster_.values(cluster_.owners(w.key)[0], w.key).count(w.value) != 0;
     return all;
   }
   // An acknowledged value must be present, unless some write had read it.
@@ -72,7 +80,8 @@ class Chaos {
     for (const Written& w : acknowledged_) {
       const auto now = cluster_.values(cluster_.owners(w.key)[0], w.key);
       bool replaced = false;
-      for (const auto& context : replacing_[w.key]) replaced = replaced || context.covers(w.version);
+      for (const auto& context : replacing_[w.key])
+        replaced = replaced || context.covers(w.version);
       all += now.count(w.value) == 0 && !replaced;
     }
     return all;
@@ -107,12 +116,14 @@ class Chaos {
       context = deleting_ ? known.back() : known[rng_.below(known.size())];
     if (deleting_ && rng_.chance(0.5)) {
       replacing_[key].push_back(context);
-      open_[cluster_.ask(any(), {0, Function::del, key, "", context, 0, 0, 0})] = {key, "", context, {}};
+      open_[cluster_.ask(any(), {0, Function::del, key, "", context, 0, 0, 0})] = {
+          key, "", context, {}};
       return;
     }
     const std::string value = "v" + std::to_string(++values_);
     replacing_[key].push_back(context);
-    open_[cluster_.ask(any(), {0, Function::put, key, value, context, 0, 0, 0})] = {key, value, context, {}};
+    open_[cluster_.ask(any(), {0, Function::put, key, value, context, 0, 0, 0})] = {
+        key, value, context, {}};
   }
   void collect() {
     for (auto it = open_.begin(); it != open_.end();) {
@@ -143,8 +154,9 @@ class Chaos {
 
 Settings mode(std::uint64_t seed) {
   Settings settings;
-  settings.quorum = seed % 2 == 0 ? Quorum::strict : Quorum::sloppy;
-  settings.r = 1 + static_cast<std::uint32_t>(seed / 2 % 3), settings.w = 1 + static_cast<std::uint32_t>(seed / 6 % 3);
+  settings.quorum = seed % 2 == 0 ? QuorumMode::strict : QuorumMode::sloppy;
+  settings.r = 1 + static_cast<std::uint32_t>(seed / 2 % 3);
+  settings.w = 1 + static_cast<std::uint32_t>(seed / 6 % 3);
   settings.read_repair = seed % 5 == 0 ? 0 : 1;
   settings.anti_entropy_every = 300ms;
   return settings;
@@ -167,14 +179,15 @@ TEST(LeaderlessChaos, WithLastWriteWinsAcknowledgedWritesAreLostButReplicasConve
   std::size_t lost = 0;
   for (std::uint64_t seed = 0; seed < 12; ++seed) {
     Settings settings = mode(seed);
-    settings.conflicts = Conflicts::newest;
+    settings.conflicts = ConflictResolution::newest;
     Chaos chaos(seed, settings);
     for (const core::NodeId id : chaos.cluster().ids) chaos.cluster().set_clock(id, 100ms * id);
     chaos.run();
     ASSERT_EQ(chaos.cluster().broken(), "") << seed;
     chaos.expect_converged();
     for (const core::NodeId id : chaos.cluster().ids)
-      for (const auto& [place, versions] : chaos.cluster()[id].keys()) EXPECT_EQ(versions.values().size(), 1u);
+      for (const auto& [place, versions] : chaos.cluster()[id].keys())
+        EXPECT_EQ(versions.values().size(), 1u);
     lost += chaos.lost();
   }
   EXPECT_GT(lost, 0u);
@@ -250,7 +263,8 @@ TEST(LeaderlessChaos, ChaosFindsFlawsInMovingAndCollecting) {
 }
 
 TEST(LeaderlessChaos, WithAFlawChaosFindsIt) {
-  for (const auto flaw : {&Flaws::drop_siblings, &Flaws::merge_by_clock, &Flaws::stale_context, &Flaws::forget_hints}) {
+  for (const auto flaw : {&Flaws::drop_siblings, &Flaws::merge_by_clock, &Flaws::stale_context,
+                          &Flaws::forget_hints}) {
     bool caught = false;
     for (std::uint64_t seed = 1; seed < 30 && !caught; seed += 2) {
       Settings settings = mode(seed);

@@ -11,8 +11,9 @@ using Texts = std::set<std::string>;
 Settings with_members(std::uint32_t members, std::uint32_t n = 3, std::uint32_t points = 64) {
   Settings settings;
   settings.members = members;
-  settings.n = n, settings.r = settings.w = (n + 1) / 2;
-  settings.points = points;
+  settings.n = n;
+  settings.r = settings.w = (n + 1) / 2;
+  settings.virtual_nodes = points;
   return settings;
 }
 
@@ -20,7 +21,8 @@ std::string key_of(int i) { return "k" + std::to_string(i); }
 
 void fill(Cluster& cluster, int keys) {
   for (int i = 0; i < keys; ++i) {
-    cluster.ask(1 + static_cast<core::NodeId>(i) % 4, {0, Function::put, key_of(i), "v" + std::to_string(i), {}, 0, 0, 0});
+    cluster.ask(1 + static_cast<core::NodeId>(i) % 4,
+                {0, Function::put, key_of(i), "v" + std::to_string(i), {}, 0, 0, 0});
     if (i % 10 == 0) cluster.run_for(1ms);
   }
   cluster.run_for(1s);
@@ -31,7 +33,7 @@ void expect_all_at_home(const Cluster& cluster, int keys) {
   for (int i = 0; i < keys; ++i) {
     const auto owners = cluster.owners(key_of(i));
     for (const core::NodeId id : cluster.ids) {
-      const Texts expected = among(owners, id) ? Texts{"v" + std::to_string(i)} : Texts{};
+      const Texts expected = contains_node(owners, id) ? Texts{"v" + std::to_string(i)} : Texts{};
       ASSERT_EQ(cluster.values(id, key_of(i)), expected) << key_of(i) << " at " << id;
     }
   }
@@ -40,7 +42,7 @@ void expect_all_at_home(const Cluster& cluster, int keys) {
 TEST(Section4_8, AStandbyNodeStoresNothingAndForwardsRequests) {
   Cluster cluster(6, with_members(5));
   fill(cluster, 50);
-  EXPECT_EQ(cluster[6].standing(), Standing::out);
+  EXPECT_EQ(cluster[6].member_state(), MemberState::out);
   EXPECT_EQ(cluster[6].keys().size(), 0u);
   EXPECT_EQ(cluster.put(6, "a", "b").status, Status::ok);
   EXPECT_EQ(Cluster::texts(cluster.get(6, "a")), Texts{"b"});
@@ -59,7 +61,7 @@ TEST(Section4_8, GossipInformsNodesThatMissedAChange) {
     EXPECT_TRUE(cluster[id].ring().has(6)) << id;
     EXPECT_EQ(cluster[id].ring(), cluster[1].ring()) << id;
   }
-  EXPECT_EQ(cluster[6].standing(), Standing::in);
+  EXPECT_EQ(cluster[6].member_state(), MemberState::in);
 }
 
 TEST(Section4_8, TheHistoryIsOnDiskAndANodesLatestChangeWins) {
@@ -77,7 +79,8 @@ TEST(Section4_8, InvalidChangesAreRejectedWithAReason) {
   Cluster cluster(4, with_members(3));
   EXPECT_EQ(cluster.try_tell(1, "join"), "1 is in already");
   EXPECT_EQ(cluster.try_tell(4, "leave"), "4 is out already");
-  EXPECT_EQ(cluster.try_tell(1, "leave"), "each key is stored on 3 nodes, but only 2 others are on the ring");
+  EXPECT_EQ(cluster.try_tell(1, "leave"),
+            "each key is stored on 3 nodes, but only 2 others are on the ring");
   EXPECT_EQ(cluster.try_tell(1, "go"), "expected one of: repair, handoff, join, leave");
 }
 
@@ -92,8 +95,10 @@ TEST(Section4_9, AJoiningNodeGetsAboutItsShareOfTheKeysAndNoOtherNodeGetsAny) {
     expect_all_at_home(cluster, kKeys);
     const double share = static_cast<double>(cluster[8].keys().size()) / kKeys;
     EXPECT_NEAR(share, n / 8.0, 0.25 * n / 8) << n;
-    EXPECT_EQ(cluster.total(kHandedOver), static_cast<double>(cluster[8].keys().size())) << "each moves once";
-    EXPECT_EQ(cluster.total(kGivenUp), static_cast<double>(cluster[8].keys().size())) << "and one gives it up for each";
+    EXPECT_EQ(cluster.total(kHandedOver), static_cast<double>(cluster[8].keys().size()))
+        << "each moves once";
+    EXPECT_EQ(cluster.total(kGivenUp), static_cast<double>(cluster[8].keys().size()))
+        << "and one gives it up for each";
     EXPECT_EQ(cluster.broken(), "");
   }
 }
@@ -106,7 +111,7 @@ TEST(Section4_9, ANodeThatLeavesHandsOverWhatItKeptAndKeepsNothing) {
   EXPECT_NEAR(had / kKeys, 3.0 / 8, 0.1);
   cluster.tell(8, "leave");
   cluster.run_for(20s);
-  EXPECT_EQ(cluster[8].standing(), Standing::out);
+  EXPECT_EQ(cluster[8].member_state(), MemberState::out);
   EXPECT_EQ(cluster[8].keys().size(), 0u);
   EXPECT_EQ(cluster.total(kHandedOver), had);
   expect_all_at_home(cluster, kKeys);
@@ -115,7 +120,7 @@ TEST(Section4_9, ANodeThatLeavesHandsOverWhatItKeptAndKeepsNothing) {
 
 TEST(Section4_9, ReadsAndWritesContinueMeanwhile) {
   Settings settings = with_members(5);
-  settings.quorum = Quorum::strict;
+  settings.quorum = QuorumMode::strict;
   Cluster cluster(6, settings);
   fill(cluster, 300);
   std::map<std::string, clocks::VectorClock> seen;
@@ -126,10 +131,16 @@ TEST(Section4_9, ReadsAndWritesContinueMeanwhile) {
     const core::NodeId node = 1 + static_cast<core::NodeId>(i) % 6;
     const auto read = cluster.get(node, key);
     ASSERT_EQ(read.status, Status::ok) << read.why;
-    if (i >= 40) { ASSERT_EQ(Cluster::texts(read), Texts{"w" + std::to_string(i - 40)}) << "what was acknowledged before"; }
-    ASSERT_EQ(cluster.put(1 + static_cast<core::NodeId>(i + 2) % 6, key, "w" + std::to_string(i), read.versions.context()).status,
+    if (i >= 40) {
+      ASSERT_EQ(Cluster::texts(read), Texts{"w" + std::to_string(i - 40)})
+          << "what was acknowledged before";
+    }
+    ASSERT_EQ(cluster
+                  .put(1 + static_cast<core::NodeId>(i + 2) % 6, key, "w" + std::to_string(i),
+                       read.versions.context())
+                  .status,
               Status::ok);
-    done += cluster[6].standing() == Standing::in;
+    done += cluster[6].member_state() == MemberState::in;
   }
   EXPECT_GT(done, 100) << "it did join meanwhile";
   EXPECT_EQ(cluster.broken(), "");
@@ -148,7 +159,7 @@ TEST(Section4_9, AJoinSurvivesCrashesOfBothSides) {
   cluster.run_for(3s);
   cluster.restart(2);
   cluster.run_for(30s);
-  EXPECT_EQ(cluster[6].standing(), Standing::in);
+  EXPECT_EQ(cluster[6].member_state(), MemberState::in);
   expect_all_at_home(cluster, 600);
   EXPECT_EQ(cluster.broken(), "");
 }
@@ -183,7 +194,8 @@ TEST(Section4_9, AReturningNodeReusesNoNumber) {
   EXPECT_EQ(cluster.put(owners[0], "k", "second").status, Status::ok);
   cluster.heal();
   cluster.run_for(30s);
-  for (const core::NodeId id : cluster.owners("k")) EXPECT_EQ(cluster.values(id, "k"), (Texts{"first", "second"})) << id;
+  for (const core::NodeId id : cluster.owners("k"))
+    EXPECT_EQ(cluster.values(id, "k"), (Texts{"first", "second"})) << id;
   EXPECT_EQ(cluster[owners[0]].find("k"), nullptr) << "and it has given it up again";
   EXPECT_EQ(cluster.broken(), "");
 }

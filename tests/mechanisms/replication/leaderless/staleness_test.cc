@@ -1,7 +1,8 @@
-// The probability that a read sees a write t after its acknowledgement: the replicas against the WARS model (Bailis,
-// Venkataraman,
-// Franklin, Hellerstein, Stoica: Probabilistically Bounded Staleness for Practical Partial Quorums, VLDB 2012, section 3.2),
-// by Monte Carlo. The coordinators are replicas here, so one leg of each takes no time. The model accounts for that.
+// The probability that a read sees a write t after its acknowledgement: the replicas against the
+// WARS model (Bailis, Venkataraman,
+// Franklin, Hellerstein, Stoica: Probabilistically Bounded Staleness for Practical Partial Quorums,
+// VLDB 2012, section 3.2), by Monte Carlo. The coordinators are replicas here, so one leg of each
+// takes no time. The model accounts for that.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -15,11 +16,13 @@ namespace {
 double ms(core::Duration d) { return static_cast<double>(d.count()) / 1e6; }
 
 struct Legs {
-  core::Duration write, other;  // Mean delays: for a write to a replica, and for acknowledgements, reads and responses.
+  // Mean delays: for a write to a replica, and for acknowledgements, reads and responses.
+  core::Duration write, other;
 };
 
 // One draw: the write is coordinated by replica 0, the read by replica 1.
-bool sees(core::Rng& rng, std::uint32_t n, std::uint32_t r, std::uint32_t w, double t, const Legs& legs) {
+bool sees(core::Rng& rng, std::uint32_t n, std::uint32_t r, std::uint32_t w, double t,
+          const Legs& legs) {
   std::vector<double> write(n), acknowledged(n);
   for (std::uint32_t i = 1; i < n; ++i) {
     write[i] = ms(rng.exponential(legs.write));
@@ -29,11 +32,13 @@ bool sees(core::Rng& rng, std::uint32_t n, std::uint32_t r, std::uint32_t w, dou
   const double committed = acknowledged[w - 1];
   std::vector<std::pair<double, bool>> answers;
   for (std::uint32_t i = 0; i < n; ++i) {
-    const double reached = i == 1 ? 0 : ms(rng.exponential(legs.other)), back = i == 1 ? 0 : ms(rng.exponential(legs.other));
+    const double reached = i == 1 ? 0 : ms(rng.exponential(legs.other)),
+                 back = i == 1 ? 0 : ms(rng.exponential(legs.other));
     answers.emplace_back(reached + back, write[i] <= committed + t + reached);
   }
   std::sort(answers.begin(), answers.end());
-  return std::any_of(answers.begin(), answers.begin() + r, [](const auto& answer) { return answer.second; });
+  return std::any_of(answers.begin(), answers.begin() + r,
+                     [](const auto& answer) { return answer.second; });
 }
 
 double model(std::uint32_t n, std::uint32_t r, std::uint32_t w, double t, const Legs& legs) {
@@ -44,11 +49,14 @@ double model(std::uint32_t n, std::uint32_t r, std::uint32_t w, double t, const 
   return static_cast<double>(seen) / kDraws;
 }
 
-double measured(std::uint32_t n, std::uint32_t r, std::uint32_t w, core::Duration t, const Legs& legs) {
+double measured(std::uint32_t n, std::uint32_t r, std::uint32_t w, core::Duration t,
+                const Legs& legs) {
   Settings settings;
-  settings.n = n, settings.r = r, settings.w = w;
-  settings.points = 1;
-  settings.quorum = Quorum::strict;
+  settings.n = n;
+  settings.r = r;
+  settings.w = w;
+  settings.virtual_nodes = 1;
+  settings.quorum = QuorumMode::strict;
   settings.hinted_handoff = false;
   settings.read_repair = 0;
   settings.timeout = 10s;
@@ -82,7 +90,8 @@ TEST(Staleness, MatchesTheWarsModel) {
     core::Duration t;
   } cases[] = {{3, 1, 1, 0ms}, {3, 1, 1, 5ms}, {3, 1, 1, 20ms}, {3, 2, 1, 5ms}, {3, 1, 2, 5ms}};
   for (const auto& [n, r, w, t] : cases)
-    EXPECT_NEAR(measured(n, r, w, t, legs), model(n, r, w, ms(t), legs), 0.04) << n << r << w << ms(t);
+    EXPECT_NEAR(measured(n, r, w, t, legs), model(n, r, w, ms(t), legs), 0.04)
+        << n << r << w << ms(t);
 }
 
 TEST(Staleness, OverlappingQuorumsNeverReadStale) {

@@ -26,7 +26,8 @@ clocks::VectorClock write_and_delete(Cluster& cluster, core::NodeId node) {
 
 std::size_t remembering(const Cluster& cluster) {
   std::size_t all = 0;
-  for (const core::NodeId id : cluster.ids) all += cluster.up(id) && cluster[id].find("k") != nullptr ? 1 : 0;
+  for (const core::NodeId id : cluster.ids)
+    all += cluster.up(id) && cluster[id].find("k") != nullptr ? 1 : 0;
   return all;
 }
 
@@ -80,7 +81,8 @@ TEST(Tombstones, CollectedTooEarlyTheValueComesBack) {
   }
 }
 
-// A node that has collected the tombstone numbers its next write of the key. Others still have the tombstone, and what it covers.
+// A node that has collected the tombstone numbers its next write of the key. Others still have the
+// tombstone, and what it covers.
 TEST(Tombstones, AWriteAfterCollectionIsNotMistakenForADeletedOne) {
   Cluster cluster(3, forgetting(2s));
   const auto owners = cluster.owners("k");
@@ -99,9 +101,9 @@ TEST(Tombstones, AWriteAfterCollectionIsNotMistakenForADeletedOne) {
 TEST(Tombstones, AGraceShorterThanTheLifeOfAHintIsRefused) {
   Settings settings;
   settings.tombstone_grace = 1h;
-  EXPECT_EQ(
-      settings.conflict(),
-      "tombstone_grace must not be shorter than hint_expiry: a hint could bring back a value after its tombstone is removed");
+  EXPECT_EQ(settings.conflict(),
+            "tombstone_grace must not be shorter than hint_expiry: a hint could bring back a value "
+            "after its tombstone is removed");
   settings.hint_expiry = 1h;
   EXPECT_EQ(settings.conflict(), "");
 }

@@ -35,12 +35,14 @@ class ClientTest : public testing::Test {
     run([&](Client& c, Client::Step& s) { refused = c.on_admin_command(s, words); });
     return refused;
   }
-  void answer(Status status, Position at = {}, core::NodeId primary = 0, std::optional<std::string> value = {}) {
-    const Reply reply{request_.command.session, request_.command.serial, {status, std::move(value)}, at, primary};
+  void answer(Status status, Position at = {}, core::NodeId primary = 0,
+              std::optional<std::string> value = {}) {
+    const Reply reply{
+        request_.command.session, request_.command.serial, {status, std::move(value)}, at, primary};
     run([&](Client& c, Client::Step& s) { c.on_message(s, to_, reply); });
   }
-  void fire(Client::Alarm alarm, std::uint64_t key) {
-    run([&](Client& c, Client::Step& s) { c.on_timer(s, {alarm, key}); });
+  void fire(Client::TimerKind timer_kind, std::uint64_t key) {
+    run([&](Client& c, Client::Step& s) { c.on_timer(s, {timer_kind, key}); });
   }
   double counted(const core::Metric& metric) const {
     double all = 0;
@@ -79,7 +81,7 @@ TEST_F(ClientTest, ItTriesAgainWithTheSameNumberAtAnotherNode) {
   tell("put k a");
   const Command first = request_.command;
   const core::NodeId asked = to_;
-  fire(Client::Alarm::attempt, 1);
+  fire(Client::TimerKind::attempt, 1);
   EXPECT_EQ(request_.command, first);
   EXPECT_NE(to_, asked);
   EXPECT_EQ(counted(clients::kRetries), 1);
@@ -98,7 +100,7 @@ TEST_F(ClientTest, AnUnansweredOperationIsUnknownAndItsSessionIsNotReused) {
   begin(by_hand());
   tell("put k a");
   const auto session = request_.command.session;
-  fire(Client::Alarm::give_up, 1);
+  fire(Client::TimerKind::give_up, 1);
   EXPECT_EQ(said::completions(step_).at(0).outcome, core::Outcome::unknown);
   tell("put k b");
   EXPECT_NE(request_.command.session, session);
@@ -107,7 +109,7 @@ TEST_F(ClientTest, AnUnansweredOperationIsUnknownAndItsSessionIsNotReused) {
 
 TEST_F(ClientTest, ATokenIsTheHighestPositionThatTheSessionHasSeen) {
   ClientSettings settings = by_hand();
-  settings.reads_at = ReadsAt::replicas;
+  settings.read_from = ReadPreference::replicas;
   settings.session = Session::token;
   begin(settings);
   tell("put k a");
@@ -124,7 +126,7 @@ TEST_F(ClientTest, ATokenIsTheHighestPositionThatTheSessionHasSeen) {
 
 TEST_F(ClientTest, ItCountsReadsThatMissItsOwnWriteAndReadsThatGoBack) {
   ClientSettings settings = by_hand();
-  settings.reads_at = ReadsAt::replicas;
+  settings.read_from = ReadPreference::replicas;
   begin(settings);
   tell("put k a");
   answer(Status::ok, {1, 5}, 1);
@@ -144,7 +146,7 @@ TEST_F(ClientTest, ItCountsReadsThatMissItsOwnWriteAndReadsThatGoBack) {
 
 TEST_F(ClientTest, AStickySessionReadsAtOneReplicaUntilThatIsSilent) {
   ClientSettings settings = by_hand();
-  settings.reads_at = ReadsAt::any;
+  settings.read_from = ReadPreference::any;
   settings.session = Session::sticky;
   begin(settings);
   std::set<core::NodeId> asked;
@@ -155,13 +157,13 @@ TEST_F(ClientTest, AStickySessionReadsAtOneReplicaUntilThatIsSilent) {
   }
   EXPECT_EQ(asked.size(), 1u);
   tell("get k");
-  fire(Client::Alarm::attempt, 1);
+  fire(Client::TimerKind::attempt, 1);
   EXPECT_NE(to_, *asked.begin());
 }
 
 TEST_F(ClientTest, AStickySessionIsPinnedToThePrimaryForAWhileAfterAWrite) {
   ClientSettings settings = by_hand();
-  settings.reads_at = ReadsAt::replicas;
+  settings.read_from = ReadPreference::replicas;
   settings.session = Session::sticky;
   settings.pin = 1s;
   begin(settings);
@@ -179,7 +181,7 @@ TEST_F(ClientTest, AStickySessionIsPinnedToThePrimaryForAWhileAfterAWrite) {
 
 TEST_F(ClientTest, AReplicaThatIsBehindRedirectsIt) {
   ClientSettings settings = by_hand();
-  settings.reads_at = ReadsAt::replicas;
+  settings.read_from = ReadPreference::replicas;
   settings.session = Session::token;
   begin(settings);
   tell("put k a");

@@ -1,5 +1,5 @@
-// Choosing the primary: health checks, fencing, promotion, leases, and what each replication mode loses. One test per claim; the
-// numbers refer to the guarantees in replica.h.
+// Choosing the primary: health checks, fencing, promotion, leases, and what each replication mode
+// loses. One test per claim; the numbers refer to the guarantees in replica.h.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/single_leader/group.h"
@@ -25,7 +25,8 @@ TEST(Failover, NoTwoPromotersCanBeginTheSameEpoch) {
 
 TEST(Failover, ADeadPrimaryIsReplacedAfterTheConfiguredNumberOfMissedChecks) {
   MonitorSettings settings;
-  settings.interval = 100ms, settings.threshold = 5;
+  settings.interval = 100ms;
+  settings.threshold = 5;
   Group group(3, {}, settings);
   group.run_for(300ms);
   group.crash(1);
@@ -40,19 +41,21 @@ TEST(Failover, ADeadPrimaryIsReplacedAfterTheConfiguredNumberOfMissedChecks) {
 TEST(Failover, TheReplicaWithTheLongestLogIsPromoted) {
   Group group(4, {}, careful(0));
   group.run_for(200ms);
-  group.cut(1, 2), group.cut(1, 4);
+  group.cut(1, 2);
+  group.cut(1, 4);
   group.put(1, "k", "a");
   group.crash(1);
   group.heal();
   group.run_for(1s);
   EXPECT_EQ(group.primary(), 3u);
   EXPECT_EQ(group.value(2, "k"), "a");
-  EXPECT_EQ(group.invariants().facts().lost, 0u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 0u);
 }
 
-// 5, and DDIA, "Leader failure: Failover": with asynchronous replication the new leader may lack writes.
+// 5, and DDIA, "Leader failure: Failover": with asynchronous replication the new leader may lack
+// writes.
 TEST(Failover, AnAsynchronousFailoverLosesWritesThatWereAcknowledgedAndTheOldPrimaryCountsThem) {
-  Group group(3, with_mode(Mode::async), careful(0));
+  Group group(3, with_mode(ReplicationMode::async), careful(0));
   group.put(1, "k", "kept");
   group.run_for(200ms);
   group.isolate(1);
@@ -61,7 +64,7 @@ TEST(Failover, AnAsynchronousFailoverLosesWritesThatWereAcknowledgedAndTheOldPri
   group.run_for(1s);
   ASSERT_NE(group.primary(), core::kNobody);
   EXPECT_EQ(group.value(group.primary(), "k"), "kept");
-  EXPECT_EQ(group.invariants().facts().lost, 3u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 3u);
   group.heal();
   group.restart(1);
   group.run_for(500ms);
@@ -74,10 +77,12 @@ TEST(Failover, AnAsynchronousFailoverLosesWritesThatWereAcknowledgedAndTheOldPri
 
 TEST(Failover, TheMonitorSaysHowMuchIsLeftBehind) {
   MonitorSettings settings;
-  settings.interval = 20ms, settings.threshold = 20;
-  Group group(3, with_mode(Mode::async), settings);
+  settings.interval = 20ms;
+  settings.threshold = 20;
+  Group group(3, with_mode(ReplicationMode::async), settings);
   group.run_for(100ms);
-  group.cut(1, 2), group.cut(1, 3);
+  group.cut(1, 2);
+  group.cut(1, 3);
   for (int i = 0; i < 10; ++i) group.put(1, "k", "v");
   group.run_for(60ms);
   group.crash(1);
@@ -88,7 +93,7 @@ TEST(Failover, TheMonitorSaysHowMuchIsLeftBehind) {
 
 // 5: acks + quorum >= n.
 TEST(Failover, NothingThatSemiSynchronousReplicationAcknowledgedIsLostIfEnoughNodesAreConsulted) {
-  Group group(3, with_mode(Mode::semi_sync), careful(2));
+  Group group(3, with_mode(ReplicationMode::semi_sync), careful(2));
   group.run_for(200ms);
   group.cut(1, 3);
   const auto serial = group.put(1, "k", "a");
@@ -101,9 +106,10 @@ TEST(Failover, NothingThatSemiSynchronousReplicationAcknowledgedIsLostIfEnoughNo
 }
 
 TEST(Failover, WithoutEnoughNodesToConsultNoneIsPromoted) {
-  Group group(3, with_mode(Mode::semi_sync), careful(2));
+  Group group(3, with_mode(ReplicationMode::semi_sync), careful(2));
   group.put(1, "k", "a");
-  group.crash(1), group.crash(2);
+  group.crash(1);
+  group.crash(2);
   group.run_for(3s);
   EXPECT_EQ(group.primary(), core::kNobody);
   group.restart(2);
@@ -112,21 +118,23 @@ TEST(Failover, WithoutEnoughNodesToConsultNoneIsPromoted) {
 }
 
 TEST(Failover, ACarelessMonitorLosesWhatSemiSynchronousReplicationAcknowledged) {
-  Group group(3, with_mode(Mode::semi_sync), careful(0));
+  Group group(3, with_mode(ReplicationMode::semi_sync), careful(0));
   group.run_for(200ms);
   group.cut(1, 3);
   ASSERT_TRUE(group.done(group.put(1, "k", "a")));
-  group.crash(1), group.crash(2);
+  group.crash(1);
+  group.crash(2);
   group.run_for(1s);
   EXPECT_EQ(group.primary(), 3u);
   EXPECT_EQ(group.value(3, "k"), "none");
-  EXPECT_EQ(group.invariants().facts().lost, 1u);
-  EXPECT_EQ(group.broken(), "") << "two copies, one node of three consulted: that was never promised";
+  EXPECT_EQ(group.invariants().cluster_history().lost, 1u);
+  EXPECT_EQ(group.broken(), "")
+      << "two copies, one node of three consulted: that was never promised";
 }
 
 TEST(Failover, FallingBackToAsynchronousGivesUpTheGuarantee) {
-  Settings settings = with_mode(Mode::semi_sync);
-  settings.on_timeout = OnTimeout::async;
+  Settings settings = with_mode(ReplicationMode::semi_sync);
+  settings.on_timeout = AckTimeoutPolicy::async;
   settings.ack_timeout = 100ms;
   Group group(3, settings, careful(2));
   group.run_for(200ms);
@@ -137,7 +145,7 @@ TEST(Failover, FallingBackToAsynchronousGivesUpTheGuarantee) {
   group.crash(1);
   group.run_for(1s);
   EXPECT_EQ(group.value(group.primary(), "k"), "none");
-  EXPECT_EQ(group.invariants().facts().lost, 1u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 1u);
   EXPECT_EQ(group.broken(), "");
 }
 
@@ -149,11 +157,11 @@ TEST(Failover, AnOldPrimaryThatHearsOfALaterEpochStopsAndFollows) {
   group.run_for(1s);
   const core::NodeId fresh = group.primary();
   ASSERT_NE(fresh, 1u);
-  EXPECT_TRUE(group[1].leads()) << "it has not heard of it";
+  EXPECT_TRUE(group[1].is_primary()) << "it has not heard of it";
   EXPECT_TRUE(group.done(group.put(1, "k", "two primaries at once")));
   group.heal();
   group.run_for(300ms);
-  EXPECT_FALSE(group[1].leads());
+  EXPECT_FALSE(group[1].is_primary());
   EXPECT_TRUE(group.noted(1, "is fenced"));
   EXPECT_EQ(group[1].primary(), fresh);
   EXPECT_EQ(group.sampled(1, kLost), 1);
@@ -163,20 +171,21 @@ TEST(Failover, AnOldPrimaryThatHearsOfALaterEpochStopsAndFollows) {
 TEST(Failover, ANodeThatKnowsALaterEpochRejectsTheOldPrimarysLog) {
   Group group(3, {}, careful(0));
   group.run_for(200ms);
-  group.cut(1, 2), group.cut(1, kMonitor);
+  group.cut(1, 2);
+  group.cut(1, kMonitor);
   group.run_for(1s);
   ASSERT_GT(group[2].epoch() + group[3].epoch(), 2u);
-  EXPECT_FALSE(group[1].leads()) << "node 3 has told it";
+  EXPECT_FALSE(group[1].is_primary()) << "node 3 has told it";
   group.put(1, "k", "a");
   EXPECT_EQ(group.value(3, "k"), "none");
 }
 
 TEST(Failover, SemiSynchronousReplicationKeepsACutOffPrimaryFromAcknowledging) {
-  Group group(3, with_mode(Mode::semi_sync), careful(2));
+  Group group(3, with_mode(ReplicationMode::semi_sync), careful(2));
   group.run_for(200ms);
   group.isolate(1);
   group.run_for(1s);
-  ASSERT_TRUE(group[1].leads());
+  ASSERT_TRUE(group[1].is_primary());
   const auto serial = group.put(1, "k", "a");
   EXPECT_FALSE(group.answer(serial));
 }
@@ -198,7 +207,7 @@ TEST(Failover, APrimaryWithoutALeaseRenewalStopsServingBeforeAnotherIsPromoted) 
     for (int i = 0; i < 300; ++i) {
       const auto serial = group.put(1, "k", "b");
       for (core::NodeId id = 2; id <= 3; ++id)
-        if (group[id].leads()) other = id;
+        if (group[id].is_primary()) other = id;
       served_beside_another |= other != core::kNobody && group.done(serial);
     }
     EXPECT_NE(other, core::kNobody);
@@ -244,7 +253,7 @@ TEST(Failover, EnoughReplicasVouchForAPrimaryThatTheMonitorDoesNotHear) {
 
 TEST(Failover, WithoutALeaseAGetAtTheOldPrimaryIsStale) {
   for (const bool lease : {false, true}) {
-    Settings settings = with_mode(Mode::semi_sync);
+    Settings settings = with_mode(ReplicationMode::semi_sync);
     MonitorSettings watching = careful(2);
     if (lease) settings.lease = watching.lease = 400ms;
     Group group(3, settings, watching);
@@ -264,7 +273,8 @@ TEST(Failover, ALostPromotionIsResentAndAMissedOneIsLearned) {
   bool dropped = false;
   // The monitor's own links go down right after the fences were granted.
   group.on_packet = [&](const Group::Packet& packet) {
-    if (packet.to == kMonitor && std::holds_alternative<FenceReply>(packet.decode<Message>()) && !dropped) {
+    if (packet.to == kMonitor && std::holds_alternative<FenceReply>(packet.decode<Message>()) &&
+        !dropped) {
       group.cut_one_way(kMonitor, 2);
       group.cut_one_way(kMonitor, 3);
       dropped = true;
@@ -286,7 +296,8 @@ TEST(Failover, AMonitorThatCrashedMidwayStartsOver) {
   while (group[2].epoch() == 1) group.run_for(1ms);
   group.crash(kMonitor);
   group.run_for(1s);
-  EXPECT_EQ(group.primary(), core::kNobody) << "everybody has left the old epoch, and nobody begins the new one";
+  EXPECT_EQ(group.primary(), core::kNobody)
+      << "everybody has left the old epoch, and nobody begins the new one";
   group.restart(kMonitor);
   group.run_for(1s);
   EXPECT_NE(group.primary(), core::kNobody);
@@ -302,7 +313,7 @@ TEST(Failover, ManualPromotionConsultsNoNodeAndTheMonitorFollows) {
   EXPECT_EQ(group[3].epoch(), epoch) << "it is the primary already";
   group.run_for(300ms);
   EXPECT_EQ(group.primary(), 3u);
-  EXPECT_FALSE(group[1].leads());
+  EXPECT_FALSE(group[1].is_primary());
   EXPECT_EQ(group.sampled(kMonitor, kFailovers), 0);
   group.crash(3);
   group.run_for(1s);
@@ -372,7 +383,7 @@ TEST(Failover, AnInactiveMonitorOnlyWatches) {
 }
 
 TEST(Failover, MoreAcknowledgementsThanReplicasAreRejected) {
-  Group group(3, with_mode(Mode::semi_sync, 3));
+  Group group(3, with_mode(ReplicationMode::semi_sync, 3));
   EXPECT_TRUE(group.noted(1, "no write can be acknowledged"));
 }
 

@@ -26,7 +26,7 @@ TEST(Flaws, NoFencingIsSplitBrain) {
         EXPECT_NE(group.primary(), 1u);
         group.heal();
         group.run_for(300ms);
-        EXPECT_EQ(group[1].leads(), flaw);
+        EXPECT_EQ(group[1].is_primary(), flaw);
         return group.broken();
       },
       "Fencing");
@@ -34,7 +34,7 @@ TEST(Flaws, NoFencingIsSplitBrain) {
 
 // An old primary that ignores the new epoch is still rejected by the replicas that know it.
 TEST(Flaws, EvenWithoutFencingReplicasRefuseTheOldPrimarysLog) {
-  Settings settings = with_mode(Mode::semi_sync);
+  Settings settings = with_mode(ReplicationMode::semi_sync);
   settings.flaws.no_fencing = true;
   Group group(3, settings, MonitorSettings{});
   group.run_for(200ms);
@@ -48,7 +48,7 @@ TEST(Flaws, EvenWithoutFencingReplicasRefuseTheOldPrimarysLog) {
 TEST(Flaws, AcknowledgingBeforeReplicasHaveItBreaksThePromiseOfCopies) {
   expect_caught(
       [](bool flaw) {
-        Settings settings = with_mode(Mode::semi_sync);
+        Settings settings = with_mode(ReplicationMode::semi_sync);
         settings.flaws.acknowledge_before_replicas = flaw;
         Group group(3, settings);
         const auto serial = group.put(1, "k", "a");
@@ -90,7 +90,7 @@ TEST(Flaws, PromotingAnyReplicaLosesWhatWasPromised) {
         MonitorSettings watching;
         watching.quorum = 2;
         watching.flaws.promote_any = flaw;
-        Group group(3, with_mode(Mode::semi_sync), watching);
+        Group group(3, with_mode(ReplicationMode::semi_sync), watching);
         group.run_for(200ms);
         group.cut(1, 2);
         EXPECT_TRUE(group.done(group.put(1, "k", "a")));
@@ -105,8 +105,8 @@ TEST(Flaws, ASwitchoverThatDoesNotWaitLosesWhatTheOldPrimaryHadAnswered) {
   expect_caught(
       [](bool flaw) {
         MonitorSettings watching;
-        watching.flaws.hasty_switchover = flaw;
-        Group group(3, with_mode(Mode::async), watching);
+        watching.flaws.unchecked_switchover = flaw;
+        Group group(3, with_mode(ReplicationMode::async), watching);
         group.run_for(200ms);
         group.cut(1, 2);
         EXPECT_TRUE(group.done(group.put(1, "k", "a")));

@@ -1,5 +1,6 @@
-// The guards of a single replica: what it must not believe, what it must not forget, and what a crash must not undo. Each guard
-// was removed once to see which test notices. Those that only the fuzzer caught have a scenario here.
+// The guards of a single replica: what it must not believe, what it must not forget, and what a
+// crash must not undo. Each guard was removed once to see which test notices. Those that only the
+// fuzzer caught have a scenario here.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -39,7 +40,7 @@ struct Alone {
   }
   void heartbeat() {
     step.clear();
-    node.on_timer(step, {Alarm::heartbeat, 0});
+    node.on_timer(step, {TimerKind::heartbeat, 0});
   }
   template <class M>
   bool has_said() const {
@@ -66,7 +67,7 @@ TEST(SingleLeaderGuards, AnEntryOfAnotherEpochAtTheSameIndexIsNotThePreviousEntr
   Alone one(disk_of({1, false}, {1, 1}));
   one.hear(3, append(2, {2, 2}, {put(2, 9)}));
   EXPECT_FALSE(one.said<AppendReply>().success);
-  EXPECT_EQ(in_words(one.node.log().end()), "1.2");
+  EXPECT_EQ(format_position(one.node.log().end()), "1.2");
 }
 
 TEST(SingleLeaderGuards, EntriesInItsSnapshotCannotBeRolledBack) {
@@ -76,31 +77,33 @@ TEST(SingleLeaderGuards, EntriesInItsSnapshotCannotBeRolledBack) {
   disk.apply(SaveSnapshot{3, 1, 20, {{1, 1}}, core::encode(store), false, false});
   Alone one(disk);
   one.hear(3, append(2, {1, 2}, {put(2, 9)}));
-  EXPECT_TRUE(one.said<AppendReply>().rebuild) << "its log could go back to entry 2, its data cannot";
+  EXPECT_TRUE(one.said<AppendReply>().rebuild)
+      << "its log could go back to entry 2, its data cannot";
   EXPECT_FALSE(one.said<AppendReply>().success);
-  EXPECT_EQ(in_words(one.node.log().end()), "1.3");
+  EXPECT_EQ(format_position(one.node.log().end()), "1.3");
 }
 
 TEST(SingleLeaderGuards, DiscardedEntriesAreNotCountedAsLostAgain) {
   Alone one(disk_of({1, false}, {1, 1, 1}, 3));
   one.hear(3, append(2, {1, 2}, {put(2, 9)}));
-  EXPECT_EQ(one.node.acknowledged(), 2u);
+  EXPECT_EQ(one.node.acknowledged_index(), 2u);
   EXPECT_EQ(one.disk.acknowledged, 2u);
 }
 
 Snapshot snapshot_at(Index index, Epoch epoch, bool by_hand) {
-  return {epoch, index, 100, {{epoch, 1}}, 0, true, by_hand, core::kStart + 9s, core::encode(Store())};
+  return {
+      epoch, index, 100, {{epoch, 1}}, 0, true, by_hand, core::kStart + 9s, core::encode(Store())};
 }
 
 TEST(SingleLeaderGuards, ASnapshotCarriesManualChangesButNotWhatItHadAcknowledged) {
   Alone one(disk_of({1, false}, {1, 1, 1}, 3));
   one.hear(3, snapshot_at(8, 2, true));
   ASSERT_TRUE(one.said<SnapshotReply>().installed);
-  EXPECT_EQ(one.node.acknowledged(), 0u);
-  EXPECT_TRUE(one.node.by_hand());
+  EXPECT_EQ(one.node.acknowledged_index(), 0u);
+  EXPECT_TRUE(one.node.was_edited_manually());
   const Alone again(one.disk);
   EXPECT_EQ(again.node.applied(), 8u) << "from its disk";
-  EXPECT_TRUE(again.node.by_hand());
+  EXPECT_TRUE(again.node.was_edited_manually());
 }
 
 TEST(SingleLeaderGuards, UnappliedEntriesAreKeptWhateverTheLogLimit) {
@@ -112,7 +115,7 @@ TEST(SingleLeaderGuards, UnappliedEntriesAreKeptWhateverTheLogLimit) {
   for (std::uint64_t i = 1; i <= 20; ++i) entries.push_back(put(1, i));
   one.hear(1, append(1, {}, std::move(entries)));
   EXPECT_EQ(one.node.applied(), 0u);
-  EXPECT_TRUE(one.node.log().holds(1));
+  EXPECT_TRUE(one.node.log().has_entry(1));
 }
 
 TEST(SingleLeaderGuards, AChunkOfAnotherPrimarysSnapshotIsNotTheNextOfThisOne) {
@@ -130,7 +133,7 @@ TEST(SingleLeaderGuards, AChunkOfAnotherPrimarysSnapshotIsNotTheNextOfThisOne) {
 TEST(SingleLeaderGuards, AFormerPrimaryThatHasSinceFollowedAnotherDoesNotClaimItsOldLog) {
   for (const bool followed : {false, true}) {
     Alone one(disk_of({1, true}, {1, 1}, 2));
-    ASSERT_TRUE(one.node.leads());
+    ASSERT_TRUE(one.node.is_primary());
     if (followed) one.hear(3, append(3, {1, 1}, {put(3, 9)}));
     one.hear(50, Fence{8});
     EXPECT_TRUE(one.said<FenceReply>().granted);
@@ -143,7 +146,8 @@ TEST(SingleLeaderGuards, ItsStalenessIsUnknownUntilTheNewPrimaryReportsItsLogEnd
   one.hear(1, append(1, {1, 2}, {}));
   one.heartbeat();
   const auto lag_is_known = [&] {
-    return std::any_of(one.step.samples.begin(), one.step.samples.end(), [](const auto& s) { return s.metric == &kLagMs; });
+    return std::any_of(one.step.samples.begin(), one.step.samples.end(),
+                       [](const auto& s) { return s.metric == &kLagMs; });
   };
   EXPECT_TRUE(lag_is_known());
   one.hear(3, append(2, {2, 9}, {}));
@@ -166,11 +170,12 @@ TEST(SingleLeaderGuards, RespectsTheLimitsOnEntriesPerMessageAndMessagesInFlight
   one.hear(2, AppendReply{1, false, 0, {}, false, 0, core::kStart + 10s});
   EXPECT_EQ(entries_sent(), (std::vector<std::size_t>{2, 2, 2}));
   one.hear(2, AppendReply{1, true, 2, {}, false, 0, core::kStart + 10s});
-  EXPECT_EQ(entries_sent(), (std::vector<std::size_t>{2})) << "one is answered, so one more goes out";
+  EXPECT_EQ(entries_sent(), (std::vector<std::size_t>{2}))
+      << "one is answered, so one more goes out";
 }
 
 TEST(SingleLeaderGuards, AReplyForEntriesLostInATornWriteAcknowledgesNothing) {
-  Alone one(disk_of({1, true}, {1, 1}), with_mode(Mode::semi_sync), 1);
+  Alone one(disk_of({1, true}, {1, 1}), with_mode(ReplicationMode::semi_sync), 1);
   one.hear(2, AppendReply{1, true, 9, {}, false, 9, core::kStart + 10s});
   EXPECT_EQ(one.node.commit(), 0u) << "its log ends at 2";
   one.hear(2, AppendReply{1, true, 2, {}, false, 2, core::kStart + 10s});
@@ -193,17 +198,17 @@ TEST(SingleLeaderGuards, AnOldPromotionMakesNoSecondPrimaryOfItsEpoch) {
   Alone one(disk_of({1, false}, {1}));
   one.hear(3, append(3, {1, 1}, {}));
   one.hear(50, Promote{3, 2, 0});
-  EXPECT_FALSE(one.node.leads());
+  EXPECT_FALSE(one.node.is_primary());
 }
 
 TEST(SingleLeaderGuards, OnlyTheFirstNodeBeginsTheFirstEpochAndOnlyIfItKnowsNoOther) {
   Alone second(disk_of({}, {}));
   second.hear(3, FenceReply{1, true, {}, 0});
-  EXPECT_FALSE(second.node.leads()) << "it has not asked";
+  EXPECT_FALSE(second.node.is_primary()) << "it has not asked";
   Alone late(disk_of({}, {}), {}, 1);
   late.hear(50, Fence{4});
   late.hear(3, FenceReply{1, true, {}, 0});
-  EXPECT_FALSE(late.node.leads()) << "the group is older than it thought";
+  EXPECT_FALSE(late.node.is_primary()) << "the group is older than it thought";
 }
 
 TEST(SingleLeaderGuards, AFormerPrimaryPromotedByHandReportsThatItKeepsItsAcknowledgedWrites) {
@@ -212,11 +217,11 @@ TEST(SingleLeaderGuards, AFormerPrimaryPromotedByHandReportsThatItKeepsItsAcknow
   one.step.clear();
   EXPECT_EQ(one.node.on_admin_command(one.step, "promote"), "");
   const Log& log = one.node.log();
-  EXPECT_EQ(std::get<Promoted>(log.at(log.last()).payload).ended, 1u);
+  EXPECT_EQ(std::get<PromotionEntry>(log.at(log.last()).payload).ended, 1u);
 }
 
 TEST(SingleLeaderGuards, AFencedPrimaryRejectsItsWritersAtOnce) {
-  Alone one(disk_of({1, true}, {1}), with_mode(Mode::semi_sync));
+  Alone one(disk_of({1, true}, {1}), with_mode(ReplicationMode::semi_sync));
   one.hear(kClient, Request{{7, 1, 1, Function::put, "k", "v", "", {}}, {}, false, 0});
   EXPECT_FALSE(one.has_said<Reply>()) << "no replica has it";
   one.hear(50, Fence{8});
@@ -232,10 +237,10 @@ struct Leased : testing::Test {
     settings.lease_replicas = replicas;
     return settings;
   }
-  static Status status_of_a_write(Alone& one) {
-    const std::uint64_t session = 100 + one.node.log().last();
-    one.hear(kClient, Request{{session, 1, 1, Function::put, "k", "v", "", {}}, {}, false, 0});
-    return one.said<Reply>().result.status;
+  static Status status_of_a_write(Alone& alone) {
+    const std::uint64_t session = 100 + alone.node.log().last();
+    alone.hear(kClient, Request{{session, 1, 1, Function::put, "k", "v", "", {}}, {}, false, 0});
+    return alone.said<Reply>().result.status;
   }
 };
 
@@ -275,23 +280,24 @@ TEST(SingleLeaderGuards, AnEpochThatItHasLeftStaysLeftAfterACrash) {
   EXPECT_EQ(again.node.epoch(), 8u);
 }
 
-TEST(SingleLeaderGuards, ACrashBetweenTheFirstEntryOfAnEpochAndTheNoteThatItLeadsMakesItAReplicaOfThatEpoch) {
+TEST(SingleLeaderGuards,
+     ACrashBetweenTheFirstEntryOfAnEpochAndTheNoteThatItLeadsMakesItAReplicaOfThatEpoch) {
   for (const bool led_before : {false, true}) {
     const Alone one(disk_of({1, led_before}, {1, 3}));
     EXPECT_EQ(one.node.epoch(), 3u);
-    EXPECT_FALSE(one.node.leads()) << "what it led was epoch 1";
+    EXPECT_FALSE(one.node.is_primary()) << "what it led was epoch 1";
   }
 }
 
 TEST(SingleLeaderGuards, APrimaryThatRestartsShowsNothingOfItsEpochBeforeReplicasHaveIt) {
-  const Alone one(disk_of({2, true}, {1, 2, 2}), with_mode(Mode::semi_sync));
-  ASSERT_TRUE(one.node.leads());
+  const Alone one(disk_of({2, true}, {1, 2, 2}), with_mode(ReplicationMode::semi_sync));
+  ASSERT_TRUE(one.node.is_primary());
   EXPECT_EQ(one.node.applied(), 1u);
 }
 
 // A get after the crash must see every write that it may have acknowledged before.
 TEST(SingleLeaderGuards, APrimaryThatRestartsAnswersGetsWhenReplicasHaveAllThatItHad) {
-  Alone one(disk_of({2, true}, {1, 2, 2}), with_mode(Mode::semi_sync));
+  Alone one(disk_of({2, true}, {1, 2, 2}), with_mode(ReplicationMode::semi_sync));
   one.hear(kClient, Request{{7, 1, 0, Function::get, "k", "", "", {}}, {}, false, 0});
   for (const Index match : {2u, 3u}) {
     EXPECT_FALSE(one.has_said<Reply>());

@@ -1,4 +1,5 @@
-// Invariants that no switchable bug violates are violated here by hand, with disks that no correct group would write.
+// Invariants that no switchable bug violates are violated here by hand, with disks that no correct
+// group would write.
 #include "mechanisms/replication/single_leader/invariants.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +21,8 @@ Durable disk(Epoch epoch, bool leads, const std::vector<std::pair<Epoch, std::st
   disk.apply(SaveEpoch{epoch, leads});
   SaveEntries save{1, {}, 0};
   for (const auto& [of, value] : log)
-    save.entries.push_back({of, Command{9, 0, save.entries.size() + 1, Function::put, "k", value, "", {}}});
+    save.entries.push_back(
+        {of, Command{9, 0, save.entries.size() + 1, Function::put, "k", value, "", {}}});
   disk.apply(save);
   return disk;
 }
@@ -35,7 +37,8 @@ std::string after_both(const Durable& first, const Durable& second) {
 
 TEST(SingleLeaderInvariants, LogsOfCorrectNodesBreakNothing) {
   EXPECT_EQ(after_both(disk(1, true, {{1, "a"}, {1, "b"}}), disk(1, false, {{1, "a"}})), "");
-  EXPECT_EQ(after_both(disk(1, true, {{1, "a"}, {1, "b"}}), disk(2, true, {{1, "a"}, {2, "c"}})), "");
+  EXPECT_EQ(after_both(disk(1, true, {{1, "a"}, {1, "b"}}), disk(2, true, {{1, "a"}, {2, "c"}})),
+            "");
 }
 
 TEST(SingleLeaderInvariants, TwoPrimariesOfOneEpochAreCaught) {
@@ -44,13 +47,14 @@ TEST(SingleLeaderInvariants, TwoPrimariesOfOneEpochAreCaught) {
 }
 
 TEST(SingleLeaderInvariants, LogsThatDifferAtAPositionAreCaught) {
-  const std::string broken = after_both(disk(1, true, {{1, "a"}, {1, "b"}}), disk(1, false, {{1, "a"}, {1, "c"}}));
+  const std::string broken =
+      after_both(disk(1, true, {{1, "a"}, {1, "b"}}), disk(1, false, {{1, "a"}, {1, "c"}}));
   EXPECT_TRUE(broken.starts_with("Same log: entry 1.2 of node 2")) << broken;
 }
 
 TEST(SingleLeaderInvariants, LogsThatDifferBelowAPositionAreCaughtThere) {
-  const std::string broken =
-      after_both(disk(2, true, {{1, "a"}, {1, "b"}, {2, "d"}}), disk(2, false, {{1, "a"}, {1, "x"}, {2, "d"}}));
+  const std::string broken = after_both(disk(2, true, {{1, "a"}, {1, "b"}, {2, "d"}}),
+                                        disk(2, false, {{1, "a"}, {1, "x"}, {2, "d"}}));
   EXPECT_TRUE(broken.starts_with("Same log")) << broken;
 }
 

@@ -8,9 +8,17 @@
 namespace single_leader {
 namespace {
 
-Entry put(Epoch epoch, const std::string& key, const std::string& value, std::uint64_t write = 1, std::uint64_t session = 0) {
+Entry put(Epoch epoch, const std::string& key, const std::string& value, std::uint64_t write = 1,
+          std::uint64_t session = 0) {
   static std::uint64_t sessions = 0;
-  return {epoch, Command{session != 0 ? session : ++sessions + 1000, write, write, Function::put, key, value, "", {}}};
+  return {epoch, Command{session != 0 ? session : ++sessions + 1000,
+                         write,
+                         write,
+                         Function::put,
+                         key,
+                         value,
+                         "",
+                         {}}};
 }
 
 Log log_of(const std::vector<Epoch>& epochs) {
@@ -21,20 +29,21 @@ Log log_of(const std::vector<Epoch>& epochs) {
 
 TEST(ReplicationLog, KnowsTheEpochOfEveryEntryIncludingDiscardedOnes) {
   Log log = log_of({1, 1, 4, 4, 4, 8});
-  log.forget(4);
+  log.discard_through(4);
   EXPECT_EQ(log.epoch(0), 0u);
   EXPECT_EQ(log.epoch(2), 1u);
   EXPECT_EQ(log.epoch(3), 4u);
   EXPECT_EQ(log.epoch(6), 8u);
-  EXPECT_FALSE(log.holds(4));
-  EXPECT_EQ(in_words(log.end()), "8.6");
+  EXPECT_FALSE(log.has_entry(4));
+  EXPECT_EQ(format_position(log.end()), "8.6");
 }
 
 TEST(ReplicationLog, FindsTheLastEntryThatTwoLogsShare) {
   const auto common = [](const std::vector<Epoch>& a, const std::vector<Epoch>& b) {
     const Log log = log_of(a), other = log_of(b);
-    EXPECT_EQ(log.common(other.history(), other.last()), other.common(log.history(), log.last()));
-    return log.common(other.history(), other.last());
+    EXPECT_EQ(log.last_common_index(other.history(), other.last()),
+              other.last_common_index(log.history(), log.last()));
+    return log.last_common_index(other.history(), other.last());
   };
   EXPECT_EQ(common({1, 1, 1}, {1, 1, 1}), 3u);
   EXPECT_EQ(common({1, 1, 1}, {1}), 1u);
@@ -47,7 +56,7 @@ TEST(ReplicationLog, FindsTheLastEntryThatTwoLogsShare) {
 TEST(ReplicationLog, CountsBytesIncludingDiscardedEntries) {
   Log log = log_of({1, 1, 1});
   const auto all = log.bytes(), first = log.bytes(1);
-  log.forget(2);
+  log.discard_through(2);
   EXPECT_EQ(log.bytes(), all);
   log.truncate(3);
   log.append(put(4, "k", "v"));
@@ -65,8 +74,10 @@ TEST(ReplicationLog, ForgetsTheBeginningOfAnEpochThatItTruncates) {
 
 TEST(ReplicatedStore, TheSameWritesGiveTheSameSumsInAnyKeyOrder) {
   Store a, b;
-  a.apply(1, put(1, "x", "1", 1, 5)), a.apply(2, put(1, "y", "2", 1, 6));
-  b.apply(1, put(1, "y", "2", 1, 6)), b.apply(2, put(1, "x", "1", 1, 5));
+  a.apply(1, put(1, "x", "1", 1, 5));
+  a.apply(2, put(1, "y", "2", 1, 6));
+  b.apply(1, put(1, "y", "2", 1, 6));
+  b.apply(2, put(1, "x", "1", 1, 5));
   EXPECT_EQ(a.sums(), b.sums());
   EXPECT_NE(a.digest(), b.digest()) << "but what was done in which order differs";
 }
@@ -74,7 +85,7 @@ TEST(ReplicatedStore, TheSameWritesGiveTheSameSumsInAnyKeyOrder) {
 TEST(ReplicatedStore, ChangingAndChangingBackGivesTheSameSums) {
   Store store;
   store.apply(1, put(1, "x", "1"));
-  const Sums before = store.sums();
+  const RangeChecksums before = store.sums();
   store.apply(2, put(1, "x", "2"));
   EXPECT_NE(store.sums(), before);
   store.apply(3, put(1, "x", "1"));
@@ -85,13 +96,13 @@ TEST(ReplicatedStore, ARepairReplacesARangeAndNothingElse) {
   Store store;
   for (int i = 0; i < 50; ++i) store.apply(i + 1, put(1, "k" + std::to_string(i), "v"));
   const std::uint32_t range = Store::range_of("k7");
-  const auto all = store.range(range);
+  const auto all = store.rows_in_range(range);
   ASSERT_GT(all.size(), 1u);
-  const Sums before = store.sums();
-  store.change_by_hand("k7", "other");
-  store.apply(51, {1, Repair{range, all}});
+  const RangeChecksums before = store.sums();
+  store.edit_manually("k7", "other");
+  store.apply(51, {1, RepairEntry{range, all}});
   EXPECT_EQ(store.sums(), before);
-  EXPECT_EQ(store.keys(), 50u);
+  EXPECT_EQ(store.key_count(), 50u);
 }
 
 TEST(ReplicatedStore, CompareAndSwapDeleteAppendAndCreateWork) {
@@ -99,7 +110,8 @@ TEST(ReplicatedStore, CompareAndSwapDeleteAppendAndCreateWork) {
   std::uint64_t write = 0;
   const auto run = [&](Function function, const std::string& value, const std::string& expected) {
     ++write;
-    return store.apply(write, {1, Command{1, write, write, function, "k", value, expected, {}}}).result.status;
+    return store.apply(write, {1, Command{1, write, write, function, "k", value, expected, {}}})
+        .result.status;
   };
   EXPECT_EQ(run(Function::cas, "a", "x"), Status::absent);
   EXPECT_EQ(run(Function::append, "a", ""), Status::ok);
@@ -113,23 +125,27 @@ TEST(ReplicatedStore, CompareAndSwapDeleteAppendAndCreateWork) {
   EXPECT_EQ(run(Function::create, "b", ""), Status::mismatch);
   EXPECT_EQ(store.read("k").value, "a");
   EXPECT_EQ(run(Function::del, "", ""), Status::ok);
-  EXPECT_EQ(store.sums(), Sums{});
+  EXPECT_EQ(store.sums(), RangeChecksums{});
 }
 
 TEST(ReplicatedStore, ASessionWithAnUnknownStartIsRejected) {
   Store store;
   EXPECT_EQ(store.apply(1, put(1, "k", "v", 2, 5)).result.status, Status::expired);
   EXPECT_EQ(store.apply(2, put(1, "k", "v", 1, 6)).result.status, Status::ok);
-  EXPECT_EQ(store.apply(3, put(1, "k", "v", 3, 6)).result.status, Status::ok) << "a failover lost the second";
+  EXPECT_EQ(store.apply(3, put(1, "k", "v", 3, 6)).result.status, Status::ok)
+      << "a failover lost the second";
   EXPECT_EQ(store.apply(4, put(1, "k", "v", 1, 6)).result.status, Status::expired);
 }
 
 TEST(ReplicatedStore, TheLongestIdleSessionIsForgottenAndStaysForgotten) {
   Store store;
   const std::uint64_t client = std::uint64_t{3} << kSessionBits;
-  for (std::uint64_t i = 1; i <= clients::kMostSessions + 1; ++i) store.apply(i, put(1, "k", "v", 1, client + i));
+  for (std::uint64_t i = 1; i <= clients::kMaxSessions + 1; ++i)
+    store.apply(i, put(1, "k", "v", 1, client + i));
   EXPECT_EQ(store.apply(5000, put(1, "k", "again", 1, client + 1)).result.status, Status::expired);
-  EXPECT_EQ(store.apply(5001, put(1, "k", "again", 2, client + clients::kMostSessions)).result.status, Status::ok);
+  EXPECT_EQ(
+      store.apply(5001, put(1, "k", "again", 2, client + clients::kMaxSessions)).result.status,
+      Status::ok);
 }
 
 TEST(ReplicationDisk, RoundTripsThroughItsImage) {

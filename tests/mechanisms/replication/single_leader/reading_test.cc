@@ -1,5 +1,5 @@
-// Guarantees for reads at replicas: tokens (Terry and others, Session Guarantees for Weakly Consistent Replicated Data, 1994),
-// and detecting and repairing drift.
+// Guarantees for reads at replicas: tokens (Terry and others, Session Guarantees for Weakly
+// Consistent Replicated Data, 1994), and detecting and repairing drift.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/single_leader/group.h"
@@ -8,9 +8,9 @@ namespace single_leader {
 namespace {
 
 // A group whose node 2 applies slowly.
-Group lagging(Behind behind) {
+Group lagging(StaleReadPolicy behind) {
   Settings settings;
-  settings.behind = behind;
+  settings.when_behind = behind;
   settings.behind_timeout = 300ms;
   Group group(3, settings);
   settings.apply_cost = 100ms;
@@ -19,14 +19,14 @@ Group lagging(Behind behind) {
 }
 
 TEST(ReadingAtReplicas, WithoutATokenAReplicaAnswersWhatItHas) {
-  Group group = lagging(Behind::wait);
+  Group group = lagging(StaleReadPolicy::wait);
   group.put(1, "k", "a");
   EXPECT_EQ(group.got(group.get(2, "k")), "none") << "the writer does not read its own write";
   EXPECT_EQ(group.got(group.get(3, "k")), "a");
 }
 
 TEST(ReadingAtReplicas, AReplicaThatIsBehindTheTokenWaitsUntilItCatchesUp) {
-  Group group = lagging(Behind::wait);
+  Group group = lagging(StaleReadPolicy::wait);
   const auto written = group.put(1, "k", "a");
   const auto get = group.get(2, "k", group.answer(written)->at);
   EXPECT_FALSE(group.answer(get));
@@ -36,7 +36,7 @@ TEST(ReadingAtReplicas, AReplicaThatIsBehindTheTokenWaitsUntilItCatchesUp) {
 }
 
 TEST(ReadingAtReplicas, WaitingTimesOut) {
-  Group group = lagging(Behind::wait);
+  Group group = lagging(StaleReadPolicy::wait);
   group.put(1, "k", "a");
   const auto get = group.get(2, "k", {1, 1000});
   group.run_for(280ms);
@@ -46,13 +46,13 @@ TEST(ReadingAtReplicas, WaitingTimesOut) {
 }
 
 TEST(ReadingAtReplicas, AReplicaThatIsBehindCanRefuse) {
-  Group group = lagging(Behind::refuse);
+  Group group = lagging(StaleReadPolicy::refuse);
   const auto written = group.put(1, "k", "a");
   EXPECT_EQ(group.got(group.get(2, "k", group.answer(written)->at)), "behind");
 }
 
 TEST(ReadingAtReplicas, AReplicaThatIsBehindCanForwardTheReadToThePrimary) {
-  Group group = lagging(Behind::forward);
+  Group group = lagging(StaleReadPolicy::forward);
   const auto written = group.put(1, "k", "a");
   const auto get = group.get(2, "k", group.answer(written)->at);
   group.run_for(2ms);
@@ -65,7 +65,8 @@ TEST(ReadingAtReplicas, AReplicaAnswersNothingThatIsMeantForThePrimary) {
   EXPECT_EQ(group.got(group.get(2, "k", {}, false)), "not_primary");
 }
 
-// A write lost in a failover cannot be waited for: any position in a later epoch is after all of an earlier one.
+// A write lost in a failover cannot be waited for: any position in a later epoch is after all of an
+// earlier one.
 TEST(ReadingAtReplicas, ATokenOfALostWriteIsSatisfiedByALaterEpoch) {
   Group group(3);
   group.isolate(1);
@@ -98,7 +99,7 @@ TEST(Drift, ACopyThatWasChangedByHandIsFoundByChecksumsAndRepaired) {
   EXPECT_EQ(group.sampled(3, kDrift), 0) << "the checksums behind the repair agree";
   EXPECT_EQ(group.sampled(1, kRepairs), 1);
   EXPECT_EQ(group[3].store().digest(), group[1].store().digest());
-  EXPECT_FALSE(group[3].by_hand());
+  EXPECT_FALSE(group[3].was_edited_manually());
   EXPECT_EQ(group.broken(), "");
 }
 
@@ -134,7 +135,7 @@ TEST(Drift, ChecksumsCanBeLoggedPeriodically) {
 }
 
 TEST(Drift, ConcurrentWritesAreNotUndoneByTheRepair) {
-  Group group(3, with_mode(Mode::semi_sync, 2));
+  Group group(3, with_mode(ReplicationMode::semi_sync, 2));
   group.put(1, "k", "v");
   group.tell(2, "change k other");
   group.cut(1, 3);

@@ -1,5 +1,6 @@
-// Log shipping, when writes are acknowledged, and what a lagging replica does. One test per claim; the numbers refer to the
-// guarantees in replica.h. DDIA is Kleppmann, Designing Data-Intensive Applications (2017).
+// Log shipping, when writes are acknowledged, and what a lagging replica does. One test per claim;
+// the numbers refer to the guarantees in replica.h. DDIA is Kleppmann, Designing Data-Intensive
+// Applications (2017).
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/single_leader/group.h"
@@ -42,21 +43,21 @@ TEST(SingleLeader, OnlyThePrimaryAcceptsWritesAndAReplicaNamesIt) {
 TEST(SingleLeader, EveryAnswerSaysItsPosition) {
   Group group(2);
   const auto first = group.put(1, "a", "1"), second = group.put(1, "b", "2");
-  EXPECT_EQ(in_words(group.answer(first)->at), "1.2");
-  EXPECT_EQ(in_words(group.answer(second)->at), "1.3");
-  EXPECT_EQ(in_words(group.answer(group.get(2, "b"))->at), "1.3");
+  EXPECT_EQ(format_position(group.answer(first)->at), "1.2");
+  EXPECT_EQ(format_position(group.answer(second)->at), "1.3");
+  EXPECT_EQ(format_position(group.answer(group.get(2, "b"))->at), "1.3");
 }
 
 // DDIA, "Synchronous Versus Asynchronous Replication".
 TEST(SingleLeader, AsynchronousWritesAreAnsweredWithoutAnyReplica) {
-  Group group(3, with_mode(Mode::async));
+  Group group(3, with_mode(ReplicationMode::async));
   group.isolate(1);
   EXPECT_TRUE(group.done(group.put(1, "k", "a")));
   EXPECT_EQ(group.value(2, "k"), "none");
 }
 
 TEST(SingleLeader, SemiSynchronousWritesWaitForExactlyTheConfiguredReplicas) {
-  Group group(4, with_mode(Mode::semi_sync, 2));
+  Group group(4, with_mode(ReplicationMode::semi_sync, 2));
   group.cut(1, 4);
   EXPECT_TRUE(group.done(group.put(1, "k", "a")));
   group.cut(1, 3);
@@ -71,7 +72,7 @@ TEST(SingleLeader, SemiSynchronousWritesWaitForExactlyTheConfiguredReplicas) {
 }
 
 TEST(SingleLeader, SynchronousWritesWaitForAll) {
-  Group group(3, with_mode(Mode::sync));
+  Group group(3, with_mode(ReplicationMode::sync));
   EXPECT_TRUE(group.done(group.put(1, "k", "a")));
   group.crash(3);
   const auto stuck = group.put(1, "k", "b");
@@ -84,8 +85,8 @@ TEST(SingleLeader, SynchronousWritesWaitForAll) {
 
 // MySQL's manual, rpl_semi_sync_source_timeout.
 TEST(SingleLeader, WithoutAcknowledgementsItFallsBackToAsynchronousIfAllowedAndRecovers) {
-  Settings settings = with_mode(Mode::semi_sync);
-  settings.on_timeout = OnTimeout::async;
+  Settings settings = with_mode(ReplicationMode::semi_sync);
+  settings.on_timeout = AckTimeoutPolicy::async;
   settings.ack_timeout = 300ms;
   Group group(3, settings);
   group.put(1, "k", "a");
@@ -109,7 +110,7 @@ TEST(SingleLeader, WithoutAcknowledgementsItFallsBackToAsynchronousIfAllowedAndR
 }
 
 TEST(SingleLeader, WritesThatWereLostOnTheWayAreSentAgain) {
-  Group group(3, with_mode(Mode::sync));
+  Group group(3, with_mode(ReplicationMode::sync));
   group.cut_one_way(1, 2);
   const auto serial = group.put(1, "k", "a");
   EXPECT_FALSE(group.answer(serial));
@@ -167,7 +168,8 @@ TEST(SingleLeader, SeveralLostMessagesAreEachResentOnce) {
   group.cut_one_way(1, 2);
   for (int i = 0; i < 3; ++i) group.put(1, "k" + std::to_string(i), "v");
   group.heal();
-  group.set_delay(120ms);  // Several heartbeats are in flight, and each reply reports missing entries.
+  // Several heartbeats are in flight, and each reply reports missing entries.
+  group.set_delay(120ms);
   const auto has_entries = [](const Message& m) {
     return std::holds_alternative<Append>(m) && !std::get<Append>(m).entries.empty();
   };
@@ -200,11 +202,12 @@ TEST(SingleLeader, ARetriedWriteIsAppliedOnce) {
   }
   EXPECT_EQ(group.value(1, "k"), "x");
   EXPECT_EQ(group.value(2, "k"), "x");
-  EXPECT_EQ(in_words(group.answer(1)->at), "1.2") << "where it was done first";
+  EXPECT_EQ(format_position(group.answer(1)->at), "1.2") << "where it was done first";
 }
 
 TEST(SingleLeader, APrimaryThatRestartsContinuesAndLosesNothing) {
-  for (const Mode mode : {Mode::async, Mode::semi_sync, Mode::sync}) {
+  for (const ReplicationMode mode :
+       {ReplicationMode::async, ReplicationMode::semi_sync, ReplicationMode::sync}) {
     Group group(3, with_mode(mode));
     group.put(1, "k", "a");
     group.crash(1);
@@ -217,9 +220,10 @@ TEST(SingleLeader, APrimaryThatRestartsContinuesAndLosesNothing) {
   }
 }
 
-// A restart forgets which entries the replicas have acknowledged. Until that is known again, a get could be stale.
+// A restart forgets which entries the replicas have acknowledged. Until that is known again, a get
+// could be stale.
 TEST(SingleLeader, ARestartedPrimaryAnswersGetsOnlyAfterItsEntriesAreAcknowledgedAgain) {
-  Group group(3, with_mode(Mode::semi_sync));
+  Group group(3, with_mode(ReplicationMode::semi_sync));
   group.put(1, "k", "a");
   group.isolate(1);
   group.crash(1);
@@ -232,9 +236,10 @@ TEST(SingleLeader, ARestartedPrimaryAnswersGetsOnlyAfterItsEntriesAreAcknowledge
   EXPECT_EQ(group.got(early), "a");
 }
 
-// As in Raft (section 5.4.2): an earlier epoch's entry that is on enough disks may still lose to a later epoch's log.
+// As in Raft (section 5.4.2): an earlier epoch's entry that is on enough disks may still lose to a
+// later epoch's log.
 TEST(SingleLeader, EarlierEpochsEntriesCommitOnlyWithTheFirstEntryOfTheCurrentEpoch) {
-  Group group(3, with_mode(Mode::semi_sync));
+  Group group(3, with_mode(ReplicationMode::semi_sync));
   group.put(1, "k", "a");
   group.isolate(2);
   EXPECT_EQ(group.tell(2, "promote"), "");
@@ -281,8 +286,8 @@ TEST(SingleLeader, EachWorkerAppliesOneEntryAtATime) {
     Group group(2, settings);
     for (int i = 0; i < 8; ++i) group.begin(1, Function::put, "k" + std::to_string(i), "v");
     group.run_for(455ms);
-    EXPECT_EQ(group[2].store().keys(), workers == 1 ? 4u : 8u);
-    EXPECT_EQ(group[1].store().keys(), 8u) << "the primary's clients did the work themselves";
+    EXPECT_EQ(group[2].store().key_count(), workers == 1 ? 4u : 8u);
+    EXPECT_EQ(group[1].store().key_count(), 8u) << "the primary's clients did the work themselves";
     EXPECT_EQ(group.broken(), "");
   }
 }
@@ -356,7 +361,7 @@ TEST(SingleLeader, ASnapshotResumesAfterACutAndAfterACrashOfTheReplica) {
   group.crash(3);
   group.restart(3);
   group.run_for(2s);
-  EXPECT_EQ(group[3].store().keys(), 40u);
+  EXPECT_EQ(group[3].store().key_count(), 40u);
   EXPECT_EQ(group.broken(), "");
 }
 

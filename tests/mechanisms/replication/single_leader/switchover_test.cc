@@ -1,5 +1,6 @@
-// Planned switchovers: the primary steps down once its successor has everything. One test per claim; the numbers refer to the
-// guarantees in replica.h. The monitor follows the steps in MySQL's manual, "Switching Sources During Failover".
+// Planned switchovers: the primary steps down once its successor has everything. One test per
+// claim; the numbers refer to the guarantees in replica.h. The monitor follows the steps in MySQL's
+// manual, "Switching Sources During Failover".
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/replication/single_leader/group.h"
@@ -8,7 +9,8 @@ namespace single_leader {
 namespace {
 
 struct Switchover : testing::Test {
-  static Group group_of(std::size_t nodes, const Settings& settings = {}, const MonitorSettings& watching = {}) {
+  static Group group_of(std::size_t nodes, const Settings& settings = {},
+                        const MonitorSettings& watching = {}) {
     Group group(nodes, settings, watching);
     group.put(1, "k", "first");
     group.run_for(300ms);
@@ -30,7 +32,7 @@ TEST_F(Switchover, TheNodeThatWasNamedIsThePrimaryOfTheNextEpochAndTheOldOneFoll
   group.run_for(100ms);
   EXPECT_EQ(group.primary(), 2u);
   EXPECT_GT(group[2].epoch(), 1u);
-  EXPECT_FALSE(group[1].leads());
+  EXPECT_FALSE(group[1].is_primary());
   EXPECT_EQ(group[1].primary(), 2u);
   EXPECT_TRUE(group.done(group.put(2, "k", "second")));
   EXPECT_EQ(group.value(1, "k"), "second");
@@ -50,7 +52,7 @@ TEST_F(Switchover, NothingIsLostThoughReplicationIsAsynchronousAndTheSuccessorIs
   group.run_for(400ms);
   EXPECT_EQ(group.primary(), 2u);
   EXPECT_EQ(group.value(2, "k199"), "v");
-  EXPECT_EQ(group.invariants().facts().lost, 0u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 0u);
   EXPECT_EQ(group.sampled(1, kTruncated), 0);
   EXPECT_EQ(group.broken(), "");
 }
@@ -73,7 +75,7 @@ TEST_F(Switchover, ConcurrentWritesWaitAndAreForwardedAsSoonAsTheNewPrimaryLeads
   const auto write = group.put(1, "k", "second");
   EXPECT_FALSE(group.answer(write)) << "it is neither taken nor refused";
   EXPECT_EQ(group.got(group.get(1, "k0", {}, false)), "v") << "gets are answered all the same";
-  while (group[1].leads()) group.run_for(1ms);
+  while (group[1].is_primary()) group.run_for(1ms);
   const auto late = group.put(1, "k", "third");
   EXPECT_FALSE(group.answer(late)) << "the primary has left, and does not know yet who leads";
   group.run_for(300ms);
@@ -127,14 +129,14 @@ TEST_F(Switchover, APrimaryThatDiesBeforeItHasLeftIsReplacedByAFailover) {
 TEST_F(Switchover, ASuccessorThatDiesAfterTheOldPrimaryHasLeftIsReplacedWithoutLoss) {
   Group group = group_of(3);
   group.tell(kMonitor, "switchover 2");
-  while (group[1].leads()) group.run_for(100us);
+  while (group[1].is_primary()) group.run_for(100us);
   group.crash(2);
   group.run_for(1s);
   const core::NodeId fresh = group.primary();
   ASSERT_NE(fresh, core::kNobody);
   EXPECT_EQ(group.value(fresh, "k"), "first");
   EXPECT_EQ(group.sampled(kMonitor, kSwitchovers), 0);
-  EXPECT_EQ(group.invariants().facts().lost, 0u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 0u);
   EXPECT_EQ(group.broken(), "");
 }
 
@@ -143,12 +145,13 @@ TEST_F(Switchover, AnOldPrimaryWhoseAnswerIsLostIsAskedAgain) {
   group.cut_one_way(1, kMonitor);
   group.tell(kMonitor, "switchover 2");
   group.run_for(50ms);
-  EXPECT_FALSE(group[1].leads());
+  EXPECT_FALSE(group[1].is_primary());
   EXPECT_EQ(group.primary(), core::kNobody);
   group.heal();
   group.run_for(150ms);
   EXPECT_EQ(group.primary(), 2u);
-  EXPECT_EQ(group.sampled(kMonitor, kSwitchovers), 1) << "three missed checks would have made it a failover";
+  EXPECT_EQ(group.sampled(kMonitor, kSwitchovers), 1)
+      << "three missed checks would have made it a failover";
 }
 
 TEST_F(Switchover, AMonitorThatCrashesInTheMiddleLeavesAGroupThatItCanStillHeal) {
@@ -156,7 +159,7 @@ TEST_F(Switchover, AMonitorThatCrashesInTheMiddleLeavesAGroupThatItCanStillHeal)
   group.cut_one_way(1, kMonitor);
   group.tell(kMonitor, "switchover 2");
   group.run_for(10ms);
-  ASSERT_FALSE(group[1].leads());
+  ASSERT_FALSE(group[1].is_primary());
   group.crash(kMonitor);
   group.heal();
   group.run_for(500ms);
@@ -164,11 +167,12 @@ TEST_F(Switchover, AMonitorThatCrashesInTheMiddleLeavesAGroupThatItCanStillHeal)
   group.restart(kMonitor);
   group.run_for(1s);
   EXPECT_NE(group.primary(), core::kNobody);
-  EXPECT_EQ(group.invariants().facts().lost, 0u);
+  EXPECT_EQ(group.invariants().cluster_history().lost, 0u);
   EXPECT_EQ(group.broken(), "");
 }
 
-// 8: there is no need to wait for the old primary's lease, and the new one serves only once it has a lease.
+// 8: there is no need to wait for the old primary's lease, and the new one serves only once it has
+// a lease.
 TEST_F(Switchover, WithLeasesThereIsNoWaitForExpiry) {
   Settings settings;
   settings.lease = 1s;
@@ -195,7 +199,8 @@ TEST_F(Switchover, ANodeThatDoesNotLeadRefusesToHandOver) {
   ASSERT_EQ(replies.size(), 2u);
   for (const auto& reply : replies) EXPECT_FALSE(reply.granted);
   EXPECT_EQ(group[3].epoch(), 1u) << "it has left nothing";
-  EXPECT_TRUE(group.done(group.put(1, "k", "second"))) << "node 9 does not exist, so nobody waits for it";
+  EXPECT_TRUE(group.done(group.put(1, "k", "second")))
+      << "node 9 does not exist, so nobody waits for it";
 }
 
 TEST_F(Switchover, AnImpossibleRequestIsRejectedWithAReason) {
@@ -215,7 +220,8 @@ TEST_F(Switchover, AnImpossibleRequestIsRejectedWithAReason) {
 // 5: even an unplanned failover loses nothing if it can reach the old primary.
 TEST_F(Switchover, AFailoverThatReachesTheOldPrimaryKeepsItsUnreplicatedWrites) {
   Group group = group_of(3);
-  group.cut(1, 2), group.cut(1, 3);
+  group.cut(1, 2);
+  group.cut(1, 3);
   EXPECT_TRUE(group.done(group.put(1, "k", "alone")));
   group.tell(kMonitor, "failover");
   group.run_for(500ms);

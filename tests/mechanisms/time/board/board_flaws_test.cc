@@ -48,10 +48,14 @@ void a_restart_and_another_post(Boards& b) {
 }
 
 std::vector<Flaw> flaws() {
-  return {{"no_wait", &Flaws::no_wait, an_answer_overtakes_its_question, "Causal order: 2's post 1 is shown before 1's post 1"},
-          {"lamport_without_max", &Flaws::lamport_without_max, a_board_that_has_been_silent_answers, "Lamport's clock"},
-          {"hybrid_deaf", &Flaws::hybrid_deaf, the_clock_of_the_answerer_is_behind, "Hybrid clock"},
-          {"forget_posts", &Flaws::forget_posts, a_restart_and_another_post, "Two different posts are both 1's post 1"}};
+  return {{"no_wait", &Flaws::no_wait, an_answer_overtakes_its_question,
+           "Causal order: 2's post 1 is shown before 1's post 1"},
+          {"lamport_without_max", &Flaws::lamport_without_max, a_board_that_has_been_silent_answers,
+           "Lamport's clock"},
+          {"hybrid_without_merge", &Flaws::hybrid_without_merge,
+           the_clock_of_the_answerer_is_behind, "Hybrid clock"},
+          {"forget_posts", &Flaws::forget_posts, a_restart_and_another_post,
+           "Two different posts are both 1's post 1"}};
 }
 
 class BoardFlaws : public testing::TestWithParam<Flaw> {};
@@ -70,7 +74,8 @@ TEST_P(BoardFlaws, IsTheOnlyCause) {
   EXPECT_EQ(b.broken(), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, BoardFlaws, testing::ValuesIn(flaws()), [](const auto& one) { return one.param.name; });
+INSTANTIATE_TEST_SUITE_P(Each, BoardFlaws, testing::ValuesIn(flaws()),
+                         [](const auto& item) { return item.param.name; });
 
 TEST(BoardFlawsTest, EveryFlawHasAScenario) {
   std::set<std::string> told, declared;
@@ -86,28 +91,34 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     core::Rng rng(core::derive_seed(seed, "faults"));
     Settings settings;
     settings.sort_by = static_cast<SortBy>(rng.below(4));
-    settings.question_every = rng.between(200ms, 1s), settings.answer_after = rng.between(10ms, 300ms);
+    settings.question_every = rng.between(200ms, 1s);
+    settings.answer_after = rng.between(10ms, 300ms);
     const std::size_t count = 2 + rng.below(4);
     Boards b(count, settings, seed);
-    b.delay = [&](core::NodeId, core::NodeId) { return rng.chance(0.3) ? rng.between(0ms, 1s) : rng.between(0ms, 20ms); };
+    b.delay = [&](core::NodeId, core::NodeId) {
+      return rng.chance(0.3) ? rng.between(0ms, 1s) : rng.between(0ms, 20ms);
+    };
     const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
     for (int i = 0; i < 60; ++i) {
       b.run_for(rng.between(10ms, 500ms));
       for (const core::NodeId id : b.ids) waited += b.up(id) ? b[id].waiting() : 0;
-      const core::NodeId one = any();
+      const core::NodeId node = any();
       switch (rng.below(5)) {
         case 0:
-          b.cut(one, any());
+          b.cut(node, any());
           break;
         case 1:
           b.heal();
           break;
         case 2:
-          b.set_clock(one, rng.between(-5s, 5s));
+          b.set_clock(node, rng.between(-5s, 5s));
           break;
         case 3:
-          if (!b.up(one)) b.restart(one);
-          else b.crash(one), ++crashes;
+          if (!b.up(node)) b.restart(node);
+          else {
+            b.crash(node);
+            ++crashes;
+          }
           break;
         default:
           break;
@@ -122,7 +133,7 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     ASSERT_EQ(b.broken(), "") << "seed " << seed;
     for (const core::NodeId id : b.ids) {
       ASSERT_EQ(b[id].posts(), b[1].posts()) << "seed " << seed;
-      ASSERT_EQ(b[id].order(), b[1].order()) << "seed " << seed;
+      ASSERT_EQ(b[id].sorted_posts(), b[1].sorted_posts()) << "seed " << seed;
       ASSERT_EQ(b[id].waiting(), 0u);
     }
   }
@@ -135,19 +146,25 @@ TEST(BoardInvariants, EachDetectsItsOwnViolation) {
   Post q{{1, 1}, {}, "q", core::kStart, 5, {core::kStart, 0}, {{{1, 1}}}};
   Post a{{2, 1}, PostId{1, 1}, "a", core::kStart, 6, {core::kStart, 1}, {{{1, 1}, {2, 1}}}};
   const Posts all{{q.id, q}};
-  EXPECT_EQ(stamps_follow(a, all), "");
+  EXPECT_EQ(check_timestamps(a, all), "");
   Post wrong = a;
   wrong.lamport = 5;
-  EXPECT_EQ(stamps_follow(wrong, all),
-            "Lamport's clock: the author of 2's post 1 had seen 1's post 1, but its stamp is not greater");
-  wrong = a, wrong.hybrid.count = 0;
-  EXPECT_NE(stamps_follow(wrong, all), "");
-  wrong = a, wrong.physical += 1s;
-  EXPECT_EQ(stamps_follow(wrong, all), "Hybrid clock: the stamp of 2's post 1 is behind its author's clock");
-  wrong = a, wrong.vector.counts[2] = 2;
-  EXPECT_EQ(stamps_follow(wrong, all), "Vector clock: 2's post 1 does not count itself");
-  EXPECT_EQ(shows_after_causes(a, {q.id}), "");
-  EXPECT_EQ(shows_after_causes(a, {}), "Causal order: 2's post 1 is shown before 1's post 1, which its author had seen");
+  EXPECT_EQ(check_timestamps(wrong, all),
+            "Lamport's clock: the author of 2's post 1 had seen 1's post 1, but its stamp is not "
+            "greater");
+  wrong = a;
+  wrong.hybrid.count = 0;
+  EXPECT_NE(check_timestamps(wrong, all), "");
+  wrong = a;
+  wrong.physical += 1s;
+  EXPECT_EQ(check_timestamps(wrong, all),
+            "Hybrid clock: the stamp of 2's post 1 is behind its author's clock");
+  wrong = a;
+  wrong.vector.counts[2] = 2;
+  EXPECT_EQ(check_timestamps(wrong, all), "Vector clock: 2's post 1 does not count itself");
+  EXPECT_EQ(check_causal_order(a, {q.id}), "");
+  EXPECT_EQ(check_causal_order(a, {}),
+            "Causal order: 2's post 1 is shown before 1's post 1, which its author had seen");
 }
 
 }  // namespace

@@ -11,7 +11,8 @@ using Texts = std::vector<std::string>;
 Settings lively(SortBy by) {
   Settings settings;
   settings.sort_by = by;
-  settings.question_every = 800ms, settings.answer_after = 200ms;
+  settings.question_every = 800ms;
+  settings.answer_after = 200ms;
   return settings;
 }
 
@@ -19,11 +20,15 @@ Settings lively(SortBy by) {
 struct Talk {
   Boards b;
   core::Rng rng;
-  std::map<PostId, std::set<PostId>> had_seen;  // What the author had seen, which by definition happened before.
+  // What the author had seen, which by definition happened before.
+  std::map<PostId, std::set<PostId>> had_seen;
 
-  Talk(SortBy by, std::uint64_t seed) : b(5, lively(by), seed), rng(core::derive_seed(seed, "talk")) {
+  Talk(SortBy by, std::uint64_t seed)
+      : b(5, lively(by), seed), rng(core::derive_seed(seed, "talk")) {
     for (const core::NodeId id : b.ids) b.set_clock(id, rng.between(-1500ms, 1500ms));
-    b.delay = [this](core::NodeId, core::NodeId) { return rng.chance(0.2) ? rng.between(0ms, 2s) : rng.between(0ms, 50ms); };
+    b.delay = [this](core::NodeId, core::NodeId) {
+      return rng.chance(0.2) ? rng.between(0ms, 2s) : rng.between(0ms, 50ms);
+    };
     b.on_step = [this](core::NodeId id) { look(id); };
   }
   void look(core::NodeId id) {
@@ -50,11 +55,13 @@ TEST(BoardPaper, LamportAnAnswerNeverSortsBeforeItsQuestionWhateverTheClocks) {
   }
   Talk by_the_clock(SortBy::physical, 3);
   by_the_clock.b.run_for(40s);
-  EXPECT_GT(by_the_clock.misplaced(), 50u) << "physical stamps do not keep the order of cause and effect";
+  EXPECT_GT(by_the_clock.misplaced(), 50u)
+      << "physical stamps do not keep the order of cause and effect";
 }
 
 TEST(BoardPaper, PhysicalStampsFailAsSoonAsTheClockIsFurtherBehindThanTheAnswerTook) {
-  for (const auto& [behind, before] : std::vector<std::pair<core::Duration, double>>{{99ms, 0}, {101ms, 1}}) {
+  for (const auto& [behind, before] :
+       std::vector<std::pair<core::Duration, double>>{{99ms, 0}, {101ms, 1}}) {
     Boards b(2);
     b.set_clock(2, -behind);
     b.tell(1, "ask q");
@@ -62,7 +69,11 @@ TEST(BoardPaper, PhysicalStampsFailAsSoonAsTheClockIsFurtherBehindThanTheAnswerT
     b.tell(2, "answer a");
     b.run_for(100ms);
     EXPECT_EQ(b.sampled(1, kBefore), before);
-    EXPECT_EQ(b.noted(1, "answer \"a\" of B2 appears before its question: its author's clock showed 1ms less"), before == 1);
+    EXPECT_EQ(
+        b.noted(
+            1,
+            "answer \"a\" of B2 appears before its question: its author's clock showed 1ms less"),
+        before == 1);
   }
 }
 
@@ -74,12 +85,14 @@ TEST(BoardPaper, LamportAllBoardsHaveTheSameOrder) {
   settings.active = false;
   talk.b.set(settings);
   talk.b.run_for(30s);
-  EXPECT_GT(talk.b[1].order().size(), 100u);
-  for (const core::NodeId id : talk.b.ids) EXPECT_EQ(talk.b[id].order(), talk.b[1].order());
+  EXPECT_GT(talk.b[1].sorted_posts().size(), 100u);
+  for (const core::NodeId id : talk.b.ids)
+    EXPECT_EQ(talk.b[id].sorted_posts(), talk.b[1].sorted_posts());
   EXPECT_NE(talk.b[1].shown(), talk.b[2].shown()) << "they were not shown in the same order";
 }
 
-// Fidge 1988; Mattern 1989, theorem 10: a stamp is smaller if and only if its event happened before.
+// Fidge 1988; Mattern 1989, theorem 10: a stamp is smaller if and only if its event happened
+// before.
 TEST(BoardPaper, MatternVectorStampsTellExactlyWhatHappenedBeforeWhat) {
   Talk talk(SortBy::vector, 5);
   talk.b.run_for(20s);
@@ -91,7 +104,9 @@ TEST(BoardPaper, MatternVectorStampsTellExactlyWhatHappenedBeforeWhat) {
       const bool before = talk.had_seen.at(b).count(a) != 0;
       const bool after = talk.had_seen.at(a).count(b) != 0;
       const auto order = clocks::compare(first.vector, second.vector);
-      ASSERT_EQ(order, before ? clocks::Order::before : after ? clocks::Order::after : clocks::Order::concurrent);
+      ASSERT_EQ(order, before  ? clocks::CausalOrder::before
+                       : after ? clocks::CausalOrder::after
+                               : clocks::CausalOrder::concurrent);
       ++(before || after ? ordered : concurrent);
     }
   EXPECT_GT(concurrent, 500u);
@@ -100,7 +115,8 @@ TEST(BoardPaper, MatternVectorStampsTellExactlyWhatHappenedBeforeWhat) {
 
 TEST(BoardPaper, LamportStampsDoNotTellWhichPostsAreConcurrent) {
   Boards b(3, quiet(SortBy::lamport));
-  b.cut(1, 2), b.cut(1, 3);
+  b.cut(1, 2);
+  b.cut(1, 3);
   b.tell(1, "ask alone");
   b.tell(2, "ask first");
   b.run_for(100ms);
@@ -108,7 +124,7 @@ TEST(BoardPaper, LamportStampsDoNotTellWhichPostsAreConcurrent) {
   b.run_for(100ms);
   const Post alone = b[1].posts().at({1, 1}), second = b[3].posts().at({3, 1});
   EXPECT_LT(alone.lamport, second.lamport) << "though nobody there had seen it";
-  EXPECT_EQ(clocks::compare(alone.vector, second.vector), clocks::Order::concurrent);
+  EXPECT_EQ(clocks::compare(alone.vector, second.vector), clocks::CausalOrder::concurrent);
   b.heal();
   b.run_for(10s);
   EXPECT_GE(b.sampled(1, kConcurrent), 1);
@@ -173,13 +189,17 @@ TEST(BoardPaper, Cbcast5_1TurningTheWaitOffShowsWhatWaited) {
   EXPECT_EQ(b.broken(), "");
 }
 
-// Kulkarni and others 2014, theorem 1 (order, by the invariants) and corollary 1: |l - pt| is at most the clocks' skew.
+// Kulkarni and others 2014, theorem 1 (order, by the invariants) and corollary 1: |l - pt| is at
+// most the clocks' skew.
 TEST(BoardPaper, Kulkarni2014HybridStampsStayWithinTheSkewOfTheClocks) {
   core::Duration furthest{};
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Talk talk(SortBy::hybrid, seed);
     core::Time low = core::Time::max(), high = core::Time::min();
-    for (const core::NodeId id : talk.b.ids) low = std::min(low, talk.b.clock(id)), high = std::max(high, talk.b.clock(id));
+    for (const core::NodeId id : talk.b.ids) {
+      low = std::min(low, talk.b.clock(id));
+      high = std::max(high, talk.b.clock(id));
+    }
     talk.b.run_for(20s);
     ASSERT_EQ(talk.b.broken(), "");
     for (const auto& [id, post] : talk.b[1].posts()) {

@@ -10,11 +10,12 @@ using Texts = std::vector<std::string>;
 
 TEST(Board, TiesAreBrokenByAuthorTheSameEverywhere) {
   Post a, b;
-  a.id = {1, 9}, b.id = {2, 1};
+  a.id = {1, 9};
+  b.id = {2, 1};
   for (const SortBy by : {SortBy::physical, SortBy::lamport, SortBy::hybrid, SortBy::vector}) {
-    EXPECT_TRUE(stands_before(a, b, by));
-    EXPECT_FALSE(stands_before(b, a, by));
-    EXPECT_FALSE(stands_before(a, a, by));
+    EXPECT_TRUE(sorts_before(a, b, by));
+    EXPECT_FALSE(sorts_before(b, a, by));
+    EXPECT_FALSE(sorts_before(a, a, by));
   }
 }
 
@@ -35,7 +36,8 @@ TEST(Board, APostThatComesTwiceIsShownOnce) {
   const Post post = b[1].posts().begin()->second;
   b.run_for(1ms);
   b.run_for(10ms);
-  for (int i = 0; i < 2; ++i) b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
+  for (int i = 0; i < 2; ++i)
+    b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
   EXPECT_EQ(b.texts(2), Texts{"once"});
 }
 
@@ -74,7 +76,7 @@ TEST(Board, SortingByAnotherStampReordersThePosts) {
   b.tell(2, "answer a");
   b.run_for(100ms);
   EXPECT_EQ(b.texts(1), (Texts{"a", "q"}));
-  EXPECT_EQ(b[1].misplaced(), 1u);
+  EXPECT_EQ(b[1].misplaced_count(), 1u);
   EXPECT_EQ(b.sampled(1, kMisplaced), 1);
   for (const SortBy by : {SortBy::lamport, SortBy::hybrid, SortBy::vector}) {
     b.set(quiet(by));
@@ -96,13 +98,15 @@ TEST(Board, RejectsUnknownCommands) {
 
 TEST(Board, PeopleAskAndAnswerByThemselvesUntilTheyAreTurnedOff) {
   Settings lively;
-  lively.question_every = 500ms, lively.answer_after = 200ms;
+  lively.question_every = 500ms;
+  lively.answer_after = 200ms;
   Boards b(3, lively);
   b.run_for(20s);
   std::size_t answers = 0;
   for (const auto& [id, post] : b[1].posts()) answers += post.answers.has_value();
   EXPECT_GT(b[1].posts().size() - answers, 60u);
-  EXPECT_NEAR(static_cast<double>(answers) / static_cast<double>(b[1].posts().size() - answers), 1, 0.4)
+  EXPECT_NEAR(static_cast<double>(answers) / static_cast<double>(b[1].posts().size() - answers), 1,
+              0.4)
       << "half of the others' questions, by two boards";
   lively.active = false;
   b.set(lively);
@@ -131,7 +135,8 @@ TEST(Board, ShowsItsLastLinesByTheStampTheyAreSortedBy) {
   b.run_for(10ms);
   b.tell(2, "answer noodles");
   b.run_for(10ms);
-  EXPECT_EQ(b[1].insides().last, (Texts{"1  question \"lunch?\" of B1", "3  answer \"noodles\" of B2"}));
+  EXPECT_EQ(b[1].insides().last,
+            (Texts{"1  question \"lunch?\" of B1", "3  answer \"noodles\" of B2"}));
 }
 
 }  // namespace

@@ -27,12 +27,15 @@ class Boards : public small_world::Group<Board, Invariants> {
   // Increases the delay from one board to the other.
   void slow(core::NodeId from, core::NodeId to, core::Duration by) {
     slow_[{from, to}] = by;
-    delay = [this](core::NodeId a, core::NodeId b) { return slow_.count({a, b}) ? slow_[{a, b}] : 1ms; };
+    delay = [this](core::NodeId a, core::NodeId b) {
+      return slow_.count({a, b}) ? slow_[{a, b}] : 1ms;
+    };
   }
   // A board's texts, in display order.
   std::vector<std::string> texts(core::NodeId id) {
     std::vector<std::string> all;
-    for (const PostId& post : (*this)[id].order()) all.push_back((*this)[id].posts().at(post).text);
+    for (const PostId& post : (*this)[id].sorted_posts())
+      all.push_back((*this)[id].posts().at(post).text);
     return all;
   }
 

@@ -5,9 +5,9 @@
 
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/rng.h"
-#include "mechanisms/time/clocks/dotted.h"
-#include "mechanisms/time/clocks/hybrid.h"
-#include "mechanisms/time/clocks/lamport.h"
+#include "mechanisms/time/clocks/dotted_version_set.h"
+#include "mechanisms/time/clocks/hybrid_clock.h"
+#include "mechanisms/time/clocks/lamport_clock.h"
 #include "mechanisms/time/clocks/vector_clock.h"
 
 namespace clocks {
@@ -21,7 +21,7 @@ using core::Time;
 struct Happened {
   NodeId node;
   std::set<std::size_t> before;  // Excludes the event itself.
-  Stamp lamport;
+  LamportStamp lamport;
   VectorClock vector;
   HybridStamp hybrid;
   Time physical;  // The node's own clock.
@@ -31,7 +31,8 @@ struct Happened {
 class MadeHistory {
  public:
   MadeHistory(std::uint64_t seed, NodeId nodes, std::size_t events) : rng_(seed), nodes_(nodes) {
-    for (NodeId i = 1; i <= nodes; ++i) skew_[i] = core::Duration(static_cast<std::int64_t>(rng_.below(20'000'000)));
+    for (NodeId i = 1; i <= nodes; ++i)
+      skew_[i] = core::Duration(static_cast<std::int64_t>(rng_.below(20'000'000)));
     while (all.size() < events) step();
   }
   std::vector<Happened> all;
@@ -53,20 +54,23 @@ class MadeHistory {
   }
   void happen(NodeId node, const Happened* heard) {
     Happened event;
-    event.node = node, event.physical = now_ + skew_[node];
+    event.node = node;
+    event.physical = now_ + skew_[node];
     event.before = seen_[node];
     if (heard != nullptr) {
       event.before.insert(heard->before.begin(), heard->before.end());
       event.before.insert(static_cast<std::size_t>(heard - all.data()));
-      lamport_[node].hear(heard->lamport.time);
+      lamport_[node].on_receive(heard->lamport.time);
       vector_[node].merge(heard->vector);
-      EXPECT_TRUE(hybrid_[node].hear(event.physical, heard->hybrid, 1s));
+      EXPECT_TRUE(hybrid_[node].on_receive(event.physical, heard->hybrid, 1s));
     } else {
       lamport_[node].tick();
       hybrid_[node].tick(event.physical);
     }
     vector_[node].tick(node);
-    event.lamport = {lamport_[node].time, node}, event.vector = vector_[node], event.hybrid = hybrid_[node].last;
+    event.lamport = {lamport_[node].time, node};
+    event.vector = vector_[node];
+    event.hybrid = hybrid_[node].last;
     seen_[node] = event.before;
     seen_[node].insert(all.size());
     all.push_back(std::move(event));
@@ -77,9 +81,9 @@ class MadeHistory {
   Time now_ = core::kStart;
   std::vector<std::size_t> under_way_;
   std::map<NodeId, core::Duration> skew_;
-  std::map<NodeId, Lamport> lamport_;
+  std::map<NodeId, LamportClock> lamport_;
   std::map<NodeId, VectorClock> vector_;
-  std::map<NodeId, Hybrid> hybrid_;
+  std::map<NodeId, HybridClock> hybrid_;
   std::map<NodeId, std::set<std::size_t>> seen_;
 };
 
@@ -97,7 +101,7 @@ TEST_P(Clocks, WhatHappenedBeforeHasTheSmallerStamp) {
 }
 
 TEST_P(Clocks, StampsWithTheirNodesAreAllDifferent) {
-  std::set<Stamp> stamps;
+  std::set<LamportStamp> stamps;
   for (const auto& event : history.all) EXPECT_TRUE(stamps.insert(event.lamport).second);
 }
 
@@ -105,10 +109,14 @@ TEST_P(Clocks, VectorsTellExactlyWhatHappenedBeforeWhat) {
   std::size_t concurrent = 0;
   for (std::size_t i = 0; i < history.all.size(); ++i)
     for (std::size_t j = 0; j < history.all.size(); ++j) {
-      const bool before = history.all[j].before.count(i) > 0, after = history.all[i].before.count(j) > 0;
-      const Order truth = i == j ? Order::equal : before ? Order::before : after ? Order::after : Order::concurrent;
+      const bool before = history.all[j].before.count(i) > 0,
+                 after = history.all[i].before.count(j) > 0;
+      const CausalOrder truth = i == j   ? CausalOrder::equal
+                                : before ? CausalOrder::before
+                                : after  ? CausalOrder::after
+                                         : CausalOrder::concurrent;
       ASSERT_EQ(compare(history.all[i].vector, history.all[j].vector), truth) << i << " and " << j;
-      concurrent += truth == Order::concurrent;
+      concurrent += truth == CausalOrder::concurrent;
     }
   EXPECT_GT(concurrent, 1000u) << "the history shows nothing";
 }
@@ -120,41 +128,43 @@ TEST_P(Clocks, HybridStampsStayNearThePhysicalClocks) {
   }
 }
 
-TEST(Hybrid, KeepsCountingWhileThePhysicalClockStandsStill) {
-  Hybrid clock;
+TEST(HybridClock, KeepsCountingWhileThePhysicalClockStandsStill) {
+  HybridClock clock;
   const Time now = core::kStart + 1s;
   EXPECT_EQ(clock.tick(now), (HybridStamp{now, 0}));
   EXPECT_EQ(clock.tick(now), (HybridStamp{now, 1}));
-  EXPECT_EQ(clock.tick(now - 500ms), (HybridStamp{now, 2})) << "the clock was set back: time does not go back";
+  EXPECT_EQ(clock.tick(now - 500ms), (HybridStamp{now, 2}))
+      << "the clock was set back: time does not go back";
   EXPECT_EQ(clock.tick(now + 1ms), (HybridStamp{now + 1ms, 0}));
 }
 
 // The three receive cases in figure 5 of the paper.
-TEST(Hybrid, TakesTheMaximumOfLocalAndReceivedTimes) {
-  Hybrid clock{{core::kStart + 10ms, 3}};
-  ASSERT_TRUE(clock.hear(core::kStart + 9ms, {core::kStart + 10ms, 7}, 1s));
-  EXPECT_EQ(clock.last, (HybridStamp{core::kStart + 10ms, 8})) << "the same time: beyond both counts";
-  ASSERT_TRUE(clock.hear(core::kStart + 9ms, {core::kStart + 8ms, 99}, 1s));
+TEST(HybridClock, TakesTheMaximumOfLocalAndReceivedTimes) {
+  HybridClock clock{{core::kStart + 10ms, 3}};
+  ASSERT_TRUE(clock.on_receive(core::kStart + 9ms, {core::kStart + 10ms, 7}, 1s));
+  EXPECT_EQ(clock.last, (HybridStamp{core::kStart + 10ms, 8}))
+      << "the same time: beyond both counts";
+  ASSERT_TRUE(clock.on_receive(core::kStart + 9ms, {core::kStart + 8ms, 99}, 1s));
   EXPECT_EQ(clock.last, (HybridStamp{core::kStart + 10ms, 9})) << "its own is further";
-  ASSERT_TRUE(clock.hear(core::kStart + 9ms, {core::kStart + 12ms, 4}, 1s));
+  ASSERT_TRUE(clock.on_receive(core::kStart + 9ms, {core::kStart + 12ms, 4}, 1s));
   EXPECT_EQ(clock.last, (HybridStamp{core::kStart + 12ms, 5})) << "the other's is further";
-  ASSERT_TRUE(clock.hear(core::kStart + 20ms, {core::kStart + 12ms, 4}, 1s));
+  ASSERT_TRUE(clock.on_receive(core::kStart + 20ms, {core::kStart + 12ms, 4}, 1s));
   EXPECT_EQ(clock.last, (HybridStamp{core::kStart + 20ms, 0})) << "the physical clock is";
 }
 
-TEST(Hybrid, DoesNotFollowAWildClock) {
-  Hybrid clock;
+TEST(HybridClock, DoesNotFollowAWildClock) {
+  HybridClock clock;
   clock.tick(core::kStart + 1s);
-  const Hybrid before = clock;
-  EXPECT_FALSE(clock.hear(core::kStart + 1s, {core::kStart + 1h, 0}, 500ms));
+  const HybridClock before = clock;
+  EXPECT_FALSE(clock.on_receive(core::kStart + 1s, {core::kStart + 1h, 0}, 500ms));
   EXPECT_EQ(clock, before);
-  EXPECT_TRUE(clock.hear(core::kStart + 1s, {core::kStart + 1500ms, 0}, 500ms));
+  EXPECT_TRUE(clock.on_receive(core::kStart + 1s, {core::kStart + 1500ms, 0}, 500ms));
 }
 
-using Siblings = Dotted<std::string>;
+using Siblings = DottedVersionSet<std::string>;
 
 // Section 3 of the 2012 paper: what per-server version vectors get wrong.
-TEST(Dotted, TwoClientsThatWriteAtOnceThroughOneServerMakeSiblings) {
+TEST(DottedVersionSet, TwoClientsThatWriteAtOnceThroughOneServerMakeSiblings) {
   Siblings key;
   const VectorClock nothing;
   key.write(1, nothing, "a");
@@ -166,16 +176,16 @@ TEST(Dotted, TwoClientsThatWriteAtOnceThroughOneServerMakeSiblings) {
   EXPECT_EQ(key.values(), (std::vector<std::string>{"d"})) << "who had read both replaces both";
 }
 
-TEST(Dotted, AWriteReplacesWhatItsClientHadReadThroughAnyServer) {
+TEST(DottedVersionSet, AWriteReplacesWhatItsClientHadReadThroughAnyServer) {
   Siblings at_one, at_two;
   at_one.write(1, {}, "a");
   at_two.write(2, at_one.context(), "b");
   at_one.sync(at_two);
   EXPECT_EQ(at_one.values(), (std::vector<std::string>{"b"}));
-  EXPECT_EQ(compare(at_one.context(), at_two.context()), Order::equal);
+  EXPECT_EQ(compare(at_one.context(), at_two.context()), CausalOrder::equal);
 }
 
-TEST(Dotted, SyncNeverResurrectsAReplacedValue) {
+TEST(DottedVersionSet, SyncNeverResurrectsAReplacedValue) {
   Siblings old, now;
   old.write(1, {}, "a");
   now = old;
@@ -195,8 +205,8 @@ struct Truth {
   // The writes that a copy has seen and that none of its other writes replaced.
   std::set<std::size_t> alive(const std::set<std::size_t>& seen) const {
     std::set<std::size_t> left = seen;
-    for (const std::size_t one : seen)
-      for (const std::size_t gone : writes[one].replaced) left.erase(gone);
+    for (const std::size_t item : seen)
+      for (const std::size_t gone : writes[item].replaced) left.erase(gone);
     return left;
   }
 };
@@ -204,15 +214,17 @@ struct Truth {
 struct DottedSeeds : testing::TestWithParam<std::uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, DottedSeeds, testing::Range<std::uint64_t>(1, 31));
 
-// Three servers. Clients write with any context that they have read, and copies are exchanged in any order, including old ones.
+// Three servers. Clients write with any context that they have read, and copies are exchanged in
+// any order, including old ones.
 TEST_P(DottedSeeds, HasExactlyTheTrueSiblings) {
   core::Rng rng(GetParam());
   struct Copy {
-    Dotted<std::size_t> key;
+    DottedVersionSet<std::size_t> key;
     std::set<std::size_t> seen;
   };
   Truth truth;
-  std::vector<Copy> servers(3), kept(1);  // `kept` holds messages in flight, and what clients had read.
+  // `kept` holds messages in flight, and what clients had read.
+  std::vector<Copy> servers(3), kept(1);
   std::size_t most = 0;
   for (int i = 0; i < 400; ++i) {
     const std::size_t which = rng.below(servers.size());
@@ -223,7 +235,8 @@ TEST_P(DottedSeeds, HasExactlyTheTrueSiblings) {
         // A client's context covers the writes it has read, and the writes that those replaced.
         std::set<std::size_t> covered = old.seen;
         truth.writes.push_back({covered});
-        server.key.write(static_cast<NodeId>(which + 1), old.key.context(), truth.writes.size() - 1);
+        server.key.write(static_cast<NodeId>(which + 1), old.key.context(),
+                         truth.writes.size() - 1);
         server.seen.insert(covered.begin(), covered.end());
         server.seen.insert(truth.writes.size() - 1);
         break;
@@ -236,18 +249,21 @@ TEST_P(DottedSeeds, HasExactlyTheTrueSiblings) {
         server.seen.insert(old.seen.begin(), old.seen.end());
     }
     const auto values = server.key.values();
-    ASSERT_EQ(std::set<std::size_t>(values.begin(), values.end()), truth.alive(server.seen)) << "after " << i << " steps";
+    ASSERT_EQ(std::set<std::size_t>(values.begin(), values.end()), truth.alive(server.seen))
+        << "after " << i << " steps";
     ASSERT_EQ(values.size(), truth.alive(server.seen).size()) << "a value is there twice";
     most = std::max(most, values.size());
-    Dotted<std::size_t> there = server.key, back = old.key;
-    there.sync(old.key), back.sync(server.key);
+    DottedVersionSet<std::size_t> there = server.key, back = old.key;
+    there.sync(old.key);
+    back.sync(server.key);
     ASSERT_EQ(there, back) << "sync is not commutative";
-    Dotted<std::size_t> again = there;
+    DottedVersionSet<std::size_t> again = there;
     again.sync(old.key);
     ASSERT_EQ(again, there) << "sync is not idempotent";
   }
   EXPECT_GE(most, 3u) << "there were no siblings to tell apart";
-  ASSERT_EQ(core::decode<Dotted<std::size_t>>(core::encode(servers[0].key)), servers[0].key);
+  ASSERT_EQ(core::decode<DottedVersionSet<std::size_t>>(core::encode(servers[0].key)),
+            servers[0].key);
 }
 
 }  // namespace

@@ -32,9 +32,11 @@ void a_server_ten_seconds_ahead(Network& n) {
 }
 
 std::vector<Flaw> flaws() {
-  return {{"trust_first", &Flaws::trust_first, a_queue_on_the_way_there, 1, "Clock filter", 44.5, 0},
-          {"ignore_delay", &Flaws::ignore_delay, a_link_of_thirty_ms, 1, "", -30, 0},
-          {"believe_liar", &Flaws::believe_liar, a_server_ten_seconds_ahead, 3, "Majority", 3333, 0}};
+  return {
+      {"trust_first", &Flaws::trust_first, a_queue_on_the_way_there, 1, "Clock filter", 44.5, 0},
+      {"ignore_delay", &Flaws::ignore_delay, a_link_of_thirty_ms, 1, "", -30, 0},
+      {"keep_falsetickers", &Flaws::keep_falsetickers, a_server_ten_seconds_ahead, 3, "Majority",
+       3333, 0}};
 }
 
 double error_ms(Network& n) { return static_cast<double>(n.error().count()) / 1e6; }
@@ -58,9 +60,11 @@ TEST_P(NtpFlaws, IsTheOnlyCause) {
   EXPECT_EQ(n.world.broken(), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, NtpFlaws, testing::ValuesIn(flaws()), [](const auto& one) { return one.param.name; });
+INSTANTIATE_TEST_SUITE_P(Each, NtpFlaws, testing::ValuesIn(flaws()),
+                         [](const auto& item) { return item.param.name; });
 
-// If the return path takes more than half of the round trip, the true time is outside the claimed bound.
+// If the return path takes more than half of the round trip, the true time is outside the claimed
+// bound.
 TEST(NtpFlawsTest, IgnoringTheDelayBreaksTheErrorBound) {
   ClientSettings settings = quick();
   Network right(1, settings);
@@ -98,7 +102,8 @@ TEST_P(NtpPremises, SuspendTheCheckWhileTheyAreViolated) {
   core::Duration beyond{};
   for (int i = 0; i < 400; ++i) {
     n.run_for(50ms);
-    if (n.client().error_bound(n.world.clock(kClient))) beyond = std::max(beyond, std::chrono::abs(n.error()) - n.bound());
+    if (n.client().error_bound(n.world.clock(kClient)))
+      beyond = std::max(beyond, std::chrono::abs(n.error()) - n.bound());
   }
   EXPECT_GT(beyond, 0ns) << "the bound was not kept, so there was something to excuse";
   EXPECT_EQ(n.world.broken(), "");
@@ -110,33 +115,47 @@ TEST_P(NtpPremises, SuspendTheCheckWhileTheyAreViolated) {
   n.set(wrong);
   for (core::NodeId id = 1; id <= 3; ++id) n.link(id, 10ms, 40ms);
   n.run_for(20s);
-  EXPECT_EQ(n.world.broken().substr(0, 11), "Error bound") << "it is watched again: " << n.world.broken();
+  EXPECT_EQ(n.world.broken().substr(0, 11), "Error bound")
+      << "it is watched again: " << n.world.broken();
 }
 
 const Excuse kExcuses[] = {
     {"ItsOwnClockIsSet", [](Network& n) { n.skew(kClient, 3s); }, [](Network&) {}},
     {"ItsOwnClockDriftsByMoreThanWasDeclared", [](Network& n) { n.skew(kClient, 0ns, 20'000); },
      [](Network& n) { n.skew(kClient, 0ns); }},
-    {"AMajorityLies", [](Network& n) { n.skew(1, 2s), n.skew(3, 2s); }, [](Network& n) { n.skew(1, 0ns), n.skew(3, 0ns); }},
-    {"AMajorityIsALittleLessExactThanItSays", [](Network& n) { n.skew(1, 5ms), n.skew(2, 5ms), n.skew(3, 5ms); },
+    {"AMajorityLies",
+     [](Network& n) {
+       n.skew(1, 2s);
+       n.skew(3, 2s);
+     },
+     [](Network& n) {
+       n.skew(1, 0ns);
+       n.skew(3, 0ns);
+     }},
+    {"AMajorityIsALittleLessExactThanItSays",
+     [](Network& n) {
+       n.skew(1, 5ms);
+       n.skew(2, 5ms);
+       n.skew(3, 5ms);
+     },
      [](Network& n) {
        for (core::NodeId id = 1; id <= 3; ++id) n.skew(id, 0ns);
      }}};
 INSTANTIATE_TEST_SUITE_P(Each, NtpPremises, testing::ValuesIn(kExcuses),
-                         [](const auto& one) { return std::string(one.param.name); });
+                         [](const auto& item) { return std::string(item.param.name); });
 
 // The transition invariant catches what no single state shows.
 TEST(NtpInvariants, AClockThatTurnsBackOrRunsAheadWithoutAStepIsCaught) {
   const auto at = [](core::Duration own, core::Duration kept) {
-    return Reading{true, core::kStart + own, core::kStart + kept, 0, 500'000, 0};
+    return ClockReadings{true, core::kStart + own, core::kStart + kept, 0, 500'000, 0};
   };
-  EXPECT_EQ(runs_on(at(0s, 0s), at(10s, 10s + 5ms)), "");
-  EXPECT_EQ(runs_on(at(0s, 0s), at(10s, 10s + 6ms)),
+  EXPECT_EQ(check_clock_rate(at(0s, 0s), at(10s, 10s + 5ms)), "");
+  EXPECT_EQ(check_clock_rate(at(0s, 0s), at(10s, 10s + 6ms)),
             "Slewing: in 10s of local time the adjusted clock advanced 10.006s without a step");
-  EXPECT_NE(runs_on(at(5s, 5s), at(5s, 4s)), "");
-  Reading stepped = at(5s, 4s);
+  EXPECT_NE(check_clock_rate(at(5s, 5s), at(5s, 4s)), "");
+  ClockReadings stepped = at(5s, 4s);
   stepped.steps = 1;
-  EXPECT_EQ(runs_on(at(5s, 5s), stepped), "");
+  EXPECT_EQ(check_clock_rate(at(5s, 5s), stepped), "");
 }
 
 }  // namespace

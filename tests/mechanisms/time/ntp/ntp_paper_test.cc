@@ -1,4 +1,5 @@
-// The claims of RFC 5905 (and of Cristian 1989 and Marzullo 1984, from which they come), each with its section.
+// The claims of RFC 5905 (and of Cristian 1989 and Marzullo 1984, from which they come), each with
+// its section.
 #include <gtest/gtest.h>
 
 #include "tests/mechanisms/time/ntp/network.h"
@@ -14,13 +15,15 @@ TEST(NtpPaper, Section8OverASymmetricLinkTheClockIsExactHoweverLongTheLink) {
     n.skew(kClient, -30ms);
     n.run_for(20s);
     EXPECT_LE(std::chrono::abs(n.error()), 10ns) << core::text(way);
-    EXPECT_NEAR(n.metric(kDelay), 2 * core::in_ms(way), 1e-6);
+    EXPECT_NEAR(n.metric(kDelay), 2 * core::to_ms(way), 1e-6);
   }
 }
 
-// Section 8, and Cristian, section 3: an asymmetric path causes an error of exactly half the difference.
+// Section 8, and Cristian, section 3: an asymmetric path causes an error of exactly half the
+// difference.
 TEST(NtpPaper, Section8AnAsymmetricLinkCausesAnErrorOfHalfTheDifference) {
-  const std::vector<std::pair<core::Duration, core::Duration>> links = {{10ms, 50ms}, {50ms, 10ms}, {0ms, 80ms}, {1ms, 4ms}};
+  const std::vector<std::pair<core::Duration, core::Duration>> links = {
+      {10ms, 50ms}, {50ms, 10ms}, {0ms, 80ms}, {1ms, 4ms}};
   for (const auto& [there, back] : links) {
     Network n(1, quick());
     n.link(1, there, back);
@@ -28,7 +31,8 @@ TEST(NtpPaper, Section8AnAsymmetricLinkCausesAnErrorOfHalfTheDifference) {
     EXPECT_LE(std::chrono::abs(n.error() - (there - back) / 2), 10ns)
         << core::text(there) << " there, " << core::text(back) << " back";
     EXPECT_LE(std::chrono::abs(n.error()), n.bound()) << "but it says so";
-    EXPECT_LT(n.bound(), (there + back) / 2 + 2ms) << "and no more than half the round trip, and a little";
+    EXPECT_LT(n.bound(), (there + back) / 2 + 2ms)
+        << "and no more than half the round trip, and a little";
   }
 }
 
@@ -54,7 +58,8 @@ TEST(NtpPaper, Section10TheClockFilterKeepsTheErrorOfAQueueOut) {
   n.run_for(5s);
   EXPECT_LT(std::chrono::abs(n.error()), 1us) << "its last good sample is still among the eight";
   n.run_for(10s);
-  EXPECT_NEAR(core::in_ms(n.error()), 44.5, 0.5) << "what lasts longer than the filter remembers gets through";
+  EXPECT_NEAR(core::to_ms(n.error()), 44.5, 0.5)
+      << "what lasts longer than the filter remembers gets through";
 }
 
 // Section 11.2.1: falsetickers are outvoted.
@@ -71,13 +76,16 @@ TEST(NtpPaper, Section11_2_1AServerWhoseClockLiesIsOutvoted) {
 
 TEST(NtpPaper, Section11_2_1TwoLiarsThatDisagreeAreOutvotedByThreeAndTwoOfThreeThatAgreeWin) {
   Network five(5, quick());
-  five.skew(1, 3s), five.skew(5, -2s);
+  five.skew(1, 3s);
+  five.skew(5, -2s);
   five.run_for(10s);
   EXPECT_LE(std::chrono::abs(five.error()), 10ns);
   Network three(3, quick());
-  three.skew(1, 3s), three.skew(2, 3s);
+  three.skew(1, 3s);
+  three.skew(2, 3s);
   three.run_for(10s);
-  EXPECT_NEAR(core::in_ms(three.error()), 3000, 0.01) << "a majority that lies alike is believed: nothing can be done";
+  EXPECT_NEAR(core::to_ms(three.error()), 3000, 0.01)
+      << "a majority that lies alike is believed: nothing can be done";
 }
 
 TEST(NtpPaper, Section11_2_1WithoutAMajorityTheClockRunsFree) {
@@ -90,7 +98,7 @@ TEST(NtpPaper, Section11_2_1WithoutAMajorityTheClockRunsFree) {
   EXPECT_TRUE(n.world.noted(kClient, "no majority"));
   const core::Duration bound = n.bound();
   n.run_for(10s);
-  EXPECT_NEAR(core::in_ms(n.bound() - bound), 5, 0.1) << "10 s at 500 ppm";
+  EXPECT_NEAR(core::to_ms(n.bound() - bound), 5, 0.1) << "10 s at 500 ppm";
   n.skew(2, 0s);
   n.run_for(20s);
   EXPECT_EQ(n.client().role_info().role, "synchronised");
@@ -109,11 +117,13 @@ TEST(NtpPaper, Section11_2_3TheNearServerCountsForMoreThanTheFarOne) {
 // Section 11.3, and section 12 on the step threshold.
 TEST(NtpPaper, Section12ALargeOffsetIsSteppedAndASmallOneIsSlewed) {
   Network far(1), near(1);
-  far.skew(kClient, -10s), near.skew(kClient, -100ms);
-  far.run_for(1500ms), near.run_for(1500ms);
+  far.skew(kClient, -10s);
+  near.skew(kClient, -100ms);
+  far.run_for(1500ms);
+  near.run_for(1500ms);
   EXPECT_LE(std::chrono::abs(far.error()), 10ns);
   EXPECT_EQ(far.metric(kSteps), 1);
-  EXPECT_NEAR(core::in_ms(near.error()), -99.25, 0.02) << "500 ppm of 1.5 s";
+  EXPECT_NEAR(core::to_ms(near.error()), -99.25, 0.02) << "500 ppm of 1.5 s";
   EXPECT_EQ(near.metric(kSteps), 0);
   near.run_for(200s);
   EXPECT_LE(std::chrono::abs(near.error()), 10ns);
@@ -185,7 +195,8 @@ TEST(NtpPaper, Section13AServerThatIsSilentForEightPollsNoLongerCounts) {
   EXPECT_EQ(n.client().insides().servers[2].state, "silent");
 }
 
-// A clock that is slow by the declared drift loses slightly more relative to its own reading, because that reading is smaller.
+// A clock that is slow by the declared drift loses slightly more relative to its own reading,
+// because that reading is smaller.
 TEST(NtpPaper, Section8TheBoundHoldsAtTheMaximumDeclaredDrift) {
   for (const std::int64_t ppm : {-100'000, -500, 500, 100'000}) {
     ClientSettings settings = quick();
@@ -198,9 +209,11 @@ TEST(NtpPaper, Section8TheBoundHoldsAtTheMaximumDeclaredDrift) {
     n.stop(1);
     for (int i = 0; i < 20; ++i) {
       n.run_for(1s);
-      EXPECT_LE(std::chrono::abs(n.error()), n.bound()) << ppm << " ppm, at " << core::text(n.world.now());
+      EXPECT_LE(std::chrono::abs(n.error()), n.bound())
+          << ppm << " ppm, at " << core::text(n.world.now());
     }
-    EXPECT_GT(core::in_ms(n.error()) / core::in_ms(n.bound()) * (ppm > 0 ? 1 : -1), 0.8) << "no more than it must be";
+    EXPECT_GT(core::to_ms(n.error()) / core::to_ms(n.bound()) * (ppm > 0 ? 1 : -1), 0.8)
+        << "no more than it must be";
   }
 }
 
@@ -227,8 +240,10 @@ TEST(NtpPaper, Section8TheTrueErrorLiesWithinTheBoundAtEveryMoment) {
       n.run_for(20ms);
       // A liar that answers first is a majority of the servers heard so far.
       if (n.client().candidates().size() < servers) continue;
-      ASSERT_LE(std::chrono::abs(n.error()), n.bound()) << "seed " << seed << " at " << core::text(n.world.now());
-      narrowest = std::min(narrowest, 1 - core::in_ms(std::chrono::abs(n.error())) / core::in_ms(n.bound()));
+      ASSERT_LE(std::chrono::abs(n.error()), n.bound())
+          << "seed " << seed << " at " << core::text(n.world.now());
+      narrowest = std::min(narrowest,
+                           1 - core::to_ms(std::chrono::abs(n.error())) / core::to_ms(n.bound()));
     }
     ASSERT_EQ(n.world.broken(), "") << "seed " << seed;
   }

@@ -1,11 +1,11 @@
-// Plain data describing the cluster view in screen pixels. build.h produces it, the painter draws it, and input handling
-// hit-tests it.
+// Plain data describing the cluster view in screen pixels. build.h produces it, the painter draws
+// it, and input handling hit-tests it.
 #pragma once
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "app/window/panels/topology/places.h"
+#include "app/window/panels/topology/cluster_layout.h"
 #include "app/window/widgets/message_style.h"
 #include "mechanisms/core/picture.h"
 
@@ -21,7 +21,7 @@ struct DrawnLink {
   bool idle = false;  // A client's link to a node it is not currently calling.
 };
 
-struct DrawnDot {
+struct DrawnMessage {
   Point at;
   record::NameId type = 0;
   core::NodeId from{}, to{};
@@ -29,7 +29,7 @@ struct DrawnDot {
   std::size_t row = 0;  // The send event's row.
 };
 
-struct DrawnCross {  // Messages recently lost on one link.
+struct DrawnMessageLoss {  // Messages recently lost on one link.
   Point at;
   core::NodeId from{}, to{};
   record::NameId why = 0, type = 0;  // `type`: the last lost message's type.
@@ -43,38 +43,40 @@ struct DrawnFlow {
   float width = 1;
   record::NameId most = 0;
   double rate = 0, lost = 0;  // Messages per second.
-  // Between cards, one line covers both directions: `rate` counts requests, `lost` includes failures, and `again` counts retries.
+  // Between cards, one line covers both directions: `rate` counts requests, `lost` includes
+  // failures, and `again` counts retries.
   bool both = false;
   bool marked = false;  // On the path of the selected request.
   double again = 0;
   double failed = 0;  // Answers that report a failure. Between cards they are part of `lost`.
 };
 
-struct DrawnHop {  // Of the request that is looked at, where no line between cards stands for it.
+// Of the request that is looked at, where no line between cards stands for it.
+struct DrawnRequestHop {
   Point a, b;
   core::NodeId from{}, to{};
 };
 
-struct DrawnSwitch {  // A breaker, drawn on the line it guards.
+struct DrawnBreaker {  // A breaker, drawn on the line it guards.
   Point at;
   core::NodeId from{}, to{};
-  core::SwitchState state{};
+  core::BreakerViewState state{};
 };
 
-struct DrawnGate {  // A bulkhead on its line, or a limit at the node's entrance.
+struct DrawnLimiter {  // A bulkhead on its line, or a limit at the node's entrance.
   Point at;
   core::NodeId of{};
-  core::Gate gate;
+  core::AdmissionLimit gate;
   bool full() const { return gate.kept_out > 0 || (!gate.a_second && gate.inside >= gate.room); }
 };
 
-struct DrawnRing {
+struct DrawnTimerRing {
   std::string timer;
   float left = 1;  // Fraction of its time remaining.
   core::Duration remaining{}, whole{};
 };
 
-struct DrawnBar {
+struct DrawnMetricBar {
   std::string label;  // "hit rate"
   float part = 0;     // 1: full.
   std::string words;  // "91 %"
@@ -88,22 +90,23 @@ struct DrawnKey {
   std::size_t values = 0;
 };
 
-struct DrawnClock {
+struct DrawnClockSkew {
   core::Duration off{};    // Offset from true time, which the node cannot see.
   core::Duration error{};  // The node's own error bound.
 };
 
 struct DrawnBadge {
-  enum class Figure : unsigned char { ring, results, locks, tree, estimate } figure{};
+  enum class IconKind : unsigned char { ring, results, locks, tree, estimate } figure{};
   std::string words;  // "owns 24 %"
   bool bad = false;
-  std::vector<std::pair<float, float>> spans;  // The marked parts of a ring or a bar, within 0 to 1.
+  // The marked parts of a ring or a bar, within 0 to 1.
+  std::vector<std::pair<float, float>> spans;
 };
 
-enum class Square : unsigned char { missing, appended, outdated, committed };
+enum class LogEntryState : unsigned char { missing, appended, outdated, committed };
 
 struct DrawnNode {
-  enum class Look : unsigned char { ordinary, lead, stale, busy, down };
+  enum class Appearance : unsigned char { ordinary, lead, stale, busy, down };
   core::NodeId node = core::kNobody;  // kNobody: a collapsed group.
   std::size_t group = 0;
   Point at;
@@ -112,24 +115,24 @@ struct DrawnNode {
   Point half;           // Half the box's size.
   int detail = 2;       // 0: only a dot; 1: its name; 2: everything.
   bool beside = false;  // Where a name that does not fit goes: beside it, or above.
-  Look look{};
+  Appearance look{};
   bool sides = true;  // There is room for labels beside it.
   bool paused = false, selected = false, picked = false;
-  bool outer_left = false, low = false;  // Labels go on the side away from the group's centre.
+  bool outer_left = false, low = false;  // Labels go on the side away from the group's center.
   bool top = false;                      // It is the topmost node of a ring.
   std::string name, title, second;       // "S1", "leader", "term 4".
   std::string kin;                       // For a card: its group, such as "service".
   std::vector<std::string> chips;        // "clock +180 ms", "disk full".
-  std::vector<DrawnRing> rings;
-  std::vector<Square> squares;
-  std::optional<core::Workers> workers;  // For a card.
-  std::vector<DrawnBar> bars;            // Likewise.
-  std::vector<core::Switch> switches;    // On its lines.
-  std::vector<core::Gate> gates;         // On its lines or at its entrance.
+  std::vector<DrawnTimerRing> rings;
+  std::vector<LogEntryState> squares;
+  std::optional<core::WorkerStats> workers;  // For a card.
+  std::vector<DrawnMetricBar> bars;          // Likewise.
+  std::vector<core::BreakerView> switches;   // On its lines.
+  std::vector<core::AdmissionLimit> gates;   // On its lines or at its entrance.
   std::vector<DrawnKey> keys;
-  std::optional<DrawnClock> clock;
+  std::optional<DrawnClockSkew> clock;
   std::vector<DrawnBadge> badges;
-  std::vector<core::Strip> strips;
+  std::vector<core::LogOverview> strips;
   std::optional<core::TimeWindows> windows;
   std::string trouble;  // "refuses 210/s: queue full"
   bool grave = false;   // It makes requests fail.
@@ -149,13 +152,14 @@ struct LegendEntry {
 struct Drawing {
   std::vector<DrawnLink> links;
   std::vector<DrawnFlow> flows;
-  std::vector<DrawnHop> way;
-  std::vector<DrawnSwitch> switches;
-  std::vector<DrawnGate> gates;
-  std::vector<DrawnDot> dots;
-  std::vector<DrawnCross> crosses;
-  std::vector<DrawnNode> nodes;              // By site.
-  std::vector<std::vector<Point>> barriers;  // From the lens. Lost messages end there, and titles avoid them.
+  std::vector<DrawnRequestHop> way;
+  std::vector<DrawnBreaker> switches;
+  std::vector<DrawnLimiter> gates;
+  std::vector<DrawnMessage> dots;
+  std::vector<DrawnMessageLoss> crosses;
+  std::vector<DrawnNode> nodes;  // By site.
+  // From the lens. Lost messages end there, and titles avoid them.
+  std::vector<std::vector<Point>> barriers;
   std::vector<LegendEntry> legend;
   bool paths = false;  // Lines show requests rather than messages.
   std::string title;   // "5 servers (raft)"

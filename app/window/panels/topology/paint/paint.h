@@ -4,26 +4,28 @@
 #include <string>
 #include <vector>
 
-#include "app/window/panels/topology/build.h"
-#include "app/window/widgets/look.h"
+#include "app/window/panels/topology/build_drawing.h"
+#include "app/window/widgets/ui_context.h"
 
 namespace window {
 
-inline ImVec2 im(Point p) { return {p.x, p.y}; }
-inline Point pt(ImVec2 v) { return {v.x, v.y}; }
+inline ImVec2 to_imvec(Point p) { return {p.x, p.y}; }
+inline Point to_point(ImVec2 v) { return {v.x, v.y}; }
 // How much lower small text must start to share a baseline with strong text.
-inline float baseline_drop() { return std::round(look().fonts.strong->Ascent - look().fonts.small->Ascent); }
+inline float small_text_baseline_offset() {
+  return std::round(ui().fonts.strong->Ascent - ui().fonts.small->Ascent);
+}
 
 inline constexpr float kClickSlack = 4;  // The mouse may move this far during a click.
 
-struct Hit {
-  enum class What : unsigned char { ground, node, dot, lost, link, flow, legend } what{};
+struct HitResult {
+  enum class Kind : unsigned char { ground, node, dot, lost, link, flow, legend } what{};
   std::size_t index = 0;  // Index into the drawing's list of that kind.
-  friend bool operator==(const Hit&, const Hit&) = default;
+  friend bool operator==(const HitResult&, const HitResult&) = default;
 };
 
 // Positions computed during painting.
-struct Layout {
+struct LabelLayout {
   Box window;
   std::vector<Box> legend;   // By entry; an empty box means it did not fit.
   std::vector<Box> pills;    // Labels that others paint over the stage.
@@ -32,57 +34,63 @@ struct Layout {
   std::vector<float> rooms;  // By node: the width available for its outer labels.
 };
 // layout.cc
-Layout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills = {});
-// The nodes and the room for their labels. It does not depend on what the labels say, so what avoids it stays in place.
+LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills = {});
+// The nodes and the room for their labels. It does not depend on what the labels say, so what
+// avoids it stays in place.
 std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window);
-// The inner top corner of the labels beside a circle. Those of a ring's top node start higher, clear of its neighbour.
-inline Point start_of_sides(const DrawnNode& node) {
-  return node.at + Point{(node.outer_left ? -1.0f : 1.0f) * (node.radius + px(14)), node.radius * (node.top ? -0.5f : 0.42f)};
+// The inner top corner of the labels beside a circle. Those of a ring's top node start higher,
+// clear of its neighbor.
+inline Point side_labels_origin(const DrawnNode& node) {
+  return node.at + Point{(node.outer_left ? -1.0f : 1.0f) * (node.radius + px(14)),
+                         node.radius * (node.top ? -0.5f : 0.42f)};
 }
-Hit hit(const Drawing& drawing, const Layout& layout, Point mouse);
+HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mouse);
 
 // `phase`: animation time in seconds. `flow`: the blend between single messages and flows.
-void paint(ImDrawList& list, const Drawing& drawing, const Layout& layout, const KnownNames& names, float flow, double phase,
-           Hit under);
+void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
+                    const NameCache& names, float flow, double phase, HitResult under);
 
 inline bool is_cut(const DrawnLink& link) { return link.cut_there || link.cut_back; }
-// The dash length for cut links. Splitting a hundred nodes in half cuts 2,500 links, so each then gets only a few dashes.
-float dash_of_cuts(const Drawing& drawing);
+// The dash length for cut links. Splitting a hundred nodes in half cuts 2,500 links, so each then
+// gets only a few dashes.
+float cut_dash_length(const Drawing& drawing);
 template <class Visit>
-void each_dash(Point a, Point b, float dash, const Visit& visit) {
+void for_each_dash(Point a, Point b, float dash, const Visit& visit) {
   const float whole = distance(a, b), step = dash * 2.2f;
-  const Point way = unit(b - a);
+  const Point way = normalized(b - a);
   if (whole > 20'000) return;  // Zoomed in too far to see all of it.
-  for (float at = 0; at < whole; at += step) visit(a + way * at, a + way * std::min(at + dash, whole));
+  for (float at = 0; at < whole; at += step)
+    visit(a + way * at, a + way * std::min(at + dash, whole));
 }
 
 // paint_card.cc
 void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered);
-void paint_path(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered);
+void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered);
 // For a line between circles. Returns the width that is left for its other messages.
-float paint_shares(ImDrawList& list, const DrawnFlow& flow, float strength);
-void paint_hop(ImDrawList& list, const DrawnHop& hop);
-Colour colour_of_retries();
+float paint_retry_and_failure_shares(ImDrawList& list, const DrawnFlow& flow, float strength);
+void paint_hop(ImDrawList& list, const DrawnRequestHop& hop);
+Color color_of_retries();
 // Right-aligned.
-void paint_legend_of_paths(ImDrawList& list, ImVec2 right);
-void paint_switch(ImDrawList& list, const DrawnSwitch& one);
+void paint_request_flow_legend(ImDrawList& list, ImVec2 right);
+void paint_breaker(ImDrawList& list, const DrawnBreaker& drawn_breaker);
 
 // paint_insides.cc
 inline constexpr float kKeyTall = 17, kClockWide = 92;
-Colour colour_of_trouble(const DrawnNode& node);
-std::string headline(const DrawnNode& node);  // Its role and its problem, if any.
-float width_of_keys(const DrawnNode& node, float room);
-void paint_keys(ImDrawList& list, const DrawnNode& node, Point at, float room);
-void paint_clock(ImDrawList& list, const DrawnNode& node, Point at);
-void paint_gate(ImDrawList& list, const DrawnGate& one);
+Color problem_color(const DrawnNode& node);
+std::string node_headline(const DrawnNode& node);  // Its role and its problem, if any.
+float key_tiles_width(const DrawnNode& node, float room);
+void paint_key_tiles(ImDrawList& list, const DrawnNode& node, Point at, float room);
+void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at);
+void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter);
 
 // Basic shapes.
-void paint_pill(ImDrawList& list, const Box& box, Colour back, Colour edge);
-void paint_cross(ImDrawList& list, Point at, float size, Colour colour, float thickness);
-void paint_chevron(ImDrawList& list, Point tip, Point way, float size, Colour colour, float thickness);
-void paint_dashed(ImDrawList& list, Point a, Point b, Colour colour, float thickness, float dash = 4);
+void paint_pill(ImDrawList& list, const Box& box, Color back, Color edge);
+void paint_cross(ImDrawList& list, Point at, float size, Color color, float thickness);
+void paint_chevron(ImDrawList& list, Point tip, Point way, float size, Color color,
+                   float thickness);
+void paint_dashed(ImDrawList& list, Point a, Point b, Color color, float thickness, float dash = 4);
 
-// Draws one message as a glyph centred on a point. Cheap enough for thousands per frame.
-void put_glyph(ImDrawList& list, Glyph glyph, Point at, float radius, Colour colour);
+// Draws one message as a glyph centered on a point. Cheap enough for thousands per frame.
+void emit_glyph(ImDrawList& list, Glyph glyph, Point at, float radius, Color color);
 
 }  // namespace window

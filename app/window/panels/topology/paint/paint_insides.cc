@@ -1,4 +1,5 @@
-// A node's insides in miniature: its keys, its clock and its limits. The large view is in panels/insides/.
+// A node's insides in miniature: its keys, its clock and its limits. The large view is in
+// panels/insides/.
 #include <cmath>
 
 #include "app/window/panels/topology/paint/paint.h"
@@ -9,9 +10,12 @@
 namespace window {
 namespace {
 
-float width_of_tile(const std::string& words) { return text_size(words, look().fonts.small).x + px(10); }
+float width_of_tile(const std::string& words) {
+  return text_size(words, ui().fonts.small).x + px(10);
+}
 
-// The texts of the tiles that fit. The first of each kind explains itself: `k13: 5 versions`, then `k18: 3`.
+// The texts of the tiles that fit. The first of each kind explains itself: `k13: 5 versions`, then
+// `k18: 3`.
 std::vector<std::string> tile_texts(const DrawnNode& node, float room) {
   using State = DrawnKey::State;
   std::vector<std::string> texts;
@@ -19,7 +23,8 @@ std::vector<std::string> tile_texts(const DrawnNode& node, float room) {
     const DrawnKey& key = node.keys[i];
     const bool first = i == 0 || node.keys[i - 1].state != key.state;
     std::string words = key.name;
-    if (key.state == State::siblings) words += ": " + std::to_string(key.values) + (first ? " versions" : "");
+    if (key.state == State::siblings)
+      words += ": " + std::to_string(key.values) + (first ? " versions" : "");
     if (key.state == State::older && first) words += ": stale";
     if (i == 0 && width_of_tile(words) > room) words = key.name;
     if (width_of_tile(words) > room) break;
@@ -31,82 +36,102 @@ std::vector<std::string> tile_texts(const DrawnNode& node, float room) {
 
 }  // namespace
 
-Colour colour_of_trouble(const DrawnNode& node) { return node.grave ? theme().bad : theme().warn; }
+Color problem_color(const DrawnNode& node) { return node.grave ? theme().bad : theme().warn; }
 
-std::string headline(const DrawnNode& node) {
+std::string node_headline(const DrawnNode& node) {
   if (node.trouble.empty() || node.title.empty()) return node.title + node.trouble;
   return node.title + " \u00b7 " + node.trouble;
 }
 
-float width_of_keys(const DrawnNode& node, float room) {
+float key_tiles_width(const DrawnNode& node, float room) {
   float width = 0;
-  for (const std::string& words : tile_texts(node, room)) width += (width > 0 ? px(4) : 0) + width_of_tile(words);
+  for (const std::string& words : tile_texts(node, room))
+    width += (width > 0 ? px(4) : 0) + width_of_tile(words);
   return width;
 }
 
 // A tile per key, as many as fit. A stale value is an outline, and siblings show their count.
-void paint_keys(ImDrawList& list, const DrawnNode& node, Point at, float room) {
+void paint_key_tiles(ImDrawList& list, const DrawnNode& node, Point at, float room) {
   const Theme& t = theme();
   const auto texts = tile_texts(node, room);
   for (std::size_t i = 0; i < texts.size(); ++i) {
     const DrawnKey& key = node.keys[i];
     const float width = width_of_tile(texts[i]);
-    const ImVec2 least = im(at), greatest{at.x + width, at.y + px(kKeyTall)};
+    const ImVec2 least = to_imvec(at), greatest{at.x + width, at.y + px(kKeyTall)};
     const bool well = key.state == DrawnKey::State::newest;
-    const Colour ink = well ? t.accent : t.warn;
+    const Color ink = well ? t.accent : t.warn;
     list.AddRectFilled(least, greatest, t.sunken, px(4));  // Links pass behind it.
-    if (key.state != DrawnKey::State::older) list.AddRectFilled(least, greatest, faded(ink, well ? 0.16f : 0.24f), px(4));
+    if (key.state != DrawnKey::State::older)
+      list.AddRectFilled(least, greatest, faded(ink, well ? 0.16f : 0.24f), px(4));
     list.AddRect(least, greatest, faded(ink, well ? 0.6f : 1.0f), px(4), 0, px(1.1f));
-    draw_text(list, {at.x + px(5), at.y + px(1)}, texts[i], key.state == DrawnKey::State::older ? t.warn : t.text,
-              look().fonts.small);
-    const char* const state = well ? "newest" : key.state == DrawnKey::State::older ? "older" : "siblings";
-    probe("key:" + node.name + ":" + key.name + ":" + state, least, greatest);
-    probe("tile:" + node.name + ":" + texts[i], least, greatest);
+    draw_text(list, {at.x + px(5), at.y + px(1)}, texts[i],
+              key.state == DrawnKey::State::older ? t.warn : t.text, ui().fonts.small);
+    const char* const state = well                                  ? "newest"
+                              : key.state == DrawnKey::State::older ? "older"
+                                                                    : "siblings";
+    add_test_probe("key:" + node.name + ":" + key.name + ":" + state, least, greatest);
+    add_test_probe("tile:" + node.name + ":" + texts[i], least, greatest);
     at.x += width + px(4);
   }
 }
 
-// True time in the centre and the node's clock next to it, scaled so that small errors are visible and large ones stay in view.
-void paint_clock(ImDrawList& list, const DrawnNode& node, Point at) {
+// True time in the center and the node's clock next to it, scaled so that small errors are visible
+// and large ones stay in view.
+void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at) {
   const Theme& t = theme();
   const core::Duration off = node.clock->off, size{std::abs(off.count())};
   const bool wrong = size > node.clock->error && size >= std::chrono::milliseconds(5);
-  const float label = text_size("clock", look().fonts.small).x + px(6), half = (px(kClockWide) - label) / 2;
-  draw_text(list, {at.x, at.y - px(1)}, "clock", wrong ? t.warn : t.muted, look().fonts.small);
+  const float label = text_size("clock", ui().fonts.small).x + px(6),
+              half = (px(kClockWide) - label) / 2;
+  draw_text(list, {at.x, at.y - px(1)}, "clock", wrong ? t.warn : t.muted, ui().fonts.small);
   const auto place = [&](core::Duration d) {
     const double part = std::sqrt(std::min(1.0, std::abs(static_cast<double>(d.count())) / 4e8));
     return static_cast<float>(d.count() < 0 ? -part : part) * (half - px(3));
   };
   const float middle = at.x + label + half, y = at.y + px(7);
-  const Colour ink = wrong ? t.warn : t.accent;
+  const Color ink = wrong ? t.warn : t.accent;
   list.AddLine({at.x + label, y}, {at.x + px(kClockWide), y}, faded(t.strong_line, 0.7f), px(1));
   list.AddLine({middle, y - px(4)}, {middle, y + px(5)}, t.muted, px(1));
-  const float left = middle + place(off - node.clock->error), right = middle + place(off + node.clock->error);
-  list.AddRectFilled({left, y - px(4)}, {std::max(right, left + px(2)), y + px(4)}, faded(ink, 0.35f), px(2));
-  list.AddRectFilled({middle + place(off) - px(1), y - px(6)}, {middle + place(off) + px(1), y + px(6)}, ink);
-  probe("clock:" + node.name + (wrong ? ":wrong" : ":right"), im(at), {at.x + px(kClockWide), at.y + px(14)});
+  const float left = middle + place(off - node.clock->error),
+              right = middle + place(off + node.clock->error);
+  list.AddRectFilled({left, y - px(4)}, {std::max(right, left + px(2)), y + px(4)},
+                     faded(ink, 0.35f), px(2));
+  list.AddRectFilled({middle + place(off) - px(1), y - px(6)},
+                     {middle + place(off) + px(1), y + px(6)}, ink);
+  add_test_probe("clock:" + node.name + (wrong ? ":wrong" : ":right"), to_imvec(at),
+                 {at.x + px(kClockWide), at.y + px(14)});
 }
 
 // `25 of 25` or `≤ 100/s`, with its name above. A full gate and its rejections are red.
-void paint_gate(ImDrawList& list, const DrawnGate& one) {
+void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
   const Theme& t = theme();
-  ImFont* const font = look().fonts.small;
-  const std::string words = one.gate.a_second ? "\u2264 " + strings::format_count(one.gate.room) + "/s"
-                                              : std::to_string(one.gate.inside) + " of " + std::to_string(one.gate.room);
+  ImFont* const font = ui().fonts.small;
+  const std::string words = drawn_limiter.gate.a_second
+                                ? "\u2264 " + strings::format_count(drawn_limiter.gate.room) + "/s"
+                                : std::to_string(drawn_limiter.gate.inside) + " of " +
+                                      std::to_string(drawn_limiter.gate.room);
   const Point half{text_size(words, font).x / 2 + px(7), px(9)};
-  const ImVec2 least = im(one.at - half), greatest = im(one.at + half);
-  const Colour edge = one.full() ? t.bad : t.strong_line;
+  const ImVec2 least = to_imvec(drawn_limiter.at - half),
+               greatest = to_imvec(drawn_limiter.at + half);
+  const Color edge = drawn_limiter.full() ? t.bad : t.strong_line;
   list.AddRectFilled(least, greatest, t.sunken, px(3));
-  if (one.full()) list.AddRectFilled(least, greatest, faded(t.bad, 0.2f), px(3));
+  if (drawn_limiter.full()) list.AddRectFilled(least, greatest, faded(t.bad, 0.2f), px(3));
   // A gate is drawn with two posts; a breaker is round.
   list.AddRect(least, greatest, faded(edge, 0.5f), px(3), 0, px(1));
-  for (const float x : {least.x, greatest.x}) list.AddLine({x, least.y - px(2)}, {x, greatest.y + px(2)}, edge, px(2.4f));
-  draw_text(list, {one.at.x, one.at.y - px(7)}, words, one.full() ? t.bad : t.text, font, 0.5f);
-  const std::string name = one.gate.a_second ? "rate limit" : one.gate.to == core::kNobody ? "limit" : "bulkhead";
-  const Point size = pt(text_size(name, font)), above{one.at.x - size.x / 2, least.y - size.y - px(3)};
-  list.AddRectFilled(im(above), im(above + size), faded(t.sunken, 0.8f), px(3));
-  draw_text(list, im(above), name, one.full() ? t.bad : t.muted, font);
-  probe("gate:" + std::to_string(one.of) + ":" + name + " " + words + (one.full() ? ":full" : ""), least, greatest);
+  for (const float x : {least.x, greatest.x})
+    list.AddLine({x, least.y - px(2)}, {x, greatest.y + px(2)}, edge, px(2.4f));
+  draw_text(list, {drawn_limiter.at.x, drawn_limiter.at.y - px(7)}, words,
+            drawn_limiter.full() ? t.bad : t.text, font, 0.5f);
+  const std::string name = drawn_limiter.gate.a_second              ? "rate limit"
+                           : drawn_limiter.gate.to == core::kNobody ? "limit"
+                                                                    : "bulkhead";
+  const Point size = to_point(text_size(name, font)),
+              above{drawn_limiter.at.x - size.x / 2, least.y - size.y - px(3)};
+  list.AddRectFilled(to_imvec(above), to_imvec(above + size), faded(t.sunken, 0.8f), px(3));
+  draw_text(list, to_imvec(above), name, drawn_limiter.full() ? t.bad : t.muted, font);
+  add_test_probe("gate:" + std::to_string(drawn_limiter.of) + ":" + name + " " + words +
+                     (drawn_limiter.full() ? ":full" : ""),
+                 least, greatest);
 }
 
 }  // namespace window

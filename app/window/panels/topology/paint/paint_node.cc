@@ -9,89 +9,107 @@
 
 namespace window {
 
-void paint_square(ImDrawList& list, Point at, Square square);  // A log entry; also used by the legend.
+// A log entry; also used by the legend.
+void paint_square(ImDrawList& list, Point at, LogEntryState square);
 
 namespace {
 
-Colour ink_of(DrawnNode::Look look) {
+Color appearance_color(DrawnNode::Appearance look) {
   const Theme& t = theme();
   switch (look) {
-    case DrawnNode::Look::lead:
+    case DrawnNode::Appearance::lead:
       return t.accent;
-    case DrawnNode::Look::stale:
+    case DrawnNode::Appearance::stale:
       return t.warn;
-    case DrawnNode::Look::busy:
+    case DrawnNode::Appearance::busy:
       return t.series[4];
-    case DrawnNode::Look::down:
+    case DrawnNode::Appearance::down:
       return t.bad;
-    case DrawnNode::Look::ordinary:
+    case DrawnNode::Appearance::ordinary:
       break;
   }
   return t.strong_line;
 }
 
-void dashed_circle(ImDrawList& list, Point at, float radius, Colour colour, float thickness) {
+void paint_dashed_circle(ImDrawList& list, Point at, float radius, Color color, float thickness) {
   const int dashes = std::max(10, static_cast<int>(radius / px(2)));
   for (int i = 0; i < dashes; ++i) {
-    const float from = 2 * std::numbers::pi_v<float> * static_cast<float>(i) / static_cast<float>(dashes);
-    list.PathArcTo(im(at), radius, from, from + std::numbers::pi_v<float> / static_cast<float>(dashes) * 1.1f, 3);
-    list.PathStroke(colour, 0, thickness);
+    const float from =
+        2 * std::numbers::pi_v<float> * static_cast<float>(i) / static_cast<float>(dashes);
+    list.PathArcTo(to_imvec(at), radius, from,
+                   from + std::numbers::pi_v<float> / static_cast<float>(dashes) * 1.1f, 3);
+    list.PathStroke(color, 0, thickness);
   }
 }
 
-void paint_rings(ImDrawList& list, const DrawnNode& node) {
+void paint_timer_rings(ImDrawList& list, const DrawnNode& node) {
   float radius = node.radius + px(5);
   for (const auto& ring : node.rings) {
-    const float from = -std::numbers::pi_v<float> / 2, to = from + 2 * std::numbers::pi_v<float> * ring.left;
-    list.PathArcTo(im(node.at), radius, from, to, std::max(4, static_cast<int>(48 * ring.left)));
+    const float from = -std::numbers::pi_v<float> / 2,
+                to = from + 2 * std::numbers::pi_v<float> * ring.left;
+    list.PathArcTo(to_imvec(node.at), radius, from, to,
+                   std::max(4, static_cast<int>(48 * ring.left)));
     list.PathStroke(faded(theme().muted, 0.5f), 0, px(1.8f));
-    if (look().probes != nullptr)
-      probe("ring:" + node.name + ":" + ring.timer, im(node.at + towards(from) * radius - Point{2, 2}),
-            im(node.at + towards(from) * radius + Point{2, 2}));
+    if (ui().probes != nullptr)
+      add_test_probe("ring:" + node.name + ":" + ring.timer,
+                     to_imvec(node.at + unit_vector(from) * radius - Point{2, 2}),
+                     to_imvec(node.at + unit_vector(from) * radius + Point{2, 2}));
     radius += px(4);
   }
 }
 
-bool second_fits(const DrawnNode& node) {
-  return node.detail == 2 && !node.second.empty() && text_size(node.second, look().fonts.small).x <= node.radius * 2 - px(10);
+bool second_line_fits(const DrawnNode& node) {
+  return node.detail == 2 && !node.second.empty() &&
+         text_size(node.second, ui().fonts.small).x <= node.radius * 2 - px(10);
 }
 
 void paint_circle(ImDrawList& list, const DrawnNode& node, bool hovered) {
   const Theme& t = theme();
-  const bool wrong = !node.trouble.empty() && node.look != DrawnNode::Look::down;
-  const Colour ink = wrong ? colour_of_trouble(node) : ink_of(node.look);
-  const bool strong = wrong || node.look != DrawnNode::Look::ordinary;
-  if (node.selected || node.picked) list.AddCircleFilled(im(node.at), node.radius + px(7), faded(t.accent, 0.3f));
-  list.AddCircleFilled(im(node.at), node.radius, node.look == DrawnNode::Look::down ? t.sunken : hovered ? t.hovered : t.ground);
+  const bool wrong = !node.trouble.empty() && node.look != DrawnNode::Appearance::down;
+  const Color ink = wrong ? problem_color(node) : appearance_color(node.look);
+  const bool strong = wrong || node.look != DrawnNode::Appearance::ordinary;
+  if (node.selected || node.picked)
+    list.AddCircleFilled(to_imvec(node.at), node.radius + px(7), faded(t.accent, 0.3f));
+  list.AddCircleFilled(to_imvec(node.at), node.radius,
+                       node.look == DrawnNode::Appearance::down ? t.sunken
+                       : hovered                                ? t.hovered
+                                                                : t.ground);
   // A problem fills the whole shape, so it is visible from across the room.
   if (wrong || !node.chips.empty())
-    list.AddCircleFilled(im(node.at), node.radius, faded(wrong ? colour_of_trouble(node) : t.warn, 0.2f));
-  if (node.look == DrawnNode::Look::down || node.look == DrawnNode::Look::busy || node.paused)
-    dashed_circle(list, node.at, node.radius, node.paused ? t.warn : ink, px(2.2f));
-  else list.AddCircle(im(node.at), node.radius, ink, 0, px(strong ? 2.6f : 1.6f));
-  // A leader has a second, inner outline, so it is recognizable without colour or text.
-  if (node.look == DrawnNode::Look::lead || node.look == DrawnNode::Look::stale) {
+    list.AddCircleFilled(to_imvec(node.at), node.radius,
+                         faded(wrong ? problem_color(node) : t.warn, 0.2f));
+  if (node.look == DrawnNode::Appearance::down || node.look == DrawnNode::Appearance::busy ||
+      node.paused)
+    paint_dashed_circle(list, node.at, node.radius, node.paused ? t.warn : ink, px(2.2f));
+  else list.AddCircle(to_imvec(node.at), node.radius, ink, 0, px(strong ? 2.6f : 1.6f));
+  // A leader has a second, inner outline, so it is recognizable without color or text.
+  if (node.look == DrawnNode::Appearance::lead || node.look == DrawnNode::Appearance::stale) {
     // It stops short of the second line of text, if that reaches it.
-    const bool tight = second_fits(node) && text_size(node.second, look().fonts.small).x > node.radius * 2 - px(22);
+    const bool tight = second_line_fits(node) &&
+                       text_size(node.second, ui().fonts.small).x > node.radius * 2 - px(22);
     const float gap = tight ? 1.5f : 0, down = std::numbers::pi_v<float> / 2;
-    list.PathArcTo(im(node.at), node.radius - px(4), down + gap, down + 2 * std::numbers::pi_v<float> - gap, 40);
+    list.PathArcTo(to_imvec(node.at), node.radius - px(4), down + gap,
+                   down + 2 * std::numbers::pi_v<float> - gap, 40);
     list.PathStroke(faded(ink, 0.45f), 0, px(1));
   }
   if (node.node == core::kNobody)
     for (const float more : {4.0f, 8.0f})
-      list.AddCircle(im(node.at), node.radius + px(more), faded(t.strong_line, 2.2f / more), 0, px(1));
+      list.AddCircle(to_imvec(node.at), node.radius + px(more), faded(t.strong_line, 2.2f / more),
+                     0, px(1));
 }
 
 void paint_names(ImDrawList& list, const DrawnNode& node) {
   const Theme& t = theme();
-  const Fonts& f = look().fonts;
-  const Colour ink = node.look == DrawnNode::Look::down ? t.muted : t.text;
+  const Fonts& f = ui().fonts;
+  const Color ink = node.look == DrawnNode::Appearance::down ? t.muted : t.text;
   if (node.detail == 0) {
-    if (node.look == DrawnNode::Look::ordinary && !node.selected && !node.picked) return;
-    draw_text(list, {node.at.x, node.at.y - node.radius - px(15)}, node.name, t.text, f.small, 0.5f);
+    if (node.look == DrawnNode::Appearance::ordinary && !node.selected && !node.picked) return;
+    draw_text(list, {node.at.x, node.at.y - node.radius - px(15)}, node.name, t.text, f.small,
+              0.5f);
     return;
   }
-  const bool two = node.detail == 2 && (second_fits(node) || node.look == DrawnNode::Look::down || node.paused);
+  const bool two = node.detail == 2 && (second_line_fits(node) ||
+                                        node.look == DrawnNode::Appearance::down || node.paused);
   ImFont* const font = node.detail == 2 ? f.strong : f.small;
   const float tall = text_size("M", font).y;
   float y = node.at.y - tall / 2 - (two ? px(7.5f) : 0);
@@ -100,194 +118,235 @@ void paint_names(ImDrawList& list, const DrawnNode& node) {
   const bool outside = !node.box && text_size(node.name, font).x > node.radius * 2 - px(3);
   if (outside && node.beside && node.detail == 1) {
     const float side = node.outer_left ? -1.0f : 1.0f;
-    return draw_text(list, {node.at.x + side * (node.radius + px(5)), node.at.y - tall / 2}, node.name, ink, font,
-                     node.outer_left ? 1.0f : 0.0f);
+    return draw_text(list, {node.at.x + side * (node.radius + px(5)), node.at.y - tall / 2},
+                     node.name, ink, font, node.outer_left ? 1.0f : 0.0f);
   }
-  // On a tight ring a neighbour is directly above, so show only the number.
-  if (const auto digits = node.name.find_first_of("0123456789"); outside && node.detail == 1 && digits != std::string::npos)
+  // On a tight ring a neighbor is directly above, so show only the number.
+  if (const auto digits = node.name.find_first_of("0123456789");
+      outside && node.detail == 1 && digits != std::string::npos)
     return draw_text(list, {node.at.x, y}, node.name.substr(digits), ink, font, 0.5f);
   if (outside) y = node.at.y - node.radius - tall - px(3);
   draw_text(list, {node.at.x, y}, node.name, ink, font, 0.5f);
   const Point low{node.at.x, node.at.y + px(9)};
   if (!two) return;
-  if (node.look == DrawnNode::Look::down) draw_icon(list, Icon::cross, im(low), px(11), t.bad);
-  else if (node.paused) draw_icon(list, Icon::pause, im(low), px(11), t.warn);
+  if (node.look == DrawnNode::Appearance::down)
+    draw_icon(list, Icon::cross, to_imvec(low), px(11), t.bad);
+  else if (node.paused) draw_icon(list, Icon::pause, to_imvec(low), px(11), t.warn);
   else draw_text(list, {low.x, low.y - px(9)}, node.second, t.muted, f.small, 0.5f);
 }
 
-void paint_squares(ImDrawList& list, const DrawnNode& node, Point at) {
-  for (const Square square : node.squares) paint_square(list, at, square), at.x += px(11.5f);
+void paint_log_squares(ImDrawList& list, const DrawnNode& node, Point at) {
+  for (const LogEntryState square : node.squares) {
+    paint_square(list, at, square);
+    at.x += px(11.5f);
+  }
 }
 
 // Splits "commit 862 · applied 862" into two lines if it does not fit on one.
 std::vector<std::string> lines_that_fit(const std::string& words, float room, ImFont* font) {
   constexpr std::string_view kBetween = " \u00b7 ";
   const std::size_t at = text_size(words, font).x > room ? words.find(kBetween) : std::string::npos;
-  if (at == std::string::npos) return {shortened(words, room, font)};
-  return {shortened(words.substr(0, at), room, font), shortened(words.substr(at + kBetween.size()), room, font)};
+  if (at == std::string::npos) return {ellipsize_to_width(words, room, font)};
+  return {ellipsize_to_width(words.substr(0, at), room, font),
+          ellipsize_to_width(words.substr(at + kBetween.size()), room, font)};
 }
 
 // Paints its logs with readers, and its windows. Returns their height.
-float paint_streams(ImDrawList& list, const DrawnNode& node, Point at, float room) {
-  const float width = std::clamp(room, px(40), px(96)), left = node.outer_left ? at.x - width : at.x;
+float paint_logs_and_time_windows(ImDrawList& list, const DrawnNode& node, Point at, float room) {
+  const float width = std::clamp(room, px(40), px(96)),
+              left = node.outer_left ? at.x - width : at.x;
   float tall = 0;
-  for (const core::Strip& strip : node.strips) {
+  for (const core::LogOverview& strip : node.strips) {
     if (strip.cursors.empty() || tall > px(36)) continue;
-    paint_strip(list, strip, {left, at.y + tall + px(2)}, {width, px(6)});
-    probe("strip:" + node.name, {left, at.y + tall}, {left + width, at.y + tall + px(10)});
+    paint_log_with_readers(list, strip, {left, at.y + tall + px(2)}, {width, px(6)});
+    add_test_probe("strip:" + node.name, {left, at.y + tall}, {left + width, at.y + tall + px(10)});
     tall += px(11);
   }
   if (!node.windows || node.windows->newest.empty()) return tall;
-  paint_windows(list, *node.windows, {left, at.y + tall}, {width, px(22)});
-  probe("windows:" + node.name, {left, at.y + tall}, {left + width, at.y + tall + px(22)});
+  paint_time_windows(list, *node.windows, {left, at.y + tall}, {width, px(22)});
+  add_test_probe("windows:" + node.name, {left, at.y + tall}, {left + width, at.y + tall + px(22)});
   return tall + px(28);
 }
 
-// Paints the faults that were given to a node, from its upper outer side downwards. Returns where they end.
-float paint_chips(ImDrawList& list, const DrawnNode& node, const Box& window) {
-  ImFont* const font = look().fonts.small;
-  const float x = start_of_sides(node).x;
+// Paints the faults that were given to a node, from its upper outer side downwards. Returns where
+// they end.
+float paint_fault_chips(ImDrawList& list, const DrawnNode& node, const Box& window) {
+  ImFont* const font = ui().fonts.small;
+  const float x = side_labels_origin(node).x;
   float y = node.at.y - node.radius - px(6);
   for (const auto& chip : node.chips) {
     const ImVec2 size = text_size(chip, font);
     const float wanted = node.outer_left ? x + px(6) - size.x - px(16) : x - px(6);
-    const float left = std::max(window.least.x + px(4), std::min(wanted, window.greatest.x - size.x - px(20)));
-    list.AddRectFilled({left, y}, {left + size.x + px(16), y + size.y + px(6)}, theme().raised, size.y);
+    const float left =
+        std::max(window.least.x + px(4), std::min(wanted, window.greatest.x - size.x - px(20)));
+    list.AddRectFilled({left, y}, {left + size.x + px(16), y + size.y + px(6)}, theme().raised,
+                       size.y);
     draw_text(list, {left + px(8), y + px(3)}, chip, theme().warn, font);
-    probe("chip:" + node.name + ":" + chip, {left, y}, {left + size.x + px(16), y + size.y + px(6)});
+    add_test_probe("chip:" + node.name + ":" + chip, {left, y},
+                   {left + size.x + px(16), y + size.y + px(6)});
     y += size.y + px(9);
   }
   return y;
 }
 
 // A small circle has room for one element below it.
-void paint_below(ImDrawList& list, const DrawnNode& node, const Box& title) {
-  const float room = px(56), y = std::max(node.at.y + node.radius + px(6), title.greatest.y + px(2));
-  if (node.keys.size() == 1) paint_keys(list, node, {node.at.x - width_of_keys(node, px(100)) / 2, y}, px(100));
+void paint_labels_below(ImDrawList& list, const DrawnNode& node, const Box& title) {
+  const float room = px(56),
+              y = std::max(node.at.y + node.radius + px(6), title.greatest.y + px(2));
+  if (node.keys.size() == 1)
+    paint_key_tiles(list, node, {node.at.x - key_tiles_width(node, px(100)) / 2, y}, px(100));
   else if (!node.badges.empty() && node.keys.empty())
-    paint_badge(list, node, node.badges[0], {node.at.x - width_of_badge(node.badges[0], px(90)) / 2, y}, px(90));
-  else if (node.clock) paint_clock(list, node, {node.at.x - px(kClockWide / 2), y});
-  else paint_streams(list, node, {node.at.x + (node.outer_left ? room : -room) / 2, y}, room);
+    paint_badge(list, node, node.badges[0],
+                {node.at.x - badge_width(node.badges[0], px(90)) / 2, y}, px(90));
+  else if (node.clock) paint_clock_skew(list, node, {node.at.x - px(kClockWide / 2), y});
+  else
+    paint_logs_and_time_windows(list, node, {node.at.x + (node.outer_left ? room : -room) / 2, y},
+                                room);
 }
 
 // Paints a circle's outer side, below `top`: squares or labels, and its last log line.
-void paint_sides(ImDrawList& list, const DrawnNode& node, float top, float room) {
+void paint_side_labels(ImDrawList& list, const DrawnNode& node, float top, float room) {
   const Theme& t = theme();
-  const Fonts& f = look().fonts;
-  const float x = start_of_sides(node).x, align = node.outer_left ? 1.0f : 0.0f;
-  float y = std::max(top, start_of_sides(node).y);
+  const Fonts& f = ui().fonts;
+  const float x = side_labels_origin(node).x, align = node.outer_left ? 1.0f : 0.0f;
+  float y = std::max(top, side_labels_origin(node).y);
   if (!node.squares.empty()) {
     const float width = px(11.5f) * static_cast<float>(node.squares.size());
     const Point at{node.outer_left ? x - width : x, y};
-    paint_squares(list, node, at);
-    probe("log:" + node.name, im(at), {at.x + width, at.y + px(9)});
+    paint_log_squares(list, node, at);
+    add_test_probe("log:" + node.name, to_imvec(at), {at.x + width, at.y + px(9)});
     y += px(14);
-    if (!node.words.empty())
-      draw_text(list, {x, y}, shortened(node.words, room, f.small_mono), t.warn, f.small_mono, align), y += px(15);
+    if (!node.words.empty()) {
+      draw_text(list, {x, y}, ellipsize_to_width(node.words, room, f.small_mono), t.warn,
+                f.small_mono, align);
+      y += px(15);
+    }
   }
   if (!node.keys.empty()) {
-    paint_keys(list, node, {node.outer_left ? x - width_of_keys(node, room) : x, y}, room);
+    paint_key_tiles(list, node, {node.outer_left ? x - key_tiles_width(node, room) : x, y}, room);
     y += px(kKeyTall + 5);
   }
   if (node.clock) {
-    paint_clock(list, node, {node.outer_left ? x - px(kClockWide) : x, y});
+    paint_clock_skew(list, node, {node.outer_left ? x - px(kClockWide) : x, y});
     y += px(18);
   }
   for (const DrawnBadge& badge : node.badges) {
-    paint_badge(list, node, badge, {node.outer_left ? x - width_of_badge(badge, room) : x, y}, room);
+    paint_badge(list, node, badge, {node.outer_left ? x - badge_width(badge, room) : x, y}, room);
     y += px(kBadgeTall);
   }
-  y += paint_streams(list, node, {x, y}, room);
+  y += paint_logs_and_time_windows(list, node, {x, y}, room);
   if (node.squares.empty() && !node.words.empty()) {
     if (node.node == core::kNobody)
-      draw_text(list, {node.at.x, node.at.y + node.radius + px(14)}, node.words, t.muted, f.small, 0.5f);
+      draw_text(list, {node.at.x, node.at.y + node.radius + px(14)}, node.words, t.muted, f.small,
+                0.5f);
     else if (room >= px(50))
-      for (const auto& line : lines_that_fit(node.words, room, f.small_mono))
-        draw_text(list, {x, y}, line, t.muted, f.small_mono, align), y += px(15);
+      for (const auto& line : lines_that_fit(node.words, room, f.small_mono)) {
+        draw_text(list, {x, y}, line, t.muted, f.small_mono, align);
+        y += px(15);
+      }
   }
   if (node.said.empty() || node.said_strength <= 0) return;
   if (room < px(40) || y > list.GetClipRectMax().y - px(42)) return;  // The stage's hint is there.
-  const std::string said = shortened(node.said, room, f.small);
-  draw_text(list, {x, y}, said, faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)), f.small, align);
-  probe("said:" + node.name + ":" + node.said, {node.outer_left ? x - room : x, y}, {node.outer_left ? x : x + room, y + px(14)});
+  const std::string said = ellipsize_to_width(node.said, room, f.small);
+  draw_text(list, {x, y}, said,
+            faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)), f.small,
+            align);
+  add_test_probe("said:" + node.name + ":" + node.said, {node.outer_left ? x - room : x, y},
+                 {node.outer_left ? x : x + room, y + px(14)});
 }
 
 void paint_box(ImDrawList& list, const DrawnNode& node, bool hovered) {
   const Theme& t = theme();
-  const Fonts& f = look().fonts;
-  const ImVec2 least = im(node.at - node.half), greatest = im(node.at + node.half);
+  const Fonts& f = ui().fonts;
+  const ImVec2 least = to_imvec(node.at - node.half), greatest = to_imvec(node.at + node.half);
   if (node.selected || node.picked)
-    list.AddRectFilled({least.x - px(4), least.y - px(4)}, {greatest.x + px(4), greatest.y + px(4)}, faded(t.accent, 0.3f),
-                       px(11));
-  const bool wrong = !node.trouble.empty(), ordinary = node.look == DrawnNode::Look::ordinary && !node.paused && !wrong;
+    list.AddRectFilled({least.x - px(4), least.y - px(4)}, {greatest.x + px(4), greatest.y + px(4)},
+                       faded(t.accent, 0.3f), px(11));
+  const bool wrong = !node.trouble.empty(),
+             ordinary = node.look == DrawnNode::Appearance::ordinary && !node.paused && !wrong;
   list.AddRectFilled(least, greatest, hovered ? t.hovered : t.ground, px(8));
-  if (wrong) list.AddRectFilled(least, greatest, faded(colour_of_trouble(node), 0.14f), px(8));
-  const Colour edge = wrong         ? colour_of_trouble(node)
-                      : node.paused ? t.warn
-                      : ordinary    ? faded(t.strong_line, 0.5f)
-                                    : ink_of(node.look);
+  if (wrong) list.AddRectFilled(least, greatest, faded(problem_color(node), 0.14f), px(8));
+  const Color edge = wrong         ? problem_color(node)
+                     : node.paused ? t.warn
+                     : ordinary    ? faded(t.strong_line, 0.5f)
+                                   : appearance_color(node.look);
   list.AddRect(least, greatest, edge, px(8), 0, px(ordinary ? 1.1f : 2.0f));
   const float width = node.half.x * 2 - px(22);
   const bool one_line = node.half.y < px(20);
-  std::string second = one_line                             ? ""
-                       : node.look == DrawnNode::Look::down ? "\u2717 down"
-                       : node.paused                        ? "paused"
-                       : wrong                              ? node.trouble
-                                                            : node.second;
-  const float x = least.x + px(12), middle = node.at.y, y_name = middle - (second.empty() ? px(8) : px(17));
-  const std::string name = shortened(node.name, width, f.strong);
+  std::string second = one_line                                   ? ""
+                       : node.look == DrawnNode::Appearance::down ? "\u2717 down"
+                       : node.paused                              ? "paused"
+                       : wrong                                    ? node.trouble
+                                                                  : node.second;
+  const float x = least.x + px(12), middle = node.at.y,
+              y_name = middle - (second.empty() ? px(8) : px(17));
+  const std::string name = ellipsize_to_width(node.name, width, f.strong);
   draw_text(list, {x, y_name}, name, t.text, f.strong);
   if (text_size(name, f.strong).x + px(8) + text_size(node.kin, f.small).x <= width)
-    draw_text(list, {greatest.x - px(10), y_name + baseline_drop()}, node.kin, t.faint, f.small, 1);
+    draw_text(list, {greatest.x - px(10), y_name + small_text_baseline_offset()}, node.kin, t.faint,
+              f.small, 1);
   if (!second.empty())
-    draw_text(list, {x, middle + px(1)}, shortened(second, width, f.small),
+    draw_text(list, {x, middle + px(1)}, ellipsize_to_width(second, width, f.small),
               ordinary ? t.muted
-              : wrong  ? colour_of_trouble(node)
+              : wrong  ? problem_color(node)
                        : t.warn,
               f.small);
-  if (wrong) probe("trouble:" + node.name + ":" + node.trouble, least, greatest);
+  if (wrong) add_test_probe("trouble:" + node.name + ":" + node.trouble, least, greatest);
   float y = greatest.y + px(5);
-  for (const auto& chip : node.chips) draw_text(list, {x, y}, chip, t.warn, f.small_mono), y += px(14);
+  for (const auto& chip : node.chips) {
+    draw_text(list, {x, y}, chip, t.warn, f.small_mono);
+    y += px(14);
+  }
   if (!node.said.empty() && node.said_strength > 0)
-    draw_text(list, {x, y}, shortened(node.said, px(190), f.small),
-              faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)), f.small);
+    draw_text(list, {x, y}, ellipsize_to_width(node.said, px(190), f.small),
+              faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)),
+              f.small);
 }
 
 }  // namespace
 
-void paint_square(ImDrawList& list, Point at, Square square) {
+void paint_square(ImDrawList& list, Point at, LogEntryState square) {
   const Theme& t = theme();
-  const ImVec2 least = im(at), greatest{at.x + px(9), at.y + px(9)};
-  if (square == Square::committed) list.AddRectFilled(least, greatest, faded(t.accent, 0.85f), px(2));
-  if (square == Square::outdated) list.AddRectFilled(least, greatest, t.warn, px(2));
-  if (square == Square::appended) list.AddRectFilled(least, greatest, faded(t.accent, 0.22f), px(2));
-  if (square != Square::committed && square != Square::outdated)
-    list.AddRect(least, greatest, square == Square::appended ? t.accent : faded(t.strong_line, 0.55f), px(2));
+  const ImVec2 least = to_imvec(at), greatest{at.x + px(9), at.y + px(9)};
+  if (square == LogEntryState::committed)
+    list.AddRectFilled(least, greatest, faded(t.accent, 0.85f), px(2));
+  if (square == LogEntryState::outdated) list.AddRectFilled(least, greatest, t.warn, px(2));
+  if (square == LogEntryState::appended)
+    list.AddRectFilled(least, greatest, faded(t.accent, 0.22f), px(2));
+  if (square != LogEntryState::committed && square != LogEntryState::outdated)
+    list.AddRect(least, greatest,
+                 square == LogEntryState::appended ? t.accent : faded(t.strong_line, 0.55f), px(2));
 }
 
-void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window, const Box& title, float room) {
+void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window,
+                const Box& title, float room) {
   const Point reach = node.box ? node.half : Point{node.radius, node.radius};
-  if (look().probes != nullptr)
-    probe((node.node == core::kNobody ? "group:" : "node:") + node.name, im(node.at - reach), im(node.at + reach));
+  if (ui().probes != nullptr)
+    add_test_probe((node.node == core::kNobody ? "group:" : "node:") + node.name,
+                   to_imvec(node.at - reach), to_imvec(node.at + reach));
   if (node.card) return paint_card(list, node, hovered);
   if (node.box) return paint_box(list, node, hovered);
   paint_circle(list, node, hovered);
-  if (node.detail == 2) paint_rings(list, node);
+  if (node.detail == 2) paint_timer_rings(list, node);
   paint_names(list, node);
-  const float below_chips = node.detail == 2 || node.beside ? paint_chips(list, node, window) : 0;
-  if (node.detail == 2 && node.sides) paint_sides(list, node, below_chips, room);
-  if (node.detail < 2 && node.beside) paint_below(list, node, title);
+  const float below_chips =
+      node.detail == 2 || node.beside ? paint_fault_chips(list, node, window) : 0;
+  if (node.detail == 2 && node.sides) paint_side_labels(list, node, below_chips, room);
+  if (node.detail < 2 && node.beside) paint_labels_below(list, node, title);
   if (title.width() <= 0) return;
   // A background keeps it readable over flows and cuts.
-  list.AddRectFilled(im(title.least - Point{px(3), px(1)}), im(title.greatest + Point{px(3), px(1)}), faded(theme().sunken, 0.8f),
+  list.AddRectFilled(to_imvec(title.least - Point{px(3), px(1)}),
+                     to_imvec(title.greatest + Point{px(3), px(1)}), faded(theme().sunken, 0.8f),
                      px(4));
   const bool wrong = !node.trouble.empty();
-  if (wrong) probe("trouble:" + node.name + ":" + node.trouble, im(title.least), im(title.greatest));
-  draw_text(list, im(title.least), headline(node),
-            wrong                                    ? colour_of_trouble(node)
-            : node.look == DrawnNode::Look::ordinary ? theme().warn
-                                                     : ink_of(node.look),
-            wrong ? look().fonts.strong : look().fonts.small);
+  if (wrong)
+    add_test_probe("trouble:" + node.name + ":" + node.trouble, to_imvec(title.least),
+                   to_imvec(title.greatest));
+  draw_text(list, to_imvec(title.least), node_headline(node),
+            wrong                                          ? problem_color(node)
+            : node.look == DrawnNode::Appearance::ordinary ? theme().warn
+                                                           : appearance_color(node.look),
+            wrong ? ui().fonts.strong : ui().fonts.small);
 }
 
 }  // namespace window

@@ -1,5 +1,6 @@
-// The isolation levels by their definitions, as a brute-force oracle: some order of the transactions must explain every read
-// (Crooks, Pu, Alvisi and Clement, Seeing is Believing, PODC 2017). It knows nothing of dependencies or cycles.
+// The isolation levels by their definitions, as a brute-force oracle: some order of the
+// transactions must explain every read (Crooks, Pu, Alvisi and Clement, Seeing is Believing, PODC
+// 2017). It knows nothing of dependencies or cycles.
 #pragma once
 #include <algorithm>
 #include <array>
@@ -40,7 +41,8 @@ class Oracle {
  public:
   Oracle(const History& history, check::Promise level) : history_(history), level_(level) {
     for (const Transaction& t : history.transactions) {
-      if (t.outcome == core::Outcome::ok || (t.outcome == core::Outcome::unknown && is_read(t))) remaining_.push_back(&t);
+      if (t.outcome == core::Outcome::ok || (t.outcome == core::Outcome::unknown && is_read(t)))
+        remaining_.push_back(&t);
       for (const Step& step : t.steps)
         if (step.writes && t.outcome == core::Outcome::failed) aborted_.push_back(step.values[0]);
     }
@@ -48,7 +50,8 @@ class Oracle {
 
   // Tries every order of the remaining transactions.
   bool holds() {
-    if (remaining_.empty()) return level_ != check::Promise::read_uncommitted || dirty_reads_are_prefixes();
+    if (remaining_.empty())
+      return level_ != check::Promise::read_uncommitted || dirty_reads_are_prefixes();
     for (std::size_t i = 0; i < remaining_.size(); ++i) {
       const Transaction* const next = remaining_[i];
       if (!may_commit(*next)) continue;
@@ -69,12 +72,15 @@ class Oracle {
     const auto ended_earlier = [&](const Transaction* other) {
       return other->outcome == core::Outcome::ok && other->end < t.call;
     };
-    if (level_ == strict_serializable && std::ranges::any_of(remaining_, ended_earlier)) return false;
+    if (level_ == strict_serializable && std::ranges::any_of(remaining_, ended_earlier))
+      return false;
     if (t.outcome != core::Outcome::ok || level_ == read_uncommitted) return true;
     if (level_ == read_committed) return reads_committed_states(t);
     if (level_ != snapshot_isolation) return runs_on(t, states_.back());
     return std::ranges::any_of(states_, [&](const State& snapshot) {
-      const auto conflicts = [&](const Step& step) { return step.writes && snapshot[step.key] != states_.back()[step.key]; };
+      const auto conflicts = [&](const Step& step) {
+        return step.writes && snapshot[step.key] != states_.back()[step.key];
+      };
       return runs_on(t, snapshot) && std::ranges::none_of(t.steps, conflicts);
     });
   }
@@ -103,13 +109,16 @@ class Oracle {
     return true;
   }
 
-  // Read uncommitted orders only the writes. A read of a list sees any part of that order, and what is rolled back later.
+  // Read uncommitted orders only the writes. A read of a list sees any part of that order, and what
+  // is rolled back later.
   bool dirty_reads_are_prefixes() const {
     for (const Transaction& t : history_.transactions)
       for (Step step : t.steps) {
         if (step.writes || t.outcome != core::Outcome::ok || !history_.lists) continue;
-        std::erase_if(step.values, [&](int value) { return std::ranges::count(aborted_, value) > 0; });
-        if (std::ranges::mismatch(step.values, states_.back()[step.key]).in1 != step.values.end()) return false;
+        std::erase_if(step.values,
+                      [&](int value) { return std::ranges::count(aborted_, value) > 0; });
+        if (std::ranges::mismatch(step.values, states_.back()[step.key]).in1 != step.values.end())
+          return false;
       }
     return true;
   }

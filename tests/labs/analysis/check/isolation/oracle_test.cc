@@ -1,4 +1,5 @@
-// The isolation checker against the definitions of its levels, on random histories of up to six transactions.
+// The isolation checker against the definitions of its levels, on random histories of up to six
+// transactions.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -16,15 +17,17 @@ using core::Outcome;
 
 struct Shape {
   bool lists = true;
-  // Whether the history shows the order of all writes: a last transaction reads every list, and a register is read before it is
-  // written. Only then can any checker that does not search be exact.
+  // Whether the history shows the order of all writes: a last transaction reads every list, and a
+  // register is read before it is written. Only then can any checker that does not search be exact.
   bool traceable = true;
 };
 
 // A store that keeps a random amount of isolation, and now and then returns nonsense.
 class SloppyStore {
  public:
-  SloppyStore(Shape shape, core::Rng& rng) : shape_(shape), rng_(rng) { history_.lists = shape.lists; }
+  SloppyStore(Shape shape, core::Rng& rng) : shape_(shape), rng_(rng) {
+    history_.lists = shape.lists;
+  }
 
   History run() {
     const std::size_t count = 1 + rng_.below(shape_.lists && shape_.traceable ? 5 : 6);
@@ -48,7 +51,9 @@ class SloppyStore {
     if (rng_.chance(0.7)) corrupt_a_read();
     if (shape_.lists && shape_.traceable)
       history_.transactions.push_back(
-          {.steps = {{false, 0, past_.back()[0]}, {false, 1, past_.back()[1]}}, .call = ++clock_, .end = ++clock_});
+          {.steps = {{false, 0, past_.back()[0]}, {false, 1, past_.back()[1]}},
+           .call = ++clock_,
+           .end = ++clock_});
     return history_;
   }
 
@@ -70,26 +75,32 @@ class SloppyStore {
 
   void finish(Transaction& t) {
     t.end = ++clock_;
-    // The reads of a transaction whose outcome is unknown are unknown too, so its writes of registers would be blind.
+    // The reads of a transaction whose outcome is unknown are unknown too, so its writes of
+    // registers would be blind.
     const bool may_be_unknown = shape_.lists || !shape_.traceable;
-    t.outcome = rng_.chance(0.1) ? Outcome::failed : may_be_unknown && rng_.chance(0.1) ? Outcome::unknown : Outcome::ok;
+    t.outcome = rng_.chance(0.1)                     ? Outcome::failed
+                : may_be_unknown && rng_.chance(0.1) ? Outcome::unknown
+                                                     : Outcome::ok;
     if (t.outcome == Outcome::failed || (t.outcome == Outcome::unknown && rng_.chance(0.5))) return;
     past_.push_back(past_.back());
     for (const Step& step : t.steps)
       if (step.writes) history_.write(past_.back()[step.key], step.values[0]);
   }
 
-  // Adds, drops or swaps values. An added one may be uncommitted, intermediate, from the future or a duplicate.
+  // Adds, drops or swaps values. An added one may be uncommitted, intermediate, from the future or
+  // a duplicate.
   void corrupt_a_read() {
     std::vector<Step*> reads;
     for (Transaction& t : history_.transactions)
       for (Step& step : t.steps)
-        if (!step.writes && t.outcome == Outcome::ok && !written_[step.key].empty()) reads.push_back(&step);
+        if (!step.writes && t.outcome == Outcome::ok && !written_[step.key].empty())
+          reads.push_back(&step);
     if (reads.empty()) return;
     Step& read = *reads[rng_.below(reads.size())];
     const Values& written = written_[read.key];
     Values& values = read.values;
-    if (values.empty() || rng_.chance(0.6)) history_.write(values, written[rng_.below(written.size())]);
+    if (values.empty() || rng_.chance(0.6))
+      history_.write(values, written[rng_.below(written.size())]);
     else if (rng_.chance(0.7)) values.erase(values.begin() + rng_.below(values.size()));
     else std::swap(values.front(), values.back());
   }
@@ -97,7 +108,8 @@ class SloppyStore {
   Shape shape_;
   core::Rng& rng_;
   const double eagerness_ = rng_.chance(0.5) ? 0.2 : 0.8;  // To begin another transaction.
-  const double freshness_ = rng_.chance(0.5) ? 0 : 0.5;    // The share of reads that ignore their snapshot.
+  // The share of reads that ignore their snapshot.
+  const double freshness_ = rng_.chance(0.5) ? 0 : 0.5;
   History history_;
   std::vector<State> past_{State{}};  // Every committed state.
   std::vector<State> snapshots_;      // By transaction.
@@ -113,7 +125,10 @@ std::string edn(const Transaction& t, bool lists) {
     for (const int value : step.values) values += " " + std::to_string(value);
     if (values.empty()) values = " nil";
     else if (lists && !step.writes) values = " [" + values + "]";
-    all += std::string(!step.writes ? "[:r " : lists ? "[:append " : "[:w ") + std::to_string(step.key) + values + "]";
+    all += std::string(!step.writes ? "[:r "
+                       : lists      ? "[:append "
+                                    : "[:w ") +
+           std::to_string(step.key) + values + "]";
   }
   return "[" + all + "]";
 }
@@ -125,7 +140,8 @@ check::History as_observed(const History& history) {
   check::History observed;
   for (const auto& [time, i] : events) {
     const Transaction& t = history.transactions[i];
-    if (time == t.call) observed.begin({i + 1, i, core::Function::txn, "", edn(t, history.lists), ""});
+    if (time == t.call)
+      observed.begin({i + 1, i, core::Function::txn, "", edn(t, history.lists), ""});
     else observed.end({i + 1, t.outcome, edn(t, history.lists), {}, ""});
   }
   return observed;
@@ -134,7 +150,8 @@ check::History as_observed(const History& history) {
 std::string describe(const History& history) {
   std::string all;
   for (const Transaction& t : history.transactions)
-    all += core::text(t.call) + ".." + core::text(t.end) + " " + core::text(t.outcome) + " " + edn(t, history.lists) + "\n";
+    all += core::text(t.call) + ".." + core::text(t.end) + " " + core::text(t.outcome) + " " +
+           edn(t, history.lists) + "\n";
   return all;
 }
 
@@ -142,16 +159,17 @@ std::string describe(const History& history) {
 std::map<check::Promise, std::uint64_t> compare(Shape shape, std::uint64_t histories) {
   core::Rng rng(1);
   std::map<check::Promise, std::uint64_t> invalid;
-  const auto levels = check::promises_of("isolation");
+  const auto levels = check::promises_kept_by("isolation");
   for (std::uint64_t i = 0; i < histories && !testing::Test::HasFailure(); ++i) {
     const History history = SloppyStore(shape, rng).run();
-    const isolation::Report report = isolation::report_of(as_observed(history));
+    const isolation::IsolationReport report = isolation::check_isolation(as_observed(history));
     for (const check::Promise level : levels) {
-      const isolation::Anomaly* const anomaly = isolation::broken_by(report, level);
+      const isolation::Anomaly* const anomaly = isolation::worst_violation(report, level);
       const bool valid = Oracle(history, level).holds();
       invalid[level] += !valid;
       if (valid && anomaly != nullptr)
-        ADD_FAILURE() << "a false " << core::name_of(anomaly->phenomenon) << " at " << core::text(level) << ":\n"
+        ADD_FAILURE() << "a false " << core::name_of(anomaly->phenomenon) << " at "
+                      << core::text(level) << ":\n"
                       << describe(history);
       if (!valid && anomaly == nullptr && shape.traceable)
         ADD_FAILURE() << "not " << core::text(level) << ":\n" << describe(history);
@@ -166,17 +184,20 @@ TEST(IsolationOracle, AgreesOnEveryLevelForLists) {
   EXPECT_GT(invalid[check::Promise::strict_serializable], histories / 2);
   EXPECT_LT(invalid[check::Promise::strict_serializable], histories * 9 / 10);
   // Each level must have been told from the next weaker one.
-  const auto levels = check::promises_of("isolation");
-  for (std::size_t i = 1; i < levels.size(); ++i) EXPECT_GT(invalid[levels[i - 1]], invalid[levels[i]] + histories / 500);
+  const auto levels = check::promises_kept_by("isolation");
+  for (std::size_t i = 1; i < levels.size(); ++i)
+    EXPECT_GT(invalid[levels[i - 1]], invalid[levels[i]] + histories / 500);
 }
 
 TEST(IsolationOracle, AgreesOnEveryLevelForRegistersThatAreReadBeforeTheyAreWritten) {
   const std::uint64_t histories = trials(10'000, 30'000, 1'000'000);
-  EXPECT_GT(compare({.lists = false}, histories)[check::Promise::strict_serializable], histories / 2);
+  EXPECT_GT(compare({.lists = false}, histories)[check::Promise::strict_serializable],
+            histories / 2);
 }
 
 TEST(IsolationOracle, RaisesNoFalseAlarmWhenTheOrderOfWritesIsUnknown) {
-  for (const bool lists : {true, false}) compare({.lists = lists, .traceable = false}, trials(5'000, 20'000, 1'000'000));
+  for (const bool lists : {true, false})
+    compare({.lists = lists, .traceable = false}, trials(5'000, 20'000, 1'000'000));
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// A store whose ranges are split, merged, moved and handed over under load: nothing is lost, and nothing is applied twice.
+// A store whose ranges are split, merged, moved and handed over under load: nothing is lost, and
+// nothing is applied twice.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -17,9 +18,14 @@ struct RangedStore {
   static world::System system(world::SettingValues more, std::size_t nodes) {
     world::System all;
     all.link.delay = 1ms;
-    world::SettingValues settings{
-        {"ranges", "4"},  {"copies", "3"},   {"rebalance", "100ms"},     {"return_leads", "500ms"},
-        {"workers", "8"}, {"time", "500us"}, {"raft.heartbeat", "50ms"}, {"raft.election_timeout", "150ms..300ms"}};
+    world::SettingValues settings{{"ranges", "4"},
+                                  {"copies", "3"},
+                                  {"rebalance", "100ms"},
+                                  {"rebalance_leaders", "500ms"},
+                                  {"workers", "8"},
+                                  {"time", "500us"},
+                                  {"raft.heartbeat", "50ms"},
+                                  {"raft.election_timeout", "150ms..300ms"}};
     settings.insert(settings.end(), more.begin(), more.end());
     all.groups.push_back({"stores", catalog::find_kind("ranges"), nodes, {}, settings});
     all.groups.push_back({"users",
@@ -29,7 +35,7 @@ struct RangedStore {
                           {{"rate", "0"},
                            {"sessions", "3"},
                            {"think", "10ms"},
-                           {"patience", "3s"},
+                           {"deadline", "3s"},
                            {"keys.count", "12"},
                            {"mix.reads", "0.4"},
                            {"mix.appends", "0.6"},
@@ -40,7 +46,9 @@ struct RangedStore {
                            {"call.retry.cap", "100ms"}}});
     return all;
   }
-  bool holds(const std::string& condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; }
+  bool holds(const std::string& condition) {
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
+  }
   void play(std::initializer_list<const char*> commands, core::Duration pause = 300ms) {
     for (const char* command : commands) {
       world.apply(command);
@@ -49,7 +57,7 @@ struct RangedStore {
   }
 
   world::SimulatedWorld world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 
 TEST(RangedStore, SplitsMergesAndMovesWhileItServes) {
@@ -57,8 +65,8 @@ TEST(RangedStore, SplitsMergesAndMovesWhileItServes) {
     RangedStore store(seed);
     store.world.run_for(1s);
     store.facts.begin_step();
-    store.play({"tell S1 split 1", "tell S2 split 2", "tell S3 move 3 S3 S2", "tell S1 merge 3", "tell S4 split 4",
-                "tell S1 move 1 S1 S4", "tell S1 merge 2", "tell S1 merge 4"});
+    store.play({"send S1 split 1", "send S2 split 2", "send S3 move 3 S3 S2", "send S1 merge 3",
+                "send S4 split 4", "send S1 move 1 S1 S4", "send S1 merge 2", "send S1 merge 4"});
     store.world.run_for(1s);
     EXPECT_TRUE(store.holds("gained(store_splits_total) >= 3")) << seed;
     EXPECT_TRUE(store.holds("gained(store_merges_total) >= 2")) << seed;
@@ -66,7 +74,7 @@ TEST(RangedStore, SplitsMergesAndMovesWhileItServes) {
     EXPECT_TRUE(store.holds("ops ok > 500")) << seed;
     EXPECT_TRUE(store.holds("ops unknown == 0")) << seed;
     EXPECT_TRUE(store.holds("linearizable")) << seed;
-    EXPECT_FALSE(store.world.violated()) << seed;
+    EXPECT_FALSE(store.world.has_violation()) << seed;
   }
 }
 
@@ -99,13 +107,13 @@ TEST(RangedStore, ALostNodeLosesNoWriteAndNoMoreTimeThanAnElection) {
     store.world.run_for(1s);
     EXPECT_TRUE(store.holds("ops failed == 0") && store.holds("ops unknown == 0")) << node;
     // The longest election timeout, and then one call that times out and its backoff.
-    EXPECT_LT(core::in_ms(watch.longest(store.world.now())), 300 + 100 + 100) << node;
+    EXPECT_LT(core::to_ms(watch.longest(store.world.now())), 300 + 100 + 100) << node;
     store.facts.begin_step();
     store.world.run_for(1s);
     EXPECT_TRUE(store.holds("p99(user_latency_ms) < 100")) << node;
     EXPECT_TRUE(store.holds("ops ok > 200")) << node;
     EXPECT_TRUE(store.holds("linearizable")) << node;
-    EXPECT_FALSE(store.world.violated()) << node;
+    EXPECT_FALSE(store.world.has_violation()) << node;
   }
 }
 
@@ -121,7 +129,7 @@ TEST(RangedStore, ALostNodesReplicasAreRebuiltAndItGetsItsShareWhenItIsBack) {
     EXPECT_TRUE(store.holds(std::string("store_range_copies of ") + node + " <= 7")) << node;
   }
   EXPECT_TRUE(store.holds("linearizable"));
-  EXPECT_FALSE(store.world.violated());
+  EXPECT_FALSE(store.world.has_violation());
 }
 
 TEST(RangedStore, SplitsByItselfWhereTheRequestsAre) {

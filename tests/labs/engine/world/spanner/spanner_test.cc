@@ -1,5 +1,5 @@
-// Transactions over many Raft groups with skewed clocks are strictly serializable under any fault. The isolation checker catches
-// each known bug.
+// Transactions over many Raft groups with skewed clocks are strictly serializable under any fault.
+// The isolation checker catches each known bug.
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
@@ -21,7 +21,8 @@ struct Databases {
   static world::System system(world::SettingValues more) {
     world::System all;
     all.link.delay = 1ms;
-    world::SettingValues settings{{"ranges", "4"}, {"clock_error", "8ms"}, {"lease", "300ms"}, {"patience", "200ms"}};
+    world::SettingValues settings{
+        {"ranges", "4"}, {"clock_error", "8ms"}, {"lease", "300ms"}, {"attempt_timeout", "200ms"}};
     settings.insert(settings.end(), more.begin(), more.end());
     all.groups.push_back({"stores", catalog::find_kind("spanner"), 3, {}, settings});
     all.groups.push_back({"clients",
@@ -38,18 +39,20 @@ struct Databases {
                            {"timeout", "1s"}}});
     return all;
   }
-  bool holds(const std::string& condition) { return guide::evaluate(guide::read_condition(condition, 1), facts).holds; }
+  bool holds(const std::string& condition) {
+    return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
+  }
 
   world::SimulatedWorld world;
-  guide::Facts facts;
+  guide::RunStats facts;
 };
 
 TEST(Spanner, IsStrictlySerializableThroughCrashesAndPartitions) {
   for (const char* read_at : {"leader", "nearest"}) {
     Databases all(1, {{"read_at", read_at}});
     all.world.run_for(1s);
-    for (const char* command :
-         {"crash S1", "restart all", "isolate S2", "heal", "partition S3 | rest", "heal", "loss all 10%", "loss all off"}) {
+    for (const char* command : {"crash S1", "restart all", "isolate S2", "heal",
+                                "partition S3 | rest", "heal", "loss all 10%", "loss all off"}) {
       all.world.apply(command);
       all.world.run_for(600ms);
     }
@@ -57,7 +60,7 @@ TEST(Spanner, IsStrictlySerializableThroughCrashesAndPartitions) {
     EXPECT_TRUE(all.holds("ops ok > 300")) << read_at;
     EXPECT_TRUE(all.holds("sum(spanner_snapshot_reads_total) > 100")) << read_at;
     EXPECT_TRUE(all.holds("strict-serializable")) << read_at;
-    EXPECT_FALSE(all.world.violated()) << read_at;
+    EXPECT_FALSE(all.world.has_violation()) << read_at;
   }
 }
 
@@ -85,7 +88,8 @@ bool keeps_promise(std::uint64_t seed, const world::SettingValues& flaw) {
   settings.emplace_back("check_quorum", "off");
   Databases all(seed, settings);
   all.world.run_for(1s);
-  for (const char* command : {"partition S1 S2 | S3", "heal", "partition S1 S3 | S2", "heal", "partition S2 S3 | S1", "heal"}) {
+  for (const char* command : {"partition S1 S2 | S3", "heal", "partition S1 S3 | S2", "heal",
+                              "partition S2 S3 | S1", "heal"}) {
     all.world.apply(command);
     all.world.run_for(1s);
   }
@@ -100,7 +104,8 @@ TEST_P(EverySpannerFlaw, BreaksWhatClientsWerePromised) {
   }
   FAIL() << GetParam() << " was not noticed";
 }
-INSTANTIATE_TEST_SUITE_P(Spanner, EverySpannerFlaw, testing::Values("understate_error", "no_commit_wait", "keep_lease"),
+INSTANTIATE_TEST_SUITE_P(Spanner, EverySpannerFlaw,
+                         testing::Values("understate_error", "no_commit_wait", "keep_lease"),
                          [](const auto& param) { return std::string(param.param); });
 
 }  // namespace

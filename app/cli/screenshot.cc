@@ -1,0 +1,136 @@
+// `faultline shot LAB`: renders the window to an image, without a display.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+#include <thread>
+
+#include "app/cli/cli.h"
+#include "app/cli/text/terminal_escape.h"
+#include "app/version.h"
+#include "app/window/platform/headless_shell.h"
+#include "app/window/shell/open_file.h"
+#include "labs/engine/catalog/labs.h"
+#include "mechanisms/core/text.h"
+
+namespace cli {
+namespace {
+
+using session::Session;
+
+// Waits until the world has reached its target time and the run is indexed.
+void wait_until_caught_up(const Session& session) {
+  for (;;) {
+    const auto status = session.status();
+    if (!status.trouble.empty()) throw world::BadCommand(status.trouble);
+    if (!status.working && status.rebuilding >= 1) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+std::unique_ptr<Session> make_session(const ScreenshotArguments& a, core::Time at) {
+  session::SessionConfig origin;
+  origin.lab = catalog::load_lab(a.lab);
+  guide::apply_settings(origin.lab.system, a.settings);
+  origin.seed = a.has_seed ? a.seed : origin.lab.seed;
+  origin.settings = a.settings;
+  origin.program = app::program_version();
+  std::vector<world::ScriptLine> script;
+  if (!a.script.empty()) {
+    std::ifstream in(a.script, std::ios::binary);
+    if (!in) throw world::BadCommand("cannot read the script " + a.script);
+    script = world::parse_script(std::string(std::istreambuf_iterator<char>(in), {}));
+  }
+  auto session = std::make_unique<Session>(std::move(origin));
+  session->stop_at_violation(false);
+  core::Time when{};
+  for (const auto& line : script) {
+    when += line.wait;
+    if (when > at) break;
+    session->run_until(when);
+    wait_until_caught_up(*session);
+    session->submit(line.command);
+    wait_until_caught_up(*session);
+  }
+  session->run_until(at);
+  wait_until_caught_up(*session);
+  return session;
+}
+
+// Parses a time argument. Prints an error and returns false if it is invalid.
+bool parse_time_option(const char* option, const std::string& words, core::Duration& out) {
+  if (core::parse(words, out)) return true;
+  report_error(kUsage, std::string(option) + " takes a time such as `12s`, not `" + words + "`");
+  return false;
+}
+
+constexpr std::string_view kDialogs[] = {"palette", "help", "preferences", "export", "new",
+                                         "desk",    "edit", "what if",     "chance"};
+
+// Sets up the view as a user would.
+void apply_view_options(const ScreenshotArguments& a, core::Duration from, core::Duration to,
+                        window::Shell& shell) {
+  if (!a.select.empty()) shell.select_node(a.select);
+  window::Selection& selection = shell.selection();
+  if (a.event > 0) selection.row = a.event - 1;
+  if (a.from.empty() && a.to.empty()) return;
+  selection.follow = false;
+  if (!a.from.empty()) selection.from = core::kStart + from;
+  selection.to = a.to.empty() ? selection.from + std::chrono::seconds(10) : core::kStart + to;
+}
+
+}  // namespace
+
+int take_screenshot(const ScreenshotArguments& a) {
+  core::Duration at{}, from{}, to{};
+  int width = 0, height = 0;
+  if (!parse_time_option("--at", a.at.empty() ? "5s" : a.at, at) ||
+      (!a.from.empty() && !parse_time_option("--from", a.from, from)) ||
+      (!a.to.empty() && !parse_time_option("--to", a.to, to)))
+    return kUsage;
+  if (!a.to.empty() && to <= from) return report_error(kUsage, "--to must be later than --from");
+  if (a.compare.size() == 1 || (!a.compare.empty() && !a.lab.empty()))
+    return report_error(kUsage, "--compare takes two or more run files, and no lab");
+  if (std::sscanf(a.size.c_str(), "%dx%d", &width, &height) != 2 || width < 100 || height < 100 ||
+      width > 8192 || height > 8192)
+    return report_error(kUsage, "--size takes a size such as `1600x1000`, not `" + a.size + "`");
+  try {
+    window::HeadlessShell::Setup setup;
+    setup.width = width;
+    setup.height = height;
+    setup.scale = static_cast<float>(a.scale);
+    setup.theme = a.theme;
+    setup.outside.program = app::program_version();
+    window::HeadlessShell screen(std::move(setup));
+    const bool dialog =
+        std::find(std::begin(kDialogs), std::end(kDialogs), a.panel) != std::end(kDialogs);
+    if (a.panel == "runs") screen.shell().enqueue(window::GoToPage{window::Page::runs});
+    else if (!dialog) screen.shell().show_only_panel(a.panel);
+    const auto kind = window::kind_of_file(a.lab);
+    const bool kept = kind == window::FileKind::run || kind == window::FileKind::sweep;
+    if (kept) {
+      screen.shell().enqueue(window::OpenRun{a.lab});
+      screen.draw_until_idle();
+      if (!a.at.empty()) screen.shell().enqueue(window::Seek{core::kStart + at});
+    }
+    if (!a.lab.empty() && !kept) screen.shell().open(make_session(a, core::kStart + at));
+    if (!a.compare.empty()) screen.shell().enqueue(window::CompareRuns{a.compare});
+    apply_view_options(a, from, to, screen.shell());
+    screen.draw_until_idle();
+    // Some dialogs depend on the open run.
+    if (dialog) screen.shell().enqueue(window::OpenDialog{a.panel});
+    screen.draw_until_idle();
+    if (!window::write_png(screen.stage().picture(), a.out))
+      return report_error(kCannotWrite, "cannot write " + a.out);
+    std::cout << "image written to " << escape_line(a.out) << "\n";
+    return kValid;
+  } catch (const guide::BadLab& bad) {
+    return report_error(kUsage, bad.what());
+  } catch (const world::BadCommand& bad) {
+    return report_error(kUsage, bad.what());
+  }
+}
+
+}  // namespace cli

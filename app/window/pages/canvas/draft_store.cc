@@ -1,0 +1,135 @@
+#include "app/window/pages/canvas/draft_store.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "app/library/atomic_file.h"
+#include "labs/engine/catalog/kinds.h"
+
+namespace window {
+namespace {
+
+namespace fs = std::filesystem;
+using nlohmann::json;
+
+// Visits what a system has besides its groups.
+void for_each_property(auto& system, const auto& visit) {
+  visit("link.delay", system.link.delay);
+  visit("link.jitter", system.link.jitter);
+  visit("link.bandwidth", system.link.bandwidth);
+  visit("disk.sync", system.disk.sync);
+  visit("disk.files", system.disk.files);
+  visit("judge", system.judge);
+  world::GatewayLimits::fields(system.gateway, [&](std::string_view name, auto& limit) {
+    visit("gateway." + std::string(name), limit);
+  });
+}
+
+// Not a lab file, because the reader of labs refuses a system that cannot run.
+json to_json(const Draft& draft) {
+  json all{{"title", draft.title},           {"seed", draft.seed},
+           {"source", draft.source},         {"saved_as", draft.saved.path},
+           {"saved_text", draft.saved.text}, {"saved_title", draft.saved.title},
+           {"groups", json::array()},        {"link.distribution", draft.system.link.distribution}};
+  for_each_property(draft.system, [&](const std::string& name, const auto& value) {
+    all[name] = core::text(value);
+  });
+  for (std::size_t i = 0; i < draft.system.groups.size(); ++i) {
+    const world::Group& group = draft.system.groups[i];
+    all["groups"].push_back({{"name", group.name},
+                             {"kind", group.kind->name},
+                             {"count", group.count},
+                             {"to", group.to},
+                             {"settings", group.settings},
+                             {"x", draft.spots[i].x},
+                             {"y", draft.spots[i].y}});
+  }
+  return all;
+}
+
+Draft from_json(const json& all) {
+  Draft draft;
+  draft.title = all.at("title");
+  draft.seed = all.at("seed");
+  draft.source = all.at("source");
+  draft.saved = {all.at("saved_as"), all.at("saved_text"), all.at("saved_title")};
+  draft.system.link.distribution = all.at("link.distribution");
+  for_each_property(draft.system, [&](const std::string& name, auto& value) {
+    core::parse(all.at(name).get<std::string>(), value);
+  });
+  for (const json& item : all.at("groups")) {
+    const world::Kind* const kind = catalog::find_kind(item.at("kind").get<std::string>());
+    if (kind == nullptr) throw std::runtime_error("unknown kind");
+    draft.system.groups.push_back(
+        {item.at("name"), kind, item.at("count"), item.at("to"), item.at("settings")});
+    draft.spots.push_back({item.at("x"), item.at("y")});
+  }
+  return draft;
+}
+
+}  // namespace
+
+DraftStore::DraftStore(std::string folder) : folder_(std::move(folder)) { read_folder(); }
+
+void DraftStore::read_folder() {
+  std::multimap<fs::file_time_type, fs::path, std::greater<>> files;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder_, ignored))
+    if (entry.path().extension() == ".json")
+      files.emplace(entry.last_write_time(ignored), entry.path());
+  waiting_count_ = 0;
+  kinds_of_latest_.clear();
+  auto next = all_.begin();  // The position after the drafts that are newer than this file.
+  for (const auto& [changed, path] : files) {
+    const std::string id = path.stem().string();
+    if (const auto known = std::ranges::find(all_, id, &Draft::id); known != all_.end()) {
+      next = std::max(next, known + 1);
+      continue;
+    }
+    try {
+      const json stored = json::parse(library::read_file(path.string(), 4u << 20).value_or(""));
+      std::vector<std::string> kinds;
+      for (const json& group : stored.at("groups"))
+        kinds.push_back(group.at("kind").get<std::string>());
+      if (!catalog::missing_families(kinds).empty()) {
+        if (waiting_count_ == 0 && next == all_.begin()) kinds_of_latest_ = kinds;
+        ++waiting_count_;
+        continue;
+      }
+      Draft draft = from_json(stored);
+      draft.id = id;
+      next = all_.insert(next, std::move(draft)) + 1;
+    } catch (const std::exception&) {}
+  }
+}
+
+std::string DraftStore::path_of(const Draft& draft, const char* ending) const {
+  return folder_ + "/" + draft.id + ending;
+}
+
+void DraftStore::autosave(const Draft& draft) {
+  std::erase_if(all_, [&](const Draft& item) { return item.id == draft.id; });
+  all_.insert(all_.begin(), draft);
+  kinds_of_latest_.clear();
+  if (folder_.empty()) return;
+  library::make_folder(folder_);
+  library::write_file_atomically(
+      path_of(draft, ".json"), to_json(draft).dump(1, ' ', false, json::error_handler_t::replace));
+  for (std::error_code ignored; all_.size() > kMax; all_.pop_back()) {
+    fs::remove(path_of(all_.back(), ".json"), ignored);
+    fs::remove_all(path_of(all_.back(), ""), ignored);
+  }
+}
+
+// A run is named after its lab's file.
+std::string DraftStore::write_runnable_lab(const Draft& draft) const {
+  if (folder_.empty()) throw std::runtime_error("no data folder is available");
+  library::make_folder(path_of(draft, ""));
+  const std::string path = path_of(draft, "/") + file_stem_of(draft.title) + ".md";
+  library::write_file_atomically(path, lab_text(draft));
+  return path;
+}
+
+}  // namespace window

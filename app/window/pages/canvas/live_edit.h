@@ -1,0 +1,28 @@
+// The run being edited: its current system, and which changes can be applied while it runs.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "app/window/shell/view.h"
+#include "labs/analysis/capacity/capacity.h"
+
+namespace window {
+
+// The current run's system, with its nodes' current settings.
+world::System current_system(const RunView& view);
+// The commands that change the settings of `now` to those of `wanted`.
+std::vector<std::string> setting_change_commands(const world::System& now,
+                                                 const world::System& wanted);
+// `wanted` with the settings that commands changed during the run, from `first` to `now`, back at
+// their first values. Replaying the commands changes them again at the right times.
+world::System with_initial_settings(world::System wanted, const world::System& first,
+                                    const world::System& now);
+// True if anything other than settings differs.
+bool needs_restart(const world::System& now, const world::System& wanted);
+
+// What catalog::estimate_capacity() estimates, measured in the last seconds of a run. By the
+// utilization law, a group's capacity is what it answers divided by how busy its workers are.
+// `offered` is below 0 for a group that doesn't count its requests.
+catalog::Capacity measure_capacity(const RunView& view, const world::System& system);
+
+}  // namespace window

@@ -1,0 +1,108 @@
+#include "app/window/pages/canvas/mechanism_shelf.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "app/window/panels/settings/values.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
+
+namespace window {
+namespace {
+
+void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& title, Color ground) {
+  list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, ground, px(5));
+  const float line = ui().fonts.body->FontSize;
+  draw_text(list, {at.x + px(11), at.y + (size.y - line) / 2 - px(1)},
+            ellipsize_to_width(title, size.x - px(36)), theme().text);
+  for (const float x : {14.0f, 10.0f})  // A drag handle.
+    for (const float y : {-4.0f, 0.0f, 4.0f})
+      list.AddCircleFilled({at.x + size.x - px(x), at.y + size.y / 2 + px(y)}, px(1),
+                           theme().faint);
+}
+
+}  // namespace
+
+std::optional<MechanismShelf::PickedItem> MechanismShelf::draw_item(const std::string& title,
+                                                                    std::string_view help,
+                                                                    const PickedItem& what) {
+  const ImVec2 at = ImGui::GetCursorScreenPos(), size{ImGui::GetContentRegionAvail().x, px(27)};
+  const std::string name = what.kind != nullptr ? "part:" + what.kind->name
+                                                : (what.draft != nullptr ? "draft:" : "template:") +
+                                                      title;  // Titles are not unique.
+  ImGui::PushID(name.c_str());
+  const bool pressed = invisible_button("item", size);
+  ImGui::PopID();
+  const bool held = ImGui::IsItemActive(), left = ImGui::IsItemDeactivated();
+  paint_item(*ImGui::GetWindowDrawList(), at, size, title,
+             held || ImGui::IsItemHovered() ? theme().hovered : theme().raised);
+  add_test_probe(name, at, {at.x + size.x, at.y + size.y});
+  if (!held) tooltip(help);
+  ImGui::SetCursorScreenPos({at.x, at.y + size.y + px(3)});
+  if (held && ImGui::IsMouseDragging(0, px(4))) dragged_ = true;
+  const ImVec2 mouse = ImGui::GetIO().MousePos;
+  if (held && dragged_)
+    paint_item(*ImGui::GetForegroundDrawList(), {mouse.x - size.x / 2, mouse.y - size.y / 2}, size,
+               title, theme().pressed);
+  if (left && std::exchange(dragged_, false))
+    return PickedItem{what.kind, what.start, mouse, what.draft};
+  return pressed ? std::optional(what) : std::nullopt;
+}
+
+std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector<Draft>& drafts,
+                                                               const std::string& open,
+                                                               std::string_view note) {
+  std::optional<PickedItem> taken;
+  const auto offer = [&](const std::string& title, std::string_view help, const PickedItem& what) {
+    if (auto item = draw_item(title, help, what)) taken = item;
+  };
+  text_field("search mechanisms", search_, "Find a mechanism");
+  if (search_.empty()) {
+    gap(6);
+    section_heading("Start from");
+    for (const auto& item : catalog::templates())
+      offer(std::string(item.title), item.help, {nullptr, &item});
+    offer("Empty", "An empty canvas. Undo restores the current system.", {});
+    // One row, always there, so that nothing moves under the mouse when the first draft is kept.
+    const auto others =
+        std::ranges::count_if(drafts, [&](const Draft& item) { return item.id != open; });
+    gap(4);
+    collapsible_header("other drafts", drafts_shown_, std::to_string(others));
+    for (const Draft& item : drafts) {
+      if (!drafts_shown_ || item.id == open) continue;
+      std::string groups;
+      for (const world::Group& group : item.system.groups)
+        groups += (groups.empty() ? "" : ", ") + group.name;
+      ImGui::PushID(item.id.c_str());
+      offer(item.title, groups.empty() ? "An empty canvas" : groups, {.draft = &item});
+      ImGui::PopID();
+    }
+  }
+  if (!note.empty()) {
+    gap(8);
+    paragraph(note, theme().warn, ui().fonts.small);
+  }
+  std::optional<core::NodeCategory> purpose;
+  for (const world::Kind* const kind : catalog::kinds()) {
+    const core::Descriptor& about = kind->descriptor;
+    const auto matches = [&](std::string_view text) {
+      return matches_setting_search(text, search_);
+    };
+    if (std::ranges::none_of(std::array{about.title, about.name, about.summary, about.products},
+                             matches))
+      continue;
+    if (std::exchange(purpose, about.purpose) != about.purpose) {
+      gap(8);
+      section_heading(core::name_of(about.purpose));
+    }
+    offer(
+        std::string(about.title),
+        kind->help + (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),
+        {kind});
+  }
+  if (!purpose) muted_text("No mechanism matches.");
+  return taken;
+}
+
+}  // namespace window

@@ -1,0 +1,18 @@
+// A card on top of the sheet. It is a separate region, so it blocks mouse input to the sheet.
+#pragma once
+#include "app/window/widgets/ui_context.h"
+
+namespace window {
+
+class OverlayCard {
+ public:
+  // `edge` 0: the theme's line color.
+  OverlayCard(const char* id, ImVec2 at, ImVec2 size, Color edge = 0);
+  ~OverlayCard();
+  OverlayCard(const OverlayCard&) = delete;
+  OverlayCard& operator=(const OverlayCard&) = delete;
+  // The height needed for the content drawn so far.
+  float content_height() const;
+};
+
+}  // namespace window

@@ -1,0 +1,171 @@
+#include "app/window/panels/topology/build_drawing.h"
+
+#include <map>
+#include <utility>
+
+#include "app/window/panels/settings/values.h"
+#include "app/window/widgets/charts.h"
+#include "labs/text/format.h"
+
+namespace window {
+namespace {
+
+using core::Duration;
+
+constexpr std::size_t kMaxLines = 500;  // Maximum idle links drawn.
+
+}  // namespace
+
+std::string describe_link_faults(const world::LinkFaults& f) {
+  std::string all;
+  const auto say = [&](const std::string& words) {
+    all += (all.empty() ? "" : " \u00b7 ") + words;
+  };
+  // Build text only for active faults: most links are only cut, and there may be thousands.
+  if (f.clogged) say("clogged");
+  if (f.delay != Duration{}) say("+" + strings::format_duration(f.delay));
+  if (!f.distribution.empty()) say("+" + f.distribution);
+  if (f.jitter != Duration{}) say("jitter " + strings::format_duration(f.jitter));
+  if (f.loss > 0) say("loss " + strings::format_percent(f.loss));
+  if (f.duplicate > 0) say("twice " + strings::format_percent(f.duplicate));
+  if (f.reorder > 0) say("reorder " + strings::format_percent(f.reorder));
+  if (f.corrupt > 0) say("corrupt " + strings::format_percent(f.corrupt));
+  if (f.bandwidth > 0) say(strings::format_bytes(static_cast<double>(f.bandwidth)) + "/s");
+  return all;
+}
+
+void add_links(const RunView& view, const Selection& selection, const ClusterLayout& places,
+               const Viewport& lens, Drawing& out) {
+  struct BothWays {
+    const timeline::LinkState *there = nullptr, *back = nullptr;
+  };
+  // Keyed by the two site indices, in the order the links are built.
+  std::vector<std::pair<std::pair<std::size_t, std::size_t>, BothWays>> wrong;
+  for (const auto& link : view.moment.links) {
+    if (link.from < 1 || link.to < 1 || link.from > places.site_of.size() ||
+        link.to > places.site_of.size())
+      continue;
+    const std::size_t a = places.site_of[link.from - 1], b = places.site_of[link.to - 1];
+    if (a < b) wrong.push_back({{a, b}, {&link, nullptr}});
+    else wrong.push_back({{b, a}, {nullptr, &link}});
+  }
+  std::stable_sort(wrong.begin(), wrong.end(),
+                   [](const auto& x, const auto& y) { return x.first < y.first; });
+  auto next_wrong = wrong.cbegin();
+  const auto wrong_of = [&](std::size_t i, std::size_t j) {
+    BothWays both;
+    for (; next_wrong != wrong.cend() && next_wrong->first <= std::pair{i, j}; ++next_wrong) {
+      if (next_wrong->first < std::pair{i, j}) continue;
+      if (next_wrong->second.there != nullptr) both.there = next_wrong->second.there;
+      if (next_wrong->second.back != nullptr) both.back = next_wrong->second.back;
+    }
+    return both;
+  };
+  std::size_t all = 0;
+  for (const auto& group : places.groups)
+    if (!group.clients && !group.collapsed)
+      all += group.nodes.size() * (group.nodes.size() - 1) / 2;
+  const bool quiet = all > kMaxLines;
+  std::set<std::pair<std::size_t, std::size_t>> asked;  // Client links with recent traffic.
+  if (std::any_of(places.groups.begin(), places.groups.end(),
+                  [](const GroupLayout& g) { return g.clients; }))
+    for (const auto& flow :
+         view.line.traffic_between(std::max(core::kStart, view.at - std::chrono::milliseconds(300)),
+                                   view.at + Duration(1)))
+      if (std::max(flow.from, flow.to) <= places.site_of.size() &&
+          std::min(flow.from, flow.to) > 0 &&
+          (places.group_of(flow.from).clients || places.group_of(flow.to).clients))
+        asked.insert(std::minmax({places.site_of[flow.from - 1], places.site_of[flow.to - 1]}));
+  if (quiet && wrong.empty() && asked.empty() && selection.node == core::kNobody &&
+      selection.link_from == core::kNobody)
+    return;
+  const auto first_of = [&](const NodeSite& s) {
+    return s.node != core::kNobody ? s.node : places.groups[s.group].nodes.front();
+  };
+  for (std::size_t i = 0; i < places.sites.size(); ++i)
+    for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
+      const NodeSite &a = places.sites[i], &b = places.sites[j];
+      const core::NodeId x = first_of(a), y = first_of(b);
+      const auto [there, back] = wrong_of(i, j);
+      const bool well = there == nullptr && back == nullptr;
+      const bool selected = (selection.link_from == x && selection.link_to == y) ||
+                            (selection.link_from == y && selection.link_to == x);
+      const bool of_selected =
+          quiet && selection.node != core::kNobody && (selection.node == x || selection.node == y);
+      if (well && !selected && !of_selected && quiet && asked.count({i, j}) == 0) continue;
+      if (!places.linked(a, b)) continue;
+      // Large groups of callers rarely talk to each other, and their links would form a grey mesh.
+      const GroupLayout& own = places.groups[a.group];
+      if (well && !selected && a.group == b.group && !own.to.empty() && own.nodes.size() > kFew)
+        continue;
+      DrawnLink link{x,
+                     y,
+                     lens.camera.to_screen(a.at),
+                     lens.camera.to_screen(b.at),
+                     false,
+                     false,
+                     false,
+                     "",
+                     selected};
+      link.idle = (a.box || b.box) && asked.count({i, j}) == 0;
+      if (!overlap(box_around(link.a, link.b), lens.window)) continue;
+      const Segment line = link_segment(a, b, lens);
+      link.a = line.begin;
+      link.b = line.end;
+      if (!well) {
+        const std::string forth = there != nullptr ? describe_link_faults(there->faults) : "",
+                          hither = back != nullptr ? describe_link_faults(back->faults) : "";
+        link.cut_there = there != nullptr && there->faults.cut;
+        link.cut_back = back != nullptr && back->faults.cut;
+        link.words = forth == hither  ? forth
+                     : forth.empty()  ? "\u2190 " + hither
+                     : hither.empty() ? "\u2192 " + forth
+                                      : "\u2192 " + forth + "  \u2190 " + hither;
+        link.faulty = !link.words.empty();
+        // Arrows in labels follow the screen direction, not the node order.
+        if (forth != hither && link.b.x < link.a.x) {
+          const std::string one = forth.empty() ? "" : "\u2190 " + forth,
+                            two = hither.empty() ? "" : "\u2192 " + hither;
+          link.words = one + (one.empty() || two.empty() ? "" : "  ") + two;
+        }
+      }
+      out.links.push_back(std::move(link));
+    }
+}
+
+void build_drawing(const RunView& view, const Selection& selection, const ClusterLayout& places,
+                   const NameCache& names, const Viewport& lens, Drawing& out) {
+  out.links.clear();
+  out.flows.clear();
+  out.switches.clear();
+  out.gates.clear();
+  out.crosses.clear();
+  out.nodes.clear();
+  out.legend.clear();
+  out.title.clear();
+  add_nodes(view, selection, places, names, lens, out);
+  add_links(view, selection, places, lens, out);
+  out.barriers = lens.barriers;
+  add_traffic(view, places, names, lens, out);
+  add_request_path(selection, places, lens, out);
+  add_breakers_and_limiters(places, lens, out);
+  out.paths = lens.flow > 0.5f && std::any_of(out.flows.begin(), out.flows.end(),
+                                              [](const auto& flow) { return flow.both; });
+  for (std::size_t id = 1; id < names.size() && !out.paths; ++id) {
+    const NameEntry& name = names.at(static_cast<record::NameId>(id));
+    if (name.message && name.sent)
+      out.legend.push_back({static_cast<record::NameId>(id), name.text,
+                            lens.hidden != nullptr && lens.hidden->count(name.text) != 0});
+  }
+  for (const auto& group : places.groups) {
+    if (group.clients) continue;
+    const std::string words = group.nodes.size() == 1     ? singular(group.name)
+                              : group.name.ends_with('s') ? group.name
+                                                          : group.name + " nodes";
+    out.title +=
+        (out.title.empty() ? "" : " \u00b7 ") + std::to_string(group.nodes.size()) + " " + words;
+    if (group.kind != singular(group.name)) out.title += " (" + group.kind + ")";
+  }
+}
+
+}  // namespace window

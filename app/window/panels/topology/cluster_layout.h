@@ -1,0 +1,64 @@
+// The default cluster layout: each group is one or more rings, groups are ordered left to right by
+// their connections, and clients are boxes on the left. Pure: the same system always gets the same
+// layout.
+#pragma once
+#include <set>
+#include <string>
+#include <vector>
+
+#include "app/window/panels/topology/geometry.h"
+#include "labs/engine/record/event.h"
+#include "labs/engine/world/system.h"
+
+namespace window {
+
+using Nodes = std::vector<record::NodeInfo>;
+using Ids = std::vector<core::NodeId>;
+
+inline constexpr float kNodeRadius = 34;       // In plane units.
+inline constexpr Point kHalfCard{88, 58};      // Likewise.
+inline constexpr std::size_t kMaxNodes = 110;  // Above this, each group is drawn as one glyph.
+
+// One drawn item: a node or a collapsed group.
+struct NodeSite {
+  core::NodeId node = core::kNobody;  // kNobody: the whole group.
+  std::size_t group = 0;
+  Point at;
+  bool box = false;   // Clients: a box instead of a circle.
+  bool card = false;  // A larger box with room for workers, a queue and a problem.
+  Point room{};  // For a card: how far it can extend from its center without touching the next.
+};
+
+struct GroupLayout {
+  std::string name, kind;
+  std::vector<core::NodeId> nodes;
+  std::vector<std::size_t> to;    // The groups it is connected to.
+  std::vector<std::size_t> asks;  // Groups it uses only to find out where to send requests.
+  // A client group: nothing calls it, and its nodes do not talk to each other.
+  bool clients = false;
+  bool cards = false;         // Its nodes serve requests or call nodes that do.
+  bool collapsed = false;     // One glyph.
+  bool can_collapse = false;  // The user can collapse and expand it.
+  Point center;
+  float radius = 0;  // The radius of its outermost ring.
+};
+
+struct ClusterLayout {
+  std::vector<GroupLayout> groups;
+  std::vector<NodeSite> sites;
+  std::vector<std::size_t> site_of;  // Indexed by node ID - 1.
+
+  const NodeSite& of(core::NodeId node) const { return sites[site_of[node - 1]]; }
+  const GroupLayout& group_of(core::NodeId node) const { return groups[of(node).group]; }
+  // True if two nodes can talk: they are in the same non-client group, or in connected groups.
+  bool linked(core::NodeId a, core::NodeId b) const;
+  bool linked(const NodeSite& a, const NodeSite& b) const;
+  Box bounds() const;
+};
+
+// `opened`: groups to show node by node regardless of size.
+ClusterLayout place_nodes(const std::vector<record::NodeInfo>& nodes,
+                          const std::vector<world::Group>& groups,
+                          const std::set<std::string>& opened);
+
+}  // namespace window

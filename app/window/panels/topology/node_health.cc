@@ -1,0 +1,165 @@
+#include "app/window/panels/topology/node_health.h"
+
+#include <cmath>
+
+#include "app/window/panels/topology/node_label.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/event_text.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/metric_alerts.h"
+#include "labs/text/format.h"
+
+namespace window {
+namespace {
+
+using core::Duration;
+
+// A counter's rate per second over the last second.
+double counter_rate(const RunView& view, const NameCache& names, core::NodeId node,
+                    const core::Metric& counter) {
+  const auto* counted = view.line.find(node, names.find(counter.name));
+  const core::Time from = std::max(core::kStart, view.at - std::chrono::seconds(1));
+  double now = 0, before = 0;
+  if (counted == nullptr || !counted->samples.value_at(view.at, now)) return 0;
+  counted->samples.value_at(from, before);
+  return std::max(0.0, now - before) /
+         std::max(0.001, static_cast<double>((view.at - from).count()) / 1e9);
+}
+
+// The most frequent failure: `refuses 210/s: queue full`.
+NodeProblem top_failure(const RunView& view, const NameCache& names, core::NodeId node,
+                        const world::Kind& kind) {
+  double most = 0;
+  const core::Metric* worst = nullptr;
+  for (const auto* metric : kind.metrics) {
+    if (metric->trouble.empty() || metric->kind != core::Metric::Kind::counter) continue;
+    if (const double rate = counter_rate(view, names, node, *metric); rate > most) {
+      most = rate;
+      worst = metric;
+    }
+  }
+  if (worst == nullptr) return {};
+  return {charts::alert_text(*worst, std::max(1.0, most)), true, false, charts::alert_label(*worst),
+          charts::alert_start_time(view.line.find(node, names.find(worst->name))->samples, *worst,
+                                   view.at)};
+}
+
+// `lags 4.0 s`
+NodeProblem exceeded_limit_problem(const RunView& view, const NameCache& names, core::NodeId node,
+                                   const world::Kind& kind) {
+  for (const auto* metric : kind.metrics) {
+    if (metric->trouble.empty() || metric->kind != core::Metric::Kind::gauge) continue;
+    const auto* const found = view.line.find(node, names.find(metric->name));
+    double value = 0;
+    if (found != nullptr && found->samples.value_at(view.at, value) &&
+        value >= charts::alert_threshold(*metric))
+      return {charts::alert_text(*metric, value), false, false, charts::alert_label(*metric),
+              charts::alert_start_time(found->samples, *metric, view.at)};
+  }
+  return {};
+}
+
+std::string key_conflict_text(const core::KeysSummary& keys) {
+  std::size_t split = 0;
+  const core::KeyState* worst = nullptr;
+  for (const auto& item : keys.newest) {
+    if (item.values.size() < 2) continue;
+    ++split;
+    if (worst == nullptr || item.values.size() > worst->values.size()) worst = &item;
+  }
+  if (split == 0) return "";
+  return split == 1 ? worst->key + " has " + std::to_string(worst->values.size()) + " siblings"
+                    : std::to_string(split) + " keys have siblings";
+}
+
+}  // namespace
+
+std::string client_summary(const RunView& view, const NameCache& names, const Ids& nodes,
+                           const world::Kind& kind) {
+  const core::Metric *count = nullptr, *time = nullptr;
+  for (const auto* metric : kind.metrics) {
+    if (metric->kind == core::Metric::Kind::counter && metric->unit == "operations" &&
+        count == nullptr)
+      count = metric;
+    if (metric->kind == core::Metric::Kind::timing && time == nullptr) time = metric;
+  }
+  const core::Time from = std::max(core::kStart, view.at - std::chrono::seconds(1));
+  double rate = 0, latency = 0;
+  std::size_t timed = 0;
+  for (const auto node : nodes) {
+    if (count != nullptr) rate += counter_rate(view, names, node, *count);
+    std::vector<double> half(1);
+    if (time == nullptr || names.find(time->name) == 0) continue;
+    view.line.percentile(names.find(time->name), node, 0.5, from, view.at, half);
+    if (!std::isnan(half[0])) {
+      latency += half[0];
+      ++timed;
+    }
+  }
+  std::string words = count != nullptr ? strings::format_count(std::round(rate)) + "/s" : "";
+  if (timed > 0 && time->unit == "ms")
+    words += (words.empty() ? "" : " \u00b7 ") +
+             strings::format_duration(
+                 Duration(static_cast<std::int64_t>(latency / static_cast<double>(timed) * 1e6)));
+  return words;
+}
+
+std::vector<DrawnMetricBar> metric_bars(const RunView& view, const NameCache& names,
+                                        core::NodeId node, const world::Kind& kind) {
+  std::vector<DrawnMetricBar> bars;
+  for (const auto* metric : kind.metrics) {
+    if (metric->kind != core::Metric::Kind::gauge || metric->unit != "percent" ||
+        metric->better == core::BetterDirection::neither)
+      continue;
+    const auto* found = view.line.find(node, names.find(metric->name));
+    double value = 0;
+    if (found == nullptr || !found->samples.value_at(view.at, value)) continue;
+    // `cache_hit_rate_percent` -> `hit rate`
+    std::string label(metric->name.substr(0, metric->name.rfind('_')));
+    label.erase(0, label.find('_') + 1);
+    std::replace(label.begin(), label.end(), '_', ' ');
+    const bool good = metric->better == core::BetterDirection::higher;
+    bars.push_back({label, static_cast<float>(value / 100),
+                    strings::format_count(std::round(value)) + " %",
+                    good ? value < 50 : value > 50});
+  }
+  return bars;
+}
+
+NodeProblem worst_problem(const RunView& view, const NameCache& names, const record::NodeInfo& node,
+                          const core::Picture& picture, const Ids& doubted) {
+  const auto* const kind = catalog::find_kind(node.kind);
+  if (kind == nullptr) return {};
+  if (auto fails = top_failure(view, names, node.id, *kind); !fails.words.empty()) return fails;
+  if (doubted.size() == 1) return {"suspected by " + node_name(view.run, doubted.front())};
+  if (!doubted.empty()) return {"suspected by " + std::to_string(doubted.size()) + " nodes"};
+  if (auto beyond = exceeded_limit_problem(view, names, node.id, *kind); !beyond.words.empty())
+    return beyond;
+  return {picture.keys ? key_conflict_text(*picture.keys) : "", false, true};
+}
+
+// A request is open, and answers have stopped for much longer than usual.
+NodeProblem unanswered_requests_problem(const RunView& view, const NameCache& names,
+                                        const record::NodeInfo& node, std::string_view shown) {
+  constexpr Duration kPatience = std::chrono::seconds(1);
+  constexpr int kLast = 10, kTimesLonger = 5;
+  const auto* const kind = catalog::find_kind(node.kind);
+  const auto fields = parse_state_fields(shown);
+  const auto open = std::find_if(fields.begin(), fields.end(),
+                                 [](const auto& field) { return field.first == "open"; });
+  if (kind == nullptr || open == fields.end() || open->second == "0") return {};
+  for (const auto* metric : kind->metrics) {
+    if (metric->unit != "operations" || metric->better != core::BetterDirection::higher) continue;
+    const auto* const counted = view.line.find(node.id, names.find(metric->name));
+    const std::size_t answers =
+        counted == nullptr ? 0 : counted->samples.first_at_or_after(view.at + Duration(1));
+    if (answers <= kLast) return {};
+    const core::Time last = counted->samples.time(answers - 1);
+    const Duration usual = (last - counted->samples.time(answers - 1 - kLast)) / kLast;
+    if (view.at - last < std::max(kPatience, usual * kTimesLonger)) return {};
+    return {"no answer", true, false, "no answer", last};
+  }
+  return {};
+}
+
+}  // namespace window

@@ -1,0 +1,96 @@
+#include <algorithm>
+#include <span>
+
+#include "app/window/panels/topology/status_line.h"
+#include "app/window/widgets/charts.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
+
+namespace window {
+namespace {
+
+constexpr float kDot = 12, kBetween = 20, kTimeGap = 6;
+
+std::string status_item_text(const StatusItem& status_item) {
+  if (status_item.who.empty()) return status_item.what;
+  // `S1 38 waiting` would read as one number.
+  return status_item.who + (status_item.what.find_first_of("0123456789") == 0 ? ": " : " ") +
+         status_item.what;
+}
+std::string status_item_time(const StatusItem& status_item) {
+  return "since " + strings::format_duration(status_item.since.time_since_epoch());
+}
+
+float status_item_width(const StatusItem& status_item) {
+  return px(kDot + kTimeGap) + text_size(status_item_text(status_item), ui().fonts.strong).x +
+         text_size(status_item_time(status_item), ui().fonts.small).x;
+}
+
+// The first items, as many as fit.
+std::vector<const StatusItem*> count_fitting_items(const std::vector<StatusItem>& wrong,
+                                                   float room) {
+  std::vector<const StatusItem*> said;
+  float width = -px(kBetween);
+  for (const StatusItem& status_item : wrong) {
+    said.push_back(&status_item);
+    width += status_item_width(status_item) + px(kBetween);
+  }
+  for (; said.size() > 1 && width > room; said.pop_back())
+    width -= status_item_width(*said.back()) + px(kBetween);
+  return said;
+}
+
+// `+ 2 more`; hovering over it lists them.
+void paint_overflow_count(ImDrawList& list, std::span<const StatusItem> rest, ImVec2 at) {
+  const std::string label = "+ " + std::to_string(rest.size()) + " more";
+  const ImVec2 size = text_size(label, ui().fonts.small), end{at.x + size.x, at.y + size.y};
+  draw_text(list, at, label, theme().muted, ui().fonts.small);
+  add_test_probe("more wrong", at, end);
+  if (!ImGui::IsMouseHoveringRect(at, end)) return;
+  std::string all;
+  for (const StatusItem& status_item : rest)
+    all += (all.empty() ? "" : "\n") + status_item_text(status_item) + " " +
+           status_item_time(status_item);
+  tooltip(all);  // The last item is the stage.
+}
+
+}  // namespace
+
+Box status_line_box(const Box& window) {
+  constexpr float kTop = 56, kTall = 18;
+  if (header_height(window, ui().scale) < px(kTop + kTall)) return {};
+  const Point at{window.least.x + px(20), window.least.y + px(kTop)};
+  return {at, {window.greatest.x - px(18), at.y + px(kTall)}};
+}
+
+void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& window) {
+  const Theme& t = theme();
+  const Fonts& f = ui().fonts;
+  const Box place = status_line_box(window);
+  if (wrong.empty() || place.width() <= 0) return;
+  const float more = wrong.size() > 1 ? text_size("+ 9 more", f.small).x + px(kBetween) : 0;
+  const auto said = count_fitting_items(wrong, place.width() - more);
+  float x = place.least.x;
+  for (const StatusItem* const status_item : said) {
+    const Color ink = status_item->grave ? t.bad : t.warn;
+    const float from = x;
+    list.AddCircleFilled({x + px(4), place.center().y}, px(4), ink, 12);
+    x += px(kDot);
+    const std::string words = ellipsize_to_width(status_item_text(*status_item),
+                                                 place.greatest.x - x, f.strong),
+                      when = status_item_time(*status_item);
+    draw_text(list, {x, place.least.y}, words, ink, f.strong);
+    x += text_size(words, f.strong).x + px(kTimeGap);
+    if (x + text_size(when, f.small).x > place.greatest.x) break;
+    draw_text(list, {x, place.least.y + small_text_baseline_offset()}, when, t.muted, f.small);
+    x += text_size(when, f.small).x;
+    add_test_probe("wrong:" + status_item_text(*status_item) + ":" + when, {from, place.least.y},
+                   {x, place.greatest.y});
+    x += px(kBetween);
+  }
+  if (said.size() < wrong.size())
+    paint_overflow_count(list, std::span(wrong).subspan(said.size()),
+                         {x, place.least.y + small_text_baseline_offset()});
+}
+
+}  // namespace window

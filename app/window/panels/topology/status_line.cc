@@ -1,0 +1,187 @@
+#include "app/window/panels/topology/status_line.h"
+
+#include <algorithm>
+#include <map>
+
+#include "app/window/panels/topology/node_health.h"
+#include "app/window/widgets/charts.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/metric_alerts.h"
+#include "labs/text/format.h"
+
+namespace window {
+namespace {
+
+using core::Time;
+
+constexpr std::size_t kMaxNamed = 3;
+
+// A problem shared by several nodes is listed once, with its earliest start time.
+void add_status_item(std::vector<StatusItem>& all, StatusItem status_item) {
+  const auto same = std::find_if(all.begin(), all.end(),
+                                 [&](const StatusItem& w) { return w.what == status_item.what; });
+  if (same == all.end()) return all.push_back(std::move(status_item));
+  same->since = std::min(same->since, status_item.since);
+  if (same->who == status_item.who) return;
+  same->nodes += status_item.nodes;
+  same->who = same->nodes > kMaxNamed ? std::to_string(same->nodes) + " nodes"
+                                      : same->who + ", " + status_item.who;
+}
+
+void add_node_problems(const RunView& view, const NameCache& names, InsidesCache& insides,
+                       const Drawing& drawing, std::vector<StatusItem>& all) {
+  for (const auto& info : view.run.header().nodes) {
+    const auto& spell = view.moment.nodes[info.id - 1].spell;
+    if (!spell.up) add_status_item(all, {info.name, "down", spell.since, true});
+    else if (spell.paused) add_status_item(all, {info.name, "paused", spell.since, true});
+  }
+  std::vector<std::pair<std::string, NodeProblem>> troubles;
+  std::map<std::string, std::size_t> having;
+  for (const DrawnNode& node : drawing.nodes) {
+    const auto* const info = node.trouble.empty() ? nullptr : view.run.node(node.node);
+    if (info == nullptr) continue;
+    NodeProblem trouble = worst_problem(view, names, *info, {}, {});
+    if (trouble.words.empty())
+      trouble = unanswered_requests_problem(view, names, *info, insides.text(view, *info));
+    if (trouble.kind.empty()) continue;
+    ++having[trouble.kind];
+    troubles.emplace_back(info->name, std::move(trouble));
+  }
+  // A problem on only one node includes its amount.
+  for (const auto& [name, trouble] : troubles) {
+    const bool alone = having[trouble.kind] == 1 && trouble.words.find(trouble.kind) != 0;
+    add_status_item(all,
+                    {name, alone ? trouble.words : trouble.kind, trouble.since, trouble.grave});
+  }
+}
+
+// `S1 breaker open`: anything with states that is not in its normal state.
+void add_abnormal_states(const RunView& view, const NameCache& names,
+                         std::vector<StatusItem>& all) {
+  for (const auto& info : view.run.header().nodes) {
+    const auto* const kind = catalog::find_kind(info.kind);
+    if (kind == nullptr || !view.moment.nodes[info.id - 1].spell.up) continue;
+    for (const core::Metric* metric : kind->metrics) {
+      if (metric->states.empty() || !metric->trouble.empty()) continue;
+      const auto* const series = view.line.find(info.id, names.find(metric->name));
+      double state = 0;
+      if (series == nullptr || !series->samples.value_at(view.at, state) || !(state >= 1)) continue;
+      // A run file may hold any value.
+      const auto number = static_cast<std::size_t>(std::min(state, 255.0));
+      add_status_item(all, {info.name, charts::state_text(*metric, number),
+                            charts::alert_start_time(series->samples, *metric, view.at), false});
+    }
+  }
+}
+
+void add_cut_problems(const RunView& view, const ClusterLayout& places,
+                      const std::vector<Cut>& cuts, std::vector<StatusItem>& all) {
+  const auto& nodes = view.run.header().nodes;
+  for (const Cut& cut : cuts) {
+    const bool one_way = cut.a_to_b != cut.b_to_a;
+    if (!cut.sides) {
+      const char* const between = !one_way ? "\u2013" : cut.a_to_b ? " \u2192 " : " \u2190 ";
+      add_status_item(all,
+                      {format_node_list(nodes, cut.a) + between + format_node_list(nodes, cut.b),
+                       one_way ? "cut one way" : "cut", cut.since, true, 2});
+      continue;
+    }
+    // A node cut from both clients and its own group is reported as cut off; the clients are not.
+    const auto weight = [&](const Ids& side) {
+      return side.size() + (places.group_of(side.front()).clients ? 1000 : 0);
+    };
+    if (cut.a.empty() || cut.b.empty()) continue;
+    const Ids& smaller = weight(cut.b) < weight(cut.a) ? cut.b : cut.a;
+    add_status_item(all, {format_node_list(nodes, smaller), one_way ? "cut off one way" : "cut off",
+                          cut.since, true, smaller.size()});
+  }
+}
+
+// A slow network card is one problem, however many links it affects.
+void add_link_problems(const RunView& view, std::vector<StatusItem>& all) {
+  struct Faulty {
+    std::map<core::NodeId, std::size_t> ends{};
+    std::size_t links = 0;
+    Time since = Time::max();
+  };
+  std::map<std::string, Faulty> faulty;
+  for (const auto& link : view.moment.links) {
+    const std::string words = describe_link_faults(link.faults);
+    if (words.empty()) continue;
+    Faulty& one = faulty[words];
+    ++one.ends[link.from];
+    ++one.ends[link.to];
+    ++one.links;
+    one.since = std::min(one.since, link.since);
+  }
+  for (const auto& [words, one] : faulty) {
+    const auto most =
+        std::max_element(one.ends.begin(), one.ends.end(),
+                         [](const auto& a, const auto& b) { return a.second < b.second; });
+    const bool one_node = one.links > 2 && most->second == one.links;
+    const auto* const info = view.run.node(most->first);
+    add_status_item(
+        all, {one_node && info != nullptr ? info->name : strings::format_count(one.links, "link"),
+              words, one.since, false});
+  }
+}
+
+// When the last leader stopped leading; kStart if there never was one.
+Time last_leader_time(const RunView& view, const NameCache& names, const GroupLayout& group) {
+  constexpr std::size_t kMax = 2000;  // Bounds the spells scanned; endless elections create many.
+  Time last{};
+  for (const core::NodeId id : group.nodes) {
+    const auto& spells = view.line.state_intervals(id);
+    std::size_t i = spells.size(), looked = 0;
+    while (i > 0 && spells[i - 1].since > view.at) --i;
+    for (; i > 0 && looked < kMax; --i, ++looked)
+      if (spells[i - 1].up && is_leader_role(group.kind, names.at(spells[i - 1].role).text)) {
+        if (i < spells.size()) last = std::max(last, spells[i].since);
+        break;
+      }
+  }
+  return last;
+}
+
+void add_leader_problems(const RunView& view, const ClusterLayout& places, const NameCache& names,
+                         const Drawing& drawing, std::vector<StatusItem>& all) {
+  for (const GroupLayout& group : places.groups) {
+    Time newest{};
+    bool led = false;
+    for (const core::NodeId id : group.nodes) {
+      const auto& spell = view.moment.nodes[id - 1].spell;
+      if (!spell.up || !is_leader_role(group.kind, names.at(spell.role).text)) continue;
+      led = true;
+      newest = std::max(newest, spell.since);
+    }
+    if (led) {
+      for (const DrawnNode& node : drawing.nodes)
+        if (places.groups[node.group].name == group.name &&
+            node.look == DrawnNode::Appearance::stale)
+          add_status_item(all, {node.name, node.title, newest, false});
+      continue;
+    }
+    if (const Time since = last_leader_time(view, names, group); since > core::kStart)
+      add_status_item(all, {"", "no leader", since, true});
+  }
+}
+
+}  // namespace
+
+std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
+                                          const NameCache& names, InsidesCache& insides,
+                                          const Drawing& drawing, const std::vector<Cut>& cuts) {
+  std::vector<StatusItem> all;
+  add_cut_problems(view, places, cuts, all);
+  add_link_problems(view, all);
+  add_node_problems(view, names, insides, drawing, all);
+  add_abnormal_states(view, names, all);
+  add_leader_problems(view, places, names, drawing, all);
+  // Among problems that began together, injected faults come first.
+  std::stable_sort(all.begin(), all.end(), [](const StatusItem& a, const StatusItem& b) {
+    return a.grave != b.grave ? a.grave : a.since < b.since;
+  });
+  return all;
+}
+
+}  // namespace window

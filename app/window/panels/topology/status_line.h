@@ -1,0 +1,27 @@
+// The line below the stage's title that shows at a glance what is wrong, where, and since when.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "app/window/panels/topology/cuts.h"
+#include "app/window/panels/topology/paint/paint.h"
+
+namespace window {
+
+struct StatusItem {  // `C1 down since 12.0 s`
+  std::string who;   // "S1, S2"; empty: the whole cluster.
+  std::string what;
+  core::Time since{};
+  bool grave = true;
+  std::size_t nodes = 1;  // The number of affected nodes.
+};
+// Serious problems come first, in the order they began, so that causes precede effects.
+std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
+                                          const NameCache& names, InsidesCache& insides,
+                                          const Drawing& drawing, const std::vector<Cut>& cuts);
+void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& window);
+
+// The line's position; empty in a short window, where the nodes need the space.
+Box status_line_box(const Box& window);
+
+}  // namespace window

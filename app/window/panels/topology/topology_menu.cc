@@ -1,0 +1,517 @@
+#include "app/window/panels/topology/topology_menu.h"
+
+#include <cmath>
+
+#include "app/window/panels/topology/overload.h"
+#include "app/window/shell/keys.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
+#include "mechanisms/core/text.h"
+
+namespace window {
+namespace {
+
+using core::Duration;
+
+constexpr const char* kId = "topology menu";
+
+std::string command_help(std::string_view command) {
+  const auto verb = command.substr(0, command.find(' '));
+  for (const auto& form : world::command_syntaxes())
+    if (form.verb == verb) return std::string(form.help);
+  return {};
+}
+
+// A row with its label on the left and its command on the right. Returns true when chosen.
+bool command_row(const std::string& label, const std::string& command, bool enabled = true) {
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const float width = ImGui::GetContentRegionAvail().x, tall = px(26);
+  ImGui::PushID(label.data(), label.data() + label.size());
+  const bool pressed = invisible_button("row", {width, tall}) && enabled;
+  const bool hovered = ImGui::IsItemHovered();
+  ImGui::PopID();
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  if (hovered && enabled)
+    list.AddRectFilled(at, {at.x + width, at.y + tall}, theme().hovered, px(4));
+  ImFont* const mono = ui().fonts.small_mono;
+  const float label_width = text_size(label).x;
+  draw_text(list, {at.x + px(8), at.y + px(5)}, label, enabled ? theme().text : theme().faint);
+  const std::string shown = ellipsize_to_width(command, width - label_width - px(36), mono);
+  draw_text(list, {at.x + width - px(8), at.y + px(7)}, shown,
+            hovered && enabled ? theme().muted : theme().faint, mono, 1);
+  add_test_probe("menu:" + label, at, {at.x + width, at.y + tall});
+  const std::string help = command_help(command);
+  tooltip(command + (help.empty() ? "" : "\n" + help));
+  return pressed;
+}
+
+// Runs its command and closes the menu.
+bool issue_command_row(const std::string& label, const std::string& command, ActionQueue& actions,
+                       bool enabled = true) {
+  if (!command_row(label, command, enabled)) return false;
+  actions.issue_command(command);
+  ImGui::CloseCurrentPopup();
+  return true;
+}
+
+double to_millis(Duration d) { return static_cast<double>(d.count()) / 1e6; }
+Duration from_millis(double ms) {
+  return Duration(static_cast<std::int64_t>(std::llround(ms * 1e3)) * 1000);
+}
+
+// Round numbers, as a person would write them.
+double round_to_nice_number(double v) {
+  if (v == 0) return 0;
+  const double size = std::pow(10, std::floor(std::log10(std::abs(v))) - 1);
+  return std::round(v / size) * size;
+}
+
+std::string join_with_space(const std::string& before, const std::string& text) {
+  return before + " " + text;
+}
+
+}  // namespace
+
+void TopologyMenu::begin(Target about) {
+  about_ = about;
+  wanted_ = true;
+  direction_ = 0;
+  drafts_.clear();
+  words_.clear();
+}
+void TopologyMenu::open_for_background() { begin(Target::ground); }
+void TopologyMenu::open_for_nodes(Ids nodes) {
+  begin(Target::nodes);
+  nodes_ = std::move(nodes);
+  tab_ = 0;
+}
+void TopologyMenu::open_for_link(Ids from, Ids to) {
+  begin(Target::link);
+  nodes_ = std::move(from);
+  to_ = std::move(to);
+}
+void TopologyMenu::open_for_cut(Cut cut) {
+  begin(Target::cut);
+  cut_ = std::move(cut);
+}
+
+TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const ClusterLayout& places,
+                                               ActionQueue& actions) {
+  PanelRequests asked;
+  if (std::exchange(wanted_, false)) ImGui::OpenPopup(kId);
+  ImGui::SetNextWindowSize({px(about_ == Target::ground ? 340.0f : 400.0f), 0});
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(10, 10));
+  ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(6, 1));
+  open_ = ImGui::BeginPopup(kId, ImGuiWindowFlags_NoMove);
+  if (open_) {
+    if (key_pressed(kEscape) && !ImGui::IsAnyItemActive()) ImGui::CloseCurrentPopup();
+    switch (about_) {
+      case Target::ground:
+        draw_cluster_items(view, actions, asked);
+        break;
+      case Target::nodes:
+        draw_node_items(view, places, actions, asked);
+        break;
+      case Target::link:
+        draw_link_fault_items(view, actions);
+        break;
+      case Target::cut:
+        draw_existing_cut_items(view, actions);
+        break;
+    }
+    ImGui::EndPopup();
+  }
+  ImGui::PopStyleVar(2);
+  return asked;
+}
+
+void TopologyMenu::draw_amount_slider(const SliderSpec& what, double present,
+                                      ActionQueue& actions) {
+  using Unit = SliderSpec::Unit;
+  const auto draft = drafts_.find(what.label);
+  double value = draft != drafts_.end() ? draft->second : present;
+  const auto text = [&](double v) -> std::string {
+    const std::string sign =
+        (what.unit == Unit::signed_ms || what.unit == Unit::signed_percent) && v > 0 ? "+" : "";
+    if (what.can_be_off && v == 0) return "off";
+    switch (what.unit) {
+      case Unit::ms:
+      case Unit::signed_ms:
+        return sign + core::text(from_millis(v));
+      case Unit::percent:
+      case Unit::signed_percent:
+        return sign + core::text(v) + "%";
+      case Unit::bytes:
+        return std::to_string(static_cast<std::uint64_t>(v)) + "KiB";
+      case Unit::rate:
+        return core::text(v);
+    }
+    return {};
+  };
+  ImGui::PushID(what.label.c_str());
+  const float off_width = what.can_be_off ? px(52) : 0;
+  bool released = false;
+  if (ImGui::BeginTable("amount", 2)) {
+    ImGui::TableSetupColumn("slider", ImGuiTableColumnFlags_WidthStretch);
+    ImGui::TableSetupColumn("off", ImGuiTableColumnFlags_WidthFixed, off_width);
+    ImGui::TableNextColumn();
+    const std::string shown = value == 0 && !what.at_zero.empty()
+                                  ? what.at_zero
+                                  : join_with_space(what.before, text(round_to_nice_number(value)));
+    if (slider(what.label, value, what.least, what.greatest, shown, what.least > 0, released,
+               join_with_space(what.before, "...") + "\n" + command_help(what.before)))
+      drafts_[what.label] = round_to_nice_number(value);
+    ImGui::TableNextColumn();
+    ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(2));
+    ButtonStyle off;
+    off.enabled = present != 0 || value != 0 || !what.at_zero.empty();
+    off.width = px(48);
+    if (what.can_be_off && button("off", off, join_with_space(what.before, "off"))) {
+      actions.issue_command(join_with_space(what.before, "off"));
+      drafts_[what.label] = 0;
+    }
+    if (what.can_be_off)
+      add_test_probe("off:" + what.label, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+    ImGui::EndTable();
+  }
+  ImGui::PopID();
+  if (released)
+    actions.issue_command(join_with_space(what.before, text(round_to_nice_number(value))));
+}
+
+void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
+                                      PanelRequests& asked) {
+  section_heading("The cluster");
+  issue_command_row("Majority ring", "majority-ring", actions);
+  issue_command_row("Bridge", "bridge", actions);
+  issue_command_row("Swizzle-clog", "swizzle-clog for 5s", actions);
+  issue_command_row("Strobe clocks", "strobe-skews 200ms", actions);
+  issue_command_row("Stop composites", "stop", actions);
+  issue_command_row("Heal all", "heal", actions);
+  gap(6);
+  if (const ClientLoad load = total_client_load(view, settings_.at(view)); load.known) {
+    draw_amount_slider({"Load", "load", 1, 5000, SliderSpec::Unit::rate, true,
+                        load.own_pace && !load.off ? "own pace" : ""},
+                       load.off ? 0 : load.rate, actions);
+    gap(6);
+  }
+  divider();
+  gap(4);
+  if (command_row("Fit", "F, double-click")) {
+    asked.fit = true;
+    ImGui::CloseCurrentPopup();
+  }
+  gap(4);
+  text_field("mark", words_, "Note for this moment", ImGui::GetContentRegionAvail().x - px(76));
+  const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
+  ImGui::SameLine();
+  ButtonStyle how;
+  how.enabled = !words_.empty();
+  how.width = px(68);
+  if ((button("Mark", how, "mark TEXT\nLeaves a note in the recording.") || entered) &&
+      !words_.empty()) {
+    actions.issue_command("mark " + words_);
+    ImGui::CloseCurrentPopup();
+  }
+}
+
+void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& places,
+                                   ActionQueue& actions, PanelRequests& asked) {
+  const auto& nodes = view.run.header().nodes;
+  text(ellipsize_to_width(format_node_list(nodes, nodes_), ImGui::GetContentRegionAvail().x),
+       theme().text, ui().fonts.strong);
+  gap(8);
+  segmented_control("about", {"Life", "Clock", "Disk", "Lies", "Send a command"}, tab_);
+  gap(8);
+  if (tab_ == 0) draw_lifecycle_items(view, places, actions);
+  if (tab_ == 1) draw_clock_fault_items(view, actions);
+  if (tab_ == 2) draw_disk_fault_items(view, actions);
+  if (tab_ == 3) draw_byzantine_items(view, actions);
+  if (tab_ == 4) draw_admin_command_items(view, places, actions);
+  const GroupLayout& group = places.group_of(nodes_.front());
+  if (!group.collapsed) draw_open_insides_items(view, places, asked);
+  if (nodes_.size() == 1 && command_row("Show in the inspector", "click")) {
+    actions.enqueue(SelectNode{nodes_.front()});
+    actions.enqueue(ShowPanel{"inspector"});
+    ImGui::CloseCurrentPopup();
+  }
+  if (!group.can_collapse) return;
+  gap(4);
+  divider();
+  gap(4);
+  if (command_row(group.collapsed ? "Open the group" : "Collapse the group",
+                  group.collapsed ? "double-click" : "")) {
+    asked.collapse = true;
+    ImGui::CloseCurrentPopup();
+  }
+}
+
+// Read-only items: show the node's insides, alone or next to another's.
+void TopologyMenu::draw_open_insides_items(const RunView& view, const ClusterLayout& places,
+                                           PanelRequests& asked) {
+  if (nodes_.size() > 2) return;
+  gap(4);
+  divider();
+  gap(4);
+  if (command_row(nodes_.size() == 1 ? "Show its insides" : "Compare",
+                  nodes_.size() == 1 ? "double-click" : "")) {
+    asked.inside = nodes_;
+    ImGui::CloseCurrentPopup();
+  }
+  const Ids& peers = places.group_of(nodes_.front()).nodes;
+  if (nodes_.size() > 1 || peers.size() < 2 || peers.size() > 9) return;
+  ImGui::PushID("compare");
+  ImGui::SetCursorPosX(ImGui::GetCursorPosX() + px(8));
+  ImGui::AlignTextToFramePadding();
+  muted_text("Compare with");
+  for (const auto id : peers) {
+    if (id == nodes_.front()) continue;
+    ImGui::SameLine(0, px(5));
+    if (button(format_node_list(view.run.header().nodes, {id}))) {
+      asked.inside = {nodes_.front(), id};
+      ImGui::CloseCurrentPopup();
+    }
+    add_test_probe("compare:" + view.run.node(id)->name, ImGui::GetItemRectMin(),
+                   ImGui::GetItemRectMax());
+  }
+  ImGui::PopID();
+}
+
+void TopologyMenu::draw_lifecycle_items(const RunView& view, const ClusterLayout& places,
+                                        ActionQueue& actions) {
+  const std::string them = format_node_list(view.run.header().nodes, nodes_);
+  bool any_up = false, any_down = false, any_paused = false, any_going = false;
+  double slow = 0;
+  for (const auto id : nodes_) {
+    const auto& moment = view.moment.nodes[id - 1];
+    any_up = any_up || moment.spell.up;
+    any_down = any_down || !moment.spell.up;
+    any_paused = any_paused || (moment.spell.up && moment.spell.paused);
+    any_going = any_going || (moment.spell.up && !moment.spell.paused);
+    slow = std::max(slow, to_millis(moment.around.slow));
+  }
+  issue_command_row("Crash", "crash " + them, actions, any_up);
+  issue_command_row("Restart", "restart " + them, actions, any_down);
+  issue_command_row("Restart with an empty disk", "restart " + them + " wipe", actions, any_down);
+  issue_command_row("Pause", "pause " + them, actions, any_going);
+  issue_command_row("Resume", "resume " + them, actions, any_paused);
+  // `rest` means the other nodes in their groups, so some must exist. A lone client is cut from its
+  // servers instead.
+  bool rest = false;
+  Ids known;
+  for (const auto id : nodes_) {
+    const GroupLayout& group = places.group_of(id);
+    for (const auto other : group.nodes)
+      rest = rest ||
+             (!group.clients && std::find(nodes_.begin(), nodes_.end(), other) == nodes_.end());
+    for (const std::size_t to : group.to)
+      known.insert(known.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
+  }
+  const std::string others = rest ? "rest" : format_node_list(view.run.header().nodes, known);
+  issue_command_row(
+      "Isolate", rest || known.empty() ? "isolate " + them : "partition " + them + " | " + others,
+      actions, !others.empty());
+  issue_command_row("Heal", others.empty() ? "heal" : "heal " + them + " | " + others, actions);
+  issue_command_row("Flap", "flap " + them + " | " + others + " every 500ms for 5s", actions,
+                    !others.empty());
+  if (!places.group_of(nodes_.front()).clients) {
+    const auto& settings = settings_.at(view);
+    const OverloadCommand overload =
+        overload_command(view, places, nodes_, settings, settings_.initial_values());
+    if (!overload.relax.empty()) issue_command_row("End the overload", overload.relax, actions);
+    else
+      issue_command_row("Overload",
+                        overload.give.empty() ? "it receives no requests" : overload.give, actions,
+                        !overload.give.empty());
+  }
+  gap(8);
+  draw_amount_slider({"Slow", "slow " + them, 1, 2000, SliderSpec::Unit::ms}, slow, actions);
+}
+
+void TopologyMenu::draw_clock_fault_items(const RunView& view, ActionQueue& actions) {
+  const std::string them = format_node_list(view.run.header().nodes, nodes_);
+  const auto& around = view.moment.nodes[nodes_.front() - 1].around;
+  draw_amount_slider({"Skew", "skew " + them, -1000, 1000, SliderSpec::Unit::signed_ms},
+                     to_millis(around.skew), actions);
+  draw_amount_slider({"Drift", "drift " + them, -20, 20, SliderSpec::Unit::signed_percent},
+                     static_cast<double>(around.drift_ppm) / 1e4, actions);
+  draw_amount_slider({"Jump", "jump " + them, -5000, 5000, SliderSpec::Unit::signed_ms, false}, 0,
+                     actions);
+  gap(6);
+  issue_command_row("Strobe", "strobe-skews " + them + " 200ms every 100ms for 5s", actions);
+}
+
+void TopologyMenu::draw_disk_fault_items(const RunView& view, ActionQueue& actions) {
+  const std::string disk = "disk " + format_node_list(view.run.header().nodes, nodes_);
+  const std::string& now = view.moment.nodes[nodes_.front() - 1].around.disk;
+  muted_text(now.empty() ? "This disk works normally." : "Now: " + now);
+  gap(6);
+  issue_command_row("Full", disk + " full", actions);
+  issue_command_row("Torn writes", disk + " torn", actions);
+  issue_command_row("Loses unsynced writes", disk + " lossy", actions);
+  issue_command_row("Repair", disk + " ok", actions, !now.empty());
+  gap(8);
+  draw_amount_slider({"Slow writes", disk + " slow", 1, 1000, SliderSpec::Unit::ms, false}, 1,
+                     actions);
+  draw_amount_slider(
+      {"Failing writes", disk + " failing", 1, 100, SliderSpec::Unit::percent, false}, 1, actions);
+}
+
+void TopologyMenu::draw_byzantine_items(const RunView& view, ActionQueue& actions) {
+  const std::string lie = "lie " + format_node_list(view.run.header().nodes, nodes_);
+  const std::string& now = view.moment.nodes[nodes_.front() - 1].around.lie;
+  muted_text(now.empty() ? "This node is honest." : "Now: " + now);
+  gap(6);
+  issue_command_row("Stay silent", lie + " silent", actions);
+  issue_command_row("Send conflicting messages", lie + " equivocate", actions);
+  issue_command_row("Forge messages", lie + " forge", actions);
+  issue_command_row("Replay old messages", lie + " replay", actions);
+  issue_command_row("Stop lying", lie + " off", actions, !now.empty());
+}
+
+void TopologyMenu::draw_admin_command_items(const RunView& view, const ClusterLayout& places,
+                                            ActionQueue& actions) {
+  const auto& nodes = view.run.header().nodes;
+  const std::string tell = "send " + format_node_list(nodes, nodes_);
+  const auto* kind = catalog::find_kind(nodes[nodes_.front() - 1].kind);
+  if (kind == nullptr || kind->admin_commands.empty())
+    return muted_text("This kind of node takes no administrative commands.");
+  for (const auto& admin_command : kind->admin_commands) {
+    const std::string form(admin_command.form);
+    const std::size_t blank = form.find(' ');
+    const std::string verb = form.substr(0, blank);
+    if (blank == std::string::npos) {
+      issue_command_row(form, tell + " " + form, actions);
+      tooltip(admin_command.help);
+      continue;
+    }
+    // The remaining arguments are typed in the field below; a node can be picked.
+    if (command_row(form, tell + " " + form)) words_ = verb + " ";
+    tooltip(admin_command.help);
+  }
+  gap(6);
+  text_field("request", words_, "an administrative command",
+             ImGui::GetContentRegionAvail().x - px(64));
+  const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
+  ImGui::SameLine();
+  ButtonStyle how;
+  how.enabled = words_.find_first_not_of(' ') != std::string::npos;
+  how.width = px(56);
+  if ((button("Send", how, tell + " " + words_) || entered) && how.enabled) {
+    actions.issue_command(tell + " " + words_.substr(0, words_.find_last_not_of(' ') + 1));
+    ImGui::CloseCurrentPopup();
+  }
+  const Ids& peers = places.group_of(nodes_.front()).nodes;
+  if (words_.empty() || peers.size() < 2 || peers.size() > 9) return;
+  gap(6);
+  for (const auto id : peers) {
+    if (button(format_node_list(nodes, {id})))
+      words_ += (words_.back() == ' ' ? "" : " ") + format_node_list(nodes, {id});
+    ImGui::SameLine(0, px(4));
+  }
+  ImGui::NewLine();
+}
+
+void TopologyMenu::draw_link_fault_items(const RunView& view, ActionQueue& actions) {
+  const auto& nodes = view.run.header().nodes;
+  const std::string a = format_node_list(nodes, nodes_), b = format_node_list(nodes, to_);
+  text(ellipsize_to_width(a + " \u2194 " + b, ImGui::GetContentRegionAvail().x), theme().text,
+       ui().fonts.strong);
+  gap(8);
+  segmented_control("way",
+                    {"both ways", "from " + ellipsize_to_width(a, px(70)),
+                     "from " + ellipsize_to_width(b, px(70))},
+                    direction_);
+  gap(8);
+  const std::string from = direction_ == 2 ? b : a, to = direction_ == 2 ? a : b;
+  const std::string arrow = direction_ == 0 ? " <-> " : " -> ", links = from + arrow + to;
+  world::LinkFaults now;
+  for (const auto& link : view.moment.links) {
+    const bool there = link.from == nodes_.front() && link.to == to_.front(),
+               back = link.from == to_.front() && link.to == nodes_.front();
+    if ((there && direction_ != 2) ||
+        (back && (direction_ == 2 || (direction_ == 0 && now == world::LinkFaults{}))))
+      now = link.faults;
+  }
+  const std::string sides = from + (direction_ == 0 ? " | " : " -> ") + to;
+  issue_command_row("Cut", "partition " + sides, actions, !now.cut);
+  issue_command_row("Cut, breaking connections", "partition " + sides + " reset", actions,
+                    !now.cut);
+  issue_command_row("Heal", "heal " + sides, actions, now.cut);
+  issue_command_row(now.clogged ? "Unclog" : "Clog", "clog " + links + (now.clogged ? " off" : ""),
+                    actions);
+  gap(6);
+  using Unit = SliderSpec::Unit;
+  draw_amount_slider(
+      {"Delay", "delay " + links, 1, 5000, Unit::ms},
+      to_millis(now.delay + world::DelayDistribution(now.distribution).typical_delay()), actions);
+  draw_delay_distribution_items(
+      "delay " + links,
+      now.distribution.empty() ? "" : world::delay_text(now.delay, now.distribution), actions);
+  draw_amount_slider({"Jitter", "jitter " + links, 1, 2000, Unit::ms}, to_millis(now.jitter),
+                     actions);
+  draw_amount_slider({"Loss", "loss " + links, 0, 100, Unit::percent}, now.loss * 100, actions);
+  draw_amount_slider({"Duplicate", "duplicate " + links, 0, 100, Unit::percent},
+                     now.duplicate * 100, actions);
+  draw_amount_slider({"Reorder", "reorder " + links, 0, 100, Unit::percent}, now.reorder * 100,
+                     actions);
+  draw_amount_slider({"Corrupt", "corrupt " + links, 0, 100, Unit::percent}, now.corrupt * 100,
+                     actions);
+  draw_amount_slider({"Bandwidth", "bandwidth " + links, 1, 65536, Unit::bytes},
+                     static_cast<double>(now.bandwidth) / 1024, actions);
+}
+
+// Draws each message's delay from a distribution instead of using a constant. Clicking a name fills
+// the field with an example.
+void TopologyMenu::draw_delay_distribution_items(const std::string& delay, const std::string& now,
+                                                 ActionQueue& actions) {
+  muted_text("Random delay for each message");
+  for (const std::string example : {"exponential(5ms)", "pareto(1ms,2.5)", "lognormal(5ms,0.8)",
+                                    "quantiles(50%:1ms,99%:8ms,100%:40ms)"}) {
+    if (button(example.substr(0, example.find('(')))) words_ = example;
+    ImGui::SameLine(0, px(4));
+  }
+  ImGui::NewLine();
+  text_field("distribution", words_, now.empty() ? "a distribution" : now,
+             ImGui::GetContentRegionAvail().x - px(64));
+  const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
+  tooltip(command_help("delay"));
+  ImGui::SameLine();
+  core::Duration fixed{};
+  std::string distribution;
+  const std::string why =
+      words_.empty() ? "" : world::parse_link_delay(words_, fixed, distribution);
+  ButtonStyle how;
+  how.enabled = !words_.empty() && why.empty();
+  how.width = px(56);
+  const bool pressed = button("Set", how, join_with_space(delay, words_));
+  if (!why.empty()) paragraph(why, theme().bad);
+  if ((!pressed && !entered) || !how.enabled) return;
+  actions.issue_command(join_with_space(delay, world::delay_text(fixed, distribution)));
+  drafts_.erase("Delay");
+  words_.clear();
+}
+
+void TopologyMenu::draw_existing_cut_items(const RunView& view, ActionQueue& actions) {
+  const auto& nodes = view.run.header().nodes;
+  const std::string a = format_node_list(nodes, cut_.a), b = format_node_list(nodes, cut_.b),
+                    heal = heal_command(nodes, cut_);
+  text(ellipsize_to_width("Cut: " + a + " | " + b, ImGui::GetContentRegionAvail().x), theme().text,
+       ui().fonts.strong);
+  gap(8);
+  issue_command_row("Heal", heal, actions);
+  const auto again = [&](const std::string& label, bool a_to_b, bool b_to_a) {
+    const bool already = cut_.a_to_b == a_to_b && cut_.b_to_a == b_to_a;
+    const std::string command = cut_direction_command(nodes, cut_, a_to_b, b_to_a);
+    if (!command_row(label, command, !already)) return;
+    // A cut must be healed before it can become one-way.
+    if (a_to_b && b_to_a) actions.issue_command(command);
+    else actions.issue_command(std::vector{heal, command});
+    ImGui::CloseCurrentPopup();
+  };
+  again("Cut both ways", true, true);
+  again("Only from " + ellipsize_to_width(a, px(90)), true, false);
+  again("Only to " + ellipsize_to_width(a, px(90)), false, true);
+}
+
+}  // namespace window

@@ -1,0 +1,70 @@
+// The context menu: every fault command that applies to a node, link, cut or the cluster. Each row
+// shows its command, so users learn the command language.
+#pragma once
+#include <map>
+#include <string>
+
+#include "app/window/panels/settings/values.h"
+#include "app/window/panels/topology/cuts.h"
+#include "app/window/shell/view.h"
+
+namespace window {
+
+class TopologyMenu {
+ public:
+  enum class Target : unsigned char { ground, nodes, link, cut };
+  void open_for_background();
+  void open_for_nodes(Ids nodes);
+  void open_for_link(Ids from, Ids to);  // For collapsed groups: all their nodes.
+  void open_for_cut(Cut cut);
+  bool is_open() const { return open_; }
+
+  // Requests for the panel itself.
+  struct PanelRequests {
+    bool fit = false, collapse = false;  // `collapse`: toggle the target nodes' group.
+    Ids inside{};                        // One node to open, or two to compare.
+  };
+  // Call once per frame.
+  PanelRequests draw(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
+
+ private:
+  void begin(Target about);
+  void draw_cluster_items(const RunView& view, ActionQueue& actions, PanelRequests& asked);
+  void draw_node_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions,
+                       PanelRequests& asked);
+  void draw_open_insides_items(const RunView& view, const ClusterLayout& places,
+                               PanelRequests& asked);
+  void draw_lifecycle_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
+  void draw_clock_fault_items(const RunView& view, ActionQueue& actions);
+  void draw_disk_fault_items(const RunView& view, ActionQueue& actions);
+  void draw_byzantine_items(const RunView& view, ActionQueue& actions);
+  void draw_admin_command_items(const RunView& view, const ClusterLayout& places,
+                                ActionQueue& actions);
+  void draw_link_fault_items(const RunView& view, ActionQueue& actions);
+  void draw_delay_distribution_items(const std::string& delay, const std::string& now,
+                                     ActionQueue& actions);
+  void draw_existing_cut_items(const RunView& view, ActionQueue& actions);
+
+  // A value set by a slider. The command is `before` + the value + `after`, and is run on release
+  // or when `off` is pressed. `present`: the current value.
+  struct SliderSpec {
+    std::string label, before;
+    double least, greatest;
+    enum class Unit : unsigned char { ms, signed_ms, percent, signed_percent, bytes, rate } unit;
+    bool can_be_off = true;
+    std::string at_zero{};  // The label for 0, if not `off`.
+  };
+  void draw_amount_slider(const SliderSpec& what, double present, ActionQueue& actions);
+
+  Target about_ = Target::ground;
+  Ids nodes_, to_;
+  Cut cut_;
+  bool wanted_ = false, open_ = false;
+  std::size_t tab_ = 0, direction_ = 0;
+  // Values of sliders moved since the menu opened, by label.
+  std::map<std::string, double> drafts_;
+  std::string words_;  // The text field's content.
+  SettingsTracker settings_;
+};
+
+}  // namespace window

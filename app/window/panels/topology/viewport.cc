@@ -1,0 +1,109 @@
+#include "app/window/panels/topology/viewport.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace window {
+namespace {
+
+constexpr float kFar = 0.33f;  // The zoom at which a client's box shrinks to one line.
+
+}  // namespace
+
+Point clamp_to_window(Point middle, Point half, const Box& window, float scale) {
+  // Between the title and the hint, as far as there is room for them.
+  const float head = std::min(92 * scale, window.height() * 0.28f),
+              foot = std::min(40 * scale, window.height() * 0.1f) + half.y;
+  const float left = window.least.x + half.x + 8 * scale, top = window.least.y + head;
+  return {std::clamp(middle.x, left, std::max(left, window.greatest.x - half.x - 8 * scale)),
+          std::clamp(middle.y, top, std::max(top, window.greatest.y - foot))};
+}
+
+float node_radius_in_pixels(const Viewport& lens) {
+  return std::clamp(kNodeRadius * lens.camera.zoom, 4.5f * lens.scale, 60 * lens.scale);
+}
+
+Point box_half_size(const NodeSite& site, const Viewport& lens) {
+  if (site.card) {
+    // When zoomed out it may extend into the surrounding space, because it holds text.
+    const float tall = std::clamp(lens.camera.zoom, 0.3f * lens.scale, 0.92f * lens.scale);
+    const float wide = std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
+    const Point room = site.room * lens.camera.zoom;
+    return {std::min(kHalfCard.x * wide, room.x), std::min(kHalfCard.y * tall, room.y)};
+  }
+  const float k = std::clamp(lens.camera.zoom / lens.scale, 0.62f, 1.0f) * lens.scale;
+  // When zoomed out, a box would overlap the ring next to it, so it drops its second line and then
+  // some width.
+  const bool far = lens.camera.zoom < kFar * lens.scale;
+  return {std::min(74 * std::max(k, 0.85f * lens.scale),
+                   std::max(34 * lens.scale, 165 * lens.camera.zoom)),
+          far ? 13 * lens.scale : std::max(29 * k, 23 * lens.scale)};
+}
+
+float distance_to_rim(const NodeSite& site, const Viewport& lens, Point direction) {
+  const float more = 2 * lens.scale;
+  if (site.node == core::kNobody && !site.box) return node_radius_in_pixels(lens) * 1.5f + more;
+  if (!site.box) return node_radius_in_pixels(lens) + more;
+  const Point half = box_half_size(site, lens);
+  const float x = std::abs(direction.x), y = std::abs(direction.y);
+  return std::min(x > 0 ? half.x / x : 1e9f, y > 0 ? half.y / y : 1e9f) + more;
+}
+
+Segment link_segment(const NodeSite& a, const NodeSite& b, const Viewport& lens) {
+  const Point from = lens.camera.to_screen(a.at), to = lens.camera.to_screen(b.at),
+              way = normalized(to - from);
+  const Point margin{2 * lens.scale, -6 * lens.scale};
+  if (a.card && b.card) {
+    // A link between columns stays in the gap. A steep one would otherwise pass behind the cards
+    // above or below.
+    const Point point = box_half_size(a, lens) + margin, other = box_half_size(b, lens) + margin;
+    const auto side = [&](Point half) {
+      return Point{std::copysign(half.x, way.x),
+                   std::copysign(std::min(half.x * std::abs(way.y / way.x), half.y), way.y)};
+    };
+    if (std::abs(to.x - from.x) > point.x + other.x) return {from + side(point), to - side(other)};
+  }
+  return {from + way * distance_to_rim(a, lens, way),
+          to - way * distance_to_rim(b, lens, way * -1)};
+}
+
+float header_height(const Box& window, float scale, bool crowd) {
+  // In a short window, the nodes take priority over the text.
+  return std::min((crowd ? 76 : 100) * scale, window.height() * 0.26f);
+}
+
+Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale) {
+  const Box all = places.bounds();
+  bool boxes_left = false;
+  for (const NodeSite& site : places.sites)
+    boxes_left = boxes_left || (site.box && site.at.x < all.least.x + kNodeRadius + 1);
+  const bool crowd = places.sites.size() > 30;
+  // Labels surround the nodes at any zoom: title and legend above, hints below, squares at the
+  // sides.
+  const bool words_inside = std::all_of(places.sites.begin(), places.sites.end(),
+                                        [](const NodeSite& s) { return s.card; });
+  const float left = (words_inside ? 26
+                      : boxes_left ? 62
+                      : crowd      ? 20
+                                   : 122) *
+                     scale,
+              right = (words_inside ? 26
+                       : crowd      ? 20
+                                    : 122) *
+                      scale;
+  const float below = crowd                                  ? 36
+                      : window.height() >= kHintFrom * scale ? 54
+                      : words_inside                         ? 20
+                                                             : 44;
+  const float top = header_height(window, scale, crowd),
+              bottom = std::min(below * scale, window.height() * 0.14f);
+  const float width = std::max(60.0f, window.width() - left - right),
+              height = std::max(60.0f, window.height() - top - bottom);
+  Camera camera;
+  camera.zoom = std::min({width / all.width(), height / all.height(), 1.25f * scale});
+  const Point middle{window.least.x + left + width / 2, window.least.y + top + height / 2};
+  camera.at = middle - all.center() * camera.zoom;
+  return camera;
+}
+
+}  // namespace window

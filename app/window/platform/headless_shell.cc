@@ -1,0 +1,46 @@
+#include "app/window/platform/headless_shell.h"
+
+#include <chrono>
+#include <thread>
+#include <utility>
+
+namespace window {
+
+HeadlessShell::HeadlessShell(Setup setup)
+    : stage_(setup.width, setup.height), shell_([&] {
+        if (!setup.outside.copy)
+          setup.outside.copy = [this](const std::string& text) { copied_ = text; };
+        return std::move(setup.outside);
+      }()) {
+  shell_.preferences.theme = setup.theme;
+  shell_.preferences.scale = setup.scale;
+}
+
+void HeadlessShell::apply_preferences() {
+  stage_.scale = shell_.preferences.scale;
+  stage_.colors = &shell_.current_theme();
+}
+
+void HeadlessShell::frame(double seconds) {
+  apply_preferences();
+  stage_.frame([&] { shell_.draw(seconds); }, seconds);
+  shell_.after_render();
+}
+
+void HeadlessShell::draw_until_stable(double seconds) {
+  apply_preferences();
+  stage_.draw_until_stable([&] { shell_.draw(seconds); }, seconds);
+  shell_.after_render();
+}
+
+void HeadlessShell::draw_until_idle() {
+  const auto patience = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  for (int still = 0; still < 6 && std::chrono::steady_clock::now() < patience; ++still) {
+    draw_until_stable();
+    if (!shell_.busy()) continue;
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    still = 0;
+  }
+}
+
+}  // namespace window

@@ -1,0 +1,94 @@
+#include "app/window/shell/controllers/rerun_job.h"
+
+#include <utility>
+
+#include "app/window/shell/task_progress.h"
+#include "app/window/widgets/card.h"
+#include "app/window/widgets/widgets.h"
+#include "labs/analysis/compare/shrink.h"
+#include "labs/engine/replay/record_recipe.h"
+
+namespace window {
+
+// The shrunk run is a new run, and becomes the current one.
+void RerunJob::start_shrink() {
+  if (!run_.player() || job_) return;
+  const std::string path = context_.library.new_run_path(run_.player()->view().lab.name);
+  const auto work = [this, run = run_.player()->session().shared_recording(), path,
+                     program =
+                         context_.platform.program](library::Task& task) -> std::function<void()> {
+    const compare::Progress told = task.progress_callback();
+    replay::Recipe recipe = replay::recipe_of(*run);
+    recipe.header.program = program;
+    const auto broken = compare::find_violation(recipe, {}, told);
+    if (!broken) throw replay::NotReproducible("no violation occurs when this version replays it");
+    const compare::ShrinkResult shrunk = compare::shrink(recipe, *broken, told);
+    const auto made = replay::record_recipe(shrunk.recipe, path, told).recording;
+    const std::string words = std::to_string(shrunk.recipe.commands.size()) + " of " +
+                              std::to_string(shrunk.given) + " commands are enough to break " +
+                              compare::name_of(shrunk.broken) + ". This run has only those.";
+    return [this, path, made, words] {
+      context_.library.close_run(path);
+      context_.library.rescan_runs();
+      launcher_.open_session(std::make_unique<session::Session>(made), path);
+      context_.actions.enqueue(ShowToast{words});
+    };
+  };
+  job_ = Job{.title = "Finding the commands that cause the violation",
+             .error_prefix = "Cannot shrink this run: ",
+             .path = path,
+             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+}
+
+// The changed run is a new run. Both are then compared from where they diverge.
+void RerunJob::start_what_if(const compare::WhatIf& what) {
+  if (!run_.player() || job_) return;
+  const std::string path = context_.library.new_run_path(run_.player()->view().lab.name),
+                    title = run_.player()->view().lab.title;
+  const auto work =
+      [this, what, path, title,
+       base = library::Comparison::RunSource{run_.path(), title,
+                                             run_.player()->session().shared_recording()},
+       program = context_.platform.program](library::Task& task) -> std::function<void()> {
+    const compare::Progress told = task.progress_callback();
+    compare::ChangedRecipe other = compare::apply_what_if(replay::recipe_of(*base.recording), what);
+    other.recipe.header.program = program;
+    const auto made =
+        replay::record_recipe(other.recipe, path, [&](double part) { told(0.8 * part); });
+    const auto parting = compare::find_divergence(*base.recording, *made.recording,
+                                                  [&](double part) { told(0.8 + 0.2 * part); });
+    compare::require_same_prefix(parting, other, base.recording->header().program);
+    return [this, base, path, made, words = other.words, title] {
+      context_.library.close_run(path);
+      if (!path.empty()) context_.library.rename(path, title + ", " + words);
+      context_.library.rescan_runs();
+      pages_.show_comparison({base, {path, words, made.recording}}, ComparePage::Align::parting);
+      if (!made.refused.empty())
+        context_.actions.enqueue(ShowToast{"In the other run " + made.refused.front(), true});
+    };
+  };
+  job_ = Job{.title = "Running the changed simulation",
+             .error_prefix = "Cannot run it with this change: ",
+             .path = path,
+             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+}
+
+void RerunJob::poll() {
+  if (!job_ || !job_->task->done()) return;
+  const Job run = *std::exchange(job_, std::nullopt);
+  if (const auto* const show = run.task->result()) return (*show)();
+  context_.library.close_run(run.path);
+  const std::string error = run.task->error();
+  context_.actions.enqueue(error.empty() ? ShowToast{"Cancelled."}
+                                         : ShowToast{run.error_prefix + error, true});
+}
+
+void RerunJob::draw_progress(double seconds) {
+  if (!job_) return;
+  job_->elapsed += seconds;
+  const Dialog dialog("working", {.in_front = false});
+  fitted_text(job_->title, ImGui::GetContentRegionAvail().x);
+  draw_task_progress(*job_->task, job_->elapsed);
+}
+
+}  // namespace window

@@ -1,0 +1,43 @@
+// Derives a new run from the current one in the background: a shrunk run, or a what-if run. One job
+// runs at a time.
+#pragma once
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "app/library/background_task.h"
+#include "app/window/shell/controllers/run_launcher.h"
+
+namespace window {
+
+class RerunJob {
+ public:
+  RerunJob(const ShellContext& context, CurrentRun& run, Pages& pages, RunLauncher& launcher)
+      : context_(context), run_(run), pages_(pages), launcher_(launcher) {}
+
+  void start_shrink();
+  void start_what_if(const compare::WhatIf& what);
+  bool busy() const { return job_.has_value(); }
+  void cancel() { job_.reset(); }  // Waits for the job's thread.
+  void poll();
+  void draw_progress(double seconds);
+
+ private:
+  // The task's result is called between frames, and shows the new run.
+  struct Job {
+    using Task = library::BackgroundTask<std::function<void()>>;
+    std::string title, error_prefix;
+    std::string path;  // Of the new run.
+    std::unique_ptr<Task> task;
+    double elapsed = 0;  // In seconds.
+  };
+
+  const ShellContext context_;
+  CurrentRun& run_;
+  Pages& pages_;
+  RunLauncher& launcher_;
+  std::optional<Job> job_;
+};
+
+}  // namespace window

@@ -1,0 +1,47 @@
+#include "app/window/shell/slow_motion_chip.h"
+
+#include <cmath>
+
+#include "app/window/widgets/widgets.h"
+
+namespace window {
+
+void draw_slow_motion_chip(const RunView& view, bool veiled, ActionQueue& actions) {
+  if (view.slowed.empty()) return;
+  const ImVec2 least = region_min(), greatest = region_max();
+  const float icon = px(14), height = px(28);
+  const float room = greatest.x - least.x - px(60) - icon;
+  // A moment at one node is named beside that node.
+  const bool unnamed = veiled || view.decisive.node != core::kNobody;
+  const std::string said =
+      unnamed ? view.slowed.substr(0, view.slowed.find(" \u00b7")) : view.slowed;
+  const std::string words = ellipsize_to_width(said, room);
+  const float width = text_size(words).x + icon + px(34);
+  const ImVec2 at{least.x + px(20), std::floor(greatest.y - height - px(40))};
+  ImGui::SetCursorScreenPos(at);
+  // Use a separate window; otherwise the stage below would get the mouse.
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
+  ImGui::BeginChild("slow", {width, height}, false,
+                    ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse);
+  if (invisible_button("slow chip", {width, height})) {
+    actions.enqueue(SetSlowMotion{false});
+    actions.enqueue(ShowToast{"Automatic slow motion is off. Turn it back on in Preferences."});
+  }
+  const Theme& t = theme();
+  const bool hovered = ImGui::IsItemHovered();
+  tooltip(
+      "Click for full speed. This turns off automatic slow motion; turn it back on in "
+      "Preferences.");
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  const ImVec2 end{at.x + width, at.y + height};
+  list.AddRectFilled(at, end, t.ground, height / 2);
+  list.AddRectFilled(at, end, faded(t.warn, hovered ? 0.26f : 0.16f), height / 2);
+  list.AddRect({at.x + 0.5f, at.y + 0.5f}, {end.x - 0.5f, end.y - 0.5f}, t.warn, height / 2);
+  draw_text(list, {at.x + px(14), at.y + (height - ImGui::GetFontSize()) / 2}, words, t.warn);
+  draw_icon(list, Icon::close, {end.x - px(10) - icon / 2, at.y + height / 2}, icon, t.warn);
+  add_test_probe("slow:" + said, at, end);
+  ImGui::EndChild();
+  ImGui::PopStyleVar();
+}
+
+}  // namespace window

@@ -1,0 +1,165 @@
+#include "labs/analysis/fuzz/fault_injector.h"
+
+#include <algorithm>
+#include <set>
+#include <unordered_map>
+
+#include "labs/text/strings.h"
+
+namespace check {
+namespace {
+
+using record::EventKind;
+
+}  // namespace
+
+void apply_if_possible(world::World& world, const world::Command& command) {
+  try {
+    world.apply(command);
+  } catch (const world::BadCommand&) {
+    // Its target may be down, or there may be no leader.
+  }
+}
+
+FaultInjector::FaultInjector(const Scenario& draw, std::uint64_t seed, core::Rng& rng)
+    : draw_(draw), world_(draw.system, seed), watches_(draw.taken_share > 0) {
+  // Swarm testing (Groce et al., 2012): each seed uses only some of the faults, often very few, so
+  // that rare combinations occur without being drowned out by others.
+  constexpr std::size_t kKinds[] = {1, 2, 2, 3, 3, 4, 6, 9, 14, 20};
+  for (std::size_t left = kKinds[rng.below(std::size(kKinds))]; left > 0; --left)
+    some_.push_back(draw_.faults[rng.below(draw_.faults.size())]);
+  for (auto left = draw_.when_taken.empty() ? 0 : 1 + rng.below(3); left > 0; --left)
+    when_taken_.push_back(draw_.when_taken[rng.below(draw_.when_taken.size())]);
+  for (const auto& command : draw_.begin) due_.emplace(core::Duration{}, command);
+}
+
+void FaultInjector::schedule_faults(core::Rng& rng, core::Duration until) {
+  for (core::Duration at = now_ + rng.exponential(draw_.gap); at < until;
+       at += rng.exponential(draw_.gap))
+    schedule_fault(rng, some_[rng.below(some_.size())], at, draw_.undo);
+}
+
+bool FaultInjector::step(core::Rng& rng, core::Duration end) {
+  const core::Duration next = due_.empty() ? end : std::min(due_.begin()->first, end);
+  // If no fault waits for an event, the script is known without running the world.
+  if (watches_ && now_ < next) {
+    now_ = std::min(next, now_ + std::max(draw_.soon / 4, core::Duration(1000)));
+    if (!std::exchange(hears_.begun, true)) world_.listen(this);
+    world_.run_until(core::kStart + now_);
+    inject_triggered_fault(rng);
+    return true;
+  }
+  if (next >= end) return false;
+  now_ = next;
+  const world::Command command = world::parse_command(due_.begin()->second);
+  due_.erase(due_.begin());
+  script_.emplace_back(now_, command);
+  if (watches_) apply_if_possible(world_, command);
+  return true;
+}
+
+void FaultInjector::on_name(record::NameId id, std::string_view name) {
+  if (std::find(draw_.roles.begin(), draw_.roles.end(), name) != draw_.roles.end() &&
+      std::find(roles_.begin(), roles_.end(), id) == roles_.end())
+    roles_.push_back(id);
+}
+
+void FaultInjector::on_event(const record::Event& e, core::BytesView) {
+  if (e.kind != EventKind::show || std::find(roles_.begin(), roles_.end(), e.type) == roles_.end())
+    return;
+  double& epoch = epochs_[e.type];
+  if (e.value <= epoch) return;
+  epoch = e.value;
+  taken_ = true;
+}
+
+void FaultInjector::inject_triggered_fault(core::Rng& rng) {
+  if (!std::exchange(taken_, false) || !rng.chance(draw_.taken_share)) return;
+  // Sometimes two at once, since some bugs need both.
+  for (auto left = 1 + rng.below(2); left > 0; --left) {
+    // One draw per statement: argument evaluation order depends on the compiler.
+    const Scenario::Fault& fault = when_taken_[rng.below(when_taken_.size())];
+    const core::Duration at = now_ + rng.exponential(draw_.soon) + core::Duration(1);
+    schedule_fault(rng, fault, at, rng.chance(0.5) ? draw_.undo : draw_.soon);
+  }
+}
+
+void FaultInjector::schedule_fault(core::Rng& rng, const Scenario::Fault& fault, core::Duration at,
+                                   core::Duration undo) {
+  const std::size_t servers = draw_.system.groups.front().count;
+  const std::string one = std::to_string(1 + rng.below(servers));
+  std::string half;
+  for (std::size_t i = 1; i <= servers; ++i)
+    if (rng.chance(0.5)) half += (half.empty() ? "" : " ") + std::to_string(i);
+  if (half.empty()) half = one;
+  const auto filled = [&](const std::string& text) {
+    return strings::replace_all(strings::replace_all(text, "$$", half), "$", one);
+  };
+  due_.emplace(at, filled(fault.command));
+  if (!fault.undo.empty()) due_.emplace(at + rng.exponential(undo), filled(fault.undo));
+}
+
+namespace {
+
+constexpr int kRounds = 300;          // Per exploration.
+constexpr std::size_t kMaxAhead = 3;  // Ranks beyond this all count as simply behind.
+
+// Hashes the nodes' roles and their relative progress, ignoring node identities.
+std::uint64_t hash_cluster_state(const world::World& world, const Scenario& draw) {
+  const std::size_t servers = draw.system.groups.front().count;
+  std::vector<std::vector<std::uint64_t>> numbers(servers);
+  std::vector<std::set<std::uint64_t, std::greater<>>> known;
+  for (std::size_t i = 0; i < servers; ++i) {
+    const world::AnyNode* const node = world.node(static_cast<core::NodeId>(i + 1));
+    if (node == nullptr) continue;
+    core::Bytes shown;
+    node->insides("", shown);
+    numbers[i] = draw.ahead(shown);
+    known.resize(numbers[i].size());
+    for (std::size_t n = 0; n < known.size(); ++n) known[n].insert(numbers[i][n]);
+  }
+  std::vector<std::string> all;
+  for (std::size_t i = 0; i < servers; ++i) {
+    std::string& one = all.emplace_back();
+    if (numbers[i].empty()) continue;
+    one = world.node(static_cast<core::NodeId>(i + 1))->role_info().role;
+    for (std::size_t n = 0; n < known.size(); ++n)
+      one += static_cast<char>(
+          '0' +
+          std::min<std::size_t>(kMaxAhead, static_cast<std::size_t>(std::distance(
+                                               known[n].begin(), known[n].find(numbers[i][n])))));
+  }
+  std::sort(all.begin(), all.end());
+  std::uint64_t hash = 0;
+  for (const std::string& item : all) hash = core::derive_seed(hash, item);
+  return hash;
+}
+
+}  // namespace
+
+FaultInjector explore_states(const Scenario& draw, std::uint64_t seed, core::Rng& rng) {
+  struct Known {
+    FaultInjector attack;
+    int visits = 0;
+  };
+  std::vector<Known> all{{FaultInjector(draw, seed, rng)}};
+  all.front().attack.force_simulation();
+  std::set<std::uint64_t> seen{hash_cluster_state(all.front().attack.world(), draw)};
+  for (int round = 0; round < kRounds; ++round) {
+    std::size_t from = rng.below(all.size());
+    for (int others = 0; others < 4; ++others)
+      if (const std::size_t other = rng.below(all.size()); all[other].visits < all[from].visits)
+        from = other;
+    ++all[from].visits;
+    FaultInjector attack = all[from].attack;
+    const core::Duration end = std::min(draw.safety, attack.now() + draw.gap);
+    attack.schedule_faults(rng, end);
+    while (attack.step(rng, end)) {
+      if (attack.world().has_violation()) return attack;
+      if (seen.insert(hash_cluster_state(attack.world(), draw)).second) all.push_back({attack});
+    }
+  }
+  return all.back().attack;
+}
+
+}  // namespace check

@@ -1,0 +1,223 @@
+#include "labs/analysis/sweep/results_folder.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include "labs/engine/record/run_file.h"
+#include "labs/output/exports/atomic_output.h"
+
+namespace sweep {
+
+namespace fs = std::filesystem;
+using record::StoreError;
+
+namespace {
+
+constexpr const char* kGridFile = "/sweep.json";
+constexpr const char* kResultsFile = "/results.jsonl";
+constexpr const char* kRunFiles = "/runs";
+constexpr std::uintmax_t kMaxBytes = std::uintmax_t{4} << 30;
+
+[[noreturn]] void throw_write_error(const std::string& path) {
+  throw StoreError("cannot write " + path + ": " + std::strerror(errno));
+}
+
+std::string read_file(const std::string& path) {
+  std::error_code error;
+  const auto size = fs::file_size(path, error);
+  std::ifstream in(path, std::ios::binary);
+  if (error || !in) throw BadSweep("cannot read " + path);
+  if (size > kMaxBytes) throw BadSweep(path + " is too large for a sweep");
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+// Removes temporary files left by a killed writer. A run file leaves several.
+void remove_partial_files(const std::string& folder) {
+  std::error_code none;
+  std::vector<fs::path> parts;
+  for (const auto& entry : fs::directory_iterator(folder, none))
+    if (entry.path().filename().string().find(".part") != std::string::npos)
+      parts.push_back(entry.path());
+  for (const auto& path : parts) fs::remove(path, none);
+}
+
+// Reads complete lines by run number, and returns their total size.
+std::size_t read_lines(const std::string& path, const std::string& text, const Grid& grid,
+                       std::map<std::uint64_t, std::string>& lines) {
+  std::size_t at = 0;
+  for (std::size_t number = 1;; ++number) {
+    const auto end = text.find('\n', at);
+    if (end == std::string::npos) return at;
+    std::string line = text.substr(at, end + 1 - at);
+    try {
+      const std::uint64_t run = parse_result_line(grid, line).run;
+      const auto [it, fresh] = lines.emplace(run, line);
+      if (!fresh && it->second != line)
+        throw BadSweep("an earlier line has a different result for this run");
+    } catch (const BadSweep& bad) {
+      throw BadSweep(path + ", line " + std::to_string(number) + ": " + bad.what());
+    }
+    at = end + 1;
+  }
+}
+
+void replace_file(const std::string& path, const std::string& content) {
+  exports::AtomicOutput out(path, true, false);
+  out.write(content);
+  out.finish();
+}
+
+[[noreturn]] void throw_conflicting_results(const Grid& grid, std::uint64_t run,
+                                            const std::string& item, const std::string& other) {
+  throw BadSweep("cell " + std::to_string(grid.cell_of(run) + 1) + ", seed " +
+                 std::to_string(grid.seed_of(run)) + " has two different results, in " + item +
+                 " and in " + other);
+}
+
+Grid read_grid_file(const std::string& folder, Shard& shard) {
+  Grid grid;
+  try {
+    parse_grid_json(read_file(folder + kGridFile), grid, shard);
+  } catch (const BadSweep& bad) {
+    throw BadSweep(folder + kGridFile + ": " + bad.what());
+  }
+  return grid;
+}
+
+}  // namespace
+
+ResultsFolder::ResultsFolder(std::string path, Grid grid, Shard shard)
+    : path_(std::move(path)), grid_(std::move(grid)), shard_(shard) {
+  while (path_.size() > 1 && path_.ends_with('/')) path_.pop_back();
+  std::error_code error;
+  fs::create_directories(path_, error);
+  lock_ = ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (lock_ < 0) throw_write_error(path_);
+  try {
+    if (::flock(lock_, LOCK_EX | LOCK_NB) != 0)
+      throw BadSweep("another process is writing to " + path_ + " now");
+    create_or_validate();
+    read_results();
+  } catch (...) {
+    if (results_ >= 0) ::close(results_);
+    ::close(lock_);
+    throw;
+  }
+}
+
+ResultsFolder::~ResultsFolder() {
+  ::close(results_);
+  ::close(lock_);
+}
+
+void ResultsFolder::create_or_validate() {
+  const std::string file = path_ + kGridFile;
+  std::error_code error;
+  if (fs::exists(file, error)) {
+    remove_partial_files(path_);
+    remove_partial_files(path_ + kRunFiles);
+    Shard lies_there;
+    const Grid there = read_grid_file(path_, lies_there);
+    if (const auto why = describe_difference(there, grid_); !why.empty())
+      throw BadSweep(path_ + " holds another sweep: " + why);
+    if (!(lies_there == shard_))
+      throw BadSweep(path_ + " holds part " + std::to_string(lies_there.part) + " of " +
+                     std::to_string(lies_there.of) + " of this sweep");
+    return;
+  }
+  // A sweep killed at its very start leaves at most this.
+  fs::remove(file + ".part", error);
+  if (!fs::is_empty(path_, error))
+    throw BadSweep(path_ + " is not empty and is not a sweep folder");
+  replace_file(file, grid_json(grid_, shard_));
+}
+
+void ResultsFolder::read_results() {
+  const std::string file = path_ + kResultsFile;
+  results_ = ::open(file.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  if (results_ < 0) throw_write_error(file);
+  const std::size_t whole = read_lines(file, read_file(file), grid_, lines_);
+  if (::ftruncate(results_, static_cast<::off_t>(whole)) != 0) throw_write_error(file);
+}
+
+std::uint64_t ResultsFolder::total_runs() const {
+  const std::uint64_t all = grid_.run_count();
+  return all / shard_.of + (all % shard_.of >= shard_.part ? 1 : 0);
+}
+
+std::string run_file(const std::string& folder, const Grid& grid, std::uint64_t run) {
+  return folder + kRunFiles + "/" + std::to_string(grid.cell_of(run) + 1) + "-" +
+         std::to_string(grid.seed_of(run)) + ".run";
+}
+
+std::string ResultsFolder::run_file(std::uint64_t run) const {
+  return sweep::run_file(path_, grid_, run);
+}
+
+void ResultsFolder::append(const RunOutcome& outcome) {
+  const std::string line = format_result_line(grid_, outcome);
+  const std::lock_guard lock(mutex_);
+  for (std::size_t at = 0; at < line.size();) {
+    const auto written = ::write(results_, line.data() + at, line.size() - at);
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) throw_write_error(path_ + kResultsFile);
+    at += static_cast<std::size_t>(written);
+  }
+  lines_.emplace(outcome.run, line);
+}
+
+void ResultsFolder::finish(const std::map<std::uint64_t, std::string>& others) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [run, line] : others)
+    if (const auto [it, fresh] = lines_.emplace(run, line); !fresh && it->second != line)
+      throw_conflicting_results(grid_, run, path_, "the others");
+  std::string all;
+  for (const auto& [run, line] : lines_) all += line;
+  replace_file(path_ + kResultsFile, all);
+}
+
+SweepResults read_sweep_results(const std::string& path) {
+  SweepResults stored;
+  stored.grid = read_grid_file(path, stored.shard);
+  const std::string file = path + kResultsFile;
+  std::error_code error;
+  // Killed before its first line.
+  if (fs::exists(file, error)) read_lines(file, read_file(file), stored.grid, stored.lines);
+  return stored;
+}
+
+SweepResults merge_folders(const std::vector<std::string>& folders) {
+  SweepResults all;
+  std::map<std::uint64_t, const std::string*> from;
+  for (const auto& path : folders) {
+    SweepResults sweep_results = read_sweep_results(path);
+    if (&path == &folders.front()) all.grid = sweep_results.grid;
+    if (const auto why = describe_difference(sweep_results.grid, all.grid); !why.empty())
+      throw BadSweep(path + " belongs to a different sweep than " + folders.front() + ": " + why);
+    for (auto& [run, line] : sweep_results.lines) {
+      const auto [it, fresh] = all.lines.emplace(run, line);
+      if (fresh) from[run] = &path;
+      else if (it->second != line) throw_conflicting_results(all.grid, run, *from[run], path);
+    }
+  }
+  return all;
+}
+
+std::vector<MissingRuns> find_missing_runs(const SweepResults& stored) {
+  std::vector<std::uint64_t> done(stored.grid.cell_count(), 0);
+  for (const auto& [run, line] : stored.lines) ++done[stored.grid.cell_of(run)];
+  std::vector<MissingRuns> all;
+  for (std::uint64_t cell = 0; cell < done.size(); ++cell)
+    if (done[cell] < stored.grid.seed_count())
+      all.push_back({cell, stored.grid.seed_count() - done[cell]});
+  return all;
+}
+
+}  // namespace sweep

@@ -1,0 +1,167 @@
+#include "labs/engine/timeline/in_flight_index.h"
+
+#include <algorithm>
+#include <array>
+
+namespace timeline {
+
+InFlightIndex::OpenSend InFlightIndex::make_open_send(std::size_t row,
+                                                      const record::Chunk& chunk) const {
+  const std::size_t i = index_in_chunk(row);
+  return {static_cast<std::uint32_t>(row), chunk.node[i], chunk.peer[i], chunk.type[i],
+          chunk.at[i]};
+}
+
+void InFlightIndex::on_send(std::size_t row, const record::Chunk& chunk) {
+  fates_[row] = kUnderWay;
+  since_.push_back(make_open_send(row, chunk));
+  ++in_flight_count_;
+}
+
+// A message ends with its first delivery, or else its first drop.
+InFlightIndex::StateChange InFlightIndex::end(std::size_t row, std::size_t send_row, bool dropped) {
+  // Invalid data from an untrusted file.
+  if (send_row >= row || fates_[send_row] == kNoSend) return StateChange::nothing;
+  std::uint32_t& word = fates_[send_row];
+  const std::uint32_t was = word;
+  if (was != kUnderWay && (dropped || !was_lost(was))) return StateChange::nothing;
+  word = static_cast<std::uint32_t>(row - send_row) * 2 + (dropped ? 1 : 0);
+  if (was == kUnderWay) {
+    --in_flight_count_;
+    return dropped ? StateChange::lost : StateChange::delivered;
+  }
+  // A dropped duplicate was taken for the end, but the message was in flight all along.
+  reopen(make_open_send(send_row, chunks_.chunk_for(send_row)), end_row_of(send_row, was), row);
+  return StateChange::delivered_after_all;
+}
+
+void InFlightIndex::reopen(const OpenSend& open, std::size_t from, std::size_t to) {
+  for (auto at = checkpoints_.rbegin(); at != checkpoints_.rend() && at->row > from; ++at) {
+    if (at->row > to) continue;
+    const auto place =
+        std::lower_bound(at->open.begin(), at->open.end(), open.send,
+                         [](const OpenSend& o, std::uint32_t send) { return o.send < send; });
+    if (place == at->open.end() || place->send != open.send) at->open.insert(place, open);
+  }
+}
+
+void InFlightIndex::maybe_checkpoint(std::size_t rows) {
+  if (rows < next_checkpoint_) return;
+  Checkpoint next{rows, {}};
+  next.open.reserve(in_flight_count_);
+  const auto keep = [&](const OpenSend& open) {
+    if (fates_[open.send] == kUnderWay) next.open.push_back(open);
+  };
+  if (!checkpoints_.empty())
+    std::for_each(checkpoints_.back().open.begin(), checkpoints_.back().open.end(), keep);
+  std::for_each(since_.begin(), since_.end(), keep);
+  since_.clear();
+  checkpoints_.push_back(std::move(next));
+  next_checkpoint_ = rows + std::max(kSpacing, kRowsPerOpen * in_flight_count_);
+}
+
+InFlightIndex::DeliveryState InFlightIndex::delivery_state(std::size_t row) const {
+  const std::uint32_t word = fates_[row];
+  if (word == kNoSend) return DeliveryState::no_send;
+  if (word == kUnderWay) return DeliveryState::under_way;
+  return was_lost(word) ? DeliveryState::lost : DeliveryState::delivered;
+}
+
+std::size_t InFlightIndex::end_row_of(std::size_t row) const {
+  return row < fates_.size() && has_ended(fates_[row]) ? end_row_of(row, fates_[row]) : kNone;
+}
+
+// Construct in place, field by field: building and then copying costs three times as much.
+void InFlightIndex::append_flight(std::size_t row, std::uint32_t word,
+                                  std::vector<InFlightMessage>& all) const {
+  const record::Chunk& chunk = chunks_.chunk_for(row);
+  const std::size_t i = index_in_chunk(row);
+  InFlightMessage& flight = all.emplace_back();
+  flight.send = row;
+  flight.from = chunk.node.data()[i];
+  flight.to = chunk.peer.data()[i];
+  flight.type = chunk.type.data()[i];
+  flight.left = time_from_nanos(chunk.at.data()[i]);
+  end(row, word, flight);
+}
+
+void InFlightIndex::append_flight(const OpenSend& open, std::uint32_t word,
+                                  std::vector<InFlightMessage>& all) const {
+  InFlightMessage& flight = all.emplace_back();
+  flight.send = open.send;
+  flight.from = open.from;
+  flight.to = open.to;
+  flight.type = open.type;
+  flight.left = time_from_nanos(open.left);
+  end(open.send, word, flight);
+}
+
+void InFlightIndex::end(std::size_t send, std::uint32_t word, InFlightMessage& flight) const {
+  flight.ends = core::Time::max();
+  if (!has_ended(word)) return;
+  flight.end = end_row_of(send, word);
+  flight.ends = time_from_nanos(chunks_.chunk_for(flight.end).at[index_in_chunk(flight.end)]);
+  flight.lost = was_lost(word);
+}
+
+const InFlightIndex::Checkpoint* InFlightIndex::checkpoint_before(std::size_t rows) const {
+  const auto after =
+      std::upper_bound(checkpoints_.begin(), checkpoints_.end(), rows,
+                       [](std::size_t row, const Checkpoint& c) { return row < c.row; });
+  return after == checkpoints_.begin() ? nullptr : &*(after - 1);
+}
+
+std::vector<InFlightMessage> InFlightIndex::in_flight_at(std::size_t rows,
+                                                         std::size_t at_most) const {
+  std::vector<InFlightMessage> all;
+  const Checkpoint* const checkpoint = checkpoint_before(rows);
+  // About as many are in flight as at the last checkpoint.
+  if (checkpoint)
+    all.reserve(std::min(at_most, checkpoint->open.size() + checkpoint->open.size() / 4 + 16));
+  if (checkpoint)
+    for (const OpenSend& open : checkpoint->open) {
+      if (all.size() >= at_most) return all;
+      const std::uint32_t word = fates_[open.send];
+      if (is_in_flight(open.send, word, rows)) append_flight(open, word, all);
+    }
+  // Few of the rows since then match, in an unpredictable pattern, so each block's matches are
+  // gathered without branching.
+  std::array<std::uint32_t, BlockVector<std::uint32_t>::kBlock> found;
+  for (std::size_t row = checkpoint ? checkpoint->row : 0; row < rows && all.size() < at_most;) {
+    const std::uint32_t* const run = fates_.run(row);
+    const std::size_t stop = std::min(rows, (row / fates_.kBlock + 1) * fates_.kBlock);
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < stop - row; ++i) {
+      found.data()[count] = static_cast<std::uint32_t>(i);
+      count += is_in_flight(row + i, run[i], rows);
+    }
+    for (std::size_t i = 0; i < count && all.size() < at_most; ++i)
+      append_flight(row + found.data()[i], run[found.data()[i]], all);
+    row = stop;
+  }
+  return all;
+}
+
+std::size_t InFlightIndex::count_at(std::size_t rows) const {
+  std::size_t count = 0;
+  const Checkpoint* const checkpoint = checkpoint_before(rows);
+  if (checkpoint)
+    for (const OpenSend& open : checkpoint->open)
+      count += is_in_flight(open.send, fates_[open.send], rows);
+  for (std::size_t row = checkpoint ? checkpoint->row : 0; row < rows;) {
+    const std::uint32_t* const run = fates_.run(row);
+    const std::size_t stop = std::min(rows, (row / fates_.kBlock + 1) * fates_.kBlock);
+    for (std::size_t i = 0; row < stop; ++row, ++i) count += is_in_flight(row, run[i], rows);
+  }
+  return count;
+}
+
+std::size_t InFlightIndex::memory_usage() const {
+  std::size_t bytes = fates_.memory_usage() + since_.capacity() * sizeof(OpenSend) +
+                      checkpoints_.capacity() * sizeof(Checkpoint);
+  for (const auto& checkpoint : checkpoints_)
+    bytes += checkpoint.open.capacity() * sizeof(OpenSend);
+  return bytes;
+}
+
+}  // namespace timeline

@@ -1,0 +1,61 @@
+// One attempt at a challenge: the remaining goals and budget, and whether it is won. It only
+// observes the run.
+#pragma once
+#include "labs/guide/runner.h"
+
+namespace guide {
+
+struct AttemptStatus {
+  enum class State : std::uint8_t { open, won, lost } state{};
+  std::string title;                             // The challenge's title.
+  std::string why;                               // Of lost.
+  std::vector<StepProgress::GoalStatus> goals;   // Of `until`;
+  std::vector<StepProgress::GoalStatus> limits;  // of `never`: none of them may hold.
+  std::size_t commands = 0;                      // Given.
+  core::Time ended{};                            // When it was won or lost.
+  std::optional<double> score;        // The current or final score; nullopt: not measured yet.
+  std::optional<std::size_t> answer;  // The bug that the user chose.
+};
+
+class ChallengeAttempt {
+ public:
+  using State = AttemptStatus::State;
+  // The world must be at its start. `seed` is the run's.
+  ChallengeAttempt(const Challenge& challenge, std::uint64_t seed, RunStats& facts);
+
+  // Why this command is not allowed, given how many were used; empty if it is allowed.
+  std::string why_forbidden(const world::Command& command, const world::World& world,
+                            std::size_t commands) const;
+  // Evaluates the facts at their current time, after `commands` commands. True if the attempt was
+  // just won or lost.
+  bool update(const RunStats& facts, std::size_t commands);
+  // Names the bug. Only the first answer counts.
+  void guess_bug(std::size_t bug, const RunStats& facts);
+  const AttemptStatus& status() const { return status_; }
+
+ private:
+  void end(State state, std::string why, const RunStats& facts);
+
+  Challenge challenge_;
+  std::size_t bug_ = 0;  // The one that is switched on.
+  StepProgress goal_;
+  std::vector<StepProgress> never_;  // One per condition: any of them fails the attempt.
+  AttemptStatus status_;
+};
+
+// Plays the solution, or `options.script`, until the challenge is won or lost. Names the bug once
+// its condition is seen. The world must have been created with the challenge's settings_of(), and
+// not yet started.
+struct AttemptResult {
+  AttemptStatus status;
+  std::vector<std::string> refused;
+  bool stopped = false;  // By `watch`.
+  bool won() const { return status.state == AttemptStatus::State::won && refused.empty(); }
+};
+AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, world::World& world,
+                            RunStats& facts, RunOptions options);
+
+// `3 commands`, `12.4 s`, or the plain value.
+std::string score_text(const ScoringRule& score, double value);
+
+}  // namespace guide

@@ -1,0 +1,104 @@
+// The state of a recording up to some time, as a fold over its events. Used to evaluate conditions
+// and build summaries.
+#pragma once
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/analysis/check/history.h"
+#include "labs/engine/record/event.h"
+
+namespace guide {
+
+class RunStats : public record::Listener {
+ public:
+  explicit RunStats(std::vector<record::NodeInfo> nodes)
+      : nodes_(std::move(nodes)), roles_(nodes_.size()) {}
+
+  void on_name(record::NameId id, std::string_view name) override;
+  void on_event(const record::Event& event, core::BytesView body) override;
+  // Advances time, even if there are no events.
+  void at(core::Time now) { now_ = now > now_ ? now : now_; }
+  // For a run with real clients, which may last days: keeps no operations (so promises cannot be
+  // checked), and only the latest samples of each timing.
+  void limit_retention() { keeps_little_ = true; }
+  // What is counted `since the step began` is counted from here.
+  void begin_step();
+
+  struct NodeRole {
+    bool up = false;
+    std::string role;
+    double epoch = 0;
+  };
+  // S3, 3, or a role (highest epoch); null if none matches.
+  const record::NodeInfo* find(std::string_view word) const;
+  const NodeRole& node_role(core::NodeId id) const { return roles_[id - 1]; }
+  const std::vector<record::NodeInfo>& nodes() const { return nodes_; }
+  core::Time now() const { return now_; }
+  core::Duration elapsed_in_step() const { return now_ - step_began_; }
+
+  std::size_t count_role(std::string_view role) const;
+  // The metric's last value at each node; null if no node ever reported it.
+  const std::map<core::NodeId, double>* latest_values(std::string_view name) const;
+  double counter_increase(std::string_view metric) const;
+  // The same since the run began.
+  double counter_total(std::string_view metric) const;
+  // All metrics that nodes have reported, excluding their parts'; sorted.
+  std::vector<std::string> metric_names() const;
+  // The given quantile of a timing's last 1,000 samples in the step; 0 when there are none.
+  double percentile(std::string_view metric, double part) const;
+  // The same over all samples of the run, skipping the given number.
+  double percentile_skipping_first(std::string_view metric, double part, std::size_t samples) const;
+  // The number of samples of a timing since the step began, and in total.
+  std::size_t sample_count(std::string_view metric) const;
+  std::size_t total_sample_count(std::string_view metric) const;
+  std::uint64_t sent_count(std::string_view message) const;
+  std::uint64_t dropped_count(std::string_view reason) const;
+  std::uint64_t operation_count(core::Outcome outcome) const {
+    return step_operations_[static_cast<std::size_t>(outcome)];
+  }
+  bool log_contains(std::string_view text) const;
+  // Empty if no read has returned a value since the step began.
+  const std::string& last_value_read() const { return last_read_; }
+  const std::string& violation() const { return violation_; }
+  const check::History& history() const { return history_; }
+  // For a recording that is missing some events.
+  void allow_gaps() { history_.has_gaps = true; }
+
+  // For the whole run, for a summary.
+  std::uint64_t events = 0, all_sent = 0, all_delivered = 0, all_dropped = 0, crashes = 0,
+                commands = 0;
+  std::uint64_t all_operations[3] = {};
+
+ private:
+  struct Series {
+    bool is_counter = false, is_timing = false;
+    std::map<core::NodeId, double> last{};
+    std::vector<double> samples{};  // For timings: all samples of the run,
+    std::size_t forgotten = 0;      // except this many from its start.
+    std::size_t step_samples = 0;   // How many there were when the step began.
+    double step_sum = 0;            // The sum of `last` when the step began.
+    double restarted = 0;           // What counters had reached before their nodes restarted.
+    double sum() const;
+    std::size_t total_sample_count() const { return forgotten + samples.size(); }
+  };
+  std::string_view name(record::NameId id) const { return names_[id]; }
+  void on_metric(const record::Event& event);
+  void on_restart(core::NodeId node);
+
+  std::vector<record::NodeInfo> nodes_;
+  std::vector<NodeRole> roles_;
+  std::vector<std::string> names_{""};
+  core::Time now_{}, step_began_{};
+  std::map<std::string, Series, std::less<>> metrics_;
+  std::map<record::NameId, std::uint64_t> sent_, dropped_;  // Since the step began.
+  std::uint64_t step_operations_[3] = {};
+  std::vector<std::string> notes_;  // Since the step began.
+  std::string last_read_, violation_;
+  check::History history_;
+  bool keeps_little_ = false;
+};
+
+}  // namespace guide

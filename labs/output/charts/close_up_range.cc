@@ -1,0 +1,18 @@
+#include "labs/output/charts/close_up_range.h"
+
+#include <algorithm>
+
+namespace charts {
+
+TimeRange close_up_range(const timeline::Timeline& line, core::Time around, std::size_t events) {
+  constexpr core::Duration kMin = std::chrono::milliseconds(1), kMax = std::chrono::seconds(2);
+  const std::size_t now = line.first_row_after(around),
+                    first = now - std::min(now, std::max<std::size_t>(events / 4, 1));
+  const core::Duration since =
+      first < line.rows() ? around - line.recording().at(first).event.at : kMin;
+  const core::Duration before = std::clamp(since, kMin, kMax);
+  const core::Time from = std::max(core::kStart, around - before);
+  return {from, from + before * 4};
+}
+
+}  // namespace charts

@@ -1,0 +1,62 @@
+// What one plot shows, as chosen by the user or by default for a lab. A short text form is used to
+// save a lab's plots:
+//
+//   metric consensus_term nodes=max            one line for the maximum over all nodes
+//   metric client_latency_ms node=C1 samples log tall=2
+//   metric client_operations_total total
+//   roles servers                              role history: one row per node of that group
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/engine/timeline/timeline.h"
+#include "labs/guide/lab.h"
+#include "mechanisms/core/metric.h"
+
+namespace charts {
+
+struct PlotSpec {
+  enum class Kind : std::uint8_t { metric, roles } what = Kind::metric;
+  enum class NodeAggregation : std::uint8_t { each, sum, max, one } nodes = NodeAggregation::each;
+  std::string name;  // The metric's name; for roles, the group's.
+  std::string node;  // If the plot is for a single node.
+  bool log = false;
+  bool total = false;    // For a counter: show the total instead of the rate.
+  bool samples = false;  // For a timing: show minimum to maximum instead of percentiles.
+  int tall = 1;          // Height multiplier: 1 to 4.
+
+  friend bool operator==(const PlotSpec&, const PlotSpec&) = default;
+};
+
+std::string text_of(const PlotSpec& spec);
+// Nullopt if the text is invalid.
+std::optional<PlotSpec> parse_plot_spec(std::string_view text);
+
+// A metric that the kinds of a run's nodes declare, or that a recording of unknown kinds has.
+struct MetricInfo {
+  std::string name;
+  core::Metric::Kind kind = core::Metric::Kind::gauge;
+  std::string unit, help;
+  std::vector<core::NodeId> nodes;    // The nodes that may have it.
+  std::vector<std::string> states{};  // For a metric drawn as a state strip.
+};
+// In declaration order; undeclared metrics come last.
+std::vector<MetricInfo> metrics_of(const timeline::Timeline& line);
+const MetricInfo* find_metric(const std::vector<MetricInfo>& all, std::string_view name);
+// The id of a metric's name in a recording; 0: it does not occur.
+record::NameId name_id(const record::Recording& recording, std::string_view name);
+// A display title, such as "Replication lag" for consensus_replication_lag_entries.
+std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& all);
+
+// The most informative plots for any lab: first the metrics that the lab mentions (`told`), then
+// others based on what its kinds declare and what changes.
+std::vector<PlotSpec> default_plots(const timeline::Timeline& line,
+                                    const std::vector<MetricInfo>& all,
+                                    const std::vector<std::string>& told = {});
+
+// The metrics that a lab's conditions mention, in order.
+std::vector<std::string> mentioned_metrics(const guide::Lab& lab);
+
+}  // namespace charts

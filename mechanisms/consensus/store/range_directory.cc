@@ -1,0 +1,98 @@
+#include "mechanisms/consensus/store/range_directory.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace consensus {
+namespace {
+
+// Unreachable in practice; reports with higher numbers are rejected.
+constexpr std::uint64_t kLast = std::uint64_t{1} << 62;
+
+auto report_version(const RangeReport& report) {
+  return std::tuple(report.version, report.term, report.config);
+}
+
+}  // namespace
+
+void RangeDirectory::start(core::Time now) {
+  for (const core::NodeId node : nodes_) node_reports_[node].heard = now;
+}
+
+bool RangeDirectory::is_valid(const RangeReport& report) const {
+  const auto known = [&](core::NodeId node) {
+    return std::find(nodes_.begin(), nodes_.end(), node) != nodes_.end();
+  };
+  return report.version > 0 && report.version < kLast && report.term < kLast && report.id < kLast &&
+         !report.span.empty() && !report.nodes.empty() &&
+         std::all_of(report.nodes.begin(), report.nodes.end(), known);
+}
+
+void RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeReport& report) {
+  const auto node = node_reports_.find(from);
+  if (node == node_reports_.end()) return;
+  node->second = {now, report.copies};
+  for (const RangeReport& range_report : report.led) {
+    if (!is_valid(range_report)) continue;
+    RangeInfo& known = ranges_[range_report.id];
+    if (report_version(range_report) < report_version(known.report)) continue;
+    if (range_report.version != known.report.version) known.changed = now;
+    known.report = range_report;
+    known.leader = from;
+    partitioning::Shard shard{range_report.id,
+                              range_report.span,
+                              from,
+                              range_report.nodes,
+                              {range_report.version, range_report.term + 1}};
+    std::erase(shard.replicas, from);
+    update_route(shard);
+  }
+}
+
+const partitioning::Shard* RangeDirectory::range_ending_at(const std::string& point) const {
+  const partitioning::Shard* found = nullptr;
+  for (const auto& shard : table_.shards)
+    if (shard.range.from < point) found = &shard;
+  return found;
+}
+
+bool RangeDirectory::was_merged(RangeId id, const std::string& from, std::uint64_t version) const {
+  const partitioning::Shard* const there = table_.find(from);
+  return there != nullptr && there->id != id && there->epoch.version > version;
+}
+
+bool RangeDirectory::was_merged(RangeId id) const {
+  const auto it = ranges_.find(id);
+  return it != ranges_.end() &&
+         was_merged(id, it->second.report.span.from, it->second.report.version);
+}
+
+bool RangeDirectory::has_reported_since(core::NodeId node, core::Time since) const {
+  const auto it = node_reports_.find(node);
+  return it != node_reports_.end() && it->second.heard >= since;
+}
+
+bool RangeDirectory::has_copy(core::NodeId node, RangeId id) const {
+  const auto it = node_reports_.find(node);
+  return it != node_reports_.end() && it->second.copies.count(id) > 0;
+}
+
+std::map<core::NodeId, std::size_t> RangeDirectory::copies_per_node(core::Time since) const {
+  std::map<core::NodeId, std::size_t> all;
+  for (const auto& [node, is] : node_reports_)
+    if (is.heard >= since) all[node] = 0;
+  for (const auto& [id, known] : ranges_)
+    if (!was_merged(id))
+      for (const core::NodeId node : known.report.nodes)
+        if (const auto it = all.find(node); it != all.end()) ++it->second;
+  return all;
+}
+
+RangeId RangeDirectory::next_unused_id() const {
+  RangeId greatest = 0;
+  for (const auto& shard : table_.shards) greatest = std::max(greatest, shard.id);
+  if (!ranges_.empty()) greatest = std::max(greatest, ranges_.rbegin()->first);
+  return greatest + 1;
+}
+
+}  // namespace consensus

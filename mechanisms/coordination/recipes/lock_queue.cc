@@ -1,0 +1,72 @@
+#include "mechanisms/coordination/recipes/lock_queue.h"
+
+#include <algorithm>
+
+#include "mechanisms/core/text.h"
+
+namespace coordination {
+namespace {
+
+std::uint64_t sequence_number(std::string_view name) {
+  std::uint64_t number = 0;
+  const auto digits = name.substr(std::min(name.size(), kWriter.size()));
+  for (const char c : digits) number = number * 10 + static_cast<std::uint64_t>(c - '0') % 10;
+  return number;
+}
+
+}  // namespace
+
+QueueStatus queue_status(const std::string& own, const std::vector<std::string>& queue,
+                         std::uint64_t came, Recipe recipe, std::uint32_t places) {
+  std::vector<std::string> before;
+  const std::uint64_t place = sequence_number(own);
+  for (const std::string& name : queue)
+    if (sequence_number(name) < place) before.push_back(name);
+  std::sort(before.begin(), before.end(),
+            [](const auto& a, const auto& b) { return sequence_number(a) < sequence_number(b); });
+  QueueStatus turn;
+  turn.there = std::find(queue.begin(), queue.end(), own) != queue.end();
+  switch (recipe) {
+    case Recipe::semaphore:
+      turn.go = before.size() < places;
+      return turn;
+    case Recipe::barrier:
+      // Clients pass in groups by sequence number, even if some members of a group have already
+      // left.
+      turn.go = came >= (place / places + 1) * places;
+      return turn;
+    case Recipe::read_write_lock:
+      // Readers do not wait for readers.
+      if (own.starts_with(kReader))
+        std::erase_if(before, [](const std::string& name) { return name.starts_with(kReader); });
+      break;
+    case Recipe::lock:
+      break;
+  }
+  turn.go = before.empty();
+  if (!before.empty()) turn.wait_for = before.back();
+  return turn;
+}
+
+std::string wait_edge_name(std::string_view held, std::string_view wanted) {
+  return std::string(held) + ">" + std::string(wanted) + "-";
+}
+
+bool closes_cycle(std::string_view own, const std::vector<std::string>& waits) {
+  const auto held = [](std::string_view wait) { return wait.substr(0, wait.find('>')); };
+  const auto wanted = [](std::string_view wait) {
+    return wait.substr(wait.find('>') + 1, wait.rfind('-') - wait.find('>') - 1);
+  };
+  const auto serial = [](std::string_view wait) { return wait.substr(wait.rfind('-') + 1); };
+  std::string_view lock = wanted(own);
+  for (std::size_t hops = 0; hops < waits.size() && lock != held(own); ++hops) {
+    const auto next = std::find_if(waits.begin(), waits.end(), [&](const auto& wait) {
+      return held(wait) == lock && serial(wait) < serial(own);
+    });
+    if (next == waits.end()) return false;
+    lock = wanted(*next);
+  }
+  return lock == held(own);
+}
+
+}  // namespace coordination

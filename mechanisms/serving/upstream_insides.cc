@@ -1,0 +1,51 @@
+// What an UpstreamClient shows and measures.
+#include <algorithm>
+
+#include "mechanisms/serving/upstream_client.h"
+
+namespace serving {
+
+resilience::BreakerState UpstreamClient::breaker_state() const {
+  auto most = resilience::BreakerState::closed;
+  for (const auto& [target, breaker] : breakers_) most = std::max(most, breaker.state());
+  return most;
+}
+
+void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerView>& breakers,
+                                    UpstreamInsides& all) {
+  if (targets_.empty()) return;
+  // A guard for all targets is drawn on the path to the middle one.
+  const core::NodeId middle = targets_[targets_.size() / 2];
+  for (auto& [of, breaker] : breakers_) {
+    const bool each = of != core::kNobody;
+    const auto recent = breaker.recent_counts(now);
+    all.results.push_back({each ? of : middle, !each, recent.calls, recent.failed, recent.slow,
+                           static_cast<std::uint32_t>(breaker.settings().failure_rate)});
+    if (breaker.state() != resilience::BreakerState::closed)
+      breakers.push_back({each ? of : middle, breaker.state(), !each});
+  }
+  if (settings_.use_bulkhead)
+    all.gates.push_back({middle, bulkhead_.active_calls(), bulkhead_.capacity(),
+                         static_cast<std::uint32_t>(bulkhead_.waiting_count()), false});
+  if (settings_.route == RoutingMode::table) {
+    all.owners = partitioning::ownership_of(table_);
+    return;
+  }
+  const bool modulo = settings_.balance.policy == balancing::Policy::modulo;
+  if (!modulo && settings_.balance.policy != balancing::Policy::bounded_hash) return;
+  all.owners.points = modulo ? 0 : settings_.balance.virtual_nodes;
+  for (const auto target : targets_)
+    if (pool_.balancer().has(target) && (!modulo || pool_.balancer().is_eligible(target)))
+      all.owners.nodes.push_back(target);
+}
+
+void UpstreamClient::report_metrics(Step& step) const {
+  if (settings_.breakers != BreakerScope::off)
+    step.gauge(metrics_->breaker, static_cast<double>(breaker_state()));
+  if (!settings_.health_checks && !settings_.outlier_detection) return;
+  const auto fit = std::count_if(targets_.begin(), targets_.end(),
+                                 [&](core::NodeId id) { return pool_.is_available(id); });
+  step.gauge(metrics_->healthy, static_cast<double>(fit));
+}
+
+}  // namespace serving

@@ -1,0 +1,68 @@
+#include "mechanisms/transactions/mvcc/version_store.h"
+
+#include <algorithm>
+
+#include "mechanisms/core/abbreviate.h"
+
+namespace transactions {
+namespace {
+
+// The position just after the newest version at or before this timestamp.
+auto first_version_after(const std::vector<Version>& versions, Timestamp at) {
+  return std::upper_bound(versions.begin(), versions.end(), at,
+                          [](Timestamp t, const Version& v) { return t < v.at; });
+}
+
+}  // namespace
+
+const Version* VersionStore::read(const std::string& key, Timestamp at) const {
+  const auto it = keys_.find(key);
+  if (it == keys_.end()) return nullptr;
+  const auto next = first_version_after(it->second, at);
+  return next == it->second.begin() ? nullptr : &*(next - 1);
+}
+
+void VersionStore::write(const std::string& key, Version version) {
+  std::vector<Version>& versions = keys_[key];
+  if (versions.empty()) index_.insert(key);
+  versions.push_back(std::move(version));
+  ++versions_;
+  constexpr std::size_t kRecent = 6;
+  if (std::find(recent_.begin(), recent_.end(), key) != recent_.end()) return;
+  if (recent_.size() == kRecent) recent_.erase(recent_.begin());
+  recent_.push_back(key);
+}
+
+std::vector<core::KeyState> VersionStore::version_chains() const {
+  constexpr std::size_t kShown = 3, kLetters = 8;
+  std::vector<core::KeyState> all;
+  for (const std::string& key : recent_) {
+    const std::vector<Version>& versions = keys_.at(key);
+    std::string chain;
+    const std::size_t shown = versions.size() > kShown ? kShown - 1 : versions.size();
+    for (std::size_t i = 0; i < shown; ++i)
+      chain += (i == 0 ? "" : " \u2190 ") +
+               core::abbreviate(versions[versions.size() - 1 - i].value, kLetters);
+    if (shown < versions.size())
+      chain += " \u2190 " + std::to_string(versions.size() - shown) + " more";
+    all.push_back({key, 0, {{chain, core::kNobody, versions.back().at}}});
+  }
+  return all;
+}
+
+std::vector<std::string> VersionStore::keys_with_prefix(const std::string& prefix) const {
+  std::string behind = prefix;  // The smallest string past this prefix.
+  if (!behind.empty()) ++behind.back();
+  return index_.range(prefix, behind);
+}
+
+void VersionStore::collect_garbage(Timestamp oldest) {
+  for (auto& [key, versions] : keys_) {
+    const auto next = first_version_after(versions, oldest);
+    if (next - versions.begin() < 2) continue;
+    versions_ -= static_cast<std::size_t>(next - 1 - versions.begin());
+    versions.erase(versions.begin(), next - 1);
+  }
+}
+
+}  // namespace transactions
