@@ -25,10 +25,10 @@ constexpr int kSignals[] = {SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL};
 // Text that a signal handler may read at any time; always null-terminated.
 struct FixedString {
   std::array<char, 4096> bytes{};
-  void set(std::string_view words, std::size_t at_most) {
-    const std::size_t size = std::min({words.size(), at_most, bytes.size() - 1});
+  void set(std::string_view text, std::size_t at_most) {
+    const std::size_t size = std::min({text.size(), at_most, bytes.size() - 1});
     bytes.fill(0);
-    std::copy_n(words.data(), size, bytes.data());
+    std::copy_n(text.data(), size, bytes.data());
   }
 };
 
@@ -40,12 +40,12 @@ struct CrashContext {
 };
 CrashContext prepared;
 
-void write_text(int file, const char* words) {
-  std::size_t left = std::strlen(words);
+void write_text(int file, const char* text) {
+  std::size_t left = std::strlen(text);
   while (left > 0) {
-    const ssize_t done = ::write(file, words, left);
+    const ssize_t done = ::write(file, text, left);
     if (done <= 0) return;
-    words += done;
+    text += done;
     left -= static_cast<std::size_t>(done);
   }
 }
@@ -177,12 +177,12 @@ void log_command_for_crash(std::string_view command) {
   prepared.next_command = (prepared.next_command + 1) % kCommands;
 }
 
-std::string newest_crash_report(const std::string& folder, const std::string& seen) {
+std::string newest_crash_report(const std::string& folder, const std::string& last_seen) {
   std::string newest;
   std::error_code none;
   for (const auto& entry : std::filesystem::directory_iterator(folder, none)) {
     const std::string name = entry.path().filename().string();
-    if (name.starts_with("crash-") && name.ends_with(".txt") && name > seen)
+    if (name.starts_with("crash-") && name.ends_with(".txt") && name > last_seen)
       newest = std::max(newest, name);
   }
   return newest.empty() ? "" : folder + "/" + newest;

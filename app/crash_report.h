@@ -17,6 +17,6 @@ void set_crash_run_path(std::string_view run_path);
 void log_command_for_crash(std::string_view command);
 
 // The path of the newest report in `folder` that is newer than `seen`; empty if there is none.
-std::string newest_crash_report(const std::string& folder, const std::string& seen);
+std::string newest_crash_report(const std::string& folder, const std::string& last_seen);
 
 }  // namespace app

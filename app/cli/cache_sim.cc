@@ -31,26 +31,26 @@ struct ArgumentError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-std::vector<caching::Policy> parse_policies(const std::string& words) {
-  std::vector<caching::Policy> all;
-  std::vector<std::string> known;
-  for (const auto name : names(caching::Policy{})) known.emplace_back(name);
-  known.emplace_back("all");
-  for (const auto& word : strings::split<std::string>(words, ',')) {
+std::vector<caching::Policy> parse_policies(const std::string& list) {
+  std::vector<caching::Policy> policies;
+  std::vector<std::string> valid_names;
+  for (const auto name : names(caching::Policy{})) valid_names.emplace_back(name);
+  valid_names.emplace_back("all");
+  for (const auto& word : strings::split<std::string>(list, ',')) {
     caching::Policy policy{};
     if (word == "all") {
       for (std::size_t i = 0; i < names(policy).size(); ++i)
-        all.push_back(static_cast<caching::Policy>(i));
+        policies.push_back(static_cast<caching::Policy>(i));
     } else if (core::parse(word, policy)) {
-      all.push_back(policy);
+      policies.push_back(policy);
     } else {
-      const std::string near = core::closest_match(word, known);
+      const std::string near = core::closest_match(word, valid_names);
       throw ArgumentError("unknown policy `" + word + "`" +
-                          (near.empty() ? "; available: " + strings::join_list(known)
+                          (near.empty() ? "; available: " + strings::join_list(valid_names)
                                         : ", did you mean `" + near + "`?"));
     }
   }
-  return all;
+  return policies;
 }
 
 // A requested size: `1000` objects, `64MiB`, or `10%` of the trace's footprint.
@@ -173,11 +173,11 @@ std::string format_capacity(const SimulatedCache& cache) {
   return cache.size.of == CacheSize::Unit::footprint ? cache.size.words + " = " + room : room;
 }
 
-void print_results(const std::vector<SimulatedCache>& all, const TraceTotals& totals) {
+void print_results(const std::vector<SimulatedCache>& caches, const TraceTotals& totals) {
   std::vector<std::vector<std::string>> rows{
       {"policy", "size", "hits %", "evictions", "requests/s"}};
   if (totals.sizes) rows[0].insert(rows[0].begin() + 3, "hit bytes %");
-  for (const auto& item : all) {
+  for (const auto& item : caches) {
     auto& row = rows.emplace_back(std::vector<std::string>{
         core::text(item.policy), format_capacity(item),
         strings::format_fixed(percent_of(item.cache.counts().hits, totals.requests), 2),
@@ -193,14 +193,14 @@ void print_results(const std::vector<SimulatedCache>& all, const TraceTotals& to
             << format_table(rows);
 }
 
-Json results_json(const std::string& path, const std::vector<SimulatedCache>& all,
+Json results_json(const std::string& path, const std::vector<SimulatedCache>& caches,
                   const TraceTotals& totals, const TraceFootprint& footprint) {
   Json json{
       {"format", kCacheSimFormat}, {"trace", escape_line(path)}, {"requests", totals.requests}};
   if (totals.sizes) json["bytes"] = totals.bytes;
   if (footprint.objects > 0)
     json["footprint"] = {{"objects", footprint.objects}, {"bytes", footprint.bytes}};
-  for (const auto& item : all) {
+  for (const auto& item : caches) {
     Json result{{"policy", core::text(item.policy)}, {"size", item.size.words}};
     const auto& settings = item.cache.settings();
     if (settings.bytes > 0) result["capacity_bytes"] = settings.bytes;
@@ -223,10 +223,10 @@ std::vector<SimulatedCache> simulate_caches(std::istream& in,
                                             const TraceFootprint& footprint, TraceTotals& totals) {
   TraceReader trace(in);
   totals.sizes = trace.has_sizes();
-  std::vector<SimulatedCache> all;
+  std::vector<SimulatedCache> caches;
   for (const CacheSize& size : sizes)
     for (const auto policy : policies)
-      all.emplace_back(policy, size, make_cache_settings(policy, size, footprint, totals.sizes));
+      caches.emplace_back(policy, size, make_cache_settings(policy, size, footprint, totals.sizes));
   std::vector<TraceRequest> together;
   for (bool more = true; more;) {
     together.clear();
@@ -235,9 +235,9 @@ std::vector<SimulatedCache> simulate_caches(std::istream& in,
       totals.bytes += request.bytes;
     }
     totals.requests += together.size();
-    for (auto& item : all) item.replay_requests(together);
+    for (auto& item : caches) item.replay_requests(together);
   }
-  return all;
+  return caches;
 }
 
 }  // namespace
@@ -261,13 +261,13 @@ int run_cache_sim(const CacheSimArguments& a) {
     if (!standard_input) file = open_trace(a.path);
     else std::ios::sync_with_stdio(false);
     TraceTotals totals;
-    const auto all =
+    const auto caches =
         simulate_caches(standard_input ? std::cin : file, policies, sizes, footprint, totals);
     if (a.json)
-      std::cout << results_json(a.path, all, totals, footprint)
+      std::cout << results_json(a.path, caches, totals, footprint)
                        .dump(2, ' ', false, Json::error_handler_t::replace)
                 << "\n";
-    else print_results(all, totals);
+    else print_results(caches, totals);
     return kValid;
   } catch (const ArgumentError& bad) {
     return report_error(kUsage, bad.what());

@@ -50,8 +50,8 @@ check::History load_history(const std::string& path) {
 }
 
 // Prints the verdict, prefixed with the promise's name if several were requested.
-void print(const check::History& history, check::Promise promise, const check::Verdict& verdict,
-           bool one_of_several) {
+void print_verdict(const check::History& history, check::Promise promise,
+                   const check::Verdict& verdict, bool one_of_several) {
   std::cout << (one_of_several && verdict.answer == Answer::unknown ? core::text(promise) + ": "
                                                                     : "")
             << check::format_answer(promise, verdict.answer) << "\n";
@@ -61,7 +61,7 @@ void print(const check::History& history, check::Promise promise, const check::V
   if (!verdict.reason.empty()) std::cout << before << escape_text(verdict.reason) << "\n";
   if (promise == check::Promise::linearizable && verdict.answer == Answer::broken)
     std::cout << before << "The shortest offending prefix is the first " << verdict.prefix << " of "
-              << history.events() << " invocations and completions.\n";
+              << history.event_count() << " invocations and completions.\n";
 }
 
 std::string isolation_verdict_text(check::Promise level, Answer answer) {
@@ -71,8 +71,8 @@ std::string isolation_verdict_text(check::Promise level, Answer answer) {
 
 // Prints each anomaly once, below the levels it rules out. Anomalies that the strongest of them
 // permits are skipped.
-void print(const check::History& history, const isolation::IsolationReport& report,
-           check::Promise strongest) {
+void print_verdict(const check::History& history, const isolation::IsolationReport& report,
+                   check::Promise strongest) {
   for (const isolation::Anomaly& anomaly : report.anomalies)
     if (isolation::weakest_excluding_level(anomaly.phenomenon) >= strongest)
       std::cout << "  " << escape_text(isolation::format_anomaly(history, report, anomaly)) << "\n";
@@ -138,14 +138,14 @@ int check_history_file(const CheckArguments& a) {
       std::cout << isolation::to_graphviz(history, *anomalies);
       return anomalies->anomalies.empty() ? kValid : kInvalid;
     }
-    check::Limits limits;
+    check::SearchLimits limits;
     limits.time = std::chrono::seconds(a.seconds);
     bool broken = false, unknown = false;
     Json json{{"format", kJsonFormat},
               {"history", a.path},
               {"model", check::model_names()[static_cast<std::size_t>(model)]},
               {"operations", history.operations().size()},
-              {"events", history.events()},
+              {"events", history.event_count()},
               {"answer", ""},
               {"guarantees", Json::array()}};
     for (const check::Promise promise : promises) {
@@ -160,11 +160,11 @@ int check_history_file(const CheckArguments& a) {
       if (a.json) json["guarantees"].push_back(operation_json(history, promise, verdict));
       else if (check::is_isolation_level(promise))
         std::cout << isolation_verdict_text(promise, verdict.answer) << "\n";
-      else print(history, promise, verdict, promises.size() > 1);
+      else print_verdict(history, promise, verdict, promises.size() > 1);
     }
     const auto strongest =
         std::find_if(promises.begin(), promises.end(), check::is_isolation_level);
-    if (anomalies && !a.json) print(history, *anomalies, *strongest);
+    if (anomalies && !a.json) print_verdict(history, *anomalies, *strongest);
     json["answer"] = answer_name(broken    ? Answer::broken
                                  : unknown ? Answer::unknown
                                            : Answer::kept);

@@ -31,18 +31,18 @@ using core::closest_match;
 // The error message for an unexpected argument, with suggestions.
 std::string unexpected_argument_error(const CLI::App& app, const std::string& word) {
   const auto given = app.get_subcommands();
-  std::vector<std::string> known;
+  std::vector<std::string> valid_names;
   const auto add_options = [&](const CLI::App& of) {
     for (const auto* option : of.get_options())
-      for (const auto& name : option->get_lnames()) known.push_back("--" + name);
+      for (const auto& name : option->get_lnames()) valid_names.push_back("--" + name);
   };
   const bool is_option = word.starts_with("-");
   if (given.empty() && !is_option) {
     if (word == "help") return "unknown subcommand `help`, did you mean `--help`?";
     for (const auto* sub : app.get_subcommands([](const CLI::App*) { return true; }))
-      known.push_back(sub->get_name());
+      valid_names.push_back(sub->get_name());
     return "unknown subcommand `" + word + "`" +
-           did_you_mean(word, known, "; available: " + strings::join_list(known));
+           did_you_mean(word, valid_names, "; available: " + strings::join_list(valid_names));
   }
   add_options(given.empty() ? app : *given.front());
   const std::string command =
@@ -51,10 +51,10 @@ std::string unexpected_argument_error(const CLI::App& app, const std::string& wo
     return "`" + command + "` does not take `" + word + "`; `" + command +
            " --help` shows an example";
   const auto flag = word.substr(0, word.find('='));
-  if (std::find(known.begin(), known.end(), flag) != known.end())
+  if (std::find(valid_names.begin(), valid_names.end(), flag) != valid_names.end())
     return "`" + flag + "` must come after `" + command + "`";
   return "`" + command + "` has no option `" + flag + "`" +
-         did_you_mean(flag, known, "; available: " + strings::join_list(known));
+         did_you_mean(flag, valid_names, "; available: " + strings::join_list(valid_names));
 }
 
 std::string format_parse_error(const CLI::App& app, const CLI::ParseError& error) {
@@ -162,8 +162,8 @@ int parse_and_dispatch(int argc, const char* const* argv) {
   app.get_formatter()->column_width(26);
   app.footer(
       "Run `faultline SUBCOMMAND --help` for details.\n\nExample:\n  faultline run raft-elections");
-  CommandLine words;
-  add_subcommands(app, words);
+  CommandLine arguments;
+  add_subcommands(app, arguments);
   // Internal commands for shell completion, installation, and the `run` script of a new family.
   const std::string_view first = argc > 1 ? argv[1] : "";
   if (first == "__complete") return print_completions(full_usage(app), {argv + 2, argv + argc});
@@ -179,8 +179,8 @@ int parse_and_dispatch(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& error) {
     return report_error(kUsage, format_parse_error(app, error));
   }
-  if (app.get_subcommands().empty()) return window::run_window(words.window);
-  return dispatch(app, words);
+  if (app.get_subcommands().empty()) return window::run_window(arguments.window);
+  return dispatch(app, arguments);
 }
 
 }  // namespace

@@ -38,10 +38,10 @@ int compare_runs(const CompareArguments& a) {
       std::move(runs), 0, a.align, [&](double part) { tell(0.8 + 0.2 * part); });
   tell(1);
   if (!compared.trouble.empty()) {
-    std::vector<std::string> known;
-    for (const auto words : compare::alignment_names())
-      known.emplace_back("`" + std::string(words) + "`");
-    return report_error(kUsage, "--align takes " + strings::join_list(known) +
+    std::vector<std::string> valid_names;
+    for (const auto alignment_name : compare::alignment_names())
+      valid_names.emplace_back("`" + std::string(alignment_name) + "`");
+    return report_error(kUsage, "--align takes " + strings::join_list(valid_names) +
                                     ", or an event filter. " + compared.trouble);
   }
   if (a.json)
@@ -61,14 +61,14 @@ std::string sweep_point_text(const compare::SweepPoint& point) {
   return out + "  " + strings::format_integer(point.seeds.size()) + " runs\n";
 }
 
-void print_metric_differences(const compare::PairedEffects& effects, bool all) {
+void print_metric_differences(const compare::PairedEffects& effects, bool show_all) {
   std::vector<std::vector<std::string>> rows{
       {"metric", "mean A", "mean B", "difference", "95 % CI", "percent", "verdict"}};
   std::size_t silent = 0;
   for (const auto& effect : effects.all) {
     const bool shown = effect.verdict != compare::Verdict::none;
     if (!shown) ++silent;
-    if (!shown && !all) continue;
+    if (!shown && !show_all) continue;
     const std::string percent =
         effect.mean == 0
             ? "-"
@@ -80,7 +80,7 @@ void print_metric_differences(const compare::PairedEffects& effects, bool all) {
          std::string(core::name_of(effect.verdict))});
   }
   if (rows.size() > 1) std::cout << format_table(rows);
-  if (silent > 0 && !all)
+  if (silent > 0 && !show_all)
     std::cout << (rows.size() > 1 ? "\n" : "") << "no significant difference in "
               << strings::format_integer(silent) << " other metrics (--all lists them)\n";
   std::cout << "\nPaired t intervals over " << strings::format_integer(effects.seeds)

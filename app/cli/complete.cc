@@ -128,11 +128,11 @@ struct CompletionContext {
   std::vector<std::string> arguments;
 };
 
-CompletionContext parse_context(const Usage& usage, const std::vector<std::string>& words) {
+CompletionContext parse_context(const Usage& usage, const std::vector<std::string>& arguments) {
   CompletionContext context;
   context.command = &usage.front();
-  for (std::size_t i = 0; i + 1 < words.size(); ++i) {
-    const std::string& word = words[i];
+  for (std::size_t i = 0; i + 1 < arguments.size(); ++i) {
+    const std::string& word = arguments[i];
     if (context.option != nullptr) {
       context.option = nullptr;
     } else if (word.starts_with("-")) {
@@ -150,9 +150,9 @@ CompletionContext parse_context(const Usage& usage, const std::vector<std::strin
 
 }  // namespace
 
-int print_completions(const Usage& usage, const std::vector<std::string>& words) {
-  const std::string word = words.empty() ? "" : words.back();
-  const CompletionContext context = parse_context(usage, words);
+int print_completions(const Usage& usage, const std::vector<std::string>& arguments) {
+  const std::string word = arguments.empty() ? "" : arguments.back();
+  const CompletionContext context = parse_context(usage, arguments);
   const CommandUsage& command = *context.command;
   const std::string target = context.arguments.empty() ? "" : context.arguments.front();
   const CompletionPrinter out{word, ""};

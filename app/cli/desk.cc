@@ -33,18 +33,18 @@ void print_anomaly_table() {
 }
 
 std::string step_text(const desk::Step& step, const StepResult& result) {
-  std::string all = step.words;
+  std::string text = step.words;
   if (const std::string found = desk::format_read_values(step, result); !found.empty())
-    all += " -> " + found;
+    text += " -> " + found;
   if (!result.waited_for.empty()) {
-    all += " (waits for " + result.waited_for;
+    text += " (waits for " + result.waited_for;
     if (result.state != StepResult::State::waiting)
-      all += " until " + std::to_string(result.ended + 1);
-    all += ")";
+      text += " until " + std::to_string(result.ended + 1);
+    text += ")";
   }
-  if (result.state == StepResult::State::aborted) all += " ABORTED";
-  if (result.state == StepResult::State::not_run) all = "(" + all + ")";
-  return all;
+  if (result.state == StepResult::State::aborted) text += " ABORTED";
+  if (result.state == StepResult::State::not_run) text = "(" + text + ")";
+  return text;
 }
 
 void run_and_print_script(const desk::Script& script, const desk::IsolationLevel& level,
@@ -90,10 +90,10 @@ int run_desk(const DeskArguments& a) {
     } else {
       std::ifstream in(a.what, std::ios::binary);
       if (!in) {
-        std::vector<std::string> known;
-        for (const auto& item : desk::anomalies()) known.emplace_back(item.name);
+        std::vector<std::string> valid_names;
+        for (const auto& item : desk::anomalies()) valid_names.emplace_back(item.name);
         return report_error(kUsage, "unknown anomaly or file `" + a.what + "`; the anomalies are " +
-                                        strings::join_list(known));
+                                        strings::join_list(valid_names));
       }
       text.assign(std::istreambuf_iterator<char>(in), {});
     }

@@ -85,7 +85,7 @@ bool reproduces_as_lab(const std::string& text) {
   const guide::Lab lab = guide::read_lab("found", text, catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   return !guide::run_lab(lab, world, facts, {}).passed();
 }
 
@@ -179,11 +179,12 @@ FuzzTotals fuzz_seed_range(const check::FuzzTarget& target, std::uint64_t first,
 int run_fuzzer(const FuzzArguments& a) {
   const check::FuzzTarget* target = catalog::find_fuzz_target(a.mechanism);
   if (target == nullptr) {
-    const std::vector<std::string> known = catalog::fuzz_target_names();
-    const std::string near = core::closest_match(a.mechanism, known);
-    return report_error(kUsage, "unknown mechanism `" + a.mechanism + "` to fuzz" +
-                                    (near.empty() ? "; available: " + strings::join_list(known)
-                                                  : ", did you mean `" + near + "`?"));
+    const std::vector<std::string> valid_names = catalog::fuzz_target_names();
+    const std::string near = core::closest_match(a.mechanism, valid_names);
+    return report_error(kUsage,
+                        "unknown mechanism `" + a.mechanism + "` to fuzz" +
+                            (near.empty() ? "; available: " + strings::join_list(valid_names)
+                                          : ", did you mean `" + near + "`?"));
   }
   if (a.list_flaws) return list_flaws(*target);
   for (const auto& flaw : a.flaws)

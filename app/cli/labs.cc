@@ -15,10 +15,10 @@ namespace cli {
 namespace {
 
 std::vector<guide::Lab> all_labs() {
-  std::vector<guide::Lab> all;
+  std::vector<guide::Lab> labs;
   for (const auto& file : catalog::lab_files())
-    all.push_back(guide::read_outline(std::string(file.name), file.text).lab);
-  return all;
+    labs.push_back(guide::read_outline(std::string(file.name), file.text).lab);
+  return labs;
 }
 
 // Adds a lab and, below it, the labs of its family that have it as their first prerequisite.
@@ -56,9 +56,9 @@ std::string format_course_map(const std::vector<guide::Lab>& labs) {
 }
 
 // Wraps text to the terminal's width.
-std::string wrap_text(const std::string& words) {
+std::string wrap_text(const std::string& text) {
   std::string out, line;
-  for (const auto& word : core::split_words(words)) {
+  for (const auto& word : core::split_words(text)) {
     if (line.size() + 1 + word.size() > 80) {
       out += line + "\n";
       line.clear();
@@ -71,13 +71,13 @@ std::string wrap_text(const std::string& words) {
 }  // namespace
 
 int list_labs(const LabsArguments& arguments) {
-  const auto all = all_labs();
+  const auto labs = all_labs();
   if (arguments.map) {
-    std::cout << format_course_map(all);
+    std::cout << format_course_map(labs);
     return kValid;
   }
   std::vector<std::vector<std::string>> rows{{"lab", "family", "steps", "what it shows"}};
-  for (const auto& lab : all)
+  for (const auto& lab : labs)
     rows.push_back({lab.name, lab.family, std::to_string(lab.steps.size()), lab.summary});
   std::cout << format_table(rows);
   return kValid;

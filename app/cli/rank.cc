@@ -19,24 +19,24 @@ namespace {
 
 constexpr std::size_t kBins = 20, kMaxBar = 50;
 
-void print_ranks(const std::vector<compare::FigureRank>& all) {
+void print_ranks(const std::vector<compare::FigureRank>& ranks) {
   std::vector<std::vector<std::string>> rows{
       {"metric", "this run", "percentile", "p10", "median", "p90"}};
-  for (const auto& standing : all)
-    rows.push_back({escape_line(standing.name), strings::format_number(standing.value),
-                    strings::format_fixed(100 * standing.place(), 1),
-                    strings::format_number(standing.percentile(0.1)),
-                    strings::format_number(standing.percentile(0.5)),
-                    strings::format_number(standing.percentile(0.9))});
+  for (const auto& rank : ranks)
+    rows.push_back({escape_line(rank.name), strings::format_number(rank.value),
+                    strings::format_fixed(100 * rank.fraction_below(), 1),
+                    strings::format_number(rank.percentile(0.1)),
+                    strings::format_number(rank.percentile(0.5)),
+                    strings::format_number(rank.percentile(0.9))});
   std::cout << format_table(rows);
 }
 
-void print_histogram(const compare::FigureRank& standing) {
-  const auto histogram = compare::histogram_of(standing, kBins);
+void print_histogram(const compare::FigureRank& rank) {
+  const auto histogram = compare::histogram_of(rank, kBins);
   const std::size_t most = *std::max_element(histogram.counts.begin(), histogram.counts.end());
   const double width =
       (histogram.high - histogram.low) / static_cast<double>(histogram.counts.size());
-  std::cout << "\n" << escape_line(standing.name) << "\n";
+  std::cout << "\n" << escape_line(rank.name) << "\n";
   std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < histogram.counts.size(); ++i) {
     const std::size_t bar = most == 0 ? 0 : (histogram.counts[i] * kMaxBar + most - 1) / most;
@@ -44,22 +44,21 @@ void print_histogram(const compare::FigureRank& standing) {
         {strings::format_number(histogram.low + width * static_cast<double>(i)),
          strings::format_integer(histogram.counts[i]),
          "|" + std::string(bar, '#') +
-             (i == histogram.marker ? " <- this run, " + strings::format_number(standing.value)
-                                    : "")});
+             (i == histogram.marker ? " <- this run, " + strings::format_number(rank.value) : "")});
   }
   std::cout << format_headerless_table(rows);
 }
 
 // The figures selected by --metric. Without it, the table lists all of them and there is no
 // histogram.
-std::vector<compare::FigureRank> selected_metric_ranks(const compare::RankResult& all,
+std::vector<compare::FigureRank> selected_metric_ranks(const compare::RankResult& result,
                                                        const std::string& metrics,
                                                        const guide::Lab& lab) {
-  if (metrics.empty()) return all.figures;
+  if (metrics.empty()) return result.figures;
   std::vector<compare::FigureRank> some;
   for (const auto& name : sweep::select_figures(metrics, lab))
-    for (const auto& standing : all.figures)
-      if (standing.name == name) some.push_back(standing);
+    for (const auto& rank : result.figures)
+      if (rank.name == name) some.push_back(rank);
   return some;
 }
 
@@ -73,20 +72,20 @@ int run_rank(const RankArguments& a) {
   // Validate the arguments before running anything.
   if (!a.metric.empty()) sweep::select_figures(a.metric, recipe.lab);
   const auto line = make_interruptible_progress_printer();
-  const compare::RankResult all =
+  const compare::RankResult result =
       compare::rank_run(recipe, first, last, thread_count(a.jobs), line);
   line(1);
-  if (all.seeds < 2)
+  if (result.seeds < 2)
     return report_error(kUsage, "--seeds takes at least two seeds other than the run's own");
-  std::cout << format_run_header(recipe.header) << "among " << strings::format_integer(all.seeds)
+  std::cout << format_run_header(recipe.header) << "among " << strings::format_integer(result.seeds)
             << " other seeds with the same " << strings::format_integer(recipe.commands.size())
             << " commands\n\n";
-  const auto some = selected_metric_ranks(all, a.metric, recipe.lab);
+  const auto some = selected_metric_ranks(result, a.metric, recipe.lab);
   print_ranks(some);
   if (!a.metric.empty())
-    for (const auto& standing : some) print_histogram(standing);
-  if (all.with_refusals > 0)
-    std::cout << "\nin " << strings::format_integer(all.with_refusals)
+    for (const auto& rank : some) print_histogram(rank);
+  if (result.with_refusals > 0)
+    std::cout << "\nin " << strings::format_integer(result.with_refusals)
               << " of them a command was refused because its target did not exist at that time\n";
   return kValid;
 }

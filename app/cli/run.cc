@@ -34,13 +34,12 @@ using WallClock = std::chrono::steady_clock;
 
 // "34.2 MB recorded, 0.6 MB/s, room for 312 min"
 std::string format_store_status(const record::StoreStatus& file) {
-  std::string words = strings::format_bytes(static_cast<double>(file.bytes)) + " recorded";
-  if (file.bytes_per_second > 0)
-    words += ", " + strings::format_bytes(file.bytes_per_second) + "/s";
+  std::string text = strings::format_bytes(static_cast<double>(file.bytes)) + " recorded";
+  if (file.bytes_per_second > 0) text += ", " + strings::format_bytes(file.bytes_per_second) + "/s";
   if (file.lasts)
-    words += ", room for " +
-             strings::format_integer(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
-  return words;
+    text += ", room for " +
+            strings::format_integer(static_cast<std::uint64_t>(file.lasts->count() / 60)) + " min";
+  return text;
 }
 
 // Paces the world if a speed was given, and shows progress. Run file problems are reported
@@ -69,9 +68,9 @@ class RunPacer {
   void clear_line() const {
     if (talk_) std::fprintf(stderr, "\r%90s\r", "");
   }
-  void print_status(const std::string& words) const {
+  void print_status(const std::string& text) const {
     clear_line();
-    std::fprintf(stderr, "faultline: %s\n", escape_line(words).c_str());
+    std::fprintf(stderr, "faultline: %s\n", escape_line(text).c_str());
   }
   void report_file_errors() {
     if (const std::string notice = store_->take_repair_notice(); !notice.empty())
@@ -189,24 +188,24 @@ void serve_until_stopped(const RunArguments& a, guide::Lab& lab, guide::RunOptio
 
 void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
   for (const auto& request : a.gateways) {
-    const auto seen = gateways.open(gateways::parse_open_request(request));
+    const auto status = gateways.open(gateways::parse_open_request(request));
     std::string where;
-    for (const auto& address : seen.addresses) where += " " + address;
-    std::cout << "gateway " << seen.protocol << " open at" << where
-              << (seen.node.empty() ? "" : ", to " + escape_line(seen.node)) << std::endl;
+    for (const auto& address : status.addresses) where += " " + address;
+    std::cout << "gateway " << status.protocol << " open at" << where
+              << (status.node.empty() ? "" : ", to " + escape_line(status.node)) << std::endl;
   }
 }
 
 void print_gateway_stats(const gateways::Gateways& gateways) {
-  for (const auto& seen : gateways.status())
-    std::cout << "gateway " << seen.protocol << ": " << strings::format_integer(seen.asked)
+  for (const auto& status : gateways.status())
+    std::cout << "gateway " << status.protocol << ": " << strings::format_integer(status.asked)
               << " operations"
-              << (seen.cut_off == 0
+              << (status.cut_off == 0
                       ? ""
-                      : ", " + strings::format_integer(seen.cut_off) + " connections dropped")
-              << (seen.refused == 0 ? ""
-                                    : ", " + strings::format_integer(seen.refused) +
-                                          " cross-site requests refused")
+                      : ", " + strings::format_integer(status.cut_off) + " connections dropped")
+              << (status.refused == 0 ? ""
+                                      : ", " + strings::format_integer(status.refused) +
+                                            " cross-site requests refused")
               << "\n";
 }
 
@@ -280,7 +279,7 @@ int execute_lab(const RunArguments& given) {
   const InterruptGuard interruptible;
   guide::RunStats facts(world.nodes());
   if (!a.gateways.empty()) facts.limit_retention();
-  world.listen(&facts);
+  world.add_listener(&facts);
   std::uint64_t memory = 0;
   core::parse(a.memory, memory);
   record::Recording recording(make_run_header(a, lab, world, seed), memory);
@@ -290,7 +289,7 @@ int execute_lab(const RunArguments& given) {
     record::RunStore::Options how;
     if (!a.record_limit.empty()) core::parse(a.record_limit, how.limit);
     store = std::make_unique<record::RunStore>(recording, a.record, how);
-    world.listen(&recording);
+    world.add_listener(&recording);
   }
   std::cout << format_run_header(recording.header()) << std::endl;
   std::optional<gateways::Gateways> gateways;
@@ -308,15 +307,15 @@ int execute_lab(const RunArguments& given) {
   }
   if (challenge != nullptr) {
     const int verdict = print_attempt(*challenge, attempt),
-              kept = store ? close_run_file(*store, recording) : kValid;
-    return kept != kValid ? kept : verdict;
+              store_status = store ? close_run_file(*store, recording) : kValid;
+    return store_status != kValid ? store_status : verdict;
   }
   if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
   print_steps(result);
   if (!result.violation.empty())
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";
-  std::cout << "\n" << format_summary(facts, world.events());
+  std::cout << "\n" << format_summary(facts, world.event_count());
   if (gateways) print_gateway_stats(*gateways);
   print_verdict(a, result, recording.header());
   if (store)

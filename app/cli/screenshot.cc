@@ -60,9 +60,9 @@ std::unique_ptr<Session> make_session(const ScreenshotArguments& a, core::Time a
 }
 
 // Parses a time argument. Prints an error and returns false if it is invalid.
-bool parse_time_option(const char* option, const std::string& words, core::Duration& out) {
-  if (core::parse(words, out)) return true;
-  report_error(kUsage, std::string(option) + " takes a time such as `12s`, not `" + words + "`");
+bool parse_time_option(const char* option, const std::string& text, core::Duration& out) {
+  if (core::parse(text, out)) return true;
+  report_error(kUsage, std::string(option) + " takes a time such as `12s`, not `" + text + "`");
   return false;
 }
 
@@ -109,13 +109,13 @@ int take_screenshot(const ScreenshotArguments& a) {
     if (a.panel == "runs") screen.shell().enqueue(window::GoToPage{window::Page::runs});
     else if (!dialog) screen.shell().show_only_panel(a.panel);
     const auto kind = window::kind_of_file(a.lab);
-    const bool kept = kind == window::FileKind::run || kind == window::FileKind::sweep;
-    if (kept) {
+    const bool is_saved_run = kind == window::FileKind::run || kind == window::FileKind::sweep;
+    if (is_saved_run) {
       screen.shell().enqueue(window::OpenRun{a.lab});
       screen.draw_until_idle();
       if (!a.at.empty()) screen.shell().enqueue(window::Seek{core::kStart + at});
     }
-    if (!a.lab.empty() && !kept) screen.shell().open(make_session(a, core::kStart + at));
+    if (!a.lab.empty() && !is_saved_run) screen.shell().open(make_session(a, core::kStart + at));
     if (!a.compare.empty()) screen.shell().enqueue(window::CompareRuns{a.compare});
     apply_view_options(a, from, to, screen.shell());
     screen.draw_until_idle();

@@ -38,12 +38,12 @@ std::string node_groups_text(const std::vector<record::NodeInfo>& nodes) {
 
 // A catalog lab is identified by name; any other lab's text is in the file.
 void print_rerun_command(const record::RunHeader& h, const std::string& path) {
-  const bool known = is_catalog_lab(h);
-  if (!known)
+  const bool in_catalog = is_catalog_lab(h);
+  if (!in_catalog)
     std::cout << "\nthe lab: faultline show " << escape_line(shell_quote(path))
               << " --lab > lab.md\n";
-  std::cout << (known ? "\n" : "") << escape_line(rerun_command(known ? h.lab : "lab.md", h))
-            << "\n";
+  std::cout << (in_catalog ? "\n" : "")
+            << escape_line(rerun_command(in_catalog ? h.lab : "lab.md", h)) << "\n";
 }
 
 void print_run_summary(const record::Recording& recording, const std::string& path) {

@@ -22,11 +22,12 @@ namespace {
 // The command that reproduces the violation from the lab alone.
 std::string rerun_command_line(const ShrinkArguments& a, const replay::Recipe& recipe,
                                const std::string& script) {
-  const bool known = is_catalog_lab(recipe.header);
-  const std::string line = rerun_command(known ? recipe.header.lab : "lab.md", recipe.header) +
+  const bool in_catalog = is_catalog_lab(recipe.header);
+  const std::string line = rerun_command(in_catalog ? recipe.header.lab : "lab.md", recipe.header) +
                            " --script " + shell_quote(script) + " --for " +
                            core::text(recipe.end - core::kStart);
-  return (known ? "" : "the lab: faultline show " + shell_quote(a.path) + " --lab > lab.md\n") +
+  return (in_catalog ? ""
+                     : "the lab: faultline show " + shell_quote(a.path) + " --lab > lab.md\n") +
          line;
 }
 

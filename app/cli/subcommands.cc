@@ -16,23 +16,23 @@
 
 namespace cli {
 
-std::string did_you_mean(const std::string& word, const std::vector<std::string>& known,
+std::string did_you_mean(const std::string& word, const std::vector<std::string>& choices,
                          const std::string& otherwise) {
-  const std::string near = core::closest_match(word, known);
+  const std::string near = core::closest_match(word, choices);
   return near.empty() ? otherwise : ", did you mean `" + near + "`?";
 }
 
 namespace {
 
 // The validator's name holds the choices, one per line; choices_of() reads them from there.
-CLI::Validator choice_validator(std::vector<std::string> known) {
+CLI::Validator choice_validator(std::vector<std::string> choices) {
   std::string name;
-  for (const auto& word : known) name += word + "\n";
+  for (const auto& word : choices) name += word + "\n";
   return CLI::Validator(
-      [known](const std::string& word) {
-        if (std::find(known.begin(), known.end(), word) != known.end()) return std::string();
-        return "takes " + strings::join_list(known, "or") + ", not `" + word + "`" +
-               did_you_mean(word, known, "");
+      [choices](const std::string& word) {
+        if (std::find(choices.begin(), choices.end(), word) != choices.end()) return std::string();
+        return "takes " + strings::join_list(choices, "or") + ", not `" + word + "`" +
+               did_you_mean(word, choices, "");
       },
       "", name);
 }
@@ -120,34 +120,34 @@ void add_run_subcommand(CLI::App& app, RunArguments& a) {
          "Play the lab's Nth challenge instead of its steps, using its solution or\n--script")
       ->type_name("N")
       ->check(number_validator<std::uint64_t>("a positive integer", 1));
-  std::string known;
+  std::string choices;
   for (const auto& protocol : gateways::protocols())
-    known += (known.empty() ? "" : ", ") + protocol.name;
+    choices += (choices.empty() ? "" : ", ") + protocol.name;
   make_repeatable(
       run->add_option("--gateway", a.gateways,
                       "Accept real clients, on 127.0.0.1 only: PROTOCOL, PROTOCOL:PORT,\n"
                       "PROTOCOL@CLIENT. The lab's steps are skipped and the run lasts\n"
                       "until Ctrl-C or --for. Protocols:\n" +
-                          known + ".\nClient limits are settings: --set gateway.memory=64MiB"))
+                          choices + ".\nClient limits are settings: --set gateway.memory=64MiB"))
       ->type_name("GATEWAY");
 }
 
 // Wraps a list that is too long for the terminal.
-std::string wrap_list(std::string words) {
-  if (words.size() > 80) words[words.rfind(' ', 80)] = '\n';
-  return words;
+std::string wrap_list(std::string text) {
+  if (text.size() > 80) text[text.rfind(' ', 80)] = '\n';
+  return text;
 }
 
 void add_export_subcommand(CLI::App& app, ExportArguments& a) {
-  std::vector<std::string> known;
-  for (const auto& format : exports::formats()) known.emplace_back(format.name);
-  known.emplace_back(kPicture);
+  std::vector<std::string> format_names;
+  for (const auto& format : exports::formats()) format_names.emplace_back(format.name);
+  format_names.emplace_back(kPicture);
   auto* out = add_subcommand(app, "export", "Export a run for use in other tools.",
                              "faultline export /tmp/a.run --format json --out /tmp/a.jsonl");
   out->add_option("run", a.path, "A run file")->type_name("")->required();
-  out->add_option("--format", a.format, wrap_list(strings::join_list(known, "or")))
+  out->add_option("--format", a.format, wrap_list(strings::join_list(format_names, "or")))
       ->type_name("FORMAT")
-      ->check(choice_validator(known));
+      ->check(choice_validator(format_names));
   out->add_option("--out", a.out, "Output file, or folder for csv")->type_name("PATH")->required();
   out->add_option("--from", a.from, "Start of the time range to export, such as 1.9s")
       ->type_name("TIME")
@@ -351,29 +351,30 @@ void add_maelstrom_node(CLI::App& app, MaelstromNodeArguments& a) {
 }
 
 void add_compare_commands(CLI::App& app, CommandLine& w) {
-  WhatIfArguments& what = w.whatif;
+  WhatIfArguments& what_if = w.whatif;
   auto* whatif =
       add_subcommand(app, "whatif", "Repeat a run with one change and compare the results.",
                      "faultline whatif /tmp/a.run --at 2s --do 'crash leader' --record /tmp/b.run");
-  whatif->add_option("run", what.path, "A run file from a simulated run")
+  whatif->add_option("run", what_if.path, "A run file from a simulated run")
       ->type_name("")
       ->required();
-  whatif->add_option("--at", what.at, "When to run the --do command, such as 2s")
+  whatif->add_option("--at", what_if.at, "When to run the --do command, such as 2s")
       ->type_name("TIME")
       ->check(number_validator<core::Duration>("a duration such as 30s", core::Duration(0)));
   whatif
-      ->add_option("--do", what.command,
+      ->add_option("--do", what_if.command,
                    "Add a command, such as 'crash leader'; with --without,\nreplace that command")
       ->type_name("COMMAND");
-  whatif->add_option("--without", what.without, "Omit the run's Nth command, counting from 1")
+  whatif->add_option("--without", what_if.without, "Omit the run's Nth command, counting from 1")
       ->type_name("N")
       ->check(number_validator<std::uint64_t>("a positive integer", 1));
-  whatif->add_option("--set", what.setting, "Change a setting from the start: KIND.SETTING=VALUE")
+  whatif
+      ->add_option("--set", what_if.setting, "Change a setting from the start: KIND.SETTING=VALUE")
       ->type_name("K=V");
-  whatif->add_option("--record", what.record, "Record the changed run to this file")
+  whatif->add_option("--record", what_if.record, "Record the changed run to this file")
       ->type_name("FILE");
-  whatif->add_flag("--all", what.all, "Include unchanged values");
-  whatif->add_flag("--json", what.json, "Output JSON");
+  whatif->add_flag("--all", what_if.all, "Include unchanged values");
+  whatif->add_flag("--json", what_if.json, "Output JSON");
   CompareArguments& a = w.compare;
   auto* compare = add_subcommand(
       app, "compare",
@@ -513,16 +514,16 @@ void add_window_options(CLI::App& app, CommandLine& w) {
 
 }  // namespace
 
-void add_subcommands(CLI::App& app, CommandLine& words) {
-  add_run_subcommand(app, words.run);
-  add_misc_commands(app, words);
-  add_cache_sim(app, words.cache_sim);
-  add_sweep_subcommands(app, words);
-  add_maelstrom_node(app, words.maelstrom_node);
-  add_compare_commands(app, words);
-  add_rerun_commands(app, words);
-  add_new_family(app, words.new_family);
-  add_window_options(app, words);
+void add_subcommands(CLI::App& app, CommandLine& arguments) {
+  add_run_subcommand(app, arguments.run);
+  add_misc_commands(app, arguments);
+  add_cache_sim(app, arguments.cache_sim);
+  add_sweep_subcommands(app, arguments);
+  add_maelstrom_node(app, arguments.maelstrom_node);
+  add_compare_commands(app, arguments);
+  add_rerun_commands(app, arguments);
+  add_new_family(app, arguments.new_family);
+  add_window_options(app, arguments);
 }
 
 }  // namespace cli

@@ -38,10 +38,10 @@ struct CommandLine {
   window::StartOptions window;
 };
 
-void add_subcommands(CLI::App& app, CommandLine& words);
+void add_subcommands(CLI::App& app, CommandLine& arguments);
 
 // Suggests the closest of the known words; if none is close, returns `otherwise`.
-std::string did_you_mean(const std::string& word, const std::vector<std::string>& known,
+std::string did_you_mean(const std::string& word, const std::vector<std::string>& choices,
                          const std::string& otherwise);
 
 }  // namespace cli

@@ -87,17 +87,17 @@ int execute_sweep(const SweepArguments& a) {
     std::cout << std::endl;
   }
   const InterruptGuard interruptible;
-  bool all = false;
+  bool complete = false;
   {
     SweepProgressPrinter ticker;
     options.go_on = [] { return !interrupted; };
     options.told = [&](const sweep::Progress& progress) { ticker.print_progress(progress); };
-    all = sweep::run_sweep(prepared, folder, options);
+    complete = sweep::run_sweep(prepared, folder, options);
   }
   const auto cells = sweep::summarize(grid, folder.result_lines(), figures);
   std::cout << (a.json ? sweep_json(grid, cells, figures)
                        : "\n" + sweep_table(grid, cells, figures));
-  if (!all) {
+  if (!complete) {
     std::cerr << "faultline: stopped with " << folder.finished_run_count() << " of "
               << folder.total_runs() << " runs done; repeat the command to resume\n";
     return kInterrupted;

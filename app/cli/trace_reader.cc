@@ -97,10 +97,10 @@ void TraceReader::split_line() {
   }
 }
 
-std::string_view TraceReader::column(std::size_t index, const char* what) const {
+std::string_view TraceReader::column(std::size_t index, const char* description) const {
   if (index >= columns_.size())
-    throw_error("missing " + std::string(what) + ": it has " + std::to_string(columns_.size()) +
-                (columns_.size() == 1 ? " column" : " columns"));
+    throw_error("missing " + std::string(description) + ": it has " +
+                std::to_string(columns_.size()) + (columns_.size() == 1 ? " column" : " columns"));
   return columns_[index];
 }
 

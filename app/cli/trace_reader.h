@@ -37,7 +37,7 @@ class TraceReader {
   void split_line();
   // Whether the first line is a header.
   bool is_header_line();
-  std::string_view column(std::size_t index, const char* what) const;
+  std::string_view column(std::size_t index, const char* description) const;
   [[noreturn]] void throw_error(const std::string& why) const;
 
   std::istream& in_;

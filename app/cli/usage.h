@@ -27,7 +27,7 @@ using Usage = std::vector<CommandUsage>;
 // `faultline __complete WORD..` prints the completions of the last word, one per line, followed by
 // a tab and its help. A line that begins with `*` asks the shell to add files: `*` any, `*run|md`
 // those with these extensions, `*/` folders. The shell's side is in assets/desktop/.
-int print_completions(const Usage& usage, const std::vector<std::string>& words);
+int print_completions(const Usage& usage, const std::vector<std::string>& arguments);
 
 // `faultline __manual` prints the man page. `cmake --install` calls it.
 int print_man_page(const Usage& usage);

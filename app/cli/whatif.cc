@@ -30,10 +30,10 @@ compare::WhatIf parse_what_if(const WhatIfArguments& a) {
         without
             ? "a replacement command runs at the time of the original: omit --at"
             : "--at requires --do; to change a setting mid-run, use --do 'set NODES NAME=VALUE'");
-  compare::WhatIf what{a.setting, a.without, a.command, {}};
+  compare::WhatIf what_if{a.setting, a.without, a.command, {}};
   core::Duration at{};
-  if (!a.at.empty() && core::parse(a.at, at)) what.at = core::kStart + at;
-  return what;
+  if (!a.at.empty() && core::parse(a.at, at)) what_if.at = core::kStart + at;
+  return what_if;
 }
 
 int execute_what_if(const WhatIfArguments& a) {

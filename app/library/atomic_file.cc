@@ -18,8 +18,8 @@ namespace fs = std::filesystem;
 // Names, notes and progress for thousands of runs take a few megabytes; a larger file is not ours.
 constexpr std::size_t kLargest = std::size_t{32} << 20;
 
-[[noreturn]] void throw_file_error(const std::string& what, const std::string& path) {
-  throw StorageError("cannot " + what + " " + path + ": " + std::strerror(errno));
+[[noreturn]] void throw_file_error(const std::string& action, const std::string& path) {
+  throw StorageError("cannot " + action + " " + path + ": " + std::strerror(errno));
 }
 
 void sync_parent_folder(const std::string& path) {
@@ -127,7 +127,7 @@ FileLock::FileLock(const std::string& path, Mode how) {
   int result = 0;
   do result = ::flock(file_, operation);
   while (result != 0 && errno == EINTR);
-  held_ = result == 0;
+  locked_ = result == 0;
 }
 
 FileLock::~FileLock() {

@@ -35,11 +35,11 @@ class FileLock {
   ~FileLock();
   FileLock(const FileLock&) = delete;
   FileLock& operator=(const FileLock&) = delete;
-  bool held() const { return held_; }
+  bool held() const { return locked_; }
 
  private:
   int file_ = -1;
-  bool held_ = false;
+  bool locked_ = false;
 };
 
 // One JSON object in a file that several windows share. If the file cannot be written, the object
@@ -54,7 +54,7 @@ class SharedJson {
   // Re-reads the file under the lock before applying the change, since another window may have
   // written it.
   const nlohmann::json& update(const std::function<void(nlohmann::json&)>& change);
-  const nlohmann::json& last() const { return last_; }
+  const nlohmann::json& cached_json() const { return last_; }
   std::string trouble;  // Why it is kept in memory only.
   std::string said;     // Notice that a file was moved aside, and where to.
 
@@ -81,8 +81,8 @@ T json_member_or(const nlohmann::json& object, const char* name, T otherwise) {
 }
 
 // The named child object, created if missing.
-inline nlohmann::json& ensure_object(nlohmann::json& all, const char* name) {
-  nlohmann::json& object = all[name];
+inline nlohmann::json& ensure_object(nlohmann::json& parent, const char* name) {
+  nlohmann::json& object = parent[name];
   if (!object.is_object()) object = nlohmann::json::object();
   return object;
 }

@@ -69,7 +69,7 @@ void Comparison::set_status(const std::string& status, const Task& task) {
   task.notify_owner();
 }
 
-void Comparison::publish(const std::function<void(RunComparison&)>& change) {
+void Comparison::update_result(const std::function<void(RunComparison&)>& change) {
   {
     const std::lock_guard lock(mutex_);
     auto next = std::make_shared<RunComparison>(*latest_result_);
@@ -87,7 +87,7 @@ void Comparison::load_run(const RunSource& wanted, double from, double share, Ta
       wanted.path, wanted.name, &task.cancelled(),
       [&](double part) { report(from + share * part); }, wanted.recording);
   task.throw_if_cancelled();
-  publish([&](RunComparison& all) { all.runs.push_back(run); });
+  update_result([&](RunComparison& all) { all.runs.push_back(run); });
 }
 
 // Returns false if there was nothing to do.
@@ -103,9 +103,9 @@ bool Comparison::align_runs(Task& task) {
   task.set_progress(0.8);
   set_status("Aligning runs and finding where they diverge", task);
   const auto report = task.progress_callback();
-  RunComparison all = compare::compare_runs(runs, baseline, alignment,
-                                            [&](double part) { report(0.8 + 0.2 * part); });
-  publish([&](RunComparison& known) { known = std::move(all); });
+  RunComparison comparison = compare::compare_runs(runs, baseline, alignment,
+                                                   [&](double part) { report(0.8 + 0.2 * part); });
+  update_result([&](RunComparison& known) { known = std::move(comparison); });
   return true;
 }
 

@@ -44,7 +44,7 @@ class Comparison {
   void load_run(const RunSource& wanted, double from, double share, Task& task);
   bool align_runs(Task& task);
   void set_status(const std::string& status, const Task& task);
-  void publish(const std::function<void(RunComparison&)>& change);
+  void update_result(const std::function<void(RunComparison&)>& change);
 
   std::function<void()> on_change_;
   mutable std::mutex mutex_;

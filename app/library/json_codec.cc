@@ -17,19 +17,22 @@ json encode_json(const LabProgress& p) {
     if (const auto sure = p.sure.find(question); sure != p.sure.end())
       answers.back().push_back(sure->second);
   }
-  json all = {{"steps_done", p.steps_done},
-              {"steps", p.steps},
-              {"hints", p.hints},
-              {"answers", std::move(answers)},
-              {"right_answers", p.right_answers},
-              {"when", p.when}};
-  if (p.skipped) all["skipped"] = true;
+  json object = {{"steps_done", p.steps_done},
+                 {"steps", p.steps},
+                 {"hints", p.hints},
+                 {"answers", std::move(answers)},
+                 {"right_answers", p.right_answers},
+                 {"when", p.when}};
+  if (p.skipped) object["skipped"] = true;
   for (const auto& [question, review] : p.reviews)
-    all["reviews"].push_back({question.first, question.second, review.when, review.right ? 1 : 0});
-  for (const auto& [title, one] : p.challenges)
-    all["challenges"][title] = {
-        {"tries", one.tries}, {"won", one.won}, {"best", one.best}, {"score", one.score}};
-  return all;
+    object["reviews"].push_back(
+        {question.first, question.second, review.when, review.right ? 1 : 0});
+  for (const auto& [title, challenge] : p.challenges)
+    object["challenges"][title] = {{"tries", challenge.tries},
+                                   {"won", challenge.won},
+                                   {"best", challenge.best},
+                                   {"score", challenge.score}};
+  return object;
 }
 
 namespace {
@@ -46,13 +49,13 @@ void read_reviews(const json& j, LabProgress& p) {
 }
 
 void read_challenges(const json& j, LabProgress& p) {
-  const json all = json_member_or<json>(j, "challenges", json::object());
-  if (!all.is_object()) return;
-  for (const auto& [title, one] : all.items()) {
-    const double best = json_member_or<double>(one, "best", 0);
-    p.challenges[title] = {json_member_or<std::size_t>(one, "tries", 0),
-                           json_member_or<bool>(one, "won", false), std::isfinite(best) ? best : 0,
-                           json_member_or<std::string>(one, "score", "")};
+  const json challenges = json_member_or<json>(j, "challenges", json::object());
+  if (!challenges.is_object()) return;
+  for (const auto& [title, entry] : challenges.items()) {
+    const double best = json_member_or<double>(entry, "best", 0);
+    p.challenges[title] = {
+        json_member_or<std::size_t>(entry, "tries", 0), json_member_or<bool>(entry, "won", false),
+        std::isfinite(best) ? best : 0, json_member_or<std::string>(entry, "score", "")};
   }
 }
 

@@ -90,8 +90,8 @@ struct Library::Impl {
   void import_run(const std::string& path, double part, double share);
 };
 
-Library::Library(Folders folders, std::function<std::int64_t()> clock) : inside_(new Impl) {
-  Impl& in = *inside_;
+Library::Library(Folders folders, std::function<std::int64_t()> clock) : impl_(new Impl) {
+  Impl& in = *impl_;
   in.folders = std::move(folders);
   in.clock =
       clock ? std::move(clock) : [] { return static_cast<std::int64_t>(std::time(nullptr)); };
@@ -105,7 +105,7 @@ Library::Library(Folders folders, std::function<std::int64_t()> clock) : inside_
 }
 
 Library::~Library() {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   in.jobs.stop();
   // Close runs only now, when nothing else checks whether they are being recorded.
   while (!in.open.empty()) close_run(std::string(in.open.begin()->first));
@@ -161,9 +161,9 @@ void Library::Impl::remove_stale_files() {
     }
 }
 
-void Library::on_change(std::function<void()> call) { inside_->jobs.on_change(std::move(call)); }
-std::string Library::storage_error() const { return inside_->trouble; }
-std::vector<std::string> Library::take_notices() { return std::exchange(inside_->said, {}); }
+void Library::on_change(std::function<void()> call) { impl_->jobs.on_change(std::move(call)); }
+std::string Library::storage_error() const { return impl_->trouble; }
+std::vector<std::string> Library::take_notices() { return std::exchange(impl_->said, {}); }
 
 // --- The list of runs.
 
@@ -195,20 +195,19 @@ void Library::Impl::scan_runs(bool keeps) {
 }
 
 void Library::rescan_runs() {
-  if (inside_->folders.data.empty()) return;
-  if (inside_->jobs.has_pending()) return;  // Every job ends with a scan.
-  inside_->jobs.post(
-      [in = inside_.get(), keeps = inside_->trouble.empty()] { in->scan_runs(keeps); });
+  if (impl_->folders.data.empty()) return;
+  if (impl_->jobs.has_pending()) return;  // Every job ends with a scan.
+  impl_->jobs.post([in = impl_.get(), keeps = impl_->trouble.empty()] { in->scan_runs(keeps); });
 }
 
 bool Library::poll() {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   {
     const std::lock_guard lock(in.mutex);
     if (!in.fresh) return false;
     in.fresh = false;
     in.runs = in.found;
-    for (auto& words : in.found_said) in.said.push_back(std::move(words));
+    for (auto& notice : in.found_said) in.said.push_back(std::move(notice));
     in.found_said.clear();
   }
   in.marks.read();  // Another window may have renamed runs.
@@ -237,13 +236,13 @@ std::int64_t Library::Impl::labels_lost_at() const {
 }
 
 std::size_t Library::prune_unnamed_runs(std::uint64_t limit, const std::vector<std::string>& open) {
-  if (limit == 0 || !inside_->trouble.empty()) return 0;
-  return delete_unnamed(inside_->runs, limit, open);
+  if (limit == 0 || !impl_->trouble.empty()) return 0;
+  return delete_unnamed(impl_->runs, limit, open);
 }
 
-const std::vector<RunEntry>& Library::runs() const { return inside_->runs; }
+const std::vector<RunEntry>& Library::runs() const { return impl_->runs; }
 const RunEntry* Library::find(const std::string& path) const {
-  const auto& runs = inside_->runs;
+  const auto& runs = impl_->runs;
   const auto it = std::find_if(runs.begin(), runs.end(),
                                [&](const RunEntry& entry) { return entry.path == path; });
   return it == runs.end() ? nullptr : &*it;
@@ -255,15 +254,15 @@ std::string Library::display_name(const std::string& path) const {
 }
 
 std::optional<Library::JobStatus> Library::job_status() const {
-  return inside_->jobs.current_job_status();
+  return impl_->jobs.current_job_status();
 }
-void Library::cancel() { inside_->jobs.cancel(); }
-void Library::wait() { inside_->jobs.wait(); }
+void Library::cancel() { impl_->jobs.cancel(); }
+void Library::wait() { impl_->jobs.wait(); }
 
 // --- Runs.
 
 std::string Library::new_run_path(const std::string& lab) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   if (!in.trouble.empty()) return "";
   try {
     for (int attempt = 0; attempt < 100; ++attempt) {
@@ -281,9 +280,9 @@ std::string Library::new_run_path(const std::string& lab) {
 }
 
 void Library::close_run(const std::string& path) {
-  Impl& in = *inside_;
-  const auto held = in.open.find(path);
-  if (held == in.open.end()) return;
+  Impl& in = *impl_;
+  const auto open_run = in.open.find(path);
+  if (open_run == in.open.end()) return;
   try {
     // The lab was opened and closed without anything happening, so the run is not worth keeping.
     const record::RunSummary brief = record::read_run_summary(path);
@@ -294,25 +293,25 @@ void Library::close_run(const std::string& path) {
     // It will be listed with its error.
   }
   ::unlink(recording_marker_path(path).c_str());
-  ::close(held->second);
-  in.open.erase(held);
+  ::close(open_run->second);
+  in.open.erase(open_run);
 }
 
 void Library::Impl::load_labels(RunEntry& entry) const {
-  const json& all = marks.last();
-  if (!all.contains("runs") || !all["runs"].is_object()) return;
-  const auto mark = all["runs"].find(run_labels_key(entry.path));
-  if (mark != all["runs"].end()) copy_labels_to_entry(*mark, entry);
+  const json& document = marks.cached_json();
+  if (!document.contains("runs") || !document["runs"].is_object()) return;
+  const auto mark = document["runs"].find(run_labels_key(entry.path));
+  if (mark != document["runs"].end()) copy_labels_to_entry(*mark, entry);
 }
 
 void Library::Impl::update_labels(const std::string& path,
                                   const std::function<void(json&)>& change) {
   const std::string key = run_labels_key(path);
-  marks.update([&](json& all) {
-    json& mark = ensure_object(all, "runs")[key];
+  marks.update([&](json& document) {
+    json& mark = ensure_object(document, "runs")[key];
     if (!mark.is_object()) mark = json::object();
     change(mark);
-    if (mark.empty()) all["runs"].erase(key);
+    if (mark.empty()) document["runs"].erase(key);
   });
   collect_notices(marks);
   for (RunEntry& entry : runs)
@@ -327,15 +326,15 @@ void Library::Impl::update_labels(const std::string& path,
 void Library::rename(const std::string& path, const std::string& name) {
   const RunEntry* const entry = find(path);
   const bool is_default = entry != nullptr && name == entry->plain_name;
-  inside_->update_labels(path, [&](json& labels) { set_run_name(labels, is_default ? "" : name); });
+  impl_->update_labels(path, [&](json& labels) { set_run_name(labels, is_default ? "" : name); });
 }
 
 void Library::set_note(const std::string& path, const std::string& note) {
-  inside_->update_labels(path, [&](json& labels) { set_run_note(labels, note); });
+  impl_->update_labels(path, [&](json& labels) { set_run_note(labels, note); });
 }
 
 void Library::set_tags(const std::string& path, const std::vector<std::string>& tags) {
-  inside_->update_labels(path, [&](json& labels) { set_run_tags(labels, tags); });
+  impl_->update_labels(path, [&](json& labels) { set_run_tags(labels, tags); });
 }
 
 void Library::Impl::move_to_trash(const std::string& path) {
@@ -346,7 +345,7 @@ void Library::Impl::move_to_trash(const std::string& path) {
 }
 
 void Library::remove_lab(const std::string& path) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   if (!in.trouble.empty()) throw StorageError("cannot delete: " + in.trouble);
   if (fs::path(path).parent_path() != fs::path(in.folders.data + "/labs") ||
       fs::path(path).extension() != ".md")
@@ -355,7 +354,7 @@ void Library::remove_lab(const std::string& path) {
 }
 
 void Library::remove(const std::string& path) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   if (!in.trouble.empty()) throw StorageError("cannot delete: " + in.trouble);
   if (recording_marker_state(path) == RecordingMarkerState::held)
     throw StorageError(fs::path(path).filename().string() +
@@ -368,7 +367,7 @@ void Library::remove(const std::string& path) {
 }
 
 void Library::restore(const std::string& path) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   in.trash().restore(path);
   in.collect_notices(in.marks);
   rescan_runs();
@@ -386,13 +385,13 @@ void Library::recover_run(const std::string& path) {
     throw StorageError(path + " cannot be finalized: " + why.what());
   }
   ::unlink(recording_marker_path(path).c_str());
-  for (RunEntry& entry : inside_->runs)
+  for (RunEntry& entry : impl_->runs)
     if (entry.path == path) entry.cut_off = false;
   rescan_runs();
 }
 
 void Library::import(const std::vector<std::string>& paths) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   if (!in.trouble.empty()) throw StorageError("cannot import: " + in.trouble);
   in.jobs.post([&in, paths] {
     for (std::size_t i = 0; i < paths.size() && !in.jobs.cancelled(); ++i) {
@@ -429,8 +428,8 @@ void Library::Impl::import_run(const std::string& path, double part, double shar
       made.back() = to + ending;
     }
     SharedJson names(folders.data + "/runs.json");  // `marks` belongs to the UI thread.
-    names.update([&](json& all) {
-      ensure_object(ensure_object(all, "runs"), run_labels_key(to).c_str())["kept"] = true;
+    names.update([&](json& document) {
+      ensure_object(ensure_object(document, "runs"), run_labels_key(to).c_str())["kept"] = true;
     });
   } catch (...) {
     for (const auto& file : made) ::unlink(file.c_str());
@@ -440,24 +439,25 @@ void Library::Impl::import_run(const std::string& path, double part, double shar
 
 // --- Labs, preferences, recent.
 
-const std::map<std::string, LabProgress>& Library::progress() const { return inside_->labs; }
+const std::map<std::string, LabProgress>& Library::progress() const { return impl_->labs; }
 
 void Library::save_progress(const std::string& lab, const LabProgress& progress) {
-  Impl& in = *inside_;
-  if (const auto known = in.labs.find(lab); known != in.labs.end() && known->second == progress)
+  Impl& in = *impl_;
+  if (const auto existing = in.labs.find(lab);
+      existing != in.labs.end() && existing->second == progress)
     return;
-  LabProgress kept = progress;
+  LabProgress saved = progress;
   // Reviewing old questions does not count as working on the lab.
   if (const LabProgress& before = in.labs[lab];
-      before.reviews == kept.reviews && before.skipped == kept.skipped)
-    kept.when = in.clock();
-  in.labs[lab] = kept;
-  in.progress.update([&](json& all) { all[lab] = encode_json(kept); });
+      before.reviews == saved.reviews && before.skipped == saved.skipped)
+    saved.when = in.clock();
+  in.labs[lab] = saved;
+  in.progress.update([&](json& document) { document[lab] = encode_json(saved); });
   in.collect_notices(in.progress);
 }
 
 Preferences Library::load_preferences() {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   const Preferences loaded = preferences_from_json(in.preferences.read());
   in.collect_notices(in.preferences);
   in.kept_preferences = encode_json(loaded);
@@ -465,25 +465,23 @@ Preferences Library::load_preferences() {
 }
 
 void Library::save_preferences(const Preferences& preferences) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   const json now = encode_json(preferences);
   if (now == in.kept_preferences) return;
   // Keep other windows' changes, unless the same preference was changed here.
-  in.preferences.update([&](json& all) {
+  in.preferences.update([&](json& document) {
     for (const auto& [name, value] : now.items())
       if (!in.kept_preferences.contains(name) || in.kept_preferences[name] != value)
-        all[name] = value;
+        document[name] = value;
   });
   in.collect_notices(in.preferences);
   in.kept_preferences = now;
 }
 
-std::vector<RecentItem> Library::recent_items() {
-  return read_recent_items(inside_->recent.read());
-}
+std::vector<RecentItem> Library::recent_items() { return read_recent_items(impl_->recent.read()); }
 
-void Library::add_recent(const RecentItem& what) {
-  inside_->recent.update([&](json& all) { add_recent_item(all, what); });
+void Library::add_recent(const RecentItem& item) {
+  impl_->recent.update([&](json& document) { add_recent_item(document, item); });
 }
 
 }  // namespace library

@@ -170,11 +170,11 @@ class Library {
   void save_preferences(const Preferences& preferences);
   // --- Recent items: newest first, at most 12.
   std::vector<RecentItem> recent_items();
-  void add_recent(const RecentItem& what);
+  void add_recent(const RecentItem& item);
 
  private:
   struct Impl;
-  std::unique_ptr<Impl> inside_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace library

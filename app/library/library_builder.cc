@@ -96,10 +96,10 @@ std::optional<int> parse_build_percent(std::string_view line) {
 
 // Returns an error, or nothing.
 std::string build_in_foreground(const std::string& command, const std::string& name) {
-  const auto known = std::ranges::find(catalog::libraries(), name, &catalog::Library::name);
-  if (known == catalog::libraries().end()) return "there is no library `" + name + "`";
-  if (!is_in_source_tree(*known))
-    return library_display_name(name) + " are not ready; build " + known->path + " first";
+  const auto library = std::ranges::find(catalog::libraries(), name, &catalog::Library::name);
+  if (library == catalog::libraries().end()) return "there is no library `" + name + "`";
+  if (!is_in_source_tree(*library))
+    return library_display_name(name) + " are not ready; build " + library->path + " first";
   std::fprintf(stderr, "Building %s, which are needed for the first time.\n",
                library_display_name(name).c_str());
   try {
@@ -166,7 +166,7 @@ BackgroundBuilder::~BackgroundBuilder() {
   thread_.join();
 }
 
-std::string BackgroundBuilder::request(const std::string& name) {
+std::string BackgroundBuilder::prioritize(const std::string& name) {
   {
     const std::lock_guard lock(mutex_);
     if (std::erase(queue_, name) > 0) queue_.push_front(name);
@@ -189,17 +189,17 @@ std::string BackgroundBuilder::request(const std::string& name) {
 
 void BackgroundBuilder::retry(const std::string& name) {
   const std::lock_guard lock(mutex_);
-  const auto known = statuses_.find(name);
-  if (known == statuses_.end() || known->second.state != BuildStatus::State::failed) return;
-  known->second = {};
+  const auto it = statuses_.find(name);
+  if (it == statuses_.end() || it->second.state != BuildStatus::State::failed) return;
+  it->second = {};
   queue_.push_front(name);
   queued_.notify_one();
 }
 
 BuildStatus BackgroundBuilder::status(const std::string& name) const {
   const std::lock_guard lock(mutex_);
-  const auto known = statuses_.find(name);
-  return known == statuses_.end() ? BuildStatus{.state = BuildStatus::State::built} : known->second;
+  const auto it = statuses_.find(name);
+  return it == statuses_.end() ? BuildStatus{.state = BuildStatus::State::built} : it->second;
 }
 
 void BackgroundBuilder::publish_status(const std::string& name, const BuildStatus& status) {
@@ -220,11 +220,11 @@ void BackgroundBuilder::run_builds() {
     queue_.pop_front();
     lock.unlock();
     publish_status(name, {.state = BuildStatus::State::building});
-    publish_status(name, build(name));
+    publish_status(name, run_build_process(name));
   }
 }
 
-BuildStatus BackgroundBuilder::build(const std::string& name) {
+BuildStatus BackgroundBuilder::run_build_process(const std::string& name) {
   const auto failure = [](std::string error) {
     return BuildStatus{.state = BuildStatus::State::failed, .error = std::move(error)};
   };

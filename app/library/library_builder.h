@@ -44,7 +44,7 @@ class BackgroundBuilder {
   BackgroundBuilder& operator=(const BackgroundBuilder&) = delete;
 
   // Builds it next, if it is waiting. Returns why it is not ready, as a catalog::Builder does.
-  std::string request(const std::string& name);
+  std::string prioritize(const std::string& name);
   // Builds it next, if its build failed.
   void retry(const std::string& name);
   // A library that was not in the list counts as built.
@@ -53,7 +53,7 @@ class BackgroundBuilder {
 
  private:
   void run_builds();
-  BuildStatus build(const std::string& name);
+  BuildStatus run_build_process(const std::string& name);
   void publish_status(const std::string& name, const BuildStatus& status);
 
   const std::string command_;

@@ -22,12 +22,12 @@ std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
                                    const std::map<std::string, LabProgress>& progress) {
   std::vector<std::pair<std::int64_t, DueReview>> due;
   for (std::size_t i = 0; i < labs.size(); ++i) {
-    const auto known = progress.find(labs[i].name);
-    if (known == progress.end()) continue;
-    for (const QuestionId& question : wrong_answers(labs[i], known->second)) {
-      const auto review = known->second.reviews.find(question);
+    const auto it = progress.find(labs[i].name);
+    if (it == progress.end()) continue;
+    for (const QuestionId& question : wrong_answers(labs[i], it->second)) {
+      const auto review = it->second.reviews.find(question);
       const std::int64_t asked =
-          review == known->second.reviews.end() ? known->second.when : review->second.when;
+          review == it->second.reviews.end() ? it->second.when : review->second.when;
       const auto since = std::count_if(progress.begin(), progress.end(), [&](const auto& other) {
         return other.first != labs[i].name && other.second.steps_done > 0 &&
                other.second.when > asked;
@@ -37,9 +37,9 @@ std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
   }
   std::stable_sort(due.begin(), due.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
-  std::vector<DueReview> all;
-  for (const auto& entry : due) all.push_back(entry.second);
-  return all;
+  std::vector<DueReview> reviews;
+  for (const auto& entry : due) reviews.push_back(entry.second);
+  return reviews;
 }
 
 }  // namespace library

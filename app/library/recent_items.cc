@@ -11,10 +11,10 @@ constexpr std::size_t kMaxRecentItems = 12;
 
 }  // namespace
 
-std::vector<RecentItem> read_recent_items(const json& all) {
+std::vector<RecentItem> read_recent_items(const json& document) {
   std::vector<RecentItem> list;
-  const auto opened = all.find("opened");
-  if (opened == all.end() || !opened->is_array()) return list;
+  const auto opened = document.find("opened");
+  if (opened == document.end() || !opened->is_array()) return list;
   for (const auto& item : *opened)
     if (const auto path = json_member_or<std::string>(item, "path", "");
         !path.empty() && list.size() < kMaxRecentItems)
@@ -23,14 +23,14 @@ std::vector<RecentItem> read_recent_items(const json& all) {
   return list;
 }
 
-void add_recent_item(json& all, const RecentItem& item) {
-  std::vector<RecentItem> list = read_recent_items(all);
+void add_recent_item(json& document, const RecentItem& item) {
+  std::vector<RecentItem> list = read_recent_items(document);
   std::erase_if(list, [&](const RecentItem& recent_item) { return recent_item.path == item.path; });
   list.insert(list.begin(), item);
   if (list.size() > kMaxRecentItems) list.resize(kMaxRecentItems);
-  all["opened"] = json::array();
+  document["opened"] = json::array();
   for (const auto& element : list)
-    all["opened"].push_back(
+    document["opened"].push_back(
         {{"path", element.path}, {"run", element.is_run}, {"name", element.name}});
 }
 

@@ -7,7 +7,7 @@
 
 namespace library {
 
-std::vector<RecentItem> read_recent_items(const nlohmann::json& all);
-void add_recent_item(nlohmann::json& all, const RecentItem& item);
+std::vector<RecentItem> read_recent_items(const nlohmann::json& document);
+void add_recent_item(nlohmann::json& document, const RecentItem& item);
 
 }  // namespace library

@@ -125,8 +125,8 @@ int create_recording_marker(const std::string& run) {
   if (file < 0 && errno == EEXIST) return -1;
   if (file < 0) throw StorageError("cannot write " + path + ": " + std::strerror(errno));
   ::flock(file, LOCK_EX);
-  const std::string words = std::to_string(::getpid()) + "\n";
-  if (::write(file, words.data(), words.size()) < 0) {
+  const std::string contents = std::to_string(::getpid()) + "\n";
+  if (::write(file, contents.data(), contents.size()) < 0) {
     const int why = errno;
     ::close(file);
     ::unlink(path.c_str());
@@ -224,13 +224,13 @@ std::vector<RunEntry> scan_run_folder(const std::string& folder, json& cache,
     const RunFileStat& file = files[i];
     const std::string key = fs::path(file.path).filename().string();
     const RecordingMarkerState mark = recording_marker_state(file.path);
-    const auto known = cache.find(key);
-    const bool fresh = known != cache.end() &&
-                       json_member_or<std::int64_t>(*known, "changed", -1) == file.changed &&
-                       json_member_or<std::uint64_t>(*known, "bytes", 0) == file.bytes &&
-                       known->contains("bookmarked");
+    const auto cached = cache.find(key);
+    const bool fresh = cached != cache.end() &&
+                       json_member_or<std::int64_t>(*cached, "changed", -1) == file.changed &&
+                       json_member_or<std::uint64_t>(*cached, "bytes", 0) == file.bytes &&
+                       cached->contains("bookmarked");
     // A file being written keeps changing, so use only its name until it is finished.
-    json read = fresh                                ? *known
+    json read = fresh                                ? *cached
                 : mark == RecordingMarkerState::held ? json::object()
                                                      : read_run_summary(file);
     RunEntry entry = make_run_entry(file, read);

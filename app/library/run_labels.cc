@@ -30,14 +30,14 @@ void set_run_note(json& labels, const std::string& note) {
 }
 
 void set_run_tags(json& labels, const std::vector<std::string>& tags) {
-  std::vector<std::string> kept;
+  std::vector<std::string> unique_tags;
   for (const auto& tag : tags)
     if (const auto item = truncate_utf8(tag, kMaxTag);
-        !item.empty() && kept.size() < kMaxTags &&
-        std::find(kept.begin(), kept.end(), item) == kept.end())
-      kept.push_back(item);
-  if (kept.empty()) labels.erase("tags");
-  else labels["tags"] = kept;
+        !item.empty() && unique_tags.size() < kMaxTags &&
+        std::find(unique_tags.begin(), unique_tags.end(), item) == unique_tags.end())
+      unique_tags.push_back(item);
+  if (unique_tags.empty()) labels.erase("tags");
+  else labels["tags"] = unique_tags;
 }
 
 void copy_labels_to_entry(const json& labels, RunEntry& entry) {

@@ -20,9 +20,9 @@ constexpr std::int64_t kTrashDays = 30;
 std::string Trash::add_entry(const std::string& path, std::int64_t now) {
   const std::string to =
       unused_path(folder_, fs::path(path).stem().string(), fs::path(path).extension().string());
-  index_.update([&](json& all) {
-    ensure_object(all, "trash")[fs::path(to).filename().string()] = {{"path", path},
-                                                                     {"deleted", now}};
+  index_.update([&](json& index) {
+    ensure_object(index, "trash")[fs::path(to).filename().string()] = {{"path", path},
+                                                                       {"deleted", now}};
   });
   return to;
 }
@@ -30,9 +30,9 @@ std::string Trash::add_entry(const std::string& path, std::int64_t now) {
 void Trash::restore(const std::string& path) {
   std::string file;
   std::int64_t deleted = 0;
-  const json& all = index_.read();
-  if (all.contains("trash") && all["trash"].is_object())
-    for (const auto& [name, entry] : all["trash"].items())
+  const json& index = index_.read();
+  if (index.contains("trash") && index["trash"].is_object())
+    for (const auto& [name, entry] : index["trash"].items())
       if (json_member_or<std::string>(entry, "path", "") == path &&
           json_member_or<std::int64_t>(entry, "deleted", 0) >= deleted) {
         file = name;
@@ -48,7 +48,8 @@ void Trash::restore(const std::string& path) {
 
 void Trash::purge_expired(std::int64_t now) {
   std::error_code error;
-  const json trash = index_.last().contains("trash") ? index_.last()["trash"] : json::object();
+  const json trash =
+      index_.cached_json().contains("trash") ? index_.cached_json()["trash"] : json::object();
   std::vector<std::string> purged;
   for (fs::directory_iterator it(folder_, error), end; !error && it != end; it.increment(error)) {
     if (it->path().extension() != ".run" && it->path().extension() != ".md") continue;
@@ -60,8 +61,8 @@ void Trash::purge_expired(std::int64_t now) {
     purged.push_back(file);
   }
   if (!purged.empty())
-    index_.update([&](json& all) {
-      for (const auto& file : purged) ensure_object(all, "trash").erase(file);
+    index_.update([&](json& index) {
+      for (const auto& file : purged) ensure_object(index, "trash").erase(file);
     });
 }
 

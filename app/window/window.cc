@@ -77,7 +77,7 @@ class MainLoop {
       if (now - before < kFrame)
         std::this_thread::sleep_for(std::chrono::duration<double>(kFrame - (now - before)));
       const double at = host_.seconds_since_open();
-      frame(at - before);
+      render_frame(at - before);
       before = at;
       --frames;
     }
@@ -124,7 +124,7 @@ class MainLoop {
     styled_ = true;
   }
 
-  void frame(double seconds) {
+  void render_frame(double seconds) {
     apply_preferences();
     ui_.clock = host_.seconds_since_open();
     set_ui_context(ui_);

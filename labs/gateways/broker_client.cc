@@ -13,8 +13,8 @@ constexpr auto kRelayRetry = std::chrono::milliseconds(300),
 }  // namespace
 
 bool BrokerClient::can_send(const GatewayContext& house, core::TypeId request) {
-  const auto& all = house.world.kind(house.client).requests;
-  return std::any_of(all.begin(), all.end(),
+  const auto& requests = house.world.kind(house.client).requests;
+  return std::any_of(requests.begin(), requests.end(),
                      [&](const auto& item) { return item.type == request; });
 }
 
@@ -22,8 +22,8 @@ BrokerClient::BrokerClient(Gateway& gateway)
     : world_(gateway.house.world),
       cluster_(gateway.asker),
       last_(std::uint64_t{1} << 63 | std::uint64_t{std::random_device()()} << 30) {
-  world_.listen(this);
-  tick();
+  world_.add_listener(this);
+  check_open_calls();
 }
 
 BrokerClient::~BrokerClient() { world_.remove_listener(this); }
@@ -47,8 +47,8 @@ void BrokerClient::begin(std::uint64_t number, clients::KvOperation request,
                     now() + kRelayPatience};
 }
 
-void BrokerClient::tick() {
-  after(kTick, [this] { tick(); });
+void BrokerClient::check_open_calls() {
+  after(kTick, [this] { check_open_calls(); });
   bool retried = false;
   for (auto it = calls_.begin(); it != calls_.end();) {
     OpenCall& open = it->second;

@@ -34,7 +34,7 @@ class BrokerClient final : public record::Listener {
   }
   void refresh_leaders();
   // 0: not known yet.
-  messaging::Partition partition_count() const { return leaders_.partitions(); }
+  messaging::Partition partition_count() const { return leaders_.partition_count(); }
   // A number that no node and no other gateway uses.
   std::uint64_t next_unique_id() { return ++last_; }
   core::Time now() const { return world_.now(); }
@@ -59,7 +59,7 @@ class BrokerClient final : public record::Listener {
   void begin(std::uint64_t number, clients::KvOperation request,
              std::function<void(const AnyReply*)> then);
   void receive(const AnyReply& reply);
-  void tick();
+  void check_open_calls();
 
   world::LoopbackWorld& world_;
   ClusterClient& cluster_;

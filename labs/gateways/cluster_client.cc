@@ -26,7 +26,7 @@ ClusterClient::ClusterClient(world::LoopbackWorld& world, core::NodeId node,
             return admin_command.form.substr(0, admin_command.form.find(' ')) == word;
           }));
     }
-  world_.listen(this);
+  world_.add_listener(this);
 }
 
 ClusterClient::~ClusterClient() {
@@ -50,13 +50,13 @@ ClusterClient::Ticket ClusterClient::reserve_tickets(FairQueueSource& of, std::s
   return first;
 }
 
-void ClusterClient::submit(Ticket turn, clients::KvOperation what, ResultCallback then) {
+void ClusterClient::submit(Ticket turn, clients::KvOperation operation, ResultCallback then) {
   if (open_.size() >= kMaxOpen || !waiting_.empty()) {
-    waiting_.emplace(turn, QueuedOperation{std::move(what), std::move(then)});
+    waiting_.emplace(turn, QueuedOperation{std::move(operation), std::move(then)});
     return;
   }
   turn_ = std::max(turn_, turn);
-  begin({std::move(what), std::move(then)});
+  begin({std::move(operation), std::move(then)});
 }
 
 void ClusterClient::after(core::Duration time, std::function<void()> then) {
@@ -67,13 +67,13 @@ void ClusterClient::after(core::Duration time, std::function<void()> then) {
 }
 
 void ClusterClient::track_value_sizes(QueuedOperation& operation) {
-  const clients::KvOperation& what = operation.what;
-  if (what.function != core::Function::get) {
+  const clients::KvOperation& kv_operation = operation.what;
+  if (kv_operation.function != core::Function::get) {
     const std::size_t before =
-        what.function == core::Function::append ? sizes_->lookup(what.key) : 0;
-    return sizes_->record_min_size(what.key, before + what.value.size());
+        kv_operation.function == core::Function::append ? sizes_->lookup(kv_operation.key) : 0;
+    return sizes_->record_min_size(kv_operation.key, before + kv_operation.value.size());
   }
-  operation.then = [this, key = what.key,
+  operation.then = [this, key = kv_operation.key,
                     then = std::move(operation.then)](const OperationResult& got) {
     std::size_t bytes = got.value ? got.value->size() : 0;
     for (const std::string& sibling : got.siblings) bytes += sibling.size();

@@ -47,13 +47,13 @@ class ClusterClient final : public record::Listener {
 
   // Reserves consecutive turns, and returns the first.
   Ticket reserve_tickets(FairQueueSource& of, std::size_t operations = 1);
-  Ticket now() const { return turn_; }
+  Ticket current_ticket() const { return turn_; }
   // `then` is called once, from the loop: never before this call returns, and never after this
   // object is destroyed.
-  void submit(Ticket turn, clients::KvOperation what, ResultCallback then);
+  void submit(Ticket turn, clients::KvOperation operation, ResultCallback then);
   // For a source with one operation at a time.
-  void submit(clients::KvOperation what, ResultCallback then) {
-    submit(now(), std::move(what), std::move(then));
+  void submit(clients::KvOperation operation, ResultCallback then) {
+    submit(current_ticket(), std::move(operation), std::move(then));
   }
   void after(core::Duration time, std::function<void()> then);
   // Whether the store supports this, if necessary as a transaction.
@@ -61,7 +61,7 @@ class ClusterClient final : public record::Listener {
   // How large a value a read of this key will probably return.
   std::size_t estimated_value_size(std::string_view key) const { return sizes_->lookup(key); }
   core::NodeId node() const { return node_; }
-  std::size_t open() const { return open_.size() + waiting_.size(); }
+  std::size_t outstanding_count() const { return open_.size() + waiting_.size(); }
   std::uint64_t request_count() const { return request_count_; }
   // A request that a Relay sent through the same node.
   void note_relayed_request() { ++request_count_; }

@@ -126,7 +126,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
                                              public std::enable_shared_from_this<Client> {
  public:
   Client(tcp::socket socket, const std::shared_ptr<Impl>& inside)
-      : socket_(std::move(socket)), inside_(inside) {}
+      : socket_(std::move(socket)), impl_(inside) {}
 
   ~Client() override {
     while (!rooms_.empty()) release(rooms_.begin()->first);
@@ -137,7 +137,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     socket_.set_option(tcp::no_delay(true), ignored);
     socket_.set_option(asio::socket_base::send_buffer_size(kSendBuffer), ignored);
     socket_.non_blocking(true, ignored);
-    conversation_ = inside_.lock()->meet(shared_from_this());
+    conversation_ = impl_.lock()->meet(shared_from_this());
     read();
   }
 
@@ -148,8 +148,8 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
 
   bool charge_memory(std::uint64_t place, std::size_t bytes) override {
     if (closed_ || place < first_) return false;
-    std::size_t& held = replies_[place - first_].bytes;
-    pending_ += bytes - std::exchange(held, bytes);
+    std::size_t& charged = replies_[place - first_].bytes;
+    pending_ += bytes - std::exchange(charged, bytes);
     report_memory_usage();
     return true;
   }
@@ -158,7 +158,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
 
   void reserve(std::uint64_t place, std::size_t request, std::size_t reply,
                std::function<void()> then) override {
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     if (closed_ || !inside) return;
     release(place);  // Requests that hold room while they wait for more would wait for each other.
     ++waits_for_room_;
@@ -168,7 +168,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
 
   void release(std::uint64_t place) override {
     const auto room = rooms_.extract(place);
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     if (!room || !inside) return;
     inside->reserved -= room.mapped();
     inside->schedule_grants();
@@ -184,13 +184,13 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     --waits_for_room_;
     if (is_unanswered(reservation.place)) {
       rooms_[reservation.place] = reservation.request + reservation.reply;
-      inside_.lock()->reserved += reservation.request + reservation.reply;
+      impl_.lock()->reserved += reservation.request + reservation.reply;
       std::exchange(reservation.then, nullptr)();
     }
     resume_if_blocked();
   }
 
-  void fill(std::uint64_t place, std::string reply) override {
+  void set_reply(std::uint64_t place, std::string reply) override {
     release(place);  // Even if the client has left: only now is the request out of the cluster.
     if (!is_unanswered(place)) return;
     auto& there = replies_[place - first_];
@@ -240,7 +240,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     if (stopped_) process_input();
   }
 
-  void leave() {
+  void close_connection() {
     if (std::exchange(closed_, true)) return;
     std::error_code ignored;
     socket_.close(ignored);
@@ -248,7 +248,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     pending_ = 0;
     for (std::string* const buffer : {&in_, &out_, &being_written_}) std::string().swap(*buffer);
     report_memory_usage();
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     if (!inside) return;
     // Defer destruction: the conversation may be the caller.
     inside->ended.push_back(std::move(conversation_));
@@ -268,7 +268,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
   void report_memory_usage() {
     const std::size_t unsent = out_.size() + being_written_.size(),
                       now = in_.size() + pending_ + unsent;
-    if (const auto inside = inside_.lock()) {
+    if (const auto inside = impl_.lock()) {
       inside->update_memory_usage(now, taken_);
       inside->unsent += unsent - unsent_;
       if (unsent < unsent_) inside->schedule_grants();
@@ -279,7 +279,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
 
   // The client has too many outstanding requests or unread replies.
   bool is_at_request_limit() const {
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     return !inside || first_ < until_ || waits_for_room_ > 0 ||
            replies_.size() >= inside->limits.pipeline ||
            taken_ - std::min(taken_, in_.size()) >= inside->limits.client_memory;
@@ -287,7 +287,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
   // Other clients leave no memory for this one. A client with no open request gets more leeway:
   // otherwise many long requests could fill the memory and deadlock.
   bool is_memory_starved() const {
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     if (!inside || taken_ <= inside->client_memory_quota()) return false;
     const bool has_nothing_open = replies_.empty() && out_.empty() && !writing_;
     return !has_nothing_open || inside->memory > inside->limits.memory / 4 * 3;
@@ -299,7 +299,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     // Wait first and then read, so that thousands of idle clients need no buffers.
     socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](std::error_code failed) {
       self->reading_ = false;
-      const auto inside = self->inside_.lock();
+      const auto inside = self->impl_.lock();
       if (self->closed_ || !inside) return;
       const std::size_t more =
           failed ? 0 : self->socket_.read_some(asio::buffer(inside->buffer), failed);
@@ -313,13 +313,13 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
 
   // A client that has stopped sending may still be waiting for replies.
   void on_half_close(std::error_code failed) {
-    if (failed != asio::error::eof) return leave();
+    if (failed != asio::error::eof) return close_connection();
     hanging_up_ = true;
     close_if_drained();
   }
 
   void process_input() {
-    const auto inside = inside_.lock();
+    const auto inside = impl_.lock();
     if (closed_ || !inside) return;
     if (waits_for_turn_) return write();
     taking_ = true;
@@ -350,7 +350,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
     if (is_at_request_limit() || !(partial_ || is_memory_starved())) begin_of_request_.reset();
     if (in_.size() > inside->limits.request) {
       ++inside->cut_off;
-      return leave();
+      return close_connection();
     }
     stopped_ = waits_for_turn_ || is_at_request_limit() || is_memory_starved();
     if (is_memory_starved()) inside->resume_blocked_clients();
@@ -372,7 +372,7 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
         asio::buffer(being_written_.data() + from, being_written_.size() - from),
         [self = shared_from_this(), from](std::error_code failed, std::size_t more) {
           if (self->closed_) return;
-          if (failed) return self->leave();
+          if (failed) return self->close_connection();
           self->wrote_ = Clock::now();
           if (from + more < self->being_written_.size()) return self->write_rest(from + more);
           self->writing_ = false;
@@ -385,11 +385,12 @@ class ConnectionServer::Impl::Client final : public ReplyChannel,
   }
 
   void close_if_drained() {
-    if (hanging_up_ && !closed_ && replies_.empty() && out_.empty() && !writing_) leave();
+    if (hanging_up_ && !closed_ && replies_.empty() && out_.empty() && !writing_)
+      close_connection();
   }
 
   tcp::socket socket_;
-  std::weak_ptr<Impl> inside_;
+  std::weak_ptr<Impl> impl_;
   std::unique_ptr<ProtocolHandler> conversation_;
   std::string in_;                    // Unconsumed input.
   std::deque<PendingReply> replies_;  // Replies not sent yet.
@@ -463,7 +464,7 @@ void ConnectionServer::Impl::check_stalled_clients() {
     for (const auto& client : self->here)
       if (client->stalled_since(now - self->limits.stall)) slow.push_back(client);
     for (const auto& client : slow) {
-      client->leave();
+      client->close_connection();
       ++self->cut_off;
     }
     if (!self->accepting) self->accept();
@@ -487,7 +488,7 @@ void ConnectionServer::Impl::reclaim_memory() {
       return a->memory_usage() < b->memory_usage();
     });
     ++cut_off;
-    most->leave();
+    most->close_connection();
   }
 }
 
@@ -513,7 +514,7 @@ void ConnectionServer::Impl::grant_reservations() {
   for (auto it = waiting.begin(); it != waiting.end();) {
     if (it->client->is_unanswered(it->place) && it->reply > limits.memory / 2) {
       ++cut_off;
-      it->client->leave();
+      it->client->close_connection();
     }
     if (it->client->is_unanswered(it->place)) {
       if (!cluster_has_room(*it)) break;
@@ -537,7 +538,7 @@ void ConnectionServer::Impl::drop_slow_readers() {
   for (const auto& client : std::vector(here.begin(), here.end())) {
     if (!client->send_blocked_since(since)) continue;
     ++cut_off;
-    client->leave();
+    client->close_connection();
   }
 }
 
@@ -547,8 +548,8 @@ void ConnectionServer::Impl::resume_blocked_clients() {
   again.async_wait([self = shared_from_this()](std::error_code failed) {
     self->looking_again = false;
     if (failed || self->over) return;
-    const std::vector<std::shared_ptr<Client>> all(self->here.begin(), self->here.end());
-    for (const auto& client : all) client->resume_if_blocked();
+    const std::vector<std::shared_ptr<Client>> clients(self->here.begin(), self->here.end());
+    for (const auto& client : clients) client->resume_if_blocked();
     self->schedule_grants();
   });
 }
@@ -561,7 +562,7 @@ void ConnectionServer::Impl::close() {
   again.cancel();
   while (!here.empty()) {
     const auto client = *here.begin();
-    client->leave();
+    client->close_connection();
   }
   waiting.clear();
   turns->close();
@@ -571,16 +572,16 @@ void ConnectionServer::Impl::close() {
 
 ConnectionServer::ConnectionServer(asio::io_context& loop, std::uint16_t port, HandlerFactory meet,
                                    const Limits& limits)
-    : inside_(std::make_shared<Impl>(loop, std::move(meet), limits)) {
-  inside_->open(port);
+    : impl_(std::make_shared<Impl>(loop, std::move(meet), limits)) {
+  impl_->open(port);
 }
-ConnectionServer::~ConnectionServer() { inside_->close(); }
+ConnectionServer::~ConnectionServer() { impl_->close(); }
 
-std::uint16_t ConnectionServer::port() const { return inside_->port; }
-std::size_t ConnectionServer::clients() const { return inside_->here.size(); }
-std::size_t ConnectionServer::memory_usage() const { return inside_->memory; }
-std::uint64_t ConnectionServer::accepted_count() const { return inside_->came; }
-std::uint64_t ConnectionServer::rejected_count() const { return inside_->turned_away; }
-std::uint64_t ConnectionServer::dropped_count() const { return inside_->cut_off; }
+std::uint16_t ConnectionServer::port() const { return impl_->port; }
+std::size_t ConnectionServer::clients() const { return impl_->here.size(); }
+std::size_t ConnectionServer::memory_usage() const { return impl_->memory; }
+std::uint64_t ConnectionServer::accepted_count() const { return impl_->came; }
+std::uint64_t ConnectionServer::rejected_count() const { return impl_->turned_away; }
+std::uint64_t ConnectionServer::dropped_count() const { return impl_->cut_off; }
 
 }  // namespace gateways

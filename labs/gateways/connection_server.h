@@ -47,8 +47,8 @@ class ReplyChannel {
   virtual void release(std::uint64_t place) = 0;
   // Reads no further requests from the client until this one is answered.
   virtual void pause_until_answered(std::uint64_t place) = 0;
-  virtual void fill(std::uint64_t place, std::string reply) = 0;
-  void send_reply(std::string reply) { fill(allocate_slot(), std::move(reply)); }
+  virtual void set_reply(std::uint64_t place, std::string reply) = 0;
+  void send_reply(std::string reply) { set_reply(allocate_slot(), std::move(reply)); }
   // Stops reading, and closes once all pending replies are sent.
   virtual void close_after_replies() = 0;
   // The client has left or closed its side, so a request without a deadline should stop waiting.
@@ -70,7 +70,7 @@ class Reply {
   explicit Reply(std::shared_ptr<ReplyChannel> line, TranslateFunction translate = nullptr)
       : line_(std::move(line)), slot_(line_->allocate_slot()), translate_(translate) {}
   void operator()(std::string text) const {
-    line_->fill(slot_, translate_ ? translate_(std::move(text)) : std::move(text));
+    line_->set_reply(slot_, translate_ ? translate_(std::move(text)) : std::move(text));
   }
   template <class Then>
   void reserve(std::size_t request, std::size_t reply, Then then) const {
@@ -118,7 +118,7 @@ class ConnectionServer {
 
  private:
   struct Impl;
-  std::shared_ptr<Impl> inside_;
+  std::shared_ptr<Impl> impl_;
 };
 
 }  // namespace gateways

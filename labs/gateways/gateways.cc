@@ -9,9 +9,9 @@ namespace gateways {
 namespace {
 
 std::string names_of_protocols() {
-  std::string all;
-  for (const auto& item : protocols()) all += (all.empty() ? "" : ", ") + item.name;
-  return all;
+  std::string text;
+  for (const auto& item : protocols()) text += (text.empty() ? "" : ", ") + item.name;
+  return text;
 }
 
 auto load_gateway_library() {
@@ -26,7 +26,7 @@ auto load_gateway_library() {
 }  // namespace
 
 const std::vector<Protocol>& protocols() {
-  static const std::vector<Protocol> all{
+  static const std::vector<Protocol> table{
       {"resp", "The Redis protocol, for redis-cli, redis-benchmark and other Redis clients"},
       {"http", "HTTP: every key is a resource, for curl, wrk and browsers"},
       {"memcached", "The memcached text protocol, for any memcached client"},
@@ -38,26 +38,26 @@ const std::vector<Protocol>& protocols() {
       {"metrics", "A page of all metrics, for Prometheus to scrape", false},
       {"dns", "DNS, for dig: the instances that a registry lists", false},
   };
-  return all;
+  return table;
 }
 
-OpenRequest parse_open_request(std::string_view words) {
+OpenRequest parse_open_request(std::string_view text) {
   OpenRequest request;
-  if (const auto at = words.find('@'); at != words.npos) {
-    request.node = words.substr(at + 1);
-    words = words.substr(0, at);
+  if (const auto at = text.find('@'); at != text.npos) {
+    request.node = text.substr(at + 1);
+    text = text.substr(0, at);
     if (request.node.empty())
       throw world::BadCommand("expected a client node after @, as in resp@C1");
   }
-  const auto colon = words.find(':');
-  request.protocol = words.substr(0, colon);
-  const auto& all = protocols();
-  if (std::none_of(all.begin(), all.end(),
+  const auto colon = text.find(':');
+  request.protocol = text.substr(0, colon);
+  const auto& supported = protocols();
+  if (std::none_of(supported.begin(), supported.end(),
                    [&](const Protocol& item) { return item.name == request.protocol; }))
     throw world::BadCommand("there is no gateway `" + request.protocol +
                             "`; available: " + names_of_protocols());
-  if (colon == words.npos) return request;
-  std::string_view where = words.substr(colon + 1);
+  if (colon == text.npos) return request;
+  std::string_view where = text.substr(colon + 1);
   if (const auto last = where.rfind(':'); last != where.npos) {
     const std::string_view address = where.substr(0, last);
     if (address != "127.0.0.1" && address != "localhost")
@@ -88,10 +88,11 @@ core::NodeId Gateways::resolve_client_node(const std::string& wanted) const {
 }
 
 GatewayStatus Gateways::open(const OpenRequest& request) {
-  const auto& all = protocols();
-  const auto protocol = std::find_if(
-      all.begin(), all.end(), [&](const Protocol& item) { return item.name == request.protocol; });
-  if (protocol == all.end())
+  const auto& supported = protocols();
+  const auto protocol = std::find_if(supported.begin(), supported.end(), [&](const Protocol& item) {
+    return item.name == request.protocol;
+  });
+  if (protocol == supported.end())
     throw world::BadCommand("there is no gateway `" + request.protocol +
                             "`; available: " + names_of_protocols());
   const auto open_gateway = load_gateway_library();
@@ -122,22 +123,22 @@ bool Gateways::close(std::string_view protocol) {
 
 GatewayStatus Gateways::status(const OpenGateway& open_gateway) const {
   const core::NodeId node = open_gateway.gateway->asker.node();
-  GatewayStatus seen{open_gateway.protocol,
-                     node == core::kNobody ? "" : world_.nodes()[node - 1].name,
-                     {},
-                     open_gateway.gateway->clients(),
-                     open_gateway.gateway->asker.request_count(),
-                     open_gateway.gateway->dropped_count(),
-                     open_gateway.gateway->refused_count()};
+  GatewayStatus entry{open_gateway.protocol,
+                      node == core::kNobody ? "" : world_.nodes()[node - 1].name,
+                      {},
+                      open_gateway.gateway->clients(),
+                      open_gateway.gateway->asker.request_count(),
+                      open_gateway.gateway->dropped_count(),
+                      open_gateway.gateway->refused_count()};
   for (const std::uint16_t port : open_gateway.gateway->ports())
-    seen.addresses.push_back("127.0.0.1:" + std::to_string(port));
-  return seen;
+    entry.addresses.push_back("127.0.0.1:" + std::to_string(port));
+  return entry;
 }
 
 std::vector<GatewayStatus> Gateways::status() const {
-  std::vector<GatewayStatus> all;
-  for (const auto& item : open_) all.push_back(status(item));
-  return all;
+  std::vector<GatewayStatus> statuses;
+  for (const auto& item : open_) statuses.push_back(status(item));
+  return statuses;
 }
 
 }  // namespace gateways

@@ -25,7 +25,7 @@ struct OpenRequest {
   std::string node;        // The client node to use; empty: the first one.
 };
 // Throws world::BadCommand for an unknown protocol, an invalid port or a non-loopback address.
-OpenRequest parse_open_request(std::string_view words);
+OpenRequest parse_open_request(std::string_view text);
 
 class Gateways;
 

@@ -31,13 +31,13 @@ void LogClient::get_offset_range(Partition partition, PollCallback then) {
 
 // One request serves all who asked before it was sent.
 void LogClient::request_offset_range(Partition partition) {
-  PartitionState& known = partitions_[partition];
-  if (known.asking.empty() || std::exchange(known.asked, true)) return;
-  const PollCallback tell = [this, partition, &known, all = std::exchange(known.asking, {})](
+  PartitionState& state = partitions_[partition];
+  if (state.asking.empty() || std::exchange(state.asked, true)) return;
+  const PollCallback tell = [this, partition, &state, waiters = std::exchange(state.asking, {})](
                                 const messaging::PollReply* reply) {
-    if (reply) known.watermark = reply->watermark;
-    for (const PollCallback& then : all) then(reply);
-    known.asked = false;
+    if (reply) state.watermark = reply->watermark;
+    for (const PollCallback& then : waiters) then(reply);
+    state.asked = false;
     request_offset_range(partition);
   };
   // A poll beyond the end is refused at once, and the refusal has both.
@@ -58,12 +58,12 @@ void LogClient::wait_for_records(Offsets from, core::Time deadline,
 
 // The leader holds this poll until there is a record, or for its `fetch_wait`.
 void LogClient::long_poll(Partition partition) {
-  PartitionState& known = partitions_[partition];
-  if (std::exchange(known.watched, true)) return;
-  relay.call<messaging::PollReply>(messaging::Poll{0, partition, known.watermark, 1},
-                                   [this, &known](const messaging::PollReply* reply) {
-                                     if (reply) known.watermark = reply->watermark;
-                                     known.watched = false;
+  PartitionState& state = partitions_[partition];
+  if (std::exchange(state.watched, true)) return;
+  relay.call<messaging::PollReply>(messaging::Poll{0, partition, state.watermark, 1},
+                                   [this, &state](const messaging::PollReply* reply) {
+                                     if (reply) state.watermark = reply->watermark;
+                                     state.watched = false;
                                      wake_readers();
                                    });
 }
@@ -94,11 +94,11 @@ void LogClient::check_deadlines() {
 void LogClient::read(Partition partition, Offset from, PollCallback then) {
   if (from < partitions_[partition].watermark)
     return relay.call(messaging::Poll{0, partition, from, 1000}, then);
-  get_offset_range(partition, [this, partition, from, then](const messaging::PollReply* known) {
-    if (!known) return then(nullptr);
-    if (from != known->watermark)
+  get_offset_range(partition, [this, partition, from, then](const messaging::PollReply* reply) {
+    if (!reply) return then(nullptr);
+    if (from != reply->watermark)
       return relay.call(messaging::Poll{0, partition, from, 1000}, then);
-    const messaging::PollReply nothing{0, messaging::Status::ok, from, known->start, from, {}};
+    const messaging::PollReply nothing{0, messaging::Status::ok, from, reply->start, from, {}};
     then(&nothing);
   });
 }
@@ -114,19 +114,19 @@ void LogClient::committed_offsets(const std::string& group,
   for (Partition p = 1; p <= relay.partition_count(); ++p) beat.owned.push_back(p);
   relay.call<messaging::GroupReply>(beat, [this, then](const messaging::GroupReply* reply) {
     if (!reply || reply->assigned.size() != relay.partition_count()) return then(nullptr);
-    Positions all;
+    Positions positions;
     for (const auto& item : reply->assigned)
-      if (item.committed) all[item.partition] = *item.committed;
-    then(&all);
+      if (item.committed) positions[item.partition] = *item.committed;
+    then(&positions);
   });
 }
 
 void LogClient::commit(const std::string& group, Partition partition, Offset offset, bool rewind,
                        std::function<void(bool)> then) {
-  committed_offsets(group, [=, this](const Positions* all) {
-    if (!all) return then(false);
+  committed_offsets(group, [=, this](const Positions* positions) {
+    if (!positions) return then(false);
     messaging::Position position =
-        all->contains(partition) ? all->at(partition) : messaging::Position{};
+        positions->contains(partition) ? positions->at(partition) : messaging::Position{};
     if (rewind && offset < position.offset) ++position.rewinds;
     position.offset = offset;
     relay.call<messaging::CommitReply>(

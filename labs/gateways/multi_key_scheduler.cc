@@ -5,15 +5,15 @@
 namespace gateways {
 
 void MultiKeyScheduler::submit(Request request) {
-  const auto one = std::make_shared<ActiveRequest>(std::move(request));
-  one->reply.charge_memory(one->bytes += one->count * sizeof(std::string));
-  if (one->count <= kFew || one->at_once) {
-    while (one->next < one->count) start_next_key(one);
+  const auto active = std::make_shared<ActiveRequest>(std::move(request));
+  active->reply.charge_memory(active->bytes += active->count * sizeof(std::string));
+  if (active->count <= kFew || active->at_once) {
+    while (active->next < active->count) start_next_key(active);
     return;
   }
   // The client's next request must not overtake the waiting keys.
-  one->reply.pause_until_answered();
-  waiting_.push_back(one);
+  active->reply.pause_until_answered();
+  waiting_.push_back(active);
   start_waiting();
 }
 
@@ -43,9 +43,9 @@ void MultiKeyScheduler::end(const std::shared_ptr<ActiveRequest>& item, std::siz
 
 void MultiKeyScheduler::start_waiting() {
   while (open_ < kAtOnce && !waiting_.empty()) {
-    const auto one = waiting_.front();
-    if (one->next == one->count) waiting_.pop_front();
-    else start_next_key(one);
+    const auto active = waiting_.front();
+    if (active->next == active->count) waiting_.pop_front();
+    else start_next_key(active);
   }
 }
 

@@ -27,7 +27,7 @@ TopicFeed::TopicFeed(BrokerClient& relay, std::shared_ptr<ReplyChannel> line,
 
 TopicFeed::~TopicFeed() {
   if (!requested_) return;
-  relay_.post([&relay = relay_, durable = durable_, name = name_, through = acknowledged()] {
+  relay_.post([&relay = relay_, durable = durable_, name = name_, through = acknowledged_offset()] {
     if (durable)
       relay.call<pubsub::Publications>(pubsub::NextMessages{0, name, through, 0},
                                        [](const auto*) {});
@@ -57,9 +57,9 @@ void TopicFeed::fetch() {
   if (line_->is_backlogged()) return schedule_fetch();
   if (next_bytes_ > 0) return fetch_large(std::max(std::exchange(next_bytes_, 0), kFeedBytes));
   relay_.call<pubsub::Publications>(
-      pubsub::NextMessages{0, name_, acknowledged(), 1000, kSmall, true},
+      pubsub::NextMessages{0, name_, acknowledged_offset(), 1000, kSmall, true},
       [weak = weak_from_this()](const pubsub::Publications* reply) {
-        if (const auto self = weak.lock()) self->forward(reply, Reply(self->line_));
+        if (const auto self = weak.lock()) self->send_to_subscriber(reply, Reply(self->line_));
       });
 }
 
@@ -69,9 +69,9 @@ void TopicFeed::fetch_large(std::size_t bytes) {
     const auto self = weak.lock();
     if (!self) return to("");
     self->relay_.call<pubsub::Publications>(
-        pubsub::NextMessages{0, self->name_, self->acknowledged(), 1000, bytes, true},
+        pubsub::NextMessages{0, self->name_, self->acknowledged_offset(), 1000, bytes, true},
         [weak, to](const pubsub::Publications* reply) {
-          if (const auto feed = weak.lock()) feed->forward(reply, to);
+          if (const auto feed = weak.lock()) feed->send_to_subscriber(reply, to);
           else to("");
         });
   });
@@ -83,7 +83,7 @@ void TopicFeed::schedule_fetch() {
   });
 }
 
-void TopicFeed::forward(const pubsub::Publications* reply, const Reply& to) {
+void TopicFeed::send_to_subscriber(const pubsub::Publications* reply, const Reply& to) {
   if (!reply || reply->status != pubsub::Status::ok || line_->closing()) {
     to("");
     return reply ? line_->disconnect() : schedule_fetch();

@@ -39,8 +39,8 @@ class TopicFeed : public std::enable_shared_from_this<TopicFeed> {
   void fetch();
   void fetch_large(std::size_t bytes);
   void schedule_fetch();
-  void forward(const pubsub::Publications* reply, const Reply& to);
-  pubsub::Offset acknowledged() const {
+  void send_to_subscriber(const pubsub::Publications* reply, const Reply& to);
+  pubsub::Offset acknowledged_offset() const {
     return unconfirmed_.empty() ? sent_ : unconfirmed_.begin()->first - 1;
   }
 

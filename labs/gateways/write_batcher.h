@@ -32,7 +32,7 @@ class WriteBatcher {
     if (bytes_ + bytes > kMaxWaiting) return relay_.post([done] { done(nullptr); });
     bytes_ += bytes;
     Lane& lane = lanes_[to];
-    if (lane.batches.empty()) relay_.post([this, &lane] { send(lane); });
+    if (lane.batches.empty()) relay_.post([this, &lane] { send_next_batch(lane); });
     auto messages = std::exchange(write.messages, {});
     const Batch* const last = lane.batches.empty() ? nullptr : &lane.batches.back();
     if (!last || last->sent || last->bytes + bytes > kBatchBytes || !can_merge(last->write, write))
@@ -56,7 +56,7 @@ class WriteBatcher {
     std::uint64_t producer = 0, sequence = 1;  // Producer 0: a new one begins with the next batch.
   };
 
-  void send(Lane& lane) {
+  void send_next_batch(Lane& lane) {
     Batch& batch = lane.batches.front();
     if (lane.producer == 0) {
       lane.producer = relay_.next_unique_id();
@@ -67,10 +67,10 @@ class WriteBatcher {
     batch.write.sequence = lane.sequence;
     lane.sequence += batch.write.messages.size();
     relay_.call<Result>(std::move(batch.write),
-                        [this, &lane](const Result* reply) { finish(lane, reply); });
+                        [this, &lane](const Result* reply) { complete_batch(lane, reply); });
   }
 
-  void finish(Lane& lane, const Result* reply) {
+  void complete_batch(Lane& lane, const Result* reply) {
     const bool ok = reply && reply->status == messaging::Status::ok;
     if (!ok) lane.producer = 0;
     std::deque<Batch> ended;
@@ -80,14 +80,14 @@ class WriteBatcher {
       ended.push_back(std::move(lane.batches.front()));
       lane.batches.pop_front();
     }
-    if (!lane.batches.empty()) send(lane);
+    if (!lane.batches.empty()) send_next_batch(lane);
     for (const Batch& batch : ended) {
       bytes_ -= batch.bytes;
       // Last first: a connection sends replies in order, so they all leave in one write.
       for (auto writer = batch.writers.rbegin(); writer != batch.writers.rend(); ++writer) {
-        Result own = ok ? *reply : Result{};
-        own.offset += writer->first;
-        writer->second(ok ? &own : nullptr);
+        Result result = ok ? *reply : Result{};
+        result.offset += writer->first;
+        writer->second(ok ? &result : nullptr);
       }
     }
   }

@@ -17,30 +17,30 @@ namespace {
 }
 
 std::vector<std::string> read_strings(const toml::node& value, int line, const std::string& name) {
-  std::vector<std::string> all;
+  std::vector<std::string> items;
   if (!value.is_array())
     throw_bad_lab(line, name + " must be a list of strings, such as [\"crash\"]");
   for (const auto& item : *value.as_array()) {
     if (!item.is_string())
       throw_bad_lab(line, name + " must be a list of strings, such as [\"crash\"]");
-    all.push_back(*item.value<std::string>());
+    items.push_back(*item.value<std::string>());
   }
-  return all;
+  return items;
 }
 
 std::vector<std::string> read_command_prefixes(const toml::node& value, int line,
                                                const std::string& name) {
-  auto all = read_strings(value, line, name);
+  auto items = read_strings(value, line, name);
   std::vector<std::string> verbs;
   for (const auto& form : world::command_syntaxes()) verbs.emplace_back(form.verb);
-  for (const auto& item : all) {
+  for (const auto& item : items) {
     const std::string verb = item.substr(0, item.find(' '));
     if (std::find(verbs.begin(), verbs.end(), verb) != verbs.end()) continue;
     const std::string near = core::closest_match(verb, verbs);
     throw_bad_lab(line, "unknown command `" + verb + "`" +
                             (near.empty() ? "" : ", did you mean `" + near + "`?"));
   }
-  return all;
+  return items;
 }
 
 ScoringRule parse_scoring_rule(const std::string& text, int line) {
@@ -73,9 +73,10 @@ std::size_t bug_for_seed(const Challenge& challenge, std::uint64_t seed) {
 }
 
 std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t seed) {
-  std::vector<std::string> all = challenge.settings;
-  if (!challenge.bugs.empty()) all.push_back(challenge.bugs[bug_for_seed(challenge, seed)].setting);
-  return all;
+  std::vector<std::string> settings = challenge.settings;
+  if (!challenge.bugs.empty())
+    settings.push_back(challenge.bugs[bug_for_seed(challenge, seed)].setting);
+  return settings;
 }
 
 //   time = "60s"             in run time; then the attempt is over
@@ -85,8 +86,8 @@ std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t s
 //   settings = ["K.S=V"]     overrides of the lab's system
 //   score = "most ops ok"    or "fewest commands", "shortest time", "least TERM"
 void parse_challenge_rules(std::string_view toml, int first_line, Challenge& challenge) {
-  const std::vector<std::string> known{"time",      "commands", "allowed",
-                                       "forbidden", "settings", "score"};
+  const std::vector<std::string> valid_keys{"time",      "commands", "allowed",
+                                            "forbidden", "settings", "score"};
   for (const auto& [key, value] : parse_toml(toml, first_line, "challenge")) {
     const int line = first_line + std::max(static_cast<int>(value.source().begin.line), 1) - 1;
     const std::string name(key.str());
@@ -105,7 +106,7 @@ void parse_challenge_rules(std::string_view toml, int first_line, Challenge& cha
     } else if (name == "score" && value.is_string()) {
       challenge.score = parse_scoring_rule(*value.value<std::string>(), line);
     } else {
-      const std::string near = core::closest_match(name, known);
+      const std::string near = core::closest_match(name, valid_keys);
       throw_bad_lab(line,
                     "the challenge block has no `" + name + "` of this type" +
                         (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));

@@ -24,7 +24,7 @@ struct ScoringRule {
   bool most = false;  // Whether higher is better.
   Condition::Operand value;
   std::string text = "fewest commands";  // As it was written.
-  bool beats(double one, double other) const { return most ? one > other : one < other; }
+  bool beats(double score, double other) const { return most ? score > other : score < other; }
 };
 
 // One of the bugs that the seed chooses from.

@@ -29,12 +29,12 @@ ChallengeAttempt::ChallengeAttempt(const Challenge& challenge, std::uint64_t see
 std::string ChallengeAttempt::why_forbidden(const world::Command& command,
                                             const world::World& world, std::size_t commands) const {
   if (status_.state != State::open) return {};
-  const std::string words = world::command_text(command);
+  const std::string text = world::command_text(command);
   if ((!challenge_.allowed.empty() && !rules_cover_all(challenge_.allowed, command, world)) ||
       rules_cover_any(challenge_.forbidden, command, world))
-    return "this challenge does not allow `" + words + "`";
-  if (!challenge_.bugs.empty() && words.starts_with("set ") &&
-      words.find("flaw.") != std::string::npos)
+    return "this challenge does not allow `" + text + "`";
+  if (!challenge_.bugs.empty() && text.starts_with("set ") &&
+      text.find("flaw.") != std::string::npos)
     return "bugs cannot be switched on or off in this challenge";
   if (challenge_.commands > 0 && commands >= challenge_.commands)
     return "this challenge allows " + core::text(challenge_.commands) +
@@ -93,16 +93,16 @@ AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, worl
   const auto open = [&] { return attempt.status().state == AttemptStatus::State::open; };
   // Name the first bug seen after the solution starts. When time runs out, name the one that has no
   // symptom.
-  std::vector<StepProgress> seen;
+  std::vector<StepProgress> progress;
   for (const auto& bug : challenge.bugs)
-    seen.emplace_back(step_with_goals(bug.seen ? std::vector{*bug.seen} : std::vector<Condition>{}),
-                      facts);
+    progress.emplace_back(
+        step_with_goals(bug.seen ? std::vector{*bug.seen} : std::vector<Condition>{}), facts);
   const auto name_bug = [&](const RunStats& now) {
     const core::Duration since = now.now().time_since_epoch();
     if (challenge.bugs.empty() || since < challenge.solution.front().wait) return;
     const bool late = since + 2 * options.slice >= challenge.time;
     for (std::size_t i = 0; i < challenge.bugs.size() && open(); ++i)
-      if (challenge.bugs[i].seen ? seen[i].update(now) : late) attempt.guess_bug(i, now);
+      if (challenge.bugs[i].seen ? progress[i].update(now) : late) attempt.guess_bug(i, now);
   };
   options.refuse = [&](const world::Command& command) {
     const std::string why = attempt.why_forbidden(command, world, given);

@@ -17,15 +17,16 @@ struct ParsedRule {
 };
 
 ParsedRule parse(const std::string& text, const world::World& world) {
-  const std::vector<std::string> words = core::split_words(text);
-  ParsedRule parsed{words.front(), {}, ""};
+  const std::vector<std::string> tokens = core::split_words(text);
+  ParsedRule parsed{tokens.front(), {}, ""};
   std::size_t next = 1;
   try {
     // `send` takes one selector, and its words may look like more.
-    for (; next < words.size() && (parsed.verb != "send" || next == 1); ++next)
-      for (const core::NodeId node : world.select({words[next]})) parsed.nodes.insert(node);
+    for (; next < tokens.size() && (parsed.verb != "send" || next == 1); ++next)
+      for (const core::NodeId node : world.select({tokens[next]})) parsed.nodes.insert(node);
   } catch (const world::BadCommand&) {}  // This word selects nothing, so the rest begins with it.
-  for (; next < words.size(); ++next) parsed.rest += (parsed.rest.empty() ? "" : " ") + words[next];
+  for (; next < tokens.size(); ++next)
+    parsed.rest += (parsed.rest.empty() ? "" : " ") + tokens[next];
   return parsed;
 }
 
@@ -58,7 +59,8 @@ std::vector<CommandEffect> effects_of(const world::Command& command, const world
   const auto* const set = std::get_if<world::SetCommand>(&command);
   for (const record::NodeInfo& node : world.nodes()) {
     if (!parsed.nodes.contains(node.id) && !(set != nullptr && set->who.empty())) continue;
-    const std::string name(set != nullptr ? set->of(node.kind, node.group) : parsed.rest);
+    const std::string name(set != nullptr ? set->setting_name_for(node.kind, node.group)
+                                          : parsed.rest);
     if (set == nullptr ||
         std::ranges::count(world.kind(node.id).settings, name, &core::SettingInfo::name) > 0)
       effects.push_back({parsed.verb, node.id, name, set != nullptr ? set->value : ""});
@@ -75,7 +77,7 @@ bool matches(const ParsedRule& rule, const CommandEffect& effect, const world::W
   const record::NodeInfo& node = world.nodes()[effect.node - 1];
   const auto equals = rule.rest.find('=');
   const world::SetCommand wanted{{}, rule.rest.substr(0, equals), ""};
-  const std::string_view name = wanted.of(node.kind, node.group);
+  const std::string_view name = wanted.setting_name_for(node.kind, node.group);
   if (equals == rule.rest.npos) return has_word_prefix(name, effect.rest);
   return name == effect.rest && same_value(rule.rest.substr(equals + 1), effect.value);
 }

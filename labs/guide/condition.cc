@@ -10,7 +10,7 @@
 namespace guide {
 namespace {
 
-[[noreturn]] void fail(std::string_view line, int number, const std::string& why) {
+[[noreturn]] void throw_bad_condition(std::string_view line, int number, const std::string& why) {
   throw BadLab("line " + std::to_string(number) + ": `" + std::string(line) + "`: " + why);
 }
 
@@ -31,65 +31,68 @@ constexpr std::pair<std::string_view, Measure> kCalls[] = {
 constexpr std::string_view kOps[] = {"==", "!=", "<", "<=", ">", ">="};
 
 // Parses one operand from the front; returns the number of words used, or 0 if there is none.
-std::size_t parse_operand(std::span<const std::string> words, std::string_view line, int number,
+std::size_t parse_operand(std::span<const std::string> tokens, std::string_view line, int number,
                           Condition::Operand& o) {
-  if (words.empty()) return 0;
+  if (tokens.empty()) return 0;
   std::string name, inside;
-  if (call(words[0], name, inside)) {
-    std::vector<std::string> all;
-    for (const auto& [known, term] : kCalls) {
-      all.emplace_back(known);
-      if (known != name) continue;
+  if (call(tokens[0], name, inside)) {
+    std::vector<std::string> names;
+    for (const auto& [call_name, term] : kCalls) {
+      names.emplace_back(call_name);
+      if (call_name != name) continue;
       o.term = term == Measure::max && inside == "epoch" ? Measure::max_epoch : term;
       o.what = inside;
       return 1;
     }
-    const std::string near = core::closest_match(name, all);
-    fail(line, number,
-         "there is no `" + name + "(..)`" +
-             (near.empty() ? "" : ", did you mean `" + near + "(..)`?"));
+    const std::string near = core::closest_match(name, names);
+    throw_bad_condition(line, number,
+                        "there is no `" + name + "(..)`" +
+                            (near.empty() ? "" : ", did you mean `" + near + "(..)`?"));
   }
-  if (words[0] == "elapsed") {
+  if (tokens[0] == "elapsed") {
     o.term = Measure::elapsed;
     return 1;
   }
-  if (words[0] == "ops" && words.size() > 1) {
-    if (!core::parse(words[1], o.outcome))
-      fail(line, number, "expected ops ok, ops failed or ops unknown");
+  if (tokens[0] == "ops" && tokens.size() > 1) {
+    if (!core::parse(tokens[1], o.outcome))
+      throw_bad_condition(line, number, "expected ops ok, ops failed or ops unknown");
     o.term = Measure::ops;
-    o.what = words[1];
+    o.what = tokens[1];
     return 2;
   }
-  if (words.size() > 2 && words[1] == "of") {
-    o.term = words[0] == "epoch" ? Measure::epoch_of : Measure::of_node;
-    o.what = words[0];
-    o.node = words[2];
+  if (tokens.size() > 2 && tokens[1] == "of") {
+    o.term = tokens[0] == "epoch" ? Measure::epoch_of : Measure::of_node;
+    o.what = tokens[0];
+    o.node = tokens[2];
     return 3;
   }
   core::Duration duration{};
-  if (core::parse(words[0], o.value)) return 1;
-  if (!core::parse(words[0], duration)) return 0;
+  if (core::parse(tokens[0], o.value)) return 1;
+  if (!core::parse(tokens[0], duration)) return 0;
   o.value = static_cast<double>(duration.count()) / 1e6;
   return 1;
 }
 
-void parse_comparison(std::span<const std::string> words, std::string_view line, int number,
+void parse_comparison(std::span<const std::string> tokens, std::string_view line, int number,
                       Condition& c) {
-  const std::size_t left = parse_operand(words, line, number, c.left);
+  const std::size_t left = parse_operand(tokens, line, number, c.left);
   if (left == 0 || c.left.term == Measure::number)
-    fail(line, number,
-         "expected a term such as count(leader), METRIC of S1, gained(METRIC), ops ok or elapsed");
-  words = words.subspan(left);
-  if (words.size() < 2) fail(line, number, "expected TERM OP VALUE [for DURATION]");
-  const auto op = std::find(std::begin(kOps), std::end(kOps), words[0]);
+    throw_bad_condition(
+        line, number,
+        "expected a term such as count(leader), METRIC of S1, gained(METRIC), ops ok or elapsed");
+  tokens = tokens.subspan(left);
+  if (tokens.size() < 2) throw_bad_condition(line, number, "expected TERM OP VALUE [for DURATION]");
+  const auto op = std::find(std::begin(kOps), std::end(kOps), tokens[0]);
   if (op == std::end(kOps))
-    fail(line, number, "expected ==, !=, <, <=, > or >=, not `" + words[0] + "`");
+    throw_bad_condition(line, number, "expected ==, !=, <, <=, > or >=, not `" + tokens[0] + "`");
   c.op = static_cast<Condition::Op>(op - std::begin(kOps));
-  words = words.subspan(1);
-  const std::size_t right = parse_operand(words, line, number, c.right);
+  tokens = tokens.subspan(1);
+  const std::size_t right = parse_operand(tokens, line, number, c.right);
   if (right == 0)
-    fail(line, number, "expected a number, a duration or a term, not `" + words[0] + "`");
-  if (right != words.size()) fail(line, number, "`" + words[right] + "` is unexpected here");
+    throw_bad_condition(line, number,
+                        "expected a number, a duration or a term, not `" + tokens[0] + "`");
+  if (right != tokens.size())
+    throw_bad_condition(line, number, "`" + tokens[right] + "` is unexpected here");
 }
 
 bool compare(double a, Condition::Op op, double b) {
@@ -174,10 +177,10 @@ bool value_of(const Condition::Operand& o, const RunStats& facts, double& value)
     return true;
   }
   value = o.term == Measure::sum ? 0 : values->begin()->second;
-  for (const auto& [node, one] : *values)
-    value = o.term == Measure::sum   ? value + one
-            : o.term == Measure::max ? std::max(value, one)
-                                     : std::min(value, one);
+  for (const auto& [node, entry] : *values)
+    value = o.term == Measure::sum   ? value + entry
+            : o.term == Measure::max ? std::max(value, entry)
+                                     : std::min(value, entry);
   return true;
 }
 
@@ -187,45 +190,46 @@ Condition parse_condition_line(std::string_view line, int number) {
   Condition c;
   c.text = line;
   c.line = number;
-  std::vector<std::string> words = core::split_words(line);
-  if (words.empty()) fail(line, number, "expected a condition");
-  if (const std::string first = words[0]; first == "heard" || first == "read" ||
-                                          (first == "violation" && line.find('/') != line.npos)) {
+  std::vector<std::string> tokens = core::split_words(line);
+  if (tokens.empty()) throw_bad_condition(line, number, "expected a condition");
+  if (const std::string first = tokens[0]; first == "heard" || first == "read" ||
+                                           (first == "violation" && line.find('/') != line.npos)) {
     // Everything between the slashes is literal text.
     const auto open = line.find('/'), close = line.rfind('/');
     if (open == std::string_view::npos || close <= open + 1)
-      fail(line, number, "expected " + first + " /TEXT/");
+      throw_bad_condition(line, number, "expected " + first + " /TEXT/");
     c.kind = first == "read" ? Condition::Kind::read : Condition::Kind::heard;
     c.what = line.substr(open + 1, close - open - 1);
-    words = core::split_words(line.substr(close + 1));
-    words.insert(words.begin(), first);
+    tokens = core::split_words(line.substr(close + 1));
+    tokens.insert(tokens.begin(), first);
   }
-  if (words.size() > 2 && words[words.size() - 2] == "for") {
-    if (!core::parse(words.back(), c.hold) || c.hold <= core::Duration{})
-      fail(line, number, "`for` needs a duration such as 3s");
-    words.resize(words.size() - 2);
+  if (tokens.size() > 2 && tokens[tokens.size() - 2] == "for") {
+    if (!core::parse(tokens.back(), c.hold) || c.hold <= core::Duration{})
+      throw_bad_condition(line, number, "`for` needs a duration such as 3s");
+    tokens.resize(tokens.size() - 2);
   }
   const auto is = [&](std::initializer_list<std::string_view> wanted) {
-    return std::equal(words.begin(), words.end(), wanted.begin(), wanted.end());
+    return std::equal(tokens.begin(), tokens.end(), wanted.begin(), wanted.end());
   };
-  c.negated = words[0] == "no" || words[0] == "not";
+  c.negated = tokens[0] == "no" || tokens[0] == "not";
   if (is({"violation"}) || is({"no", "violation"})) {
     c.kind = Condition::Kind::violation;
-  } else if (words.size() == (words[0] == "not" ? 2u : 1u) &&
-             core::parse(words.back(), c.promise)) {
+  } else if (tokens.size() == (tokens[0] == "not" ? 2u : 1u) &&
+             core::parse(tokens.back(), c.promise)) {
     c.kind = Condition::Kind::promise;
-  } else if (words[0] == "heard" || words[0] == "read") {
-    if (words.size() > 1) fail(line, number, "`" + words[1] + "` is unexpected here");
-  } else if (words.size() >= 3 && words[1] == "is") {
+  } else if (tokens[0] == "heard" || tokens[0] == "read") {
+    if (tokens.size() > 1)
+      throw_bad_condition(line, number, "`" + tokens[1] + "` is unexpected here");
+  } else if (tokens.size() >= 3 && tokens[1] == "is") {
     c.kind = Condition::Kind::is_role;
-    c.node = words[0];
-    c.negated = words[2] == "not";
-    if (words.size() != (c.negated ? 4u : 3u))
-      fail(line, number, "expected NODE is ROLE, or NODE is not ROLE");
-    c.what = words.back();
+    c.node = tokens[0];
+    c.negated = tokens[2] == "not";
+    if (tokens.size() != (c.negated ? 4u : 3u))
+      throw_bad_condition(line, number, "expected NODE is ROLE, or NODE is not ROLE");
+    c.what = tokens.back();
   } else {
     c.kind = Condition::Kind::compare;
-    parse_comparison(words, line, number, c);
+    parse_comparison(tokens, line, number, c);
   }
   return c;
 }
@@ -235,7 +239,7 @@ std::optional<double> evaluate_operand(const Condition::Operand& operand, const 
   return value_of(operand, facts, value) ? std::optional(value) : std::nullopt;
 }
 
-State evaluate(const Condition& c, const RunStats& facts) {
+ConditionState evaluate(const Condition& c, const RunStats& facts) {
   switch (c.kind) {
     case Condition::Kind::violation:
       return {facts.violation().empty()
@@ -248,7 +252,7 @@ State evaluate(const Condition& c, const RunStats& facts) {
       return {facts.last_value_read() == c.what,
               facts.last_value_read().empty() ? "not yet" : '"' + facts.last_value_read() + '"'};
     case Condition::Kind::promise: {
-      check::Limits limits;
+      check::SearchLimits limits;
       limits.smallest = false;  // This is evaluated repeatedly during the run.
       const auto verdict =
           check::check_promise(facts.history(), c.promise, check::Model::kv, limits);
@@ -260,8 +264,8 @@ State evaluate(const Condition& c, const RunStats& facts) {
     case Condition::Kind::is_role: {
       const auto* node = facts.find(c.node);
       if (node == nullptr) return {c.negated, "nobody"};
-      const auto& standing = facts.node_role(node->id);
-      const std::string role = standing.up ? standing.role : "down";
+      const auto& role_info = facts.node_role(node->id);
+      const std::string role = role_info.up ? role_info.role : "down";
       // `leader is not S3` asks who the leader is; `S3 is leader` what S3 is.
       const bool same = role == c.what || node->name == c.what;
       return {same != c.negated, node->name == c.node ? role : node->name};

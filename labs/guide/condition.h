@@ -90,11 +90,11 @@ struct Condition {
 Condition parse_condition_line(std::string_view line, int number);
 
 // A condition's state at one point in time.
-struct State {
+struct ConditionState {
   bool holds = false;
   std::string now;  // The current value, for display: `3`, `12.5 ms`, `nobody`.
 };
-State evaluate(const Condition& condition, const RunStats& facts);
+ConditionState evaluate(const Condition& condition, const RunStats& facts);
 // The current value of one operand; nullopt if no node matches or nothing was measured.
 std::optional<double> evaluate_operand(const Condition::Operand& operand, const RunStats& facts);
 

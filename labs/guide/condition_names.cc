@@ -16,43 +16,43 @@ struct KnownNames {
 };
 
 KnownNames collect_names(const world::System& system) {
-  KnownNames all;
-  all.messages.emplace_back("any");
+  KnownNames names;
+  names.messages.emplace_back("any");
   for (const auto& group : system.groups) {
-    all.messages.insert(all.messages.end(), group.kind->messages.begin(),
-                        group.kind->messages.end());
+    names.messages.insert(names.messages.end(), group.kind->messages.begin(),
+                          group.kind->messages.end());
     for (const auto* metric : group.kind->metrics) {
-      all.metrics.emplace_back(metric->name);
-      if (metric->kind == core::Metric::Kind::timing) all.timings.emplace_back(metric->name);
+      names.metrics.emplace_back(metric->name);
+      if (metric->kind == core::Metric::Kind::timing) names.timings.emplace_back(metric->name);
     }
   }
-  return all;
+  return names;
 }
 
 void check_operand(const Condition& c, const Condition::Operand& o, const KnownNames& names) {
-  const std::vector<std::string>* known = nullptr;
-  std::string what;
+  const std::vector<std::string>* valid_names = nullptr;
+  std::string noun;
   switch (o.term) {
     case Measure::sum:
     case Measure::max:
     case Measure::min:
     case Measure::of_node:
     case Measure::gained:
-      known = &names.metrics;
-      what = "metric";
+      valid_names = &names.metrics;
+      noun = "metric";
       break;
     case Measure::p50:
     case Measure::p99:
-      known = &names.timings;
-      what = "timing";
+      valid_names = &names.timings;
+      noun = "timing";
       break;
     case Measure::sent:
-      known = &names.messages;
-      what = "message";
+      valid_names = &names.messages;
+      noun = "message";
       break;
     case Measure::dropped:
-      known = &names.reasons;
-      what = "drop reason";
+      valid_names = &names.reasons;
+      noun = "drop reason";
       break;
     // Roles are known only at run time.
     case Measure::number:
@@ -63,9 +63,9 @@ void check_operand(const Condition& c, const Condition::Operand& o, const KnownN
     case Measure::elapsed:
       return;
   }
-  if (std::find(known->begin(), known->end(), o.what) != known->end()) return;
-  const std::string near = core::closest_match(o.what, *known);
-  throw BadLab("line " + std::to_string(c.line) + ": `" + c.text + "`: there is no " + what + " `" +
+  if (std::find(valid_names->begin(), valid_names->end(), o.what) != valid_names->end()) return;
+  const std::string near = core::closest_match(o.what, *valid_names);
+  throw BadLab("line " + std::to_string(c.line) + ": `" + c.text + "`: there is no " + noun + " `" +
                o.what + "` in this lab" + (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 

@@ -22,31 +22,31 @@ std::vector<std::size_t> prerequisite_depths(const std::vector<Lab>& labs) {
     bool changed = false;
     for (const Lab& lab : labs)
       for (const auto& name : lab.builds_on) {
-        const auto known = depths.find(name);
-        if (known == depths.end() || known->second < depths[lab.name] ||
-            known->second + 1 >= labs.size())
+        const auto cached = depths.find(name);
+        if (cached == depths.end() || cached->second < depths[lab.name] ||
+            cached->second + 1 >= labs.size())
           continue;
-        depths[lab.name] = known->second + 1;
+        depths[lab.name] = cached->second + 1;
         changed = true;
       }
     if (!changed) break;
   }
-  std::vector<std::size_t> all;
-  for (const Lab& lab : labs) all.push_back(depths[lab.name]);
-  return all;
+  std::vector<std::size_t> result;
+  for (const Lab& lab : labs) result.push_back(depths[lab.name]);
+  return result;
 }
 
 std::set<std::string> all_prerequisites(const std::vector<Lab>& labs, const std::string& name) {
-  std::set<std::string> all;
+  std::set<std::string> names;
   std::vector<std::string> open{name};
   while (!open.empty()) {
     const Lab* const lab = find_lab(labs, open.back());
     open.pop_back();
     if (lab == nullptr) continue;
     for (const auto& item : lab->builds_on)
-      if (all.insert(item).second) open.push_back(item);
+      if (names.insert(item).second) open.push_back(item);
   }
-  return all;
+  return names;
 }
 
 std::vector<std::string> validate_course(const std::vector<Lab>& labs) {

@@ -16,7 +16,7 @@ std::string aggregate_name(const char* which, const std::string& gauge) {
   return which + ("(" + gauge + ")");
 }
 
-void add_operand_figure(const Condition::Operand& operand, std::vector<std::string>& all) {
+void add_operand_figure(const Condition::Operand& operand, std::vector<std::string>& names) {
   std::string name;
   switch (operand.term) {
     case Measure::sum:
@@ -51,7 +51,7 @@ void add_operand_figure(const Condition::Operand& operand, std::vector<std::stri
   }
   // A timing has only percentiles.
   if (name.ends_with(')') && is_timing(operand.what)) name = operand.what + " p50";
-  if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(name);
+  if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
 }
 
 double elapsed_seconds(const RunStats& now, const RunStats& since) {
@@ -105,43 +105,43 @@ constexpr BuiltInFigure kRunFigures[] = {
 std::vector<Figure> figures_of(const RunStats& facts) { return figures_of(facts, RunStats({})); }
 
 std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since) {
-  std::vector<Figure> all;
+  std::vector<Figure> figures;
   for (const BuiltInFigure& figure : kRunFigures) {
     const double value = figure.value(facts, since);
     if (!std::isnan(value))
-      all.push_back({std::string(figure.name), std::string(figure.unit), value});
+      figures.push_back({std::string(figure.name), std::string(figure.unit), value});
   }
   const std::vector<std::string> metrics = facts.metric_names();
   for (const auto& name : metrics) {
     const std::size_t before = since.total_sample_count(name);
     if (!is_timing(name) || (before > 0 && before == facts.total_sample_count(name))) continue;
-    all.push_back({name + " p50", "ms", facts.percentile_skipping_first(name, 0.5, before)});
-    all.push_back({name + " p99", "ms", facts.percentile_skipping_first(name, 0.99, before)});
+    figures.push_back({name + " p50", "ms", facts.percentile_skipping_first(name, 0.5, before)});
+    figures.push_back({name + " p99", "ms", facts.percentile_skipping_first(name, 0.99, before)});
   }
   for (const auto& name : metrics)
     if (is_counter(name))
-      all.push_back({name, "", facts.counter_total(name) - since.counter_total(name)});
-  return all;
+      figures.push_back({name, "", facts.counter_total(name) - since.counter_total(name)});
+  return figures;
 }
 
 std::vector<Figure> final_gauge_figures(const RunStats& facts) {
-  std::vector<Figure> all;
+  std::vector<Figure> figures;
   for (const auto& name : facts.metric_names()) {
     if (is_timing(name) || is_counter(name)) continue;
     double least = 0, most = 0;
-    bool known = false;
+    bool found = false;
     // NaN values cannot be ordered.
     for (const auto& [node, value] : *facts.latest_values(name)) {
       if (std::isnan(value)) continue;
-      least = known ? std::min(least, value) : value;
-      most = known ? std::max(most, value) : value;
-      known = true;
+      least = found ? std::min(least, value) : value;
+      most = found ? std::max(most, value) : value;
+      found = true;
     }
-    if (!known) continue;
-    all.push_back({aggregate_name("max", name), "", most});
-    all.push_back({aggregate_name("min", name), "", least});
+    if (!found) continue;
+    figures.push_back({aggregate_name("max", name), "", most});
+    figures.push_back({aggregate_name("min", name), "", least});
   }
-  return all;
+  return figures;
 }
 
 std::string metric_of(const std::string& figure) {
@@ -160,31 +160,31 @@ core::BetterDirection preferred_direction(std::string_view figure) {
 }
 
 std::vector<std::string> figure_names(const Lab& lab) {
-  std::vector<std::string> all;
-  for (const BuiltInFigure& figure : kRunFigures) all.emplace_back(figure.name);
+  std::vector<std::string> names;
+  for (const BuiltInFigure& figure : kRunFigures) names.emplace_back(figure.name);
   std::set<std::string> metrics;
   for (const auto& group : lab.system.groups)
     for (const auto* metric : group.kind->metrics) metrics.emplace(metric->name);
   for (const auto& name : metrics) {
     if (is_counter(name)) {
-      all.push_back(name);
+      names.push_back(name);
     } else {
-      all.push_back(is_timing(name) ? name + " p50" : aggregate_name("max", name));
-      all.push_back(is_timing(name) ? name + " p99" : aggregate_name("min", name));
+      names.push_back(is_timing(name) ? name + " p50" : aggregate_name("max", name));
+      names.push_back(is_timing(name) ? name + " p99" : aggregate_name("min", name));
     }
   }
-  return all;
+  return names;
 }
 
 std::vector<std::string> figures_in_conditions(const Lab& lab) {
-  std::vector<std::string> all;
+  std::vector<std::string> names;
   for (const auto& step : lab.steps)
     for (const auto& condition : step.until) {
       if (condition.kind != Condition::Kind::compare) continue;
-      add_operand_figure(condition.left, all);
-      add_operand_figure(condition.right, all);
+      add_operand_figure(condition.left, names);
+      add_operand_figure(condition.right, names);
     }
-  return all;
+  return names;
 }
 
 }  // namespace guide

@@ -16,10 +16,10 @@ bool is_word_char(char c) {
          (static_cast<unsigned char>(c) & 0x80u) != 0;
 }
 
-std::string_view first_word(std::string_view words) {
+std::string_view first_word(std::string_view text) {
   std::size_t end = 0;
-  while (end < words.size() && is_word_char(words[end])) ++end;
-  return words.substr(0, end);
+  while (end < text.size() && is_word_char(text[end])) ++end;
+  return text.substr(0, end);
 }
 
 // `Quorum (quorums, majority quorum)`
@@ -80,16 +80,16 @@ TermFinder::TermFinder(const std::vector<Term>& terms) {
   for (const Term& term : terms)
     for (const auto& form : term.forms) forms_.push_back({form, &term});
   std::sort(forms_.begin(), forms_.end(), [](const Form& a, const Form& b) {
-    const auto one = first_word(a.words), other = first_word(b.words);
-    return one != other ? one < other : a.words.size() > b.words.size();
+    const auto first = first_word(a.words), other = first_word(b.words);
+    return first != other ? first < other : a.words.size() > b.words.size();
   });
 }
 
 std::vector<Mention> TermFinder::find(std::string_view text) const {
-  std::vector<Mention> all;
-  const std::string words = strings::to_lower(text);
-  for (std::size_t at = 0; at < words.size();) {
-    const std::string_view rest = std::string_view(words).substr(at), word = first_word(rest);
+  std::vector<Mention> mentions;
+  const std::string lowered = strings::to_lower(text);
+  for (std::size_t at = 0; at < lowered.size();) {
+    const std::string_view rest = std::string_view(lowered).substr(at), word = first_word(rest);
     if (word.empty()) {
       ++at;
       continue;
@@ -102,13 +102,13 @@ std::vector<Mention> TermFinder::find(std::string_view text) const {
       const std::size_t size = form->words.size();
       if (!rest.starts_with(form->words) || (size < rest.size() && is_word_char(rest[size])))
         continue;
-      all.push_back({at, size, form->term});
+      mentions.push_back({at, size, form->term});
       length = size;
       break;
     }
     at += std::max(length, word.size());
   }
-  return all;
+  return mentions;
 }
 
 }  // namespace guide

@@ -31,7 +31,7 @@ struct LineReader {
   }
 };
 
-[[noreturn]] void fail(int line, const std::string& why) {
+[[noreturn]] void throw_lab_error(int line, const std::string& why) {
   throw BadLab("line " + std::to_string(line) + ": " + why);
 }
 
@@ -56,11 +56,13 @@ struct ParseState {
 };
 
 void parse_lab_metadata(std::string_view text, int first_line, ParseState& reading) {
-  if (std::exchange(reading.has_lab, true)) fail(first_line - 1, "there is a second lab block");
+  if (std::exchange(reading.has_lab, true))
+    throw_lab_error(first_line - 1, "there is a second lab block");
   Lab& lab = reading.lab;
   const toml::table root = parse_toml(text, first_line, "lab");
-  const std::vector<std::string> known{"family", "number",    "summary", "level",   "minutes",
-                                       "seed",   "builds_on", "limit",   "without", "loopback"};
+  const std::vector<std::string> valid_keys{"family",  "number",  "summary",   "level",
+                                            "minutes", "seed",    "builds_on", "limit",
+                                            "without", "loopback"};
   for (const auto& [key, value] : root) {
     const int line = first_line + std::max(static_cast<int>(value.source().begin.line), 1) - 1;
     const std::string name(key.str());
@@ -74,14 +76,15 @@ void parse_lab_metadata(std::string_view text, int first_line, ParseState& readi
       lab.number = static_cast<std::size_t>(*value.value<std::int64_t>());
     } else if (name == "level" && text_value) {
       if (!core::parse(*text_value, lab.level))
-        fail(line, "level must be beginner, intermediate or advanced");
+        throw_lab_error(line, "level must be beginner, intermediate or advanced");
     } else if (name == "minutes" && value.is_integer() && *value.value<std::int64_t>() >= 1 &&
                *value.value<std::int64_t>() <= 240) {
       lab.minutes = static_cast<std::size_t>(*value.value<std::int64_t>());
     } else if (name == "builds_on" && value.is_array()) {
       for (const auto& item : *value.as_array()) {
         if (!item.is_string())
-          fail(line, "builds_on must be a list of lab names, such as [\"raft-elections\"]");
+          throw_lab_error(line,
+                          "builds_on must be a list of lab names, such as [\"raft-elections\"]");
         lab.builds_on.push_back(*item.value<std::string>());
       }
     } else if (name == "seed" && value.is_integer() && *value.value<std::int64_t>() >= 0) {
@@ -90,18 +93,19 @@ void parse_lab_metadata(std::string_view text, int first_line, ParseState& readi
       lab.loopback = *value.value<bool>();
     } else if (name == "limit" && text_value) {
       if (!core::parse(*text_value, lab.limit) || lab.limit <= core::Duration{})
-        fail(line, "limit takes a duration such as \"30s\"");
+        throw_lab_error(line, "limit takes a duration such as \"30s\"");
     } else if (name == "without" && value.is_array()) {
       reading.without_line = line;
       for (const auto& item : *value.as_array()) {
         if (!item.is_string())
-          fail(line, "without must be a list of strings, such as [\"raft.voters=1\"]");
+          throw_lab_error(line, "without must be a list of strings, such as [\"raft.voters=1\"]");
         lab.without.push_back(*item.value<std::string>());
       }
     } else {
-      const std::string near = core::closest_match(name, known);
-      fail(line, "the lab block has no `" + name + "` of this type" +
-                     (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));
+      const std::string near = core::closest_match(name, valid_keys);
+      throw_lab_error(line,
+                      "the lab block has no `" + name + "` of this type" +
+                          (near.empty() || near == name ? "" : ", did you mean `" + near + "`?"));
     }
   }
 }
@@ -112,27 +116,30 @@ Question read_question(std::string_view text, int first_line) {
   LineReader lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line)) {
-    const std::string_view words = strings::trim(line);
-    if (words.empty()) continue;
+    const std::string_view trimmed = strings::trim(line);
+    if (trimmed.empty()) continue;
     const bool right = line.starts_with("[x] ");
     if (right || line.starts_with("[ ] ")) {
-      if (ask.question.empty()) fail(lines.number, "an ask block must begin with its question");
+      if (ask.question.empty())
+        throw_lab_error(lines.number, "an ask block must begin with its question");
       ask.choices.push_back({std::string(strings::trim(line.substr(4))), "", right});
       at.push_back(lines.number);
     } else if (line.starts_with('[')) {
-      fail(lines.number, "a choice must begin with `[ ] `, or with `[x] ` if it is correct");
+      throw_lab_error(lines.number,
+                      "a choice must begin with `[ ] `, or with `[x] ` if it is correct");
     } else {
       std::string& into = ask.choices.empty() ? ask.question : ask.choices.back().explanation;
-      into += (into.empty() ? "" : " ") + std::string(words);
+      into += (into.empty() ? "" : " ") + std::string(trimmed);
     }
   }
   const auto rights = std::count_if(ask.choices.begin(), ask.choices.end(),
                                     [](const Choice& c) { return c.right; });
   if (ask.choices.size() < 2 || rights != 1)
-    fail(first_line - 1, "an ask block needs at least two choices, exactly one of them marked [x]");
+    throw_lab_error(first_line - 1,
+                    "an ask block needs at least two choices, exactly one of them marked [x]");
   for (std::size_t i = 0; i < ask.choices.size(); ++i)
     if (ask.choices[i].explanation.empty())
-      fail(at[i], "the choice `" + ask.choices[i].text + "` has no explanation");
+      throw_lab_error(at[i], "the choice `" + ask.choices[i].text + "` has no explanation");
   return ask;
 }
 
@@ -140,8 +147,8 @@ void read_conditions(std::string_view text, int first_line, std::vector<Conditio
   LineReader lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line))
-    if (const auto words = strings::trim(line); !words.empty() && words[0] != '#')
-      until.push_back(parse_condition_line(words, lines.number));
+    if (const auto trimmed = strings::trim(line); !trimmed.empty() && trimmed[0] != '#')
+      until.push_back(parse_condition_line(trimmed, lines.number));
 }
 
 void read_commands(std::string_view text, int first_line,
@@ -166,7 +173,8 @@ bool begin_phase(const Block& block, ParseState& reading) {
   if (found == kMoments.end()) return false;
   const auto moment = static_cast<StepPhase>(found - kMoments.begin());
   if (moment <= reading.moment)
-    fail(block.line, "a step has Predict, Act, Watch and Explain in this order, each at most once");
+    throw_lab_error(block.line,
+                    "a step has Predict, Act, Watch and Explain in this order, each at most once");
   reading.moment = moment;
   return true;
 }
@@ -193,15 +201,16 @@ void check_block_phase(const std::string& info, int fence, StepPhase moment) {
                     : info == "until" ? moment == StepPhase::act || moment == StepPhase::watch
                                       : moment == StepPhase::act;
   if (!fits)
-    fail(fence, "a `" + info + "` block belongs under " +
-                    (info == "ask"     ? "### Predict"
-                     : info == "until" ? "### Watch"
-                                       : "### Act") +
-                    ", not under " + std::string(kMoments[static_cast<std::size_t>(moment)]));
+    throw_lab_error(fence, "a `" + info + "` block belongs under " +
+                               (info == "ask"     ? "### Predict"
+                                : info == "until" ? "### Watch"
+                                                  : "### Act") +
+                               ", not under " +
+                               std::string(kMoments[static_cast<std::size_t>(moment)]));
 }
 
 void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
-  const std::vector<std::string> known{"challenge", "until", "never", "bugs", "do", "hint"};
+  const std::vector<std::string> valid_keys{"challenge", "until", "never", "bugs", "do", "hint"};
   if (block.info == "challenge")
     return parse_challenge_rules(block.text, block.first_line, challenge);
   if (block.info == "until") return read_conditions(block.text, block.first_line, challenge.until);
@@ -209,9 +218,9 @@ void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
   if (block.info == "bugs") return parse_bugs_block(block.text, block.first_line, challenge);
   if (block.info == "do") return read_commands(block.text, block.first_line, challenge.solution);
   if (block.info == "hint") return void(challenge.hint += block.text);
-  const std::string near = core::closest_match(block.info, known);
-  fail(block.first_line - 1, "a challenge has no `" + block.info + "` block" +
-                                 (near.empty() ? "" : ", did you mean `" + near + "`?"));
+  const std::string near = core::closest_match(block.info, valid_keys);
+  throw_lab_error(block.first_line - 1, "a challenge has no `" + block.info + "` block" +
+                                            (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
 void parse_code_block(const CodeBlock& block, ParseState& reading) {
@@ -223,14 +232,15 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
   const bool blank = block.text.find_first_not_of(" \t\r\n") == std::string::npos;
   if (block.info == "lab" && top) return parse_lab_metadata(block.text, block.first_line, reading);
   if (block.info == "system" && top) {
-    if (std::exchange(reading.has_system, true)) fail(fence, "there is a second system block");
+    if (std::exchange(reading.has_system, true))
+      throw_lab_error(fence, "there is a second system block");
     if (reading.kinds == nullptr)
       reading.kind_names = read_kind_names(block.text, block.first_line);
     else lab.system = parse_system_toml(block.text, *reading.kinds, block.first_line);
     return;
   }
   if (!top && std::find(in_step.begin(), in_step.end(), block.info) != in_step.end()) {
-    if (blank) fail(fence, "this " + block.info + " block is empty");
+    if (blank) throw_lab_error(fence, "this " + block.info + " block is empty");
     check_block_phase(block.info, fence, reading.moment);
     LabStep& step = lab.steps.back();
     if (block.info == "do") return read_commands(block.text, block.first_line, step.commands);
@@ -241,14 +251,14 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
     return;
   }
   // Any other block is prose: code that the page shows.
-  std::vector<std::string> all = in_lab;
-  all.insert(all.end(), in_step.begin(), in_step.end());
-  if (std::find(all.begin(), all.end(), block.info) != all.end())
-    fail(fence, "a `" + block.info + "` block belongs " +
-                    (top ? "in a step, after a ## heading" : "before the first step"));
-  const std::string near = core::closest_match(block.info, all);
+  std::vector<std::string> settings = in_lab;
+  settings.insert(settings.end(), in_step.begin(), in_step.end());
+  if (std::find(settings.begin(), settings.end(), block.info) != settings.end())
+    throw_lab_error(fence, "a `" + block.info + "` block belongs " +
+                               (top ? "in a step, after a ## heading" : "before the first step"));
+  const std::string near = core::closest_match(block.info, settings);
   if (!block.info.empty() && !near.empty() && block.info.size() > 1)
-    fail(fence, "unknown `" + block.info + "` block, did you mean `" + near + "`?");
+    throw_lab_error(fence, "unknown `" + block.info + "` block, did you mean `" + near + "`?");
   current_prose(reading) += "```" + block.info + "\n" + block.text + "```\n";
 }
 
@@ -258,7 +268,7 @@ void check_fence_closed(const Block& block) {
   const std::string fence = block.source.substr(0, block.source.find_first_not_of('`'));
   const auto is_fence = [&](const Span& line) { return line.text.starts_with(fence); };
   if (!block.closed || (is_top_level_code(block) && std::ranges::any_of(block.spans, is_fence)))
-    fail(block.line, "this block is not closed");
+    throw_lab_error(block.line, "this block is not closed");
 }
 
 void add_prose(std::string_view text, ParseState& reading) {
@@ -272,7 +282,8 @@ void begin_section(std::string_view title, int line, ParseState& reading) {
   constexpr std::string_view kChallenge = "Challenge: ";
   Lab& lab = reading.lab;
   if (title.starts_with(kChallenge)) {
-    if (lab.challenges.size() == kMaxSteps) fail(line, "a lab has at most 100 challenges");
+    if (lab.challenges.size() == kMaxSteps)
+      throw_lab_error(line, "a lab has at most 100 challenges");
     lab.challenges.emplace_back();
     lab.challenges.back().title = strings::trim(title.substr(kChallenge.size()));
     lab.challenges.back().line = line;
@@ -281,12 +292,12 @@ void begin_section(std::string_view title, int line, ParseState& reading) {
     };
     if (lab.challenges.back().title.empty() ||
         std::count_if(lab.challenges.begin(), lab.challenges.end(), same) > 1)
-      fail(line, "a challenge needs a title, `## Challenge: ...`");
+      throw_lab_error(line, "a challenge needs a title, `## Challenge: ...`");
     return;
   }
-  if (!lab.challenges.empty()) fail(line, "steps must come before challenges");
-  if (lab.steps.size() == kMaxSteps) fail(line, "a lab has at most 100 steps");
-  if (title.empty()) fail(line, "a step must begin with its title, `## ...`");
+  if (!lab.challenges.empty()) throw_lab_error(line, "steps must come before challenges");
+  if (lab.steps.size() == kMaxSteps) throw_lab_error(line, "a lab has at most 100 steps");
+  if (title.empty()) throw_lab_error(line, "a step must begin with its title, `## ...`");
   lab.steps.emplace_back();
   lab.steps.back().title = title;
   reading.moment = StepPhase::situation;
@@ -294,14 +305,14 @@ void begin_section(std::string_view title, int line, ParseState& reading) {
 
 void check_challenge(const Lab& lab, const Challenge& challenge) {
   validate_challenge(challenge);
-  std::vector<std::vector<std::string>> all{challenge.settings};
-  for (const auto& bug : challenge.bugs) all.push_back({bug.setting});
-  for (const auto& settings : all) {
+  std::vector<std::vector<std::string>> variants{challenge.settings};
+  for (const auto& bug : challenge.bugs) variants.push_back({bug.setting});
+  for (const auto& settings : variants) {
     world::System trial = lab.system;
     try {
       apply_settings(trial, settings);
     } catch (const BadLab& bad) {
-      fail(challenge.line, "in the challenge `" + challenge.title + "`: " + bad.what());
+      throw_lab_error(challenge.line, "in the challenge `" + challenge.title + "`: " + bad.what());
     }
   }
 }
@@ -312,7 +323,7 @@ void validate_without_list(const ParseState& reading) {
     try {
       apply_settings(trial, {setting});
     } catch (const BadLab& bad) {
-      fail(reading.without_line, std::string("in `without`: ") + bad.what());
+      throw_lab_error(reading.without_line, std::string("in `without`: ") + bad.what());
     }
   }
 }
@@ -356,11 +367,11 @@ ParseState parse_lab(std::string name, std::string_view text, const KindResolver
   }
   add_prose(text.substr(prose_begin), reading);
   for (LabStep& step : lab.steps)
-    for (std::string* const words : {&step.act, &step.watch, &step.explain})
-      trim_blank_lines(*words);
-  if (lab.title.empty()) fail(1, "a lab must begin with its title, `# ...`");
+    for (std::string* const label : {&step.act, &step.watch, &step.explain})
+      trim_blank_lines(*label);
+  if (lab.title.empty()) throw_lab_error(1, "a lab must begin with its title, `# ...`");
   const int last_line = 1 + static_cast<int>(std::count(text.begin(), text.end() - 1, '\n'));
-  if (!reading.has_system) fail(last_line, "the file ends without a system block");
+  if (!reading.has_system) throw_lab_error(last_line, "the file ends without a system block");
   for (Challenge& challenge : lab.challenges) trim_blank_lines(challenge.prose);
   return reading;
 }

@@ -5,13 +5,13 @@
 namespace guide {
 
 std::vector<check::Promise> mentioned_promises(const Lab& lab) {
-  std::vector<check::Promise> all;
+  std::vector<check::Promise> promises;
   for (const auto& step : lab.steps)
     for (const auto& condition : step.until)
       if (condition.kind == Condition::Kind::promise &&
-          std::find(all.begin(), all.end(), condition.promise) == all.end())
-        all.push_back(condition.promise);
-  return all;
+          std::find(promises.begin(), promises.end(), condition.promise) == promises.end())
+        promises.push_back(condition.promise);
+  return promises;
 }
 
 }  // namespace guide

@@ -14,9 +14,9 @@ namespace guide {
 using record::EventKind;
 
 double RunStats::Series::sum() const {
-  double all = restarted;
-  for (const auto& [node, value] : last) all += value;
-  return all;
+  double total = restarted;
+  for (const auto& [node, value] : last) total += value;
+  return total;
 }
 
 void RunStats::on_name(record::NameId id, std::string_view name) {
@@ -39,7 +39,7 @@ void RunStats::begin_step() {
 
 void RunStats::on_event(const record::Event& e, core::BytesView body) {
   ++events;
-  at(e.at);
+  advance_time(e.at);
   switch (e.kind) {
     case EventKind::command:
       ++commands;
@@ -142,9 +142,9 @@ const record::NodeInfo* RunStats::find(std::string_view word) const {
   const record::NodeInfo* best = nullptr;
   for (const auto& info : nodes_) {
     if (info.name == word || std::to_string(info.id) == word) return &info;
-    const NodeRole& standing = roles_[info.id - 1];
-    if (standing.up && standing.role == word &&
-        (best == nullptr || standing.epoch > roles_[best->id - 1].epoch))
+    const NodeRole& node_role = roles_[info.id - 1];
+    if (node_role.up && node_role.role == word &&
+        (best == nullptr || node_role.epoch > roles_[best->id - 1].epoch))
       best = &info;
   }
   return best;
@@ -152,8 +152,8 @@ const record::NodeInfo* RunStats::find(std::string_view word) const {
 
 std::size_t RunStats::count_role(std::string_view role) const {
   return static_cast<std::size_t>(
-      std::count_if(roles_.begin(), roles_.end(), [&](const NodeRole& standing) {
-        return role == "down" ? !standing.up : standing.up && standing.role == role;
+      std::count_if(roles_.begin(), roles_.end(), [&](const NodeRole& node_role) {
+        return role == "down" ? !node_role.up : node_role.up && node_role.role == role;
       }));
 }
 
@@ -173,10 +173,10 @@ double RunStats::counter_total(std::string_view metric) const {
 }
 
 std::vector<std::string> RunStats::metric_names() const {
-  std::vector<std::string> all;
+  std::vector<std::string> names;
   for (const auto& [name, series] : metrics_)
-    if (!core::is_part_name(name)) all.push_back(name);
-  return all;
+    if (!core::is_part_name(name)) names.push_back(name);
+  return names;
 }
 
 double RunStats::percentile(std::string_view metric, double part) const {
@@ -185,9 +185,9 @@ double RunStats::percentile(std::string_view metric, double part) const {
   // Ignore old samples: otherwise a user who reads for a minute before acting would wait another
   // minute to see the effect.
   constexpr std::size_t kRecent = 1000;
-  const std::size_t all = it->second.total_sample_count();
-  return percentile_skipping_first(metric, part,
-                                   std::max(it->second.step_samples, all - std::min(all, kRecent)));
+  const std::size_t total = it->second.total_sample_count();
+  return percentile_skipping_first(
+      metric, part, std::max(it->second.step_samples, total - std::min(total, kRecent)));
 }
 
 double RunStats::percentile_skipping_first(std::string_view metric, double part,
@@ -212,20 +212,20 @@ std::size_t RunStats::total_sample_count(std::string_view metric) const {
 }
 
 std::uint64_t RunStats::sent_count(std::string_view message) const {
-  std::uint64_t all = 0;
+  std::uint64_t total = 0;
   const std::string of_a_part = std::string(core::kInside).append(message);
   for (const auto& [type, count] : sent_)
     if (message == "any" || name(type) == message ||
         std::string_view(name(type)).ends_with(of_a_part))
-      all += count;
-  return all;
+      total += count;
+  return total;
 }
 
 std::uint64_t RunStats::dropped_count(std::string_view reason) const {
-  std::uint64_t all = 0;
+  std::uint64_t total = 0;
   for (const auto& [type, count] : dropped_)
-    if (reason == "any" || name(type) == reason) all += count;
-  return all;
+    if (reason == "any" || name(type) == reason) total += count;
+  return total;
 }
 
 bool RunStats::log_contains(std::string_view text) const {

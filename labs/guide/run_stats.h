@@ -20,7 +20,7 @@ class RunStats : public record::Listener {
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& event, core::BytesView body) override;
   // Advances time, even if there are no events.
-  void at(core::Time now) { now_ = now > now_ ? now : now_; }
+  void advance_time(core::Time now) { now_ = now > now_ ? now : now_; }
   // For a run with real clients, which may last days: keeps no operations (so promises cannot be
   // checked), and only the latest samples of each timing.
   void limit_retention() { keeps_little_ = true; }

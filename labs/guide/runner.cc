@@ -12,9 +12,9 @@ StepProgress::StepProgress(const LabStep& step, RunStats& facts)
 }
 
 bool StepProgress::update(const RunStats& facts) {
-  bool all = true;
+  bool all_met = true;
   const auto judge = [&](std::size_t i) {
-    const State state = evaluate(conditions_[i], facts);
+    const ConditionState state = evaluate(conditions_[i], facts);
     GoalStatus& line = lines_[i];
     line.now = state.now;
     line.holds = state.holds;
@@ -22,22 +22,22 @@ bool StepProgress::update(const RunStats& facts) {
     if (state.holds && since_[i] == core::Time::max()) since_[i] = facts.now();
     line.held = state.holds ? facts.now() - since_[i] : core::Duration{};
     line.done = state.holds && line.held >= line.needed;
-    all = all && line.done;
+    all_met = all_met && line.done;
   };
   const auto costly = [&](std::size_t i) {
     return conditions_[i].kind == Condition::Kind::promise;
   };
   for (std::size_t i = 0; i < conditions_.size(); ++i)
     if (!costly(i)) judge(i);
-  if (!all) return false;
+  if (!all_met) return false;
   const bool due = facts.now() >= next_costly_;
   for (std::size_t i = 0; i < conditions_.size(); ++i) {
     if (!costly(i)) continue;
     if (due) judge(i);
-    all = all && lines_[i].done;
+    all_met = all_met && lines_[i].done;
     if (due) next_costly_ = facts.now() + std::chrono::milliseconds(250);
   }
-  return all;
+  return all_met;
 }
 
 bool LabResult::passed() const {
@@ -76,13 +76,13 @@ class ScriptPlayer {
     for (;;) {
       while (next < script.size() && due <= world_.now()) {
         if (next == 0) {
-          facts_.at(world_.now());
+          facts_.advance_time(world_.now());
           begins();
         }
         apply_line(script[next]);
         if (++next < script.size()) due += script[next].wait;
       }
-      facts_.at(world_.now());
+      facts_.advance_time(world_.now());
       if (options_.watch && !options_.watch(facts_)) return false;
       if (next == script.size() && done()) return true;
       if (world_.now() >= begin + limit && next == script.size()) return true;

@@ -12,12 +12,12 @@ namespace {
 constexpr std::size_t kMaxNodes = 1000;
 
 void reject_unknown_keys(const toml::table& table, int first_line,
-                         const std::vector<std::string>& known, const char* where) {
+                         const std::vector<std::string>& valid_keys, const char* where) {
   for (const auto& [key, value] : table) {
     const std::string name(key.str());
-    if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-    const std::string near = core::closest_match(name, known);
-    const std::string list = strings::join(known, ", ");
+    if (std::find(valid_keys.begin(), valid_keys.end(), name) != valid_keys.end()) continue;
+    const std::string near = core::closest_match(name, valid_keys);
+    const std::string list = strings::join(valid_keys, ", ");
     fail_at(value, first_line,
             std::string(where) + " has no `" + name + "`" +
                 (near.empty() ? "; it has " + list : ", did you mean `" + near + "`?"));
@@ -25,21 +25,21 @@ void reject_unknown_keys(const toml::table& table, int first_line,
 }
 
 // Any scalar as the text that settings are read from.
-std::string scalar_text(const toml::node& node, int first_line, const std::string& what) {
+std::string scalar_text(const toml::node& node, int first_line, const std::string& description) {
   if (const auto text = node.value_exact<std::string>()) return *text;
   if (const auto flag = node.value_exact<bool>()) return *flag ? "true" : "false";
   if (const auto whole = node.value_exact<std::int64_t>()) return std::to_string(*whole);
   if (const auto real = node.value_exact<double>()) return core::text(*real);
-  fail_at(node, first_line, what + " must be a string, a number, true or false");
+  fail_at(node, first_line, description + " must be a string, a number, true or false");
 }
 
 template <class T>
-T parse_value(const toml::node& node, int first_line, const std::string& what,
+T parse_value(const toml::node& node, int first_line, const std::string& description,
               const char* expected) {
   T value{};
-  const std::string text = scalar_text(node, first_line, what);
+  const std::string text = scalar_text(node, first_line, description);
   if (!core::parse(text, value))
-    fail_at(node, first_line, what + " takes " + expected + ", not `" + text + "`");
+    fail_at(node, first_line, description + " takes " + expected + ", not `" + text + "`");
   return value;
 }
 
@@ -48,10 +48,11 @@ bool is_valid_delay(core::Duration delay) {
   return delay >= core::Duration{} && delay <= std::chrono::hours(1);
 }
 
-core::Duration parse_delay(const toml::node& node, int first_line, const std::string& what,
+core::Duration parse_delay(const toml::node& node, int first_line, const std::string& description,
                            const char* expected) {
-  const auto value = parse_value<core::Duration>(node, first_line, what, expected);
-  if (!is_valid_delay(value)) fail_at(node, first_line, what + " must be between 0 and an hour");
+  const auto value = parse_value<core::Duration>(node, first_line, description, expected);
+  if (!is_valid_delay(value))
+    fail_at(node, first_line, description + " must be between 0 and an hour");
   return value;
 }
 
@@ -204,13 +205,13 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
         fail_at(*groups->as_array()->get(i), first_line,
                 "group `" + system.groups[i].name + "` is connected to `" + to +
                     "`, which is not a group");
-  std::vector<const world::Kind*> known;
+  std::vector<const world::Kind*> available_kinds;
   if (kinds.loaded) {
-    known = kinds.loaded();
+    available_kinds = kinds.loaded();
   } else {
-    for (const auto& name : kinds.names()) known.push_back(kinds.find(name));
+    for (const auto& name : kinds.names()) available_kinds.push_back(kinds.find(name));
   }
-  if (const std::string why = world::connection_error(system, known); !why.empty())
+  if (const std::string why = world::connection_error(system, available_kinds); !why.empty())
     fail_at(*groups, first_line, why);
   return system;
 }

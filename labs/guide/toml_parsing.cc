@@ -16,7 +16,7 @@ constexpr int kMaxDots = 100;  // Per key: `a.b.c = 1` nests too.
   throw BadLab("line " + std::to_string(line) + ": " + why);
 }
 
-void check_depth(std::string_view text, int line, const char* what) {
+void check_depth(std::string_view text, int line, const char* description) {
   int depth = 0, dots = 0;
   for (const char c : text) {
     if (c == '[' || c == '{') ++depth;
@@ -25,7 +25,7 @@ void check_depth(std::string_view text, int line, const char* what) {
     if (c == '\n') ++line;
     if (c == '\n' || c == ',' || c == '=' || c == '{') dots = 0;
     if (depth > kMaxDepth || dots > kMaxDots)
-      fail_at_line(line, std::string("the ") + what + " block is nested too deeply");
+      fail_at_line(line, std::string("the ") + description + " block is nested too deeply");
   }
 }
 
@@ -56,10 +56,10 @@ int find_assertion_line(std::string_view text) {
 
 void toml_assertion_failed() { throw TomlAssertionError{}; }
 
-toml::table parse_toml(std::string_view text, int first_line, const char* what) {
+toml::table parse_toml(std::string_view text, int first_line, const char* description) {
   if (text.size() > kMaxText)
-    fail_at_line(first_line, std::string("the ") + what + " block is larger than 64 KiB");
-  check_depth(text, first_line, what);
+    fail_at_line(first_line, std::string("the ") + description + " block is larger than 64 KiB");
+  check_depth(text, first_line, description);
   try {
     return toml::parse(text);
   } catch (const toml::parse_error& error) {

@@ -40,7 +40,7 @@ namespace guide {
 
 // `first_line`: where the block begins in its file. `what` names it in error messages. Throws
 // BadLab.
-toml::table parse_toml(std::string_view text, int first_line, const char* what);
+toml::table parse_toml(std::string_view text, int first_line, const char* description);
 
 // Throws BadLab with the line of `at`.
 [[noreturn]] void fail_at(const toml::node& at, int first_line, const std::string& why);

@@ -80,11 +80,11 @@ void Balancer::set_weight(core::NodeId id, double weight) {
 }
 
 std::vector<std::int64_t> Balancer::take_credits() {
-  std::vector<std::int64_t> all(members_.size(), 0);
+  std::vector<std::int64_t> credits(members_.size(), 0);
   if (settings_.policy == Policy::weighted_round_robin)
-    for (const Index i : eligible_) all[i] = savings_.remove(i);
+    for (const Index i : eligible_) credits[i] = savings_.remove(i);
   fullness_.clear();
-  return all;
+  return credits;
 }
 
 void Balancer::membership_changed(const std::vector<std::int64_t>& savings) {
@@ -237,10 +237,11 @@ Balancer::Index Balancer::pick_round_robin(const CandidateSet& choice) const {
 
 // Excluded backends neither gain nor pay on this pick.
 Balancer::Index Balancer::pick_weighted(const CandidateSet& choice) {
-  std::vector<std::int64_t> kept;
-  for (const Index i : choice.barred) kept.push_back(savings_.remove(i));
+  std::vector<std::int64_t> saved_credits;
+  for (const Index i : choice.barred) saved_credits.push_back(savings_.remove(i));
   const Index picked = savings_.pick();
-  for (std::size_t k = 0; k < kept.size(); ++k) add_to_queue(choice.barred[k], kept[k]);
+  for (std::size_t k = 0; k < saved_credits.size(); ++k)
+    add_to_queue(choice.barred[k], saved_credits[k]);
   return picked;
 }
 

@@ -38,9 +38,9 @@ std::size_t ConnectionTable::close_all(core::NodeId backend) {
 }
 
 std::map<core::NodeId, std::uint32_t> ConnectionTable::count_by_backend() const {
-  std::map<core::NodeId, std::uint32_t> all;
-  for (const auto& [key, connection] : open_) ++all[connection.backend];
-  return all;
+  std::map<core::NodeId, std::uint32_t> counts;
+  for (const auto& [key, connection] : open_) ++counts[connection.backend];
+  return counts;
 }
 
 std::vector<core::NodeId> ConnectionTable::expire(core::Time now, core::Duration life) {

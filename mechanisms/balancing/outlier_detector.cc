@@ -62,10 +62,10 @@ bool OutlierDetector::record(core::Time now, core::NodeId id, bool failed) {
   w.failures += failed;
   w.in_a_row = failed ? w.in_a_row + 1 : 0;
   return settings_.consecutive_failures > 0 && w.in_a_row >= settings_.consecutive_failures &&
-         eject(now, w);
+         try_eject(now, w);
 }
 
-bool OutlierDetector::eject(core::Time now, BackendStats& w) {
+bool OutlierDetector::try_eject(core::Time now, BackendStats& w) {
   if (w.out) return false;
   // If all backends fail, the fault lies elsewhere. Ejecting them all would turn a slow service
   // into an outage.
@@ -122,7 +122,7 @@ bool OutlierDetector::compare_success_rates(core::Time now) {
   const double least = mean - settings_.stdev_factor * std::sqrt(squares / backends);
   bool changed = false;
   for (BackendStats& w : watched_)
-    if (enough(w) && rate(w) < least) changed |= eject(now, w);
+    if (enough(w) && rate(w) < least) changed |= try_eject(now, w);
   return changed;
 }
 

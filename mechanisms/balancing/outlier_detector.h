@@ -82,7 +82,7 @@ class OutlierDetector {
 
   bool is_ejected(core::NodeId) const;
   std::size_t ejected_count() const { return ejected_; }
-  std::size_t most_ejected() const {
+  std::size_t max_ejected() const {
     return static_cast<std::size_t>(settings_.max_ejected * static_cast<double>(watched_.size()) /
                                     100);
   }
@@ -103,7 +103,7 @@ class OutlierDetector {
 
   std::size_t index_of(core::NodeId) const;  // Lower bound by ID.
   bool is_tracked(core::NodeId) const;
-  bool eject(core::Time now, BackendStats&);
+  bool try_eject(core::Time now, BackendStats&);
   bool is_disabled() const {
     return settings_.consecutive_failures == 0 && settings_.stdev_factor == 0;
   }

@@ -161,12 +161,12 @@ void Pool::ramp_slow_start(core::Time now) {
 }
 
 void Pool::update_eligibility() {
-  double all = 0, fit_ones = 0;
+  double total = 0, fit_ones = 0;
   for (const Member& m : members_) {
-    all += m.state != AdminState::maint;
+    total += m.state != AdminState::maint;
     fit_ones += is_available(m);
   }
-  panicking_ = 100 * fit_ones < settings_.panic * all;
+  panicking_ = 100 * fit_ones < settings_.panic * total;
   for (const Member& m : members_)
     if (m.state != AdminState::maint)
       balancer_.set_eligible(m.backend.id,

@@ -61,16 +61,16 @@ struct ProposeResult {
 };
 
 template <class A>
-concept Agreement = requires(A server, const A known, core::Step& step, core::Packed command,
+concept Agreement = requires(A server, const A const_server, core::Step& step, core::Packed command,
                              std::uint64_t read, core::Bytes state) {
   { server.propose(step, command) } -> std::same_as<ProposeResult>;
   { server.read(step, read) } -> std::same_as<ProposeResult>;  // Any id; returned in Readable.
   { server.drain_notifications() } -> std::same_as<std::vector<Notification>>;
   // The log has grown long: the owner should pass in a snapshot of its state, which replaces
   // everything decided so far.
-  { known.wants_snapshot(step) } -> std::same_as<bool>;
+  { const_server.wants_snapshot(step) } -> std::same_as<bool>;
   server.compact(step, state);
-  { known.leader() } -> std::same_as<core::NodeId>;  // As far as it knows.
+  { const_server.leader() } -> std::same_as<core::NodeId>;  // As far as it knows.
 };
 
 }  // namespace consensus

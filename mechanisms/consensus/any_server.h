@@ -52,9 +52,10 @@ class AnyServer {
     if (!durable.paxos.all.empty() ||
         (durable.raft.all.empty() && settings.agreement == AnyProtocol::paxos)) {
       const auto members = founders ? std::optional(founders->voters) : std::nullopt;
-      paxos_.put(0, {roster, to_paxos_settings(settings.raft), durable.paxos.take(0), members});
+      paxos_.add_recovered(
+          0, {roster, to_paxos_settings(settings.raft), durable.paxos.take(0), members});
     } else {
-      raft_.put(0, {roster, settings.raft, durable.raft.take(0), founders});
+      raft_.add_recovered(0, {roster, settings.raft, durable.raft.take(0), founders});
     }
   }
   void start(Step& step) {
@@ -71,9 +72,9 @@ class AnyServer {
         server.on_settings(step, to_paxos_settings(settings.raft));
       });
   }
-  std::string on_admin_command(Step& step, std::string_view words) {
+  std::string on_admin_command(Step& step, std::string_view command_line) {
     std::string refused;
-    with_server(step, [&](auto& server) { refused = server.on_admin_command(step, words); });
+    with_server(step, [&](auto& server) { refused = server.on_admin_command(step, command_line); });
     return refused;
   }
   Insides insides() const {
@@ -129,8 +130,9 @@ class AnyServer {
   // Whether it leads, and has delivered everything that was decided under earlier leaders.
   bool is_established_leader() const {
     const raft::Server* const server = as_raft();
-    return server ? server->is_leader() && server->log().term(server->commit()) == server->term()
-                  : paxos_.find(0)->is_established_leader();
+    return server
+               ? server->is_leader() && server->log().term(server->commit_index()) == server->term()
+               : paxos_.find(0)->is_established_leader();
   }
   bool can_transfer_to(const Step& step, core::NodeId to) const {
     return query_server([&](const auto& server) { return server.can_transfer_to(step, to); });
@@ -142,7 +144,7 @@ class AnyServer {
   }
   // The entry that named them; 0: they are the first.
   Index membership_index() const {
-    return runs_raft() ? as_raft()->log().config_index() : paxos_.find(0)->changed();
+    return runs_raft() ? as_raft()->log().config_index() : paxos_.find(0)->configuration_index();
   }
   // The members when this entry was decided; nullopt during a change. Empty: it has joined later,
   // and never learned who they were.

@@ -50,8 +50,9 @@ SessionClient::Call ClientProtocol::make_call(const KvOperation& wants, core::Rn
 void ClientProtocol::begin(core::Step& step, Session& session) const {
   auto& connection = session.own.connection;
   if (!connection) connection.emplace(servers_, session.slot);
-  if (connection->session() == 0) connection->open(step, settings.session(), new_session(step));
-  session.process = connection->session();
+  if (connection->session_id() == 0)
+    connection->open(step, settings.session_settings(), new_session(step));
+  session.process = connection->session_id();
   session.operation = connection->call_number() + 1;  // That of its first call.
   KvOperation& wants = session.wants;
   strip_slash(wants.key);
@@ -108,10 +109,10 @@ core::Duration ClientProtocol::staleness(Index read, core::Time began) const {
 
 // --- The node.
 
-std::string Client::Invariants::after(std::span<const Client* const> all,
+std::string Client::Invariants::after(std::span<const Client* const> clients,
                                       std::size_t stepped) const {
-  if (all[stepped] == nullptr) return "";
-  for (const Session& session : all[stepped]->sessions_)
+  if (clients[stepped] == nullptr) return "";
+  for (const Session& session : clients[stepped]->sessions_)
     if (session.own.connection && !session.own.connection->watch_order_violation().empty())
       return "Watches come first: a client has read a new value of " +
              session.own.connection->watch_order_violation() +
@@ -121,7 +122,7 @@ std::string Client::Invariants::after(std::span<const Client* const> all,
 
 void Client::on_settings(Step& step, const Settings& settings) {
   for (Session& session : sessions_)
-    if (session.own.connection) session.own.connection->set(settings.session());
+    if (session.own.connection) session.own.connection->set(settings.session_settings());
   Base::on_settings(step, settings);
 }
 
@@ -137,7 +138,7 @@ void Client::on_timer(Step& step, core::Timer<SessionTimer> timer) {
 void Client::on_message(Step& step, core::NodeId from, const SessionReply& m) {
   const auto it = std::find_if(sessions_.begin(), sessions_.end(), [&](const Session& session) {
     return m.line.session != 0 && session.own.connection &&
-           session.own.connection->session() == m.line.session;
+           session.own.connection->session_id() == m.line.session;
   });
   if (it == sessions_.end()) return on_external_reply(step, from, m);
   if (auto result = protocol_.on_receive(step, from, m, *it))

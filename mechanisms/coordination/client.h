@@ -34,7 +34,9 @@ struct ClientSettings {
                     "Share of gets that also set a watch for the next change."},
       SessionSettings::kDeclared[0]};
 
-  SessionSettings session() const { return {session_timeout, load.timeout, load.only_server}; }
+  SessionSettings session_settings() const {
+    return {session_timeout, load.timeout, load.only_server};
+  }
   core::LoadModel load_model(std::size_t) const { return {.source = load.source_model()}; }
 };
 
@@ -110,7 +112,7 @@ class Client : public clients::Client<ClientProtocol> {
   using Timers = core::Types<clients::TimerKind, SessionTimer>;
   // No client sees changed data before the corresponding watch event.
   struct Invariants {
-    std::string after(std::span<const Client* const> all, std::size_t stepped) const;
+    std::string after(std::span<const Client* const> clients, std::size_t stepped) const;
   };
 
   Client(const core::Roster& roster, const Settings& settings, Durable durable)

@@ -8,8 +8,8 @@ namespace coordination {
 
 void Service::on_message(Step& step, core::NodeId from, const Hello& m) {
   const SessionHeader& line = m.line;
-  if (const auto known = connections_.find(line.session); known != connections_.end()) {
-    const Connection& c = known->second;
+  if (const auto it = connections_.find(line.session); it != connections_.end()) {
+    const Connection& c = it->second;
     if (line.connection < c.number) return;  // A delayed message from an earlier connection.
     if (line.connection == c.number && c.node == from && !c.opening)
       return reply(step, c, {line, Status::ok});
@@ -43,7 +43,8 @@ void Service::on_message(Step& step, core::NodeId from, const Hello& m) {
 }
 
 // Null if it has already been answered.
-Service::Connection* Service::connection(Step& step, core::NodeId from, const SessionHeader& line) {
+Service::Connection* Service::find_or_add_connection(Step& step, core::NodeId from,
+                                                     const SessionHeader& line) {
   const auto it = connections_.find(line.session);
   if (it != connections_.end() && line.connection < it->second.number) return nullptr;
   if (it == connections_.end() || line.connection != it->second.number || it->second.node != from ||
@@ -61,7 +62,7 @@ Service::Connection* Service::connection(Step& step, core::NodeId from, const Se
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Transact& m) {
-  Connection* const c = connection(step, from, m.line);
+  Connection* const c = find_or_add_connection(step, from, m.line);
   if (c == nullptr) return;
   c->changing = m.line;
   Command command{.action = CommandType::change,
@@ -72,18 +73,18 @@ void Service::on_message(Step& step, core::NodeId from, const Transact& m) {
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Read& m) {
-  if (Connection* const c = connection(step, from, m.line))
+  if (Connection* const c = find_or_add_connection(step, from, m.line))
     park_request(step, *c, {m, m.line, 0, m.line.seen, {}},
                  m.sync && !settings_.flaws.sync_without_leader);
 }
 
 void Service::on_message(Step& step, core::NodeId from, const KeepAlive& m) {
-  if (Connection* const c = connection(step, from, m.line))
+  if (Connection* const c = find_or_add_connection(step, from, m.line))
     park_request(step, *c, {std::nullopt, m.line, 0, 0, m}, true);
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Bye& m) {
-  if (connection(step, from, m.line) != nullptr)
+  if (find_or_add_connection(step, from, m.line) != nullptr)
     propose(step, {CommandType::close, m.line.session});
 }
 
@@ -105,14 +106,15 @@ void Service::answer_waiting(Step& step) {
   for (auto it = waiting_.begin(); it != waiting_.end();) {
     const auto connection = connections_.find(*it);
     if (connection != connections_.end()) {
-      auto& all = connection->second.waiting;
+      auto& queue = connection->second.waiting;
       std::vector<PendingRequest> ready;
-      for (const PendingRequest& request : all)
+      for (const PendingRequest& request : queue)
         if (request.round == 0 && request.after <= state_.index()) ready.push_back(request);
-      std::erase_if(all, [&](const PendingRequest& request) {
+      std::erase_if(queue, [&](const PendingRequest& request) {
         return request.round == 0 && request.after <= state_.index();
       });
-      for (const PendingRequest& request : ready) answer(step, connection->second, request);
+      for (const PendingRequest& request : ready)
+        answer_pending_request(step, connection->second, request);
     }
     if (connection == connections_.end() || connection->second.waiting.empty())
       it = waiting_.erase(it);
@@ -120,39 +122,41 @@ void Service::answer_waiting(Step& step) {
   }
 }
 
-void Service::answer(Step& step, const Connection& c, const PendingRequest& waiting) {
-  SessionReply all{.line = waiting.line, .status = Status::ok};
+void Service::answer_pending_request(Step& step, const Connection& c,
+                                     const PendingRequest& waiting) {
+  SessionReply response{.line = waiting.line, .status = Status::ok};
   if (!waiting.read) {
     const core::Duration length = state_.find(waiting.line.session)->timeout;
-    all.lease = Lease{waiting.alive.number, waiting.alive.sent, length, step.now + length};
-    return reply(step, c, std::move(all));
+    response.lease = Lease{waiting.alive.number, waiting.alive.sent, length, step.now + length};
+    return reply(step, c, std::move(response));
   }
   const Read& wanted = *waiting.read;
   const Tree::Node* const node = state_.tree().find(wanted.path);
   if (wanted.at != 0) {
-    auto then = state_.tree().at(wanted.path, wanted.at);
-    all.status = wanted.at < state_.tree().compacted() ? Status::compacted
-                 : then                                ? Status::ok
-                                                       : Status::no_node;
-    if (all.status == Status::ok) all.found = ReadResult{std::move(*then), {}, {}};
-    return reply(step, c, std::move(all));
+    auto then = state_.tree().data_as_of(wanted.path, wanted.at);
+    response.status = wanted.at < state_.tree().compacted() ? Status::compacted
+                      : then                                ? Status::ok
+                                                            : Status::no_node;
+    if (response.status == Status::ok) response.found = ReadResult{std::move(*then), {}, {}};
+    return reply(step, c, std::move(response));
   }
-  if (node == nullptr) all.status = is_valid_path(wanted.path) ? Status::no_node : Status::bad_path;
-  else all.found = ReadResult{node->data, node->stat, {}};
+  if (node == nullptr)
+    response.status = is_valid_path(wanted.path) ? Status::no_node : Status::bad_path;
+  else response.found = ReadResult{node->data, node->stat, {}};
   if (node != nullptr && wanted.list)
-    all.found->children.assign(node->children.begin(), node->children.end());
+    response.found->children.assign(node->children.begin(), node->children.end());
   // A client may watch a node that does not exist, but not its children.
-  if (wanted.watch && (node != nullptr || (all.status == Status::no_node && !wanted.list)))
+  if (wanted.watch && (node != nullptr || (response.status == Status::no_node && !wanted.list)))
     watches_.add(wanted.line.session, wanted.list ? WatchType::children : WatchType::data,
                  wanted.path);
-  reply(step, c, std::move(all));
+  reply(step, c, std::move(response));
 }
 
-void Service::reply(Step& step, const Connection& to, SessionReply all) const {
-  all.index = state_.index();
-  const bool about_data = !all.done.empty() || all.found;
-  if (!(settings_.flaws.late_events && about_data)) all.events = to.events;
-  step.send(to.node, all);
+void Service::reply(Step& step, const Connection& to, SessionReply response) const {
+  response.index = state_.index();
+  const bool about_data = !response.done.empty() || response.found;
+  if (!(settings_.flaws.late_events && about_data)) response.events = to.events;
+  step.send(to.node, response);
 }
 
 void Service::refuse(Step& step, core::NodeId to, const SessionHeader& line, Status why) const {
@@ -161,17 +165,17 @@ void Service::refuse(Step& step, core::NodeId to, const SessionHeader& line, Sta
 
 // Notifies watchers now, except `but`, whose immediate reply carries the event.
 void Service::notify_watchers(Step& step, const std::vector<NodeEvent>& happened, SessionId but) {
-  std::set<SessionId> told;
+  std::set<SessionId> notified;
   for (const NodeEvent& node_event : happened)
     for (const SessionId session : watches_.trigger(node_event)) {
       const auto to = connections_.find(session);
       if (to == connections_.end()) continue;
       to->second.events.push_back({++to->second.last_event, state_.index(), node_event});
       step.count(metrics::kEvents);
-      told.insert(session);
+      notified.insert(session);
     }
-  told.erase(but);
-  for (const SessionId session : told) {
+  notified.erase(but);
+  for (const SessionId session : notified) {
     const Connection& c = connections_.at(session);
     reply(step, c, {{session, c.number, 0, 0, 0}, Status::ok});
   }

@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kCoordinationClient{
     .title = "Coordination clients",
     .summary = "Clients that use a coordination service as a key-value store.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

@@ -12,7 +12,7 @@ void ExternalSession::call(core::Step& step, const ExternalCall& call,
     case ExternalCallType::open:
       if (call.session == 0) session_.open(step, settings, fresh);
       else session_.resume_session(step, settings, call.session, call.secret, call.seen);
-      shown_.session = session_.session();
+      shown_.session = session_.session_id();
       shown_.secret = session_.secret();
       shown_.timeout = settings.session_timeout;
       return;
@@ -26,7 +26,7 @@ void ExternalSession::call(core::Step& step, const ExternalCall& call,
     case ExternalCallType::close:
       session_.close(step);
       shown_.session = 0;
-      return answer({});
+      return record_answer({});
     case ExternalCallType::leave:
       return session_.detach(step);
     case ExternalCallType::taken:
@@ -35,7 +35,7 @@ void ExternalSession::call(core::Step& step, const ExternalCall& call,
 }
 
 void ExternalSession::on_receive(core::Step& step, core::NodeId from, const SessionReply& m) {
-  const auto said = session_.on_receive(step, from, m);
+  const auto result = session_.on_receive(step, from, m);
   // Keep all events from this message: the gateway handles each one.
   auto& last = shown_.last_events;
   if (last.size() > kEvents) last.erase(last.begin(), last.end() - kEvents);
@@ -43,19 +43,19 @@ void ExternalSession::on_receive(core::Step& step, core::NodeId from, const Sess
     ++shown_.events;
     last.push_back(std::move(node_event));
   }
-  if (session_.session() == 0) {
+  if (session_.session_id() == 0) {
     shown_.session = 0;
-    return answer(said.value_or(SessionReply{}));
+    return record_answer(result.value_or(SessionReply{}));
   }
   if (open_ == 0) return;
   const auto& lease = session_.lease();
-  if (intent_ == ExternalCallType::ask && said) answer(*said);
-  if (intent_ == ExternalCallType::open && session_.connected()) answer(m);
+  if (intent_ == ExternalCallType::ask && result) record_answer(*result);
+  if (intent_ == ExternalCallType::open && session_.connected()) record_answer(m);
   if (intent_ == ExternalCallType::ping && lease && (!lease_ || lease_->number < lease->number))
-    answer(m);
+    record_answer(m);
 }
 
-void ExternalSession::answer(const SessionReply& with) {
+void ExternalSession::record_answer(const SessionReply& with) {
   if (open_ == 0) return;
   shown_.answered = std::exchange(open_, 0);
   shown_.answer = with;
@@ -63,7 +63,7 @@ void ExternalSession::answer(const SessionReply& with) {
 }
 
 core::RoleInfo ExternalSession::role_info() const {
-  if (session_.session() == 0) return {"ended", 0};
+  if (session_.session_id() == 0) return {"ended", 0};
   return {session_.connected() ? "connected" : "connecting", 0};
 }
 

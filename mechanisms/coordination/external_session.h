@@ -77,7 +77,7 @@ class ExternalSession {
 
  private:
   static constexpr std::size_t kEvents = 64;  // Number of earlier events that stay visible.
-  void answer(const SessionReply& with);
+  void record_answer(const SessionReply& with);
 
   SessionClient session_;
   Insides shown_;

@@ -16,7 +16,7 @@ std::uint64_t Client::on_external_call(Step& step, const std::string& bytes) {
     guests_.add(step, call.guest, ExternalSession(servers_, kGuestTimers + call.guest));
   }
   record_write_invocations(step, call);
-  SessionSettings settings = protocol_.settings.session();
+  SessionSettings settings = protocol_.settings.session_settings();
   settings.session_timeout = call.timeout;
   const bool begins = call.intent == ExternalCallType::open && call.session == 0;
   const SessionId fresh = begins ? protocol_.new_session(step) : 0;
@@ -33,7 +33,7 @@ std::uint64_t Client::on_external_call(Step& step, const std::string& bytes) {
 void Client::on_external_reply(Step& step, core::NodeId from, const SessionReply& m) {
   for (const std::uint64_t number : guests_.numbers()) {
     ExternalSession& guest = *guests_.find(number);
-    if (guest.session().session() != m.line.session) continue;
+    if (guest.session().session_id() != m.line.session) continue;
     guest.on_receive(step, from, m);
     record_write_completions(step, number);
     guests_.with_part(step, number, [](ExternalSession&) {});

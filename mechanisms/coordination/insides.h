@@ -30,10 +30,10 @@ struct Insides {
          no_space, sessions, more_sessions, newest)
 };
 inline core::Picture picture(const Insides& shown) {
-  core::Picture all;
-  all.log = core::LogTail{shown.last, shown.commit, shown.epochs, shown.entries};
-  all.keys = core::KeysSummary{shown.nodes, shown.newest, ""};
-  return all;
+  core::Picture result;
+  result.log = core::LogTail{shown.last, shown.commit, shown.epochs, shown.entries};
+  result.keys = core::KeysSummary{shown.nodes, shown.newest, ""};
+  return result;
 }
 
 // Everything except the log.

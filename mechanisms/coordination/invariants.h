@@ -13,10 +13,10 @@ class Invariants {
  public:
   // `all` is in group order, with null for a server that is down. Describes the invariant that the
   // step of `all[stepped]` violated, or returns an empty string.
-  std::string after(std::span<const Server* const> all, std::size_t stepped) {
-    return all[stepped] == nullptr
+  std::string after(std::span<const Server* const> servers, std::size_t stepped) {
+    return servers[stepped] == nullptr
                ? ""
-               : after(stepped, all[stepped]->service().state(), all[stepped]->name());
+               : after(stepped, servers[stepped]->service().state(), servers[stepped]->name());
   }
 
  private:

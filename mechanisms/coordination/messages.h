@@ -96,6 +96,7 @@ struct SessionReply {
   std::vector<ChangeResult> done{};   // For a Transact.
   std::optional<ReadResult> found{};  // For a Read.
   std::optional<Lease> lease{};       // For a KeepAlive.
+  static constexpr bool kReply = true;
   FIELDS(SessionReply, line, status, index, events, done, found, lease)
   core::CallIds call() const { return {0, line.call == 0 ? 0 : call_id(line), true}; }
 };

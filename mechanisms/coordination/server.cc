@@ -20,13 +20,13 @@ void Server::on_settings(Step& step, const Settings& settings) {
                        [&](Agreement& item) { item.on_settings(step, settings.agreement); });
 }
 
-std::string Server::on_admin_command(Step& step, std::string_view words) {
+std::string Server::on_admin_command(Step& step, std::string_view command_line) {
   std::string refused;
-  if (words == "compact") refused = service_.propose_locally(step, CommandType::compact);
-  else if (words == "disarm") refused = service_.propose_locally(step, CommandType::disarm);
+  if (command_line == "compact") refused = service_.propose_locally(step, CommandType::compact);
+  else if (command_line == "disarm") refused = service_.propose_locally(step, CommandType::disarm);
   else
-    agreement_.with_part(step, 0,
-                         [&](Agreement& item) { refused = item.on_admin_command(step, words); });
+    agreement_.with_part(
+        step, 0, [&](Agreement& item) { refused = item.on_admin_command(step, command_line); });
   drain_notifications(step);
   return refused;
 }
@@ -49,7 +49,7 @@ void Server::drain_notifications(Step& step) {
     service_.on_leader_changed(step, agreement().leader());
     const auto news = agreement_.find(0)->drain_notifications();
     for (const consensus::Notification& notification : news)
-      std::visit([&](const auto& what) { on_notification(step, what); }, notification);
+      std::visit([&](const auto& event) { on_notification(step, event); }, notification);
     const Service::AgreementRequests requests = service_.take_agreement_requests();
     for (const Command& command : requests.proposals) {
       bool taken = false;

@@ -31,9 +31,9 @@ template <std::size_t N, std::size_t M>
 constexpr std::array<core::AdminCommand, N + M> concat_commands(
     const std::array<core::AdminCommand, N>& some,
     const std::array<core::AdminCommand, M>& others) {
-  std::array<core::AdminCommand, N + M> all;
-  for (std::size_t i = 0; i < N + M; ++i) all[i] = i < N ? some[i] : others[i - N];
-  return all;
+  std::array<core::AdminCommand, N + M> commands;
+  for (std::size_t i = 0; i < N + M; ++i) commands[i] = i < N ? some[i] : others[i - N];
+  return commands;
 }
 
 class Server {
@@ -69,7 +69,7 @@ class Server {
 
   Server(const core::Roster& roster, const Settings& settings, Durable durable)
       : names_(roster.names), id_(roster.self), service_(roster, settings.service) {
-    agreement_.put(0, {roster, settings.agreement, durable.agreement.take(0)});
+    agreement_.add_recovered(0, {roster, settings.agreement, durable.agreement.take(0)});
     agreement_.find(0)->set_witnesses(settings.service.witnesses);
   }
   void start(Step& step);
@@ -89,7 +89,7 @@ class Server {
     drain_notifications(step);
   }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return agreement().role_info(); }
 
@@ -111,7 +111,7 @@ class Server {
   void drain_notifications(Step& step);
   void on_notification(Step& step, const consensus::DecidedCommand& news);
   void on_notification(Step& step, const consensus::RestoredSnapshot& news) {
-    service_.restore(step, news.state);
+    service_.restore_snapshot(step, news.state);
   }
   void on_notification(Step& step, const consensus::ReadReady& news) {
     service_.on_read_ready(step, news.read);

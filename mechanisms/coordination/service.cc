@@ -71,7 +71,7 @@ void Service::apply(Step& step, Index index, const core::Packed& packed) {
   answer_waiting(step);
 }
 
-void Service::restore(Step& step, const core::Bytes& bytes) {
+void Service::restore_snapshot(Step& step, const core::Bytes& bytes) {
   const State before = std::move(state_);
   try {
     state_ = core::decode<State>(bytes);
@@ -166,7 +166,7 @@ void Service::on_leader_changed(Step& step, core::NodeId leader) {
   step.cancel_timer(TimerKind::session);
   if (is_leader()) {
     // It is unknown when the previous leader last heard from them.
-    for (const auto& [session, one] : state_.sessions()) last_contact_[session] = step.now;
+    for (const auto& [session, entry] : state_.sessions()) last_contact_[session] = step.now;
     schedule_expiry(step);
   }
   if (leader_ != core::kNobody && !being_confirmed_.empty()) confirm_with_leader(step);
@@ -179,17 +179,19 @@ void Service::touch_session(SessionId session, core::Time now) {
 
 void Service::schedule_expiry(Step& step) {
   std::optional<core::Time> next;
-  for (const auto& [session, heard] : last_contact_)
+  for (const auto& [session, contact_time] : last_contact_)
     if (const Session* const item = state_.find(session);
         item != nullptr && expiring_.count(session) == 0)
-      next = std::min(next.value_or(heard + item->timeout), heard + item->timeout);
+      next = std::min(next.value_or(contact_time + item->timeout), contact_time + item->timeout);
   if (next) step.set_timer(TimerKind::session, std::max(*next - step.now, core::Duration(1)));
 }
 
 void Service::expire_silent_sessions(Step& step) {
-  for (const auto& [session, heard] : last_contact_) {
-    const Session* const one = state_.find(session);
-    if (one == nullptr || step.now < heard + one->timeout || expiring_.count(session) > 0) continue;
+  for (const auto& [session, contact_time] : last_contact_) {
+    const Session* const entry = state_.find(session);
+    if (entry == nullptr || step.now < contact_time + entry->timeout ||
+        expiring_.count(session) > 0)
+      continue;
     accept_proposal(step, {CommandType::expire, session});
     expiring_.insert(session);
   }

@@ -55,7 +55,7 @@ class Service {
   // From the consensus protocol.
   void on_leader_changed(Step& step, core::NodeId leader);
   void apply(Step& step, Index index, const core::Packed& command);
-  void restore(Step& step, const core::Bytes& state);
+  void restore_snapshot(Step& step, const core::Bytes& state);
   void on_read_ready(Step& step, std::uint64_t read);
   // The protocol rejected this proposal, as a leader does during a handover.
   void on_proposal_rejected(Step& step, const Command& command);
@@ -106,12 +106,13 @@ class Service {
   bool is_leader() const { return leader_ == id_; }
 
   // clients.cc
-  Connection* connection(Step& step, core::NodeId from, const SessionHeader& line);
+  Connection* find_or_add_connection(Step& step, core::NodeId from, const SessionHeader& line);
   void refuse(Step& step, core::NodeId to, const SessionHeader& line, Status why) const;
   void reply(Step& step, const Connection& to, SessionReply reply) const;
   void park_request(Step& step, Connection& connection, PendingRequest waiting, bool sync);
   void answer_waiting(Step& step);
-  void answer(Step& step, const Connection& connection, const PendingRequest& waiting);
+  void answer_pending_request(Step& step, const Connection& connection,
+                              const PendingRequest& waiting);
   void notify_watchers(Step& step, const std::vector<NodeEvent>& happened, SessionId but);
   void disconnect_session(Step& step, SessionId session);
   void drop_idle_connections(Step& step);

@@ -17,12 +17,12 @@ void SessionClient::open(core::Step& step, const SessionSettings& settings, Sess
 }
 
 void SessionClient::resume_session(core::Step& step, const SessionSettings& settings,
-                                   SessionId session, std::uint64_t secret, Index seen) {
+                                   SessionId session, std::uint64_t secret, Index last_seen) {
   *this = SessionClient(std::move(servers_), slot_);
   settings_ = settings;
   session_ = session;
   secret_ = secret;
-  last_seen_index_ = seen;
+  last_seen_index_ = last_seen;
   exists_ = true;
   // Higher than all earlier connection and call numbers: a call with an old number would be
   // ignored.

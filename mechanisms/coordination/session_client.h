@@ -51,7 +51,7 @@ class SessionClient {
   void open(core::Step& step, const SessionSettings& settings, SessionId session);
   // Resumes a session opened by a client that is gone.
   void resume_session(core::Step& step, const SessionSettings& settings, SessionId session,
-                      std::uint64_t secret, Index seen);
+                      std::uint64_t secret, Index last_seen);
   // The session remains until it times out.
   void detach(core::Step& step);
   // Asks now whether the session is still alive.
@@ -65,7 +65,7 @@ class SessionClient {
                                          const SessionReply& m);
   void on_timer(core::Step& step, SessionTimer alarm);
 
-  SessionId session() const { return session_; }  // 0: there is none.
+  SessionId session_id() const { return session_; }  // 0: there is none.
   std::uint64_t secret() const { return secret_; }
   bool connected() const { return state_ == State::connected; }
   bool busy() const { return call_.has_value(); }

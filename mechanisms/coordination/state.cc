@@ -34,11 +34,11 @@ State::ApplyResult State::apply(Index index, const Command& command, bool repeat
   // Not on every command: this erases from the front of a long list.
   const Index old = command.history == 0 || index < command.history ? 0 : index - command.history;
   if (old > tree_.compacted() + command.history / 8) tree_.compact(old);
-  core::Bytes said;
-  core::encode(command, said);
-  core::encode(applied.result, said);
+  core::Bytes encoded;
+  core::encode(command, encoded);
+  core::encode(applied.result, encoded);
   digest_ = core::fingerprint(
-      digest_, std::string_view(reinterpret_cast<const char*>(said.data()), said.size()));
+      digest_, std::string_view(reinterpret_cast<const char*>(encoded.data()), encoded.size()));
   return applied;
 }
 
@@ -72,19 +72,19 @@ Result State::open_session(const Command& command) {
 State::ApplyResult State::apply_changes(const Command& command, bool repeats) {
   const auto session = sessions_.find(command.session);
   if (session == sessions_.end()) return {{Status::expired, {}, 0}, {}};
-  Session& known = session->second;
-  if (command.call == known.call && !repeats) return {known.result, {}};
+  Session& entry = session->second;
+  if (command.call == entry.call && !repeats) return {entry.result, {}};
   // The client is no longer waiting for it.
-  if (command.call < known.call) return {{Status::expired, {}, 0}, {}};
+  if (command.call < entry.call) return {{Status::expired, {}, 0}, {}};
   // While the alarm is on, nothing can grow, even if space has been freed.
   const std::uint64_t room = alarm_ ? 0 : command.quota;
   Tree::TransactionResult made =
       tree_.apply(command.changes, index_, command.at, command.session, room);
   const Status status = made.done.empty() ? Status::ok : made.done.back().status;
   alarm_ = alarm_ || status == Status::no_space;
-  known.call = command.call;
-  known.result = {status, std::move(made.done), index_};
-  return {known.result, std::move(made.happened)};
+  entry.call = command.call;
+  entry.result = {status, std::move(made.done), index_};
+  return {entry.result, std::move(made.happened)};
 }
 
 State::ApplyResult State::end(SessionId session, bool keeps_ephemerals) {

@@ -215,13 +215,14 @@ std::vector<NodeEvent> Tree::remove_ephemerals(SessionId session, Index index) {
 
 void Tree::compact(Index before) {
   compacted_ = std::max(compacted_, before);
-  const auto kept = std::find_if(old_.begin(), old_.end(),
-                                 [&](const OldVersion& old) { return old.until > before; });
-  for (auto it = old_.begin(); it != kept; ++it) old_bytes_ -= size_of(it->path, it->data);
-  old_.erase(old_.begin(), kept);
+  const auto first_retained = std::find_if(
+      old_.begin(), old_.end(), [&](const OldVersion& old) { return old.until > before; });
+  for (auto it = old_.begin(); it != first_retained; ++it)
+    old_bytes_ -= size_of(it->path, it->data);
+  old_.erase(old_.begin(), first_retained);
 }
 
-std::optional<std::string> Tree::at(const std::string& path, Index index) const {
+std::optional<std::string> Tree::data_as_of(const std::string& path, Index index) const {
   for (const OldVersion& old : old_)
     if (old.path == path && old.since <= index && index < old.until) return old.data;
   const Node* const now = find(path);

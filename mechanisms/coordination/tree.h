@@ -137,7 +137,7 @@ class Tree {
 
   const Node* find(const std::string& path) const;
   // The node as of that index. Empty if it did not exist.
-  std::optional<std::string> at(const std::string& path, Index index) const;
+  std::optional<std::string> data_as_of(const std::string& path, Index index) const;
   Index compacted() const { return compacted_; }
   std::uint64_t used_bytes() const { return live_ + old_bytes_; }  // Bytes, history included.
   std::uint64_t history_bytes() const { return old_bytes_; }

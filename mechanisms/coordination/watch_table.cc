@@ -3,23 +3,23 @@
 namespace coordination {
 
 std::set<SessionId> WatchTable::trigger(const NodeEvent& happened) {
-  std::set<SessionId> told;
+  std::set<SessionId> watchers;
   for (const WatchType aspect : {WatchType::data, WatchType::children}) {
     if (!watch_matches({aspect, happened.path, true}, happened)) continue;
-    if (auto found = all_.extract({happened.path, aspect})) told.merge(found.mapped());
+    if (auto found = watches_.extract({happened.path, aspect})) watchers.merge(found.mapped());
   }
-  return told;
+  return watchers;
 }
 
 void WatchTable::remove_session(SessionId session) {
-  for (auto it = all_.begin(); it != all_.end();)
-    if (it->second.erase(session) > 0 && it->second.empty()) it = all_.erase(it);
+  for (auto it = watches_.begin(); it != watches_.end();)
+    if (it->second.erase(session) > 0 && it->second.empty()) it = watches_.erase(it);
     else ++it;
 }
 
 std::size_t WatchTable::size() const {
   std::size_t count = 0;
-  for (const auto& [what, sessions] : all_) count += sessions.size();
+  for (const auto& [watch, sessions] : watches_) count += sessions.size();
   return count;
 }
 

@@ -33,7 +33,7 @@ inline bool watch_matches(const Watch& watch, const NodeEvent& happened) {
 class WatchTable {
  public:
   void add(SessionId session, WatchType aspect, const std::string& path) {
-    all_[{path, aspect}].insert(session);
+    watches_[{path, aspect}].insert(session);
   }
   void remove_session(SessionId session);
   // Returns the watchers to notify, and removes their watches.
@@ -42,7 +42,7 @@ class WatchTable {
   friend bool operator==(const WatchTable&, const WatchTable&) = default;
 
  private:
-  std::map<std::pair<std::string, WatchType>, std::set<SessionId>> all_;
+  std::map<std::pair<std::string, WatchType>, std::set<SessionId>> watches_;
 };
 
 // What happened to a node since that index, for a client that has changed servers. Empty if the

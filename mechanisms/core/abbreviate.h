@@ -7,14 +7,14 @@
 namespace core {
 
 // Truncates to about `most` bytes, with `..` in place of the rest.
-inline std::string abbreviate(std::string_view words, std::size_t most = 60) {
-  std::size_t end = std::min(words.size(), most);
+inline std::string abbreviate(std::string_view text, std::size_t most = 60) {
+  std::size_t end = std::min(text.size(), most);
   // Do not split a UTF-8 character.
-  while (end < words.size() && end > 0 && (words[end] & 0xc0) == 0x80) --end;
-  std::string out(words.substr(0, end));
+  while (end < text.size() && end > 0 && (text[end] & 0xc0) == 0x80) --end;
+  std::string out(text.substr(0, end));
   for (char& c : out)
     if (static_cast<unsigned char>(c) < ' ') c = ' ';
-  return out + (end < words.size() ? ".." : "");
+  return out + (end < text.size() ? ".." : "");
 }
 
 }  // namespace core

@@ -114,8 +114,8 @@ class Reader {
  public:
   explicit Reader(BytesView in) : in_(in) {}
 
-  bool done() const { return in_.empty(); }
-  std::size_t left() const { return in_.size(); }
+  bool at_end() const { return in_.empty(); }
+  std::size_t bytes_left() const { return in_.size(); }
 
   void get(bool& v);
   template <std::unsigned_integral T>
@@ -195,8 +195,8 @@ class Reader {
   void get(std::variant<T...>& v) {
     const std::uint64_t tag = get_varint();
     std::uint64_t i = 0;
-    const bool known = ((tag == i++ ? (get(ensure_alternative<T>(v)), true) : false) || ...);
-    if (!known) throw_malformed("unknown variant alternative");
+    const bool valid_tag = ((tag == i++ ? (get(ensure_alternative<T>(v)), true) : false) || ...);
+    if (!valid_tag) throw_malformed("unknown variant alternative");
   }
   template <Described T>
   void get(T& v) {
@@ -239,7 +239,7 @@ template <class T>
 void decode_into(T& value, BytesView bytes) {
   Reader in(bytes);
   in.get(value);
-  if (!in.done()) throw_malformed("trailing bytes");
+  if (!in.at_end()) throw_malformed("trailing bytes");
 }
 
 template <class T>

@@ -23,6 +23,24 @@ constexpr auto names(NodeCategory) {
                                          "streams", "coordination", "time"};
 }
 
+// The names of the settings through which the `load` command controls a client.
+struct LoadSettings {
+  std::string_view active{};  // Whether it issues operations on its own.
+  std::string_view rate{};    // How many per second; 0: at its own pace.
+};
+
+// The names of the settings that determine how many requests a node can serve.
+struct WorkerSettings {
+  std::string_view count{};  // How many requests it works on at once.
+  std::string_view time{};   // How long a worker needs for one.
+};
+
+// A kind's part in a store whose shards are assigned to nodes by a central driver.
+struct ShardingRole {
+  bool holds_shards = false;
+  std::string_view order_setting{};  // Of the driver: the one that says how keys are ordered.
+};
+
 struct Descriptor {
   std::string_view name;        // In lab files and commands: `raft`.
   std::string_view title{};     // `Raft cluster`
@@ -34,6 +52,12 @@ struct Descriptor {
   // Unused ones are empty. `{all}` and `{majority}` stand for that many nodes of the group.
   std::array<std::string_view, 3> guarantees{};
   std::string_view usual_role{};  // A node in this role is doing nothing worth pointing out.
+  // These stay empty if they do not apply.
+  LoadSettings load{};
+  WorkerSettings workers{};
+  ShardingRole sharding{};
+
+  constexpr bool generates_load() const { return !load.rate.empty(); }
 };
 
 inline constexpr std::string_view kNeedsMajority =

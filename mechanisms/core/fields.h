@@ -57,9 +57,9 @@ concept NamedEnum = std::is_enum_v<E> && requires(E e) {
 
 template <NamedEnum E>
 constexpr std::string_view name_of(E e) {
-  const auto all = names(e);
+  const auto enumerators = names(e);
   const auto i = static_cast<std::size_t>(e);
-  return i < all.size() ? all[i] : std::string_view("?");
+  return i < enumerators.size() ? enumerators[i] : std::string_view("?");
 }
 
 namespace detail {

@@ -39,15 +39,15 @@ using BytesView = std::span<const std::uint8_t>;
 class SharedBytes {
  public:
   SharedBytes() = default;
-  explicit SharedBytes(Bytes bytes) : all_(std::make_shared<const Bytes>(std::move(bytes))) {}
-  BytesView view() const { return all_ ? BytesView(*all_) : BytesView(); }
+  explicit SharedBytes(Bytes bytes) : bytes_(std::make_shared<const Bytes>(std::move(bytes))) {}
+  BytesView view() const { return bytes_ ? BytesView(*bytes_) : BytesView(); }
   friend bool operator==(const SharedBytes& a, const SharedBytes& b) {
-    return a.all_ == b.all_ ||
+    return a.bytes_ == b.bytes_ ||
            std::equal(a.view().begin(), a.view().end(), b.view().begin(), b.view().end());
   }
 
  private:
-  std::shared_ptr<const Bytes> all_;
+  std::shared_ptr<const Bytes> bytes_;
 };
 
 // The display names of a world's nodes, such as "S1". All nodes share one immutable list, so a
@@ -55,29 +55,29 @@ class SharedBytes {
 class NodeNames {
  public:
   NodeNames() = default;  // No names: numbers are used instead.
-  explicit NodeNames(std::vector<std::string> all)
-      : all_(std::make_shared<const std::vector<std::string>>(std::move(all))) {}
+  explicit NodeNames(std::vector<std::string> names)
+      : names_(std::make_shared<const std::vector<std::string>>(std::move(names))) {}
 
   std::string of(NodeId id) const {
-    if (all_ && id == kNobody) return "nobody";
-    return all_ && id >= 1 && id <= all_->size() ? (*all_)[id - 1] : std::to_string(id);
+    if (names_ && id == kNobody) return "nobody";
+    return names_ && id >= 1 && id <= names_->size() ? (*names_)[id - 1] : std::to_string(id);
   }
   // For use in a sentence: "S1", or "node 1" if there are no names.
-  std::string display_name(NodeId id) const { return all_ ? of(id) : "node " + of(id); }
+  std::string display_name(NodeId id) const { return names_ ? of(id) : "node " + of(id); }
   // Looks up a name or a number; kNobody if it is neither.
   NodeId find(std::string_view word) const {
-    for (std::size_t i = 0; all_ && i < all_->size(); ++i)
-      if ((*all_)[i] == word) return static_cast<NodeId>(i + 1);
+    for (std::size_t i = 0; names_ && i < names_->size(); ++i)
+      if ((*names_)[i] == word) return static_cast<NodeId>(i + 1);
     std::uint32_t number = 0;
     const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
     return error == std::errc() && end == word.data() + word.size() ? NodeId(number) : kNobody;
   }
   friend bool operator==(const NodeNames& a, const NodeNames& b) {
-    return a.all_ == b.all_ || (a.all_ && b.all_ && *a.all_ == *b.all_);
+    return a.names_ == b.names_ || (a.names_ && b.names_ && *a.names_ == *b.names_);
   }
 
  private:
-  std::shared_ptr<const std::vector<std::string>> all_;
+  std::shared_ptr<const std::vector<std::string>> names_;
 };
 
 // A node's place in its world, passed to its constructor along with its settings.
@@ -96,10 +96,10 @@ struct Roster {
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {
-    std::vector<NodeId> all;
+    std::vector<NodeId> ids;
     for (const auto& group : upstream)
-      all.insert(all.end(), group.nodes.begin(), group.nodes.end());
-    return all;
+      ids.insert(ids.end(), group.nodes.begin(), group.nodes.end());
+    return ids;
   }
   bool upstream_forwards() const { return !upstream.empty() && upstream.front().forwards; }
 };

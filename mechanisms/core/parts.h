@@ -61,28 +61,28 @@ class Parts {
   static constexpr std::string_view kWord = word.view();
 
   // Adds a part recovered after a restart. The owner starts all of them when it starts.
-  void put(std::uint64_t number, Node node) {
-    all_.erase(number);
-    all_.try_emplace(number, std::move(node));
+  void add_recovered(std::uint64_t number, Node node) {
+    parts_.erase(number);
+    parts_.try_emplace(number, std::move(node));
   }
   void start(Step& step) {
-    for (auto& [number, part] : all_)
+    for (auto& [number, part] : parts_)
       with_part(step, number, [&](Node& node) { node.start(step); });
   }
   // Adds a new part while the owner is running.
   void add(Step& step, std::uint64_t number, Node node) {
-    put(number, std::move(node));
+    add_recovered(number, std::move(node));
     with_part(step, number, [&](Node& item) { item.start(step); });
   }
   // Also removes its timers and durable state.
   void remove(Step& step, std::uint64_t number) {
     step.as(part_name(kWord, number), [&] { step.persist(DeletePart{}); });
-    all_.erase(number);
+    parts_.erase(number);
   }
   // Effects produced within `doing` are attributed to the part.
   template <class Action>
   void with_part(Step& step, std::uint64_t number, const Action& doing) {
-    Part& part = all_.at(number);
+    Part& part = parts_.at(number);
     ++part.steps;
     if constexpr (kWord.empty()) doing(part.node);
     else step.as(part_name(kWord, number), [&] { doing(part.node); });
@@ -91,23 +91,23 @@ class Parts {
   Node* find(std::uint64_t number) { return const_cast<Node*>(std::as_const(*this).find(number)); }
   const Node* find(std::uint64_t number) const {
     // An unnamed part is a singleton.
-    const auto it = kWord.empty() ? all_.begin() : all_.find(number);
-    return it == all_.end() ? nullptr : &it->second.node;
+    const auto it = kWord.empty() ? parts_.begin() : parts_.find(number);
+    return it == parts_.end() ? nullptr : &it->second.node;
   }
   // The part's step count, for detecting changes; 0 if there is no such part.
   std::uint64_t step_count(std::uint64_t number) const {
-    const auto it = all_.find(number);
-    return it == all_.end() ? 0 : it->second.steps;
+    const auto it = parts_.find(number);
+    return it == parts_.end() ? 0 : it->second.steps;
   }
   // Calls visit(number, steps) for each.
   template <class Visit>
-  void each(const Visit& visit) const {
-    for (const auto& [number, part] : all_) visit(number, part.steps);
+  void for_each(const Visit& visit) const {
+    for (const auto& [number, part] : parts_) visit(number, part.steps);
   }
   std::vector<std::uint64_t> numbers() const {
-    std::vector<std::uint64_t> all;
-    for (const auto& [number, part] : all_) all.push_back(number);
-    return all;
+    std::vector<std::uint64_t> result;
+    for (const auto& [number, part] : parts_) result.push_back(number);
+    return result;
   }
   friend bool operator==(const Parts&, const Parts&) = default;
 
@@ -118,7 +118,7 @@ class Parts {
     std::uint64_t steps = 0;
     friend bool operator==(const Part&, const Part&) = default;
   };
-  std::map<std::uint64_t, Part> all_;
+  std::map<std::uint64_t, Part> parts_;
 };
 
 // The durable state of each part.
@@ -229,16 +229,16 @@ bool apply_durable_write(Durable& durable, std::string_view path, TypeId type, B
           durable.apply(decode<W>(bytes));
         }))
       return true;
-  bool known = false;
+  bool handled = false;
   for_each_part_container(durable, [&](auto& parts) {
     const PartPath at = split_part_path(parts.kWord, path);
-    if (known || at.word != parts.kWord) return;
+    if (handled || at.word != parts.kWord) return;
     if (at.inside.empty() && type == kRemoved) {
-      known = true;
+      handled = true;
       parts.all.erase(at.number);
-    } else known = apply_durable_write(parts.all[at.number], at.inside, type, bytes);
+    } else handled = apply_durable_write(parts.all[at.number], at.inside, type, bytes);
   });
-  return known;
+  return handled;
 }
 
 // Emits the minimal writes that recreate the state, including that of its parts.

@@ -9,11 +9,11 @@ Duration Rng::exponential(Duration mean) {
   return Duration(static_cast<Duration::rep>(-log(u) * static_cast<double>(mean.count())));
 }
 
-std::uint64_t derive_seed(std::uint64_t seed, std::string_view what, std::uint64_t a,
+std::uint64_t derive_seed(std::uint64_t seed, std::string_view purpose, std::uint64_t a,
                           std::uint64_t b) {
   Rng mix(seed);
   std::uint64_t h = mix.next();
-  for (const char c : what) h = Rng(h ^ static_cast<unsigned char>(c)).next();
+  for (const char c : purpose) h = Rng(h ^ static_cast<unsigned char>(c)).next();
   h = Rng(h ^ a).next();
   return Rng(h ^ (b * 0xff51afd7ed558ccdULL)).next();
 }

@@ -61,7 +61,7 @@ class Rng {
 
 // Derives a separate seed for each part of a world, so that adding a part does not affect the
 // others.
-std::uint64_t derive_seed(std::uint64_t seed, std::string_view what, std::uint64_t a = 0,
+std::uint64_t derive_seed(std::uint64_t seed, std::string_view purpose, std::uint64_t a = 0,
                           std::uint64_t b = 0);
 
 }  // namespace core

@@ -61,43 +61,43 @@ std::string describe_expected(const SettingInfo& info) {
 
 // Groups settings by part, even if nameless parts interleaved them. Parts keep their original
 // order.
-void group_by_part(std::vector<SettingInfo>& all) {
+void group_by_part(std::vector<SettingInfo>& infos) {
   std::vector<SettingInfo> ordered;
   std::vector<std::string> parts{""};
-  for (const auto& info : all)
+  for (const auto& info : infos)
     if (const std::string part(setting_prefix(info.name));
         std::find(parts.begin(), parts.end(), part) == parts.end())
       parts.push_back(part);
   for (const auto& part : parts)
-    for (const auto& info : all)
+    for (const auto& info : infos)
       if (setting_prefix(info.name) == part) ordered.push_back(info);
-  all = std::move(ordered);
+  infos = std::move(ordered);
 }
 
 }  // namespace
 
-void add_location(std::vector<SettingLocation>& all, const std::string& before,
+void add_location(std::vector<SettingLocation>& locations, const std::string& before,
                   std::string_view member, std::size_t offset, const ValueType& type,
                   std::span<const Setting> declared, bool flaw) {
   const auto line = std::find_if(declared.begin(), declared.end(),
                                  [&](const Setting& setting) { return setting.name == member; });
   CHECK(line != declared.end());
-  all.push_back({before + std::string(member), offset, &type, &*line, flaw});
+  locations.push_back({before + std::string(member), offset, &type, &*line, flaw});
 }
 
 std::vector<SettingInfo> describe(const std::vector<SettingLocation>& places,
                                   const void* settings) {
-  std::vector<SettingInfo> all;
+  std::vector<SettingInfo> infos;
   for (const SettingLocation& place : places) {
     CHECK(place.type->in_range(value_pointer(place, settings), *place.declared));
-    const bool known = std::any_of(all.begin(), all.end(), [&](const SettingInfo& setting_info) {
-      return setting_info.name == place.name;
-    });
-    if (known) CHECK(place.flaw);
-    else all.push_back(make_setting_info(place, settings));
+    const bool listed = std::any_of(
+        infos.begin(), infos.end(),
+        [&](const SettingInfo& setting_info) { return setting_info.name == place.name; });
+    if (listed) CHECK(place.flaw);
+    else infos.push_back(make_setting_info(place, settings));
   }
-  group_by_part(all);
-  return all;
+  group_by_part(infos);
+  return infos;
 }
 
 std::string set(const std::vector<SettingLocation>& places, void* settings, std::string_view wanted,

@@ -138,8 +138,8 @@ bool parse_and_assign(void* value, std::string_view text, const Setting& declare
 template <class T>
 std::vector<std::string> enum_choices() {
   if constexpr (std::is_enum_v<T>) {
-    const auto all = names(T{});
-    return {all.begin(), all.end()};
+    const auto enumerators = names(T{});
+    return {enumerators.begin(), enumerators.end()};
   } else {
     return {};
   }
@@ -153,40 +153,40 @@ inline constexpr ValueType kValueType{setting_type<T>(), text_of<T>,
                                       parse_and_assign<T>, enum_choices<T>};
 
 // Rejects a member that is not declared.
-void add_location(std::vector<SettingLocation>& all, const std::string& before,
+void add_location(std::vector<SettingLocation>& locations, const std::string& before,
                   std::string_view member, std::size_t offset, const ValueType& type,
                   std::span<const Setting> declared, bool flaw);
 
 // Adds every setting in `settings`, which is nested in `whole`.
 template <class S>
-void add_locations(std::vector<SettingLocation>& all, const S& settings, const void* whole,
+void add_locations(std::vector<SettingLocation>& locations, const S& settings, const void* whole,
                    const std::string& before = "", bool flaws = false) {
   static_assert(core::fields_complete<S>, "FIELDS of these settings is missing a member");
   S::fields(settings, [&](std::string_view name, const auto& member) {
     using Member = std::remove_cvref_t<decltype(member)>;
     if constexpr (Described<Member>) {
-      if (name == "flaws") add_locations(all, member, whole, "flaw.", true);
+      if (name == "flaws") add_locations(locations, member, whole, "flaw.", true);
       else
-        add_locations(all, member, whole,
+        add_locations(locations, member, whole,
                       flattens_settings<Member>() ? before : before + std::string(name) + ".",
                       flaws);
     } else {
       const auto offset = static_cast<std::size_t>(reinterpret_cast<const char*>(&member) -
                                                    static_cast<const char*>(whole));
-      add_location(all, before, name, offset, kValueType<Member>, S::kDeclared, flaws);
+      add_location(locations, before, name, offset, kValueType<Member>, S::kDeclared, flaws);
     }
   });
 }
 
 template <class S>
 const std::vector<SettingLocation>& setting_locations() {
-  static const auto all = [] {
+  static const auto locations = [] {
     std::vector<SettingLocation> found;
     const S any{};
     add_locations(found, any, &any);
     return found;
   }();
-  return all;
+  return locations;
 }
 
 // Type-erased versions of the functions below.

@@ -43,9 +43,9 @@ std::uint32_t Step::enter_part(std::string_view part) {
   if (!path.empty()) path += kInside;
   path += part;
   const std::uint32_t before = part_;
-  const auto known = std::find(parts.begin(), parts.end(), path);
-  part_ = static_cast<std::uint32_t>(known - parts.begin()) + 1;
-  if (known == parts.end()) parts.push_back(std::move(path));
+  const auto existing = std::find(parts.begin(), parts.end(), path);
+  part_ = static_cast<std::uint32_t>(existing - parts.begin()) + 1;
+  if (existing == parts.end()) parts.push_back(std::move(path));
   return before;
 }
 

@@ -32,7 +32,7 @@ bool parse_all(std::string_view text, T& v) {
 }  // namespace
 
 void TextWriter::append(char letter) { out_ += letter; }
-void TextWriter::append(std::string_view words) { out_ += words; }
+void TextWriter::append(std::string_view text) { out_ += text; }
 
 void TextWriter::put_number(std::uint64_t v) {
   char buffer[24];
@@ -208,10 +208,10 @@ bool parse(std::string_view text, std::string& v) {
   return true;
 }
 
-std::string closest_match(std::string_view word, const std::vector<std::string>& known) {
+std::string closest_match(std::string_view word, const std::vector<std::string>& candidates) {
   std::string best;
   std::size_t best_distance = std::max<std::size_t>(2, word.size() / 2) + 1;
-  for (const std::string& candidate : known) {
+  for (const std::string& candidate : candidates) {
     // The length difference is a lower bound on the distance. The input may be as long as a file.
     if (std::max(word.size(), candidate.size()) - std::min(word.size(), candidate.size()) >=
         best_distance)

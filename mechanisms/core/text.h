@@ -96,7 +96,7 @@ class TextWriter {
  private:
   // Not inline, to avoid recompiling them for each member of each message.
   void append(char letter);
-  void append(std::string_view words);
+  void append(std::string_view text);
   void put_number(std::uint64_t v);
   void put_number(std::int64_t v);
   void put_name(std::string_view name);  // Strips a private member's underscore and appends `=`.
@@ -141,9 +141,9 @@ inline bool parse(std::string_view text, std::uint32_t& v) {
 }
 template <NamedEnum E>
 bool parse(std::string_view text, E& v) {
-  const auto all = names(E{});
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i] == text) {
+  const auto enumerators = names(E{});
+  for (std::size_t i = 0; i < enumerators.size(); ++i)
+    if (enumerators[i] == text) {
       v = static_cast<E>(i);
       return true;
     }
@@ -152,7 +152,7 @@ bool parse(std::string_view text, E& v) {
 
 // The entry of `known` closest to `word` by edit distance, for "did you mean ...?"; empty if none
 // is close.
-std::string closest_match(std::string_view word, const std::vector<std::string>& known);
+std::string closest_match(std::string_view word, const std::vector<std::string>& candidates);
 
 // Splits a line at spaces; "quoted words" may contain spaces.
 std::vector<std::string> split_words(std::string_view line);

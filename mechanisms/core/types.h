@@ -48,7 +48,7 @@ struct Types {
   static constexpr std::size_t kCount = sizeof...(T);
   // Calls visit(std::type_identity<X>{}) for each.
   template <class Visit>
-  static constexpr void each(const Visit& visit) {
+  static constexpr void for_each(const Visit& visit) {
     (visit(std::type_identity<T>{}), ...);
   }
   // The same for only the struct with this ID. Returns false if there is none.

@@ -34,35 +34,35 @@ std::string check_heartbeat_count(core::NodeId of, const Member::PeerState& befo
   return "An old heartbeat of " + node(of) + " was counted as a sign of life";
 }
 
-std::string Invariants::after(std::span<const Member* const> all, std::size_t stepped) {
-  last_states_.resize(all.size());
-  const Member* const member = all[stepped];
-  LastState& seen = last_states_[stepped];
+std::string Invariants::after(std::span<const Member* const> members, std::size_t stepped) {
+  last_states_.resize(members.size());
+  const Member* const member = members[stepped];
+  LastState& last = last_states_[stepped];
   if (member == nullptr) {
-    seen = {};
+    last = {};
     return "";
   }
-  if (seen.up && seen.changes == member->view_change_count()) return "";
+  if (last.up && last.changes == member->view_change_count()) return "";
   std::string broken;
   const auto check = [&](const std::string& reason) {
     if (broken.empty()) broken = reason;
   };
-  for (const Member* other : all)
+  for (const Member* other : members)
     if (other != nullptr && other != member) {
       check(check_incarnation_bound(*member, *other));
       check(check_incarnation_bound(*other, *member));
     }
-  const bool same_watch = seen.up && seen.settings == member->settings();
+  const bool same_watch = last.up && last.settings == member->settings();
   for (const auto& [id, peer] : member->peers()) {
-    Member::PeerState& before = seen.peers[id];
+    Member::PeerState& before = last.peers[id];
     if (same_watch && member->settings().detector == DetectorType::swim)
       check(check_view_monotonic(id, before, peer));
     if (same_watch) check(check_heartbeat_count(id, before, peer));
     before = peer;
   }
-  seen.up = true;
-  seen.changes = member->view_change_count();
-  seen.settings = member->settings();
+  last.up = true;
+  last.changes = member->view_change_count();
+  last.settings = member->settings();
   return broken;
 }
 

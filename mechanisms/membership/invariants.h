@@ -22,7 +22,7 @@ class Invariants {
  public:
   // `all` is in group order, with null for a member that is down or in the middle of a durable
   // write.
-  std::string after(std::span<const Member* const> all, std::size_t stepped);
+  std::string after(std::span<const Member* const> members, std::size_t stepped);
 
  private:
   struct LastState {

@@ -171,7 +171,7 @@ class Member {
   // suspicion.cc
   void apply_update(Step& step, const Update& update);
   void refute_suspicion(Step& step, const Update& update);
-  void suspect(Step& step, core::NodeId member, const Update& update);
+  void record_suspicion(Step& step, core::NodeId member, const Update& update);
   void arm_suspicion_timer(Step& step, core::NodeId member, const Peer& peer);
   core::Duration suspicion_timeout(const Peer& peer) const;
   double log_of_group_size() const;

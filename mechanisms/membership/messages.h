@@ -56,6 +56,7 @@ struct Ack {
   std::uint64_t number{};  // The number of the ping or request that it answers.
   Incarnation incarnation{};
   std::vector<Update> updates;
+  static constexpr bool kReply = true;
   FIELDS(Ack, number, incarnation, updates)
 };
 // Lifeguard: the helper got no reply from the target either. It shows the requester that the helper

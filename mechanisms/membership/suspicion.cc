@@ -34,7 +34,7 @@ void Member::apply_update(Step& step, const Update& update) {
     // A new confirmation of the same suspicion also counts as an update.
     if (update.belief == Belief::suspected &&
         order(update.incarnation, update.belief) == order(peer.incarnation, peer.belief))
-      suspect(step, update.member, update);
+      record_suspicion(step, update.member, update);
     return;
   }
   updates_.add(update);
@@ -44,11 +44,11 @@ void Member::apply_update(Step& step, const Update& update) {
     peer.suspected = step.now;
   }
   set_belief(step, update.member, update.belief, update.incarnation);
-  if (update.belief == Belief::suspected) suspect(step, update.member, update);
+  if (update.belief == Belief::suspected) record_suspicion(step, update.member, update);
 }
 
 // Another node suspects it: a new suspicion or a confirmation.
-void Member::suspect(Step& step, core::NodeId member, const Update& update) {
+void Member::record_suspicion(Step& step, core::NodeId member, const Update& update) {
   Peer& peer = peers_.at(member);
   if (peer.accusers.size() > kConfirmations || !peer.accusers.insert(update.by).second) return;
   const bool first = peer.accusers.size() == 1;

@@ -6,13 +6,13 @@ namespace partitioning {
 
 HeavyHitters::HeavyHitters(std::size_t counters) : counters_(counters) { CHECK(counters > 0); }
 
-void HeavyHitters::count(std::string_view key) {
+void HeavyHitters::record_access(std::string_view key) {
   ++total_;
   const auto it = by_key_.find(key);
   if (it != by_key_.end()) {
-    auto known = by_count_.extract({it->second.first, it->first});
-    known.value().first = ++it->second.first;
-    by_count_.insert(std::move(known));
+    auto entry = by_count_.extract({it->second.first, it->first});
+    entry.value().first = ++it->second.first;
+    by_count_.insert(std::move(entry));
     return;
   }
   std::uint64_t least = 0;

@@ -33,7 +33,7 @@ class HeavyHitters {
 
   explicit HeavyHitters(std::size_t counters = 32);
 
-  void count(std::string_view key);
+  void record_access(std::string_view key);
   // The `most` keys with the largest counters, largest first; ties are in key order.
   std::vector<Hitter> top(std::size_t most) const;
   // Keys guaranteed to have more than this fraction of all requests (section 3.2, guaranteed

@@ -30,10 +30,10 @@ std::string check_full_coverage(const Table& table) {
   return ended ? "" : "no shard holds the points from `" + reached + "` onward";
 }
 
-std::string check_single_owner(const std::vector<Shard>& all) {
-  for (std::size_t i = 0; i < all.size(); ++i)
-    for (std::size_t j = i + 1; j < all.size(); ++j) {
-      const Shard &a = all[i], &b = all[j];
+std::string check_single_owner(const std::vector<Shard>& shards) {
+  for (std::size_t i = 0; i < shards.size(); ++i)
+    for (std::size_t j = i + 1; j < shards.size(); ++j) {
+      const Shard &a = shards[i], &b = shards[j];
       if (a.epoch == b.epoch && (a.owner != b.owner || a.id != b.id) &&
           !intersection(a.range, b.range).empty())
         return format_shard(a) + " and " + format_shard(b) + " overlap";

@@ -12,7 +12,7 @@ namespace partitioning {
 std::string check_full_coverage(const Table& table);
 
 // No point has two owners in the same epoch, among all shards that any node holds or knows of.
-std::string check_single_owner(const std::vector<Shard>& all);
+std::string check_single_owner(const std::vector<Shard>& shards);
 
 // A shard's owner and replicas are on different nodes, so one crash cannot take two copies.
 std::string check_replicas_distinct(const Table& table);

@@ -12,7 +12,7 @@ void LoadSample::roll_window(core::Time now) {
   begun_ += passed * window_;
 }
 
-void LoadSample::count(core::Time now, std::string_view point, core::Rng& rng, bool read) {
+void LoadSample::record_request(core::Time now, std::string_view point, core::Rng& rng, bool read) {
   roll_window(now);
   ++current_.requests;
   current_.reads += read ? 1 : 0;

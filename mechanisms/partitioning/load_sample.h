@@ -19,7 +19,7 @@ class LoadSample {
   explicit LoadSample(core::Duration window = std::chrono::seconds(10), std::size_t points = 128)
       : window_(window), points_(points) {}
 
-  void count(core::Time now, std::string_view point, core::Rng& rng, bool read = true);
+  void record_request(core::Time now, std::string_view point, core::Rng& rng, bool read = true);
   // Advances the window. Call before reading.
   void roll_window(core::Time now);
 

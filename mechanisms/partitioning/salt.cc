@@ -32,9 +32,9 @@ std::string salted_key(std::string_view key, std::uint32_t salt) {
 }
 
 std::vector<std::string> salted_for_read(std::string_view key, std::uint32_t salts) {
-  std::vector<std::string> all;
-  for (std::uint32_t salt = 0; salt < salts; ++salt) all.push_back(salted_key(key, salt));
-  return all;
+  std::vector<std::string> keys;
+  for (std::uint32_t salt = 0; salt < salts; ++salt) keys.push_back(salted_key(key, salt));
+  return keys;
 }
 
 std::string encode_timestamped(const TimestampedValue& value) {

@@ -11,8 +11,8 @@ ScatterGather::ScatterGather(core::Time now, std::vector<ShardId> shards,
   update_state(now, false);
 }
 
-void ScatterGather::answer(core::Time now, ShardId shard, std::vector<Row> rows) {
-  tick(now);
+void ScatterGather::on_shard_reply(core::Time now, ShardId shard, std::vector<Row> rows) {
+  check_deadline(now);
   const auto part = parts_.find(shard);
   if (state_ != State::waiting || part == parts_.end() ||
       part->second.is == Part::PartStatus::answered)
@@ -21,7 +21,7 @@ void ScatterGather::answer(core::Time now, ShardId shard, std::vector<Row> rows)
   update_state(now, false);
 }
 
-void ScatterGather::fail(core::Time now, ShardId shard) {
+void ScatterGather::on_shard_failure(core::Time now, ShardId shard) {
   const auto part = parts_.find(shard);
   if (state_ != State::waiting || part == parts_.end() ||
       part->second.is != Part::PartStatus::waiting)
@@ -30,7 +30,7 @@ void ScatterGather::fail(core::Time now, ShardId shard) {
   update_state(now, false);
 }
 
-void ScatterGather::tick(core::Time now) {
+void ScatterGather::check_deadline(core::Time now) {
   if (state_ == State::waiting && now >= deadline()) update_state(now, true);
 }
 
@@ -62,12 +62,12 @@ std::vector<ShardId> ScatterGather::missing_shards() const {
 }
 
 std::vector<Row> ScatterGather::rows() const {
-  std::vector<Row> all;
+  std::vector<Row> merged;
   for (const auto& [shard, part] : parts_)
-    all.insert(all.end(), part.rows.begin(), part.rows.end());
-  std::stable_sort(all.begin(), all.end(),
+    merged.insert(merged.end(), part.rows.begin(), part.rows.end());
+  std::stable_sort(merged.begin(), merged.end(),
                    [](const Row& a, const Row& b) { return a.point < b.point; });
-  return all;
+  return merged;
 }
 
 }  // namespace partitioning

@@ -56,10 +56,10 @@ class ScatterGather {
   ScatterGather(core::Time now, std::vector<ShardId> shards, const ScatterSettings& settings);
 
   // Record a shard's answer or failure. Ignored if the shard was not asked or the query is over.
-  void answer(core::Time now, ShardId shard, std::vector<Row> rows);
-  void fail(core::Time now, ShardId shard);
+  void on_shard_reply(core::Time now, ShardId shard, std::vector<Row> rows);
+  void on_shard_failure(core::Time now, ShardId shard);
   // Call at the deadline.
-  void tick(core::Time now);
+  void check_deadline(core::Time now);
 
   State state() const { return state_; }
   core::Time deadline() const { return begun_ + settings_.deadline; }

@@ -45,7 +45,7 @@ SlotMap::SlotMap(const std::vector<core::NodeId>& nodes) : owners_(kSlots, core:
   for (std::uint32_t slot = 0; slot < kSlots; ++slot) owners_[slot] = nodes[slot * n / kSlots];
 }
 
-std::uint32_t SlotMap::count(core::NodeId node) const {
+std::uint32_t SlotMap::slots_owned_by(core::NodeId node) const {
   return static_cast<std::uint32_t>(std::count(owners_.begin(), owners_.end(), node));
 }
 
@@ -59,7 +59,7 @@ std::uint32_t SlotMap::rebalance(const std::vector<core::NodeId>& nodes) {
   // If the slots do not divide evenly, the nodes with the most keep the extra ones, which minimizes
   // moves.
   std::vector<std::pair<std::uint32_t, core::NodeId>> order;
-  for (const core::NodeId node : nodes) order.emplace_back(count(node), node);
+  for (const core::NodeId node : nodes) order.emplace_back(slots_owned_by(node), node);
   std::stable_sort(order.begin(), order.end(),
                    [](const auto& a, const auto& b) { return a.first > b.first; });
   const auto n = static_cast<std::uint32_t>(nodes.size());

@@ -33,7 +33,7 @@ class SlotMap {
   explicit SlotMap(const std::vector<core::NodeId>& nodes = {});
 
   core::NodeId owner(Slot slot) const { return owners_[slot]; }
-  std::uint32_t count(core::NodeId node) const;
+  std::uint32_t slots_owned_by(core::NodeId node) const;
   // Assigns the slots from `first` to `last`, inclusive.
   void assign(Slot first, Slot last, core::NodeId node);
   // Rebalances over exactly these nodes. Returns how many slots moved.

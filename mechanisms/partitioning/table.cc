@@ -13,7 +13,7 @@ Shard clip_to_range(Shard shard, Range range) {
 }
 
 // Appends a piece, merging it into the last one if both have the same shard and epoch.
-void append(std::vector<Shard>& shards, Shard piece) {
+void append_coalescing(std::vector<Shard>& shards, Shard piece) {
   if (piece.range.empty()) return;
   if (!shards.empty()) {
     Shard& last = shards.back();
@@ -74,18 +74,18 @@ const Shard* Table::find(std::string_view point) const {
 bool Table::merge_newer(const Shard& piece) {
   std::vector<Shard> next;
   bool newer = false;
-  for (const Shard& known : shards) {
-    const Range both = intersection(known.range, piece.range);
-    if (both.empty() || known.epoch >= piece.epoch) {
-      append(next, known);
+  for (const Shard& existing : shards) {
+    const Range both = intersection(existing.range, piece.range);
+    if (both.empty() || existing.epoch >= piece.epoch) {
+      append_coalescing(next, existing);
       continue;
     }
     newer = true;
-    if (known.range.from < both.from)
-      append(next, clip_to_range(known, {known.range.from, both.from}));
-    append(next, clip_to_range(piece, both));
-    if (both.until != known.range.until)
-      append(next, clip_to_range(known, {both.until, known.range.until}));
+    if (existing.range.from < both.from)
+      append_coalescing(next, clip_to_range(existing, {existing.range.from, both.from}));
+    append_coalescing(next, clip_to_range(piece, both));
+    if (both.until != existing.range.until)
+      append_coalescing(next, clip_to_range(existing, {both.until, existing.range.until}));
   }
   if (newer) shards = std::move(next);
   return newer;

@@ -45,7 +45,7 @@ std::optional<Breaker::Permit> Breaker::try_acquire(core::Time now) {
     // just recovered.
     if (probes_ >= settings_.half_open_calls && !settings_.flaws.half_open_unlimited) {
       // A rejected call says nothing about the backend.
-      if (settings_.flaws.count_rejections) count(now, {1, 1, 0});
+      if (settings_.flaws.count_rejections) add_to_window(now, {1, 1, 0});
       return std::nullopt;
     }
     ++probes_;
@@ -57,12 +57,12 @@ void Breaker::record(core::Time now, Permit pass, bool failed, core::Duration to
   advance(now);
   // Admitted before the last state change. A timeout from the outage must not spoil the probes.
   if (pass.period != period_) return;
-  count(now, {1, failed, took > settings_.slow_call});
-  const CallCounts& all = window_counts(now);
+  add_to_window(now, {1, failed, took > settings_.slow_call});
+  const CallCounts& counts = window_counts(now);
   if (state_ == BreakerState::half_open) {
-    if (all.calls >= settings_.half_open_calls)
-      transition_to(exceeds_threshold(all) ? BreakerState::open : BreakerState::closed, now);
-  } else if (all.calls >= min_calls() && exceeds_threshold(all)) {
+    if (counts.calls >= settings_.half_open_calls)
+      transition_to(exceeds_threshold(counts) ? BreakerState::open : BreakerState::closed, now);
+  } else if (counts.calls >= min_calls() && exceeds_threshold(counts)) {
     transition_to(BreakerState::open, now);
   }
 }
@@ -97,7 +97,7 @@ void Breaker::transition_to(BreakerState state, core::Time now) {
   sum_ = {};
 }
 
-void Breaker::count(core::Time now, const CallCounts& call) {
+void Breaker::add_to_window(core::Time now, const CallCounts& call) {
   if (state_ == BreakerState::closed && settings_.window == BreakerWindow::time) {
     recent_.add(now, call);
     return;
@@ -119,10 +119,10 @@ const Breaker::CallCounts& Breaker::window_counts(core::Time now) {
              : sum_;
 }
 
-bool Breaker::exceeds_threshold(const CallCounts& all) const {
-  const double calls = all.calls;
-  return 100.0 * all.failed >= settings_.failure_rate * calls ||
-         100.0 * all.slow >= settings_.slow_rate * calls;
+bool Breaker::exceeds_threshold(const CallCounts& counts) const {
+  const double calls = counts.calls;
+  return 100.0 * counts.failed >= settings_.failure_rate * calls ||
+         100.0 * counts.slow >= settings_.slow_rate * calls;
 }
 
 std::uint32_t Breaker::min_calls() const {
@@ -132,10 +132,10 @@ std::uint32_t Breaker::min_calls() const {
 }
 
 double Breaker::failure_rate(core::Time now) {
-  const CallCounts& all = window_counts(now);
+  const CallCounts& counts = window_counts(now);
   const std::uint32_t least =
       state_ == BreakerState::half_open ? settings_.half_open_calls : min_calls();
-  return all.calls < least ? -1 : 100.0 * all.failed / all.calls;
+  return counts.calls < least ? -1 : 100.0 * counts.failed / counts.calls;
 }
 
 }  // namespace resilience

@@ -133,7 +133,7 @@ class Breaker {
 
  private:
   void transition_to(BreakerState, core::Time now);
-  void count(core::Time now, const CallCounts&);
+  void add_to_window(core::Time now, const CallCounts&);
   const CallCounts& window_counts(core::Time now);
   bool exceeds_threshold(const CallCounts&) const;
   std::uint32_t min_calls() const;

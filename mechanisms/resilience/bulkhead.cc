@@ -7,8 +7,8 @@
 namespace resilience {
 
 Bulkhead::Admission Bulkhead::enter(core::Time now, Id id) {
-  if (inside_ < capacity()) {
-    ++inside_;
+  if (active_calls_ < capacity()) {
+    ++active_calls_;
     return Admission::entered;
   }
   const bool may_wait = settings_.by == BulkheadType::pool ? queue_.size() < settings_.queue
@@ -19,13 +19,13 @@ Bulkhead::Admission Bulkhead::enter(core::Time now, Id id) {
 }
 
 std::optional<Bulkhead::Id> Bulkhead::leave(core::Time now) {
-  CHECK(inside_ > 0);
+  CHECK(active_calls_ > 0);
   // Skip calls whose wait has expired; their callers are about to abandon them.
   const auto next = std::find_if(queue_.begin(), queue_.end(), [&](const QueuedCall& w) {
     return settings_.by == BulkheadType::pool || now < w.until;
   });
   if (next == queue_.end()) {
-    --inside_;
+    --active_calls_;
     return std::nullopt;
   }
   const Id id = next->id;

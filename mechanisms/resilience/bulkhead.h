@@ -54,7 +54,7 @@ class Bulkhead {
   // Removes a waiting call that timed out or was cancelled. Returns false if it is not waiting.
   bool abandon(Id);
 
-  std::uint32_t active_calls() const { return inside_; }
+  std::uint32_t active_calls() const { return active_calls_; }
   std::size_t waiting_count() const { return queue_.size(); }
   std::uint32_t capacity() const {
     return settings_.by == BulkheadType::pool ? settings_.workers : settings_.calls;
@@ -70,7 +70,7 @@ class Bulkhead {
   };
 
   Settings settings_;
-  std::uint32_t inside_ = 0;
+  std::uint32_t active_calls_ = 0;
   std::deque<QueuedCall> queue_;  // In arrival order.
 };
 

@@ -22,15 +22,15 @@ class CoDel {
   // Call for each dequeued item, with its delay and whether it was the last. Returns true to drop
   // it and take the next.
   bool should_drop(core::Time now, core::Duration delay, bool last) {
-    const bool standing = is_standing_queue(now, delay, last);
+    const bool standing_queue = is_standing_queue(now, delay, last);
     if (dropping_) {
-      dropping_ = standing;
-      if (!standing || now < next_) return false;
+      dropping_ = standing_queue;
+      if (!standing_queue || now < next_) return false;
       ++count_;
       next_ = control_law(next_);
       return true;
     }
-    if (!standing) return false;
+    if (!standing_queue) return false;
     dropping_ = true;
     // Section 5.5: within 16 intervals, the rate that last controlled the queue is a better start
     // than the slowest rate.

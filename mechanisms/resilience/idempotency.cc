@@ -7,11 +7,11 @@ namespace resilience {
 IdempotencyKeys::BeginResult IdempotencyKeys::begin(core::Time now, const std::string& key,
                                                     std::uint64_t fingerprint) {
   while (!done_.empty() && now >= done_.front().until) evict_oldest();
-  const auto known = records_.find(key);
-  if (known != records_.end()) {
-    if (known->second.fingerprint != fingerprint) return {BeginStatus::conflict, {}};
-    if (!known->second.done) return {BeginStatus::in_progress, {}};
-    return {BeginStatus::replay, known->second.answer};
+  const auto it = records_.find(key);
+  if (it != records_.end()) {
+    if (it->second.fingerprint != fingerprint) return {BeginStatus::conflict, {}};
+    if (!it->second.done) return {BeginStatus::in_progress, {}};
+    return {BeginStatus::replay, it->second.answer};
   }
   if (records_.size() >= settings_.keys) {
     // Never evict a request in progress, or its duplicate would run concurrently.
@@ -24,17 +24,17 @@ IdempotencyKeys::BeginResult IdempotencyKeys::begin(core::Time now, const std::s
 }
 
 void IdempotencyKeys::finish(core::Time now, const std::string& key, std::string answer) {
-  const auto known = records_.find(key);
-  CHECK(known != records_.end() && !known->second.done);
-  known->second.done = true;
-  known->second.answer = std::move(answer);
+  const auto it = records_.find(key);
+  CHECK(it != records_.end() && !it->second.done);
+  it->second.done = true;
+  it->second.answer = std::move(answer);
   done_.push_back({now + settings_.ttl, key});
 }
 
 void IdempotencyKeys::abandon(const std::string& key) {
-  const auto known = records_.find(key);
-  CHECK(known != records_.end() && !known->second.done);
-  records_.erase(known);
+  const auto it = records_.find(key);
+  CHECK(it != records_.end() && !it->second.done);
+  records_.erase(it);
 }
 
 void IdempotencyKeys::evict_oldest() {

@@ -10,10 +10,10 @@ Verdict KeyedLimiter::try_acquire(core::Time now, Caller caller) {
   const std::uint64_t key = settings_.per == LimitScope::user      ? caller.user
                             : settings_.per == LimitScope::address ? caller.address
                                                                    : 0;
-  const auto known = where_.find(key);
+  const auto it = where_.find(key);
   Slot slot{};
-  if (known != where_.end()) {
-    slot = known->second;
+  if (it != where_.end()) {
+    slot = it->second;
     unlink(slot);
   } else {
     if (slots_.size() >= settings_.keys) {
@@ -29,9 +29,9 @@ Verdict KeyedLimiter::try_acquire(core::Time now, Caller caller) {
 }
 
 void KeyedLimiter::unlink(Slot slot) {
-  const LimiterEntry& kept = slots_[slot];
-  (kept.older == kNone ? oldest_ : slots_[kept.older].newer) = kept.newer;
-  (kept.newer == kNone ? newest_ : slots_[kept.newer].older) = kept.older;
+  const LimiterEntry& entry = slots_[slot];
+  (entry.older == kNone ? oldest_ : slots_[entry.older].newer) = entry.newer;
+  (entry.newer == kNone ? newest_ : slots_[entry.newer].older) = entry.older;
 }
 
 void KeyedLimiter::move_to_front(Slot slot) {

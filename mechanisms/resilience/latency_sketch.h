@@ -26,7 +26,7 @@ class LatencySketch {
     if (++since_ < half_) return;
     since_ = 0;
     count_ = 0;
-    for (std::uint32_t& held : buckets_) count_ += held /= 2;
+    for (std::uint32_t& bucket_count : buckets_) count_ += bucket_count /= 2;
   }
   // The sample count, after decay.
   std::uint64_t count() const { return count_; }

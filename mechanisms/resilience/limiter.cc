@@ -50,7 +50,7 @@ Limiter::Limiter(const Settings& settings)
 Verdict Limiter::try_acquire(core::Time now) {
   passed_ = std::max(now - now_, core::Duration{});
   now_ += passed_;
-  Verdict verdict = std::visit([this](auto& kept) { return decide(kept); }, state_);
+  Verdict verdict = std::visit([this](auto& state) { return decide(state); }, state_);
   // A clock that jumped back has to catch up first.
   if (!verdict.allowed) verdict.retry_after += now_ - now;
   return verdict;
@@ -85,10 +85,10 @@ Verdict Limiter::decide(LeakyQueue& queue) {
   return allow(turn - now_);
 }
 
-Verdict Limiter::decide(FixedWindow& kept) {
-  if (const std::int64_t is = window_index(now_); kept.window != is) kept = {is, 0};
-  if (kept.calls >= settings_.limit) return reject(settings_.period - time_in_window());
-  ++kept.calls;
+Verdict Limiter::decide(FixedWindow& state) {
+  if (const std::int64_t is = window_index(now_); state.window != is) state = {is, 0};
+  if (state.calls >= settings_.limit) return reject(settings_.period - time_in_window());
+  ++state.calls;
   return allow();
 }
 
@@ -105,35 +105,35 @@ Verdict Limiter::decide(SlidingLog& log) {
   return allow();
 }
 
-Verdict Limiter::decide(SlidingCounter& kept) {
+Verdict Limiter::decide(SlidingCounter& state) {
   const std::int64_t is = window_index(now_), limit = settings_.limit,
                      period = settings_.period.count();
-  if (kept.window != is) kept = {is, kept.window + 1 == is ? kept.calls : 0, 0};
+  if (state.window != is) state = {is, state.window + 1 == is ? state.calls : 0, 0};
   const std::int64_t into = time_in_window().count();
   // before * (1 - into / period) + calls + 1 <= limit, in integers. A million calls per hour just
   // fits.
-  const std::int64_t room = limit - kept.calls - 1;
-  if (room >= 0 && kept.before * (period - into) <= room * period) {
-    ++kept.calls;
+  const std::int64_t room = limit - state.calls - 1;
+  if (room >= 0 && state.before * (period - into) <= room * period) {
+    ++state.calls;
     return allow();
   }
   // Retry in this period once enough of the previous one has slid out or, if this period is already
   // full, in the next one.
   if (room >= 0) {
-    const std::int64_t at = period - room * period / kept.before;
+    const std::int64_t at = period - room * period / state.before;
     if (at < period) return reject(core::Duration(at - into));
   }
   const std::int64_t next =
-      kept.calls == 0 ? 0 : std::max<std::int64_t>(0, period - (limit - 1) * period / kept.calls);
+      state.calls == 0 ? 0 : std::max<std::int64_t>(0, period - (limit - 1) * period / state.calls);
   return reject(core::Duration(period - into + next));
 }
 
-Verdict Limiter::decide(Gcra& kept) {
-  const core::Time expected = std::max(kept.expected, now_);
+Verdict Limiter::decide(Gcra& state) {
+  const core::Time expected = std::max(state.expected, now_);
   // Too early if beyond the tolerance, which lets burst - 1 calls arrive ahead of schedule.
   const core::Duration early = expected - now_ - (burst_duration_ - each_);
   if (early.count() > 0) return reject(early);
-  kept.expected = expected + each_;
+  state.expected = expected + each_;
   return allow();
 }
 
@@ -151,19 +151,19 @@ struct IdleCheck {
   bool operator()(const LeakyQueue& queue) const {
     return !queue.any || queue.last_leaves + each <= now;
   }
-  bool operator()(const FixedWindow& kept) const {
-    return kept.calls == 0 || kept.window != window;
+  bool operator()(const FixedWindow& state) const {
+    return state.calls == 0 || state.window != window;
   }
   bool operator()(const SlidingLog& log) const {
     if (log.calls.empty()) return true;
     const std::size_t newest = (log.oldest == 0 ? log.calls.size() : log.oldest) - 1;
     return now - log.calls[newest] >= settings.period;
   }
-  bool operator()(const SlidingCounter& kept) const {
-    if (kept.window == window) return kept.calls == 0 && kept.before == 0;
-    return kept.calls == 0 || kept.window + 1 != window;
+  bool operator()(const SlidingCounter& state) const {
+    if (state.window == window) return state.calls == 0 && state.before == 0;
+    return state.calls == 0 || state.window + 1 != window;
   }
-  bool operator()(const Gcra& kept) const { return kept.expected <= now; }
+  bool operator()(const Gcra& state) const { return state.expected <= now; }
 };
 
 }  // namespace

@@ -14,21 +14,21 @@ void RetryBudget::on_success() {
 void RetryBudget::on_failure() { tokens_ = std::max(0.0, tokens_ - 1); }
 
 bool RetryBudget::try_retry(core::Time now) {
-  if (balance(now) < 1) return false;
+  if (available_retries(now) < 1) return false;
   recent_.add(now, {0, 1});
   ++given_;
   return true;
 }
 
-double RetryBudget::balance(core::Time now) {
+double RetryBudget::available_retries(core::Time now) {
   if (settings_.budget == BudgetType::none) return 1e9;
   // A retry takes a token only if it fails, so any number may start while more than half are left.
   if (settings_.budget == BudgetType::tokens)
     return tokens_ > settings_.tokens / 2 ? std::max(1.0, tokens_ - settings_.tokens / 2) : 0;
-  const RequestCounts& all = recent_.total(now);
+  const RequestCounts& counts = recent_.total(now);
   const double seconds = static_cast<double>(settings_.window.count()) / 1e9;
-  return settings_.share / 100 * static_cast<double>(all.requests) +
-         settings_.min_retries * seconds - static_cast<double>(all.retries);
+  return settings_.share / 100 * static_cast<double>(counts.requests) +
+         settings_.min_retries * seconds - static_cast<double>(counts.retries);
 }
 
 }  // namespace resilience

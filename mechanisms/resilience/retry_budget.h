@@ -54,7 +54,7 @@ class RetryBudget {
   void on_failure();               // For any attempt.
   bool try_retry(core::Time now);  // Returns true, and counts the retry, if it is allowed.
   // How many more retries are allowed now; a billion if there is no budget.
-  double balance(core::Time now);
+  double available_retries(core::Time now);
   std::uint64_t retries_granted() const { return given_; }  // Retries, ever.
 
   friend bool operator==(const RetryBudget&, const RetryBudget&) = default;

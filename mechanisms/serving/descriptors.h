@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kUsers{
         "response.",
     .purpose = core::NodeCategory::traffic,
     .common = true,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 inline constexpr core::Descriptor kProxy{
@@ -22,6 +23,7 @@ inline constexpr core::Descriptor kProxy{
     .purpose = core::NodeCategory::traffic,
     .common = true,
     .guarantees = {"Every request is answered exactly once"},
+    .workers = {.count = "workers", .time = "time"},
 };
 
 inline constexpr core::Descriptor kService{
@@ -32,6 +34,7 @@ inline constexpr core::Descriptor kService{
     .common = true,
     .nodes = 2,
     .guarantees = {"Every request is answered exactly once"},
+    .workers = {.count = "workers", .time = "time"},
 };
 
 inline constexpr core::Descriptor kServiceClient{
@@ -39,6 +42,7 @@ inline constexpr core::Descriptor kServiceClient{
     .title = "Service clients",
     .summary = "Key-value clients of a service, proxy, cache, sharded store or Raft store.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

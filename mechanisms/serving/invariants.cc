@@ -56,7 +56,7 @@ std::string UpstreamInvariants::check_bounds(const UpstreamClient& upstream) {
     why = format_violation("more retries than the budget allowed", upstream.retry_count(),
                            "it allowed", upstream.budget().retries_granted());
   const std::size_t ejected = upstream.pool().outlier_detector().ejected_count(),
-                    most = upstream.pool().outlier_detector().most_ejected();
+                    most = upstream.pool().outlier_detector().max_ejected();
   if (grew_beyond(ejected, ejected_, most))
     why = format_violation("too many backends are ejected", ejected, "the limit is", most);
   inside_ = inside;

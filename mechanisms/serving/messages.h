@@ -98,6 +98,7 @@ struct Reply {
   std::vector<partitioning::Shard> newer;
   // From a cache: fetch the value and fill it using this lease. 0: not needed.
   std::uint64_t lease{};
+  static constexpr bool kReply = true;
   FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease)
   core::TrafficClass traffic() const {
     return is_answered(status) || status == Status::moved ? core::TrafficClass::ordinary
@@ -115,6 +116,7 @@ struct ProbeReply {
   std::uint64_t id{};
   bool healthy{};
   std::uint32_t busy_percent{};
+  static constexpr bool kReply = true;
   FIELDS(ProbeReply, id, healthy, busy_percent)
 };
 

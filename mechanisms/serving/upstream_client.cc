@@ -449,7 +449,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
     case UpstreamTimer::gather: {
       const auto it = gatherings_.find(timer.key);
       if (it == gatherings_.end()) return;
-      it->second.scatter.tick(step.now);
+      it->second.scatter.check_deadline(step.now);
       return finish_scatter(step, timer.key);
     }
   }

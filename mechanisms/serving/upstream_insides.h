@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "mechanisms/core/picture.h"
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 
 namespace serving {
 

@@ -1,8 +1,17 @@
-// The choices and timers of an UpstreamClient.
+// The settings and timers of an UpstreamClient.
 #pragma once
 #include <array>
 #include <cstdint>
 #include <string_view>
+
+#include "mechanisms/balancing/pool.h"
+#include "mechanisms/partitioning/salt.h"
+#include "mechanisms/partitioning/scatter_gather.h"
+#include "mechanisms/resilience/backoff.h"
+#include "mechanisms/resilience/breaker.h"
+#include "mechanisms/resilience/bulkhead.h"
+#include "mechanisms/resilience/hedging.h"
+#include "mechanisms/resilience/retry_budget.h"
 
 namespace serving {
 
@@ -26,6 +35,79 @@ constexpr auto names(HashBy) {
   return std::array<std::string_view, 3>{"key", "user", "connection"};
 }
 
+// Known bugs, each read at exactly one `if`.
+struct ConnectionFlaws {
+  bool retry_without_budget{};
+  bool forget_in_flight{};
+  FIELDS(ConnectionFlaws, retry_without_budget, forget_in_flight)
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"retry_without_budget", "", "", "",
+                    "Calls are retried even when the retry budget is exhausted."},
+      core::Setting{
+          "forget_in_flight", "", "", "",
+          "Timed-out attempts stay counted as open, so their target looks busier and busier."}};
+};
+
+struct ConnectionSettings {
+  core::Duration timeout = std::chrono::seconds(1);
+  bool pass_deadline = true;
+  core::Duration min_ttl{};
+  RoutingMode route = RoutingMode::balance;
+  ReadFrom read_from = ReadFrom::owner;
+  HashBy hash_by = HashBy::key;
+  bool health_checks = false;
+  bool outlier_detection = false;
+  BreakerScope breakers = BreakerScope::off;
+  bool use_bulkhead = false;
+  balancing::Balancer::Settings balance;
+  balancing::Pool::Settings pool;
+  balancing::HealthCheck::Settings health;
+  balancing::OutlierDetector::Settings outliers;
+  resilience::Backoff::Settings retry = no_retries();
+  resilience::RetryBudget::Settings budget = unlimited_budget();
+  resilience::Breaker::Settings breaker;
+  resilience::Bulkhead::Settings bulkhead;
+  resilience::Hedging::Settings hedge;
+  partitioning::ScatterSettings scatter;
+  partitioning::SaltSettings salt;
+  ConnectionFlaws flaws;
+  FIELDS(ConnectionSettings, timeout, pass_deadline, min_ttl, route, read_from, hash_by,
+         health_checks, outlier_detection, breakers, use_bulkhead, balance, pool, health, outliers,
+         retry, budget, breaker, bulkhead, hedge, scatter, salt, flaws)
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt."},
+      core::Setting{"pass_deadline", "", "", "",
+                    "Propagate the remaining deadline so that upstreams can skip expired work."},
+      core::Setting{"min_ttl", "0", "24h", "",
+                    "Addresses from a registry are cached at least this long, whatever their TTL."},
+      core::Setting{"route", "", "", "",
+                    "Balance requests over all targets, or route each to its key's owner using "
+                    "the routing table."},
+      core::Setting{"read_from", "", "", "",
+                    "With table routing: read from the owner only, or also from replicas (in "
+                    "turn or least busy). Replicas may "
+                    "be stale."},
+      core::Setting{"hash_by", "", "", "", "What hash-based balancers hash on."},
+      core::Setting{"health_checks", "", "", "", "Active health checks: targets are probed."},
+      core::Setting{"outlier_detection", "", "", "",
+                    "Passive health checks: targets that fail more than others are ejected."},
+      core::Setting{"breakers", "", "", "",
+                    "Circuit breakers: none, one shared by all targets, or one per target."},
+      core::Setting{"use_bulkhead", "", "", "", "Limit open calls with a bulkhead."}};
+
+ private:
+  static resilience::Backoff::Settings no_retries() {
+    resilience::Backoff::Settings settings;
+    settings.attempts = 1;
+    return settings;
+  }
+  static resilience::RetryBudget::Settings unlimited_budget() {
+    resilience::RetryBudget::Settings settings;
+    settings.budget = resilience::BudgetType::none;
+    return settings;
+  }
+};
+
 enum class UpstreamTimer : std::uint8_t {
   attempt,  // An attempt timed out.
   room,     // A call timed out waiting for the bulkhead.
@@ -41,5 +123,6 @@ constexpr auto names(UpstreamTimer) {
                                          "probe",   "silence", "gather", "lookup"};
 }
 constexpr UpstreamTimer retry_timer(UpstreamTimer) { return UpstreamTimer::retry; }
+constexpr UpstreamTimer hedge_timer(UpstreamTimer) { return UpstreamTimer::hedge; }
 
 }  // namespace serving

@@ -132,8 +132,8 @@ void UpstreamClient::on_part_ended(Step& step, const Call& call, bool answered) 
   const auto it = gatherings_.find(call.gathering);
   if (it == gatherings_.end()) return;  // The scan has already ended.
   ScatterGather& scatter = it->second.scatter;
-  if (answered) scatter.answer(step.now, call.part, call.rows);
-  else scatter.fail(step.now, call.part);
+  if (answered) scatter.on_shard_reply(step.now, call.part, call.rows);
+  else scatter.on_shard_failure(step.now, call.part);
   finish_scatter(step, call.gathering);
 }
 

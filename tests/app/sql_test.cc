@@ -133,7 +133,7 @@ TEST_F(AskARun, AReplayShowsTheFirstDivergingEvent) {
   const std::string changed = folder / "changed.run";
   program::run({"cp", path(), changed});
   const auto first = record::Database(changed, record::Database::Mode::read)
-                         .number("SELECT row FROM metrics LIMIT 1 OFFSET 50");
+                         .query_integer("SELECT row FROM metrics LIMIT 1 OFFSET 50");
   const std::string row = std::to_string(first);
   ASSERT_EQ(record::change(changed, "UPDATE events SET value = 41 WHERE row = " + row), "");
   const Ran ran = faultline({"replay", changed});

@@ -12,7 +12,7 @@ namespace {
 
 Figure judged(const std::string& name, const check::History& history, check::Promise promise) {
   const auto began = std::chrono::steady_clock::now();
-  check::Limits limits;
+  check::SearchLimits limits;
   limits.smallest = false;  // Measure the verdict, not the search for a minimal witness.
   const auto verdict = check::check_promise(history, promise, check::Model::kv, limits);
   const double seconds =

@@ -53,7 +53,7 @@ std::unique_ptr<record::Recording> long_run(const std::string& file) {
   header.nodes = world.nodes();
   auto recording = std::make_unique<record::Recording>(header, std::size_t{8} << 30);
   record::RunStore store(*recording, file);
-  world.listen(recording.get());
+  world.add_listener(recording.get());
   while (recording->size() < kWritten) world.run_for(std::chrono::milliseconds(100));
   store.finish();
   return recording;

@@ -8,7 +8,8 @@
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/platform/headless_ui.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/engine/catalog/labs.h"
+#include "labs/guide/lab.h"
+#include "tests/bench/flood_node.h"
 
 namespace bench {
 namespace {
@@ -23,7 +24,9 @@ std::unique_ptr<session::Session> session_of(std::size_t nodes, std::size_t toke
       std::to_string(nodes) + "\nsettings = { tokens = " + std::to_string(tokens) +
       " }\n```\n\n## Watch\n\nWatch.\n\n```until\nno violation\n```\n";
   session::SessionConfig origin;
-  origin.lab = guide::read_lab("flood", text, catalog::kind_resolver());
+  const guide::KindResolver kinds{.find = [](std::string_view) { return flood::kind(); },
+                                  .names = [] { return std::vector{flood::kind()->name}; }};
+  origin.lab = guide::read_lab("flood", text, kinds);
   origin.program = "faultline bench";
   return std::make_unique<session::Session>(std::move(origin));
 }
@@ -95,7 +98,7 @@ void Flood::play(core::Duration more, const std::vector<std::string>& commands) 
 
 Sight::Sight(const RunView& view, float flow)
     : places(place_nodes(view.run.header().nodes, view.lab.system.groups, {})) {
-  names.read(view.run, view.moment.rows);
+  names.catch_up(view.run, view.moment.rows);
   lens.window = {{0, 0}, {1600, 1000}};
   lens.camera = fitted_camera(places, lens.window, 1);
   lens.flow = flow;

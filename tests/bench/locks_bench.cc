@@ -30,7 +30,7 @@ world::System locking(const char* clients, std::uint32_t count,
 double rate_of(const char* metric, const world::System& system) {
   world::LoopbackWorld world(system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(1s);
   const double before = facts.counter_total(metric);
   const core::Time began = world.now();
@@ -48,7 +48,7 @@ double takeover(const char* timeout, std::uint64_t seed) {
   system.link.delay = 1ms;
   world::SimulatedWorld world(system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(3s + std::chrono::milliseconds(seed * 37));
   const double before = facts.counter_total("lock_acquired_total");
   world.apply("crash holder");

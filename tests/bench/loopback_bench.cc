@@ -64,7 +64,7 @@ Served serve(const char* kind, const char* client, world::SettingValues settings
   world::LoopbackWorld world(system, 1);
   world.run_for(std::chrono::seconds(1));  // Elect a leader and warm all caches.
   Meter meter("client_latency_ms");
-  world.listen(&meter);
+  world.add_listener(&meter);
   const auto began = world.now();
   world.run_for(kMeasured);
   const double seconds = std::chrono::duration<double>(world.now() - began).count();

@@ -37,7 +37,7 @@ double stay_ms(std::uint32_t workers, double load, std::uint64_t requests) {
   // Averaging four worlds reduces the effect of warm-up and improves the estimate.
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     world::SimulatedWorld world(system, seed);
-    world.listen(&stay);
+    world.add_listener(&stay);
     while (stay.count() < requests * seed / 4) world.run_for(std::chrono::seconds(10));
   }
   return stay.mean();
@@ -91,7 +91,7 @@ Trip trip(Groups behind, const char* first, const char* route) {
   world::LoopbackWorld world(system, 1);
   world.run_for(std::chrono::seconds(2));  // Distribute the tables and warm the caches.
   Meter meter("user_latency_ms");
-  world.listen(&meter);
+  world.add_listener(&meter);
   const auto began = world.now();
   world.run_for(kLasts);
   const double seconds = std::chrono::duration<double>(world.now() - began).count();

@@ -33,7 +33,7 @@ StreamRates run_stream_job(const char* checkpoint_every) {
   system.groups.push_back({"job", catalog::find_kind("stream-job"), 1, {"workers"}, job});
   world::LoopbackWorld world(system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   const auto totals = [&] {
     return StreamRates{facts.counter_total("stream_events_total"),
                        facts.counter_total("stream_checkpoints_total")};

@@ -70,7 +70,7 @@ double sum_of_a_column(const record::Recording& recording) {
   double sum = 0;
   for (std::size_t row = 0; row < recording.size(); row += record::kChunkRows) {
     const auto chunk = recording.chunk_of(row);
-    for (std::size_t i = 0; i < chunk->rows(); ++i) sum += chunk->value[i];
+    for (std::size_t i = 0; i < chunk->row_count(); ++i) sum += chunk->value[i];
   }
   const double took = seconds_since(began);
   return sum < 0 ? 0 : static_cast<double>(recording.size()) / took;
@@ -162,7 +162,7 @@ double raft_bytes_per_event() {
   system.link.delay = std::chrono::milliseconds(2);
   world::SimulatedWorld world(system, 1);
   record::Recording recording(header(world.nodes()));
-  world.listen(&recording);
+  world.add_listener(&recording);
   while (recording.size() < 1'000'000) world.run_for(std::chrono::seconds(1));
   timeline::Timeline timeline(recording);
   while (!timeline.catch_up(std::chrono::seconds(1))) {}

@@ -45,7 +45,7 @@ class LoadedStore {
     world_.run_for(700ms);
     const double result = done_ / std::chrono::duration<double>(world_.now() - began).count();
     draw_ = nullptr;
-    while (cluster_.open() > 0) world_.run_for(10ms);
+    while (cluster_.outstanding_count() > 0) world_.run_for(10ms);
     return result;
   }
 
@@ -123,7 +123,7 @@ double abort_percent(const char* control, const char* isolation, double hot) {
           "transaction-client"),
       1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   core::Rng rng(1);
   const auto key = [&] {
     return rng.chance(hot) ? "hot" + std::to_string(rng.below(2)) : any_account(rng);
@@ -144,7 +144,7 @@ double commit_wait(const char* clock_error) {
   system.groups[1].settings.clear();
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(4s);
   return facts.percentile("spanner_commit_wait_ms", 0.5);
 }

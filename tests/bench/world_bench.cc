@@ -5,10 +5,10 @@
 #include <map>
 #include <queue>
 
-#include "labs/engine/catalog/kinds.h"
 #include "labs/engine/record/recording.h"
 #include "labs/engine/world/simulated.h"
 #include "tests/bench/bench.h"
+#include "tests/bench/flood_node.h"
 
 namespace bench {
 namespace {
@@ -56,13 +56,13 @@ double bare_rate(std::uint32_t nodes) {
 
 double hosted_rate(std::uint32_t nodes, bool recorded) {
   world::System system;
-  system.groups.push_back({"nodes", catalog::find_kind("flood"), nodes, {}, {}});
+  system.groups.push_back({"nodes", flood::kind(), nodes, {}, {}});
   system.link.delay = system.link.jitter = std::chrono::milliseconds(1);
   world::SimulatedWorld world(system, 1);
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording recording(header);
-  if (recorded) world.listen(&recording);
+  if (recorded) world.add_listener(&recording);
   const auto began = Clock::now();
   for (std::uint64_t n = 0; n < kMessages; ++n) world.run_one();
   return rate(kMessages, began);

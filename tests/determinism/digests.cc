@@ -17,11 +17,11 @@ void print_lab(const catalog::LabFile& file, std::uint64_t seed) {
   const guide::Lab lab = catalog::load_lab(std::string(file.name));
   world::SimulatedWorld world(lab.system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording recording(header);
-  world.listen(&recording);
+  world.add_listener(&recording);
   guide::run_lab(lab, world, facts, {});
   std::printf("%s %d: %zu events, %016llx\n", std::string(file.name).c_str(),
               static_cast<int>(seed), recording.size(),

@@ -157,9 +157,8 @@ TEST(Tidy, FilesAreShortEnoughToRead) {
   for (const char* folder : {"mechanisms", "labs", "app"})
     for (const auto& source : sources(folder)) {
       EXPECT_LE(source.lines.size(), 600u) << source.path << ": split it by concept";
-      // A header should be at most 300 lines; templates may need more.
       if (source.path.ends_with(".h")) {
-        EXPECT_LE(source.lines.size(), 350u) << source.path << ": split it by concept";
+        EXPECT_LE(source.lines.size(), 300u) << source.path << ": split it by concept";
       }
     }
 }

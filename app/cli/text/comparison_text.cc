@@ -37,12 +37,12 @@ std::string runs_text(const RunComparison& compared) {
   return out;
 }
 
-std::string inputs_table_text(const RunComparison& compared, bool all) {
+std::string inputs_table_text(const RunComparison& compared, bool show_all) {
   Table rows{{"inputs"}};
   for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(run_letter(i));
   rows[0].emplace_back("");
   for (const auto& origin : compare::compare_inputs(compared.runs)) {
-    if (!all && all_equal(origin.values)) continue;
+    if (!show_all && all_equal(origin.values)) continue;
     auto& row = rows.emplace_back(std::vector<std::string>{escape_line(origin.name)});
     for (const auto& value : origin.values) row.push_back(value.empty() ? "-" : escape_line(value));
     row.push_back(escape_line(origin.help));
@@ -50,7 +50,7 @@ std::string inputs_table_text(const RunComparison& compared, bool all) {
   return rows.size() == 1 ? "same lab, seed and settings\n" : format_table(rows);
 }
 
-std::string commands_table_text(const RunComparison& compared, bool all) {
+std::string commands_table_text(const RunComparison& compared, bool show_all) {
   Table rows{{"time"}};
   for (std::size_t i = 0; i < compared.runs.size(); ++i) rows[0].push_back(run_letter(i));
   rows[0].emplace_back("command");
@@ -59,7 +59,7 @@ std::string commands_table_text(const RunComparison& compared, bool all) {
     const bool everywhere =
         std::all_of(given.in.begin(), given.in.end(), [](bool in) { return in; });
     if (everywhere) ++same;
-    if (everywhere && !all) continue;
+    if (everywhere && !show_all) continue;
     auto& row = rows.emplace_back(
         std::vector<std::string>{strings::format_seconds(given.at.time_since_epoch())});
     for (const bool in : given.in) row.emplace_back(in ? "x" : "");
@@ -96,10 +96,11 @@ const char* better_or_worse(const compare::Cell& cell) {
   return cell.sense > 0 ? "better" : cell.sense < 0 ? "worse" : "";
 }
 
-std::string metrics_table_text(const RunComparison& compared, compare::RunPortion of, bool all) {
+std::string metrics_table_text(const RunComparison& compared, compare::RunPortion of,
+                               bool show_all) {
   auto figures = compare::figure_rows(compared, compared.baseline, of);
   const std::size_t count = figures.size();
-  if (!all) figures = compare::differing_rows(std::move(figures));
+  if (!show_all) figures = compare::differing_rows(std::move(figures));
   Table rows{{"metric", run_letter(compared.baseline)}};
   for (std::size_t i = 0; i < compared.runs.size(); ++i)
     if (i != compared.baseline)
@@ -142,7 +143,7 @@ std::string alignment_text(const RunComparison& compared) {
 }
 
 Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
-  Json all = Json::object();
+  Json metrics = Json::object();
   for (const auto& figure : compare::figure_rows(compared, compared.baseline, of)) {
     Json json{
         {"values", Json::array()}, {"differences", Json::array()}, {"verdicts", Json::array()}};
@@ -155,27 +156,29 @@ Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
                                  : cell.sense == 0    ? "different"
                                                       : better_or_worse(cell));
     }
-    all[figure.name] = std::move(json);
+    metrics[figure.name] = std::move(json);
   }
-  return all;
+  return metrics;
 }
 
 }  // namespace
 
 std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
 
-std::string comparison_text(const RunComparison& compared, bool all) {
-  std::string out = runs_text(compared) + "\n" + inputs_table_text(compared, all) + "\n" +
-                    commands_table_text(compared, all) + "\n" + divergences_text(compared) + "\n";
+std::string comparison_text(const RunComparison& compared, bool show_all) {
+  std::string out = runs_text(compared) + "\n" + inputs_table_text(compared, show_all) + "\n" +
+                    commands_table_text(compared, show_all) + "\n" + divergences_text(compared) +
+                    "\n";
   // Runs that never diverge have no such point.
   const bool halved = compared.alignment != compare::kAtStart &&
                       std::any_of(compared.aligned.begin(), compared.aligned.end(),
                                   [](const auto& at) { return at.has_value(); });
   if (compared.alignment != compare::kAtStart) out += alignment_text(compared) + "\n";
-  if (!halved) return out + metrics_table_text(compared, compare::RunPortion::whole, all);
+  if (!halved) return out + metrics_table_text(compared, compare::RunPortion::whole, show_all);
   return out + "after that point\n" +
-         metrics_table_text(compared, compare::RunPortion::after, all) + "\nbefore that point\n" +
-         metrics_table_text(compared, compare::RunPortion::before, all);
+         metrics_table_text(compared, compare::RunPortion::after, show_all) +
+         "\nbefore that point\n" +
+         metrics_table_text(compared, compare::RunPortion::before, show_all);
 }
 
 Json comparison_json(const RunComparison& compared) {
@@ -195,14 +198,14 @@ Json comparison_json(const RunComparison& compared) {
     json["commands"].push_back(
         {{"at_s", seconds_of(given.at)}, {"command", given.command}, {"in", given.in}});
   for (const auto& parting : compared.parting) {
-    Json one{{"part", parting.row != timeline::kNone}};
-    if (!parting.why_not.empty()) one = {{"why_not", parting.why_not}};
+    Json entry{{"part", parting.row != timeline::kNone}};
+    if (!parting.why_not.empty()) entry = {{"why_not", parting.why_not}};
     else if (parting.row != timeline::kNone)
-      one.update({{"row", parting.row},
-                  {"at_s", seconds_of(parting.at)},
-                  {"baseline", parting.baseline},
-                  {"other", parting.other}});
-    json["partings"].push_back(std::move(one));
+      entry.update({{"row", parting.row},
+                    {"at_s", seconds_of(parting.at)},
+                    {"baseline", parting.baseline},
+                    {"other", parting.other}});
+    json["partings"].push_back(std::move(entry));
   }
   json["aligned_by"] = compared.alignment;
   json["aligned_at_s"] = Json::array();

@@ -10,7 +10,7 @@ namespace cli {
 // A, B, C, ...: a run's label in the tables.
 std::string run_letter(std::size_t run);
 // The runs' inputs, commands, divergence points and metrics. `all`: include unchanged values.
-std::string comparison_text(const compare::RunComparison& compared, bool all);
+std::string comparison_text(const compare::RunComparison& compared, bool show_all);
 nlohmann::ordered_json comparison_json(const compare::RunComparison& compared);
 
 }  // namespace cli

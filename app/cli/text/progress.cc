@@ -18,11 +18,11 @@ std::function<bool(double)> make_progress_printer() {
 }
 
 std::function<void(double)> make_interruptible_progress_printer() {
-  return [line = make_progress_printer(), said = -1](double part) mutable {
+  return [line = make_progress_printer(), last_percent = -1](double part) mutable {
     if (interrupted) throw Interrupted{};
     // This may be called very often, so print only on change.
-    if (const int percent = static_cast<int>(part * 100); line && percent != said) {
-      said = percent;
+    if (const int percent = static_cast<int>(part * 100); line && percent != last_percent) {
+      last_percent = percent;
       line(part);
     }
   };

@@ -52,16 +52,16 @@ std::string sweep_json(const sweep::Grid& grid, const std::vector<sweep::CellSum
   Json json{{"program", grid.program}, {"lab", grid.lab}, {"cells", Json::array()}};
   for (const auto& cell : cells) {
     const sweep::ConfidenceInterval sure = sweep::wilson_interval(cell.passed, cell.runs);
-    Json one{{"cell", cell.cell + 1},   {"settings", cell.settings}, {"runs", cell.runs},
-             {"passed", cell.passed},   {"passed_low", sure.low},    {"passed_high", sure.high},
-             {"broken", cell.violated}, {"metrics", Json::object()}};
+    Json entry{{"cell", cell.cell + 1},   {"settings", cell.settings}, {"runs", cell.runs},
+               {"passed", cell.passed},   {"passed_low", sure.low},    {"passed_high", sure.high},
+               {"broken", cell.violated}, {"metrics", Json::object()}};
     for (std::size_t i = 0; i < figures.size(); ++i)
       if (const auto& figure = cell.figures[i])
-        one["metrics"][figures[i]] = {{"runs", figure->runs},
-                                      {"median", figure->median},
-                                      {"p10", figure->p10},
-                                      {"p90", figure->p90}};
-    json["cells"].push_back(std::move(one));
+        entry["metrics"][figures[i]] = {{"runs", figure->runs},
+                                        {"median", figure->median},
+                                        {"p10", figure->p10},
+                                        {"p90", figure->p90}};
+    json["cells"].push_back(std::move(entry));
   }
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }

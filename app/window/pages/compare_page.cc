@@ -48,7 +48,7 @@ void ComparePage::open(std::vector<library::Comparison::RunSource> runs, std::fu
   closer_ = leaving;
   how_ = by;
   comparison_ =
-      std::make_unique<library::Comparison>(std::move(runs), std::move(wake), alignment());
+      std::make_unique<library::Comparison>(std::move(runs), std::move(wake), alignment_name());
 }
 
 void ComparePage::close() {
@@ -92,9 +92,9 @@ void ComparePage::draw(ActionQueue& actions) {
 }
 
 void ComparePage::poll_comparison() {
-  auto known = comparison_->latest_result();
-  if (known == result_) return;
-  result_ = std::move(known);
+  auto latest = comparison_->latest_result();
+  if (latest == result_) return;
+  result_ = std::move(latest);
   compute_metric_rows();
   origins_ = compare::input_rows(*result_, baseline_);
   commands_given_ = compare::command_rows(*result_, baseline_);
@@ -219,12 +219,12 @@ namespace {
 // The display name and, if there is room, the internal name.
 void draw_row_name(const Row& row, ImVec2 at, float width) {
   const Color ink = row.differs ? theme().text : theme().muted;
-  const std::string& words = row.words.empty() ? row.name : row.words;
+  const std::string& text = row.words.empty() ? row.name : row.words;
   ImGui::SetCursorScreenPos(at);
-  fitted_text(words, width, ink);
+  fitted_text(text, width, ink);
   if (row.words.empty()) return;
   tooltip(row.words + "\n" + row.name);
-  const float left = text_size(words).x + px(10);
+  const float left = text_size(text).x + px(10);
   if (width - left > px(40))
     draw_text(*ImGui::GetWindowDrawList(), {at.x + left, at.y + px(2)},
               ellipsize_to_width(row.name, width - left, ui().fonts.small_mono), theme().faint,
@@ -328,7 +328,7 @@ void ComparePage::draw_divergence(ActionQueue& actions) {
 }
 
 // The user picks a preset, and may name a role or describe an event with a filter.
-std::string ComparePage::alignment() const {
+std::string ComparePage::alignment_name() const {
   switch (how_) {
     case Align::start:
       return std::string(compare::kAtStart);
@@ -361,12 +361,12 @@ void ComparePage::draw_alignment_picker() {
   if (how_ == Align::role || how_ == Align::event) {
     gap(6);
     const bool role = how_ == Align::role;
-    std::string& words = role ? role_ : text_;
-    text_field(role ? "aligned role" : "aligned text", words,
+    std::string& text = role ? role_ : text_;
+    text_field(role ? "aligned role" : "aligned text", text,
                role ? "leader" : "an event filter: type:RequestVote, crash S2 \u2026", px(280));
     written = ImGui::IsItemDeactivatedAfterEdit();
   }
-  if ((chose && before != how_) || written) comparison_->set_alignment(alignment());
+  if ((chose && before != how_) || written) comparison_->set_alignment(alignment_name());
   if (result_->whole && !result_->trouble.empty()) {
     text("Invalid filter: " + result_->trouble, theme().bad, ui().fonts.small);
     return gap(8);
@@ -381,23 +381,24 @@ void ComparePage::draw_alignment_picker() {
 // The axis is the baseline's time; other runs are shifted so that their events line up with the
 // baseline's.
 void ComparePage::build_plot_input() {
-  const RunComparison& all = *result_;
-  if (baseline_ >= all.runs.size() || all.baseline != baseline_ || !all.runs[baseline_]->recording)
+  const RunComparison& comparison = *result_;
+  if (baseline_ >= comparison.runs.size() || comparison.baseline != baseline_ ||
+      !comparison.runs[baseline_]->recording)
     return;
-  const auto& base = *all.runs[baseline_];
+  const auto& base = *comparison.runs[baseline_];
   const bool anew = !laid_ || laid_->baseline != baseline_;
   if (anew) laid_ = std::make_unique<PlotInput>();
   laid_->baseline = baseline_;
   laid_->lab = lab_of(base.recording->header());
   laid_->overlays.clear();
   laid_->end = base.line->end();
-  const core::Time zero = all.aligned[baseline_].value_or(core::kStart);
+  const core::Time zero = comparison.aligned[baseline_].value_or(core::kStart);
   laid_->plots.hues = {baseline_};
-  for (std::size_t i = 0; i < all.runs.size(); ++i) {
-    if (i == baseline_ || !all.runs[i]->line) continue;
-    laid_->overlays.push_back({all.runs[i]->line.get(),
-                               run_label(i, all.runs[i]->name),
-                               zero - all.aligned[i].value_or(zero),
+  for (std::size_t i = 0; i < comparison.runs.size(); ++i) {
+    if (i == baseline_ || !comparison.runs[i]->line) continue;
+    laid_->overlays.push_back({comparison.runs[i]->line.get(),
+                               run_label(i, comparison.runs[i]->name),
+                               zero - comparison.aligned[i].value_or(zero),
                                {}});
     laid_->plots.hues.push_back(i);
   }

@@ -51,7 +51,7 @@ struct ComparePage {
   void draw_plots(ActionQueue& actions);
   void poll_comparison();
   void compute_metric_rows();
-  std::string alignment() const;
+  std::string alignment_name() const;
   void build_plot_input();
   std::vector<compare::Row> visible_rows(std::vector<compare::Row> rows) const;
 

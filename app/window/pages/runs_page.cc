@@ -91,9 +91,9 @@ void RunsPage::draw_header(const std::vector<library::RunEntry>& runs, ActionQue
   ButtonStyle compare;
   compare.enabled = chosen.size() >= 2 && chosen.size() <= 6;
   compare.primary = compare.enabled;
-  const std::string words =
+  const std::string label =
       chosen.size() >= 2 ? "Compare " + std::to_string(chosen.size()) : "Compare";
-  if (button(words, compare,
+  if (button(label, compare,
              chosen.size() > 6 ? "At most six runs can be compared."
              : compare.enabled ? "Compare metrics and plots, and see where the runs diverge."
                                : "Select two to six runs."))
@@ -110,7 +110,7 @@ void RunsPage::draw_header(const std::vector<library::RunEntry>& runs, ActionQue
   ButtonStyle bin;
   bin.enabled = !doomed.empty();
   if (button("Delete", bin, "Move to the trash, kept for 30 days.  Delete"))
-    remove(doomed, actions);
+    delete_runs(doomed, actions);
   gap(10);
 }
 
@@ -251,7 +251,7 @@ void RunsPage::draw_checkbox(const library::RunEntry& run, ImVec2 at, bool hover
 
 void RunsPage::draw_cell(const library::RunEntry& run, const PlacedColumn& column, ImVec2 at,
                          bool hovered) {
-  const std::string words = cell_text(run, column.column);
+  const std::string label = cell_text(run, column.column);
   const bool is_name = column.column == RunColumn::name;
   const bool number = column.right || column.column == RunColumn::when;
   ImFont* const font = number ? ui().fonts.mono : ui().fonts.body;
@@ -260,16 +260,16 @@ void RunsPage::draw_cell(const library::RunEntry& run, const PlacedColumn& colum
   const float badge_width =
       badge.words.empty() ? 0 : text_size(badge.words, ui().fonts.small).x + px(24);
   const float width = column.width - badge_width;
-  const float wide = std::min(width, text_size(words, font).x);
-  const bool offered = hovered && words.empty() &&
+  const float wide = std::min(width, text_size(label, font).x);
+  const bool offered = hovered && label.empty() &&
                        (column.column == RunColumn::tags || column.column == RunColumn::note);
   ImGui::SetCursorScreenPos({at.x + (column.right ? column.width - wide : 0), y});
-  if (column.column == RunColumn::note && words.empty() && !run.trouble.empty())
+  if (column.column == RunColumn::note && label.empty() && !run.trouble.empty())
     fitted_text(run.trouble, column.width, theme().bad);
   else if (offered)
     text(column.column == RunColumn::tags ? "add tags" : "add a note", theme().faint);
   else
-    fitted_text(words.substr(0, words.find('\n')), width, is_name ? theme().text : theme().muted,
+    fitted_text(label.substr(0, label.find('\n')), width, is_name ? theme().text : theme().muted,
                 font);
   const ImVec2 low{at.x, at.y}, high{at.x + column.width, at.y + px(kRunRow)};
   add_test_probe(
@@ -277,7 +277,7 @@ void RunsPage::draw_cell(const library::RunEntry& run, const PlacedColumn& colum
           run.name,
       low, high);
   if (badge.words.empty()) {
-    if (!words.empty() && ImGui::IsMouseHoveringRect(low, {at.x + wide, high.y}) &&
+    if (!label.empty() && ImGui::IsMouseHoveringRect(low, {at.x + wide, high.y}) &&
         ImGui::IsWindowHovered())
       ImGui::SetTooltip("%s", cell_tooltip_text(run, column.column).c_str());
     return;
@@ -331,10 +331,9 @@ void RunsPage::draw_menu(const library::RunEntry& run, ActionQueue& actions) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(8, 8));
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(8, 6));
   if (ImGui::BeginPopup("run menu")) {
-    const auto item = [&](const char* words, const char* keys, bool enabled = true) {
-      const bool chosen = ImGui::MenuItem(words, keys, false, enabled);
-      add_test_probe("menu:" + std::string(words), ImGui::GetItemRectMin(),
-                     ImGui::GetItemRectMax());
+    const auto item = [&](const char* text, const char* keys, bool enabled = true) {
+      const bool chosen = ImGui::MenuItem(text, keys, false, enabled);
+      add_test_probe("menu:" + std::string(text), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
       return chosen;
     };
     const bool whole = run.trouble.empty();
@@ -346,7 +345,7 @@ void RunsPage::draw_menu(const library::RunEntry& run, ActionQueue& actions) {
     ImGui::Separator();
     if (item("Export", "", whole)) actions.enqueue(ExportRun{run.path});
     if (item("Copy path", "")) actions.enqueue(CopyText{run.path});
-    if (item("Delete", "Delete", !run.recording)) remove({run.path}, actions);
+    if (item("Delete", "Delete", !run.recording)) delete_runs({run.path}, actions);
     ImGui::EndPopup();
   }
   ImGui::PopStyleVar(2);
@@ -357,7 +356,7 @@ void RunsPage::begin_edit(const library::RunEntry& run, RunColumn column) {
   editing_ = CellEdit{run.path, column, cell_text(run, column), true};
 }
 
-void RunsPage::remove(std::vector<std::string> paths, ActionQueue& actions) {
+void RunsPage::delete_runs(std::vector<std::string> paths, ActionQueue& actions) {
   for (const auto& path : paths) checked_.erase(path);
   // Move the highlight to a neighbor, so that Delete can be pressed again.
   if (std::find(paths.begin(), paths.end(), current_) != paths.end()) current_.clear();
@@ -378,7 +377,7 @@ std::vector<std::string> RunsPage::restorable_paths(
   return paths;
 }
 
-void RunsPage::restore(std::vector<std::string> paths, ActionQueue& actions) {
+void RunsPage::restore_runs(std::vector<std::string> paths, ActionQueue& actions) {
   deleted_.clear();
   if (!paths.empty()) actions.enqueue(RestoreRuns{std::move(paths)});
 }
@@ -392,7 +391,7 @@ void RunsPage::draw_footer(const std::vector<library::RunEntry>& runs, const Lib
     ImGui::SetCursorPosY(ImGui::GetCursorPosY() - ImGui::GetStyle().FramePadding.y);
     if (button("Undo", {},
                "Restores them with their names, notes and tags. Available for 30 days.  Ctrl+Z"))
-      restore(std::move(paths), actions);
+      restore_runs(std::move(paths), actions);
     return;
   }
   if (state.work) {
@@ -405,12 +404,12 @@ void RunsPage::draw_footer(const std::vector<library::RunEntry>& runs, const Lib
   }
   double bytes = 0;
   for (const std::size_t row : rows_) bytes += static_cast<double>(runs[row].bytes);
-  std::string words = rows_.size() == runs.size() ? strings::format_count(runs.size(), "run")
-                                                  : std::to_string(rows_.size()) + " of " +
-                                                        strings::format_count(runs.size(), "run");
+  std::string text = rows_.size() == runs.size() ? strings::format_count(runs.size(), "run")
+                                                 : std::to_string(rows_.size()) + " of " +
+                                                       strings::format_count(runs.size(), "run");
   if (!checked_.empty())
-    words += " \u00b7 " + std::to_string(checked_paths(runs).size()) + " ticked";
-  if (!runs.empty()) muted_text(words + " \u00b7 " + strings::format_bytes(bytes));
+    text += " \u00b7 " + std::to_string(checked_paths(runs).size()) + " ticked";
+  if (!runs.empty()) muted_text(text + " \u00b7 " + strings::format_bytes(bytes));
   if (!runs.empty() && state.unnamed_limit > 0)
     draw_unnamed_runs_disk_usage(runs, state.unnamed_limit, actions);
   if (state.trouble.empty()) return;
@@ -422,11 +421,12 @@ void RunsPage::draw_footer(const std::vector<library::RunEntry>& runs, const Lib
 void RunsPage::draw_unnamed_runs_disk_usage(const std::vector<library::RunEntry>& runs,
                                             std::uint64_t limit, ActionQueue& actions) {
   const auto bytes = static_cast<double>(library::bytes_of_unnamed(runs)),
-             all = static_cast<double>(limit);
+             capacity = static_cast<double>(limit);
   ImGui::SameLine(0, px(16));
-  if (flat_button("Unnamed: " + strings::format_bytes(bytes) + " of " + strings::format_bytes(all),
-                  "Above this limit, the oldest runs without a name, note, tag or bookmark are "
-                  "deleted. Click to change it."))
+  if (flat_button(
+          "Unnamed: " + strings::format_bytes(bytes) + " of " + strings::format_bytes(capacity),
+          "Above this limit, the oldest runs without a name, note, tag or bookmark are "
+          "deleted. Click to change it."))
     actions.enqueue(OpenDialog{"preferences"});
 }
 
@@ -434,7 +434,7 @@ void RunsPage::handle_keys(const std::vector<library::RunEntry>& runs, ActionQue
   if (editing_ || ImGui::GetIO().WantTextInput || ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopup))
     return;
   if (ImGui::GetIO().KeyCtrl && key_pressed(kZ, false))
-    return restore(restorable_paths(runs), actions);
+    return restore_runs(restorable_paths(runs), actions);
   if (rows_.empty()) return;
   const auto here = std::find_if(rows_.begin(), rows_.end(),
                                  [&](std::size_t i) { return runs[i].path == current_; });
@@ -459,7 +459,7 @@ void RunsPage::handle_keys(const std::vector<library::RunEntry>& runs, ActionQue
   if (!key_pressed(kDelete, false)) return;
   const auto next = now < last ? now + 1 : now - 1;
   const std::string neighbor = next < 0 ? "" : runs[rows_[static_cast<std::size_t>(next)]].path;
-  remove({run.path}, actions);
+  delete_runs({run.path}, actions);
   current_ = neighbor;
 }
 

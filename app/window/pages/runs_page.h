@@ -50,9 +50,9 @@ struct RunsPage {
                                            std::uint64_t limit, ActionQueue& actions);
   void handle_keys(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
   void begin_edit(const library::RunEntry& run, RunColumn column);
-  void remove(std::vector<std::string> paths, ActionQueue& actions);
+  void delete_runs(std::vector<std::string> paths, ActionQueue& actions);
   std::vector<std::string> restorable_paths(const std::vector<library::RunEntry>& runs) const;
-  void restore(std::vector<std::string> paths, ActionQueue& actions);
+  void restore_runs(std::vector<std::string> paths, ActionQueue& actions);
   std::vector<std::string> checked_paths(const std::vector<library::RunEntry>& runs) const;
 
   std::string search_;

@@ -65,19 +65,19 @@ SortKey sort_key(const RunEntry& run, std::size_t row, RunColumn column) {
 std::vector<std::size_t> filter_and_sort_runs(const std::vector<RunEntry>& runs,
                                               std::string_view search, RunColumn sort,
                                               bool descending) {
-  const std::vector<std::string> words =
+  const std::vector<std::string> terms =
       strings::split_nonempty<std::string>(strings::to_lower(search), ' ');
   std::vector<SortKey> found;
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    std::string all;
-    if (!words.empty()) {
-      all = status_text(runs[i]);
+    std::string haystack;
+    if (!terms.empty()) {
+      haystack = status_text(runs[i]);
       for (std::size_t c = 0; c < names(RunColumn{}).size(); ++c)
-        all += " " + cell_text(runs[i], static_cast<RunColumn>(c));
-      all = strings::to_lower(all);
+        haystack += " " + cell_text(runs[i], static_cast<RunColumn>(c));
+      haystack = strings::to_lower(haystack);
     }
-    if (std::all_of(words.begin(), words.end(),
-                    [&](const auto& word) { return all.find(word) != std::string::npos; }))
+    if (std::all_of(terms.begin(), terms.end(),
+                    [&](const auto& word) { return haystack.find(word) != std::string::npos; }))
       found.push_back(sort_key(runs[i], i, sort));
   }
   std::stable_sort(found.begin(), found.end(), [&](const SortKey& a, const SortKey& b) {

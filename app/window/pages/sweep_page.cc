@@ -40,17 +40,17 @@ Color heat_color(double part) {
 }
 
 // Draws text aligned with the buttons on the same line.
-void draw_inline_label(std::string_view words) {
+void draw_inline_label(std::string_view text) {
   ImGui::SameLine(0, px(18));
   const float top = ImGui::GetCursorPosY();
   ImGui::SetCursorPosY(top + px(6));
-  muted_text(words);
+  muted_text(text);
   ImGui::SameLine(0, px(8));
   ImGui::SetCursorPosY(top);
 }
 
 // A drop-down, for lists that are too long for a row of tabs.
-bool drop_down(const char* id, const std::string& shown, const std::vector<std::string>& all,
+bool drop_down(const char* id, const std::string& shown, const std::vector<std::string>& options,
                std::size_t& chosen) {
   bool changed = false;
   if (button(shown + "    ")) ImGui::OpenPopup(id);
@@ -60,8 +60,8 @@ bool drop_down(const char* id, const std::string& shown, const std::vector<std::
                                                 {at.x + px(4), at.y - px(2)}, {at.x, at.y + px(3)},
                                                 theme().muted);
   if (ImGui::BeginPopup(id)) {
-    for (std::size_t i = 0; i < all.size(); ++i)
-      if (menu_item(all[i])) {
+    for (std::size_t i = 0; i < options.size(); ++i)
+      if (menu_item(options[i])) {
         chosen = i;
         changed = true;
       }
@@ -118,11 +118,11 @@ std::uint64_t SweepPage::cell_index(std::size_t along, std::size_t across) const
 }
 
 std::string SweepPage::cell_label(std::uint64_t item) const {
-  std::string all;
+  std::string text;
   for (const auto& setting : study_->grid().settings_of(item))
-    all += (all.empty() ? "" : ", ") + short_setting_name(setting.substr(0, setting.find('='))) +
-           ' ' + setting.substr(setting.find('=') + 1);
-  return all.empty() ? "lab defaults" : all;
+    text += (text.empty() ? "" : ", ") + short_setting_name(setting.substr(0, setting.find('='))) +
+            ' ' + setting.substr(setting.find('=') + 1);
+  return text.empty() ? "lab defaults" : text;
 }
 
 std::string SweepPage::cell_tooltip(std::uint64_t item) const {
@@ -132,15 +132,15 @@ std::string SweepPage::cell_tooltip(std::uint64_t item) const {
 std::string SweepPage::metric_summary_text(std::size_t figure, std::uint64_t item) const {
   const MedianEstimate middle = study_->median_estimate(figure, item);
   const bool share = sweep::SweepAnalysis::is_percentage(figure);
-  std::string all = study_->figure_names()[figure];
-  if (middle.runs == 0) return all + ": no data";
-  all += (share ? ": " : ", median: ") + format_metric_value(middle.value, share) +
-         "\n95 % CI: " + format_metric_value(middle.low, share) + " to " +
-         format_metric_value(middle.high, share);
+  std::string text = study_->figure_names()[figure];
+  if (middle.runs == 0) return text + ": no data";
+  text += (share ? ": " : ", median: ") + format_metric_value(middle.value, share) +
+          "\n95 % CI: " + format_metric_value(middle.low, share) + " to " +
+          format_metric_value(middle.high, share);
   if (!share)
-    all += "\n8 of 10 runs: " + format_metric_value(middle.p10, false) + " to " +
-           format_metric_value(middle.p90, false);
-  return all + "\n" + strings::format_integer(middle.runs, "run");
+    text += "\n8 of 10 runs: " + format_metric_value(middle.p10, false) + " to " +
+            format_metric_value(middle.p90, false);
+  return text + "\n" + strings::format_integer(middle.runs, "run");
 }
 
 void SweepPage::draw(ActionQueue& actions) {
@@ -177,12 +177,12 @@ void SweepPage::draw_header(ActionQueue&) {
 }
 
 void SweepPage::draw_axis_choice(const char* name, std::size_t& axis, bool may_be_none) {
-  std::vector<std::string> all;
-  for (const auto& ax : study_->grid().axes) all.push_back(short_setting_name(ax.setting));
-  if (may_be_none) all.emplace_back("nothing");
+  std::vector<std::string> options;
+  for (const auto& ax : study_->grid().axes) options.push_back(short_setting_name(ax.setting));
+  if (may_be_none) options.emplace_back("nothing");
   std::size_t chosen = 0;
   draw_inline_label(name);
-  if (!drop_down(name, axis == kNoAxis ? "nothing" : all[axis], all, chosen)) return;
+  if (!drop_down(name, axis == kNoAxis ? "nothing" : options[axis], options, chosen)) return;
   const std::size_t before = axis;
   axis = chosen < study_->grid().axes.size() ? chosen : kNoAxis;
   // A setting can be on only one axis.
@@ -265,8 +265,8 @@ void SweepPage::draw_heat_map(const Area& area, ActionQueue& actions) {
     draw_text(list, {left - px(10), row + (tall - small->FontSize) / 2},
               ellipsize_to_width(of_axis(across_, y), px(160), small), theme().muted, small, 1);
     for (std::size_t x = 0; x < columns; ++x) {
-      const std::uint64_t one = cell_index(x, y);
-      const MedianEstimate middle = study_->median_estimate(figure_, one);
+      const std::uint64_t index = cell_index(x, y);
+      const MedianEstimate middle = study_->median_estimate(figure_, index);
       const ImVec2 low{left + wide * static_cast<float>(x), row},
           high{low.x + wide - px(2), row + tall - px(2)};
       const double part = greatest > least ? (middle.value - least) / (greatest - least) : 0.5;
@@ -278,11 +278,11 @@ void SweepPage::draw_heat_map(const Area& area, ActionQueue& actions) {
                                                        greatest - least),
                 theme().text, nullptr, 0.5f);
       ImGui::SetCursorScreenPos(low);
-      ImGui::PushID(static_cast<int>(one));
-      if (invisible_button("cell", {high.x - low.x, high.y - low.y})) open_run(one, actions);
+      ImGui::PushID(static_cast<int>(index));
+      if (invisible_button("cell", {high.x - low.x, high.y - low.y})) open_run(index, actions);
       if (ImGui::IsItemHovered()) list.AddRect(low, high, theme().strong_line, px(3), 0, px(1.5f));
-      tooltip(cell_tooltip(one) + "\nClick to open one of its runs.");
-      add_test_probe("cell:" + std::to_string(one), low, high);
+      tooltip(cell_tooltip(index) + "\nClick to open one of its runs.");
+      add_test_probe("cell:" + std::to_string(index), low, high);
       ImGui::PopID();
     }
   }
@@ -350,14 +350,14 @@ void SweepPage::draw_curves(const Area& area) {
                    px(1.2f));
       DrawListPainter painter(list);
       charts::paint_marker(painter, y, {at.x, at.y}, px(4), color);
-      const std::uint64_t one = cell_index(x, y);
+      const std::uint64_t index = cell_index(x, y);
       ImGui::SetCursorScreenPos({at.x - px(9), std::min(at.y, scale.axis.y(m.high)) - px(6)});
-      ImGui::PushID(static_cast<int>(one));
+      ImGui::PushID(static_cast<int>(index));
       invisible_button(
           "point", {px(18), std::max(px(12), scale.axis.y(m.low) - scale.axis.y(m.high) + px(12))});
-      tooltip(cell_tooltip(one));
+      tooltip(cell_tooltip(index));
       ImGui::PopID();
-      add_test_probe("point:" + std::to_string(one), {at.x - px(4), at.y - px(4)},
+      add_test_probe("point:" + std::to_string(index), {at.x - px(4), at.y - px(4)},
                      {at.x + px(4), at.y + px(4)});
       before = m;
     }
@@ -391,9 +391,9 @@ void SweepPage::draw_trade_off_plot(const Area& area) {
     const Color color = series_color(curve);
     std::optional<ImVec2> before, labeled;
     for (std::size_t place = 0; place < axis_value_count(along_); ++place) {
-      const std::uint64_t one = cell_index(place, curve);
-      const MedianEstimate x = study_->median_estimate(against_, one),
-                           y = study_->median_estimate(figure_, one);
+      const std::uint64_t index = cell_index(place, curve);
+      const MedianEstimate x = study_->median_estimate(against_, index),
+                           y = study_->median_estimate(figure_, index);
       if (x.runs == 0 || y.runs == 0) continue;
       const ImVec2 at{along.axis.y(x.value), up.axis.y(y.value)};
       if (before) list.AddLine(*before, at, color, px(1.6f));
@@ -411,11 +411,11 @@ void SweepPage::draw_trade_off_plot(const Area& area) {
         labeled = at;
       }
       ImGui::SetCursorScreenPos({at.x - px(8), at.y - px(8)});
-      ImGui::PushID(static_cast<int>(one));
+      ImGui::PushID(static_cast<int>(index));
       invisible_button("point", {px(16), px(16)});
-      tooltip(cell_tooltip(one) + "\n\n" + metric_summary_text(against_, one));
+      tooltip(cell_tooltip(index) + "\n\n" + metric_summary_text(against_, index));
       ImGui::PopID();
-      add_test_probe("point:" + std::to_string(one), {at.x - px(4), at.y - px(4)},
+      add_test_probe("point:" + std::to_string(index), {at.x - px(4), at.y - px(4)},
                      {at.x + px(4), at.y + px(4)});
     }
   }
@@ -453,9 +453,9 @@ void SweepPage::draw_distributions(ActionQueue& actions) {
   double least = 1e300, greatest = -1e300;
   float name = px(80);
   for (std::uint64_t item = 0; item < cells; ++item) {
-    if (const auto& all = study_->values(figure_, item); !all.empty()) {
-      least = std::min(least, all.front());
-      greatest = std::max(greatest, all.back());
+    if (const auto& values = study_->values(figure_, item); !values.empty()) {
+      least = std::min(least, values.front());
+      greatest = std::max(greatest, values.back());
     }
     name = std::max(name, text_size(cell_label(item)).x + px(24));
   }
@@ -470,20 +470,20 @@ void SweepPage::draw_distributions(ActionQueue& actions) {
   clipper.Begin(static_cast<int>(cells), row);
   while (clipper.Step())
     for (int i = clipper.DisplayStart; i < clipper.DisplayEnd; ++i) {
-      const auto one = static_cast<std::uint64_t>(i);
+      const auto index = static_cast<std::uint64_t>(i);
       const ImVec2 at = ImGui::GetCursorScreenPos();
       rows.left = at.x + name;
       rows.right = at.x + ImGui::GetContentRegionAvail().x - px(90);
       draw_text(*ImGui::GetWindowDrawList(), {at.x, at.y + px(14)},
-                ellipsize_to_width(cell_label(one), name - px(14)), theme().text);
-      draw_histogram(rows, at.y, one);
+                ellipsize_to_width(cell_label(index), name - px(14)), theme().text);
+      draw_histogram(rows, at.y, index);
       ImGui::PushID(i);
       if (invisible_button(
               "row", {ImGui::GetContentRegionAvail().x, row - ImGui::GetStyle().ItemSpacing.y}))
-        open_run(one, actions);
+        open_run(index, actions);
       ImGui::PopID();
-      tooltip(cell_tooltip(one) + "\nClick to open one of its runs.");
-      add_test_probe("distribution:" + std::to_string(one), at, {rows.right, at.y + row - px(8)});
+      tooltip(cell_tooltip(index) + "\nClick to open one of its runs.");
+      add_test_probe("distribution:" + std::to_string(index), at, {rows.right, at.y + row - px(8)});
     }
   clipper.End();
   ImGui::EndChild();
@@ -492,7 +492,7 @@ void SweepPage::draw_distributions(ActionQueue& actions) {
 
 void SweepPage::draw_histogram(const HistogramLayout& rows, float top, std::uint64_t item) {
   constexpr std::size_t kBars = 60;
-  const auto& all = study_->values(figure_, item);
+  const auto& values = study_->values(figure_, item);
   const float wide = rows.right - rows.left, low = top + rows.tall - px(8), step = wide / kBars;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddLine({rows.left, low}, {rows.right, low}, theme().line);
@@ -500,7 +500,7 @@ void SweepPage::draw_histogram(const HistogramLayout& rows, float top, std::uint
     return (value - rows.least) / (rows.greatest - rows.least);
   };
   std::vector<std::size_t> bars(kBars, 0);
-  for (const double value : all)
+  for (const double value : values)
     ++bars[std::min(kBars - 1, static_cast<std::size_t>(part(value) * kBars))];
   const std::size_t most = std::max<std::size_t>(1, *std::max_element(bars.begin(), bars.end()));
   for (std::size_t b = 0; b < kBars; ++b) {

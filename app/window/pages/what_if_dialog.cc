@@ -143,7 +143,7 @@ void WhatIfDialog::draw(const RunView& view, ActionQueue& actions) {
     draw_command_list();
   if (change_kind_ == ChangeKind::replace || change_kind_ == ChangeKind::add)
     draw_command_editor(view);
-  const auto what = build_request(view);
+  const auto what_if = build_request(view);
   if (!error_.empty()) {
     gap(6);
     paragraph(error_, theme().bad);
@@ -151,9 +151,9 @@ void WhatIfDialog::draw(const RunView& view, ActionQueue& actions) {
   gap(10);
   ButtonStyle how;
   how.primary = true;
-  how.enabled = what.has_value();
-  if (button("Run it", how, what ? "Saved as a new run" : "First choose what to change")) {
-    actions.enqueue(RunWhatIf{*what});
+  how.enabled = what_if.has_value();
+  if (button("Run it", how, what_if ? "Saved as a new run" : "First choose what to change")) {
+    actions.enqueue(RunWhatIf{*what_if});
     return close();
   }
   ImGui::SameLine(0, px(8));
@@ -176,7 +176,7 @@ void WhatIfDialog::draw_settings() {
   gap(10);
   const Setting& chosen = settings_[setting_ - 1];
   const auto refuse = [](const void* who, std::string_view, std::string_view value) {
-    return static_cast<const WhatIfDialog*>(who)->refused(std::string(value));
+    return static_cast<const WhatIfDialog*>(who)->validation_error(std::string(value));
   };
   const Card card;
   const ControlOptions how{chosen.name, value_, false, value_ != chosen.value, refuse, this};
@@ -248,7 +248,7 @@ void WhatIfDialog::draw_command_editor(const RunView& view) {
   text_field("command", command_, "crash leader", ImGui::GetContentRegionAvail().x);
 }
 
-std::string WhatIfDialog::refused(const std::string& value) const {
+std::string WhatIfDialog::validation_error(const std::string& value) const {
   try {
     world::System system = system_;
     guide::apply_settings(system, {settings_[setting_ - 1].name + "=" + value});
@@ -260,17 +260,17 @@ std::string WhatIfDialog::refused(const std::string& value) const {
 
 std::optional<compare::WhatIf> WhatIfDialog::build_request(const RunView& view) {
   error_.clear();
-  compare::WhatIf what;
+  compare::WhatIf what_if;
   if (change_kind_ == ChangeKind::setting) {
     if (setting_ == 0 || value_ == settings_[setting_ - 1].value || !holding_.key.empty())
       return std::nullopt;
-    if (error_ = refused(value_); !error_.empty()) return std::nullopt;
-    what.setting = settings_[setting_ - 1].name + "=" + value_;
-    return what;
+    if (error_ = validation_error(value_); !error_.empty()) return std::nullopt;
+    what_if.setting = settings_[setting_ - 1].name + "=" + value_;
+    return what_if;
   }
   if (change_kind_ != ChangeKind::add && which_ == 0) return std::nullopt;
-  if (change_kind_ != ChangeKind::add) what.without = which_;
-  if (change_kind_ == ChangeKind::leave_out) return what;
+  if (change_kind_ != ChangeKind::add) what_if.without = which_;
+  if (change_kind_ == ChangeKind::leave_out) return what_if;
   if (command_.empty() || (change_kind_ == ChangeKind::replace &&
                            command_ == world::command_text(given_[which_ - 1].command)))
     return std::nullopt;
@@ -279,15 +279,15 @@ std::optional<compare::WhatIf> WhatIfDialog::build_request(const RunView& view) 
   } catch (const world::BadCommand& bad) {
     error_ = bad.what();
   }
-  what.command = command_;
+  what_if.command = command_;
   if (change_kind_ == ChangeKind::add) {
     core::Duration at{};
     if (!core::parse(at_, at)) error_ = "expected a time such as 2s or 1500ms";
     else if (at < core::Duration{} || core::kStart + at > view.end)
       error_ = "this run goes from 0s to " + format_command_time(view.end);
-    what.at = core::kStart + at;
+    what_if.at = core::kStart + at;
   }
-  return error_.empty() ? std::optional(what) : std::nullopt;
+  return error_.empty() ? std::optional(what_if) : std::nullopt;
 }
 
 }  // namespace window

@@ -29,7 +29,7 @@ struct WhatIfDialog {
   void draw_command_editor(const RunView& view);
   void select_setting(std::size_t setting);
   // Why the value is invalid for the chosen setting.
-  std::string refused(const std::string& value) const;
+  std::string validation_error(const std::string& value) const;
   // The requested change. Empty if the input is incomplete, or invalid as described by `error_`.
   std::optional<compare::WhatIf> build_request(const RunView& view);
 

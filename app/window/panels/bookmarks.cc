@@ -34,10 +34,10 @@ void paint_bookmark_flag(ImDrawList& list, ImVec2 at, bool opens) {
 // Edits here are not published on each keystroke, so changes from elsewhere are adopted as a whole.
 void BookmarksPanel::sync_with_run(const RunView& view) {
   const auto now = view.run.bookmarks();
-  if (now == all_) return;
-  all_ = now;
+  if (now == bookmarks_) return;
+  bookmarks_ = now;
   notes_.clear();
-  for (const auto& item : *all_) notes_.push_back(item.text);
+  for (const auto& item : *bookmarks_) notes_.push_back(item.text);
 }
 
 void BookmarksPanel::draw(const RunView& view, ActionQueue& actions) {
@@ -48,7 +48,7 @@ void BookmarksPanel::draw(const RunView& view, ActionQueue& actions) {
   if (button("Bookmark this moment", {},
              "B: bookmarks " + strings::format_time(view.at) + " in the run file"))
     actions.enqueue(AddBookmark{});
-  if (all_->empty()) {
+  if (bookmarks_->empty()) {
     gap(4);
     muted_text(
         "No bookmarks yet. They are saved in the run file with their notes, so that others see "
@@ -56,12 +56,12 @@ void BookmarksPanel::draw(const RunView& view, ActionQueue& actions) {
   } else {
     gap(6);
   }
-  for (std::size_t i = 0; i < all_->size(); ++i) draw_bookmark(view, i, actions);
+  for (std::size_t i = 0; i < bookmarks_->size(); ++i) draw_bookmark(view, i, actions);
   ImGui::EndChild();
 }
 
 void BookmarksPanel::draw_bookmark(const RunView& view, std::size_t which, ActionQueue& actions) {
-  const record::Bookmark& bookmark = (*all_)[which];
+  const record::Bookmark& bookmark = (*bookmarks_)[which];
   ImGui::PushID(static_cast<int>(which));
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float line = ImGui::GetFrameHeight(), opens = px(120), remove = px(30);
@@ -82,7 +82,7 @@ void BookmarksPanel::draw_bookmark(const RunView& view, std::size_t which, Actio
   add_test_probe("note:" + std::to_string(which), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   const bool written = ImGui::IsItemDeactivatedAfterEdit();
   ImGui::SameLine(0, px(12));
-  record::Bookmarks changed = *all_;
+  record::Bookmarks changed = *bookmarks_;
   bool first = bookmark.opens;
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() +
                        std::floor((line - ImGui::GetTextLineHeight()) / 2 - px(3)));

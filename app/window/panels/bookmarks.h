@@ -17,8 +17,8 @@ struct BookmarksPanel {
   void draw_bookmark(const RunView& view, std::size_t which, ActionQueue& actions);
   void sync_with_run(const RunView& view);
 
-  std::shared_ptr<const record::Bookmarks> all_;  // As saved.
-  std::vector<std::string> notes_;                // As being edited.
+  std::shared_ptr<const record::Bookmarks> bookmarks_;  // As saved.
+  std::vector<std::string> notes_;                      // As being edited.
 };
 
 // A bookmark's short label: its note, or its time.

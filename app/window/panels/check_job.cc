@@ -11,14 +11,14 @@
 
 namespace window {
 
-void OperationLog::add(OperationEvent said) {
-  if (!messages_ && said.what == OperationEvent::Kind::begins)
-    messages_ = core::is_message_function(said.invocation.function);
+void OperationLog::add(OperationEvent event) {
+  if (!messages_ && event.what == OperationEvent::Kind::begins)
+    messages_ = core::is_message_function(event.invocation.function);
   if (!last_) {
     last_ = std::make_shared<Block>();
     last_->reserve(kBlock);
   }
-  last_->push_back(std::move(said));
+  last_->push_back(std::move(event));
   ++size_;
   if (last_->size() == kBlock) {
     full_.push_back(std::move(last_));
@@ -26,10 +26,11 @@ void OperationLog::add(OperationEvent said) {
   }
 }
 
-bool OperationLog::read(const record::Recording& run, std::size_t until, std::size_t budget) {
+bool OperationLog::read_recording(const record::Recording& run, std::size_t until,
+                                  std::size_t budget) {
   const std::size_t begin = rows_, end = std::min(until, begin + budget);
   std::size_t row = begin;
-  const std::uint64_t known = last_id_;
+  const std::uint64_t previous_id = last_id_;
   run.visit(begin, end, [&](const record::Event& event, core::BytesView body) {
     const std::size_t here = row++;
     last_id_ = event.id;
@@ -47,13 +48,13 @@ bool OperationLog::read(const record::Recording& run, std::size_t until, std::si
     }
   });
   for (const record::Gap& gap : run.gaps())
-    if (gap.last > known && gap.first <= last_id_) missing_ = record::gap_text(gap);
+    if (gap.last > previous_id && gap.first <= last_id_) missing_ = record::gap_text(gap);
   rows_ = std::max(begin, end);
   return rows_ >= until;
 }
 
 // Full blocks are shared; the last one is still growing, so it is copied.
-OperationLog::Snapshot OperationLog::copy() const {
+OperationLog::Snapshot OperationLog::take_snapshot() const {
   Snapshot copy{full_, size_, missing_};
   if (last_) copy.blocks.push_back(std::make_shared<Block>(*last_));
   return copy;
@@ -71,20 +72,20 @@ FullHistory build_full_history(const OperationLog::Snapshot& log) {
   FullHistory whole;
   std::map<std::uint64_t, std::size_t> open;
   for (const auto& block : log.blocks)
-    for (const OperationEvent& said : *block) {
-      if (said.what == OperationEvent::Kind::quiet) {
+    for (const OperationEvent& event : *block) {
+      if (event.what == OperationEvent::Kind::quiet) {
         whole.history.mark_quiescent();
-      } else if (said.what == OperationEvent::Kind::begins) {
-        whole.history.begin(said.invocation);
-        open[said.invocation.id] = whole.places.size();
+      } else if (event.what == OperationEvent::Kind::begins) {
+        whole.history.begin(event.invocation);
+        open[event.invocation.id] = whole.places.size();
         whole.places.push_back(
-            {said.row, static_cast<std::size_t>(-1), said.at, core::Time::max()});
+            {event.row, static_cast<std::size_t>(-1), event.at, core::Time::max()});
       } else {
-        whole.history.end(said.completion);
-        HistoryExcerpt::RowRange& place = whole.places[open[said.completion.id]];
-        place.end_row = said.row;
-        place.end = said.at;
-        open.erase(said.completion.id);
+        whole.history.end(event.completion);
+        HistoryExcerpt::RowRange& place = whole.places[open[event.completion.id]];
+        place.end_row = event.row;
+        place.end = event.at;
+        open.erase(event.completion.id);
       }
     }
   return whole;
@@ -118,12 +119,12 @@ bool resulting_value(const check::Operation& o, std::optional<std::string>& valu
 }
 
 // A key's last certain point before a position. The key's operations must be in invocation order.
-SettledValue settled_value_before(const std::vector<check::Operation>& all,
+SettledValue settled_value_before(const std::vector<check::Operation>& operations,
                                   const std::vector<std::size_t>& of_key, std::uint64_t position) {
   SettledValue best;
   std::uint64_t busy_until = 0;  // The latest end of any earlier write to the key.
   for (std::size_t i = 0; i < of_key.size(); ++i) {
-    const auto& o = all[of_key[i]];
+    const auto& o = operations[of_key[i]];
     if (o.call >= position) break;
     std::optional<std::string> value;
     const bool alone_before = busy_until < o.call;
@@ -131,10 +132,10 @@ SettledValue settled_value_before(const std::vector<check::Operation>& all,
       // No write may start before this operation has ended.
       const auto disturbed = std::find_if(
           of_key.begin() + static_cast<std::ptrdiff_t>(i) + 1, of_key.end(), [&](std::size_t j) {
-            return all[j].call > o.end ||
-                   (!is_read(all[j]) && all[j].end != check::Operation::kNever);
+            return operations[j].call > o.end ||
+                   (!is_read(operations[j]) && operations[j].end != check::Operation::kNever);
           });
-      if (disturbed == of_key.end() || all[*disturbed].call > o.end)
+      if (disturbed == of_key.end() || operations[*disturbed].call > o.end)
         best = {of_key[i], o.end, value};
     }
     // An unanswered operation may take effect at any later time. It is always kept, and is ignored
@@ -148,16 +149,16 @@ SettledValue settled_value_before(const std::vector<check::Operation>& all,
 // unknown outcome.
 std::vector<std::size_t> select_operations(const FullHistory& whole, std::uint64_t position,
                                            std::map<std::string, SettledValue>& begins) {
-  const auto& all = whole.history.operations();
+  const auto& operations = whole.history.operations();
   std::map<std::string, std::vector<std::size_t>> keys;
-  for (std::size_t i = 0; i < all.size(); ++i) keys[all[i].key].push_back(i);
+  for (std::size_t i = 0; i < operations.size(); ++i) keys[operations[i].key].push_back(i);
   std::vector<std::size_t> chosen;
   for (const auto& [key, of_key] : keys) {
-    const SettledValue certain = settled_value_before(all, of_key, position);
+    const SettledValue certain = settled_value_before(operations, of_key, position);
     begins[key] = certain;
     for (const std::size_t i : of_key) {
-      const bool later = all[i].call > certain.end,
-                 never = all[i].end == check::Operation::kNever && !is_read(all[i]);
+      const bool later = operations[i].call > certain.end,
+                 never = operations[i].end == check::Operation::kNever && !is_read(operations[i]);
       if (certain.end == 0 || later || never) chosen.push_back(i);
     }
   }
@@ -183,16 +184,17 @@ class HistoryBuilder {
       bool begins;
     };
     std::vector<Moment> moments;
-    const auto& all = whole.history.operations();
+    const auto& operations = whole.history.operations();
     for (const std::size_t i : chosen) {
-      moments.push_back({all[i].call, i, true});
-      if (all[i].end != check::Operation::kNever) moments.push_back({all[i].end, i, false});
+      moments.push_back({operations[i].call, i, true});
+      if (operations[i].end != check::Operation::kNever)
+        moments.push_back({operations[i].end, i, false});
     }
     std::sort(moments.begin(), moments.end(),
               [](const Moment& a, const Moment& b) { return a.position < b.position; });
     std::map<std::size_t, std::uint64_t> ids;
     for (const Moment& m : moments) {
-      const auto& o = all[m.operation];
+      const auto& o = operations[m.operation];
       if (m.begins) {
         ids[m.operation] = ++id_;
         // An operation with an unknown outcome occupies its process forever, so give each one its
@@ -226,30 +228,30 @@ HistoryExcerpt make_excerpt(const OperationLog::Snapshot& log, std::size_t last,
     excerpt.trouble = bad.what();
     return excerpt;
   }
-  const auto& all = whole.history.operations();
-  if (last == 0 || all.size() <= last) {
-    excerpt.operations = all.size();
+  const auto& operations = whole.history.operations();
+  if (last == 0 || operations.size() <= last) {
+    excerpt.operations = operations.size();
     excerpt.history = std::move(whole.history);
     excerpt.places = std::move(whole.places);
     return excerpt;
   }
   if (promise != check::Promise::linearizable) {
-    std::vector<bool> kept(all.size());
-    std::fill(kept.end() - static_cast<std::ptrdiff_t>(last), kept.end(), true);
-    check::Subhistory part = check::make_subhistory(whole.history, check::Model::kv, kept);
+    std::vector<bool> included(operations.size());
+    std::fill(included.end() - static_cast<std::ptrdiff_t>(last), included.end(), true);
+    check::Subhistory part = check::make_subhistory(whole.history, check::Model::kv, included);
     for (const std::size_t i : part.operations) excerpt.places.push_back(whole.places[i]);
     excerpt.operations = part.operations.size();
-    excerpt.left_out = all.size() - excerpt.operations;
+    excerpt.left_out = operations.size() - excerpt.operations;
     excerpt.history = std::move(part.history);
     return excerpt;
   }
   std::map<std::string, SettledValue> begins;
-  const auto chosen = select_operations(whole, all[all.size() - last].call, begins);
+  const auto chosen = select_operations(whole, operations[operations.size() - last].call, begins);
   HistoryBuilder retelling(excerpt);
   for (const auto& [key, certain] : begins)
     if (certain.end != 0 && certain.value) retelling.add_initial_value(key, *certain.value);
   retelling.add_operations(whole, chosen);
-  excerpt.left_out = all.size() - chosen.size();
+  excerpt.left_out = operations.size() - chosen.size();
   return excerpt;
 }
 
@@ -279,7 +281,7 @@ CheckResult check_guarantee(const OperationLog::Snapshot& log, std::size_t last,
     finding.judged = excerpt.operations;
     finding.left_out = excerpt.left_out;
     if (!excerpt.trouble.empty()) throw check::BadHistory(excerpt.trouble);
-    check::Limits limits;
+    check::SearchLimits limits;
     limits.stop = &stop;
     const check::Verdict verdict =
         check::is_isolation_level(promise)

@@ -37,16 +37,16 @@ class OperationLog {
   };
 
   // Reads at most `budget` rows, up to `until`. Returns true once all have been read.
-  bool read(const record::Recording& run, std::size_t until, std::size_t budget);
+  bool read_recording(const record::Recording& run, std::size_t until, std::size_t budget);
   void clear_state() { *this = {}; }
   std::size_t size() const { return size_; }
   std::size_t rows_read() const { return rows_; }
   // Whether the operations send and poll messages; nothing before the first one.
   std::optional<bool> is_messaging_workload() const { return messages_; }
-  Snapshot copy() const;
+  Snapshot take_snapshot() const;
 
  private:
-  void add(OperationEvent said);
+  void add(OperationEvent event);
   std::vector<std::shared_ptr<const Block>> full_;
   std::shared_ptr<Block> last_;
   std::size_t size_ = 0, rows_ = 0;

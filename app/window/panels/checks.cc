@@ -40,7 +40,7 @@ void jump_to_event(std::size_t row, core::Time from, core::Time at, Selection& s
 
 // Replaces the history's process numbers with client names, and with session numbers if a client
 // has several.
-std::string with_client_names(std::string words, const RunView& view, const CheckResult& finding) {
+std::string with_client_names(std::string text, const RunView& view, const CheckResult& finding) {
   std::map<std::string, std::set<std::uint64_t>> sessions;
   std::map<std::uint64_t, std::string> clients;
   for (const auto& operation : finding.operations) {
@@ -51,33 +51,35 @@ std::string with_client_names(std::string words, const RunView& view, const Chec
   }
   for (const auto& [process, client] : clients) {
     const std::string number = "process " + std::to_string(process);
-    const auto& all = sessions[client];
+    const auto& client_sessions = sessions[client];
     const std::string name =
-        all.size() == 1 ? client
-                        : client + "'s session " +
-                              std::to_string(1 + std::distance(all.begin(), all.find(process)));
-    for (std::size_t at = words.find(number); at != std::string::npos;
-         at = words.find(number, at + 1)) {
+        client_sessions.size() == 1
+            ? client
+            : client + "'s session " +
+                  std::to_string(
+                      1 + std::distance(client_sessions.begin(), client_sessions.find(process)));
+    for (std::size_t at = text.find(number); at != std::string::npos;
+         at = text.find(number, at + 1)) {
       const std::size_t end = at + number.size();
-      if (end < words.size() && words[end] >= '0' && words[end] <= '9') continue;
-      words.replace(at, number.size(), name);
+      if (end < text.size() && text[end] >= '0' && text[end] <= '9') continue;
+      text.replace(at, number.size(), name);
     }
   }
-  return words;
+  return text;
 }
 
 }  // namespace
 
 std::vector<InvariantRow> invariant_rows(const RunView& view) {
-  std::vector<InvariantRow> all;
+  std::vector<InvariantRow> rows;
   const auto& nodes = view.run.header().nodes;
   for (const auto& info : nodes) {
-    auto it = std::find_if(all.begin(), all.end(),
+    auto it = std::find_if(rows.begin(), rows.end(),
                            [&](const InvariantRow& p) { return p.kind == info.kind; });
-    if (it == all.end()) {
+    if (it == rows.end()) {
       const world::Kind* const kind = catalog::find_kind(info.kind);
       if (kind == nullptr || !kind->make_checker()) continue;
-      it = all.insert(all.end(), InvariantRow{});
+      it = rows.insert(rows.end(), InvariantRow{});
       it->kind = info.kind;
       it->state =
           view.lab.system.judge ? InvariantRow::State::holds : InvariantRow::State::not_judged;
@@ -90,40 +92,40 @@ std::vector<InvariantRow> invariant_rows(const RunView& view) {
     if (mark.kind != timeline::Mark::Kind::violation) continue;
     // Every later step may violate a broken promise again, so avoid rescanning a long run in each
     // frame.
-    if (std::all_of(all.begin(), all.end(),
+    if (std::all_of(rows.begin(), rows.end(),
                     [](const InvariantRow& p) { return p.row != timeline::kNone; }))
       break;
     const record::Row row = view.run.at(mark.row);
     const std::string kind = view.run.name(row.event.type);
-    const auto it =
-        std::find_if(all.begin(), all.end(), [&](const InvariantRow& p) { return p.kind == kind; });
+    const auto it = std::find_if(rows.begin(), rows.end(),
+                                 [&](const InvariantRow& p) { return p.kind == kind; });
     // Show the first violation; later ones are its consequences.
-    if (it == all.end() || it->row != timeline::kNone) continue;
+    if (it == rows.end() || it->row != timeline::kNone) continue;
     it->state = mark.at <= view.at ? InvariantRow::State::broken : InvariantRow::State::later;
     it->at = mark.at;
     it->row = mark.row;
     it->reason.assign(row.body.begin(), row.body.end());
     if (const auto* info = view.run.node(row.event.node)) it->node = info->name;
   }
-  return all;
+  return rows;
 }
 
 Color ChecksPanel::tab_status_color(const RunView& view) const {
-  bool kept = false;
+  bool any_passed = false;
   for (const InvariantRow& promise : invariant_rows(view)) {
     if (promise.state == InvariantRow::State::broken) return theme().bad;
-    kept = kept || promise.state == InvariantRow::State::holds ||
-           promise.state == InvariantRow::State::later;
+    any_passed = any_passed || promise.state == InvariantRow::State::holds ||
+                 promise.state == InvariantRow::State::later;
   }
   if (line_ != view.line.unique_id()) return theme().faint;
   for (const CheckResult& finding : findings_)
     if (finding.answer == check::Verdict::Answer::broken) return theme().bad;
   // No client has done anything.
-  if (!log_.is_messaging_workload().has_value()) return kept ? theme().good : theme().faint;
+  if (!log_.is_messaging_workload().has_value()) return any_passed ? theme().good : theme().faint;
   for (std::size_t i = 0; i < open_calls_.size(); ++i)
     if (open_calls_[i] && !is_result_current(view, result_for(static_cast<check::Promise>(i))))
       return theme().faint;
-  return kept || open_calls_.any() ? theme().good : theme().faint;
+  return any_passed || open_calls_.any() ? theme().good : theme().faint;
 }
 
 bool ChecksPanel::is_result_current(const RunView& view, const CheckResult* finding) const {
@@ -141,8 +143,8 @@ void ChecksPanel::draw_tab_status_icon(const RunView& view, ImVec2 c) const {
   // No green disc: a cluster that answers nothing also keeps its promises.
   else if (good) draw_icon(list, Icon::check, c, px(11), theme().muted);
   else list.AddCircle(c, r, color, 0, px(1.3f));
-  const char* const words = bad ? "broken" : good ? "kept" : "unknown";
-  add_test_probe(std::string("checks:") + words, {c.x - r, c.y - r}, {c.x + r, c.y + r});
+  const char* const text = bad ? "broken" : good ? "kept" : "unknown";
+  add_test_probe(std::string("checks:") + text, {c.x - r, c.y - r}, {c.x + r, c.y + r});
 }
 
 void ChecksPanel::begin(const RunView& view) {
@@ -156,7 +158,7 @@ void ChecksPanel::begin(const RunView& view) {
 // The promises that the lab names are checked as it runs. Otherwise, those that fit the operations
 // are offered.
 void ChecksPanel::preselect_guarantees(const RunView& view, std::size_t until) {
-  if (until > log_.rows_read()) log_.read(view.run, until, kRowsAFrame);
+  if (until > log_.rows_read()) log_.read_recording(view.run, until, kRowsAFrame);
   preselected_ = log_.is_messaging_workload().has_value();
   using enum check::Promise;
   auto promises = guide::mentioned_promises(view.lab);
@@ -206,13 +208,14 @@ void ChecksPanel::poll_checks(const RunView& view) {
   if (!wanted_ && !due) return;
   // When viewing an earlier time, check only the history up to that time.
   if (until < log_.rows_read()) log_.clear_state();
-  if (!log_.read(view.run, until, kRowsAFrame)) return;
+  if (!log_.read_recording(view.run, until, kRowsAFrame)) return;
   if (!wanted_ && !findings_.empty() && findings_.front().entries == log_.size()) return;
   wanted_ = false;
   std::vector<check::Promise> asked;
   for (std::size_t i = 0; i < open_calls_.size(); ++i)
     if (open_calls_[i]) asked.push_back(static_cast<check::Promise>(i));
-  if (!asked.empty()) task_ = start_checks(log_.copy(), kWindows[window_], std::move(asked));
+  if (!asked.empty())
+    task_ = start_checks(log_.take_snapshot(), kWindows[window_], std::move(asked));
 }
 
 void ChecksPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {

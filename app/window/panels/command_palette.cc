@@ -58,18 +58,18 @@ class PaletteSearch {
                                                 fuzzy_match_score(typed_, found.detail) / 2);
     if (score == 0) return;
     found.score = score + bonus;
-    all_.push_back(std::move(found));
+    entries_.push_back(std::move(found));
   }
   std::vector<PaletteEntry> take_results() {
-    std::stable_sort(all_.begin(), all_.end(), [](const PaletteEntry& a, const PaletteEntry& b) {
-      return a.score > b.score;
-    });
-    return std::move(all_);
+    std::stable_sort(
+        entries_.begin(), entries_.end(),
+        [](const PaletteEntry& a, const PaletteEntry& b) { return a.score > b.score; });
+    return std::move(entries_);
   }
 
  private:
   std::string_view typed_;
-  std::vector<PaletteEntry> all_;
+  std::vector<PaletteEntry> entries_;
 };
 
 void add_run_entries(PaletteSearch& search, const RunView& view) {
@@ -101,7 +101,7 @@ void add_run_entries(PaletteSearch& search, const RunView& view) {
 
 }  // namespace
 
-int fuzzy_match_score(std::string_view typed, std::string_view words) {
+int fuzzy_match_score(std::string_view typed, std::string_view text) {
   int score = 0;
   std::size_t at = 0;
   bool together = false;
@@ -111,16 +111,16 @@ int fuzzy_match_score(std::string_view typed, std::string_view words) {
       continue;
     }
     std::size_t found = at;
-    while (found < words.size() && strings::to_lower(words[found]) != strings::to_lower(wanted))
+    while (found < text.size() && strings::to_lower(text[found]) != strings::to_lower(wanted))
       ++found;
-    if (found == words.size()) return 0;
-    const bool begins = found == 0 || !std::isalnum(static_cast<unsigned char>(words[found - 1]));
+    if (found == text.size()) return 0;
+    const bool begins = found == 0 || !std::isalnum(static_cast<unsigned char>(text[found - 1]));
     score += 10 + (together && found == at ? 15 : 0) + (begins ? 12 : 0) -
              static_cast<int>(std::min<std::size_t>(found - at, 8));
     together = true;
     at = found + 1;
   }
-  return std::max(1, score - static_cast<int>(words.size()) / 16);
+  return std::max(1, score - static_cast<int>(text.size()) / 16);
 }
 
 std::vector<PaletteEntry> find(const std::string& typed, const RunView* view,
@@ -130,7 +130,7 @@ std::vector<PaletteEntry> find(const std::string& typed, const RunView* view,
                                const std::deque<std::string>& recent) {
   if (looks_like_path(typed)) return find_files(typed);
   std::vector<PaletteEntry> first;
-  std::string words = typed;
+  std::string query = typed;
   if (view != nullptr && typed.starts_with(":")) {
     if (const auto at = parse_typed_time(typed.substr(1)))
       first.push_back({"Go to " + strings::format_time(*at), "moment", "", Seek{*at}, ""});
@@ -138,10 +138,10 @@ std::vector<PaletteEntry> find(const std::string& typed, const RunView* view,
     return first;
   }
   const bool only_commands = typed.starts_with(">");
-  if (only_commands) words = typed.substr(1);
-  if (view != nullptr && parses_as_command(words))
-    first.push_back({words, "run this command", "", IssueCommand{words}, ""});
-  PaletteSearch search(words);
+  if (only_commands) query = typed.substr(1);
+  if (view != nullptr && parses_as_command(query))
+    first.push_back({query, "run this command", "", IssueCommand{query}, ""});
+  PaletteSearch search(query);
   const auto newness = [&](const std::string& title) {
     const auto it = std::find(recent.begin(), recent.end(), title);
     return it == recent.end() ? 0 : 30 - static_cast<int>(it - recent.begin());

@@ -21,7 +21,7 @@ struct PaletteEntry {
 
 // Scores a fuzzy match of `typed` in `words`, favoring adjacent characters, word starts and early
 // matches. 0: no match.
-int fuzzy_match_score(std::string_view typed, std::string_view words);
+int fuzzy_match_score(std::string_view typed, std::string_view text);
 
 // Results, best first. `runs`: the library's runs. `recent`: recently chosen titles, listed first
 // when the input is empty.

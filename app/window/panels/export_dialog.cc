@@ -74,25 +74,25 @@ void ExportDialog::draw(ActionQueue& actions) {
 
 void ExportDialog::draw_form() {
   muted_text("Format");
-  const auto& all = exports::formats();
-  const std::size_t rows = (all.size() + 1) / 2;
+  const auto& formats = exports::formats();
+  const std::size_t rows = (formats.size() + 1) / 2;
   const float left = ImGui::GetCursorPosX(),
               column = std::floor(ImGui::GetContentRegionAvail().x / 2);
   for (std::size_t row = 0; row < rows; ++row)
     for (const std::size_t i : {row, row + rows}) {
-      if (i >= all.size()) continue;
+      if (i >= formats.size()) continue;
       if (i != row) ImGui::SameLine(left + column, 0);
-      if (radio(all[i].title, format_ == i) && format_ != i)
-        name_ = replace_extension(name_, all[std::exchange(format_, i)], all[i]);
+      if (radio(formats[i].title, format_ == i) && format_ != i)
+        name_ = replace_extension(name_, formats[std::exchange(format_, i)], formats[i]);
     }
   gap(2);
-  paragraph(all[format_].help, theme().muted);
-  if (all[format_].name == "plot")
+  paragraph(formats[format_].help, theme().muted);
+  if (formats[format_].name == "plot")
     text_field("export metrics", metrics_, "Comma-separated metrics (default: the main ones)");
   gap(6);
   muted_text("Range");
-  const auto option = [&](const std::string& words, std::size_t which, bool enabled) {
-    if (radio(words, range_ == which, enabled)) range_ = which;
+  const auto option = [&](const std::string& text, std::size_t which, bool enabled) {
+    if (radio(text, range_ == which, enabled)) range_ = which;
   };
   option("The whole run", 0, true);
   if (source_.shown) option("What the plots show: " + format_time_range(*source_.shown), 1, true);

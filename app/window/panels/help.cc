@@ -18,30 +18,30 @@ struct ShortcutGroup {
 };
 
 std::vector<ShortcutGroup> shortcut_groups() {
-  std::vector<ShortcutGroup> all;
+  std::vector<ShortcutGroup> groups;
   for (const auto& action : all_actions()) {
     if (action.keys.empty()) continue;
-    if (all.empty() || all.back().title != action.group) all.push_back({action.group, {}});
+    if (groups.empty() || groups.back().title != action.group) groups.push_back({action.group, {}});
     std::string keys;
     for (const auto& chord : action.keys) keys += (keys.empty() ? "" : "  ") + chord_text(chord);
-    all.back().lines.push_back({action.name, keys});
+    groups.back().lines.push_back({action.name, keys});
   }
-  all.push_back({"Lists",
-                 {{"Next page, previous page", "PageDown  PageUp"},
-                  {"Open the selected run", "Enter"},
-                  {"Rename it", "F2"},
-                  {"Delete it", "Delete"},
-                  {"Undo a deletion", "Ctrl+Z"}}});
-  all.push_back({"Mouse",
-                 {{"Cut links: draw a line across them", "drag on the stage"},
-                  {"Split nodes off: draw a frame around them", "Shift+drag"},
-                  {"Move a node", "drag a node"},
-                  {"All faults of a node or link", "right-click"},
-                  {"Scroll; scroll in time", "wheel; Shift+wheel"},
-                  {"Zoom at the pointer", "Ctrl+wheel"},
-                  {"Go to a point in time", "click a time axis"},
-                  {"Measure a time span", "Ctrl+drag"}}});
-  return all;
+  groups.push_back({"Lists",
+                    {{"Next page, previous page", "PageDown  PageUp"},
+                     {"Open the selected run", "Enter"},
+                     {"Rename it", "F2"},
+                     {"Delete it", "Delete"},
+                     {"Undo a deletion", "Ctrl+Z"}}});
+  groups.push_back({"Mouse",
+                    {{"Cut links: draw a line across them", "drag on the stage"},
+                     {"Split nodes off: draw a frame around them", "Shift+drag"},
+                     {"Move a node", "drag a node"},
+                     {"All faults of a node or link", "right-click"},
+                     {"Scroll; scroll in time", "wheel; Shift+wheel"},
+                     {"Zoom at the pointer", "Ctrl+wheel"},
+                     {"Go to a point in time", "click a time axis"},
+                     {"Measure a time span", "Ctrl+drag"}}});
+  return groups;
 }
 
 float group_height(const ShortcutGroup& group) {
@@ -52,12 +52,12 @@ float group_height(const ShortcutGroup& group) {
 
 void HelpDialog::draw() {
   if (!open) return;
-  const auto all = shortcut_groups();
+  const auto groups = shortcut_groups();
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
   const float column = px(390);
   const bool two = screen.x > column * 2 + px(120);
   float whole = 0;
-  for (const auto& group : all) whole += group_height(group);
+  for (const auto& group : groups) whole += group_height(group);
   const float tall = std::min(screen.y - px(80), (two ? whole / 2 + px(60) : whole) + px(110));
   const ImVec2 size{two ? column * 2 + px(72) : column + px(48), tall};
   ImGui::SetNextWindowPos(
@@ -77,7 +77,7 @@ void HelpDialog::draw() {
   ImVec2 at = top;
   bool second = false;
   float lowest = 0;
-  for (const auto& group : all) {
+  for (const auto& group : groups) {
     if (two && !second && at.y - top.y + group_height(group) / 2 > whole / 2) {
       second = true;
       at = {top.x + column + px(24), top.y};

@@ -19,10 +19,10 @@ constexpr float kLane = 26;
 }  // namespace
 
 std::span<const requests::KeyAccess> KeyHistoryView::visible_accesses() const {
-  const auto& all = history_->accesses();
+  const auto& accesses = history_->accesses();
   const auto before = [](const requests::KeyAccess& use, core::Time at) { return use.at < at; };
-  const auto begin = std::lower_bound(all.begin(), all.end(), from_, before),
-             end = std::lower_bound(begin, all.end(), to_ + core::Duration(1), before);
+  const auto begin = std::lower_bound(accesses.begin(), accesses.end(), from_, before),
+             end = std::lower_bound(begin, accesses.end(), to_ + core::Duration(1), before);
   return {begin, end};
 }
 
@@ -37,7 +37,7 @@ void KeyHistoryView::draw(const RunView& view, const std::string& key, Selection
     history_.emplace(key);
     line_ = view.line.unique_id();
   }
-  const bool whole = history_->read(view.run, view.line.rows());
+  const bool whole = history_->scan_more_rows(view.run, view.line.rows());
   to_ = view.at;
   from_ = std::max(core::kStart, view.at - kShown);
   const ImVec2 at = ImGui::GetCursorScreenPos();
@@ -73,14 +73,14 @@ void KeyHistoryView::draw(const RunView& view, const std::string& key, Selection
 
 // `green · v2 by C1`
 std::string KeyHistoryView::label_of(const RunView& view,
-                                     const requests::ReplicaValue& kept) const {
+                                     const requests::ReplicaValue& replica_value) const {
   std::string origin;
-  for (const std::size_t index : kept.writes) {
+  for (const std::size_t index : replica_value.writes) {
     const requests::KeyAccess& write = history_->accesses()[index];
     origin += (origin.empty() ? " \u00b7 v" : ", v") + std::to_string(write.version) + " by " +
               node_name(view.run, write.client);
   }
-  return kept.value + origin;
+  return replica_value.value + origin;
 }
 
 // Lines from a write to the copies that took it: of all writes if they are few, else of the one
@@ -98,29 +98,29 @@ void KeyHistoryView::draw_write_to_replica_lines() const {
 
 // A line across the lanes for each command and crash, as in the plots.
 void KeyHistoryView::draw_faults(const RunView& view, float top, float bottom) const {
-  float said = left_;
+  float label_end = left_;
   for (const timeline::Mark& mark : view.line.marks()) {
     const bool fault =
         mark.kind == timeline::Mark::Kind::command || mark.kind == timeline::Mark::Kind::crash;
     if (!fault || mark.at < from_ || mark.at > to_) continue;
     const auto row = view.run.at(mark.row);
-    const std::string words = mark.kind == timeline::Mark::Kind::crash
-                                  ? node_name(view.run, row.event.node) + " crashed"
-                                  : std::string(row.body.begin(), row.body.end());
-    if (words.starts_with("send ")) continue;  // A client's operation: its lane shows it.
+    const std::string text = mark.kind == timeline::Mark::Kind::crash
+                                 ? node_name(view.run, row.event.node) + " crashed"
+                                 : std::string(row.body.begin(), row.body.end());
+    if (text.starts_with("send ")) continue;  // A client's operation: its lane shows it.
     const ImVec2 least{x_of(mark.at) - px(3), top}, greatest{x_of(mark.at) + px(3), bottom};
     ImGui::GetWindowDrawList()->AddLine({x_of(mark.at), top}, {x_of(mark.at), bottom},
                                         faded(theme().warn, 0.7f), px(1.2f));
     if (ImGui::IsWindowHovered() && ImGui::IsMouseHoveringRect(least, greatest))
-      ImGui::SetTooltip("%s", words.c_str());
+      ImGui::SetTooltip("%s", text.c_str());
     if (const float room = std::min(px(220), left_ + wide_ - least.x);
-        least.x >= said && room > px(60)) {
-      const std::string fits = ellipsize_to_width(words, room, ui().fonts.small);
+        least.x >= label_end && room > px(60)) {
+      const std::string fits = ellipsize_to_width(text, room, ui().fonts.small);
       draw_text(*ImGui::GetWindowDrawList(), {least.x, bottom}, fits, theme().warn,
                 ui().fonts.small);
-      said = least.x + text_size(fits, ui().fonts.small).x + px(12);
+      label_end = least.x + text_size(fits, ui().fonts.small).x + px(12);
     }
-    add_test_probe("fault:" + words, least, greatest);
+    add_test_probe("fault:" + text, least, greatest);
   }
 }
 
@@ -136,73 +136,78 @@ void KeyHistoryView::draw_replica_lane(const RunView& view, core::NodeId node,
   // Committed values, from the last to the first, each until the next.
   core::Time until = to_;
   for (std::size_t i = values.size(); i-- > 0 && until >= from_;) {
-    const auto& kept = values[i];
-    if (kept.committed > to_) continue;
+    const auto& replica_value = values[i];
+    if (replica_value.committed > to_) continue;
     // The label ends where a proposal covers the bar.
-    const core::Time clear = i + 1 < values.size() ? std::clamp(values[i + 1].since, kept.committed,
-                                                                std::max(until, kept.committed))
-                                                   : until;
-    if (!kept.value.empty())
-      draw_value(view, name, kept, {kept.committed, until}, clear, at.y, selection);
-    until = kept.committed;
+    const core::Time clear = i + 1 < values.size()
+                                 ? std::clamp(values[i + 1].since, replica_value.committed,
+                                              std::max(until, replica_value.committed))
+                                 : until;
+    if (!replica_value.value.empty())
+      draw_value(view, name, replica_value, {replica_value.committed, until}, clear, at.y,
+                 selection);
+    until = replica_value.committed;
   }
   for (std::size_t i = 0; i < values.size(); ++i) {
-    const auto& kept = values[i];
-    const core::Time end = std::min(
-        {kept.committed, kept.discarded, i + 1 < values.size() ? values[i + 1].since : to_, to_});
-    if (kept.committed > kept.since && kept.since <= to_ && end >= from_)
-      draw_proposal(view, name, kept, end, at.y, selection);
+    const auto& replica_value = values[i];
+    const core::Time end = std::min({replica_value.committed, replica_value.discarded,
+                                     i + 1 < values.size() ? values[i + 1].since : to_, to_});
+    if (replica_value.committed > replica_value.since && replica_value.since <= to_ && end >= from_)
+      draw_proposal(view, name, replica_value, end, at.y, selection);
   }
   if (!tip_.empty()) tooltip(std::exchange(tip_, ""));
 }
 
 void KeyHistoryView::draw_value(const RunView& view, const std::string& node,
-                                const requests::ReplicaValue& kept, const TimeRange& held,
-                                core::Time clear, float y, Selection& selection) {
+                                const requests::ReplicaValue& replica_value,
+                                const TimeRange& interval, core::Time clear, float y,
+                                Selection& selection) {
   const Theme& t = theme();
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const ImVec2 least{x_of(held.from), y + px(2)},
-      greatest{std::max(least.x + px(1), x_of(held.to) - px(1)), y + px(kLane - 2)};
+  const ImVec2 least{x_of(interval.from), y + px(2)},
+      greatest{std::max(least.x + px(1), x_of(interval.to) - px(1)), y + px(kLane - 2)};
   // A value has the same color on every replica.
-  const Color ink = t.series[std::hash<std::string>{}(kept.value) % (t.series.size() - 1)];
+  const Color ink = t.series[std::hash<std::string>{}(replica_value.value) % (t.series.size() - 1)];
   list.AddRectFilled(least, greatest, faded(ink, 0.35f), px(3));
   list.AddRect(least, greatest, faded(ink, 0.8f), px(3));
   const float room = x_of(clear) - least.x - px(9);
-  const std::string label = label_of(view, kept);
-  for (const std::size_t write : kept.writes)
+  const std::string label = label_of(view, replica_value);
+  for (const std::size_t write : replica_value.writes)
     copies_at_.emplace(write, ImVec2{least.x, greatest.y});
   if (room > px(14))
     draw_text(list, {least.x + px(5), y + px(5)}, ellipsize_to_width(label, room, ui().fonts.small),
               t.text, ui().fonts.small);
   if (ImGui::IsMouseHoveringRect(least, greatest)) {
-    if (!kept.writes.empty()) hovered_ = kept.writes.back();
-    tip_ = node + " had " + label + " from " + strings::format_time(held.from) + " to " +
-           strings::format_time(held.to);
-    if (ImGui::IsMouseClicked(0)) selection.row = kept.row;
+    if (!replica_value.writes.empty()) hovered_ = replica_value.writes.back();
+    tip_ = node + " had " + label + " from " + strings::format_time(interval.from) + " to " +
+           strings::format_time(interval.to);
+    if (ImGui::IsMouseClicked(0)) selection.row = replica_value.row;
   }
   add_test_probe("kept:" + node + ":" + label, least, greatest);
 }
 
 // Hollow, and in front of the committed value, which still counts and shows above it.
 void KeyHistoryView::draw_proposal(const RunView& view, const std::string& node,
-                                   const requests::ReplicaValue& kept, core::Time end, float y,
-                                   Selection& selection) {
+                                   const requests::ReplicaValue& replica_value, core::Time end,
+                                   float y, Selection& selection) {
   const Theme& t = theme();
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const ImVec2 least{x_of(kept.since), y + px(7)}, greatest{x_of(end), y + px(kLane - 2)};
-  const bool discarded = kept.discarded <= to_;
+  const ImVec2 least{x_of(replica_value.since), y + px(7)}, greatest{x_of(end), y + px(kLane - 2)};
+  const bool discarded = replica_value.discarded <= to_;
   if (greatest.x - least.x < px(3) && !discarded) return;
   const Color ink = discarded ? t.bad : t.warn;
   list.AddRectFilled(least, greatest, t.ground, px(3));
   list.AddRect(least, {std::max(greatest.x, least.x + px(2)), greatest.y}, ink, px(3));
-  const std::string label = (discarded ? "never committed: " : "uncommitted: ") +
-                            (kept.value.empty() ? "deleted" : label_of(view, kept));
+  const std::string label =
+      (discarded ? "never committed: " : "uncommitted: ") +
+      (replica_value.value.empty() ? "deleted" : label_of(view, replica_value));
   if (const float room = greatest.x - least.x - px(8); room > px(30))
     draw_text(list, {least.x + px(5), y + px(8)}, ellipsize_to_width(label, room, ui().fonts.small),
               ink, ui().fonts.small);
   if (ImGui::IsMouseHoveringRect(least, greatest)) {
-    tip_ = label + "\nwritten to the log of " + node + " at " + strings::format_time(kept.since);
-    if (ImGui::IsMouseClicked(0)) selection.row = kept.row;
+    tip_ = label + "\nwritten to the log of " + node + " at " +
+           strings::format_time(replica_value.since);
+    if (ImGui::IsMouseClicked(0)) selection.row = replica_value.row;
   }
   add_test_probe("proposed:" + node + ":" + label, least, greatest);
 }
@@ -217,9 +222,9 @@ void KeyHistoryView::draw_client_lane(const RunView& view, core::NodeId client,
   const float y = at.y + px(kLane) / 2;
   draw_text(list, {at.x, at.y + px(5)}, name, t.text, ui().fonts.strong);
   list.AddLine({left_, y}, {left_ + wide_, y}, t.line);
-  const auto all = visible_accesses();
+  const auto accesses = visible_accesses();
   // With many operations, label only the stale ones, and never overlap labels.
-  const bool few = std::count_if(all.begin(), all.end(),
+  const bool few = std::count_if(accesses.begin(), accesses.end(),
                                  [&](const auto& use) { return use.client == client; }) <= 12;
   const auto marker_x = [&](const requests::KeyAccess& use) {
     return x_of(use.end > to_ ? use.at : use.end);
@@ -227,13 +232,13 @@ void KeyHistoryView::draw_client_lane(const RunView& view, core::NodeId client,
   // The width between a marker and the next one of this client.
   const auto room_after = [&](float x) {
     float room = px(160);
-    for (const auto& other : all)
+    for (const auto& other : accesses)
       if (other.client == client && marker_x(other) > x)
         room = std::min(room, marker_x(other) - x - px(12));
     return room;
   };
-  float said = left_;
-  for (const auto& use : all) {
+  float label_end = left_;
+  for (const auto& use : accesses) {
     if (use.client != client) continue;
     const bool old = use.stale > core::Duration{}, read = use.function == core::Function::get;
     const ImVec2 middle{marker_x(use), y};
@@ -247,24 +252,24 @@ void KeyHistoryView::draw_client_lane(const RunView& view, core::NodeId client,
                          ink, px(1));
     const auto index = static_cast<std::size_t>(&use - history_->accesses().data());
     if (!read) writes_at_[index] = middle;
-    const std::string words =
+    const std::string text =
         (read ? "read "
               : "v" + std::to_string(use.version) + ": " + core::text(use.function) + " ") +
         use.value + (old ? ", stale by " + strings::format_duration(use.stale) : "");
     const float room = old ? px(160) : few && !read ? room_after(middle.x) : 0;
-    if (room >= px(24) && middle.x > said && middle.x + px(90) < left_ + wide_) {
-      const std::string fits = ellipsize_to_width(words, room, ui().fonts.small);
+    if (room >= px(24) && middle.x > label_end && middle.x + px(90) < left_ + wide_) {
+      const std::string fits = ellipsize_to_width(text, room, ui().fonts.small);
       draw_text(list, {middle.x + px(7), at.y + px(5)}, fits, old ? t.bad : t.muted,
                 ui().fonts.small);
-      said = middle.x + px(16) + text_size(fits, ui().fonts.small).x;
+      label_end = middle.x + px(16) + text_size(fits, ui().fonts.small).x;
     }
     const ImVec2 near{middle.x - px(5), y - px(8)}, far{middle.x + px(5), y + px(8)};
     if (ImGui::IsMouseHoveringRect(near, far)) {
       if (!read) hovered_ = index;
-      tooltip(name + ": " + words + "\nrequested at " + strings::format_time(use.at));
+      tooltip(name + ": " + text + "\nrequested at " + strings::format_time(use.at));
       if (ImGui::IsMouseClicked(0)) selection.row = use.row;
     }
-    if (old) add_test_probe("stale read:" + name + ":" + words, near, far);
+    if (old) add_test_probe("stale read:" + name + ":" + text, near, far);
   }
 }
 

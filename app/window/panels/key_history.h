@@ -21,15 +21,16 @@ class KeyHistoryView {
   std::span<const requests::KeyAccess> visible_accesses() const;  // Within the visible range.
   void draw_replica_lane(const RunView& view, core::NodeId node,
                          const std::vector<requests::ReplicaValue>& values, Selection& selection);
-  void draw_value(const RunView& view, const std::string& node, const requests::ReplicaValue& kept,
-                  const charts::TimeRange& held, core::Time clear, float y, Selection& selection);
+  void draw_value(const RunView& view, const std::string& node,
+                  const requests::ReplicaValue& replica_value, const charts::TimeRange& interval,
+                  core::Time clear, float y, Selection& selection);
   void draw_proposal(const RunView& view, const std::string& node,
-                     const requests::ReplicaValue& kept, core::Time end, float y,
+                     const requests::ReplicaValue& replica_value, core::Time end, float y,
                      Selection& selection);
   void draw_client_lane(const RunView& view, core::NodeId client, Selection& selection);
   void draw_faults(const RunView& view, float top, float bottom) const;
   void draw_write_to_replica_lines() const;
-  std::string label_of(const RunView& view, const requests::ReplicaValue& kept) const;
+  std::string label_of(const RunView& view, const requests::ReplicaValue& replica_value) const;
   float x_of(core::Time at) const;
 
   std::optional<requests::KeyHistory> history_;

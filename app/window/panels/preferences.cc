@@ -67,14 +67,14 @@ void PreferencesDialog::draw(library::Preferences& present, ActionQueue& actions
 
 void PreferencesDialog::draw_disk_limits(library::Preferences& present, ActionQueue& actions) {
   const std::vector<std::uint64_t> limits{0, 500'000'000, 2'000'000'000, 10'000'000'000};
-  const std::vector<std::string> words{"no limit", "500 MB", "2 GB", "10 GB"};
+  const std::vector<std::string> labels{"no limit", "500 MB", "2 GB", "10 GB"};
   const auto place_of = [&](std::uint64_t limit) {
     return static_cast<std::size_t>(std::find(limits.begin(), limits.end(), limit) -
                                     limits.begin());
   };
   text("Size limit of a run file");
   std::size_t limit = place_of(present.run_limit);
-  if (segmented_control("run limit", words, limit))
+  if (segmented_control("run limit", labels, limit))
     actions.enqueue(SetRunFileSizeLimit{limits[limit]});
   tooltip(
       "Above this size, the oldest events are dropped. Commands, faults and events near bookmarks "
@@ -82,7 +82,7 @@ void PreferencesDialog::draw_disk_limits(library::Preferences& present, ActionQu
   gap(14);
   text("Size limit of all unnamed runs");
   std::size_t unnamed = place_of(present.unnamed_limit);
-  if (segmented_control("unnamed limit", words, unnamed)) present.unnamed_limit = limits[unnamed];
+  if (segmented_control("unnamed limit", labels, unnamed)) present.unnamed_limit = limits[unnamed];
   tooltip(
       "Above this size, the oldest are deleted. Runs with a name, note, tag or bookmark are kept.");
 }

@@ -76,16 +76,16 @@ void RequestsPanel::sync_with_run(const RunView& view) {
     *this = {};
     line_ = view.line.unique_id();
   }
-  all_.read(view.run, view.line.rows());
+  index_.scan_more_rows(view.run, view.line.rows());
   // While playing, ten updates per second are enough.
   const core::Duration off = view.at - counted_at_;
   if (view.playing && counted_ > 0 && off >= core::Duration{} &&
       off < std::chrono::milliseconds(100))
     return;
-  if (off == core::Duration{} && counted_ == all_.all().size()) return;
+  if (off == core::Duration{} && counted_ == index_.all().size()) return;
   counted_at_ = view.at;
-  counted_ = all_.all().size();
-  lengths_.update(all_.all(), view.at - kLooked, view.at, bin_ ? &*bin_ : nullptr);
+  counted_ = index_.all().size();
+  lengths_.update(index_.all(), view.at - kLooked, view.at, bin_ ? &*bin_ : nullptr);
 }
 
 std::size_t RequestsPanel::traced_request() const {
@@ -100,7 +100,7 @@ void RequestsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
   if (std::exchange(only_, selection.only) != selection.only && only_ &&
       only_->what == requests::Focus::Kind::key)
     key_ = only_->name;
-  if (all_.all().empty()) return empty("No client has sent a request yet.");
+  if (index_.all().empty()) return empty("No client has sent a request yet.");
   const ImVec2 at = region_min(), size{region_max().x - at.x, region_max().y - at.y};
   const float left = std::clamp(size.x * 0.28f, px(230), px(330));
   ImGui::SetCursorScreenPos({at.x + px(20), at.y + px(4)});
@@ -168,13 +168,14 @@ void RequestsPanel::draw_latency_bins(const std::vector<requests::LatencyBin>& b
     const float count = static_cast<float>(bars[i].good + bars[i].bad);
     if (count == 0) continue;
     // A single request must be visible next to thousands.
-    const float all = std::max(px(2), tall * std::sqrt(count / static_cast<float>(most)));
-    const float bad =
-        bars[i].bad == 0 ? 0 : std::max(px(2), all * static_cast<float>(bars[i].bad) / count);
+    const float bar_height = std::max(px(2), tall * std::sqrt(count / static_cast<float>(most)));
+    const float bad = bars[i].bad == 0
+                          ? 0
+                          : std::max(px(2), bar_height * static_cast<float>(bars[i].bad) / count);
     const std::size_t first = lengths_.first_bin() + i * each;
     const float ink = !bin_ || (first < bin_->second && first + each > bin_->first) ? 0.85f : 0.3f;
     const float x = at.x + step * static_cast<float>(i);
-    list.AddRectFilled({x, at.y + tall - all}, {x + step - px(1), at.y + tall - bad},
+    list.AddRectFilled({x, at.y + tall - bar_height}, {x + step - px(1), at.y + tall - bad},
                        faded(theme().accent, ink));
     list.AddRectFilled({x, at.y + tall - bad}, {x + step - px(1), at.y + tall},
                        faded(theme().bad, ink));
@@ -190,16 +191,16 @@ void RequestsPanel::draw_slowest(const RunView& view, float width) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const std::size_t chosen = traced_request();
   for (const std::size_t index : lengths_.slowest()) {
-    const requests::Request& request = all_.all()[index];
+    const requests::Request& request = index_.all()[index];
     const ImVec2 at = ImGui::GetCursorScreenPos();
     const std::string id = "##request" + std::to_string(index);
     if (invisible_button(id.c_str(), {width, px(kHopRow)})) chosen_ = index;
     if (index == chosen || ImGui::IsItemHovered())
       list.AddRectFilled(at, {at.x + width, at.y + px(kHopRow)},
                          index == chosen ? t.raised : t.hovered, px(4));
-    std::string words = "?";
+    std::string label = "?";
     try {
-      words = request_text(core::decode<core::Invocation>(view.run.at(request.row).body));
+      label = request_text(core::decode<core::Invocation>(view.run.at(request.row).body));
     } catch (const core::Malformed&) {}
     const bool open = request.end == timeline::kNone || request.at + request.took > view.at;
     const std::string end = open ? "open"
@@ -207,13 +208,13 @@ void RequestsPanel::draw_slowest(const RunView& view, float width) {
                                 ? ""
                                 : std::string(core::name_of(request.outcome));
     draw_text(list, {at.x + px(6), at.y + px(4)},
-              ellipsize_to_width(words, width * 0.42f, ui().fonts.mono), t.text, ui().fonts.mono);
+              ellipsize_to_width(label, width * 0.42f, ui().fonts.mono), t.text, ui().fonts.mono);
     draw_text(list, {at.x + width * 0.74f, at.y + px(4)},
               strings::format_duration(open ? view.at - request.at : request.took), t.text,
               ui().fonts.mono, 1);
     draw_text(list, {at.x + width - px(6), at.y + px(5)}, end, open ? t.muted : t.bad,
               ui().fonts.small, 1);
-    add_test_probe("request:" + words + ":" + std::to_string(index), at,
+    add_test_probe("request:" + label + ":" + std::to_string(index), at,
                    {at.x + width, at.y + px(kHopRow)});
   }
   ImGui::PopStyleVar();
@@ -256,7 +257,7 @@ void RequestsPanel::draw_key_history(const RunView& view, Selection& selection,
 void RequestsPanel::draw_trace(const RunView& view, Selection& selection, ActionQueue& actions) {
   const std::size_t index = traced_request();
   if (index == timeline::kNone) return muted_text("No request started in the last 10 s.");
-  const requests::Request& request = all_.all()[index];
+  const requests::Request& request = index_.all()[index];
   // Retrace once per second, and when the run is paused, while the trace may grow. Relays can
   // follow after the request's end.
   const bool grows =
@@ -340,9 +341,9 @@ void RequestsPanel::draw_legend(ImVec2 at) const {
     const ImVec2 least{at.x, at.y + px(2)}, greatest{at.x + px(14), at.y + tall};
     queue ? paint_waiting_bar(least, greatest, theme().accent)
           : list.AddRectFilled(least, greatest, faded(theme().accent, 0.8f), px(2));
-    const std::string words = queue ? "waiting" : "working";
-    draw_text(list, {greatest.x + px(5), at.y}, words, theme().muted, ui().fonts.small);
-    at.x = greatest.x + px(14) + text_size(words, ui().fonts.small).x;
+    const std::string text = queue ? "waiting" : "working";
+    draw_text(list, {greatest.x + px(5), at.y}, text, theme().muted, ui().fonts.small);
+    at.x = greatest.x + px(14) + text_size(text, ui().fonts.small).x;
   }
 }
 
@@ -361,12 +362,12 @@ void RequestsPanel::draw_wait_row(const RunView& view, const requests::Hop& hop)
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const std::string name =
       hop.message.empty() ? "back-off" : "stored at " + node_name(view.run, hop.from);
-  const std::string words = "waited " + strings::format_duration(hop.held);
+  const std::string text = "waited " + strings::format_duration(hop.held);
   draw_text(list, {at.x + indent_of(hop), at.y + px(4)}, name, theme().muted);
   draw_waterfall_bar(at, px(12), hop.asked - hop.held, hop.asked, theme().muted, true);
-  draw_text(list, {axis_.x + axis_.y + px(10), at.y + px(5)}, words, theme().muted,
+  draw_text(list, {axis_.x + axis_.y + px(10), at.y + px(5)}, text, theme().muted,
             ui().fonts.small);
-  add_test_probe("wait:" + name + ":" + words, at, {at.x + width, at.y + px(kHopRow)});
+  add_test_probe("wait:" + name + ":" + text, at, {at.x + width, at.y + px(kHopRow)});
 }
 
 // Thin while in transit, hollow while queued, and thick while being processed.
@@ -410,19 +411,19 @@ void RequestsPanel::draw_hop(const RunView& view, const requests::Hop& hop, Sele
       draw_waterfall_bar(at, px(12), began, back, faded(ink, 0.8f));
     draw_waterfall_bar(at, px(2), back, hop.ended, faded(ink, 0.8f));
   }
-  std::string words = hop_outcome_text(hop);
-  if (hop.awaited) words += " \u00b7 critical path";
+  std::string text = hop_outcome_text(hop);
+  if (hop.awaited) text += " \u00b7 critical path";
   else if (hedge)
-    words = "hedged after " + strings::format_duration(hop.asked - trace_->hops[hop.beside].asked) +
-            " \u00b7 " + words;
+    text = "hedged after " + strings::format_duration(hop.asked - trace_->hops[hop.beside].asked) +
+           " \u00b7 " + text;
   else if (hop.waited * 10 > hop.ended - hop.asked)
-    words += " \u00b7 queue " + strings::format_duration(hop.waited);
-  if (!hop.note.empty()) words = hop.note + " \u00b7 " + words;
+    text += " \u00b7 queue " + strings::format_duration(hop.waited);
+  if (!hop.note.empty()) text = hop.note + " \u00b7 " + text;
   const float room = at.x + width - axis_.x - axis_.y - px(12);
   draw_text(list, {axis_.x + axis_.y + px(10), at.y + px(5)},
-            ellipsize_to_width(words, room, ui().fonts.small), well || overtaken ? t.muted : t.bad,
+            ellipsize_to_width(text, room, ui().fonts.small), well || overtaken ? t.muted : t.bad,
             ui().fonts.small);
-  add_test_probe("hop:" + name + ":" + words, at, {at.x + width, at.y + px(kHopRow)});
+  add_test_probe("hop:" + name + ":" + text, at, {at.x + width, at.y + px(kHopRow)});
 }
 
 }  // namespace window

@@ -35,7 +35,7 @@ class RequestsPanel {
   std::size_t traced_request() const;  // The request being traced; kNone if there is none.
 
   std::uint64_t line_ = 0;
-  requests::RequestIndex all_;
+  requests::RequestIndex index_;
   core::Time counted_at_{};
   std::size_t counted_ = 0;
   requests::LatencyHistogram lengths_;  // Latencies of requests started in the last few seconds.

@@ -21,7 +21,7 @@ constexpr std::size_t kMaxBranches = 5;  // The top bar lists all of them.
 void Scrubber::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
   if (view.line.rows() == 0) return empty("Nothing has happened yet.");
   follow_playhead(view, selection);
-  faults_.read(view.line);
+  faults_.catch_up(view.line);
   const ImVec2 at = ImGui::GetCursorScreenPos(), room = ImGui::GetContentRegionAvail();
   const bool named = room.x > px(320);
   const Area strip{
@@ -83,21 +83,21 @@ void Scrubber::draw_branches(const RunView& view, const TimeAxis& time, const Ar
     if (invisible_button(id.c_str(), {greatest.x - least.x, greatest.y - least.y}) &&
         i != view.branch)
       actions.enqueue(SwitchBranch{i});
-    const bool seen = i == view.branch, hovered = ImGui::IsItemHovered();
+    const bool is_current = i == view.branch, hovered = ImGui::IsItemHovered();
     tooltip(branch_info.name + ", up to " + strings::format_time(branch_info.end) +
-            (seen ? ": currently shown" : ". Click to show it."));
-    const Color ink = seen ? theme().accent : hovered ? theme().text : theme().muted;
+            (is_current ? ": currently shown" : ". Click to show it."));
+    const Color ink = is_current ? theme().accent : hovered ? theme().text : theme().muted;
     if (branch_info.parent != i && branch_info.parent >= first &&
         branch_info.parent < first + shown)
       list.AddLine({left + 0.5f, y_of(branch_info.parent)}, {left + 0.5f, y}, ink, px(1.2f));
-    list.AddLine({left, y}, {right, y}, ink, px(seen ? 3 : 2));
+    list.AddLine({left, y}, {right, y}, ink, px(is_current ? 3 : 2));
     if (branch_info.parent != i) list.AddCircleFilled({left + 0.5f, y}, px(3), ink, 12);
-    const float words = text_size(branch_info.name, ui().fonts.small).x,
+    const float text_width = text_size(branch_info.name, ui().fonts.small).x,
                 above = ui().fonts.small->FontSize / 2 + 1;
-    const bool behind = right + px(8) + words < strip.right;
-    if (behind || left - px(8) - words > strip.left)
+    const bool behind = right + px(8) + text_width < strip.right;
+    if (behind || left - px(8) - text_width > strip.left)
       draw_text(list, {behind ? right + px(8) : left - px(8), y - above}, branch_info.name,
-                seen ? theme().text : ink, ui().fonts.small, behind ? 0.0f : 1.0f);
+                is_current ? theme().text : ink, ui().fonts.small, behind ? 0.0f : 1.0f);
     add_test_probe("branch:" + branch_info.name, least, greatest);
   }
 }
@@ -129,7 +129,7 @@ void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area&
   const float mouse = ImGui::GetIO().MousePos.x;
   DrawListPainter painter(list);
   charts::paint_bands(painter, bands, time, view.end, strip, 0.10f);
-  bool said = grip_ != DragHandle::none || !hovered_ || flag_ != timeline::kNone;
+  bool tooltip_shown = grip_ != DragHandle::none || !hovered_ || flag_ != timeline::kNone;
   for (const MarkGlyph& glyph : merge_marks_into_glyphs(view.line.marks(), time, px(4))) {
     using Kind = timeline::Mark::Kind;
     const float x = std::floor(glyph.x);
@@ -145,23 +145,25 @@ void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area&
                                          : glyph.kind == Kind::restart ? "restart"
                                                                        : "violation"),
                    {x - px(3), strip.top}, {x + px(3), strip.bottom});
-    if (!said && std::abs(mouse - x) < px(4)) {
+    if (!tooltip_shown && std::abs(mouse - x) < px(4)) {
       tooltip(glyph_text(view.line, glyph));
-      said = true;
+      tooltip_shown = true;
     }
   }
   for (const record::Gap& gap : view.run.gaps())
-    if (!said && mouse >= time.x(gap.from) - px(2) && mouse < time.x(gap.to) + px(2)) {
+    if (!tooltip_shown && mouse >= time.x(gap.from) - px(2) && mouse < time.x(gap.to) + px(2)) {
       tooltip(record::gap_text(gap));
-      said = true;
+      tooltip_shown = true;
     }
   for (const FaultBand& band : bands)
-    if (!said && mouse >= time.x(band.from) && mouse < time.x(std::min(band.to, view.end))) {
+    if (!tooltip_shown && mouse >= time.x(band.from) &&
+        mouse < time.x(std::min(band.to, view.end))) {
       tooltip(band_text(band, view.end) + wall_time_tooltip(view.run, band.from));
-      said = true;
+      tooltip_shown = true;
     }
-  if (!said)
-    tooltip(strings::format_time(time.at(mouse)) + wall_time_tooltip(view.run, time.at(mouse)));
+  if (!tooltip_shown)
+    tooltip(strings::format_time(time.time_at(mouse)) +
+            wall_time_tooltip(view.run, time.time_at(mouse)));
 }
 
 // Marks gaps in the recording, so that they are not mistaken for quiet periods.
@@ -182,14 +184,15 @@ void Scrubber::draw_recording_gaps(const RunView& view, const TimeAxis& time, co
 }
 
 void Scrubber::draw_bookmarks(const RunView& view, const TimeAxis& time, const Area& strip) {
-  const auto all = view.run.bookmarks();
-  for (std::size_t i = 0; i < all->size(); ++i) {
-    const ImVec2 at{std::floor(time.x((*all)[i].at)), strip.top - px(2)};
-    paint_bookmark_flag(*ImGui::GetWindowDrawList(), at, (*all)[i].opens);
+  const auto bookmarks = view.run.bookmarks();
+  for (std::size_t i = 0; i < bookmarks->size(); ++i) {
+    const ImVec2 at{std::floor(time.x((*bookmarks)[i].at)), strip.top - px(2)};
+    paint_bookmark_flag(*ImGui::GetWindowDrawList(), at, (*bookmarks)[i].opens);
     add_test_probe("flag:" + std::to_string(i), at, {at.x + px(7), at.y + px(14)});
   }
-  if (flag_ < all->size())
-    tooltip(bookmark_text((*all)[flag_]) + wall_time_tooltip(view.run, (*all)[flag_].at));
+  if (flag_ < bookmarks->size())
+    tooltip(bookmark_text((*bookmarks)[flag_]) +
+            wall_time_tooltip(view.run, (*bookmarks)[flag_].at));
 }
 
 void Scrubber::draw_visible_range(const RunView& view, const Selection& selection,
@@ -227,17 +230,17 @@ void Scrubber::handle_input(const RunView& view, Selection& selection, ActionQue
   ImGui::SetCursorScreenPos({strip.left, strip.top - px(3)});
   invisible_button("strip", {strip.right - strip.left, strip.bottom - strip.top + px(6)});
   hovered_ = ImGui::IsItemHovered();
-  const auto kept = view.run.bookmarks();
+  const auto bookmarks = view.run.bookmarks();
   flag_ = timeline::kNone;
-  for (std::size_t i = 0; i < kept->size() && hovered_ && grip_ == DragHandle::none; ++i) {
-    const float x = time.x((*kept)[i].at);
+  for (std::size_t i = 0; i < bookmarks->size() && hovered_ && grip_ == DragHandle::none; ++i) {
+    const float x = time.x((*bookmarks)[i].at);
     if (io.MousePos.x >= x - px(2) && io.MousePos.x <= x + px(8) &&
         io.MousePos.y < strip.top + px(12))
       flag_ = i;
   }
   // Clicking a flag seeks to its exact time.
   if (flag_ != timeline::kNone && ImGui::IsItemActivated())
-    return actions.enqueue(Seek{(*kept)[flag_].at});
+    return actions.enqueue(Seek{(*bookmarks)[flag_].at});
   const float frame_left = time.x(selection.from), frame_right = time.x(selection.to);
   const DragHandle here = drag_handle_at(io.MousePos.x, frame_left, frame_right, time.x(view.at),
                                          strip.left, strip.right, px(kMarkReach));
@@ -253,19 +256,19 @@ void Scrubber::handle_input(const RunView& view, Selection& selection, ActionQue
     sought_ = core::Time::min();
   }
   if (hovered_ && ImGui::IsMouseDoubleClicked(0)) {
-    const TimeRange all = full_range(view.end);
-    selection.from = all.from;
-    selection.to = all.to;
+    const TimeRange whole_run = full_range(view.end);
+    selection.from = whole_run.from;
+    selection.to = whole_run.to;
     selection.follow = false;
     grip_ = DragHandle::none;
   }
-  if (hovered_) handle_time_wheel(view, selection, time.at(io.MousePos.x), false);
+  if (hovered_) handle_time_wheel(view, selection, time.time_at(io.MousePos.x), false);
   if (grip_ != DragHandle::none && ImGui::IsItemActive())
     on_drag(view, selection, actions, pressed_time_);
   if (ImGui::IsItemDeactivated()) {
     // A click inside the frame without dragging seeks there, as everywhere else.
     if (grip_ == DragHandle::window && !moved_)
-      actions.enqueue(Seek{std::clamp(time.at(io.MousePos.x), core::kStart, view.end)});
+      actions.enqueue(Seek{std::clamp(time.time_at(io.MousePos.x), core::kStart, view.end)});
     grip_ = DragHandle::none;
   }
 }
@@ -277,7 +280,8 @@ void Scrubber::on_drag(const RunView& view, Selection& selection, ActionQueue& a
   const core::Duration by = time.duration_of(x - pressed_x_);
   const core::Duration least = std::max(time.duration_of(px(6)), core::Duration(10));
   if (grip_ == DragHandle::scrub) {
-    const core::Time to = std::clamp(time.at(x), core::kStart, std::max(core::kStart, view.end));
+    const core::Time to =
+        std::clamp(time.time_at(x), core::kStart, std::max(core::kStart, view.end));
     if (to != sought_) actions.enqueue(Seek{to});
     sought_ = to;
     return;

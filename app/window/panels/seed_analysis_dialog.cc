@@ -22,10 +22,10 @@ constexpr float kDrawingTall = 190, kListTall = 220;
 
 unsigned core_count() { return std::max(1u, std::thread::hardware_concurrency()); }
 
-std::string format_rank(const compare::FigureRank& standing) {
-  const bool all_equal =
-      standing.others.front() == standing.value && standing.others.back() == standing.value;
-  return all_equal ? "same in all runs" : "above " + strings::format_percent(standing.place(), 0);
+std::string format_rank(const compare::FigureRank& rank) {
+  const bool all_equal = rank.others.front() == rank.value && rank.others.back() == rank.value;
+  return all_equal ? "same in all runs"
+                   : "above " + strings::format_percent(rank.fraction_below(), 0);
 }
 
 // A framed full-width chart, with room for labels on the left and below.
@@ -39,7 +39,7 @@ struct Drawing {
     greatest = {at.x + width - px(8), at.y + px(kDrawingTall) - px(22)};
     ImGui::GetWindowDrawList()->AddRectFilled(least, greatest, theme().sunken);
   }
-  ImVec2 at(double x, double y) const {
+  ImVec2 to_screen(double x, double y) const {
     return {least.x + static_cast<float>(x) * (greatest.x - least.x),
             greatest.y - static_cast<float>(y) * (greatest.y - least.y)};
   }
@@ -99,7 +99,7 @@ void SeedAnalysisDialog::start_ranking() {
         compare::rank_run(replay::recipe_of(*run), 1, last, core_count(), task.progress_callback());
     // List first the metrics in which the run is most unusual.
     std::stable_sort(among.figures.begin(), among.figures.end(), [](const auto& a, const auto& b) {
-      return std::abs(a.place() - 0.5) > std::abs(b.place() - 0.5);
+      return std::abs(a.fraction_below() - 0.5) > std::abs(b.fraction_below() - 0.5);
     });
     return among;
   });
@@ -168,7 +168,7 @@ void SeedAnalysisDialog::draw_failure_probability_curve() const {
     return static_cast<double>((at - core::kStart).count()) / whole;
   };
   for (const double share : {0.0, 0.5, compare::kDecided, 1.0}) {
-    const ImVec2 at = drawing.at(0, share);
+    const ImVec2 at = drawing.to_screen(0, share);
     list.AddLine(at, {drawing.greatest.x, at.y}, theme().line);
     if (share != compare::kDecided)
       draw_text(list, {at.x - px(8), at.y - px(7)}, strings::format_percent(share, 0),
@@ -177,24 +177,24 @@ void SeedAnalysisDialog::draw_failure_probability_curve() const {
   const auto& fates = decided_->fates;
   for (std::size_t i = 1; i < fates.size(); ++i) {
     const auto &a = fates[i - 1], &b = fates[i];
-    list.AddQuadFilled(drawing.at(part(a.at), a.confidence_interval().high),
-                       drawing.at(part(b.at), b.confidence_interval().high),
-                       drawing.at(part(b.at), b.confidence_interval().low),
-                       drawing.at(part(a.at), a.confidence_interval().low),
+    list.AddQuadFilled(drawing.to_screen(part(a.at), a.confidence_interval().high),
+                       drawing.to_screen(part(b.at), b.confidence_interval().high),
+                       drawing.to_screen(part(b.at), b.confidence_interval().low),
+                       drawing.to_screen(part(a.at), a.confidence_interval().low),
                        faded(theme().accent, 0.25f));
-    list.AddLine(drawing.at(part(a.at), a.failure_rate()), drawing.at(part(b.at), b.failure_rate()),
-                 theme().accent, px(2));
+    list.AddLine(drawing.to_screen(part(a.at), a.failure_rate()),
+                 drawing.to_screen(part(b.at), b.failure_rate()), theme().accent, px(2));
   }
   if (decided_->since)
-    list.AddLine(drawing.at(part(*decided_->since), 0), drawing.at(part(*decided_->since), 1),
-                 theme().bad, px(1.5f));
+    list.AddLine(drawing.to_screen(part(*decided_->since), 0),
+                 drawing.to_screen(part(*decided_->since), 1), theme().bad, px(1.5f));
   draw_text(list, {drawing.least.x, drawing.greatest.y + px(4)}, strings::format_time(core::kStart),
             theme().muted, ui().fonts.small);
   draw_text(list, {drawing.greatest.x, drawing.greatest.y + px(4)},
             strings::format_time(decided_->ended), theme().muted, ui().fonts.small, 1);
   const float near = (drawing.greatest.x - drawing.least.x) / static_cast<float>(2 * fates.size());
   for (const auto& fate : fates) {
-    const ImVec2 at = drawing.at(part(fate.at), fate.failure_rate());
+    const ImVec2 at = drawing.to_screen(part(fate.at), fate.failure_rate());
     list.AddCircleFilled(at, px(3), theme().accent);
     add_test_probe("fate:" + std::to_string(fate.bad) + " of " + std::to_string(fate.seeds),
                    {at.x - px(3), at.y - px(3)}, {at.x + px(3), at.y + px(3)});
@@ -239,7 +239,7 @@ void SeedAnalysisDialog::draw_ranks() {
   while (clipper.Step())
     for (int i = clipper.DisplayStart; i < clipper.DisplayEnd; ++i) {
       const auto which = static_cast<std::size_t>(i);
-      const auto& standing = among_->figures[which];
+      const auto& rank = among_->figures[which];
       ImGui::PushID(i);
       const ImVec2 at = ImGui::GetCursorScreenPos();
       if (invisible_button("standing", {width, row})) metric_ = which;
@@ -247,12 +247,12 @@ void SeedAnalysisDialog::draw_ranks() {
       if (which == metric_ || ImGui::IsItemHovered())
         list.AddRectFilled(at, {at.x + width, at.y + row},
                            which == metric_ ? theme().raised : theme().hovered, px(4));
-      add_test_probe("standing:" + standing.name, at, {at.x + width, at.y + row});
-      draw_text(list, {at.x + px(8), at.y + px(4)}, ellipsize_to_width(standing.name, width * 0.5f),
+      add_test_probe("standing:" + rank.name, at, {at.x + width, at.y + row});
+      draw_text(list, {at.x + px(8), at.y + px(4)}, ellipsize_to_width(rank.name, width * 0.5f),
                 theme().text);
-      draw_text(list, {at.x + width * 0.75f, at.y + px(4)},
-                compare::number_text(standing.value, ""), theme().text, ui().fonts.mono, 1);
-      draw_text(list, {at.x + width - px(8), at.y + px(4)}, format_rank(standing), theme().muted,
+      draw_text(list, {at.x + width * 0.75f, at.y + px(4)}, compare::number_text(rank.value, ""),
+                theme().text, ui().fonts.mono, 1);
+      draw_text(list, {at.x + width - px(8), at.y + px(4)}, format_rank(rank), theme().muted,
                 ui().fonts.small, 1);
       ImGui::PopID();
     }
@@ -260,8 +260,8 @@ void SeedAnalysisDialog::draw_ranks() {
   ImGui::EndChild();
 }
 
-void SeedAnalysisDialog::draw_histogram(const compare::FigureRank& standing) const {
-  const auto histogram = compare::histogram_of(standing, kBars);
+void SeedAnalysisDialog::draw_histogram(const compare::FigureRank& rank) const {
+  const auto histogram = compare::histogram_of(rank, kBars);
   const Drawing drawing("histogram");
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const auto bars = static_cast<double>(histogram.counts.size());
@@ -269,19 +269,19 @@ void SeedAnalysisDialog::draw_histogram(const compare::FigureRank& standing) con
       static_cast<double>(*std::max_element(histogram.counts.begin(), histogram.counts.end()));
   for (std::size_t i = 0; i < histogram.counts.size(); ++i) {
     const auto from = static_cast<double>(i) / bars, to = static_cast<double>(i + 1) / bars;
-    ImVec2 least =
-               drawing.at(from, most == 0 ? 0 : static_cast<double>(histogram.counts[i]) / most),
-           greatest = drawing.at(to, 0);
+    ImVec2 least = drawing.to_screen(
+               from, most == 0 ? 0 : static_cast<double>(histogram.counts[i]) / most),
+           greatest = drawing.to_screen(to, 0);
     least.x += px(1);
     if (histogram.counts[i] > 0) list.AddRectFilled(least, greatest, theme().accent);
   }
   // A line and a triangle mark this run.
   const double width = histogram.high - histogram.low;
-  const ImVec2 top = drawing.at(width == 0 ? 0.5 : (standing.value - histogram.low) / width, 1);
+  const ImVec2 top = drawing.to_screen(width == 0 ? 0.5 : (rank.value - histogram.low) / width, 1);
   list.AddLine(top, {top.x, drawing.greatest.y}, theme().text, px(2));
   list.AddTriangleFilled({top.x - px(6), top.y - px(6)}, {top.x + px(6), top.y - px(6)},
                          {top.x, top.y + px(4)}, theme().text);
-  add_test_probe("marker:" + standing.name, {top.x - px(6), top.y},
+  add_test_probe("marker:" + rank.name, {top.x - px(6), top.y},
                  {top.x + px(6), drawing.greatest.y});
   draw_text(list, {drawing.least.x - px(8), drawing.least.y}, strings::format_count(most),
             theme().muted, ui().fonts.small, 1);

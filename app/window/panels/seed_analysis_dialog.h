@@ -37,7 +37,7 @@ struct SeedAnalysisDialog {
   void draw_failure_probability_curve() const;
   void draw_ranking(double seconds);
   void draw_ranks();
-  void draw_histogram(const compare::FigureRank& standing) const;
+  void draw_histogram(const compare::FigureRank& rank) const;
   // Draws the progress bar or the error. Returns true if there is a result to draw.
   bool draw_progress(double seconds);
 

@@ -64,7 +64,7 @@ QueryResult run_query(const record::Recording& run, const std::string& question,
 
 }  // namespace
 
-std::string QueryResult::csv() const {
+std::string QueryResult::to_csv() const {
   std::string out;
   const auto line = [&](const auto& cells, const auto& put) {
     for (std::size_t i = 0; i < cells.size(); ++i) {
@@ -171,7 +171,7 @@ void SqlPanel::draw_result(ActionQueue& actions) {
        ui().fonts.small);
   ImGui::SameLine(0, px(12));
   ImGui::SetCursorPosY(top);
-  if (flat_button("Copy as CSV")) actions.enqueue(CopyText{answer_.csv()});
+  if (flat_button("Copy as CSV")) actions.enqueue(CopyText{answer_.to_csv()});
   draw_rows(actions);
 }
 

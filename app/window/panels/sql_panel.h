@@ -19,7 +19,7 @@ struct QueryResult {
   bool more = false;              // The result was truncated.
   std::string trouble;
   double seconds = 0;
-  std::string csv() const;
+  std::string to_csv() const;
 };
 
 struct SqlPanel {

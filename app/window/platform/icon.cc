@@ -26,7 +26,7 @@ Picture decode_png(const unsigned char* begin, const unsigned char* end) {
 
 }  // namespace
 
-std::vector<Picture> icon() {
+std::vector<Picture> load_window_icons() {
   return {decode_png(faultline_icon_48_begin, faultline_icon_48_end),
           decode_png(faultline_icon_128_begin, faultline_icon_128_end)};
 }

@@ -6,6 +6,6 @@
 
 namespace window {
 
-std::vector<Picture> icon();
+std::vector<Picture> load_window_icons();
 
 }  // namespace window

@@ -6,7 +6,7 @@
 
 namespace window {
 
-void InputQueue::set(int key, bool down) {
+void InputQueue::update_key(int key, bool down) {
   if (key < 0 || key >= kKeyCount || down_[key] == down) return;
   down_[key] = down;
   set_key(key, down);
@@ -50,11 +50,11 @@ void InputQueue::feed_imgui() {
         if (e.which >= 0 && e.which < IM_ARRAYSIZE(io.MouseDown)) io.MouseDown[e.which] = e.down;
         break;
       case Event::Kind::key:
-        set(e.which, e.down);
+        update_key(e.which, e.down);
         break;
       case Event::Kind::release:
         std::fill(std::begin(io.MouseDown), std::end(io.MouseDown), false);
-        for (int key = 0; key < kKeyCount; ++key) set(key, false);
+        for (int key = 0; key < kKeyCount; ++key) update_key(key, false);
         break;
     }
     pressed_something = pressed_something || changes;

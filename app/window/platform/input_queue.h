@@ -16,7 +16,7 @@ class InputQueue {
   void button(int which, bool down) { events_.push_back({Event::Kind::button, which, down, 0, 0}); }
   void wheel(float x, float y) { events_.push_back({Event::Kind::wheel, 0, false, x, y}); }
   void key(int which, bool down) { events_.push_back({Event::Kind::key, which, down, 0, 0}); }
-  void character(unsigned int code) {
+  void push_character(unsigned int code) {
     events_.push_back({Event::Kind::character, static_cast<int>(code), false, 0, 0});
   }
   void mouse_exited() { events_.push_back({Event::Kind::leave, 0, false, 0, 0}); }
@@ -34,7 +34,7 @@ class InputQueue {
     bool down;
     float x, y;
   };
-  void set(int key, bool down);
+  void update_key(int key, bool down);
 
   std::deque<Event> events_;
   std::array<bool, kKeyCount> down_{};

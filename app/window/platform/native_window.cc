@@ -44,9 +44,9 @@ NativeWindow& native_window_of(GLFWwindow* window) {
 }
 
 std::string glfw_error_text() {
-  const char* words = nullptr;
-  glfwGetError(&words);
-  return words != nullptr ? words : "no error reported by the display";
+  const char* description = nullptr;
+  glfwGetError(&description);
+  return description != nullptr ? description : "no error reported by the display";
 }
 
 // Identifies a key by its label. GLFW uses positions on a US keyboard, where a German Z is a Y.
@@ -56,12 +56,12 @@ int key_for_layout(int key, int scancode) {
   const char c = name[0];
   if (c >= 'a' && c <= 'z') return kA + (c - 'a');
   if (c == '+') return kEqual;
-  const std::string_view known = "0123456789,-./=";
-  return known.find(c) != known.npos ? c : key;
+  const std::string_view supported = "0123456789,-./=";
+  return supported.find(c) != supported.npos ? c : key;
 }
 
 void set_icon(GLFWwindow* window) {
-  auto sizes = icon();
+  auto sizes = load_window_icons();
   std::vector<GLFWimage> images;
   for (auto& size : sizes) images.push_back({size.width, size.height, size.rgba.data()});
   glfwSetWindowIcon(window, static_cast<int>(images.size()), images.data());
@@ -95,7 +95,7 @@ void install_callbacks(GLFWwindow* window) {
   });
   glfwSetCharCallback(window, [](GLFWwindow* w, unsigned int code) {
     native_window_of(w).touched = true;
-    native_window_of(w).input.character(code);
+    native_window_of(w).input.push_character(code);
   });
   glfwSetWindowFocusCallback(window, [](GLFWwindow* w, int focused) {
     native_window_of(w).touched = true;
@@ -108,12 +108,11 @@ void install_callbacks(GLFWwindow* window) {
 
 }  // namespace
 
-NativeWindow::NativeWindow(int width, int height, bool maximized, float letters)
-    : inside_(new Impl) {
+NativeWindow::NativeWindow(int width, int height, bool maximized, float letters) : impl_(new Impl) {
   std::future<Fonts> made;
   if (letters > 0)
     made = std::async(std::launch::async,
-                      [this, letters] { return build_fonts(inside_->atlas, letters); });
+                      [this, letters] { return build_fonts(impl_->atlas, letters); });
 #ifdef GLFW_PLATFORM  // GLFW 3.4 would also try Wayland, which prints errors if it is absent.
   if (std::getenv("WAYLAND_DISPLAY") == nullptr) glfwInitHint(GLFW_PLATFORM, GLFW_PLATFORM_X11);
 #endif
@@ -139,31 +138,30 @@ NativeWindow::NativeWindow(int width, int height, bool maximized, float letters)
       height = std::min(height, room_y);
     }
   }
-  inside_->window = glfwCreateWindow(width, height, "Faultline", nullptr, nullptr);
-  if (inside_->window == nullptr) {
+  impl_->window = glfwCreateWindow(width, height, "Faultline", nullptr, nullptr);
+  if (impl_->window == nullptr) {
     const std::string why = glfw_error_text();
     glfwTerminate();
     throw NoDisplayError(why);
   }
-  set_icon(inside_->window);
-  glfwMakeContextCurrent(inside_->window);
+  set_icon(impl_->window);
+  glfwMakeContextCurrent(impl_->window);
   glfwSwapInterval(1);
-  glfwSetWindowUserPointer(inside_->window, this);
-  install_callbacks(inside_->window);
-  glfwSetDropCallback(inside_->window, [](GLFWwindow* w, int count, const char** paths) {
+  glfwSetWindowUserPointer(impl_->window, this);
+  install_callbacks(impl_->window);
+  glfwSetDropCallback(impl_->window, [](GLFWwindow* w, int count, const char** paths) {
     native_window_of(w).touched = true;
-    native_window_of(w).inside_->dropped.assign(paths, paths + count);
+    native_window_of(w).impl_->dropped.assign(paths, paths + count);
   });
   const std::pair<int, int> shapes[] = {{ImGuiMouseCursor_Arrow, GLFW_ARROW_CURSOR},
                                         {ImGuiMouseCursor_TextInput, GLFW_IBEAM_CURSOR},
                                         {ImGuiMouseCursor_ResizeNS, GLFW_VRESIZE_CURSOR},
                                         {ImGuiMouseCursor_ResizeEW, GLFW_HRESIZE_CURSOR},
                                         {ImGuiMouseCursor_Hand, GLFW_HAND_CURSOR}};
-  for (const auto& [which, shape] : shapes)
-    inside_->cursors[which] = glfwCreateStandardCursor(shape);
-  if (made.valid()) inside_->letters = made.get();
+  for (const auto& [which, shape] : shapes) impl_->cursors[which] = glfwCreateStandardCursor(shape);
+  if (made.valid()) impl_->letters = made.get();
   // Create the context only now, so that the two threads shared no ImGui state.
-  ImGui::CreateContext(&inside_->atlas);
+  ImGui::CreateContext(&impl_->atlas);
   set_up_keys();
   ImGuiIO& io = ImGui::GetIO();
   io.IniFilename = nullptr;
@@ -174,14 +172,14 @@ NativeWindow::NativeWindow(int width, int height, bool maximized, float letters)
   io.GetClipboardTextFn = [](void* window) {
     return glfwGetClipboardString(static_cast<GLFWwindow*>(window));
   };
-  io.ClipboardUserData = inside_->window;
+  io.ClipboardUserData = impl_->window;
   ImGui_ImplOpenGL3_Init("#version 330 core");
 }
 
 NativeWindow::~NativeWindow() {
   ImGui_ImplOpenGL3_Shutdown();
   ImGui::DestroyContext();
-  glfwDestroyWindow(inside_->window);
+  glfwDestroyWindow(impl_->window);
   glfwTerminate();
 }
 
@@ -190,13 +188,13 @@ void NativeWindow::wait_for_events(double seconds) {
   else glfwWaitEventsTimeout(seconds);
 }
 void NativeWindow::wake() { glfwPostEmptyEvent(); }
-bool NativeWindow::should_close() const { return glfwWindowShouldClose(inside_->window) != 0; }
+bool NativeWindow::should_close() const { return glfwWindowShouldClose(impl_->window) != 0; }
 
 void NativeWindow::begin_frame(double seconds) {
   touched = false;
   ImGuiIO& io = ImGui::GetIO();
   int width = 0, height = 0;
-  glfwGetFramebufferSize(inside_->window, &width, &height);
+  glfwGetFramebufferSize(impl_->window, &width, &height);
   io.DisplaySize = {static_cast<float>(width), static_cast<float>(height)};
   io.DeltaTime = static_cast<float>(seconds > 1e-4 ? seconds : 1e-4);
   input.feed_imgui();
@@ -206,14 +204,14 @@ void NativeWindow::begin_frame(double seconds) {
 void NativeWindow::end_frame(unsigned int ground) {
   const ImGuiIO& io = ImGui::GetIO();
   if (GLFWcursor* const cursor =
-          inside_->cursors[ImGui::GetMouseCursor() < 0 ? 0 : ImGui::GetMouseCursor()])
-    glfwSetCursor(inside_->window, cursor);
+          impl_->cursors[ImGui::GetMouseCursor() < 0 ? 0 : ImGui::GetMouseCursor()])
+    glfwSetCursor(impl_->window, cursor);
   glViewport(0, 0, static_cast<int>(io.DisplaySize.x), static_cast<int>(io.DisplaySize.y));
   const auto part = [&](int shift) { return static_cast<float>(ground >> shift & 255u) / 255.0f; };
   glClearColor(part(0), part(8), part(16), 1);
   glClear(0x4000);  // GL_COLOR_BUFFER_BIT
   ImGui_ImplOpenGL3_RenderDrawData(ImGui::GetDrawData());
-  glfwSwapBuffers(inside_->window);
+  glfwSwapBuffers(impl_->window);
 }
 
 void NativeWindow::rebuild_font_texture() {
@@ -221,22 +219,22 @@ void NativeWindow::rebuild_font_texture() {
   ImGui_ImplOpenGL3_CreateFontsTexture();
 }
 
-const Fonts& NativeWindow::prebuilt_fonts() const { return inside_->letters; }
+const Fonts& NativeWindow::prebuilt_fonts() const { return impl_->letters; }
 double NativeWindow::seconds_since_open() const { return glfwGetTime(); }
 float NativeWindow::content_scale() const {
   float x = 1, y = 1;
-  glfwGetWindowContentScale(inside_->window, &x, &y);
+  glfwGetWindowContentScale(impl_->window, &x, &y);
   return x;
 }
 void NativeWindow::size(int& width, int& height) const {
-  glfwGetWindowSize(inside_->window, &width, &height);
+  glfwGetWindowSize(impl_->window, &width, &height);
 }
 bool NativeWindow::maximized() const {
-  return glfwGetWindowAttrib(inside_->window, GLFW_MAXIMIZED) != 0;
+  return glfwGetWindowAttrib(impl_->window, GLFW_MAXIMIZED) != 0;
 }
 
 void NativeWindow::set_full_screen(bool on) {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   if (on) {
     glfwGetWindowPos(in.window, &in.x, &in.y);
     glfwGetWindowSize(in.window, &in.width, &in.height);
@@ -250,10 +248,10 @@ void NativeWindow::set_full_screen(bool on) {
 }
 
 void NativeWindow::copy_to_clipboard(const std::string& text) {
-  glfwSetClipboardString(inside_->window, text.c_str());
+  glfwSetClipboardString(impl_->window, text.c_str());
 }
 std::vector<std::string> NativeWindow::take_dropped_files() {
-  return std::exchange(inside_->dropped, {});
+  return std::exchange(impl_->dropped, {});
 }
 
 }  // namespace window

@@ -48,7 +48,7 @@ class NativeWindow {
 
  private:
   struct Impl;
-  std::unique_ptr<Impl> inside_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace window

@@ -13,7 +13,7 @@ namespace {
 struct Texture {
   const unsigned char* alpha = nullptr;  // White, with this opacity.
   int width = 0, height = 0;
-  float at(float u, float v) const {  // Bilinear, like the graphics driver.
+  float sample_bilinear(float u, float v) const {  // Bilinear, like the graphics driver.
     const float x = u * static_cast<float>(width) - 0.5f, y = v * static_cast<float>(height) - 0.5f;
     const float fx = std::floor(x), fy = std::floor(y);
     const auto texel = [&](int ix, int iy) {
@@ -61,7 +61,7 @@ class Rasterizer {
     const bool one_texel =
         a.uv.x == b.uv.x && a.uv.y == b.uv.y && b.uv.x == c.uv.x && b.uv.y == c.uv.y;
     const Color4 ca = unpack_color(a.col), cb = unpack_color(b.col), cc = unpack_color(c.col);
-    const float texel = one_texel ? texture_.at(a.uv.x, a.uv.y) : 0;
+    const float texel = one_texel ? texture_.sample_bilinear(a.uv.x, a.uv.y) : 0;
     const float sign = area > 0 ? 1.0f : -1.0f;
     const bool owns_bc = is_top_left_edge(b.pos, c.pos, sign),
                owns_ca = is_top_left_edge(c.pos, a.pos, sign),
@@ -83,8 +83,8 @@ class Rasterizer {
                 : Color4{ca.r * wa + cb.r * wb + cc.r * wc, ca.g * wa + cb.g * wb + cc.g * wc,
                          ca.b * wa + cb.b * wb + cc.b * wc, ca.a * wa + cb.a * wb + cc.a * wc};
         color.a *= one_texel ? texel
-                             : texture_.at(a.uv.x * wa + b.uv.x * wb + c.uv.x * wc,
-                                           a.uv.y * wa + b.uv.y * wb + c.uv.y * wc);
+                             : texture_.sample_bilinear(a.uv.x * wa + b.uv.x * wb + c.uv.x * wc,
+                                                        a.uv.y * wa + b.uv.y * wb + c.uv.y * wc);
         blend(x, y, color);
       }
   }

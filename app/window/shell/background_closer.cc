@@ -19,10 +19,10 @@ BackgroundCloser::~BackgroundCloser() {
   if (thread_.joinable()) thread_.join();
 }
 
-void BackgroundCloser::close_later(std::shared_ptr<void> what, std::string path) {
+void BackgroundCloser::close_later(std::shared_ptr<void> resource, std::string path) {
   {
     const std::lock_guard lock(mutex_);
-    waiting_.push_back({std::move(what), std::move(path)});
+    waiting_.push_back({std::move(resource), std::move(path)});
   }
   called_.notify_all();
   if (!thread_.joinable()) thread_ = std::thread([this] { run_worker(); });

@@ -20,7 +20,7 @@ class BackgroundCloser {
 
   // Pass readers before the objects they read. `path`: the run file that is finalized by closing
   // it; this may be an unused file whose run could not be created.
-  void close_later(std::shared_ptr<void> what, std::string path = {});
+  void close_later(std::shared_ptr<void> resource, std::string path = {});
   // Paths that have been closed. Each is returned once.
   std::vector<std::string> take_closed_paths();
   bool busy() const;  // Something is closing, or take_closed_paths() has not reported it yet.

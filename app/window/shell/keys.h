@@ -144,8 +144,8 @@ constexpr ImGuiKey imgui_key(int key) {
   if (key >= kA && key <= kZ) return counted(ImGuiKey_A, kA);
   if (key >= k0 && key <= k9) return counted(ImGuiKey_0, k0);
   if (key >= kF1 && key <= kF12) return counted(ImGuiKey_F1, kF1);
-  for (const auto& [own, imgui] : kEditingKeys)
-    if (own == key) return imgui;
+  for (const auto& [editing_key, imgui] : kEditingKeys)
+    if (editing_key == key) return imgui;
   switch (key) {
     case kApostrophe:
       return ImGuiKey_Apostrophe;
@@ -186,8 +186,8 @@ constexpr ImGuiKey imgui_key(int key) {
 inline void set_up_keys() { ImGui::GetIO().ConfigInputTrickleEventQueue = false; }
 
 inline void set_key(int key, bool down) {
-  if (const ImGuiKey known = imgui_key(key); known != ImGuiKey_None)
-    ImGui::GetIO().AddKeyEvent(known, down);
+  if (const ImGuiKey mapped = imgui_key(key); mapped != ImGuiKey_None)
+    ImGui::GetIO().AddKeyEvent(mapped, down);
 }
 
 inline void set_modifiers(bool ctrl, bool shift, bool alt, bool super) {
@@ -204,13 +204,13 @@ inline constexpr std::size_t kHeldCount = ImGuiKey_KeysData_SIZE;
 #endif
 
 inline bool key_down(int key) {
-  const auto known = imgui_key(key);
-  return known != 0 && ImGui::IsKeyDown(known);
+  const auto mapped = imgui_key(key);
+  return mapped != 0 && ImGui::IsKeyDown(mapped);
 }
 // True in the frame in which the key goes down and, with `repeat`, on each auto-repeat.
 inline bool key_pressed(int key, bool repeat = true) {
-  const auto known = imgui_key(key);
-  return known != 0 && ImGui::IsKeyPressed(known, repeat);
+  const auto mapped = imgui_key(key);
+  return mapped != 0 && ImGui::IsKeyPressed(mapped, repeat);
 }
 
 }  // namespace window

@@ -17,9 +17,9 @@ Player::Player(std::unique_ptr<session::Session> first, BackgroundCloser& leavin
     : closer_(leaving), make_path_(std::move(make_path)), on_change_(std::move(on_change)) {
   add_branch(std::move(first));
   update_branch_names();
-  now().line->catch_up(microseconds(2000));
-  now().status = now().session->status();
-  if (!now().status.live) {
+  current_branch().line->catch_up(microseconds(2000));
+  current_branch().status = current_branch().session->status();
+  if (!current_branch().status.live) {
     live_ = false;
     at_ = core::kStart;
   }
@@ -31,7 +31,7 @@ Player::~Player() {
 }
 
 std::string Player::new_run_file_path() const {
-  return make_path_ ? make_path_(now().session->config().lab.name) : "";
+  return make_path_ ? make_path_(current_branch().session->config().lab.name) : "";
 }
 
 void Player::close_in_background(Run run) {
@@ -74,7 +74,7 @@ Time Player::end_of(const Branch& branch) const {
 
 void Player::set_playhead(Time at) {
   at_ = std::max(core::kStart, at);
-  moment_ = now().line->snapshot_at(at_);
+  moment_ = current_branch().line->snapshot_at(at_);
 }
 
 bool Player::tick(double seconds) {
@@ -120,13 +120,13 @@ void Player::finish_catch_up(Branch& branch) {
   const bool stands = branch.status.rebuilding >= 1 && !branch.status.working;
   if (branch.status.now < branch.catch_up_to && !stands) return;
   branch.catch_up_to = {};
-  if (&branch == &now()) apply_fast_forward();
+  if (&branch == &current_branch()) apply_fast_forward();
 }
 
 // A world running at full speed is told so once, not in every frame.
 void Player::apply_fast_forward() {
-  now().session->pause_when_step_done(is_fast_forward());
-  if (playing_ && speed_ == 0) now().session->run_at_max_speed();
+  current_branch().session->pause_when_step_done(is_fast_forward());
+  if (playing_ && speed_ == 0) current_branch().session->run_at_max_speed();
 }
 
 // At high speed, the user wants to see the next step from its start.
@@ -134,12 +134,12 @@ bool Player::is_fast_forward() const { return speed_ == 0 || speed_ >= 10; }
 
 void Player::stop_at_done_step() {
   playing_ = false;
-  now().session->pause();
+  current_branch().session->pause();
   pending_.enqueue(ShowToast{"Step complete."});
 }
 
 void Player::advance_playback(double seconds) {
-  Branch& branch = now();
+  Branch& branch = current_branch();
   const Time end = end_of(branch);
   if (branch.status.rebuilding < 1 || branch.catch_up_to != Time{}) {
     if (live_) at_ = end;
@@ -169,24 +169,25 @@ void Player::advance_playback(double seconds) {
 // only afterwards, so the display goes back to it while the world waits. A loopback world cannot
 // wait, so only its playback is slowed.
 double Player::effective_speed(double seconds) {
-  if (now().session->config().loopback && live_ && !behind_) return speed_;
-  const Time until = live_ && !behind_ ? end_of(now()) : at_;
-  const auto cues = slow_motion_cues(now().session->config().lab, now().status,
-                                     now().session->recording(), slow_.last_cue_time());
+  if (current_branch().session->config().loopback && live_ && !behind_) return speed_;
+  const Time until = live_ && !behind_ ? end_of(current_branch()) : at_;
+  const auto cues =
+      slow_motion_cues(current_branch().session->config().lab, current_branch().status,
+                       current_branch().session->recording(), slow_.last_cue_time());
   if (const auto from = slow_.consume_cue(cues, until, speed_)) {
     at_ = *from;
     behind_ = live_;
   }
   const bool at_end = live_ && !behind_;
-  decisive_.read(*now().line);
-  const Time next = at_end ? end_of(now()) : at_ + SlowMotion::kBefore;
+  decisive_.catch_up(*current_branch().line);
+  const Time next = at_end ? end_of(current_branch()) : at_ + SlowMotion::kBefore;
   const auto moment =
-      slow_.find_trigger(decisive_, std::min(next, now().line->end()), speed_, seconds);
+      slow_.find_trigger(decisive_, std::min(next, current_branch().line->end()), speed_, seconds);
   if (moment && at_end) {
     at_ = std::max(core::kStart, *moment - SlowMotion::kBefore);
     behind_ = true;
   }
-  return slow_.on() ? SlowMotion::kSpeed : speed_;
+  return slow_.is_active() ? SlowMotion::kSpeed : speed_;
 }
 
 // The user has moved the current time or changed what comes next.
@@ -198,13 +199,13 @@ void Player::reset_playhead(Time at) {
 // The world runs slightly ahead of the next frame so that it never waits for the window. Its lead
 // does not count as elapsed time; otherwise it would exceed the requested speed.
 void Player::advance_world(core::Duration passed) {
-  const Time end = end_of(now());
+  const Time end = end_of(current_branch());
   due_ = std::min(due_, end) + passed;
-  now().session->run_until(due_ + passed * 3 / 2);
+  current_branch().session->run_until(due_ + passed * 3 / 2);
 }
 
 void Player::pause_on_violation() {
-  const Branch& branch = now();
+  const Branch& branch = current_branch();
   if (!branch.status.violated || jumped_to_violation_ == branch.status.violated ||
       !stops_at_violation_)
     return;
@@ -233,7 +234,7 @@ void Player::report_attempt_end(const session::Status& before, const session::St
 }
 
 void Player::report_rejected_commands(ActionQueue& answers) {
-  const auto& refused = now().status.refused;
+  const auto& refused = current_branch().status.refused;
   for (; rejections_reported_ < refused.size(); ++rejections_reported_)
     answers.enqueue(ShowToast{
         refused[rejections_reported_].command + ": " + refused[rejections_reported_].why, true});
@@ -267,12 +268,12 @@ void Player::update_branch_names() {
     overlays_.push_back({branches_[i].line.get(),
                          names_[i].name,
                          {},
-                         std::max(forked, now().session->forked_at())});
+                         std::max(forked, current_branch().session->forked_at())});
   }
 }
 
 RunView Player::view() const {
-  const Branch& branch = now();
+  const Branch& branch = current_branch();
   const auto size = branch.session->recording().size();
   return {branch.session->config().lab,
           branch.session->recording(),
@@ -296,22 +297,22 @@ RunView Player::view() const {
           size == 0 ? 1 : static_cast<double>(branch.line->rows()) / static_cast<double>(size),
           branch.session->shared_recording(),
           slow_.allowed,
-          playing_ ? slow_.text(at_) : "",
+          playing_ ? slow_.status_text(at_) : "",
           {slow_.caption(at_), slow_.node()}};
 }
 
 // Bookmarking the same time twice adds nothing.
 void Player::add_bookmark(ActionQueue& answers) {
-  record::Bookmarks all = *now().session->recording().bookmarks();
+  record::Bookmarks bookmarks = *current_branch().session->recording().bookmarks();
   answers.enqueue(ShowPanel{"bookmarks"});
-  if (std::any_of(all.begin(), all.end(),
+  if (std::any_of(bookmarks.begin(), bookmarks.end(),
                   [&](const record::Bookmark& bookmark) { return bookmark.at == at_; }))
     return;
-  if (all.size() >= record::kMaxBookmarks)
+  if (bookmarks.size() >= record::kMaxBookmarks)
     return answers.enqueue(ShowToast{
         "A run can have up to " + std::to_string(record::kMaxBookmarks) + " bookmarks.", true});
-  all.push_back({at_, "", false});
-  now().session->set_bookmarks(std::move(all));
+  bookmarks.push_back({at_, "", false});
+  current_branch().session->set_bookmarks(std::move(bookmarks));
 }
 
 bool Player::busy() const {
@@ -323,7 +324,7 @@ bool Player::busy() const {
 
 void Player::step(bool forward, session::Session::StepUnit unit, Selection& selection) {
   playing_ = false;
-  Branch& branch = now();
+  Branch& branch = current_branch();
   branch.session->pause();
   const auto& line = *branch.line;
   const auto& run = line.recording();
@@ -356,7 +357,7 @@ void Player::step(bool forward, session::Session::StepUnit unit, Selection& sele
 bool Player::fork(Time at, ActionQueue& answers, std::size_t commands) {
   const std::string path = new_run_file_path();
   try {
-    add_branch(now().session->fork(at, path, commands));
+    add_branch(current_branch().session->fork(at, path, commands));
   } catch (const std::exception& why) {
     closer_.close_later(nullptr, path);
     answers.enqueue(ShowToast{std::string("Cannot start a branch here: ") + why.what(), true});
@@ -370,7 +371,7 @@ bool Player::fork(Time at, ActionQueue& answers, std::size_t commands) {
   live_ = true;
   playing_ = false;
   at_ = at;
-  jumped_to_violation_ = now().status.violated;
+  jumped_to_violation_ = current_branch().status.violated;
   update_branch_names();
   set_playhead(at);
   answers.enqueue(
@@ -381,15 +382,15 @@ bool Player::fork(Time at, ActionQueue& answers, std::size_t commands) {
 void Player::issue_commands(const std::vector<std::string>& of_one_gesture, ActionQueue& answers) {
   std::vector<world::Command> commands;
   try {
-    for (const auto& words : of_one_gesture) commands.push_back(world::parse_command(words));
+    for (const auto& line : of_one_gesture) commands.push_back(world::parse_command(line));
   } catch (const world::BadCommand& bad) {
     return answers.enqueue(ShowToast{bad.what(), true});
   }
   // The past is immutable: a command there starts a branch.
-  if ((!live_ && at_ < end_of(now())) || !now().status.live)
+  if ((!live_ && at_ < end_of(current_branch())) || !current_branch().status.live)
     if (!fork(at_, answers)) return;
-  clear_redo_stack(now());
-  now().session->submit(std::move(commands));
+  clear_redo_stack(current_branch());
+  current_branch().session->submit(std::move(commands));
   live_ = true;
 }
 
@@ -406,7 +407,7 @@ std::size_t last_gesture_command_count(const session::Status& status, std::size_
 
 // Makes `next` the current branch's run, and returns the run that it replaces.
 Player::Run Player::swap_run(Run next) {
-  Branch& branch = now();
+  Branch& branch = current_branch();
   branch.session->pause();
   std::swap(branch.session, next.session);
   std::swap(branch.line, next.line);
@@ -423,18 +424,18 @@ Player::Run Player::swap_run(Run next) {
 
 void Player::undo(ActionQueue& answers) {
   if (undo_system_change(answers)) return;
-  Branch& branch = now();
+  Branch& branch = current_branch();
   std::string undone, path;
   try {
     const auto given = session::commands_of(branch.session->recording());
     if (given.empty()) return answers.enqueue(ShowToast{"Nothing to undo."});
     const Time end = end_of(branch);
-    const std::size_t kept =
+    const std::size_t remaining =
         given.size() - last_gesture_command_count(branch.session->status(), given.size());
     path = new_run_file_path();
-    auto session = branch.session->fork(given.back().at, path, kept);
+    auto session = branch.session->fork(given.back().at, path, remaining);
     session->set_bookmarks(*branch.session->recording().bookmarks());
-    for (std::size_t i = kept; i < given.size(); ++i)
+    for (std::size_t i = remaining; i < given.size(); ++i)
       undone += (undone.empty() ? "" : ", ") + world::command_text(given[i].command);
     branch.undone.push_back(swap_run({std::move(session), nullptr}));
     branch.session->run_until(end);
@@ -448,7 +449,7 @@ void Player::undo(ActionQueue& answers) {
 }
 
 void Player::redo(ActionQueue& answers) {
-  Branch& branch = now();
+  Branch& branch = current_branch();
   if (branch.undone.empty()) return answers.enqueue(ShowToast{"Nothing to redo."});
   Run replaced = swap_run(std::move(branch.undone.back()));
   branch.undone.pop_back();
@@ -458,18 +459,19 @@ void Player::redo(ActionQueue& answers) {
 }
 
 void Player::restart_lab_step(std::size_t step, ActionQueue& answers) {
-  const auto& done = now().status.guide.done_at;
+  const auto& done = current_branch().status.guide.done_at;
   const Time at = step == 0                                  ? core::kStart
                   : step - 1 < done.size() && done[step - 1] ? *done[step - 1]
-                                                             : now().status.guide.began;
+                                                             : current_branch().status.guide.began;
   std::size_t given = 0;
   try {
     // Commands given at that exact time belong to the step.
-    given = session::commands_of(now().session->recording(), at - core::Duration(1)).size();
+    given =
+        session::commands_of(current_branch().session->recording(), at - core::Duration(1)).size();
   } catch (const std::exception& why) {
     return answers.enqueue(ShowToast{std::string("Cannot restart the step: ") + why.what(), true});
   }
-  if (fork(at, answers, given)) now().session->begin_lab_step(step);
+  if (fork(at, answers, given)) current_branch().session->begin_lab_step(step);
 }
 
 void Player::close_branch(std::size_t which) {
@@ -483,42 +485,42 @@ void Player::close_branch(std::size_t which) {
     if (branch_info.parent > which) --branch_info.parent;
   }
   if (current_ >= which && current_ > 0) --current_;
-  at_ = std::min(at_, end_of(now()));
-  rejections_reported_ = now().status.refused.size();
+  at_ = std::min(at_, end_of(current_branch()));
+  rejections_reported_ = current_branch().status.refused.size();
   update_branch_names();
   set_playhead(at_);
 }
 
 void Player::set_playing(bool on) {
   playing_ = on;
-  if (!on) return now().session->pause();
-  now().session->pause_when_step_done(is_fast_forward());
-  if (!now().status.live && at_ >= end_of(now())) {
+  if (!on) return current_branch().session->pause();
+  current_branch().session->pause_when_step_done(is_fast_forward());
+  if (!current_branch().status.live && at_ >= end_of(current_branch())) {
     live_ = false;
     set_playhead(core::kStart);  // Play again from the start.
   }
-  if (speed_ == 0 && live_) now().session->run_at_max_speed();
-  if (!slow_.on()) slow_.rearm_from(live_ && !behind_ ? end_of(now()) : at_);
+  if (speed_ == 0 && live_) current_branch().session->run_at_max_speed();
+  if (!slow_.is_active()) slow_.rearm_from(live_ && !behind_ ? end_of(current_branch()) : at_);
 }
 
 void Player::seek(Time to) {
   playing_ = false;
-  now().session->pause();
+  current_branch().session->pause();
   // A loaded run's end may be known before it has been indexed that far.
-  const Time end = std::max(end_of(now()), now().status.now);
+  const Time end = std::max(end_of(current_branch()), current_branch().status.now);
   live_ = to >= end;
   set_playhead(std::min(to, end));
 }
 
 void Player::switch_to(std::size_t branch) {
   if (branch >= branches_.size() || branch == current_) return;
-  now().session->pause();
+  current_branch().session->pause();
   current_ = branch;
   playing_ = false;
-  rejections_reported_ = now().status.refused.size();
-  live_ = at_ >= end_of(now());
+  rejections_reported_ = current_branch().status.refused.size();
+  live_ = at_ >= end_of(current_branch());
   update_branch_names();
-  set_playhead(std::min(at_, end_of(now())));
+  set_playhead(std::min(at_, end_of(current_branch())));
 }
 
 namespace {
@@ -538,7 +540,7 @@ bool is_view_only(const RunAction& action) {
 }  // namespace
 
 void Player::handle_action(const RunAction& action, Selection& selection, ActionQueue& answers) {
-  session::Session& session = *now().session;
+  session::Session& session = *current_branch().session;
   std::visit(Overloaded{[&](const IssueCommand& w) { issue_commands({w.command}, answers); },
                         [&](const IssueCommands& w) { issue_commands(w.commands, answers); },
                         [&](const SetNodeCount& w) { set_node_count(w, answers); },
@@ -558,7 +560,7 @@ void Player::handle_action(const RunAction& action, Selection& selection, Action
                         [&](const GoLive&) {
                           live_ = true;
                           selection.follow = true;
-                          set_playhead(end_of(now()));
+                          set_playhead(end_of(current_branch()));
                         },
                         [&](const Fork& w) { fork(w.at, answers); },
                         [&](const SwitchBranch& w) { switch_to(w.to); },
@@ -590,7 +592,7 @@ void Player::handle_action(const RunAction& action, Selection& selection, Action
                           if (!playing_) answers.enqueue(Play{true});
                         }},
              action);
-  if (!is_view_only(action)) reset_playhead(live_ ? end_of(now()) : at_);
+  if (!is_view_only(action)) reset_playhead(live_ ? end_of(current_branch()) : at_);
 }
 
 }  // namespace window

@@ -36,7 +36,7 @@ class Player {
   RunView view() const;
   bool busy() const;  // Playing or loading, so another frame is needed soon.
   std::size_t branch_count() const { return branches_.size(); }
-  const session::Session& session() const { return *now().session; }
+  const session::Session& session() const { return *current_branch().session; }
 
  private:
   struct SystemChange {
@@ -59,8 +59,8 @@ class Player {
     std::vector<Run> undone;   // This branch's redo stack, most recent last.
     std::vector<Run> before;   // The runs that changes to the system replaced, most recent last.
   };
-  Branch& now() { return branches_[current_]; }
-  const Branch& now() const { return branches_[current_]; }
+  Branch& current_branch() { return branches_[current_]; }
+  const Branch& current_branch() const { return branches_[current_]; }
   core::Time end_of(const Branch& branch) const;
   Branch& add_branch(std::unique_ptr<session::Session> session);
   void advance_playback(double seconds);
@@ -93,7 +93,7 @@ class Player {
   // player_system.cc
   void set_node_count(const SetNodeCount& wanted, ActionQueue& answers);
   void replace_system(const ReplaceSystem& wanted, ActionQueue& answers);
-  void change_system(session::SessionConfig changed, const std::string& words,
+  void change_system(session::SessionConfig changed, const std::string& description,
                      ActionQueue& answers);
   bool undo_system_change(ActionQueue& answers);
   void restart_lab_step(std::size_t step, ActionQueue& answers);

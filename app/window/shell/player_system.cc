@@ -10,13 +10,13 @@
 namespace window {
 
 void Player::set_node_count(const SetNodeCount& wanted, ActionQueue& answers) {
-  session::SessionConfig changed = now().session->config();
+  session::SessionConfig changed = current_branch().session->config();
   const auto assign = [&](const std::string& group, std::size_t count) {
     changed.settings.push_back(group + ".count=" + std::to_string(count));
   };
   assign(wanted.group, wanted.count);
   // If the group is named after a kind, that assignment also reaches the other groups of this kind.
-  const auto& nodes = now().session->recording().header().nodes;
+  const auto& nodes = current_branch().session->recording().header().nodes;
   for (const world::Group& other : changed.lab.system.groups)
     if (other.name != wanted.group && other.kind->name == wanted.group)
       assign(other.name, static_cast<std::size_t>(std::count_if(
@@ -27,7 +27,7 @@ void Player::set_node_count(const SetNodeCount& wanted, ActionQueue& answers) {
 }
 
 void Player::replace_system(const ReplaceSystem& wanted, ActionQueue& answers) {
-  session::SessionConfig changed = now().session->config();
+  session::SessionConfig changed = current_branch().session->config();
   try {
     changed.lab = guide::read_lab(wanted.lab_name, wanted.lab_text, catalog::kind_resolver());
   } catch (const guide::BadLab& bad) {
@@ -38,12 +38,12 @@ void Player::replace_system(const ReplaceSystem& wanted, ActionQueue& answers) {
   change_system(std::move(changed), "the changed system", answers);
 }
 
-void Player::change_system(session::SessionConfig changed, const std::string& words,
+void Player::change_system(session::SessionConfig changed, const std::string& description,
                            ActionQueue& answers) {
   if (changed.challenge)
     return answers.enqueue(ShowToast{"The system cannot be changed during a challenge.", true});
   const bool restarts = changed.loopback;
-  const core::Time at = live_ ? end_of(now()) : at_;
+  const core::Time at = live_ ? end_of(current_branch()) : at_;
   const std::string path = make_path_ ? make_path_(changed.lab.name) : "";
   changed.path = path;
   changed.first_step = 0;
@@ -51,27 +51,28 @@ void Player::change_system(session::SessionConfig changed, const std::string& wo
   try {
     guide::apply_settings(changed.lab.system, changed.settings);
     session = restarts ? std::make_unique<session::Session>(std::move(changed))
-                       : now().session->rerun_with_config(std::move(changed), at);
+                       : current_branch().session->rerun_with_config(std::move(changed), at);
   } catch (const std::exception& why) {
     closer_.close_later(nullptr, path);
-    return answers.enqueue(ShowToast{"Cannot run with " + words + ": " + why.what(), true});
+    return answers.enqueue(ShowToast{"Cannot run with " + description + ": " + why.what(), true});
   }
-  clear_redo_stack(now());
-  Run replaced = swap_run({std::move(session), nullptr, SystemChange{words, {}}});
+  clear_redo_stack(current_branch());
+  Run replaced = swap_run({std::move(session), nullptr, SystemChange{description, {}}});
   rejections_reported_ = 0;
   if (restarts) {
     close_in_background(std::move(replaced));
-    return answers.enqueue(ShowToast{"Restarted with " + words + ". The previous run is kept."});
+    return answers.enqueue(
+        ShowToast{"Restarted with " + description + ". The previous run is kept."});
   }
-  now().before.push_back(std::move(replaced));
-  now().catch_up_to = at;
-  answers.enqueue(ShowToast{"Restarted with " + words + " and replayed your commands up to " +
+  current_branch().before.push_back(std::move(replaced));
+  current_branch().catch_up_to = at;
+  answers.enqueue(ShowToast{"Restarted with " + description + " and replayed your commands up to " +
                             strings::format_time(at) + ". Undo goes back."});
 }
 
 // False: a command has been given since the last change, or there was no change.
 bool Player::undo_system_change(ActionQueue& answers) {
-  Branch& branch = now();
+  Branch& branch = current_branch();
   if (branch.before.empty()) return false;
   const SystemChange& change = *branch.before.back().change;
   const session::Status status = branch.session->status();

@@ -27,14 +27,14 @@ std::string growth_text(const record::StoreStatus& file) {
 }
 
 std::string file_tooltip(const record::StoreStatus& file) {
-  std::string words = "Recorded in " + std::filesystem::path(file.path).filename().string() + ". ";
+  std::string text = "Recorded in " + std::filesystem::path(file.path).filename().string() + ". ";
   if (file.lasts)
-    words += "At this rate the disk is full in " + time_left_text(*file.lasts) +
-             "; recording pauses before that. ";
+    text += "At this rate the disk is full in " + time_left_text(*file.lasts) +
+            "; recording pauses before that. ";
   if (file.limit > 0)
-    words += "Above " + strings::format_bytes(static_cast<double>(file.limit)) +
-             " the oldest events are dropped: see Preferences. ";
-  return words + "If Faultline is killed, at most the last 0.2 s are lost.";
+    text += "Above " + strings::format_bytes(static_cast<double>(file.limit)) +
+            " the oldest events are dropped: see Preferences. ";
+  return text + "If Faultline is killed, at most the last 0.2 s are lost.";
 }
 
 RecordingIndicator error_indicator(const record::StoreStatus& file) {

@@ -239,10 +239,10 @@ void Shell::handle_action(const WindowAction& action) {
                  [&](const RecordReview& w) { progress_.record_review(w); },
                  [&](const SkipLab& w) { progress_.record_skip(w); },
                  [&](const ShowPanel& w) { run_.workbench.show_panel(w.panel); },
-                 [&](const AddPlot& w) { run_.workbench.plots.add(w.metric); },
+                 [&](const AddPlot& w) { run_.workbench.plots.add_plot(w.metric); },
                  [&](const FocusEventFilter&) {
                    run_.workbench.show_panel("events");
-                   run_.workbench.events.find();
+                   run_.workbench.events.focus_filter();
                  },
                  [&](const NextMatch& w) { run_.go_to_match(w.forward); },
                  [&](const ZoomTime& w) { run_.zoom_and_pan_time_range(w.factor, 0); },

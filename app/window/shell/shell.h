@@ -41,7 +41,7 @@ class Shell {
 
   // Tells the main loop which fonts, colors and window size to use. Saved when they change.
   library::Preferences preferences;
-  const Theme& current_theme() { return theme_loader_.current(); }
+  const Theme& current_theme() { return theme_loader_.load_current_theme(); }
 
   Page current_page() const { return pages_.current(); }
   Player* player() { return run_.player(); }  // Null: no run is open.

@@ -25,7 +25,7 @@ std::optional<core::Time> SlowMotion::consume_cue(const std::vector<SlowMotionCu
         (next == nullptr || cue.at - cue.lead < next->at - next->lead))
       next = &cue;
   if (next == nullptr) return {};
-  const bool was_on = on();
+  const bool was_on = is_active();
   cue_ = *next;
   cued_ = next->at;
   left_ = kWatched;
@@ -41,18 +41,18 @@ std::optional<core::Time> SlowMotion::find_trigger(const charts::TurningPoints& 
     rearm_from(std::max(scanned_until_, until));
     return {};
   }
-  const bool was_on = on();
+  const bool was_on = is_active();
   left_ -= std::min(left_, seconds);
   rest_ -= std::min(rest_, seconds);
   spent_ += seconds;
-  if (was_on && !on()) {
+  if (was_on && !is_active()) {
     rest_ = kRest;
     cue_.reset();
   }
-  const charts::TurningPoint* const next = moments.next(scanned_until_, until);
+  const charts::TurningPoint* const next = moments.next_between(scanned_until_, until);
   scanned_until_ = std::max(scanned_until_, next != nullptr && rest_ == 0 ? next->at : until);
   if (next == nullptr || rest_ > 0) return {};
-  if (!on()) spent_ = 0;
+  if (!is_active()) spent_ = 0;
   // A moment that follows immediately extends this one, as when an election ends with a leader.
   left_ = std::max(left_, std::min(kWatched, kMax - spent_));
   why_ = next->text;
@@ -61,12 +61,12 @@ std::optional<core::Time> SlowMotion::find_trigger(const charts::TurningPoints& 
   return next->at;
 }
 
-std::string SlowMotion::text(core::Time at) const {
-  return on() ? "1/20 speed \u00b7 " + caption(at) : "";
+std::string SlowMotion::status_text(core::Time at) const {
+  return is_active() ? "1/20 speed \u00b7 " + caption(at) : "";
 }
 
 std::string SlowMotion::caption(core::Time at) const {
-  if (!on()) return "";
+  if (!is_active()) return "";
   return !cue_ ? why_ : at < cue_->at ? cue_->before : cue_->after;
 }
 

@@ -40,11 +40,11 @@ class SlowMotion {
   // slow motion.
   std::optional<core::Time> consume_cue(const std::vector<SlowMotionCue>& cues, core::Time until,
                                         double chosen);
-  bool on() const { return left_ > 0; }
+  bool is_active() const { return left_ > 0; }
   // "1/20 speed · election in term 5"; empty when off.
-  std::string text(core::Time at) const;
+  std::string status_text(core::Time at) const;
   std::string caption(core::Time at) const;  // The same without the speed.
-  core::NodeId node() const { return !on() ? core::kNobody : cue_ ? cue_->node : where_; }
+  core::NodeId node() const { return !is_active() ? core::kNobody : cue_ ? cue_->node : where_; }
   core::Time last_cue_time() const { return cued_; }  // Cues up to here are not taken again.
   // Call after a seek or a command: moments after `at` can trigger slow motion again.
   void rearm_from(core::Time at);

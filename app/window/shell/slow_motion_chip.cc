@@ -13,10 +13,10 @@ void draw_slow_motion_chip(const RunView& view, bool veiled, ActionQueue& action
   const float room = greatest.x - least.x - px(60) - icon;
   // A moment at one node is named beside that node.
   const bool unnamed = veiled || view.decisive.node != core::kNobody;
-  const std::string said =
+  const std::string full_text =
       unnamed ? view.slowed.substr(0, view.slowed.find(" \u00b7")) : view.slowed;
-  const std::string words = ellipsize_to_width(said, room);
-  const float width = text_size(words).x + icon + px(34);
+  const std::string text = ellipsize_to_width(full_text, room);
+  const float width = text_size(text).x + icon + px(34);
   const ImVec2 at{least.x + px(20), std::floor(greatest.y - height - px(40))};
   ImGui::SetCursorScreenPos(at);
   // Use a separate window; otherwise the stage below would get the mouse.
@@ -37,9 +37,9 @@ void draw_slow_motion_chip(const RunView& view, bool veiled, ActionQueue& action
   list.AddRectFilled(at, end, t.ground, height / 2);
   list.AddRectFilled(at, end, faded(t.warn, hovered ? 0.26f : 0.16f), height / 2);
   list.AddRect({at.x + 0.5f, at.y + 0.5f}, {end.x - 0.5f, end.y - 0.5f}, t.warn, height / 2);
-  draw_text(list, {at.x + px(14), at.y + (height - ImGui::GetFontSize()) / 2}, words, t.warn);
+  draw_text(list, {at.x + px(14), at.y + (height - ImGui::GetFontSize()) / 2}, text, t.warn);
   draw_icon(list, Icon::close, {end.x - px(10) - icon / 2, at.y + height / 2}, icon, t.warn);
-  add_test_probe("slow:" + said, at, end);
+  add_test_probe("slow:" + full_text, at, end);
   ImGui::EndChild();
   ImGui::PopStyleVar();
 }

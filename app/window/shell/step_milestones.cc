@@ -66,23 +66,24 @@ bool condition_matches(const Condition& c, const record::Event& event, std::stri
     case Condition::Kind::compare:
       break;
   }
-  const std::string& what = c.left.what;
-  if (c.left.term == Term::count) return takes_role(what);
-  if (c.left.term == Term::ops) return event.kind == EventKind::complete && type == what;
+  const std::string& subject = c.left.what;
+  if (c.left.term == Term::count) return takes_role(subject);
+  if (c.left.term == Term::ops) return event.kind == EventKind::complete && type == subject;
   if (c.left.term == Term::sent)
-    return event.kind == EventKind::send && (what == "any" || type == what);
+    return event.kind == EventKind::send && (subject == "any" || type == subject);
   if (c.left.term == Term::dropped)
-    return event.kind == EventKind::drop && (what == "any" || type == what);
-  return event.kind == EventKind::metric && type == what;
+    return event.kind == EventKind::drop && (subject == "any" || type == subject);
+  return event.kind == EventKind::metric && type == subject;
 }
 
 // Beside its node, `1 node is the leader` is better said as `S5 is the leader`.
 std::string cue_caption(const guide::Lab& lab, const StepMilestone& moment,
                         const record::NodeInfo* node) {
   Condition c = lab.steps[moment.step].until[moment.condition];
-  const bool one = c.kind == Condition::Kind::compare && c.left.term == Condition::Term::count &&
-                   c.right.value == 1 && (c.op == Condition::Op::eq || c.op == Condition::Op::ge);
-  if (!one || node == nullptr) return describe_milestone(lab, moment);
+  const bool single = c.kind == Condition::Kind::compare && c.left.term == Condition::Term::count &&
+                      c.right.value == 1 &&
+                      (c.op == Condition::Op::eq || c.op == Condition::Op::ge);
+  if (!single || node == nullptr) return describe_milestone(lab, moment);
   c.kind = Condition::Kind::is_role;
   c.node = node->name;
   c.what = c.left.what;
@@ -113,8 +114,8 @@ std::vector<SlowMotionCue> slow_motion_cues(const guide::Lab& lab, const session
       continue;
     const std::size_t row = milestone_event(lab, moment, run);
     const core::NodeId node = row == timeline::kNone ? core::kNobody : run.at(row).event.node;
-    const std::string words = cue_caption(lab, moment, run.node(node));
-    cues.push_back({moment.at, SlowMotion::kBefore, "next: " + words, words, node});
+    const std::string text = cue_caption(lab, moment, run.node(node));
+    cues.push_back({moment.at, SlowMotion::kBefore, "next: " + text, text, node});
   }
   if (status.violated && *status.violated > after)
     cues.push_back({*status.violated, kBeforeViolation, "a guarantee is about to break",

@@ -56,9 +56,9 @@ void draw_speed_slider(const RunView& view, ActionQueue& actions) {
             speed_text(view.speed), theme().text, ui().fonts.mono, 1);
   ImGui::SetCursorScreenPos({at.x + label, at.y});
   invisible_button("speed", {width, ImGui::GetFrameHeight()});
-  const bool held = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
+  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
   const double low = std::log(0.1), high = std::log(kFastest);
-  if (held) {
+  if (active) {
     const double part = std::clamp(
         static_cast<double>((ImGui::GetIO().MousePos.x - at.x - label) / width), 0.0, 1.0);
     double speed = std::exp(low + part * (high - low));
@@ -74,14 +74,14 @@ void draw_speed_slider(const RunView& view, ActionQueue& actions) {
   const float x = at.x + label + width * static_cast<float>(std::clamp(now, 0.0, 1.0));
   list.AddRectFilled({at.x + label, y - px(1.5f)}, {at.x + label + width, y + px(1.5f)},
                      theme().raised, px(2));
-  list.AddCircleFilled({x, y}, px(6), held || hovered ? theme().accent : theme().text);
+  list.AddCircleFilled({x, y}, px(6), active || hovered ? theme().accent : theme().text);
   add_test_probe("slider:speed", {at.x + label, at.y},
                  {at.x + label + width, at.y + ImGui::GetFrameHeight()});
-  std::string words = "Speed: 0.1 to 100 times real time; at the right end, as fast as possible";
+  std::string text = "Speed: 0.1 to 100 times real time; at the right end, as fast as possible";
   if (view.status.speed > 0)
-    words += ". Now " + strings::format_general(view.status.speed, 3) + " times, " +
-             strings::format_count(view.status.events_per_second) + " events/s";
-  tooltip(words);
+    text += ". Now " + strings::format_general(view.status.speed, 3) + " times, " +
+            strings::format_count(view.status.events_per_second) + " events/s";
+  tooltip(text);
 }
 
 void draw_branch_menu(const RunView& view, ActionQueue& actions) {

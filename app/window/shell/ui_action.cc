@@ -2,7 +2,7 @@
 
 namespace window {
 
-void ActionQueue::enqueue(UiAction action) { all_.push_back(std::move(action)); }
+void ActionQueue::enqueue(UiAction action) { actions_.push_back(std::move(action)); }
 
 void ActionQueue::issue_command(std::string command) { enqueue(IssueCommand{std::move(command)}); }
 
@@ -11,6 +11,6 @@ void ActionQueue::issue_command(std::vector<std::string> of_one_gesture) {
   else if (!of_one_gesture.empty()) enqueue(IssueCommands{std::move(of_one_gesture)});
 }
 
-std::vector<UiAction> ActionQueue::take() { return std::exchange(all_, {}); }
+std::vector<UiAction> ActionQueue::take() { return std::exchange(actions_, {}); }
 
 }  // namespace window

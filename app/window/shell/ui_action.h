@@ -246,10 +246,10 @@ class ActionQueue {
   void issue_command(std::string command);
   void issue_command(std::vector<std::string> of_one_gesture);
   std::vector<UiAction> take();
-  const std::vector<UiAction>& all() const { return all_; }
+  const std::vector<UiAction>& all() const { return actions_; }
 
  private:
-  std::vector<UiAction> all_;
+  std::vector<UiAction> actions_;
 };
 
 }  // namespace window

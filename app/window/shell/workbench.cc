@@ -46,8 +46,8 @@ bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 p
 }
 
 // In place of a panel that could tell the answer to an open prediction.
-void draw_spoiler_placeholder(const std::string& what) {
-  window::empty(what + " shown after your prediction. Lock it in, or skip it.");
+void draw_spoiler_placeholder(const std::string& subject) {
+  window::empty(subject + " shown after your prediction. Lock it in, or skip it.");
 }
 
 // A draggable splitter between two regions. `part`: the region's fraction of the whole.
@@ -236,12 +236,12 @@ void Workbench::draw_bottom(const RunView& view, Selection& selection, ActionQue
     checks.draw_tab_status_icon(view,
                                 {last_greatest.x + px(8), (last_least.y + last_greatest.y) / 2});
   ImGui::SameLine(0, px(low_ ? 20 : 28));
-  std::size_t kept = tab - kBookmarks;  // Out of range for earlier tabs.
+  std::size_t index = tab - kBookmarks;  // Out of range for earlier tabs.
   // A narrow window cannot fit all tabs, so these are reached by their shortcuts.
-  const bool kept_in_front = kept < kKeptTabs.size();
+  const bool kept_in_front = index < kKeptTabs.size();
   if (!narrow_ || kept_in_front) {
-    if (segmented_control("kept tabs", kKeptTabs, kept)) {
-      tab_ = kBookmarks + kept;
+    if (segmented_control("kept tabs", kKeptTabs, index)) {
+      tab_ = kBookmarks + index;
       cluster_ = false;
     }
   }

@@ -62,27 +62,27 @@ Dialog::Dialog(const char* id, const DialogStyle& how) {
 
 Dialog::~Dialog() { ImGui::End(); }
 
-bool flat_button(std::string_view words, std::string_view tip) {
+bool flat_button(std::string_view label, std::string_view tip) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   ImFont* const font = ui().fonts.small;
-  const ImVec2 size = text_size(words, font);
+  const ImVec2 size = text_size(label, font);
   const ImVec2 box{size.x + px(2), size.y + px(6)};
-  ImGui::PushID(words.data(), words.data() + words.size());
+  ImGui::PushID(label.data(), label.data() + label.size());
   const bool pressed = invisible_button("quiet", box);
   ImGui::PopID();
   const bool hovered = ImGui::IsItemHovered();
   const Color ink = hovered ? theme().text : theme().accent;
-  draw_text(*ImGui::GetWindowDrawList(), {at.x + px(1), at.y + px(3)}, words, ink, font);
-  add_test_probe("button:" + std::string(words), at, {at.x + box.x, at.y + box.y});
+  draw_text(*ImGui::GetWindowDrawList(), {at.x + px(1), at.y + px(3)}, label, ink, font);
+  add_test_probe("button:" + std::string(label), at, {at.x + box.x, at.y + box.y});
   if (hovered) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
   if (!tip.empty()) tooltip(tip);
   return pressed;
 }
 
-bool collapsible_header(std::string_view words, bool& open, std::string_view note, Color color) {
+bool collapsible_header(std::string_view label, bool& open, std::string_view note, Color color) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float width = ImGui::GetContentRegionAvail().x, height = ui().fonts.body->FontSize + px(10);
-  ImGui::PushID(words.data(), words.data() + words.size());
+  ImGui::PushID(label.data(), label.data() + label.size());
   if (invisible_button("fold", {width, height})) open = !open;
   ImGui::PopID();
   const bool hovered = ImGui::IsItemHovered();
@@ -96,21 +96,21 @@ bool collapsible_header(std::string_view words, bool& open, std::string_view not
   else
     list.AddTriangleFilled({c.x - h * 0.6f, c.y - h}, {c.x + h * 0.8f, c.y},
                            {c.x - h * 0.6f, c.y + h}, ink);
-  draw_text(list, {at.x + px(16), at.y + px(5)}, words, color != 0 ? color : theme().text,
+  draw_text(list, {at.x + px(16), at.y + px(5)}, label, color != 0 ? color : theme().text,
             ui().fonts.strong);
-  const float left = width - px(24) - text_size(words, ui().fonts.strong).x;
+  const float left = width - px(24) - text_size(label, ui().fonts.strong).x;
   if (text_size(note, ui().fonts.small).x < left)
     draw_text(list, {at.x + width, at.y + px(7)}, note, theme().faint, ui().fonts.small, 1);
-  add_test_probe("fold:" + std::string(words), at, {at.x + width, at.y + height});
+  add_test_probe("fold:" + std::string(label), at, {at.x + width, at.y + height});
   tooltip(open ? "Collapse" : "Expand");
   return open;
 }
 
-bool toggle(std::string_view words, bool& on, std::string_view tip, bool mixed) {
+bool toggle(std::string_view label, bool& on, std::string_view tip, bool mixed) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float width = ImGui::GetContentRegionAvail().x, height = ui().fonts.body->FontSize + px(10);
   const ImVec2 track = px(30, 16);
-  ImGui::PushID(words.data(), words.data() + words.size());
+  ImGui::PushID(label.data(), label.data() + label.size());
   const bool thrown = invisible_button("toggle", {width, height});
   ImGui::PopID();
   const bool hovered = ImGui::IsItemHovered();
@@ -136,9 +136,9 @@ bool toggle(std::string_view words, bool& on, std::string_view tip, bool mixed) 
                   : "off",
             t.muted, ui().fonts.mono, 1);
   ImGui::PushClipRect(at, {least.x - px(36), at.y + height}, true);
-  draw_text(list, {at.x, at.y + px(5)}, words, hovered ? t.text : t.text);
+  draw_text(list, {at.x, at.y + px(5)}, label, hovered ? t.text : t.text);
   ImGui::PopClipRect();
-  add_test_probe("switch:" + std::string(words), least, greatest);
+  add_test_probe("switch:" + std::string(label), least, greatest);
   if (!tip.empty()) tooltip(tip);
   return thrown;
 }

@@ -44,12 +44,12 @@ class Dialog {
 };
 
 // A text-only button for secondary actions. Returns true when pressed.
-bool flat_button(std::string_view words, std::string_view tooltip = {});
+bool flat_button(std::string_view label, std::string_view tooltip = {});
 // A collapsible header. Returns true while open. `note` is drawn muted at the right.
-bool collapsible_header(std::string_view words, bool& open, std::string_view note = {},
+bool collapsible_header(std::string_view label, bool& open, std::string_view note = {},
                         Color color = 0);
 // A label with a switch at the right end of the line. Returns true when toggled.
-bool toggle(std::string_view words, bool& on, std::string_view tooltip = {}, bool mixed = false);
+bool toggle(std::string_view label, bool& on, std::string_view tooltip = {}, bool mixed = false);
 
 // Status marks: an empty ring, a filling ring, or a disc with a check or a cross.
 enum class StatusIcon : std::uint8_t { open, filling, check, cross };

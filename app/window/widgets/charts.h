@@ -35,7 +35,7 @@ using charts::Lanes;
 using charts::MarkGlyph;
 using charts::MessageStyle;
 using charts::MetricInfo;
-using charts::Operation;
+using charts::OperationBar;
 using charts::Overloaded;
 using charts::PlotData;
 using charts::PlotLine;

@@ -116,14 +116,14 @@ std::string format_lamport_time(const Event& event) {
 std::string event_details(const timeline::Timeline& line, std::size_t row, std::size_t at_most) {
   if (row >= line.rows()) return "";
   const auto at = line.recording().at(row);
-  const std::string said = sent_message_text(line, at.event, at.body);
+  const std::string message_text = sent_message_text(line, at.event, at.body);
   std::string card = strings::truncate(describe_event(line, at.event), kMaxLine) + "\n" +
                      strings::format_exact_time(at.event.at) + "   event " +
                      std::to_string(row + 1) + format_lamport_time(at.event) +
                      wall_time_tooltip(line.recording(), at.event.at);
-  const auto tree = timeline::parse_text_tree(said);
+  const auto tree = timeline::parse_text_tree(message_text);
   if (tree.shape != timeline::TextTree::Shape::structure)
-    return said.empty() ? card : card + "\n" + strings::truncate(said, kMaxLine);
+    return message_text.empty() ? card : card + "\n" + strings::truncate(message_text, kMaxLine);
   std::size_t lines = 0;
   for (const auto& part : tree.parts) {
     if (lines++ == at_most)
@@ -144,11 +144,11 @@ std::string csv_line(const timeline::Timeline& line, std::size_t row) {
   const auto name = [&](core::NodeId id) {
     return id == core::kNobody ? "" : one_line_cell(node_name(run, id));
   };
-  std::string said = sent_message_text(line, e, at.body);
-  if (said.empty() && e.kind == Kind::metric) said = core::text(e.value);
+  std::string message_text = sent_message_text(line, e, at.body);
+  if (message_text.empty() && e.kind == Kind::metric) message_text = core::text(e.value);
   return std::to_string(row + 1) + "," + time + "," + name(e.node) + "," +
          std::string(core::name_of(e.kind)) + "," + one_line_cell(run.name(e.type)) + "," +
-         name(e.peer) + "," + one_line_cell(std::move(said)) + "\n";
+         name(e.peer) + "," + one_line_cell(std::move(message_text)) + "\n";
 }
 
 }  // namespace window

@@ -109,8 +109,8 @@ class LineBreaker {
     }
     return 0;
   }
-  void add_word(const Span& span, std::string_view words) {
-    const float wide = measures_.width(words, span.style);
+  void add_word(const Span& span, std::string_view text) {
+    const float wide = measures_.width(text, span.style);
     const float before = space_ && x_ > left_ ? measures_.width(" ", Style::plain) : 0;
     if (x_ + before + wide > right_ && x_ > left_) {
       x_ = left_;
@@ -126,29 +126,29 @@ class LineBreaker {
       x_ += before;
     }
     space_ = false;
-    if (wide > right_ - left_) return add_long_word(span, words);
-    place_piece(span, words, wide);
+    if (wide > right_ - left_) return add_long_word(span, text);
+    place_piece(span, text, wide);
   }
   // Breaks a word that is wider than a whole line, such as a path.
-  void add_long_word(const Span& span, std::string_view words) {
-    while (!words.empty()) {
+  void add_long_word(const Span& span, std::string_view text) {
+    while (!text.empty()) {
       std::size_t fits = 0;
-      for (std::size_t next = 1; next <= words.size(); ++next) {
-        if (next < words.size() && (static_cast<unsigned char>(words[next]) & 0xc0u) == 0x80u)
+      for (std::size_t next = 1; next <= text.size(); ++next) {
+        if (next < text.size() && (static_cast<unsigned char>(text[next]) & 0xc0u) == 0x80u)
           continue;
-        if (fits > 0 && x_ + measures_.width(words.substr(0, next), span.style) > right_) break;
+        if (fits > 0 && x_ + measures_.width(text.substr(0, next), span.style) > right_) break;
         fits = next;
       }
-      place_piece(span, words.substr(0, fits), measures_.width(words.substr(0, fits), span.style));
-      words.remove_prefix(fits);
-      if (!words.empty()) {
+      place_piece(span, text.substr(0, fits), measures_.width(text.substr(0, fits), span.style));
+      text.remove_prefix(fits);
+      if (!text.empty()) {
         x_ = left_;
         y_ += measures_.line;
       }
     }
   }
-  void place_piece(const Span& span, std::string_view words, float wide) {
-    prose_.pieces.push_back({span.style, std::string(words),
+  void place_piece(const Span& span, std::string_view text, float wide) {
+    prose_.pieces.push_back({span.style, std::string(text),
                              span.style == Style::code ? span.text : span.target, x_, y_, wide});
     x_ += wide;
   }
@@ -197,9 +197,9 @@ ImFont* font_of(Style style) {
 }
 
 // As the recording writes it; empty for code that is no command, such as a metric's name.
-std::string canonical_command_text(const std::string& words) {
+std::string canonical_command_text(const std::string& text) {
   try {
-    return world::command_text(world::parse_command(words));
+    return world::command_text(world::parse_command(text));
   } catch (const world::BadCommand&) {
     return "";
   }
@@ -273,8 +273,8 @@ std::string draw_blocks(const std::vector<Block>& blocks, float line, Color colo
   const Color base = color != 0 ? color : t.muted;
   const float chip = px(4);  // Padding around code, inside its background.
   TextMetrics measures;
-  measures.width = [&](std::string_view words, Style style) {
-    return text_size(words, font_of(style)).x + (style == Style::code ? 2 * chip : 0);
+  measures.width = [&](std::string_view text, Style style) {
+    return text_size(text, font_of(style)).x + (style == Style::code ? 2 * chip : 0);
   };
   measures.line = std::floor(line);
   measures.paragraph = px(10);
@@ -327,9 +327,9 @@ std::string draw_markdown(std::string_view text, Color color, bool commands,
   return draw_blocks(blocks, ui().fonts.body->FontSize * 1.5f, color, commands, given);
 }
 
-void draw_bold_with_terms(std::string_view words) {
+void draw_bold_with_terms(std::string_view text) {
   // As a heading, the text is strong, and a leading `1.` or `-` does not begin a list.
-  std::vector<Block> blocks = guide::read_markdown("# " + std::string(words));
+  std::vector<Block> blocks = guide::read_markdown("# " + std::string(text));
   for (Block& block : blocks) {
     block.kind = Block::Kind::paragraph;
     for (Span& span : block.spans)
@@ -337,7 +337,7 @@ void draw_bold_with_terms(std::string_view words) {
   }
   std::set<std::string> marked;
   mark_glossary_terms(blocks, marked);
-  ImGui::PushID(words.data(), words.data() + words.size());
+  ImGui::PushID(text.data(), text.data() + text.size());
   draw_blocks(blocks, ui().fonts.strong->FontSize + px(3), theme().text, false, {});
   ImGui::PopID();
 }

@@ -45,7 +45,7 @@ std::string draw_markdown(std::string_view prose, Color color = 0, bool commands
                           const std::vector<std::string>& given = {});
 // A question or an answer, in bold. Its terms can be clicked even if a text above has marked them
 // already.
-void draw_bold_with_terms(std::string_view words);
+void draw_bold_with_terms(std::string_view text);
 // The glossary term clicked in this frame; empty if none.
 std::string take_clicked_term();
 

@@ -36,10 +36,10 @@ constexpr NamedColor kNames[] = {{"ground", &Theme::ground},
                                  {"bad", &Theme::bad}};
 
 std::optional<Color> color_of(const toml::node& node) {
-  const auto words = node.value<std::string>();
-  if (!words || words->size() != 7 || words->front() != '#') return std::nullopt;
+  const auto text = node.value<std::string>();
+  if (!text || text->size() != 7 || text->front() != '#') return std::nullopt;
   std::uint32_t hex = 0;
-  for (const char c : words->substr(1)) {
+  for (const char c : text->substr(1)) {
     const int digit = c >= '0' && c <= '9'   ? c - '0'
                       : c >= 'a' && c <= 'f' ? c - 'a' + 10
                       : c >= 'A' && c <= 'F' ? c - 'A' + 10
@@ -73,13 +73,13 @@ void read_series(const toml::node& node, Theme& theme) {
 }
 
 [[noreturn]] void throw_unknown_name(const toml::node& node, const std::string& name) {
-  std::vector<std::string> known{"base", "series"};
-  for (const NamedColor& named_color : kNames) known.emplace_back(named_color.name);
-  const std::string near = core::closest_match(name, known);
-  const std::string all = strings::join(known, ", ");
+  std::vector<std::string> valid_names{"base", "series"};
+  for (const NamedColor& named_color : kNames) valid_names.emplace_back(named_color.name);
+  const std::string near = core::closest_match(name, valid_names);
+  const std::string list = strings::join(valid_names, ", ");
   guide::fail_at(node, 1,
                  "unknown color `" + name + "`" +
-                     (near.empty() ? "; available: " + all : ", did you mean `" + near + "`?"));
+                     (near.empty() ? "; available: " + list : ", did you mean `" + near + "`?"));
 }
 
 Theme theme_from_table(const toml::table& table) {
@@ -92,13 +92,13 @@ Theme theme_from_table(const toml::table& table) {
       read_series(node, theme);
       continue;
     }
-    const auto* const known =
+    const auto* const entry =
         std::find_if(std::begin(kNames), std::end(kNames),
                      [&](const NamedColor& named_color) { return named_color.name == name; });
-    if (known == std::end(kNames)) throw_unknown_name(node, name);
+    if (entry == std::end(kNames)) throw_unknown_name(node, name);
     const auto color = color_of(node);
     if (!color) guide::fail_at(node, 1, "`" + name + "` takes a color such as \"#56b4e9\"");
-    theme.*known->color = *color;
+    theme.*entry->color = *color;
   }
   return theme;
 }
@@ -128,14 +128,14 @@ bool is_theme_path(std::string_view theme) {
 }
 
 std::vector<std::string> contrast_warnings(const Theme& theme) {
-  std::vector<std::string> all;
+  std::vector<std::string> warnings;
   const auto need = [&](std::string_view name, Color color, std::string_view ground_name,
                         Color ground, double least) {
     const double has = contrast(color, ground);
     if (has >= least) return;
-    all.push_back("`" + std::string(name) + "` on `" + std::string(ground_name) +
-                  "` has a contrast of " + strings::format_fixed(has, 1) + "; at least " +
-                  strings::format_fixed(least, 1) + " is needed");
+    warnings.push_back("`" + std::string(name) + "` on `" + std::string(ground_name) +
+                       "` has a contrast of " + strings::format_fixed(has, 1) + "; at least " +
+                       strings::format_fixed(least, 1) + " is needed");
   };
   for (const NamedColor& ground : {kNames[0], kNames[1]}) {
     for (const NamedColor& named_color : kNames)
@@ -148,7 +148,7 @@ std::vector<std::string> contrast_warnings(const Theme& theme) {
       need("series " + std::to_string(i + 1), theme.series[i], ground.name, theme.*ground.color, 3);
   }
   need("on_accent", theme.on_accent, "accent", theme.accent, 4.5);
-  return all;
+  return warnings;
 }
 
 }  // namespace window

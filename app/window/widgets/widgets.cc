@@ -14,8 +14,8 @@ const char* begin_of(std::string_view s) { return s.data(); }
 const char* end_of(std::string_view s) { return s.data() + s.size(); }
 
 // An ImGui ID from text that may contain `#`, which ImGui would otherwise interpret.
-ImGuiID imgui_id_of(std::string_view words) {
-  return ImGui::GetCurrentWindow()->GetID(begin_of(words), end_of(words));
+ImGuiID imgui_id_of(std::string_view text) {
+  return ImGui::GetCurrentWindow()->GetID(begin_of(text), end_of(text));
 }
 
 // Reserves a clickable rectangle.
@@ -34,53 +34,53 @@ ImVec2 layout_cursor_position() { return ImGui::GetCurrentWindow()->DC.CursorPos
 
 }  // namespace
 
-ImVec2 text_size(std::string_view words, ImFont* font) {
+ImVec2 text_size(std::string_view text, ImFont* font) {
   ImFont* const used = font != nullptr ? font : ImGui::GetFont();
-  return used->CalcTextSizeA(used->FontSize, FLT_MAX, 0, begin_of(words), end_of(words));
+  return used->CalcTextSizeA(used->FontSize, FLT_MAX, 0, begin_of(text), end_of(text));
 }
 
-void draw_text(ImDrawList& list, ImVec2 at, std::string_view words, Color color, ImFont* font,
+void draw_text(ImDrawList& list, ImVec2 at, std::string_view text, Color color, ImFont* font,
                float align) {
   ImFont* const used = font != nullptr ? font : ImGui::GetFont();
-  const ImVec2 size = text_size(words, used);
+  const ImVec2 size = text_size(text, used);
   at.x = std::floor(at.x - size.x * align);
   at.y = std::floor(at.y);
-  list.AddText(used, used->FontSize, at, color, begin_of(words), end_of(words));
+  list.AddText(used, used->FontSize, at, color, begin_of(text), end_of(text));
   if (ui().probes == nullptr) return;
   const ImVec2 low = list.GetClipRectMin(), high = list.GetClipRectMax();
   const bool clipped = at.x < low.x - 1 || at.x + size.x > high.x + 1;
   // Scrolled-out text overlaps nothing, so count only the visible lines.
-  add_test_probe("text:" + std::string(words), {at.x, std::clamp(at.y, low.y, high.y)},
+  add_test_probe("text:" + std::string(text), {at.x, std::clamp(at.y, low.y, high.y)},
                  {at.x + size.x, std::clamp(at.y + size.y, low.y, high.y)}, clipped);
 }
 
-void text(std::string_view words) { text(words, theme().text); }
+void text(std::string_view label) { text(label, theme().text); }
 
-void text(std::string_view words, Color color, ImFont* font) {
+void text(std::string_view label, Color color, ImFont* font) {
   if (font != nullptr) ImGui::PushFont(font);
   const ImVec2 at = layout_cursor_position();
-  const ImVec2 size = text_size(words);
+  const ImVec2 size = text_size(label);
   ImGui::ItemSize(size);
   if (ImGui::ItemAdd({at, {at.x + size.x, at.y + size.y}}, 0))
-    draw_text(*ImGui::GetWindowDrawList(), at, words, color);
+    draw_text(*ImGui::GetWindowDrawList(), at, label, color);
   if (font != nullptr) ImGui::PopFont();
 }
 
-void muted_text(std::string_view words) { text(words, theme().muted); }
+void muted_text(std::string_view label) { text(label, theme().muted); }
 
-void section_heading(std::string_view words) {
-  std::string capitals(words);
+void section_heading(std::string_view label) {
+  std::string capitals(label);
   std::transform(capitals.begin(), capitals.end(), capitals.begin(), [](char c) {
     return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
   });
   text(capitals, theme().faint, ui().fonts.small);
 }
 
-void paragraph(std::string_view words, Color color, ImFont* font) {
+void paragraph(std::string_view text, Color color, ImFont* font) {
   ImGui::PushFont(font != nullptr ? font : ImGui::GetFont());
   ImGui::PushStyleColor(ImGuiCol_Text, color != 0 ? color : theme().muted);
   ImGui::PushTextWrapPos(0);
-  ImGui::TextUnformatted(begin_of(words), end_of(words));
+  ImGui::TextUnformatted(begin_of(text), end_of(text));
   ImGui::PopTextWrapPos();
   ImGui::PopStyleColor();
   ImGui::PopFont();
@@ -89,12 +89,12 @@ void paragraph(std::string_view words, Color color, ImFont* font) {
   const ImVec2 low = ImGui::GetWindowDrawList()->GetClipRectMin(),
                high = ImGui::GetWindowDrawList()->GetClipRectMax();
   const ImVec2 least = ImGui::GetItemRectMin(), greatest = ImGui::GetItemRectMax();
-  add_test_probe("text:" + std::string(words), {least.x, std::clamp(least.y, low.y, high.y)},
+  add_test_probe("text:" + std::string(text), {least.x, std::clamp(least.y, low.y, high.y)},
                  {greatest.x, std::clamp(greatest.y, low.y, high.y)});
 }
 
-std::string ellipsize_to_width(std::string_view words, float width, ImFont* font) {
-  std::string shorter(words.substr(0, 600));  // No line has room for more.
+std::string ellipsize_to_width(std::string_view text, float width, ImFont* font) {
+  std::string shorter(text.substr(0, 600));  // No line has room for more.
   const float whole = text_size(shorter, font).x;
   if (whole <= width) return shorter;
   // Cut between characters, never within one.
@@ -114,32 +114,32 @@ std::string ellipsize_to_width(std::string_view words, float width, ImFont* font
   return shorter + "\u2026";
 }
 
-void fitted_text(std::string_view words, float width, Color color, ImFont* font) {
-  const std::string shown = ellipsize_to_width(words, width, font);
+void fitted_text(std::string_view label, float width, Color color, ImFont* font) {
+  const std::string shown = ellipsize_to_width(label, width, font);
   text(shown, color != 0 ? color : theme().text, font);
-  if (shown != words) tooltip(words);
+  if (shown != label) tooltip(label);
 }
 
-void empty(std::string_view words) {
+void empty(std::string_view text) {
   const ImVec2 least = region_min(), greatest = region_max();
   ImFont* const font = ui().fonts.body;
   const float width = std::min(greatest.x - least.x - px(48), px(420));
   const ImVec2 size =
-      font->CalcTextSizeA(font->FontSize, FLT_MAX, width, begin_of(words), end_of(words));
+      font->CalcTextSizeA(font->FontSize, FLT_MAX, width, begin_of(text), end_of(text));
   const ImVec2 at{std::floor((least.x + greatest.x - size.x) / 2),
                   std::floor((least.y + greatest.y - size.y) / 2)};
-  ImGui::GetWindowDrawList()->AddText(font, font->FontSize, at, theme().faint, begin_of(words),
-                                      end_of(words), width);
-  add_test_probe("empty:" + std::string(words), at, {at.x + size.x, at.y + size.y});
+  ImGui::GetWindowDrawList()->AddText(font, font->FontSize, at, theme().faint, begin_of(text),
+                                      end_of(text), width);
+  add_test_probe("empty:" + std::string(text), at, {at.x + size.x, at.y + size.y});
 }
 
-bool button(std::string_view words, const ButtonStyle& how, std::string_view tip) {
+bool button(std::string_view label, const ButtonStyle& how, std::string_view tip) {
   const ImVec2 at = layout_cursor_position();
-  const ImVec2 size = text_size(words);
+  const ImVec2 size = text_size(label);
   const ImGuiStyle& style = ImGui::GetStyle();
   const float width = how.width > 0 ? how.width : size.x + style.FramePadding.x * 2 + px(6);
   const ImRect box(at, {at.x + width, at.y + size.y + style.FramePadding.y * 2});
-  const ButtonState state = clickable_area(imgui_id_of(words), box, how.enabled);
+  const ButtonState state = clickable_area(imgui_id_of(label), box, how.enabled);
   const Theme& t = theme();
   Color back = state.held ? t.pressed : state.hovered ? t.hovered : t.raised;
   Color front = t.text;
@@ -155,9 +155,9 @@ bool button(std::string_view words, const ButtonStyle& how, std::string_view tip
   }
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled(box.Min, box.Max, back, style.FrameRounding);
-  draw_text(list, {(box.Min.x + box.Max.x) / 2, box.Min.y + style.FramePadding.y}, words, front,
+  draw_text(list, {(box.Min.x + box.Max.x) / 2, box.Min.y + style.FramePadding.y}, label, front,
             nullptr, 0.5f);
-  add_test_probe("button:" + std::string(words), box.Min, box.Max, size.x > width);
+  add_test_probe("button:" + std::string(label), box.Min, box.Max, size.x > width);
   if (!tip.empty()) tooltip(tip);
   return state.pressed;
 }
@@ -263,26 +263,26 @@ bool icon_button(Icon icon, std::string_view name, const ButtonStyle& how, std::
   return state.pressed;
 }
 
-bool segmented_control(std::string_view id, const std::vector<std::string>& words,
+bool segmented_control(std::string_view id, const std::vector<std::string>& labels,
                        std::size_t& chosen) {
   bool changed = false;
   ImGui::PushID(begin_of(id), end_of(id));
-  for (std::size_t i = 0; i < words.size(); ++i) {
+  for (std::size_t i = 0; i < labels.size(); ++i) {
     if (i > 0) ImGui::SameLine(0, px(4));
     const ImVec2 at = layout_cursor_position();
-    const ImVec2 size = text_size(words[i]);
+    const ImVec2 size = text_size(labels[i]);
     const ImGuiStyle& style = ImGui::GetStyle();
     const ImRect box(
         at, {at.x + size.x + style.FramePadding.x * 2, at.y + size.y + style.FramePadding.y * 2});
-    const ButtonState state = clickable_area(imgui_id_of(words[i]), box, true);
+    const ButtonState state = clickable_area(imgui_id_of(labels[i]), box, true);
     ImDrawList& list = *ImGui::GetWindowDrawList();
     if (i == chosen || state.hovered)
       list.AddRectFilled(box.Min, box.Max,
                          i == chosen ? theme().raised : faded(theme().raised, 0.5f),
                          style.FrameRounding);
-    draw_text(list, {at.x + style.FramePadding.x, at.y + style.FramePadding.y}, words[i],
+    draw_text(list, {at.x + style.FramePadding.x, at.y + style.FramePadding.y}, labels[i],
               i == chosen ? theme().text : theme().muted);
-    add_test_probe("choice:" + words[i], box.Min, box.Max);
+    add_test_probe("choice:" + labels[i], box.Min, box.Max);
     if (state.pressed && i != chosen) {
       chosen = i;
       changed = true;
@@ -296,30 +296,30 @@ namespace {
 
 // A mark with a label to its right, for check boxes and radio buttons.
 template <class DrawMark>
-ButtonState labeled_control(std::string_view words, bool enabled, const DrawMark& draw_mark) {
+ButtonState labeled_control(std::string_view text, bool enabled, const DrawMark& draw_mark) {
   const ImVec2 at = layout_cursor_position();
   const float mark = px(16), space = px(9);
   const float width = ImGui::GetContentRegionAvail().x;
   const float wrap = std::max(px(40), width - mark - space);
   const ImFont* const font = ImGui::GetFont();
   const ImVec2 size =
-      font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, begin_of(words), end_of(words));
+      font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, begin_of(text), end_of(text));
   const ImRect box(at, {at.x + mark + space + size.x, at.y + std::max(size.y, mark) + px(4)});
-  const ButtonState state = clickable_area(imgui_id_of(words), box, enabled);
+  const ButtonState state = clickable_area(imgui_id_of(text), box, enabled);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   draw_mark(list, ImVec2(at.x + mark / 2, at.y + px(2) + std::min(size.y, font->FontSize) / 2),
             state);
   list.AddText(font, font->FontSize, {at.x + mark + space, at.y + px(1)},
                enabled ? (state.hovered ? theme().text : theme().muted) : theme().faint,
-               begin_of(words), end_of(words), wrap);
+               begin_of(text), end_of(text), wrap);
   return state;
 }
 
 }  // namespace
 
-bool check_box(std::string_view words, bool& on, std::string_view tip) {
+bool check_box(std::string_view label, bool& on, std::string_view tip) {
   const ButtonState state =
-      labeled_control(words, true, [&](ImDrawList& list, ImVec2 c, const ButtonState&) {
+      labeled_control(label, true, [&](ImDrawList& list, ImVec2 c, const ButtonState&) {
         const float h = px(7.5f);
         const ImVec2 least{c.x - h, c.y - h}, greatest{c.x + h, c.y + h};
         if (on) {
@@ -327,19 +327,19 @@ bool check_box(std::string_view words, bool& on, std::string_view tip) {
           draw_icon(list, Icon::check, c, px(12), theme().on_accent);
         } else list.AddRect(least, greatest, theme().strong_line, px(4));
       });
-  add_test_probe("check:" + std::string(words), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  add_test_probe("check:" + std::string(label), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   if (!tip.empty()) tooltip(tip);
   if (state.pressed) on = !on;
   return state.pressed;
 }
 
-bool radio(std::string_view words, bool on, bool enabled) {
+bool radio(std::string_view label, bool on, bool enabled) {
   const ButtonState state =
-      labeled_control(words, enabled, [&](ImDrawList& list, ImVec2 c, const ButtonState&) {
+      labeled_control(label, enabled, [&](ImDrawList& list, ImVec2 c, const ButtonState&) {
         list.AddCircle(c, px(7), on ? theme().accent : theme().strong_line, 0, px(1.5f));
         if (on) list.AddCircleFilled(c, px(3.5f), theme().accent);
       });
-  add_test_probe("radio:" + std::string(words), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  add_test_probe("radio:" + std::string(label), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   return state.pressed;
 }
 
@@ -378,11 +378,11 @@ bool slider_track(std::string_view label, float (&parts)[2], int knobs, std::str
   const float width = std::max(px(30), ImGui::GetContentRegionAvail().x), height = px(16);
   ImGui::PushID(begin_of(label), end_of(label));
   invisible_button("track", {width, height});
-  const bool held = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
+  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
   const float left = at.x + px(6), right = at.x + width - px(6), y = at.y + height / 2;
   const KnobGrab grip = grab_knob(parts, knobs, left, right);
   ImGui::PopID();
-  if (held && std::abs(grip.part - parts[grip.knob]) > 1e-4f) {
+  if (active && std::abs(grip.part - parts[grip.knob]) > 1e-4f) {
     parts[grip.knob] = grip.part;
     if (knobs == 2 && grip.knob == 0) parts[0] = std::min(parts[0], parts[1]);
     if (knobs == 2 && grip.knob == 1) parts[1] = std::max(parts[0], parts[1]);
@@ -394,9 +394,9 @@ bool slider_track(std::string_view label, float (&parts)[2], int knobs, std::str
   list.AddRectFilled({left, y - px(1.5f)}, {right, y + px(1.5f)}, t.raised, px(2));
   list.AddRectFilled({from, y - px(1.5f)}, {to, y + px(1.5f)}, faded(t.accent, 0.55f), px(2));
   for (int i = 0; i < knobs; ++i) {
-    const bool mine = held && i == grip.knob;
+    const bool mine = active && i == grip.knob;
     list.AddCircleFilled({x_of(parts[i]), y}, px(mine ? 7 : 5.5f),
-                         hovered || held ? t.accent : t.text);
+                         hovered || active ? t.accent : t.text);
     add_test_probe((knobs == 1 ? "slider:"
                     : i == 0   ? "low:"
                                : "high:") +
@@ -405,7 +405,7 @@ bool slider_track(std::string_view label, float (&parts)[2], int knobs, std::str
   }
   add_test_probe("track:" + name, {left, y - px(6)}, {right, y + px(6)});
   if (!tip.empty()) tooltip(tip);
-  return held;
+  return active;
 }
 
 bool slider(std::string_view label, double& value, double least, double greatest,
@@ -422,15 +422,15 @@ bool slider(std::string_view label, double& value, double least, double greatest
                           : (value - least) / (greatest - least);
   float parts[2] = {static_cast<float>(std::clamp(part, 0.0, 1.0)), 1};
   const float before = parts[0];
-  const bool held = slider_track(label, parts, 1, tip);
-  const bool changed = held && parts[0] != before;
+  const bool active = slider_track(label, parts, 1, tip);
+  const bool changed = active && parts[0] != before;
   if (changed)
     value = log ? least * std::pow(greatest / least, static_cast<double>(parts[0]))
                 : least + (greatest - least) * static_cast<double>(parts[0]);
   ImGuiStorage& storage = *ImGui::GetStateStorage();
   const ImGuiID moved = imgui_id_of(label);
   if (changed) storage.SetBool(moved, true);
-  released = !held && storage.GetBool(moved);
+  released = !active && storage.GetBool(moved);
   if (released) storage.SetBool(moved, false);
   return changed;
 }
@@ -452,15 +452,15 @@ bool text_field(std::string_view id, std::string& value, std::string_view hint, 
   return changed;
 }
 
-void chip(std::string_view words, Color color) {
+void chip(std::string_view label, Color color) {
   const ImVec2 at = layout_cursor_position();
-  const ImVec2 size = text_size(words, ui().fonts.small);
+  const ImVec2 size = text_size(label, ui().fonts.small);
   const ImRect box(at, {at.x + size.x + px(16), at.y + size.y + px(6)});
   ImGui::ItemSize(box.GetSize());
   if (!ImGui::ItemAdd(box, 0)) return;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled(box.Min, box.Max, faded(color, 0.14f), box.GetHeight() / 2);
-  draw_text(list, {at.x + px(8), at.y + px(3)}, words, color, ui().fonts.small);
+  draw_text(list, {at.x + px(8), at.y + px(3)}, label, color, ui().fonts.small);
 }
 
 void progress_bar(double part, float width, Color color) {
@@ -475,17 +475,17 @@ void progress_bar(double part, float width, Color color) {
     list.AddRectFilled(box.Min, {x, box.Max.y}, color != 0 ? color : theme().accent, px(2));
 }
 
-std::string truncate_for_tooltip(std::string_view words) { return strings::truncate(words, 2000); }
+std::string truncate_for_tooltip(std::string_view text) { return strings::truncate(text, 2000); }
 
-void tooltip(std::string_view all) {
+void tooltip(std::string_view full_text) {
   if (!ImGui::IsItemHovered(ImGuiHoveredFlags_AllowWhenDisabled)) return;
-  const std::string words = truncate_for_tooltip(all);
+  const std::string text = truncate_for_tooltip(full_text);
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(10, 7));
   ImGui::BeginTooltip();
   ImGui::PushTextWrapPos(px(360));
-  ImGui::TextUnformatted(begin_of(words), end_of(words));
+  ImGui::TextUnformatted(begin_of(text), end_of(text));
   ImGui::PopTextWrapPos();
-  add_test_probe("tooltip:" + words, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  add_test_probe("tooltip:" + text, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   ImGui::EndTooltip();
   ImGui::PopStyleVar();
 }

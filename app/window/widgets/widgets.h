@@ -10,22 +10,22 @@
 namespace window {
 
 // --- Text. Never treated as a format string, because names and notes come from untrusted files.
-void text(std::string_view words);  // In the current font and the `text` color.
-void text(std::string_view words, Color color, ImFont* font = nullptr);
-void muted_text(std::string_view words);       // Explains.
-void section_heading(std::string_view words);  // A heading in SMALL CAPITALS.
+void text(std::string_view label);  // In the current font and the `text` color.
+void text(std::string_view label, Color color, ImFont* font = nullptr);
+void muted_text(std::string_view label);       // Explains.
+void section_heading(std::string_view label);  // A heading in SMALL CAPITALS.
 // Wraps at the region's edge.
-void paragraph(std::string_view words, Color color = 0, ImFont* font = nullptr);
+void paragraph(std::string_view text, Color color = 0, ImFont* font = nullptr);
 // Truncates with an ellipsis to fit `width`; the tooltip shows the full text.
-void fitted_text(std::string_view words, float width, Color color = 0, ImFont* font = nullptr);
+void fitted_text(std::string_view label, float width, Color color = 0, ImFont* font = nullptr);
 // The truncated text, for draw lists.
-std::string ellipsize_to_width(std::string_view words, float width, ImFont* font = nullptr);
+std::string ellipsize_to_width(std::string_view text, float width, ImFont* font = nullptr);
 // A panel's empty-state message, centered and muted.
-void empty(std::string_view words);
-ImVec2 text_size(std::string_view words, ImFont* font = nullptr);
+void empty(std::string_view text);
+ImVec2 text_size(std::string_view text, ImFont* font = nullptr);
 // Draws text directly into a draw list, bypassing layout. `align` 0: starts at `at`, 0.5: centered
 // on it, 1: ends at it.
-void draw_text(ImDrawList& list, ImVec2 at, std::string_view words, Color color,
+void draw_text(ImDrawList& list, ImVec2 at, std::string_view text, Color color,
                ImFont* font = nullptr, float align = 0);
 
 // --- Buttons. They return true when pressed.
@@ -36,7 +36,7 @@ struct ButtonStyle {
   bool danger = false;
   float width = 0;  // 0: fit the label.
 };
-bool button(std::string_view words, const ButtonStyle& how = {}, std::string_view tooltip = {});
+bool button(std::string_view label, const ButtonStyle& how = {}, std::string_view tooltip = {});
 enum class Icon {
   play,
   pause,
@@ -62,10 +62,10 @@ bool icon_button(Icon icon, std::string_view name, const ButtonStyle& how = {},
                  std::string_view tooltip = {});
 void draw_icon(ImDrawList& list, Icon icon, ImVec2 center, float size, Color color);
 // A row of options with one selected, such as tabs. Returns true when the selection changes.
-bool segmented_control(std::string_view id, const std::vector<std::string>& words,
+bool segmented_control(std::string_view id, const std::vector<std::string>& labels,
                        std::size_t& chosen);
-bool check_box(std::string_view words, bool& on, std::string_view tooltip = {});
-bool radio(std::string_view words, bool on, bool enabled = true);
+bool check_box(std::string_view label, bool& on, std::string_view tooltip = {});
+bool radio(std::string_view label, bool on, bool enabled = true);
 
 // --- Sliders and fields.
 // A thin full-width bar with one or two knobs. `parts`: the knob positions from 0 to 1, updated by
@@ -81,11 +81,11 @@ bool text_field(std::string_view id, std::string& value, std::string_view hint, 
                 bool wrong = false);
 
 // --- Small widgets.
-void chip(std::string_view words, Color color);  // Text in a rounded frame.
+void chip(std::string_view label, Color color);  // Text in a rounded frame.
 void progress_bar(double part, float width, Color color = 0);
 // Truncates text to what a tooltip can hold; overflowing a draw list aborts the program.
-std::string truncate_for_tooltip(std::string_view words);
-void tooltip(std::string_view words);  // Shown when the last item is hovered.
+std::string truncate_for_tooltip(std::string_view text);
+void tooltip(std::string_view full_text);  // Shown when the last item is hovered.
 void divider();
 void gap(float height = 8);
 // The current region's bounds in screen pixels.

@@ -31,15 +31,15 @@ std::vector<KeyPopularityClass> key_popularity_classes(
   const double hot = static_cast<double>(distribution.hot);
   const double hot_share = distribution.hot_share;
   std::vector<KeyPopularityClass> classes;
-  double all = 0;
+  double total = 0;
   // The most popular keys get a class each; the rest are grouped with similar ones.
   for (double rank = 1; rank <= count;) {
     const double keys = std::min(count - rank + 1, std::max(1.0, std::floor(rank / 20)));
     classes.push_back({keys, std::pow(rank + (keys - 1) / 2, -distribution.skew)});
-    all += keys * classes.back().part;
+    total += keys * classes.back().part;
     rank += keys;
   }
-  for (auto& item : classes) item.part *= (1 - hot_share) / all;
+  for (auto& item : classes) item.part *= (1 - hot_share) / total;
   if (hot_share > 0) classes.push_back({hot, hot_share / hot});
   return classes;
 }
@@ -51,13 +51,14 @@ double cache_residence_time(const std::vector<KeyPopularityClass>& keys, double 
   for (const auto& key : keys) count += key.keys;
   if (count <= entries) return kForEver;
   double low = 0, high = 1;
-  const auto kept = [&](double time) {
+  const auto resident_keys = [&](double time) {
     double sum = 0;
     for (const auto& key : keys) sum -= key.keys * std::expm1(-key.part * reads * time);
     return sum;
   };
-  while (kept(high) < entries && high < kForEver) high *= 2;
-  for (int i = 0; i < 40; ++i) (kept((low + high) / 2) < entries ? low : high) = (low + high) / 2;
+  while (resident_keys(high) < entries && high < kForEver) high *= 2;
+  for (int i = 0; i < 40; ++i)
+    (resident_keys((low + high) / 2) < entries ? low : high) = (low + high) / 2;
   return high;
 }
 
@@ -83,10 +84,10 @@ struct RequestRate {  // Requests per second.
   const std::vector<KeyPopularityClass>* keys = nullptr;
   std::optional<double> hits{};
 
-  double all() const { return reads + writes; }
+  double reads_and_writes() const { return reads + writes; }
   void add(const RequestRate& other, double part = 1) {
     // When streams merge, the larger one's keys are used.
-    if (keys == nullptr || other.all() * part > all()) keys = other.keys;
+    if (keys == nullptr || other.reads_and_writes() * part > reads_and_writes()) keys = other.keys;
     reads += other.reads * part;
     writes += other.writes * part;
   }
@@ -117,9 +118,9 @@ class CapacityModel {
   double capacity_of(const GroupModel& member, const world::LinkConfig& link) const;
   double closed_loop_capacity(std::size_t store, const world::LinkConfig& link) const;
   void forward_load(const GroupModel& from, RequestRate& stream,
-                    std::vector<RequestRate>& all) const;
+                    std::vector<RequestRate>& rates) const;
   void forward_cache_aside(const GroupModel& from, const RequestRate& stream,
-                           std::vector<RequestRate>& all) const;
+                           std::vector<RequestRate>& rates) const;
 
   std::vector<GroupModel> members_;
   std::vector<std::size_t> order_;  // Callers first.
@@ -244,24 +245,25 @@ double cache_hit_rate(const LoadModel& load, double caches, const RequestRate& s
 
 // Cache-aside: a service tries the cache first, and the store on a miss.
 void CapacityModel::forward_cache_aside(const GroupModel& from, const RequestRate& stream,
-                                        std::vector<RequestRate>& all) const {
+                                        std::vector<RequestRate>& rates) const {
   const std::size_t cache = from.to.front(), store = from.to.back();
-  const double told = from.load.cache_write == CacheWritePolicy::keep ? 0 : stream.writes;
+  const double write_rate = from.load.cache_write == CacheWritePolicy::keep ? 0 : stream.writes;
   const double hits = cache_hit_rate(members_[cache].load, members_[cache].nodes, stream,
                                      from.load.cache_write, from.load.routes_by_key);
   const double misses = stream.reads * (1 - hits);
-  all[cache].add({stream.reads, told + misses, stream.keys});  // Misses are written to the cache.
-  all[cache].hits = hits;
-  all[store].add({misses, stream.writes, stream.keys});
+  rates[cache].add(
+      {stream.reads, write_rate + misses, stream.keys});  // Misses are written to the cache.
+  rates[cache].hits = hits;
+  rates[store].add({misses, stream.writes, stream.keys});
 }
 
 void CapacityModel::forward_load(const GroupModel& from, RequestRate& stream,
-                                 std::vector<RequestRate>& all) const {
-  if (from.to.empty() || stream.all() <= 0) return;
+                                 std::vector<RequestRate>& rates) const {
+  if (from.to.empty() || stream.reads_and_writes() <= 0) return;
   const LoadModel& load = from.load;
   if (load.forwarding == Forwarding::none) return;
   if (load.forwarding == Forwarding::cache_aside && from.to.size() > 1)
-    return forward_cache_aside(from, stream, all);
+    return forward_cache_aside(from, stream, rates);
   RequestRate behind = stream;
   if (load.forwarding == Forwarding::misses) {
     // Clients do not share their caches.
@@ -272,22 +274,22 @@ void CapacityModel::forward_load(const GroupModel& from, RequestRate& stream,
   }
   double nodes = 0;
   for (const std::size_t to : from.to) nodes += members_[to].nodes;
-  for (const std::size_t to : from.to) all[to].add(behind, members_[to].nodes / nodes);
+  for (const std::size_t to : from.to) rates[to].add(behind, members_[to].nodes / nodes);
 }
 
 std::vector<RequestRate> CapacityModel::propagate_load(double times) const {
-  std::vector<RequestRate> all(members_.size());
+  std::vector<RequestRate> rates(members_.size());
   for (const std::size_t i : order_) {
     const GroupModel& group_model = members_[i];
     if (const auto& source = group_model.load.source) {
       const double rate = times * group_model.rate;
-      all[i] = {.reads = rate * source->read_share,
-                .writes = rate * (1 - source->read_share),
-                .keys = &group_model.keys};
+      rates[i] = {.reads = rate * source->read_share,
+                  .writes = rate * (1 - source->read_share),
+                  .keys = &group_model.keys};
     }
-    forward_load(group_model, all[i], all);
+    forward_load(group_model, rates[i], rates);
   }
-  return all;
+  return rates;
 }
 
 struct Bottleneck {
@@ -298,8 +300,8 @@ Bottleneck find_bottleneck(const CapacityModel& model, double times) {
   Bottleneck most;
   const auto flow = model.propagate_load(times);
   for (std::size_t i = 0; i < flow.size(); ++i)
-    if (model.capacity(i) > 0 && flow[i].all() / model.capacity(i) > most.part)
-      most = {i, flow[i].all() / model.capacity(i)};
+    if (model.capacity(i) > 0 && flow[i].reads_and_writes() / model.capacity(i) > most.part)
+      most = {i, flow[i].reads_and_writes() / model.capacity(i)};
   return most;
 }
 
@@ -312,7 +314,7 @@ Capacity estimate_capacity(const world::System& system) {
   result.offered = model.is_closed_loop() ? 0 : model.offered_rate();
   const auto now = model.propagate_load(1);
   for (std::size_t i = 0; i < now.size(); ++i) {
-    const double offered = model.is_closed_loop() ? 0 : now[i].all();
+    const double offered = model.is_closed_loop() ? 0 : now[i].reads_and_writes();
     result.groups.push_back({model.generates_load(i), offered, model.capacity(i), now[i].hits});
   }
   double low = 0, high = 1;

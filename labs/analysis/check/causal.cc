@@ -14,19 +14,19 @@ struct ForcedWriteOrder {
 
 class CausalChecker {
  public:
-  CausalChecker(const Sessions& sessions, CausalModel strength, const Limits& limits,
+  CausalChecker(const Sessions& sessions, CausalModel strength, const SearchLimits& limits,
                 TimeBudget& work)
-      : all_(sessions), strength_(strength), work_(work) {
-    const std::size_t bytes = all_.accesses.size() * all_.sessions.size() * sizeof(std::uint32_t) *
-                              (strength == CausalModel::memory ? 2 : 1);
+      : sessions_(sessions), strength_(strength), work_(work) {
+    const std::size_t bytes = sessions_.accesses.size() * sessions_.sessions.size() *
+                              sizeof(std::uint32_t) * (strength == CausalModel::memory ? 2 : 1);
     if (bytes > limits.bytes)
       gave_up_ = "the causal order of this many sessions needs more than " +
                  std::to_string(limits.bytes >> 20) + " MiB";
   }
 
   CausalFinding run() {
-    if (!all_.unwritten.empty()) {
-      const auto& u = all_.unwritten.front();
+    if (!sessions_.unwritten.empty()) {
+      const auto& u = sessions_.unwritten.front();
       return {{u.operation},
               u.failed ? "the only write of that value definitely failed"
                        : "that value was never written",
@@ -46,9 +46,9 @@ class CausalChecker {
   }
 
  private:
-  const Access& access_at(std::uint32_t a) const { return all_.accesses[a]; }
+  const Access& access_at(std::uint32_t a) const { return sessions_.accesses[a]; }
   std::uint32_t& vector_clock_entry(std::uint32_t a, std::uint32_t session) {
-    return past_[a * all_.sessions.size() + session];
+    return past_[a * sessions_.sessions.size() + session];
   }
   // Whether a is in the causal past of b.
   bool happens_before(std::uint32_t a, std::uint32_t b) {
@@ -57,7 +57,8 @@ class CausalChecker {
 
   template <class Visit>
   void for_each_cause(std::uint32_t a, const Visit& visit) const {
-    if (access_at(a).place > 0) visit(all_.sessions[access_at(a).session][access_at(a).place - 1]);
+    if (access_at(a).place > 0)
+      visit(sessions_.sessions[access_at(a).session][access_at(a).place - 1]);
     for (const std::uint32_t w : access_at(a).seen)
       if (w != Access::kInitial) visit(w);
   }
@@ -65,7 +66,7 @@ class CausalChecker {
   // A topological order of the causal edges plus `more`. Accesses on a cycle, or after one, are
   // omitted.
   std::vector<std::uint32_t> topological_order(const std::vector<ForcedWriteOrder>& more) {
-    const std::size_t n = all_.accesses.size();
+    const std::size_t n = sessions_.accesses.size();
     std::vector<std::vector<std::uint32_t>> out(n);
     std::vector<std::uint32_t> in(n), order;
     const auto edge = [&](std::uint32_t from, std::uint32_t to) {
@@ -73,13 +74,13 @@ class CausalChecker {
       ++in[to];
     };
     counted_ = 0;
-    for (const auto& session : all_.sessions)
+    for (const auto& session : sessions_.sessions)
       for (const std::uint32_t a : session) {
         for_each_cause(a, [&](std::uint32_t c) { edge(c, a); });
         ++counted_;
       }
     for (const ForcedWriteOrder& c : more) edge(c.w1, c.w2);
-    for (const auto& session : all_.sessions)
+    for (const auto& session : sessions_.sessions)
       for (const std::uint32_t a : session)
         if (in[a] == 0) order.push_back(a);
     for (std::size_t i = 0; i < order.size(); ++i)
@@ -91,12 +92,12 @@ class CausalChecker {
   // `order` must be topologically sorted by the causal edges and `more`.
   void compute_causal_past(const std::vector<std::uint32_t>& order,
                            const std::vector<ForcedWriteOrder>& more) {
-    past_.assign(all_.accesses.size() * all_.sessions.size(), 0);
+    past_.assign(sessions_.accesses.size() * sessions_.sessions.size(), 0);
     std::multimap<std::uint32_t, std::uint32_t> forced;
     for (const ForcedWriteOrder& c : more) forced.emplace(c.w2, c.w1);
     for (const std::uint32_t a : order) {
       const auto follow = [&](std::uint32_t c) {
-        for (std::uint32_t s = 0; s < all_.sessions.size(); ++s)
+        for (std::uint32_t s = 0; s < sessions_.sessions.size(); ++s)
           vector_clock_entry(a, s) = std::max(vector_clock_entry(a, s), vector_clock_entry(c, s));
         vector_clock_entry(a, access_at(c).session) =
             std::max(vector_clock_entry(a, access_at(c).session), access_at(c).place + 1);
@@ -108,8 +109,8 @@ class CausalChecker {
 
   // By key and session, in session order.
   void index_writes_by_key() {
-    writers_.resize(all_.writes.size());
-    for (const auto& session : all_.sessions)
+    writers_.resize(sessions_.writes.size());
+    for (const auto& session : sessions_.sessions)
       for (const std::uint32_t a : session)
         if (access_at(a).writes) writers_[access_at(a).key][access_at(a).session].push_back(a);
   }
@@ -135,10 +136,10 @@ class CausalChecker {
 
   CausalFinding check_reads() {
     CausalFinding best;
-    for (const auto& session : all_.sessions)
+    for (const auto& session : sessions_.sessions)
       for (const std::uint32_t a : session) {
         if (access_at(a).seen.empty()) continue;
-        work_.count_steps(all_.sessions.size());
+        work_.count_steps(sessions_.sessions.size());
         if (work_.expired())
           return best.operations.empty() ? CausalFinding{{}, "", "time limit reached"} : best;
         for_each_last_write_before(a, [&](std::uint32_t w) {
@@ -153,15 +154,15 @@ class CausalChecker {
 
   // Compares a read's result with `w`, a session's last write in the read's past.
   CausalFinding check_read_against(std::uint32_t reader, std::uint32_t w) {
-    const auto& seen = access_at(reader).seen;
-    if (seen.size() == 1 && seen[0] == Access::kInitial)
+    const auto& observed = access_at(reader).seen;
+    if (observed.size() == 1 && observed[0] == Access::kInitial)
       return {with_causal_path({}, w, reader),
               "it read nothing, although a write causally precedes it", ""};
-    for (const std::uint32_t s : seen)
+    for (const std::uint32_t s : observed)
       if (s != Access::kInitial && s != w && happens_before(s, w))
         return {with_causal_path(causal_path(s, w), w, reader),
                 "the value it read had been overwritten by a write that causally precedes it", ""};
-    if (seen.size() == 1 && seen[0] != w) conflicts_.push_back({w, seen[0], reader});
+    if (observed.size() == 1 && observed[0] != w) conflicts_.push_back({w, observed[0], reader});
     return {};
   }
 
@@ -194,17 +195,17 @@ class CausalChecker {
   // The constraints of a session's last operation include those of all earlier ones.
   CausalFinding check_causal_memory() {
     const std::vector<std::uint32_t> causal = past_;
-    for (const auto& session : all_.sessions) {
+    for (const auto& session : sessions_.sessions) {
       std::vector<ForcedWriteOrder> forced;
       for (bool grew = true; grew;) {
-        const std::size_t known = forced.size();
+        const std::size_t previous_size = forced.size();
         for (const std::uint32_t a : session) {
           if (access_at(a).seen.size() != 1) continue;
-          work_.count_steps(all_.sessions.size());
+          work_.count_steps(sessions_.sessions.size());
           CausalFinding finding = add_forced_order(a, forced);
           if (!finding.operations.empty()) return finding;
         }
-        grew = forced.size() > known;
+        grew = forced.size() > previous_size;
         if (!grew) break;
         const auto order = topological_order(forced);
         if (order.size() < counted_)
@@ -222,14 +223,15 @@ class CausalChecker {
 
   // A read forces the writes that precede it to come before the write that it returned.
   CausalFinding add_forced_order(std::uint32_t reader, std::vector<ForcedWriteOrder>& forced) {
-    const std::uint32_t seen = access_at(reader).seen[0];
+    const std::uint32_t observed = access_at(reader).seen[0];
     CausalFinding found;
     for_each_last_write_before(reader, [&](std::uint32_t w) {
-      if (seen == Access::kInitial)
+      if (observed == Access::kInitial)
         found = {all_dependencies(reader, forced),
                  "it read nothing, although its earlier reads imply that a write had taken effect",
                  ""};
-      else if (w != seen && !happens_before(w, seen)) forced.push_back({w, seen, reader});
+      else if (w != observed && !happens_before(w, observed))
+        forced.push_back({w, observed, reader});
       return found.operations.empty();
     });
     return found;
@@ -238,13 +240,13 @@ class CausalChecker {
   // Everything that `last` depends on: more than necessary, but invalid on its own.
   std::vector<std::size_t> all_dependencies(std::uint32_t last,
                                             const std::vector<ForcedWriteOrder>& forced) {
-    std::set<std::uint32_t> all{last};
+    std::set<std::uint32_t> accesses{last};
     std::vector<std::uint32_t> left{last};
     while (!left.empty()) {
       const std::uint32_t a = left.back();
       left.pop_back();
       const auto follow = [&](std::uint32_t c) {
-        if (all.insert(c).second) left.push_back(c);
+        if (accesses.insert(c).second) left.push_back(c);
       };
       for_each_cause(a, follow);
       for (const ForcedWriteOrder& c : forced)
@@ -253,19 +255,19 @@ class CausalChecker {
           follow(c.reader);
         }
     }
-    return operations_of({all.begin(), all.end()});
+    return operations_of({accesses.begin(), accesses.end()});
   }
 
   // Finds a cycle by walking backwards from an access that could not be sorted.
   std::vector<std::uint32_t> find_cycle(const std::vector<std::uint32_t>& order,
                                         const std::vector<ForcedWriteOrder>& more) {
-    std::vector<bool> placed(all_.accesses.size());
+    std::vector<bool> placed(sessions_.accesses.size());
     for (const std::uint32_t a : order) placed[a] = true;
     std::map<std::uint32_t, const ForcedWriteOrder*> forced;
     for (const ForcedWriteOrder& c : more)
       if (!placed[c.w1]) forced.emplace(c.w2, &c);
     std::uint32_t a = 0;
-    for (const auto& session : all_.sessions)
+    for (const auto& session : sessions_.sessions)
       for (const std::uint32_t b : session)
         if (!placed[b]) a = b;
     std::vector<std::uint32_t> way;
@@ -287,7 +289,7 @@ class CausalChecker {
   std::vector<std::uint32_t> cycle_accesses(const std::vector<std::uint32_t>& way,
                                             const std::vector<const ForcedWriteOrder*>& by,
                                             std::size_t begin) {
-    std::set<std::uint32_t> all;
+    std::set<std::uint32_t> accesses;
     for (std::size_t i = begin; i < way.size(); ++i) {
       const auto same = [&](std::size_t j, std::size_t k) {
         return by[j] == nullptr && access_at(way[j]).session == access_at(way[k]).session &&
@@ -296,50 +298,50 @@ class CausalChecker {
       const std::size_t last = i == begin ? way.size() - 1 : i - 1,
                         next = i + 1 == way.size() ? begin : i + 1;
       if (same(last, i) && same(i, next)) continue;
-      all.insert(way[i]);
+      accesses.insert(way[i]);
       if (by[i] == nullptr) continue;
-      for (const std::uint32_t a : explain_conflicts({*by[i]})) all.insert(a);
+      for (const std::uint32_t a : explain_conflicts({*by[i]})) accesses.insert(a);
     }
-    return {all.begin(), all.end()};
+    return {accesses.begin(), accesses.end()};
   }
 
   std::vector<std::uint32_t> explain_conflicts(const std::vector<ForcedWriteOrder>& conflicts) {
-    std::set<std::uint32_t> all;
+    std::set<std::uint32_t> accesses;
     for (const ForcedWriteOrder& c : conflicts) {
-      all.insert(c.w2);
-      all.insert(c.reader);
-      for (const std::uint32_t a : causal_path(c.w1, c.reader)) all.insert(a);
+      accesses.insert(c.w2);
+      accesses.insert(c.reader);
+      for (const std::uint32_t a : causal_path(c.w1, c.reader)) accesses.insert(a);
     }
-    return {all.begin(), all.end()};
+    return {accesses.begin(), accesses.end()};
   }
 
   // Why `from` is in the causal past of `to`: both, and what was written and read between them.
   std::vector<std::uint32_t> causal_path(std::uint32_t from, std::uint32_t to) {
-    std::vector<std::uint32_t> all{from, to};
+    std::vector<std::uint32_t> path{from, to};
     while (to != from && access_at(to).session != access_at(from).session) {
       // The first access in the session that depends on it has read it, directly or transitively.
-      const auto& session = all_.sessions[access_at(to).session];
+      const auto& session = sessions_.sessions[access_at(to).session];
       const auto first =
           std::partition_point(session.begin(), session.begin() + access_at(to).place,
                                [&](std::uint32_t a) { return !happens_before(from, a); });
       const std::uint32_t reader = *first;
-      const auto& seen = access_at(reader).seen;
-      const auto w = std::find_if(seen.begin(), seen.end(), [&](std::uint32_t s) {
+      const auto& observed = access_at(reader).seen;
+      const auto w = std::find_if(observed.begin(), observed.end(), [&](std::uint32_t s) {
         return s == from || (s != Access::kInitial && happens_before(from, s));
       });
-      all.push_back(reader);
-      all.push_back(*w);
+      path.push_back(reader);
+      path.push_back(*w);
       to = *w;
     }
-    return all;
+    return path;
   }
 
-  std::vector<std::size_t> with_causal_path(std::vector<std::uint32_t> all, std::uint32_t from,
+  std::vector<std::size_t> with_causal_path(std::vector<std::uint32_t> accesses, std::uint32_t from,
                                             std::uint32_t to) {
-    for (const std::uint32_t a : causal_path(from, to)) all.push_back(a);
+    for (const std::uint32_t a : causal_path(from, to)) accesses.push_back(a);
     for (const std::uint32_t w : access_at(to).seen)
-      if (w != Access::kInitial) all.push_back(w);
-    return operations_of(all);
+      if (w != Access::kInitial) accesses.push_back(w);
+    return operations_of(accesses);
   }
 
   std::vector<std::size_t> operations_of(const std::vector<std::uint32_t>& accesses) const {
@@ -348,7 +350,7 @@ class CausalChecker {
     return {operations.begin(), operations.end()};
   }
 
-  const Sessions& all_;
+  const Sessions& sessions_;
   const CausalModel strength_;
   TimeBudget& work_;
   std::string gave_up_;
@@ -362,8 +364,8 @@ class CausalChecker {
 
 }  // namespace
 
-CausalFinding find_bad_pattern(const Sessions& sessions, CausalModel strength, const Limits& limits,
-                               TimeBudget& work) {
+CausalFinding find_bad_pattern(const Sessions& sessions, CausalModel strength,
+                               const SearchLimits& limits, TimeBudget& work) {
   return CausalChecker(sessions, strength, limits, work).run();
 }
 

@@ -39,7 +39,7 @@ struct CausalFinding {
   std::string gave_up;  // Or why the check was inconclusive.
 };
 enum class CausalModel : std::uint8_t { weak, convergent, memory };
-CausalFinding find_bad_pattern(const Sessions& sessions, CausalModel strength, const Limits& limits,
-                               TimeBudget& work);
+CausalFinding find_bad_pattern(const Sessions& sessions, CausalModel strength,
+                               const SearchLimits& limits, TimeBudget& work);
 
 }  // namespace check

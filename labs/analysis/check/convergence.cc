@@ -19,11 +19,11 @@ bool is_write(const Operation& o, Model model) {
 
 // Everything that a read returned, ignoring order.
 std::vector<std::string> returned_values(const Operation& o, const History& history) {
-  std::vector<std::string> all = o.siblings;
-  if (o.result && !(o.result->empty() && history.empty_is_absent)) all.push_back(*o.result);
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());
-  return all;
+  std::vector<std::string> values = o.siblings;
+  if (o.result && !(o.result->empty() && history.empty_is_absent)) values.push_back(*o.result);
+  std::sort(values.begin(), values.end());
+  values.erase(std::unique(values.begin(), values.end()), values.end());
+  return values;
 }
 
 struct KeyOperations {
@@ -55,9 +55,9 @@ KeyOperations collect_key_operations(const History& history, Model model,
 }  // namespace
 
 ConvergenceResult check_convergence(const History& history, Model model) {
-  const auto& all = history.operations();
+  const auto& all_operations = history.operations();
   std::map<std::string, std::vector<std::size_t>> keys;
-  for (std::size_t i = 0; i < all.size(); ++i) keys[all[i].key].push_back(i);
+  for (std::size_t i = 0; i < all_operations.size(); ++i) keys[all_operations[i].key].push_back(i);
   ConvergenceResult found{
       Answer::unknown, {}, "no key was read by two processes after its last write"};
   bool doubtful = false;
@@ -66,13 +66,14 @@ ConvergenceResult check_convergence(const History& history, Model model) {
     if (key.open && !key.marked) continue;  // It may still take effect between two reads.
     std::map<std::uint64_t, std::size_t> last;
     for (const std::size_t i : operations)
-      if (is_read(all[i]) && all[i].outcome == core::Outcome::ok && all[i].result_known &&
-          all[i].call > key.written)
-        last[all[i].process] = i;
+      if (is_read(all_operations[i]) && all_operations[i].outcome == core::Outcome::ok &&
+          all_operations[i].result_known && all_operations[i].call > key.written)
+        last[all_operations[i].process] = i;
     if (last.size() < 2) continue;
-    const std::size_t one = last.begin()->second;
+    const std::size_t first = last.begin()->second;
     const auto other = std::find_if(last.begin(), last.end(), [&](const auto& l) {
-      return returned_values(all[l.second], history) != returned_values(all[one], history);
+      return returned_values(all_operations[l.second], history) !=
+             returned_values(all_operations[first], history);
     });
     if (other == last.end()) {
       if (!doubtful) {
@@ -86,13 +87,15 @@ ConvergenceResult check_convergence(const History& history, Model model) {
       found = {
           Answer::unknown,
           {},
-          format_operation(all[one]) + ", but " + format_operation(all[other->second]) +
+          format_operation(all_operations[first]) + ", but " +
+              format_operation(all_operations[other->second]) +
               ": without a `quiet` mark, it is unknown whether every write had time to propagate"};
       continue;
     }
     found = {Answer::broken, {}, ""};
     for (const std::size_t i : operations)
-      if (i == one || i == other->second || is_write(all[i], model)) found.operations.push_back(i);
+      if (i == first || i == other->second || is_write(all_operations[i], model))
+        found.operations.push_back(i);
     return found;
   }
   return found;

@@ -30,20 +30,20 @@ std::string text(const Edn& value) {
     case Edn::Kind::keyword:
       return ":" + value.text;
     case Edn::Kind::text: {
-      std::string all = "\"";
+      std::string out = "\"";
       for (const char c : value.text) {
-        if (c == '"' || c == '\\') all += '\\';
-        all += c;
+        if (c == '"' || c == '\\') out += '\\';
+        out += c;
       }
-      return all + '"';
+      return out + '"';
     }
     case Edn::Kind::list:
     case Edn::Kind::map:
       break;
   }
-  std::string all;
-  for (const Edn& edn : value.items) all += (all.empty() ? "" : " ") + text(edn);
-  return value.kind == Edn::Kind::list ? "[" + all + "]" : "{" + all + "}";
+  std::string out;
+  for (const Edn& edn : value.items) out += (out.empty() ? "" : " ") + text(edn);
+  return value.kind == Edn::Kind::list ? "[" + out + "]" : "{" + out + "}";
 }
 
 Edn EdnReader::read_value(std::size_t depth) {

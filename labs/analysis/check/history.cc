@@ -67,18 +67,18 @@ History History::prefix_until(std::uint64_t position) const {
 }
 
 std::string format_operation(const Operation& o) {
-  std::string all = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
+  std::string text = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
   const bool compares = !o.expected.empty() && o.function != core::Function::poll;
-  if (compares) all += " from " + core::text(o.expected);
-  if (o.function == core::Function::txn) all += " " + (o.result ? *o.result : o.value);
-  else if (!o.value.empty()) all += (compares ? " to " : " ") + core::text(o.value);
+  if (compares) text += " from " + core::text(o.expected);
+  if (o.function == core::Function::txn) text += " " + (o.result ? *o.result : o.value);
+  else if (!o.value.empty()) text += (compares ? " to " : " ") + core::text(o.value);
   if (o.outcome == core::Outcome::ok && is_read(o)) {
-    all += " -> " + (o.result ? core::text(*o.result) : o.result_known ? "nothing" : "anything");
-    for (const auto& sibling : o.siblings) all += " and " + core::text(sibling);
+    text += " -> " + (o.result ? core::text(*o.result) : o.result_known ? "nothing" : "anything");
+    for (const auto& sibling : o.siblings) text += " and " + core::text(sibling);
   }
-  if (o.outcome == core::Outcome::failed) all += " (failed)";
-  if (o.outcome == core::Outcome::unknown) all += " (unknown)";
-  return all + " by process " + std::to_string(o.process);
+  if (o.outcome == core::Outcome::failed) text += " (failed)";
+  if (o.outcome == core::Outcome::unknown) text += " (unknown)";
+  return text + " by process " + std::to_string(o.process);
 }
 
 bool is_quiet_mark(std::string_view command) {

@@ -64,7 +64,7 @@ class History {
   History prefix_until(std::uint64_t position) const;
 
   const std::vector<Operation>& operations() const { return operations_; }
-  std::uint64_t events() const { return position_; }
+  std::uint64_t event_count() const { return position_; }
 
  private:
   std::vector<Operation> operations_;

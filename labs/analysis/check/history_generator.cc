@@ -116,11 +116,12 @@ History corrupt_one_read(const History& history, core::Rng& rng) {
   };
   std::vector<std::size_t> reads;
   std::vector<Moment> moments;
-  const auto& all = history.operations();
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (core::is_read(all[i].function) && all[i].outcome == core::Outcome::ok) reads.push_back(i);
-    moments.push_back({all[i].call, true, i});
-    if (all[i].end != Operation::kNever) moments.push_back({all[i].end, false, i});
+  const auto& operations = history.operations();
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (core::is_read(operations[i].function) && operations[i].outcome == core::Outcome::ok)
+      reads.push_back(i);
+    moments.push_back({operations[i].call, true, i});
+    if (operations[i].end != Operation::kNever) moments.push_back({operations[i].end, false, i});
   }
   CHECK(!reads.empty());
   const std::size_t victim = reads[rng.below(reads.size())];
@@ -128,7 +129,7 @@ History corrupt_one_read(const History& history, core::Rng& rng) {
             [](const Moment& a, const Moment& b) { return a.position < b.position; });
   History spoiled;
   for (const Moment& m : moments) {
-    const Operation& o = all[m.operation];
+    const Operation& o = operations[m.operation];
     if (m.begins) {
       spoiled.begin({m.operation, m.operation, o.function, o.key, o.value, o.expected});
     } else {

@@ -39,7 +39,7 @@ class KeySearch {
  public:
   // `width`: how many configurations are followed per state. Any that reaches the end is a proof;
   // if none does, one that was dropped (see was_pruned()) might have.
-  KeySearch(ValueTable& values, const std::vector<Action>& actions, const Limits& limits,
+  KeySearch(ValueTable& values, const std::vector<Action>& actions, const SearchLimits& limits,
             TimeBudget& work, std::size_t width)
       : values_(values), actions_(actions), limits_(limits), work_(work), width_(width) {}
 
@@ -242,7 +242,7 @@ class KeySearch {
 
   ValueTable& values_;
   const std::vector<Action>& actions_;
-  const Limits& limits_;
+  const SearchLimits& limits_;
   TimeBudget& work_;
   const std::size_t width_;
   bool narrowed_ = false;
@@ -265,14 +265,14 @@ class KeySearch {
 
 std::string format_states(const ValueTable& values, const std::vector<State>& states,
                           const char* absent) {
-  std::string all;
+  std::string text;
   constexpr std::size_t kShown = 5;
   for (std::size_t i = 0; i < std::min(states.size(), kShown); ++i)
-    all += (i == 0 ? "" : ", ") + (states[i] == kAbsent   ? absent
-                                   : states[i] == kUnseen ? values.text(kUnseen)
-                                                          : core::text(values.text(states[i])));
-  if (states.size() > kShown) all += ", and " + std::to_string(states.size() - kShown) + " more";
-  return all;
+    text += (i == 0 ? "" : ", ") + (states[i] == kAbsent   ? absent
+                                    : states[i] == kUnseen ? values.text(kUnseen)
+                                                           : core::text(values.text(states[i])));
+  if (states.size() > kShown) text += ", and " + std::to_string(states.size() - kShown) + " more";
+  return text;
 }
 
 Verdict make_violation(const History& history, Model model, const ValueTable& values,
@@ -297,7 +297,7 @@ Verdict make_violation(const History& history, Model model, const ValueTable& va
 }
 
 // Checks every key, or stops at the earliest violation.
-Verdict check_all_keys(const History& history, Model model, const Limits& limits,
+Verdict check_all_keys(const History& history, Model model, const SearchLimits& limits,
                        Clock::time_point deadline) {
   ValueTable values;
   TimeBudget work(deadline, limits.stop);
@@ -318,9 +318,9 @@ Verdict check_all_keys(const History& history, Model model, const Limits& limits
       given_up.answer = Verdict::Answer::unknown;
       break;
     }
-    const std::vector<State> seen = observed_values(actions);
-    values.set_observed(seen, unobserved_values_matter(actions));
-    work.count_steps(values.count() / 16 + seen.size());
+    const std::vector<State> observed = observed_values(actions);
+    values.set_observed(observed, unobserved_values_matter(actions));
+    work.count_steps(values.count() / 16 + observed.size());
     // Most histories are linearizable, and a narrow search shows that quickly, however many
     // outcomes are unknown.
     constexpr std::size_t kNarrow = 4;
@@ -355,14 +355,14 @@ bool has_later_failure(const History& history, std::uint64_t position) {
 
 }  // namespace
 
-Verdict check_linearizable(const History& history, Model model, const Limits& limits) {
+Verdict check_linearizable(const History& history, Model model, const SearchLimits& limits) {
   const auto deadline = Clock::now() + limits.time;
   Verdict verdict = check_all_keys(history, model, limits, deadline);
   if (verdict.answer != Verdict::Answer::broken || !has_later_failure(history, verdict.prefix))
     return verdict;
   // The search used knowledge of later events, so the shortest prefix that is invalid on its own
   // may be longer. Any extension of an invalid prefix is invalid, so binary search finds it.
-  std::uint64_t low = verdict.prefix, high = history.events();
+  std::uint64_t low = verdict.prefix, high = history.event_count();
   while (low < high) {
     const std::uint64_t middle = low + (high - low) / 2;
     const auto answer =

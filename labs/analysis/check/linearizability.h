@@ -38,7 +38,7 @@ Model find_model(std::string_view name);
 // does.
 std::optional<Model> find_model(const History& history);
 
-struct Limits {
+struct SearchLimits {
   std::size_t configurations = 2'000'000;  // The most kept at once, per key.
   std::chrono::milliseconds time{60'000};
   std::size_t bytes = std::size_t{1} << 30;  // Approximate memory limit for the search.
@@ -58,6 +58,6 @@ struct Verdict {
 };
 
 // Throws BadHistory if the model does not support an operation.
-Verdict check_linearizable(const History& history, Model model, const Limits& limits = {});
+Verdict check_linearizable(const History& history, Model model, const SearchLimits& limits = {});
 
 }  // namespace check

@@ -14,7 +14,7 @@ using Kind = Action::Kind;
 using core::Function;
 
 const std::vector<Function>& supported_functions(Model model) {
-  static const std::vector<Function> all[] = {
+  static const std::vector<Function> functions[] = {
       {Function::read, Function::write},
       {Function::read, Function::write, Function::cas},
       {Function::get, Function::put, Function::append, Function::cas, Function::create,
@@ -23,7 +23,7 @@ const std::vector<Function>& supported_functions(Model model) {
       {Function::txn},
       {Function::txn},
       {Function::txn}};
-  return all[static_cast<int>(model)];
+  return functions[static_cast<int>(model)];
 }
 
 [[noreturn]] void throw_unsupported(const Operation& o, Model model) {
@@ -36,9 +36,10 @@ const std::vector<Function>& supported_functions(Model model) {
       "a list-append (txn)",
       "an rw-register (txn)"};
   const std::string shown = core::text(o.function);
-  std::vector<std::string> known;
-  for (const Function function : supported_functions(model)) known.push_back(core::text(function));
-  const std::string near = core::closest_match(shown, known);
+  std::vector<std::string> supported;
+  for (const Function function : supported_functions(model))
+    supported.push_back(core::text(function));
+  const std::string near = core::closest_match(shown, supported);
   throw BadHistory((o.line == 0 ? "" : "line " + std::to_string(o.line) + ": ") + "`" + shown +
                    "` is not an operation of " + std::string(kOf[static_cast<int>(model)]) +
                    (near.empty() ? "" : ", did you mean `" + near + "`?"));
@@ -79,8 +80,9 @@ bool unobserved_values_matter(const std::vector<Action>& actions) {
 }
 
 bool has_complex_operations(const History& history, Model model) {
-  const auto& all = history.operations();
-  return model == Model::kv && std::any_of(all.begin(), all.end(), [](const Operation& o) {
+  const auto& operations = history.operations();
+  return model == Model::kv &&
+         std::any_of(operations.begin(), operations.end(), [](const Operation& o) {
            return o.function == Function::add || o.function == Function::insert ||
                   o.function == Function::txn;
          });
@@ -94,31 +96,32 @@ namespace {
 void prune_unobserved_transactions(std::vector<Action>& actions, const ValueTable& values) {
   using Does = RegisterStep::Op;
   // Registers, and the values read from them.
-  std::set<std::pair<std::string_view, std::string_view>> seen;
+  std::set<std::pair<std::string_view, std::string_view>> observed;
   for (const Action& a : actions)
     for (const RegisterStep& step : values.transaction(a.value)) {
       if (step.does != Does::read && step.does != Does::write) return;
-      if (step.does == Does::read) seen.emplace(step.name, step.value);
+      if (step.does == Does::read) observed.emplace(step.name, step.value);
     }
   std::erase_if(actions, [&](const Action& a) {
-    const Transaction& all = values.transaction(a.value);
-    return a.forever && std::none_of(all.begin(), all.end(), [&](const RegisterStep& step) {
+    const Transaction& transaction = values.transaction(a.value);
+    return a.forever &&
+           std::none_of(transaction.begin(), transaction.end(), [&](const RegisterStep& step) {
              return step.writes() &&
-                    (step.value.empty() || seen.count({step.name, step.value}) > 0);
+                    (step.value.empty() || observed.count({step.name, step.value}) > 0);
            });
   });
 }
 
 // For a set: omits words that were never seen in it.
 void prune_unobserved_elements(std::vector<Action>& actions, const ValueTable& values) {
-  std::set<std::string> seen;
+  std::set<std::string> observed;
   for (const Action& a : actions) {
     if (a.kind != Kind::get && a.kind != Kind::insert) return;
     if (a.kind == Kind::get && !a.any_result)
-      for (auto& word : core::split_words(values.text(a.value))) seen.insert(std::move(word));
+      for (auto& word : core::split_words(values.text(a.value))) observed.insert(std::move(word));
   }
   std::erase_if(actions, [&](const Action& a) {
-    return a.forever && a.kind == Kind::insert && seen.count(values.text(a.value)) == 0;
+    return a.forever && a.kind == Kind::insert && observed.count(values.text(a.value)) == 0;
   });
 }
 
@@ -132,11 +135,11 @@ void prune_unobserved_writes(std::vector<Action>& actions, const ValueTable& val
     if (a.kind == Kind::not_cas || a.kind == Kind::not_del || a.kind == Kind::del) return;
     appends = appends || a.kind == Kind::append;
   }
-  const std::vector<State> seen = observed_values(actions);
+  const std::vector<State> observed = observed_values(actions);
   const auto was_seen = [&](State value) {
-    if (!appends) return std::binary_search(seen.begin(), seen.end(), value);
+    if (!appends) return std::binary_search(observed.begin(), observed.end(), value);
     const std::string& text = values.text(value);
-    return text.empty() || std::any_of(seen.begin(), seen.end(), [&](State s) {
+    return text.empty() || std::any_of(observed.begin(), observed.end(), [&](State s) {
              work.count_steps(1 + values.text(s).size() / 64);
              return work.expired() || values.text(s).find(text) != std::string::npos;
            });
@@ -159,10 +162,10 @@ State ValueTable::intern(const std::string& value) {
   return it->second;
 }
 
-void ValueTable::set_observed(const std::vector<State>& seen, bool all_matter) {
+void ValueTable::set_observed(const std::vector<State>& observed, bool all_matter) {
   all_matter_ = all_matter;
   observed_.clear();
-  for (const State state : seen) observed_.push_back(texts_[state]);
+  for (const State state : observed) observed_.push_back(texts_[state]);
   std::sort(observed_.begin(), observed_.end());
   written_.assign(texts_.size(), ~State{0});
   appended_.clear();
@@ -177,9 +180,9 @@ bool ValueTable::is_observed_prefix(std::string_view text) const {
 State ValueTable::state_after_write(State value) {
   if (value == kAbsent) return kAbsent;
   if (value >= written_.size()) return is_observed_prefix(texts_[value]) ? value : kUnseen;
-  State& known = written_[value];
-  if (known == ~State{0}) known = is_observed_prefix(texts_[value]) ? value : kUnseen;
-  return known;
+  State& cached = written_[value];
+  if (cached == ~State{0}) cached = is_observed_prefix(texts_[value]) ? value : kUnseen;
+  return cached;
 }
 
 State ValueTable::state_after_append(State state, State value) {
@@ -223,15 +226,15 @@ bool ValueTable::apply_transaction(State transaction, State& state) {
 }
 
 std::vector<State> observed_values(const std::vector<Action>& actions) {
-  std::vector<State> seen;
+  std::vector<State> observed;
   for (const Action& a : actions) {
-    if (a.kind == Kind::get && !a.any_result) seen.push_back(a.value);
-    if (a.kind == Kind::cas || a.kind == Kind::not_cas) seen.push_back(a.expected);
+    if (a.kind == Kind::get && !a.any_result) observed.push_back(a.value);
+    if (a.kind == Kind::cas || a.kind == Kind::not_cas) observed.push_back(a.expected);
   }
-  std::sort(seen.begin(), seen.end());
-  seen.erase(std::unique(seen.begin(), seen.end()), seen.end());
-  std::erase(seen, kAbsent);
-  return seen;
+  std::sort(observed.begin(), observed.end());
+  observed.erase(std::unique(observed.begin(), observed.end()), observed.end());
+  std::erase(observed, kAbsent);
+  return observed;
 }
 
 namespace {
@@ -246,9 +249,10 @@ bool can_affect_verdict(const Operation& o, const Action& a) {
 
 // If its outcome is unknown, only its writes count.
 Transaction transaction_of(const Operation& o) {
-  Transaction all = parse_transaction(o.result ? *o.result : o.value, o.line);
-  if (!o.result) std::erase_if(all, [](const RegisterStep& step) { return !step.writes(); });
-  return all;
+  Transaction transaction = parse_transaction(o.result ? *o.result : o.value, o.line);
+  if (!o.result)
+    std::erase_if(transaction, [](const RegisterStep& step) { return !step.writes(); });
+  return transaction;
 }
 
 // Groups keys that transactions have touched together under one name.
@@ -257,10 +261,10 @@ class KeyUnionFind {
   explicit KeyUnionFind(const History& history) {
     for (const Operation& o : history.operations()) {
       if (o.function != Function::txn) continue;
-      const Transaction all = transaction_of(o);
-      for (const RegisterStep& step : all) {
+      const Transaction transaction = transaction_of(o);
+      for (const RegisterStep& step : transaction) {
         joined_.emplace(step.name, step.name);
-        join(all.front().name, step.name);
+        join(transaction.front().name, step.name);
       }
     }
   }
@@ -274,8 +278,8 @@ class KeyUnionFind {
 
  private:
   void join(const std::string& a, const std::string& b) {
-    const std::string one = *representative(a), other = *representative(b);
-    joined_[std::max(one, other)] = std::min(one, other);
+    const std::string root = *representative(a), other = *representative(b);
+    joined_[std::max(root, other)] = std::min(root, other);
   }
   // Maps each key to another in its group, and the group's first key to itself.
   std::map<std::string, std::string> joined_;
@@ -286,9 +290,9 @@ class KeyUnionFind {
 Transaction transaction_of(const Operation& o, Kind kind, bool empty_values) {
   using Does = RegisterStep::Op;
   if (kind == Kind::txn) return transaction_of(o);
-  Transaction all;
+  Transaction transaction;
   const auto then = [&](Does does, const std::string& value) {
-    all.push_back({o.key, value, does});
+    transaction.push_back({o.key, value, does});
   };
   if (kind == Kind::get) then(Does::read, o.result.value_or(""));
   if (kind == Kind::cas) then(Does::read, precondition_value(o).value_or(""));
@@ -302,24 +306,24 @@ Transaction transaction_of(const Operation& o, Kind kind, bool empty_values) {
   if (kind == Kind::insert) then(Does::insert, o.value);
   if (kind == Kind::add) then(Does::add, o.value);
   if (kind == Kind::add && o.result) then(Does::read, *o.result);
-  return all;
+  return transaction;
 }
 
 // Values that were never read are indistinguishable, so mapping them all to one word greatly
 // reduces the states.
-void merge_unobserved_values(std::vector<Transaction>& all) {
+void merge_unobserved_values(std::vector<Transaction>& transactions) {
   using Does = RegisterStep::Op;
-  std::set<std::pair<std::string, std::string>> seen;
+  std::set<std::pair<std::string, std::string>> observed;
   std::set<std::string> growing;  // Appended, added or inserted values are part of what is read.
-  for (const Transaction& transaction : all)
+  for (const Transaction& transaction : transactions)
     for (const RegisterStep& step : transaction) {
-      if (!step.writes()) seen.emplace(step.name, step.value);
+      if (!step.writes()) observed.emplace(step.name, step.value);
       else if (step.does != Does::write) growing.insert(step.name);
     }
-  for (Transaction& transaction : all)
+  for (Transaction& transaction : transactions)
     for (RegisterStep& step : transaction)
       if (step.does == Does::write && !step.value.empty() && growing.count(step.name) == 0 &&
-          seen.count({step.name, step.value}) == 0)
+          observed.count({step.name, step.value}) == 0)
         step.value = "unseen";
 }
 
@@ -333,16 +337,16 @@ std::map<std::string, std::vector<Action>> actions_by_key(const History& history
     const bool absent = value.empty() && (history.empty_is_absent || model != Model::kv);
     return absent ? kAbsent : values.intern(value);
   };
-  const auto& all = history.operations();
+  const auto& operations = history.operations();
   const KeyUnionFind joined(has_complex_operations(history, model) ? history : History{});
-  const bool empty_values = std::any_of(all.begin(), all.end(), [](const Operation& o) {
-    return o.function == Function::put && o.value.empty();
-  });
+  const bool empty_values = std::any_of(
+      operations.begin(), operations.end(),
+      [](const Operation& o) { return o.function == Function::put && o.value.empty(); });
   values.keys_begin_nil = model == Model::kv;
   // For keys with no other operations.
   std::map<std::string, std::vector<Transaction>> transactions;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    const Operation& o = all[i];
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    const Operation& o = operations[i];
     Action a;
     a.kind = action_kind(o, model);
     a.operation = i;
@@ -387,16 +391,16 @@ std::map<std::string, std::vector<Action>> actions_by_key(const History& history
 }
 
 const std::vector<std::string>& model_names() {
-  static const std::vector<std::string> all{"register",       "cas-register", "kv",         "mutex",
-                                            "multi-register", "list-append",  "rw-register"};
-  return all;
+  static const std::vector<std::string> names{
+      "register", "cas-register", "kv", "mutex", "multi-register", "list-append", "rw-register"};
+  return names;
 }
 
 Model find_model(std::string_view name) {
-  const std::vector<std::string>& known = model_names();
-  for (std::size_t i = 0; i < known.size(); ++i)
-    if (known[i] == name) return static_cast<Model>(i);
-  const std::string near = core::closest_match(name, known);
+  const std::vector<std::string>& names = model_names();
+  for (std::size_t i = 0; i < names.size(); ++i)
+    if (names[i] == name) return static_cast<Model>(i);
+  const std::string near = core::closest_match(name, names);
   throw UnknownModel("unknown model `" + std::string(name) + "`; " +
                      (near.empty() ? "the models are register, cas-register, kv, mutex and "
                                      "multi-register, and for isolation "
@@ -405,13 +409,13 @@ Model find_model(std::string_view name) {
 }
 
 std::optional<Model> find_model(const History& history) {
-  const auto& all = history.operations();
+  const auto& operations = history.operations();
   // A transaction of a key-value store is `get a put b 2`; those that the isolation checker reads
   // are in EDN.
   const auto is_in_edn = [](const Operation& o) {
     return o.function == Function::txn && o.value.starts_with('[');
   };
-  if (!all.empty() && std::ranges::all_of(all, is_in_edn)) return Model::list_append;
+  if (!operations.empty() && std::ranges::all_of(operations, is_in_edn)) return Model::list_append;
   for (const Model model : {Model::kv, Model::reg, Model::cas_register, Model::mutex}) {
     const auto& functions = supported_functions(model);
     const auto its = [&](const Operation& o) {

@@ -59,7 +59,7 @@ class ValueTable {
 
   // Sets the observed values for the keys to be searched next. `all_matter`: unobserved values
   // still make a difference, as with a counter that is added to.
-  void set_observed(const std::vector<State>& seen, bool all_matter);
+  void set_observed(const std::vector<State>& observed, bool all_matter);
   // The state that a write of this value makes.
   State state_after_write(State value);
   State state_after_append(State state, State value);

@@ -45,7 +45,7 @@ std::string violation_summary(Promise guarantee) {
 
 class PromiseChecker {
  public:
-  PromiseChecker(const History& history, Promise promise, Model model, const Limits& limits)
+  PromiseChecker(const History& history, Promise promise, Model model, const SearchLimits& limits)
       : history_(history),
         promise_(promise),
         model_(model),
@@ -71,7 +71,7 @@ class PromiseChecker {
     Verdict verdict;
     verdict.answer = found.answer;
     if (found.answer == Answer::unknown) verdict.reason = found.why;
-    if (found.answer == Answer::broken) explain(found, verdict);
+    if (found.answer == Answer::broken) add_counterexample(found, verdict);
     return verdict;
   }
 
@@ -127,16 +127,17 @@ class PromiseChecker {
     Finding found{verdict.answer, {}, verdict.reason, verdict};
     if (verdict.answer != Answer::broken) return found;
     // Linearizability is local, so other keys are irrelevant.
-    const auto& all = history.operations();
-    for (std::size_t i = 0; i < all.size(); ++i)
-      if (all[i].key == all[verdict.operation].key && all[i].call < verdict.prefix)
+    const auto& operations = history.operations();
+    for (std::size_t i = 0; i < operations.size(); ++i)
+      if (operations[i].key == operations[verdict.operation].key &&
+          operations[i].call < verdict.prefix)
         found.operations.push_back(i);
     return found;
   }
 
   Finding check_sequential(const History& history) {
     if (Finding found = find_sibling_read(history); found.answer == Answer::broken) return found;
-    Limits some = limits_;
+    SearchLimits some = limits_;
     some.time = limits_.time / 4;
     if (check_linearizable(history, model_, some).answer == Answer::kept) return {};
     if (Finding found = check_causal(history, CausalModel::convergent);
@@ -177,7 +178,7 @@ class PromiseChecker {
     return {sessions.unclear.empty() ? Answer::kept : Answer::unknown, {}, sessions.unclear, {}};
   }
 
-  void explain(const Finding& found, Verdict& verdict) {
+  void add_counterexample(const Finding& found, Verdict& verdict) {
     const bool has_parts = has_only_simple_operations();  // Whether witness.h can extract parts.
     if (promise_ == Promise::linearizable && !(limits_.smallest && has_parts) &&
         found.told.prefix > 0) {
@@ -222,9 +223,9 @@ class PromiseChecker {
   Subhistory shortest_failing_prefix(Subhistory part, const Breaks& breaks) const {
     constexpr std::size_t kShort = 64;
     for (std::size_t length = kShort; length < part.operations.size(); length *= 2) {
-      std::vector<bool> kept(part.operations.size());
-      std::fill(kept.begin(), kept.begin() + static_cast<std::ptrdiff_t>(length), true);
-      Subhistory some = make_subhistory(part.history, model_, kept);
+      std::vector<bool> included(part.operations.size());
+      std::fill(included.begin(), included.begin() + static_cast<std::ptrdiff_t>(length), true);
+      Subhistory some = make_subhistory(part.history, model_, included);
       if (!breaks(some.history)) continue;
       for (std::size_t& i : some.operations) i = part.operations[i];
       return some;
@@ -233,15 +234,16 @@ class PromiseChecker {
   }
 
   Subhistory subhistory_with(const std::vector<std::size_t>& operations, bool their_keys) const {
-    const auto& all = history_.operations();
-    std::vector<bool> kept(all.size());
+    const auto& all_operations = history_.operations();
+    std::vector<bool> included(all_operations.size());
     std::set<std::string> keys;
     for (const std::size_t i : operations) {
-      kept[i] = true;
-      keys.insert(all[i].key);
+      included[i] = true;
+      keys.insert(all_operations[i].key);
     }
-    for (std::size_t i = 0; their_keys && i < all.size(); ++i) kept[i] = keys.count(all[i].key) > 0;
-    return make_subhistory(history_, model_, kept);
+    for (std::size_t i = 0; their_keys && i < all_operations.size(); ++i)
+      included[i] = keys.count(all_operations[i].key) > 0;
+    return make_subhistory(history_, model_, included);
   }
 
   Subhistory full_history() const {
@@ -253,13 +255,14 @@ class PromiseChecker {
   const History& history_;
   const Promise promise_;
   const Model model_;
-  const Limits& limits_;
+  const SearchLimits& limits_;
   TimeBudget work_;
 };
 
 }  // namespace
 
-Verdict check_promise(const History& history, Promise promise, Model model, const Limits& limits) {
+Verdict check_promise(const History& history, Promise promise, Model model,
+                      const SearchLimits& limits) {
   if (is_isolation_level(promise))
     return isolation::verdict_for_level(history, isolation::check_isolation(history), promise);
   if (is_transactional(model))
@@ -351,9 +354,9 @@ std::string_view promise_category(Promise promise) {
 }  // namespace
 
 std::vector<Promise> promises_kept_by(std::string_view text) {
-  std::vector<Promise> all;
-  std::vector<std::string> known{"all", "isolation", "messages"};
-  for (const auto name : names(Promise{})) known.emplace_back(name);
+  std::vector<Promise> promises;
+  std::vector<std::string> valid_names{"all", "isolation", "messages"};
+  for (const auto name : names(Promise{})) valid_names.emplace_back(name);
   for (std::string_view rest = text;;) {
     const auto comma = rest.find(',');
     const std::string_view word = rest.substr(0, comma);
@@ -361,12 +364,12 @@ std::vector<Promise> promises_kept_by(std::string_view text) {
     if (word == "all" || word == "isolation" || word == "messages") {
       for (std::size_t i = 0; i < names(Promise{}).size(); ++i)
         if (const auto each = static_cast<Promise>(i); promise_category(each) == word)
-          all.push_back(each);
+          promises.push_back(each);
     } else if (core::parse(word, promise)) {
-      all.push_back(promise);
+      promises.push_back(promise);
     } else {
-      const std::string near = core::closest_match(std::string(word), known);
-      const std::string list = strings::join(known, ", ");
+      const std::string near = core::closest_match(std::string(word), valid_names);
+      const std::string list = strings::join(valid_names, ", ");
       throw UnknownPromise(
           "unknown guarantee `" + std::string(word) + "`; " +
           (near.empty() ? "expected one of " + list : "did you mean `" + near + "`?"));
@@ -375,9 +378,9 @@ std::vector<Promise> promises_kept_by(std::string_view text) {
     rest.remove_prefix(comma + 1);
   }
   // Each once, from the strongest to the weakest.
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());
-  return all;
+  std::sort(promises.begin(), promises.end());
+  promises.erase(std::unique(promises.begin(), promises.end()), promises.end());
+  return promises;
 }
 
 std::vector<Promise> applicable_promises(const History& history) {

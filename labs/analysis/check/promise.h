@@ -79,7 +79,7 @@ struct UnknownPromise : std::runtime_error {
 
 // Throws BadHistory if the model does not support an operation.
 Verdict check_promise(const History& history, Promise promise, Model model,
-                      const Limits& limits = {});
+                      const SearchLimits& limits = {});
 
 // `causal`, `not causal`, `unknown`.
 std::string format_answer(Promise promise, Verdict::Answer answer);

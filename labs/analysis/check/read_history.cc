@@ -45,9 +45,9 @@ std::string transaction_text(Edn value, std::uint64_t line) {
 core::Function parse_function(const std::string& word, std::uint64_t line) {
   core::Function function{};
   if (core::parse(word, function)) return function;
-  const auto all = names(function);
-  const std::string near =
-      core::closest_match(word.substr(0, 40), std::vector<std::string>(all.begin(), all.end()));
+  const auto function_names = names(function);
+  const std::string near = core::closest_match(
+      word.substr(0, 40), std::vector<std::string>(function_names.begin(), function_names.end()));
   throw_bad_line(line, quote_for_error(word) + " is not a known operation" +
                            (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
@@ -202,23 +202,24 @@ void read_operation_map(const Edn& map, std::uint64_t line, History& history,
   if (!parse_process_id(*process, number))
     throw_bad_line(line, quote_for_error(process->text) + " is not a process");
   const Edn nothing;
-  const Edn* what = value != nullptr ? value : &nothing;
+  const Edn* payload = value != nullptr ? value : &nothing;
   if (value != nullptr && MessageReader::is_message_operation(function->text, *value))
     return messages.add_event(line, number, type->text, map);
   // Jepsen's Kafka workload has further operations, such as :crash, that say nothing about
   // messages.
-  if (core::Function known{}; has_messages(history) && !core::parse(function->text, known)) return;
+  if (core::Function parsed{}; has_messages(history) && !core::parse(function->text, parsed))
+    return;
   const core::Function parsed = parse_function(function->text, line);
   std::string key;
   if (const Edn* named = map.find("key")) {
     key = require_scalar(*named, line);
     // Porcupine's keyed strings start empty, and get returns the whole value.
     history.empty_is_absent = true;
-  } else if (is_key_value_pair(*what, parsed)) {
-    key = require_scalar(what->items[0], line);  // A tuple of Jepsen's independent keys.
-    what = &what->items[1];
+  } else if (is_key_value_pair(*payload, parsed)) {
+    key = require_scalar(payload->items[0], line);  // A tuple of Jepsen's independent keys.
+    payload = &payload->items[1];
   }
-  builder.add_event(line, number, type->text, parsed, key, *what, error_of(map));
+  builder.add_event(line, number, type->text, parsed, key, *payload, error_of(map));
 }
 
 History read_edn_history(std::string_view text) {

@@ -46,10 +46,10 @@ class ReplicatedStore {
     deliver_write(r, writes_.size() - 1);
   }
 
-  void read(std::size_t client, core::Completion& told) {
-    for (const std::size_t w : replicas_[replica_for(client)].holds[key_of(told)])
-      if (told.value) told.siblings.push_back(writes_[w].value);
-      else told.value = writes_[w].value;
+  void read(std::size_t client, core::Completion& completion) {
+    for (const std::size_t w : replicas_[replica_for(client)].holds[key_of(completion)])
+      if (completion.value) completion.siblings.push_back(writes_[w].value);
+      else completion.value = writes_[w].value;
   }
   // The key of the next read to be reported.
   std::string asked;
@@ -108,9 +108,9 @@ class ReplicatedStore {
       return;
     }
     r.early.insert(w);
-    std::size_t& known = r.known[written.replica];
+    std::size_t& latest = r.known[written.replica];
     const auto& sent = by_replica_[written.replica];
-    for (; known < sent.size() && r.early.erase(sent[known]) > 0; ++known) continue;
+    for (; latest < sent.size() && r.early.erase(sent[latest]) > 0; ++latest) continue;
     if (store_ == StoreConsistency::siblings) {
       for (const std::size_t old : written.replaces) holds.erase(old);
       holds.insert(w);
@@ -133,22 +133,22 @@ class ReplicatedStore {
 History with_edited_results(const History& history,
                             const std::function<void(std::size_t, core::Completion&)>& edit) {
   std::map<std::uint64_t, std::pair<std::size_t, bool>> moments;
-  const auto& all = history.operations();
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    moments[all[i].call] = {i, true};
-    if (all[i].end != Operation::kNever) moments[all[i].end] = {i, false};
+  const auto& operations = history.operations();
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    moments[operations[i].call] = {i, true};
+    if (operations[i].end != Operation::kNever) moments[operations[i].end] = {i, false};
   }
   History again;
   for (const auto& [position, moment] : moments) {
-    const Operation& o = all[moment.first];
+    const Operation& o = operations[moment.first];
     if (history.quiescent_since() && !again.quiescent_since() &&
         position > *history.quiescent_since())
       again.mark_quiescent();
-    core::Completion told{moment.first, o.outcome, o.result, o.siblings, o.version};
-    edit(moment.first, told);
+    core::Completion completion{moment.first, o.outcome, o.result, o.siblings, o.version};
+    edit(moment.first, completion);
     if (moment.second)
       again.begin({moment.first, o.process, o.function, o.key, o.value, o.expected});
-    if (!moment.second || o.end == Operation::kNever) again.end(told);
+    if (!moment.second || o.end == Operation::kNever) again.end(completion);
   }
   return again;
 }
@@ -161,15 +161,15 @@ std::vector<OperationPair> find_operation_pairs(const History& history, bool fir
                                                 bool second_reads) {
   std::map<std::pair<std::uint64_t, std::string>, std::size_t> last;
   std::vector<OperationPair> found;
-  const auto& all = history.operations();
-  for (std::size_t i = 0; i < all.size(); ++i) {
+  const auto& operations = history.operations();
+  for (std::size_t i = 0; i < operations.size(); ++i) {
     const auto fits = [&](bool reads) {
-      return is_read(all[i]) == reads && all[i].outcome == core::Outcome::ok;
+      return is_read(operations[i]) == reads && operations[i].outcome == core::Outcome::ok;
     };
-    const std::pair key{all[i].process, all[i].key};
+    const std::pair key{operations[i].process, operations[i].key};
     const auto before = last.find(key);
     if (before != last.end() && fits(second_reads)) found.push_back({before->second, i});
-    if (fits(first_reads) && (!first_reads || all[i].result)) last[key] = i;
+    if (fits(first_reads) && (!first_reads || operations[i].result)) last[key] = i;
   }
   return found;
 }
@@ -205,11 +205,11 @@ History generate_history(StoreConsistency store, const WorkloadShape& shape, cor
   std::uint64_t id = 0;
   const auto finish = [&](std::size_t client) {
     core::Invocation& i = open[client];
-    core::Completion told{i.id, core::Outcome::ok};
+    core::Completion completion{i.id, core::Outcome::ok};
     replicas.asked = i.key;
-    if (i.function == core::Function::get) replicas.read(client, told);
+    if (i.function == core::Function::get) replicas.read(client, completion);
     else replicas.write(client, i.key, i.value);
-    history.end(told);
+    history.end(completion);
     i.id = 0;
   };
   for (std::size_t active = shape.clients; active > 0;) {
@@ -248,27 +248,27 @@ std::optional<History> inject_violation(const History& history, Promise promise,
   const bool first_reads = promise == Promise::monotonic_reads ||
                            promise == Promise::writes_follow_reads ||
                            promise == Promise::convergent;
-  auto all = find_operation_pairs(history, first_reads, reads);
+  auto pairs = find_operation_pairs(history, first_reads, reads);
   // A process whose final read returns something different.
   if (promise == Promise::convergent)
-    std::erase_if(all, [&](const OperationPair& p) {
+    std::erase_if(pairs, [&](const OperationPair& p) {
       return history.operations()[p.second].call <= history.quiescent_since();
     });
-  if (all.empty()) return std::nullopt;
-  const OperationPair pair = all[rng.below(all.size())];
+  if (pairs.empty()) return std::nullopt;
+  const OperationPair pair = pairs[rng.below(pairs.size())];
   const auto& first = history.operations()[pair.first];
-  return with_edited_results(history, [&](std::size_t i, core::Completion& told) {
+  return with_edited_results(history, [&](std::size_t i, core::Completion& completion) {
     if (reads && i == pair.second) {
-      told.value.reset();
-      told.siblings.clear();
+      completion.value.reset();
+      completion.siblings.clear();
     }
     if (reads) return;
     // The value written or read first gets the later version.
     const Operation& o = history.operations()[i];
     const bool of_first =
         i == pair.first || (first_reads && o.value == first.result && o.key == first.key);
-    if (of_first) told.version = "1.2";
-    if (i == pair.second) told.version = "1.1";
+    if (of_first) completion.version = "1.2";
+    if (i == pair.second) completion.version = "1.1";
   });
 }
 

@@ -18,9 +18,9 @@ struct ProcessCursor {
 };
 
 struct StateHash {
-  std::size_t operator()(const std::vector<std::uint32_t>& all) const {
-    std::uint64_t hash = all.size();
-    for (const std::uint32_t x : all) {
+  std::size_t operator()(const std::vector<std::uint32_t>& values) const {
+    std::uint64_t hash = values.size();
+    for (const std::uint32_t x : values) {
       hash = (hash ^ x) * 0xff51afd7ed558ccdULL;
       hash ^= hash >> 32;
     }
@@ -30,28 +30,29 @@ struct StateHash {
 
 class InterleavingSearch {
  public:
-  InterleavingSearch(const History& history, Model model, const Limits& limits, TimeBudget& work)
+  InterleavingSearch(const History& history, Model model, const SearchLimits& limits,
+                     TimeBudget& work)
       : limits_(limits), work_(work) {
     by_key_ = actions_by_key(history, model, values_, work);
-    std::vector<State> seen;
-    std::vector<std::pair<const Action*, std::uint64_t>> all;
+    std::vector<State> observed;
+    std::vector<std::pair<const Action*, std::uint64_t>> entries;
     for (const auto& [key, actions] : by_key_) {
-      for (const State s : observed_values(actions)) seen.push_back(s);
+      for (const State s : observed_values(actions)) observed.push_back(s);
       for (const Action& a : actions)
-        all.emplace_back(&a, history.operations()[a.operation].process);
+        entries.emplace_back(&a, history.operations()[a.operation].process);
       for (const Action& a : actions) key_of_[&a] = static_cast<std::uint32_t>(states_.size());
       states_.push_back(kAbsent);
       appended_.push_back(std::any_of(actions.begin(), actions.end(),
                                       [](const Action& a) { return a.kind == Kind::append; }));
     }
-    std::sort(seen.begin(), seen.end());
-    seen.erase(std::unique(seen.begin(), seen.end()), seen.end());
+    std::sort(observed.begin(), observed.end());
+    observed.erase(std::unique(observed.begin(), observed.end()), observed.end());
     // Only linearizable() accepts histories in which they matter.
-    values_.set_observed(seen, false);
-    std::sort(all.begin(), all.end(),
+    values_.set_observed(observed, false);
+    std::sort(entries.begin(), entries.end(),
               [](const auto& a, const auto& b) { return a.first->call < b.first->call; });
     std::map<std::uint64_t, std::size_t> lines;
-    for (const auto& [a, process] : all) {
+    for (const auto& [a, process] : entries) {
       const auto [line, fresh] = lines.emplace(process, lines_.size());
       if (fresh) lines_.emplace_back();
       lines_[line->second].actions.push_back(a);
@@ -69,13 +70,13 @@ class InterleavingSearch {
                       [](const ProcessCursor& line) { return line.done(); }))
         return verdict;
       work_.count_steps(lines_.size());
-      if (work_.expired()) return inconclusive("time limit reached");
+      if (work_.expired()) return unknown_verdict("time limit reached");
       Frame& frame = frames_.back();
-      undo(frame.trail);
+      backtrack_to(frame.trail);
       if (frame.next == frame.choices.size()) {
         if (frame.choices.size() > 1 && !mark_visited())
-          return inconclusive("more than " + std::to_string(limits_.configurations) +
-                              " configurations to explore");
+          return unknown_verdict("more than " + std::to_string(limits_.configurations) +
+                                 " configurations to explore");
         frames_.pop_back();
         continue;
       }
@@ -99,7 +100,7 @@ class InterleavingSearch {
     State before = kAbsent;
   };
 
-  static Verdict inconclusive(const std::string& why) {
+  static Verdict unknown_verdict(const std::string& why) {
     Verdict verdict;
     verdict.answer = Verdict::Answer::unknown;
     verdict.reason = "gave up searching for an order: " + why;
@@ -127,28 +128,28 @@ class InterleavingSearch {
     if (!apply_action(values_, a, state)) return false;
     if (state == before || appended_[key]) return true;
     const auto wanted = wanted_.find(pack_key_state(key, before));
-    const int own = a.kind == Kind::cas && !a.forever && a.expected == before ? 1 : 0;
-    if (wanted == wanted_.end() || wanted->second - own == 0) return true;
+    const int own_effect = a.kind == Kind::cas && !a.forever && a.expected == before ? 1 : 0;
+    if (wanted == wanted_.end() || wanted->second - own_effect == 0) return true;
     // A pending read needs the value that this replaces, so it must be written again.
     const auto made = made_.find(pack_key_state(key, before));
     return made != made_.end() && made->second > 0;
   }
 
   std::vector<std::size_t> enabled_processes() {
-    std::vector<std::size_t> all;
+    std::vector<std::size_t> enabled;
     State ignored = kAbsent;
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       const ProcessCursor& line = lines_[i];
       if (line.next < line.actions.size() && !line.actions[line.next]->is_read_only() &&
           can_apply(*line.actions[line.next], ignored))
-        all.push_back(i);
+        enabled.push_back(i);
     }
     // Most systems stay close to real-time order; unknown operations are best left for later.
-    std::sort(all.begin(), all.end(), [&](std::size_t a, std::size_t b) {
+    std::sort(enabled.begin(), enabled.end(), [&](std::size_t a, std::size_t b) {
       const Action &x = *lines_[a].actions[lines_[a].next], &y = *lines_[b].actions[lines_[b].next];
       return x.forever != y.forever ? y.forever : x.end != y.end ? x.end < y.end : x.call < y.call;
     });
-    return all;
+    return enabled;
   }
 
   void advance_process(std::size_t i) {
@@ -170,7 +171,7 @@ class InterleavingSearch {
       }
   }
 
-  void undo(std::size_t until) {
+  void backtrack_to(std::size_t until) {
     for (; trail_.size() > until; trail_.pop_back()) {
       ProcessCursor& line = lines_[trail_.back().line];
       const Action& a = *line.actions[--line.next];
@@ -180,9 +181,9 @@ class InterleavingSearch {
   }
 
   std::vector<std::uint32_t> current_state() const {
-    std::vector<std::uint32_t> all(states_.begin(), states_.end());
-    for (const ProcessCursor& line : lines_) all.push_back(static_cast<std::uint32_t>(line.next));
-    return all;
+    std::vector<std::uint32_t> state(states_.begin(), states_.end());
+    for (const ProcessCursor& line : lines_) state.push_back(static_cast<std::uint32_t>(line.next));
+    return state;
   }
 
   bool mark_visited() {
@@ -192,7 +193,7 @@ class InterleavingSearch {
     return dead_.size() <= limits_.configurations && bytes + values_.bytes() <= limits_.bytes;
   }
 
-  const Limits& limits_;
+  const SearchLimits& limits_;
   TimeBudget& work_;
   ValueTable values_;
   std::map<std::string, std::vector<Action>> by_key_;
@@ -208,7 +209,7 @@ class InterleavingSearch {
 
 }  // namespace
 
-Verdict find_sequential_order(const History& history, Model model, const Limits& limits,
+Verdict find_sequential_order(const History& history, Model model, const SearchLimits& limits,
                               TimeBudget& work) {
   return InterleavingSearch(history, model, limits, work).run();
 }

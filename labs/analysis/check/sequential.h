@@ -16,7 +16,7 @@
 namespace check {
 
 // `kept`, `broken`, or `unknown` with a reason.
-Verdict find_sequential_order(const History& history, Model model, const Limits& limits,
+Verdict find_sequential_order(const History& history, Model model, const SearchLimits& limits,
                               TimeBudget& work);
 
 }  // namespace check

@@ -20,7 +20,7 @@ struct OrderConstraint {
 class WriteOrderGraph {
  public:
   WriteOrderGraph(const Sessions& sessions, std::uint32_t key, Promise guarantee)
-      : all_(sessions), key_(key), guarantee_(guarantee) {}
+      : sessions_(sessions), key_(key), guarantee_(guarantee) {}
 
   // Adds one session's accesses to this key, in session order.
   void add_session(const std::vector<std::uint32_t>& accesses) {
@@ -31,7 +31,7 @@ class WriteOrderGraph {
     // What it saw since its last write, and by which read.
     std::vector<std::pair<std::uint32_t, std::uint32_t>> unanswered;
     for (const std::uint32_t a : accesses) {
-      const Access& access = all_.accesses[a];
+      const Access& access = sessions_.accesses[a];
       if (!access.seen.empty()) {
         if (guarantee_ == Promise::read_your_writes && writer && !is_append_key())
           constrain_to_any({*writer}, access.seen, *writer, a);
@@ -40,7 +40,7 @@ class WriteOrderGraph {
         if (guarantee_ == Promise::read_your_writes && newest && newest != writer)
           constrain_to_any({*newest}, access.seen, *newest, a);
         if (guarantee_ == Promise::monotonic_reads && reader)
-          constrain_to_any(all_.accesses[*reader].seen, access.seen, *reader, a);
+          constrain_to_any(sessions_.accesses[*reader].seen, access.seen, *reader, a);
         reader = a;
         for (const std::uint32_t w : access.seen)
           if (unanswered.empty() || unanswered.back().first != w) unanswered.emplace_back(w, a);
@@ -51,7 +51,7 @@ class WriteOrderGraph {
       if (guarantee_ == Promise::writes_follow_reads) order_after_reads(unanswered, a);
       if (guarantee_ == Promise::monotonic_writes && writer) add_constraint(*writer, a, *writer, a);
       if (!access.version.empty() &&
-          (!newest || version_precedes(all_.accesses[*newest].version, access.version)))
+          (!newest || version_precedes(sessions_.accesses[*newest].version, access.version)))
         newest = a;
       if (is_append_key()) written.push_back(a);
       if (access.version.empty() && !is_append_key()) {
@@ -63,8 +63,8 @@ class WriteOrderGraph {
   }
 
   void add_append_runs() {
-    for (const auto& run : all_.runs) {
-      if (run.empty() || all_.accesses[run.back()].key != key_) continue;
+    for (const auto& run : sessions_.runs) {
+      if (run.empty() || sessions_.accesses[run.back()].key != key_) continue;
       for (std::size_t i = 1; i < run.size(); ++i)
         if (run[i - 1] != Access::kInitial)
           demands_.push_back({run[i - 1], run[i], run[i - 1], run[i], true});
@@ -72,14 +72,14 @@ class WriteOrderGraph {
   }
 
   void add_version_constraints() {
-    std::vector<std::uint32_t> told;
-    for (const std::uint32_t w : all_.writes[key_])
-      if (!all_.accesses[w].version.empty()) told.push_back(w);
+    std::vector<std::uint32_t> versioned;
+    for (const std::uint32_t w : sessions_.writes[key_])
+      if (!sessions_.accesses[w].version.empty()) versioned.push_back(w);
     const auto version = [&](std::uint32_t w) -> const Version& {
-      return all_.accesses[w].version;
+      return sessions_.accesses[w].version;
     };
     // Only versions of the same form can be compared.
-    std::stable_sort(told.begin(), told.end(), [&](std::uint32_t a, std::uint32_t b) {
+    std::stable_sort(versioned.begin(), versioned.end(), [&](std::uint32_t a, std::uint32_t b) {
       return version(a).size() != version(b).size() ? version(a).size() < version(b).size()
                                                     : version(a) < version(b);
     });
@@ -89,15 +89,15 @@ class WriteOrderGraph {
     };
     // Writes may share a version. Each precedes the first write with the next version, and follows
     // the first with the previous one.
-    for (std::size_t i = 0, group = 0, before = 0; i < told.size(); ++i) {
-      if (version(told[i]) != version(told[group])) {
+    for (std::size_t i = 0, group = 0, before = 0; i < versioned.size(); ++i) {
+      if (version(versioned[i]) != version(versioned[group])) {
         before = group;
         group = i;
       }
       if (group == 0) continue;
-      give(told[before], told[i]);
+      give(versioned[before], versioned[i]);
       if (i == group)
-        for (std::size_t j = before + 1; j < group; ++j) give(told[j], told[i]);
+        for (std::size_t j = before + 1; j < group; ++j) give(versioned[j], versioned[i]);
     }
   }
 
@@ -106,29 +106,32 @@ class WriteOrderGraph {
     if (impossible_) return accesses_in_cycle({*impossible_});
     for (const OrderConstraint& d : demands_)
       if (!d.given && is_known_order(d.to, d.from)) return accesses_in_cycle({d});
-    std::map<std::pair<std::uint32_t, std::uint32_t>, const OrderConstraint*> known;
+    std::map<std::pair<std::uint32_t, std::uint32_t>, const OrderConstraint*> edges;
     for (const OrderConstraint& d : demands_) {
       if (d.given) continue;
-      known.emplace(std::pair{d.from, d.to}, &d);
-      if (const auto back = known.find({d.to, d.from}); back != known.end())
+      edges.emplace(std::pair{d.from, d.to}, &d);
+      if (const auto back = edges.find({d.to, d.from}); back != edges.end())
         return accesses_in_cycle({d, *back->second});
     }
     return accesses_in_cycle(find_any_cycle());
   }
 
  private:
-  bool is_append_key() const { return all_.appended[key_]; }
+  bool is_append_key() const { return sessions_.appended[key_]; }
   bool in_same_append_run(std::uint32_t a, std::uint32_t b) const {
-    return all_.accesses[a].run != Access::kNoRun && all_.accesses[a].run == all_.accesses[b].run;
+    return sessions_.accesses[a].run != Access::kNoRun &&
+           sessions_.accesses[a].run == sessions_.accesses[b].run;
   }
 
   void add_constraint(std::uint32_t from, std::uint32_t to, std::uint32_t first,
                       std::uint32_t second) {
     if (from == to || from == Access::kInitial) return;
     // Nothing comes between two writes of a run, so all of one run precedes all of the other.
-    const std::uint32_t before = all_.accesses[from].run, after = all_.accesses[to].run;
-    if (!in_same_append_run(from, to) && before != Access::kNoRun) from = all_.runs[before].back();
-    if (!in_same_append_run(from, to) && after != Access::kNoRun) to = all_.runs[after].front();
+    const std::uint32_t before = sessions_.accesses[from].run, after = sessions_.accesses[to].run;
+    if (!in_same_append_run(from, to) && before != Access::kNoRun)
+      from = sessions_.runs[before].back();
+    if (!in_same_append_run(from, to) && after != Access::kNoRun)
+      to = sessions_.runs[after].front();
     demands_.push_back({from, to, first, second, false});
     if (to == Access::kInitial && !impossible_) impossible_ = demands_.back();
   }
@@ -136,12 +139,12 @@ class WriteOrderGraph {
   // A read of a run shows every write from the run's start to its last write. Any other write comes
   // before or after all of those.
   void order_before_append_run(std::uint32_t w, std::uint32_t first, std::uint32_t reader) {
-    const Access& read = all_.accesses[reader];
-    const auto& run = all_.runs[read.seen_run];
+    const Access& read = sessions_.accesses[reader];
+    const auto& run = sessions_.runs[read.seen_run];
     const bool shown =
-        all_.accesses[w].run == read.seen_run && all_.accesses[w].rank <= read.seen_rank;
+        sessions_.accesses[w].run == read.seen_run && sessions_.accesses[w].rank <= read.seen_rank;
     if (shown) return;
-    if (all_.accesses[w].run != read.seen_run)
+    if (sessions_.accesses[w].run != read.seen_run)
       return add_constraint(w, run[read.seen_rank], first, reader);
     demands_.push_back({w, run[read.seen_rank], first, reader, false});
   }
@@ -152,12 +155,12 @@ class WriteOrderGraph {
   void order_after_reads(std::vector<std::pair<std::uint32_t, std::uint32_t>>& unanswered,
                          std::uint32_t a) {
     std::optional<std::pair<std::uint32_t, std::uint32_t>> greatest;
-    for (const auto& [seen, reader] : unanswered) {
-      add_constraint(seen, a, reader, a);
-      if (seen == Access::kInitial || all_.accesses[seen].version.empty()) continue;
-      if (!greatest ||
-          version_precedes(all_.accesses[greatest->first].version, all_.accesses[seen].version))
-        greatest = {seen, reader};
+    for (const auto& [observed, reader] : unanswered) {
+      add_constraint(observed, a, reader, a);
+      if (observed == Access::kInitial || sessions_.accesses[observed].version.empty()) continue;
+      if (!greatest || version_precedes(sessions_.accesses[greatest->first].version,
+                                        sessions_.accesses[observed].version))
+        greatest = {observed, reader};
     }
     if (is_append_key()) return keep_latest_per_append_run(unanswered);
     unanswered.clear();
@@ -170,31 +173,34 @@ class WriteOrderGraph {
     std::map<std::uint32_t, std::pair<std::uint32_t, std::uint32_t>> latest;
     for (const auto& entry : unanswered) {
       if (entry.first == Access::kInitial) continue;
-      const auto [it, fresh] = latest.emplace(all_.accesses[entry.first].run, entry);
-      if (!fresh && all_.accesses[it->second.first].rank < all_.accesses[entry.first].rank)
+      const auto [it, fresh] = latest.emplace(sessions_.accesses[entry.first].run, entry);
+      if (!fresh &&
+          sessions_.accesses[it->second.first].rank < sessions_.accesses[entry.first].rank)
         it->second = entry;
     }
     unanswered.clear();
-    for (const auto& [run, one] : latest) unanswered.push_back(one);
+    for (const auto& [run, item] : latest) unanswered.push_back(item);
   }
 
   // Each of `older` is at or before one of `seen`; if there are several, it is unknown which.
   void constrain_to_any(const std::vector<std::uint32_t>& older,
-                        const std::vector<std::uint32_t>& seen, std::uint32_t first,
+                        const std::vector<std::uint32_t>& observed, std::uint32_t first,
                         std::uint32_t second) {
     for (const std::uint32_t w : older) {
-      if (w == Access::kInitial || std::find(seen.begin(), seen.end(), w) != seen.end()) continue;
-      if (all_.accesses[second].seen_run != Access::kNoRun) {
+      if (w == Access::kInitial || std::find(observed.begin(), observed.end(), w) != observed.end())
+        continue;
+      if (sessions_.accesses[second].seen_run != Access::kNoRun) {
         order_before_append_run(w, first, second);
         continue;
       }
-      if (seen.size() == 1) {
-        demands_.push_back({w, seen[0], first, second, false});
-        if (seen[0] == Access::kInitial && !impossible_) impossible_ = demands_.back();
-      } else if (!impossible_ && std::all_of(seen.begin(), seen.end(), [&](std::uint32_t s) {
+      if (observed.size() == 1) {
+        demands_.push_back({w, observed[0], first, second, false});
+        if (observed[0] == Access::kInitial && !impossible_) impossible_ = demands_.back();
+      } else if (!impossible_ &&
+                 std::all_of(observed.begin(), observed.end(), [&](std::uint32_t s) {
                    return s == Access::kInitial || is_known_order(s, w);
                  })) {
-        impossible_ = OrderConstraint{w, seen[0], first, second, false};
+        impossible_ = OrderConstraint{w, observed[0], first, second, false};
       }
     }
   }
@@ -202,7 +208,7 @@ class WriteOrderGraph {
   // Whether that order is given, independently of the guarantee.
   bool is_known_order(std::uint32_t from, std::uint32_t to) const {
     if (from == Access::kInitial || to == Access::kInitial) return false;
-    const Access &a = all_.accesses[from], &b = all_.accesses[to];
+    const Access &a = sessions_.accesses[from], &b = sessions_.accesses[to];
     if (in_same_append_run(from, to)) return a.rank < b.rank;
     if (!a.version.empty() && !b.version.empty()) return version_precedes(a.version, b.version);
     if (std::find(b.seen.begin(), b.seen.end(), from) != b.seen.end()) return true;
@@ -253,17 +259,17 @@ class WriteOrderGraph {
 
   // Everything that a cycle depends on: the sessions' accesses, and the writes that they saw.
   std::vector<std::uint32_t> accesses_in_cycle(const std::vector<OrderConstraint>& circle) const {
-    std::set<std::uint32_t> all;
+    std::set<std::uint32_t> accesses;
     for (const OrderConstraint& d : circle)
       for (const std::uint32_t a : {d.from, d.to, d.first, d.second})
-        if (a != Access::kInitial) all.insert(a);
-    for (const std::uint32_t a : std::set<std::uint32_t>(all))
-      for (const std::uint32_t w : all_.accesses[a].seen)
-        if (w != Access::kInitial) all.insert(w);
-    return {all.begin(), all.end()};
+        if (a != Access::kInitial) accesses.insert(a);
+    for (const std::uint32_t a : std::set<std::uint32_t>(accesses))
+      for (const std::uint32_t w : sessions_.accesses[a].seen)
+        if (w != Access::kInitial) accesses.insert(w);
+    return {accesses.begin(), accesses.end()};
   }
 
-  const Sessions& all_;
+  const Sessions& sessions_;
   const std::uint32_t key_;
   const Promise guarantee_;
   std::vector<OrderConstraint> demands_;
@@ -271,30 +277,31 @@ class WriteOrderGraph {
 };
 
 // Siblings that should be ordered: a session wrote both, or wrote one after reading the other.
-std::vector<std::size_t> find_sibling_violation(const Sessions& all, Promise guarantee) {
+std::vector<std::size_t> find_sibling_violation(const Sessions& sessions, Promise guarantee) {
   // Session and write -> the read.
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> first_read;
-  if (guarantee == Promise::writes_follow_reads && !all.told_apart.empty())
-    for (std::uint32_t s = 0; s < all.sessions.size(); ++s)
-      for (const std::uint32_t a : all.sessions[s])
-        for (const std::uint32_t w : all.accesses[a].seen) first_read.emplace(std::pair{s, w}, a);
-  for (const auto& apart : all.told_apart) {
-    const std::uint32_t one = apart.one, other = apart.other, reader = apart.reader;
+  if (guarantee == Promise::writes_follow_reads && !sessions.told_apart.empty())
+    for (std::uint32_t s = 0; s < sessions.sessions.size(); ++s)
+      for (const std::uint32_t a : sessions.sessions[s])
+        for (const std::uint32_t w : sessions.accesses[a].seen)
+          first_read.emplace(std::pair{s, w}, a);
+  for (const auto& apart : sessions.told_apart) {
+    const std::uint32_t first = apart.one, other = apart.other, reader = apart.reader;
     const auto found = [&](std::vector<std::uint32_t> more) {
       std::set<std::size_t> operations;
-      more.insert(more.end(), {one, other, reader});
-      for (const std::uint32_t w : all.accesses[reader].seen) more.push_back(w);
+      more.insert(more.end(), {first, other, reader});
+      for (const std::uint32_t w : sessions.accesses[reader].seen) more.push_back(w);
       for (const std::uint32_t a : more)
-        if (a != Access::kInitial) operations.insert(all.accesses[a].operation);
+        if (a != Access::kInitial) operations.insert(sessions.accesses[a].operation);
       return std::vector<std::size_t>(operations.begin(), operations.end());
     };
-    if (one == Access::kInitial || other == Access::kInitial) continue;
-    const Access &a = all.accesses[one], &b = all.accesses[other];
+    if (first == Access::kInitial || other == Access::kInitial) continue;
+    const Access &a = sessions.accesses[first], &b = sessions.accesses[other];
     if (guarantee == Promise::monotonic_writes && a.session == b.session) return found({});
-    for (const auto& [written, seen] : {std::pair{one, other}, std::pair{other, one}}) {
-      const Access& write = all.accesses[written];
-      const auto it = first_read.find({write.session, seen});
-      if (it != first_read.end() && all.accesses[it->second].place < write.place)
+    for (const auto& [written, observed] : {std::pair{first, other}, std::pair{other, first}}) {
+      const Access& write = sessions.accesses[written];
+      const auto it = first_read.find({write.session, observed});
+      if (it != first_read.end() && sessions.accesses[it->second].place < write.place)
         return found({it->second});
     }
   }
@@ -303,21 +310,22 @@ std::vector<std::size_t> find_sibling_violation(const Sessions& all, Promise gua
 
 }  // namespace
 
-std::vector<std::size_t> find_guarantee_violation(const Sessions& all, Promise guarantee) {
+std::vector<std::size_t> find_guarantee_violation(const Sessions& sessions, Promise guarantee) {
   // Key -> session -> what it did.
   std::map<std::uint32_t, std::map<std::uint32_t, std::vector<std::uint32_t>>> keys;
-  for (std::uint32_t s = 0; s < all.sessions.size(); ++s)
-    for (const std::uint32_t a : all.sessions[s]) keys[all.accesses[a].key][s].push_back(a);
-  std::vector<std::size_t> best = find_sibling_violation(all, guarantee);
+  for (std::uint32_t s = 0; s < sessions.sessions.size(); ++s)
+    for (const std::uint32_t a : sessions.sessions[s])
+      keys[sessions.accesses[a].key][s].push_back(a);
+  std::vector<std::size_t> best = find_sibling_violation(sessions, guarantee);
   for (const auto& [key, of_key] : keys) {
-    WriteOrderGraph order(all, key, guarantee);
+    WriteOrderGraph order(sessions, key, guarantee);
     for (const auto& [session, accesses] : of_key) order.add_session(accesses);
     order.add_version_constraints();
     order.add_append_runs();
     const auto circle = order.find_short_cycle();
     if (circle.empty() || (!best.empty() && best.size() <= circle.size())) continue;
     best.clear();
-    for (const std::uint32_t a : circle) best.push_back(all.accesses[a].operation);
+    for (const std::uint32_t a : circle) best.push_back(sessions.accesses[a].operation);
   }
   return best;
 }

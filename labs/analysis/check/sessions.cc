@@ -48,7 +48,7 @@ class ReadMatcher {
       : history_(history), model_(model), out_(out) {}
 
   void run() {
-    for (std::size_t i = 0; i < history_.operations().size(); ++i) add(i);
+    for (std::size_t i = 0; i < history_.operations().size(); ++i) add_operation(i);
     written_.resize(keys_.size());
     out_.writes.resize(keys_.size());
     for (std::uint32_t a = 0; a < out_.accesses.size(); ++a) index_write(a);
@@ -71,7 +71,7 @@ class ReadMatcher {
     return value.empty() && (history_.empty_is_absent || model_ != Model::kv);
   }
 
-  void add(std::size_t operation) {
+  void add_operation(std::size_t operation) {
     const Operation& o = history_.operations()[operation];
     const Kind kind = action_kind(o, model_);
     const auto [key, fresh] = keys_.emplace(o.key, static_cast<std::uint32_t>(keys_.size()));
@@ -116,22 +116,23 @@ class ReadMatcher {
 
   // Adds the write that produced this value; returns false if that is ambiguous.
   bool find(std::uint32_t a, const std::optional<std::string>& value,
-            std::vector<std::uint32_t>& seen) {
+            std::vector<std::uint32_t>& observed) {
     const WrittenValues& written = written_[out_.accesses[a].key];
     const bool absent = !value || is_absent(*value);
     if (absent && written.absent.empty()) {
-      seen.push_back(Access::kInitial);
+      observed.push_back(Access::kInitial);
       return true;
     }
-    const std::string what = "which write " + format_operation(operation_of(a)) + " saw: ";
-    if (!written.appended.empty() && !absent) return match_append_run(a, *value, what, seen);
+    const std::string question = "which write " + format_operation(operation_of(a)) + " saw: ";
+    if (!written.appended.empty() && !absent)
+      return match_append_run(a, *value, question, observed);
     static const std::vector<std::uint32_t> kNone;
     const auto it = absent ? written.by_value.end() : written.by_value.find(*value);
     const std::vector<std::uint32_t>& writers = absent                         ? written.absent
                                                 : it == written.by_value.end() ? kNone
                                                                                : it->second;
     if (writers.size() == 1 && !absent) {
-      seen.push_back(writers[0]);
+      observed.push_back(writers[0]);
       return true;
     }
     if (writers.empty()) {
@@ -141,18 +142,18 @@ class ReadMatcher {
     }
     for (const std::uint32_t w : writers)
       if (!operation_of(w).version.empty() && operation_of(w).version == operation_of(a).version) {
-        seen.push_back(w);
+        observed.push_back(w);
         return true;
       }
-    mark_ambiguous("cannot determine " + what +
+    mark_ambiguous("cannot determine " + question +
                    (absent ? "the key was deleted" : "the same value was written more than once") +
                    ", and no version identifies the write");
     return false;
   }
 
   // The same for a value that was appended to.
-  bool match_append_run(std::uint32_t a, const std::string& text, const std::string& what,
-                        std::vector<std::uint32_t>& seen) {
+  bool match_append_run(std::uint32_t a, const std::string& text, const std::string& question,
+                        std::vector<std::uint32_t>& observed) {
     Access& reader = out_.accesses[a];
     WrittenValues& written = written_[reader.key];
     const Decomposition found = decompose_value(text, written.by_value, written.appended, budget_);
@@ -162,24 +163,24 @@ class ReadMatcher {
     }
     if (found.how == Decomposition::Certainty::unclear || !operation_of(a).siblings.empty()) {
       mark_ambiguous(
-          "cannot determine " + what +
+          "cannot determine " + question +
           "several sequences of appends could produce the value, or it is too long to analyze");
       return false;
     }
     if (found.writes.front() == Decomposition::kNothing && !written.absent.empty()) {
-      mark_ambiguous("cannot determine " + what +
+      mark_ambiguous("cannot determine " + question +
                      "the append was to an empty value, and the key was deleted");
       return false;
     }
     if (!record_append_run(reader, written, found.writes)) {
-      mark_ambiguous("cannot determine " + what +
+      mark_ambiguous("cannot determine " + question +
                      "other reads, or their versions, show the same appends in a different order");
       return false;
     }
     if (out_.joined.empty())
       out_.joined = "not checked whether " + format_operation(operation_of(a)) +
                     " includes every write that it should: the value was appended to";
-    seen.push_back(found.writes.back());
+    observed.push_back(found.writes.back());
     return true;
   }
 
@@ -189,13 +190,13 @@ class ReadMatcher {
     const auto [it, fresh] =
         written.runs.emplace(writes.front(), static_cast<std::uint32_t>(out_.runs.size()));
     if (fresh) out_.runs.emplace_back();
-    auto& known = out_.runs[it->second];
+    auto& existing = out_.runs[it->second];
     if (!std::equal(
             writes.begin(),
-            writes.begin() + static_cast<std::ptrdiff_t>(std::min(writes.size(), known.size())),
-            known.begin()))
+            writes.begin() + static_cast<std::ptrdiff_t>(std::min(writes.size(), existing.size())),
+            existing.begin()))
       return false;
-    for (std::size_t i = known.size(); i < writes.size(); ++i)
+    for (std::size_t i = existing.size(); i < writes.size(); ++i)
       if (writes[i] != Access::kInitial && out_.accesses[writes[i]].run != Access::kNoRun)
         return false;
     // A write that a failover discarded and its client repeated has two positions.
@@ -205,8 +206,8 @@ class ReadMatcher {
       if (version_precedes(out_.accesses[w].version, latest)) return false;
       latest = out_.accesses[w].version;
     }
-    for (std::size_t i = known.size(); i < writes.size(); ++i) {
-      known.push_back(writes[i]);
+    for (std::size_t i = existing.size(); i < writes.size(); ++i) {
+      existing.push_back(writes[i]);
       if (writes[i] == Access::kInitial) continue;
       out_.accesses[writes[i]].run = it->second;
       out_.accesses[writes[i]].rank = static_cast<std::uint32_t>(i);
@@ -219,21 +220,21 @@ class ReadMatcher {
   void match_read(std::uint32_t a) {
     const Operation& o = operation_of(a);
     const Kind kind = action_kind(o, model_);
-    std::vector<std::uint32_t> seen;
+    std::vector<std::uint32_t> observed;
     bool clear = true;
-    if (kind == Kind::not_del) clear = find(a, std::nullopt, seen);
+    if (kind == Kind::not_del) clear = find(a, std::nullopt, observed);
     if (kind == Kind::cas && o.outcome == core::Outcome::ok)
-      clear = find(a, precondition_value(o), seen) && seen[0] != a;
+      clear = find(a, precondition_value(o), observed) && observed[0] != a;
     if (kind == Kind::get) {
-      if (o.result || o.siblings.empty()) clear = find(a, o.result, seen);
-      for (const auto& sibling : o.siblings) clear = find(a, sibling, seen) && clear;
+      if (o.result || o.siblings.empty()) clear = find(a, o.result, observed);
+      for (const auto& sibling : o.siblings) clear = find(a, sibling, observed) && clear;
     }
-    std::sort(seen.begin(), seen.end());
-    seen.erase(std::unique(seen.begin(), seen.end()), seen.end());
-    for (std::size_t i = 0; i < seen.size(); ++i)
-      for (std::size_t j = i + 1; j < seen.size(); ++j)
-        out_.told_apart.push_back({seen[i], seen[j], a});
-    if (clear) out_.accesses[a].seen = std::move(seen);
+    std::sort(observed.begin(), observed.end());
+    observed.erase(std::unique(observed.begin(), observed.end()), observed.end());
+    for (std::size_t i = 0; i < observed.size(); ++i)
+      for (std::size_t j = i + 1; j < observed.size(); ++j)
+        out_.told_apart.push_back({observed[i], observed[j], a});
+    if (clear) out_.accesses[a].seen = std::move(observed);
   }
 
   // A write with an unknown outcome takes its version from a read that saw it.

@@ -25,13 +25,14 @@ Transaction parse_transaction(std::string_view edn, std::uint64_t line) {
     throw_bad_line(line, "expected a transaction such as [[:read :x nil] [:write :y 2]]");
   };
   EdnReader in(edn, line);
-  const Edn all = in.read_value();
-  if (all.kind != Edn::Kind::list) refuse();
+  const Edn parsed = in.read_value();
+  if (parsed.kind != Edn::Kind::list) refuse();
   Transaction transaction;
-  for (const Edn& item : all.items) {
+  for (const Edn& item : parsed.items) {
     if (item.kind != Edn::Kind::list || item.items.size() != 3) refuse();
-    const std::string& what = item.items[0].text;
-    const bool reads = what == "read" || what == "r", writes = what == "write" || what == "w";
+    const std::string& function = item.items[0].text;
+    const bool reads = function == "read" || function == "r",
+               writes = function == "write" || function == "w";
     if (!reads && !writes) refuse();
     for (const Edn& scalar : {item.items[1], item.items[2]})
       if (scalar.kind == Edn::Kind::list || scalar.kind == Edn::Kind::map) refuse();
@@ -42,45 +43,45 @@ Transaction parse_transaction(std::string_view edn, std::uint64_t line) {
 }
 
 std::string text(const Transaction& transaction) {
-  Edn all;
-  all.kind = Edn::Kind::list;
+  Edn edn;
+  edn.kind = Edn::Kind::list;
   const auto word = [](Edn::Kind kind, const std::string& value) {
     return Edn{value.empty() ? Edn::Kind::nil : kind, value, {}};
   };
   for (const RegisterStep& step : transaction)
-    all.items.push_back({Edn::Kind::list,
+    edn.items.push_back({Edn::Kind::list,
                          "",
                          {word(Edn::Kind::keyword, std::string(core::name_of(step.does))),
                           word(Edn::Kind::text, step.name), word(Edn::Kind::text, step.value)}});
-  return text(all);
+  return text(edn);
 }
 
 bool execute(const Transaction& transaction, Registers& registers, bool begin_nil) {
   using Does = RegisterStep::Op;
   for (const RegisterStep& step : transaction) {
-    std::string& held =
+    std::string& current =
         registers.emplace(step.name, !begin_nil && !step.writes() ? step.value : "").first->second;
     switch (step.does) {
       case Does::read:
-        if (held != step.value) return false;
+        if (current != step.value) return false;
         break;
       case Does::differ:
-        if (held == step.value) return false;
+        if (current == step.value) return false;
         break;
       case Does::write:
-        held = step.value;
+        current = step.value;
         break;
       case Does::append:
-        held += step.value;
+        current += step.value;
         break;
       case Does::add: {
-        const auto sum = clients::add_counters(held.empty() ? "0" : held, step.value);
+        const auto sum = clients::add_counters(current.empty() ? "0" : current, step.value);
         if (!sum) return false;
-        held = *sum;
+        current = *sum;
         break;
       }
       case Does::insert:
-        held = clients::add_to_set(held, step.value);
+        current = clients::add_to_set(current, step.value);
         break;
     }
   }
@@ -88,10 +89,10 @@ bool execute(const Transaction& transaction, Registers& registers, bool begin_ni
 }
 
 std::string text(const Registers& registers) {
-  std::string all;
+  std::string out;
   for (const auto& [name, value] : registers)
-    all += (all.empty() ? "" : ", ") + quote_if_needed(name) + " = " + quote_if_needed(value);
-  return all;
+    out += (out.empty() ? "" : ", ") + quote_if_needed(name) + " = " + quote_if_needed(value);
+  return out;
 }
 
 }  // namespace check

@@ -15,20 +15,20 @@ using Kind = Action::Kind;
 class KeyOperationPruner {
  public:
   KeyOperationPruner(const History& whole, Model model, const std::vector<std::size_t>& of_key,
-                     std::vector<bool>& kept)
-      : whole_(whole), model_(model), of_key_(of_key), kept_(kept) {}
+                     std::vector<bool>& included)
+      : whole_(whole), model_(model), of_key_(of_key), included_(included) {}
 
   void run(std::vector<bool>& only_writes) {
     collect_removed_values();
     if (!removed_) return;
     // A successful delete depends on everything before it.
     for (const std::size_t i : of_key_)
-      if (kind(i) == Kind::del) kept_[i] = false;
+      if (kind(i) == Kind::del) included_[i] = false;
     collect_removed_values();
     for (const std::size_t i : of_key_) {
-      if (!kept_[i] || !depends_on_removed(i)) continue;
+      if (!included_[i] || !depends_on_removed(i)) continue;
       if (kind(i) == Kind::cas) only_writes[i] = true;
-      else kept_[i] = false;
+      else included_[i] = false;
     }
   }
 
@@ -48,7 +48,7 @@ class KeyOperationPruner {
       const Kind k = kind(i);
       appended_ = appended_ || k == Kind::append;
       const bool writes = k == Kind::put || k == Kind::append || k == Kind::cas || k == Kind::del;
-      if (kept_[i] || !writes || o.outcome == core::Outcome::failed) continue;
+      if (included_[i] || !writes || o.outcome == core::Outcome::failed) continue;
       removed_ = true;
       started_over_ = started_over_ || k != Kind::append;
       if (k == Kind::append) removed_appends_.insert(o.value);
@@ -96,16 +96,16 @@ class KeyOperationPruner {
   const History& whole_;
   const Model model_;
   const std::vector<std::size_t>& of_key_;
-  std::vector<bool>& kept_;
+  std::vector<bool>& included_;
   bool removed_ = false, delete_removed_ = false, started_over_ = false, appended_ = false;
   std::set<std::string> removed_values_, removed_appends_;
 };
 
 Subhistory without_range(const Subhistory& part, Model model, std::size_t begin, std::size_t end) {
-  std::vector<bool> kept(part.operations.size(), true);
-  std::fill(kept.begin() + static_cast<std::ptrdiff_t>(begin),
-            kept.begin() + static_cast<std::ptrdiff_t>(end), false);
-  Subhistory smaller = make_subhistory(part.history, model, kept);
+  std::vector<bool> included(part.operations.size(), true);
+  std::fill(included.begin() + static_cast<std::ptrdiff_t>(begin),
+            included.begin() + static_cast<std::ptrdiff_t>(end), false);
+  Subhistory smaller = make_subhistory(part.history, model, included);
   for (std::size_t& i : smaller.operations) i = part.operations[i];
   return smaller;
 }
@@ -113,12 +113,12 @@ Subhistory without_range(const Subhistory& part, Model model, std::size_t begin,
 }  // namespace
 
 Subhistory make_subhistory(const History& whole, Model model, const std::vector<bool>& wanted) {
-  const auto& all = whole.operations();
-  std::vector<bool> kept = wanted, only_writes(all.size());
+  const auto& operations = whole.operations();
+  std::vector<bool> included = wanted, only_writes(operations.size());
   std::map<std::string, std::vector<std::size_t>> keys;
-  for (std::size_t i = 0; i < all.size(); ++i) keys[all[i].key].push_back(i);
+  for (std::size_t i = 0; i < operations.size(); ++i) keys[operations[i].key].push_back(i);
   for (const auto& [key, of_key] : keys)
-    KeyOperationPruner(whole, model, of_key, kept).run(only_writes);
+    KeyOperationPruner(whole, model, of_key, included).run(only_writes);
 
   struct Moment {
     std::uint64_t position;
@@ -128,16 +128,16 @@ Subhistory make_subhistory(const History& whole, Model model, const std::vector<
   Subhistory part;
   part.history.empty_is_absent = whole.empty_is_absent;
   std::vector<Moment> moments;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!kept[i]) continue;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (!included[i]) continue;
     part.operations.push_back(i);
-    moments.push_back({all[i].call, i, true});
-    if (all[i].end != Operation::kNever) moments.push_back({all[i].end, i, false});
+    moments.push_back({operations[i].call, i, true});
+    if (operations[i].end != Operation::kNever) moments.push_back({operations[i].end, i, false});
   }
   std::sort(moments.begin(), moments.end(),
             [](const Moment& a, const Moment& b) { return a.position < b.position; });
   for (const Moment& m : moments) {
-    const Operation& o = all[m.operation];
+    const Operation& o = operations[m.operation];
     if (whole.quiescent_since() && !part.history.quiescent_since() &&
         m.position > *whole.quiescent_since())
       part.history.mark_quiescent();
@@ -179,9 +179,9 @@ Subhistory minimize_witness(Subhistory part, Model model,
 
 std::string describe_history(const History& history) {
   std::vector<std::uint64_t> processes;
-  std::map<std::uint64_t, std::string> told;
+  std::map<std::uint64_t, std::string> descriptions;
   for (const Operation& o : history.operations()) {
-    std::string& text = told[o.process];
+    std::string& text = descriptions[o.process];
     if (text.empty()) processes.push_back(o.process);
     text += text.empty() ? "process " + std::to_string(o.process) + " " : ", then ";
     const std::string key = o.key.empty() ? "" : " " + o.key;
@@ -213,9 +213,10 @@ std::string describe_history(const History& history) {
     if (!o.version.empty()) text += " (version " + o.version + ")";
     if (o.outcome == core::Outcome::unknown) text += " (no response)";
   }
-  std::string all;
-  for (const std::uint64_t process : processes) all += (all.empty() ? "" : "; ") + told[process];
-  return all;
+  std::string text;
+  for (const std::uint64_t process : processes)
+    text += (text.empty() ? "" : "; ") + descriptions[process];
+  return text;
 }
 
 }  // namespace check

@@ -19,7 +19,7 @@ struct Subhistory {
   std::vector<std::size_t> operations;  // Their indexes in the whole history, in start order.
 };
 // `kept` has one flag per operation of the whole. More may be removed than requested.
-Subhistory make_subhistory(const History& whole, Model model, const std::vector<bool>& kept);
+Subhistory make_subhistory(const History& whole, Model model, const std::vector<bool>& included);
 
 // Removes operations from a part that breaks a promise, as long as the rest still breaks it. The
 // result is minimal, unless `over` reported that time ran out.

@@ -25,31 +25,31 @@ std::string leader_filter(const record::Recording& run) {
   return filter.empty() ? "" : filter + ")";
 }
 
-std::string alignment_filter(const std::string& words, const record::Recording& run) {
-  if (words == "first command") return "kind:command";
-  if (words == "first partition") return "kind:command partition";
-  if (words == "leader elected") return leader_filter(run);
-  return words;
+std::string alignment_filter(const std::string& alignment, const record::Recording& run) {
+  if (alignment == "first command") return "kind:command";
+  if (alignment == "first partition") return "kind:command partition";
+  if (alignment == "leader elected") return leader_filter(run);
+  return alignment;
 }
 
 }  // namespace
 
 const std::vector<std::string_view>& alignment_names() {
-  static const std::vector<std::string_view> all{kAtStart, kAtParting, "first command",
-                                                 "first partition", "leader elected"};
-  return all;
+  static const std::vector<std::string_view> names{kAtStart, kAtParting, "first command",
+                                                   "first partition", "leader elected"};
+  return names;
 }
 
-std::optional<core::Time> find_alignment_time(const std::string& words,
+std::optional<core::Time> find_alignment_time(const std::string& alignment,
                                               const timeline::Timeline& line,
                                               const Progress& progress) {
-  if (words == kAtStart) return core::kStart;
+  if (alignment == kAtStart) return core::kStart;
   const record::Recording& run = line.recording();
-  const std::string text = alignment_filter(words, run);
+  const std::string text = alignment_filter(alignment, run);
   if (text.empty()) return {};
   auto compiled = timeline::compile_filter(text, run, catalog::body_decoder(line));
   if (const auto* bad = std::get_if<timeline::FilterError>(&compiled))
-    throw BadAlignment("`" + words + "`: " + bad->words);
+    throw BadAlignment("`" + alignment + "`: " + bad->words);
   const auto& filter = std::get<timeline::Filter>(compiled);
   std::optional<core::Time> found;
   for (std::size_t row = 0; row < run.size() && !found; row += kRowsAtATime) {

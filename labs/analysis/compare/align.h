@@ -26,7 +26,7 @@ const std::vector<std::string_view>& alignment_names();
 
 // When the event happens in this run; nullopt if it never does, or `words` is empty. Throws
 // BadAlignment.
-std::optional<core::Time> find_alignment_time(const std::string& words,
+std::optional<core::Time> find_alignment_time(const std::string& alignment,
                                               const timeline::Timeline& line,
                                               const Progress& progress);
 

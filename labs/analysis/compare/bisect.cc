@@ -20,14 +20,14 @@ struct RunBranch {
   // Runs to `end`, calling `enough` periodically.
   template <class Enough>
   void advance_to(core::Time end, const Enough& enough) {
-    making.world().listen(&facts);
+    making.world().add_listener(&facts);
     try {
       making.advance_to(end, enough);
     } catch (const world::BadCommand&) {
       // Simulated time is stuck: the run ends here.
     }
     making.world().remove_listener(&facts);
-    facts.at(making.world().now());
+    facts.advance_time(making.world().now());
   }
 };
 
@@ -63,30 +63,30 @@ std::string format_bisect_result(const BisectResult& decided) {
 }
 
 BisectResult bisect_run(const replay::Recipe& recipe, const BisectOptions& ask,
-                        const Progress& told) {
+                        const Progress& progress) {
   const guide::Condition condition = parse_condition(ask.condition);
   const bool until_broken = is_violation(condition);
-  BisectResult all{ask.condition, recipe.end, {}, {}};
+  BisectResult result{ask.condition, recipe.end, {}, {}};
   RunBranch whole(recipe);
   whole.advance_to(recipe.end, [&, n = 0u]() mutable {
-    if (++n % kEventsBetweenLooks == 0) told(0);
+    if (++n % kEventsBetweenLooks == 0) progress(0);
     return until_broken && !whole.facts.violation().empty();
   });
   if (const auto state = guide::evaluate(condition, whole.facts); !state.holds)
     throw BadBisectQuery("the run did not end with `" + ask.condition + "`: at the end it was " +
                          state.now);
-  if (until_broken) all.ended = whole.making.world().now();
+  if (until_broken) result.ended = whole.making.world().now();
   std::vector<RunBranch> courses;  // One per point.
   RunBranch course(recipe);
   const std::size_t points = std::max<std::size_t>(1, ask.points);
   for (std::size_t i = 0; i < points; ++i) {
-    const core::Time at = core::kStart + (all.ended - core::kStart) *
+    const core::Time at = core::kStart + (result.ended - core::kStart) *
                                              static_cast<core::Duration::rep>(i) /
                                              static_cast<core::Duration::rep>(points);
     // At the very start, not even the nodes have started.
     if (i > 0) course.advance_to(at, [] { return false; });
     courses.push_back(course);
-    all.fates.push_back({at, ask.seeds, 0});
+    result.fates.push_back({at, ask.seeds, 0});
   }
   std::vector<char> bad(points * ask.seeds, 0);
   parallel_for(
@@ -101,11 +101,12 @@ BisectResult bisect_run(const replay::Recipe& recipe, const BisectOptions& ask,
         });
         bad[which] = guide::evaluate(condition, other.facts).holds ? 1 : 0;
       },
-      told);
-  for (std::size_t i = 0; i < bad.size(); ++i) all.fates[i / ask.seeds].bad += bad[i] != 0 ? 1 : 0;
-  for (std::size_t i = all.fates.size(); i-- > 0 && all.fates[i].failure_rate() >= kDecided;)
-    all.since = all.fates[i].at;
-  return all;
+      progress);
+  for (std::size_t i = 0; i < bad.size(); ++i)
+    result.fates[i / ask.seeds].bad += bad[i] != 0 ? 1 : 0;
+  for (std::size_t i = result.fates.size(); i-- > 0 && result.fates[i].failure_rate() >= kDecided;)
+    result.since = result.fates[i].at;
+  return result;
 }
 
 }  // namespace compare

@@ -53,6 +53,6 @@ std::string format_bisect_result(const BisectResult& decided);
 // Throws BadBisectQuery if the condition is invalid or the run did not end that way. The result
 // does not depend on the number of jobs. `told` may throw.
 BisectResult bisect_run(const replay::Recipe& recipe, const BisectOptions& ask,
-                        const Progress& told);
+                        const Progress& progress);
 
 }  // namespace compare

@@ -47,16 +47,16 @@ Divergence find_divergence(const record::Recording& a, const record::Recording& 
   parting.row = row;
   // Use the earlier of the two events.
   parting.at = core::Time::max();
-  const auto said = [&](const record::Recording& run) {
+  const auto describe_row = [&](const record::Recording& run) {
     if (row >= run.size()) return std::string("it ends here");
-    const record::Row one = run.at(row);
-    parting.at = std::min(parting.at, one.event.at);
-    std::string words = catalog::event_text(run, one.event, one.body);
-    if (words.size() > kMaxWords) words.resize(kMaxWords);
-    return words;
+    const record::Row entry = run.at(row);
+    parting.at = std::min(parting.at, entry.event.at);
+    std::string text = catalog::event_text(run, entry.event, entry.body);
+    if (text.size() > kMaxWords) text.resize(kMaxWords);
+    return text;
   };
-  parting.baseline = said(a);
-  parting.other = said(b);
+  parting.baseline = describe_row(a);
+  parting.other = describe_row(b);
   return parting;
 }
 

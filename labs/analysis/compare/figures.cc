@@ -49,7 +49,7 @@ class MetricMeans : public record::Listener {
       }
     }
   }
-  void append_figures(std::vector<Figure>& all, core::Time now) {
+  void append_figures(std::vector<Figure>& figures, core::Time now) {
     std::map<std::string, Figure> by_name;
     for (Metric& metric : metrics_) {
       if (metric.samples > 0)
@@ -65,7 +65,7 @@ class MetricMeans : public record::Listener {
       }
       if (nodes > 0) by_name[metric.name] = {"mean(" + metric.name + ")", "", sum / nodes};
     }
-    for (auto& [name, figure] : by_name) all.push_back(std::move(figure));
+    for (auto& [name, figure] : by_name) figures.push_back(std::move(figure));
   }
 
  private:
@@ -104,7 +104,7 @@ struct FigureAccumulator {
       before.allow_gaps();
     }
   }
-  void read(std::size_t begin, std::size_t end, const Progress& progress) {
+  void scan_rows(std::size_t begin, std::size_t end, const Progress& progress) {
     for (std::size_t row = begin; row < end; row += kSlice) {
       run.visit(row, std::min(end, row + kSlice),
                 [&](const record::Event& event, core::BytesView body) {
@@ -116,14 +116,14 @@ struct FigureAccumulator {
   }
   // The figures for what was read since the last call.
   std::vector<Figure> take_figures(core::Time now) {
-    facts.at(now);
-    std::vector<Figure> all;
+    facts.advance_time(now);
+    std::vector<Figure> figures;
     for (const auto& some : {guide::figures_of(facts, before), guide::final_gauge_figures(facts)})
-      for (const auto& figure : some) all.push_back({figure.name, figure.unit, figure.value});
-    means.append_figures(all, now);
+      for (const auto& figure : some) figures.push_back({figure.name, figure.unit, figure.value});
+    means.append_figures(figures, now);
     before = facts;
     means.begin(now);
-    return all;
+    return figures;
   }
 
   const record::Recording& run;
@@ -135,7 +135,7 @@ struct FigureAccumulator {
 
 std::vector<Figure> figures_of(const record::Recording& run, const Progress& progress) {
   FigureAccumulator readers(run);
-  readers.read(0, run.size(), progress);
+  readers.scan_rows(0, run.size(), progress);
   return readers.take_figures(run.end());
 }
 
@@ -143,10 +143,10 @@ SplitFigures split_figures_at(const record::Recording& run, core::Time moment,
                               const Progress& progress) {
   FigureAccumulator readers(run);
   const std::size_t row = run.first_at_or_after(moment);
-  readers.read(0, row, progress);
+  readers.scan_rows(0, row, progress);
   SplitFigures halves;
   halves.before = readers.take_figures(moment);
-  readers.read(row, run.size(), progress);
+  readers.scan_rows(row, run.size(), progress);
   halves.after = readers.take_figures(run.end());
   return halves;
 }

@@ -15,9 +15,9 @@ constexpr std::string_view kResultFile = "results.jsonl";
 constexpr const char* kPassed = "runs that passed";
 
 std::string describe_point(const SweepPoint& point) {
-  std::string words = point.name;
-  for (const auto& setting : point.settings) words += " " + setting;
-  return words;
+  std::string text = point.name;
+  for (const auto& setting : point.settings) text += " " + setting;
+  return text;
 }
 
 std::string seed_range_text(const SweepPoint& point) {
@@ -62,9 +62,9 @@ std::vector<SweepPoint> load_sweep_points(const std::string& path) {
       (only == 0 && folder.size() < path.size() && path[folder.size()] == '#'))
     throw sweep::BadSweep(folder + " has " + std::to_string(stored.grid.cell_count()) +
                           " cells, numbered from 1");
-  std::vector<SweepPoint> all;
+  std::vector<SweepPoint> points;
   for (std::uint64_t cell = 0; cell < stored.grid.cell_count(); ++cell) {
-    SweepPoint& point = all.emplace_back();
+    SweepPoint& point = points.emplace_back();
     point.name = folder + (stored.grid.cell_count() > 1 ? "#" + std::to_string(cell + 1) : "");
     point.program = stored.grid.program;
     point.lab = stored.grid.lab;
@@ -72,12 +72,12 @@ std::vector<SweepPoint> load_sweep_points(const std::string& path) {
   }
   for (const auto& [run, line] : stored.lines) {
     const sweep::RunOutcome outcome = sweep::parse_result_line(stored.grid, line);
-    auto& figures = all[stored.grid.cell_of(run)].seeds[stored.grid.seed_of(run)];
+    auto& figures = points[stored.grid.cell_of(run)].seeds[stored.grid.seed_of(run)];
     figures[kPassed] = outcome.passed() ? 1 : 0;
     for (const auto& figure : outcome.figures) figures[figure.name] = figure.value;
   }
-  if (only > 0) return {all[only - 1]};
-  return all;
+  if (only > 0) return {points[only - 1]};
+  return points;
 }
 
 PairedEffects compare_paired(const SweepPoint& baseline, const SweepPoint& other) {

@@ -11,7 +11,7 @@ namespace compare {
 
 void parallel_for(std::size_t count, unsigned jobs,
                   const std::function<void(std::size_t, const std::function<bool()>&)>& work,
-                  const Progress& told) {
+                  const Progress& progress) {
   std::atomic<std::size_t> next{0}, done{0};
   std::atomic<unsigned> working{
       std::max(1u, std::min(jobs, static_cast<unsigned>(std::max<std::size_t>(1, count))))};
@@ -36,7 +36,7 @@ void parallel_for(std::size_t count, unsigned jobs,
   for (unsigned i = working; i > 0; --i) threads.emplace_back(labour);
   try {
     while (working > 0) {
-      told(count == 0 ? 1 : static_cast<double>(done) / static_cast<double>(count));
+      progress(count == 0 ? 1 : static_cast<double>(done) / static_cast<double>(count));
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
     }
   } catch (...) {

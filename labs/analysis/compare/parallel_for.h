@@ -13,6 +13,6 @@ namespace compare {
 void parallel_for(
     std::size_t count, unsigned jobs,
     const std::function<void(std::size_t which, const std::function<bool()>& stopped)>& work,
-    const Progress& told);
+    const Progress& progress);
 
 }  // namespace compare

@@ -22,25 +22,25 @@ struct RunResult {
 RunResult run_to_end(const replay::Recipe& recipe, const std::function<bool()>& stopped) {
   replay::RecipeRunner making(recipe);
   guide::RunStats facts(making.world().nodes());
-  making.world().listen(&facts);
+  making.world().add_listener(&facts);
   try {
     making.advance_to(
         recipe.end, [&, n = 0u]() mutable { return ++n % kEventsBetweenAsking == 0 && stopped(); });
   } catch (const world::BadCommand&) {
     // Simulated time is stuck: use the figures as they are.
   }
-  facts.at(making.world().now());
+  facts.advance_time(making.world().now());
   RunResult run_result;
   for (const auto& some : {guide::figures_of(facts), guide::final_gauge_figures(facts)})
     for (const auto& figure : some)
       if (std::isfinite(figure.value)) run_result.figures.push_back(figure);
-  run_result.refusals = !making.refused().empty();
+  run_result.refusals = !making.refusal_reasons().empty();
   return run_result;
 }
 
 }  // namespace
 
-double FigureRank::place() const {
+double FigureRank::fraction_below() const {
   const auto [below, above] = std::equal_range(others.begin(), others.end(), value);
   const auto count = [&](auto at) { return static_cast<double>(at - others.begin()); };
   return (count(below) + count(above)) / 2 / static_cast<double>(others.size());
@@ -52,27 +52,27 @@ double FigureRank::percentile(double part) const {
 }
 
 RankResult rank_run(const replay::Recipe& recipe, std::uint64_t first_seed, std::uint64_t last_seed,
-                    unsigned jobs, const Progress& told) {
+                    unsigned jobs, const Progress& progress) {
   std::vector<std::uint64_t> seeds;
   for (std::uint64_t seed = first_seed; seed <= last_seed; ++seed)
     if (seed != recipe.header.seed) seeds.push_back(seed);
-  std::vector<RunResult> all(seeds.size() + 1);  // The run itself is the last one.
+  std::vector<RunResult> results(seeds.size() + 1);  // The run itself is the last one.
   parallel_for(
-      all.size(), jobs,
+      results.size(), jobs,
       [&](std::size_t which, const std::function<bool()>& stopped) {
-        replay::Recipe one = recipe;
-        if (which < seeds.size()) one.header.seed = seeds[which];
-        all[which] = run_to_end(one, stopped);
+        replay::Recipe variant = recipe;
+        if (which < seeds.size()) variant.header.seed = seeds[which];
+        results[which] = run_to_end(variant, stopped);
       },
-      told);
+      progress);
   RankResult result;
   result.seeds = seeds.size();
   std::map<std::string, std::vector<double>> values;
   for (std::size_t i = 0; i < seeds.size(); ++i) {
-    for (const auto& figure : all[i].figures) values[figure.name].push_back(figure.value);
-    result.with_refusals += all[i].refusals ? 1 : 0;
+    for (const auto& figure : results[i].figures) values[figure.name].push_back(figure.value);
+    result.with_refusals += results[i].refusals ? 1 : 0;
   }
-  for (const auto& figure : all.back().figures) {
+  for (const auto& figure : results.back().figures) {
     auto& others = values[figure.name];
     if (others.size() < 2) continue;
     std::sort(others.begin(), others.end());
@@ -81,10 +81,10 @@ RankResult rank_run(const replay::Recipe& recipe, std::uint64_t first_seed, std:
   return result;
 }
 
-Histogram histogram_of(const FigureRank& standing, std::size_t bins) {
+Histogram histogram_of(const FigureRank& rank, std::size_t bins) {
   Histogram histogram;
-  histogram.low = std::min(standing.value, standing.others.front());
-  histogram.high = std::max(standing.value, standing.others.back());
+  histogram.low = std::min(rank.value, rank.others.front());
+  histogram.high = std::max(rank.value, rank.others.back());
   const double width = histogram.high - histogram.low;
   if (width == 0) bins = 1;
   histogram.counts.resize(bins);
@@ -94,8 +94,8 @@ Histogram histogram_of(const FigureRank& standing, std::size_t bins) {
                : std::min(bins - 1, static_cast<std::size_t>((value - histogram.low) / width *
                                                              static_cast<double>(bins)));
   };
-  for (const double value : standing.others) ++histogram.counts[bin_of(value)];
-  histogram.marker = bin_of(standing.value);
+  for (const double value : rank.others) ++histogram.counts[bin_of(value)];
+  histogram.marker = bin_of(rank.value);
   return histogram;
 }
 

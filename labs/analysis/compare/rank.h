@@ -16,7 +16,7 @@ struct FigureRank {
   double value = 0;            // This run's.
   std::vector<double> others;  // Ascending.
   // The share of other runs below it, with ties counting half: 0 is the lowest, 1 the highest.
-  double place() const;
+  double fraction_below() const;
   double percentile(double part) const;  // Over the other runs.
 };
 struct RankResult {
@@ -29,7 +29,7 @@ struct RankResult {
 
 // The run's own seed is not among the others. `told` may throw.
 RankResult rank_run(const replay::Recipe& recipe, std::uint64_t first_seed, std::uint64_t last_seed,
-                    unsigned jobs, const Progress& told);
+                    unsigned jobs, const Progress& progress);
 
 // Counts in `bins` equal-width bins between the minimum and the maximum, and the bin that holds
 // this run's value.
@@ -38,6 +38,6 @@ struct Histogram {
   std::vector<std::size_t> counts;
   std::size_t marker = 0;
 };
-Histogram histogram_of(const FigureRank& standing, std::size_t bins);
+Histogram histogram_of(const FigureRank& rank, std::size_t bins);
 
 }  // namespace compare

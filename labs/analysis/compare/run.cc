@@ -23,13 +23,13 @@ void index_and_summarize(Run& item, const Progress& progress) {
 std::shared_ptr<Run> read_run(const std::string& path, const std::string& name,
                               const std::atomic<bool>* cancelled, const Progress& progress,
                               std::shared_ptr<const record::Recording> open) {
-  auto one = std::make_shared<Run>();
-  one->path = path;
-  one->name = name;
+  auto run = std::make_shared<Run>();
+  run->path = path;
+  run->name = name;
   struct Ended {  // Thrown by the progress callback; not a file error.
     std::exception_ptr why;
   };
-  const auto told = [&](double done) {
+  const auto report_progress = [&](double done) {
     try {
       progress(done);
     } catch (...) {
@@ -37,27 +37,27 @@ std::shared_ptr<Run> read_run(const std::string& path, const std::string& name,
     }
   };
   try {
-    one->recording = open ? std::move(open) : catalog::open_run(path, cancelled);
-    index_and_summarize(*one, told);
+    run->recording = open ? std::move(open) : catalog::open_run(path, cancelled);
+    index_and_summarize(*run, report_progress);
   } catch (const Ended& ended) {
     std::rethrow_exception(ended.why);
   } catch (const std::exception& why) {
-    one->recording.reset();
-    one->line.reset();
-    one->figures.clear();
-    one->commands.clear();
-    one->trouble = why.what();
+    run->recording.reset();
+    run->line.reset();
+    run->figures.clear();
+    run->commands.clear();
+    run->trouble = why.what();
   }
-  return one;
+  return run;
 }
 
 std::shared_ptr<Run> run_from_recording(std::shared_ptr<const record::Recording> recording,
                                         const std::string& name, const Progress& progress) {
-  auto one = std::make_shared<Run>();
-  one->name = name;
-  one->recording = std::move(recording);
-  index_and_summarize(*one, progress);
-  return one;
+  auto run = std::make_shared<Run>();
+  run->name = name;
+  run->recording = std::move(recording);
+  index_and_summarize(*run, progress);
+  return run;
 }
 
 }  // namespace compare

@@ -14,11 +14,11 @@ Divergence divergence_of(const Run& baseline, const Run& other, const Progress& 
 }
 
 // For the baseline, the time at which the first other run diverges from it.
-std::optional<core::Time> divergence_time(const RunComparison& all, std::size_t run) {
+std::optional<core::Time> divergence_time(const RunComparison& comparison, std::size_t run) {
   std::optional<core::Time> first;
-  for (std::size_t i = 0; i < all.parting.size(); ++i)
-    if (all.parting[i].row != timeline::kNone && (run == all.baseline || run == i))
-      first = std::min(first.value_or(core::Time::max()), all.parting[i].at);
+  for (std::size_t i = 0; i < comparison.parting.size(); ++i)
+    if (comparison.parting[i].row != timeline::kNone && (run == comparison.baseline || run == i))
+      first = std::min(first.value_or(core::Time::max()), comparison.parting[i].at);
   return first;
 }
 
@@ -26,35 +26,38 @@ std::optional<core::Time> divergence_time(const RunComparison& all, std::size_t 
 
 RunComparison compare_runs(std::vector<std::shared_ptr<const Run>> runs, std::size_t baseline,
                            const std::string& alignment, const Progress& progress) {
-  RunComparison all;
-  all.runs = std::move(runs);
-  all.baseline = baseline;
-  all.alignment = alignment;
-  const double share = 1 / static_cast<double>(3 * std::max<std::size_t>(1, all.runs.size()));
+  RunComparison comparison;
+  comparison.runs = std::move(runs);
+  comparison.baseline = baseline;
+  comparison.alignment = alignment;
+  const double share =
+      1 / static_cast<double>(3 * std::max<std::size_t>(1, comparison.runs.size()));
   double begun = 0;
   const auto part_of = [&](double done) { progress(begun + share * done); };
-  for (std::size_t i = 0; i < all.runs.size(); ++i, begun += share)
-    all.parting.push_back(divergence_of(*all.runs[baseline], *all.runs[i], part_of));
-  for (std::size_t i = 0; i < all.runs.size(); ++i, begun += share) {
-    const Run& run = *all.runs[i];
+  for (std::size_t i = 0; i < comparison.runs.size(); ++i, begun += share)
+    comparison.parting.push_back(
+        divergence_of(*comparison.runs[baseline], *comparison.runs[i], part_of));
+  for (std::size_t i = 0; i < comparison.runs.size(); ++i, begun += share) {
+    const Run& run = *comparison.runs[i];
     try {
-      if (!run.line) all.aligned.emplace_back();
+      if (!run.line) comparison.aligned.emplace_back();
       else
-        all.aligned.push_back(alignment == kAtParting
-                                  ? divergence_time(all, i)
-                                  : find_alignment_time(alignment, *run.line, part_of));
+        comparison.aligned.push_back(alignment == kAtParting
+                                         ? divergence_time(comparison, i)
+                                         : find_alignment_time(alignment, *run.line, part_of));
     } catch (const BadAlignment& bad) {
-      all.trouble = bad.what();
-      all.aligned.emplace_back();
+      comparison.trouble = bad.what();
+      comparison.aligned.emplace_back();
     }
   }
-  for (std::size_t i = 0; i < all.runs.size(); ++i, begun += share) {
-    if (alignment == kAtStart || !all.aligned[i]) all.halves.emplace_back();
+  for (std::size_t i = 0; i < comparison.runs.size(); ++i, begun += share) {
+    if (alignment == kAtStart || !comparison.aligned[i]) comparison.halves.emplace_back();
     else
-      all.halves.emplace_back(split_figures_at(*all.runs[i]->recording, *all.aligned[i], part_of));
+      comparison.halves.emplace_back(
+          split_figures_at(*comparison.runs[i]->recording, *comparison.aligned[i], part_of));
   }
-  all.whole = true;
-  return all;
+  comparison.whole = true;
+  return comparison;
 }
 
 }  // namespace compare

@@ -56,8 +56,8 @@ std::string lab_default(const std::optional<world::System>& system, const std::s
     if (!setting.applies_to(group)) continue;
     for (const auto& info : group.kind->settings)
       if (info.name == setting.own) value = info.initial;
-    for (const auto& [own, given] : group.settings)
-      if (own == setting.own) value = given;
+    for (const auto& [setting_name, given] : group.settings)
+      if (setting_name == setting.own) value = given;
     break;
   }
   return (value.empty() ? "" : value + ", ") + "as the lab says";
@@ -75,13 +75,13 @@ std::string setting_help(const std::optional<world::System>& system, const std::
 
 std::vector<InputRow> compare_inputs(const Runs& runs) {
   const auto of_each = [&](const char* name,
-                           const std::function<std::string(const record::RunHeader&)>& what) {
+                           const std::function<std::string(const record::RunHeader&)>& describe) {
     InputRow origin{name, "", {}};
     for (const auto& run : runs)
-      origin.values.push_back(run->recording ? what(run->recording->header()) : "");
+      origin.values.push_back(run->recording ? describe(run->recording->header()) : "");
     return origin;
   };
-  std::vector<InputRow> all{
+  std::vector<InputRow> rows{
       of_each("lab", [](const auto& h) { return h.lab; }),
       of_each("world", [](const auto& h) { return h.world; }),
       of_each("seed", [](const auto& h) { return std::to_string(h.seed); }),
@@ -97,7 +97,7 @@ std::vector<InputRow> compare_inputs(const Runs& runs) {
         settings.insert(split_assignment(setting).first);
   }
   for (const auto& name : settings) {
-    InputRow& origin = all.emplace_back(InputRow{name, "", {}});
+    InputRow& origin = rows.emplace_back(InputRow{name, "", {}});
     for (std::size_t i = 0; i < runs.size(); ++i) {
       if (origin.help.empty()) origin.help = setting_help(systems[i], name);
       std::string value;  // The last one wins.
@@ -109,26 +109,27 @@ std::vector<InputRow> compare_inputs(const Runs& runs) {
       origin.values.push_back(value);
     }
   }
-  return all;
+  return rows;
 }
 
 std::vector<CommandRow> compare_commands(const Runs& runs) {
-  std::vector<CommandRow> all;
+  std::vector<CommandRow> rows;
   for (std::size_t i = 0; i < runs.size(); ++i)
     for (const auto& given : runs[i]->commands) {
-      const auto known = std::find_if(all.begin(), all.end(), [&](const CommandRow& command_row) {
-        return command_row.at == given.at && command_row.command == given.command &&
-               !command_row.in[i];
-      });
-      CommandRow& command_row = known != all.end()
-                                    ? *known
-                                    : all.emplace_back(CommandRow{given.at, given.command,
-                                                                  std::vector<bool>(runs.size())});
+      const auto existing =
+          std::find_if(rows.begin(), rows.end(), [&](const CommandRow& command_row) {
+            return command_row.at == given.at && command_row.command == given.command &&
+                   !command_row.in[i];
+          });
+      CommandRow& command_row = existing != rows.end()
+                                    ? *existing
+                                    : rows.emplace_back(CommandRow{given.at, given.command,
+                                                                   std::vector<bool>(runs.size())});
       command_row.in[i] = true;
     }
-  std::stable_sort(all.begin(), all.end(),
+  std::stable_sort(rows.begin(), rows.end(),
                    [](const CommandRow& a, const CommandRow& b) { return a.at < b.at; });
-  return all;
+  return rows;
 }
 
 }  // namespace compare

@@ -51,16 +51,16 @@ class ViolationObserver : public record::Listener {
 
 // `until_invariant`: stop as soon as it is violated.
 ViolationObserver run_observed(const replay::Recipe& recipe, const Violation* awaited,
-                               bool until_invariant, const Progress& told) {
+                               bool until_invariant, const Progress& progress) {
   ViolationObserver watch(awaited);
   replay::RecipeRunner making(recipe);
-  making.world().listen(&watch);
+  making.world().add_listener(&watch);
   const auto whole =
       std::max<double>(1, static_cast<double>(recipe.end.time_since_epoch().count()));
   try {
     making.advance_to(recipe.end, [&, n = 0u]() mutable {
       if (++n % kEventsBetweenWords == 0)
-        told(static_cast<double>(making.world().now().time_since_epoch().count()) / whole);
+        progress(static_cast<double>(making.world().now().time_since_epoch().count()) / whole);
       return until_invariant && watch.invariant;
     });
   } catch (const world::BadCommand&) {
@@ -71,7 +71,7 @@ ViolationObserver run_observed(const replay::Recipe& recipe, const Violation* aw
 
 std::optional<Violation> find_broken_promise(const check::History& history, check::Promise promise,
                                              core::Time end) {
-  check::Limits limits{200'000, std::chrono::seconds(5)};
+  check::SearchLimits limits{200'000, std::chrono::seconds(5)};
   limits.smallest = false;  // It is checked many times.
   const check::Verdict verdict = check::check_promise(history, promise, check::Model::kv, limits);
   if (verdict.answer != check::Verdict::Answer::broken) return {};
@@ -83,15 +83,15 @@ std::optional<Violation> find_broken_promise(const check::History& history, chec
 }
 
 std::vector<check::Promise> lab_promises(const guide::Lab& lab) {
-  auto all = guide::mentioned_promises(lab);
-  if (all.empty()) all.push_back(check::Promise::linearizable);
-  return all;
+  auto promises = guide::mentioned_promises(lab);
+  if (promises.empty()) promises.push_back(check::Promise::linearizable);
+  return promises;
 }
 
 class Shrinker {
  public:
-  Shrinker(const replay::Recipe& recipe, const Violation& broken, const Progress& told)
-      : progress_(told), best_{recipe, broken, recipe.commands.size(), 0} {}
+  Shrinker(const replay::Recipe& recipe, const Violation& broken, const Progress& progress)
+      : progress_(progress), best_{recipe, broken, recipe.commands.size(), 0} {}
 
   ShrinkResult run() {
     if (!still_fails(best_.recipe))
@@ -128,20 +128,21 @@ class Shrinker {
   }
 
   bool remove_commands() {
-    const auto all = best_.recipe.commands;
-    const auto kept = check::delta_debug(all.size(), [&](const std::vector<std::size_t>& some) {
-      replay::Recipe candidate = best_.recipe;
-      candidate.commands.clear();
-      for (const std::size_t i : some) candidate.commands.push_back(all[i]);
-      const bool shorter = still_fails(std::move(candidate));
-      if (shorter)
-        share_ = std::max(
-            share_, 0.7 * (1 - static_cast<double>(some.size()) /
-                                   static_cast<double>(std::max<std::size_t>(1, best_.given))));
-      return shorter;
-    });
+    const auto commands = best_.recipe.commands;
+    const auto remaining =
+        check::delta_debug(commands.size(), [&](const std::vector<std::size_t>& some) {
+          replay::Recipe candidate = best_.recipe;
+          candidate.commands.clear();
+          for (const std::size_t i : some) candidate.commands.push_back(commands[i]);
+          const bool shorter = still_fails(std::move(candidate));
+          if (shorter)
+            share_ = std::max(
+                share_, 0.7 * (1 - static_cast<double>(some.size()) /
+                                       static_cast<double>(std::max<std::size_t>(1, best_.given))));
+          return shorter;
+        });
     share_ = std::max(share_, 0.7);
-    return kept.size() < all.size();
+    return remaining.size() < commands.size();
   }
 
   // Moves each command, with all later ones, closer to its predecessor, and then rounds its time.
@@ -193,16 +194,17 @@ std::string name_of(const Violation& broken) {
 
 std::optional<Violation> find_violation(const replay::Recipe& recipe,
                                         const std::vector<check::Promise>& promises,
-                                        const Progress& told) {
-  const ViolationObserver watch = run_observed(recipe, nullptr, promises.empty(), told);
+                                        const Progress& progress) {
+  const ViolationObserver watch = run_observed(recipe, nullptr, promises.empty(), progress);
   if (promises.empty() && watch.invariant) return watch.invariant;
   for (const check::Promise promise : promises.empty() ? lab_promises(recipe.lab) : promises)
     if (auto found = find_broken_promise(watch.history, promise, recipe.end)) return found;
   return {};
 }
 
-ShrinkResult shrink(const replay::Recipe& recipe, const Violation& broken, const Progress& told) {
-  return Shrinker(recipe, broken, told).run();
+ShrinkResult shrink(const replay::Recipe& recipe, const Violation& broken,
+                    const Progress& progress) {
+  return Shrinker(recipe, broken, progress).run();
 }
 
 }  // namespace compare

@@ -29,7 +29,7 @@ std::string name_of(const Violation& broken);
 // conditions, or else linearizability. Nullopt if nothing breaks. `told` may throw.
 std::optional<Violation> find_violation(const replay::Recipe& recipe,
                                         const std::vector<check::Promise>& promises,
-                                        const Progress& told);
+                                        const Progress& progress);
 
 struct ShrinkResult {
   replay::Recipe recipe;  // With the remaining commands. It ends soon after the invariant breaks.
@@ -38,6 +38,7 @@ struct ShrinkResult {
 };
 // Shrinks until no command can be removed or moved much earlier. `told` gets the fraction of
 // commands that are removed or known to be needed; it may throw to cancel.
-ShrinkResult shrink(const replay::Recipe& recipe, const Violation& broken, const Progress& told);
+ShrinkResult shrink(const replay::Recipe& recipe, const Violation& broken,
+                    const Progress& progress);
 
 }  // namespace compare

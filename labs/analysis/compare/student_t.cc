@@ -56,17 +56,17 @@ double student_quantile(double probability, double degrees) {
 
 MeanInterval mean_confidence_interval(const std::vector<double>& values) {
   const auto n = static_cast<double>(values.size());
-  MeanInterval all;
-  for (const double value : values) all.mean += value / n;
+  MeanInterval interval;
+  for (const double value : values) interval.mean += value / n;
   if (values.size() < 2)
-    return {all.mean, -std::numeric_limits<double>::infinity(),
+    return {interval.mean, -std::numeric_limits<double>::infinity(),
             std::numeric_limits<double>::infinity()};
   double squares = 0;
-  for (const double value : values) squares += (value - all.mean) * (value - all.mean);
+  for (const double value : values) squares += (value - interval.mean) * (value - interval.mean);
   const double half = student_quantile(0.975, n - 1) * std::sqrt(squares / (n - 1) / n);
-  all.low = all.mean - half;
-  all.high = all.mean + half;
-  return all;
+  interval.low = interval.mean - half;
+  interval.high = interval.mean + half;
+  return interval;
 }
 
 }  // namespace compare

@@ -80,17 +80,17 @@ std::string figure_label(const std::string& figure,
 
 // Across all runs, since each has only those of its own kinds.
 std::vector<charts::MetricInfo> all_metrics(const RunComparison& compared) {
-  std::vector<charts::MetricInfo> all;
+  std::vector<charts::MetricInfo> metrics;
   for (const auto& run : compared.runs)
     if (run->line)
       for (charts::MetricInfo& info : charts::metrics_of(*run->line))
-        if (charts::find_metric(all, info.name) == nullptr) {
+        if (charts::find_metric(metrics, info.name) == nullptr) {
           // A plot shows the unit next to its title, but a table does not, so keep it in the title:
           // elections, not `Leader`.
           if (info.kind == core::Metric::Kind::counter) info.unit.clear();
-          all.push_back(std::move(info));
+          metrics.push_back(std::move(info));
         }
-  return all;
+  return metrics;
 }
 
 const std::vector<Figure>& run_figures(const RunComparison& compared, std::size_t run,

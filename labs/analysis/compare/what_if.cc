@@ -70,16 +70,16 @@ ChangedRecipe with_command(ChangedRecipe changed_recipe, core::Time at,
 
 }  // namespace
 
-ChangedRecipe apply_what_if(const replay::Recipe& recipe, const WhatIf& what) {
-  const bool setting = !what.setting.empty(), without = what.without > 0,
-             command = !what.command.empty();
+ChangedRecipe apply_what_if(const replay::Recipe& recipe, const WhatIf& what_if) {
+  const bool setting = !what_if.setting.empty(), without = what_if.without > 0,
+             command = !what_if.command.empty();
   // A command has either its own time, or that of the one it replaces.
-  if (setting == (without || command) || what.at.has_value() != (command && !without))
+  if (setting == (without || command) || what_if.at.has_value() != (command && !without))
     throw BadChange(
         "make exactly one change: set a setting, or leave out, replace or add a command");
-  if (setting) return with_setting({recipe, "", {}}, what.setting);
-  if (without) return without_command({recipe, "", {}}, what.without, what.command);
-  return with_command({recipe, "", {}}, *what.at, what.command);
+  if (setting) return with_setting({recipe, "", {}}, what_if.setting);
+  if (without) return without_command({recipe, "", {}}, what_if.without, what_if.command);
+  return with_command({recipe, "", {}}, *what_if.at, what_if.command);
 }
 
 void require_same_prefix(const Divergence& parting, const ChangedRecipe& changed,

@@ -30,7 +30,7 @@ struct ChangedRecipe {
   core::Time since{};  // The time of the change.
 };
 // Throws BadChange.
-ChangedRecipe apply_what_if(const replay::Recipe& recipe, const WhatIf& what);
+ChangedRecipe apply_what_if(const replay::Recipe& recipe, const WhatIf& what_if);
 
 // Both runs must be identical until the change. Throws NotAgain if they diverge earlier, which
 // means that `program`, which made the first run, behaves differently from this program.

@@ -25,7 +25,7 @@ std::string describe_waits(const Script& script, const ScriptResult& result) {
 }  // namespace
 
 const std::vector<Anomaly>& anomalies() {
-  static const std::vector<Anomaly> all = {
+  static const std::vector<Anomaly> table = {
       {"G0",
        "Dirty write",
        "Two transactions write the same two keys, and one key ends up with the value of each.",
@@ -82,14 +82,14 @@ const std::vector<Anomaly>& anomalies() {
        "given x1 10\nT1 scan x\nT2 scan x\nT1 put x2 30\nT2 put x3 42\nT1 commit\nT2 commit\n",
        {{1, "x1=10"}, {2, "x1=10"}}},
   };
-  return all;
+  return table;
 }
 
 const Anomaly* find_anomaly(std::string_view name) {
-  const auto& all = anomalies();
-  const auto it = std::find_if(all.begin(), all.end(),
+  const auto& table = anomalies();
+  const auto it = std::find_if(table.begin(), table.end(),
                                [&](const Anomaly& anomaly) { return anomaly.name == name; });
-  return it == all.end() ? nullptr : &*it;
+  return it == table.end() ? nullptr : &*it;
 }
 
 bool anomaly_occurred(const Anomaly& anomaly, const Script& script, const ScriptResult& result) {

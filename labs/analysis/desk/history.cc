@@ -20,12 +20,13 @@ class VersionNames {
 
   // `11 of T1`, `add 1 of T1`, and `add 1 of T1 (2)` for the second such step.
   std::string version_written_by(std::size_t step) const {
-    const Step& own = script_.steps[step];
-    const auto words = core::split_words(own.words);
-    const auto earlier = std::count(script_.steps.begin(),
-                                    script_.steps.begin() + static_cast<std::ptrdiff_t>(step), own);
-    return (words[0] == "put" ? "" : words[0] + " ") + words[2] + " of " +
-           transaction_name(own.who) +
+    const Step& write_step = script_.steps[step];
+    const auto tokens = core::split_words(write_step.words);
+    const auto earlier =
+        std::count(script_.steps.begin(), script_.steps.begin() + static_cast<std::ptrdiff_t>(step),
+                   write_step);
+    return (tokens[0] == "put" ? "" : tokens[0] + " ") + tokens[2] + " of " +
+           transaction_name(write_step.who) +
            (earlier == 0 ? "" : " (" + std::to_string(earlier + 1) + ")");
   }
 
@@ -34,12 +35,13 @@ class VersionNames {
   std::string version_read_by(std::size_t step, const ReadValue& found) const {
     std::string version = "nil";
     for (std::size_t i = 0; i < script_.steps.size(); ++i) {
-      const auto words = core::split_words(script_.steps[i].words);
-      if (words.size() != 3 || words[1] != found.key ||
+      const auto tokens = core::split_words(script_.steps[i].words);
+      if (tokens.size() != 3 || tokens[1] != found.key ||
           transaction_name(script_.steps[i].who) != found.by)
         continue;
-      const bool own = script_.steps[i].who == script_.steps[step].who;
-      const bool before = own ? i < step : result_.steps[i].ended <= result_.steps[step].ended;
+      const bool same_transaction = script_.steps[i].who == script_.steps[step].who;
+      const bool before =
+          same_transaction ? i < step : result_.steps[i].ended <= result_.steps[step].ended;
       if (before && result_.steps[i].state == StepResult::State::done)
         version = quoted_word(version_written_by(i));
     }
@@ -54,26 +56,26 @@ class VersionNames {
 // One transaction in EDN: all its steps, or only its writes.
 std::string transaction_edn(const Script& script, const ScriptResult& result,
                             const VersionNames& versions, std::size_t who) {
-  std::string all;
+  std::string text;
   const auto add = [&](const char* does, const std::string& key, const std::string& value) {
-    all +=
-        (all.empty() ? "[" : " [") + std::string(does) + " " + quoted_word(key) + " " + value + "]";
+    text += (text.empty() ? "[" : " [") + std::string(does) + " " + quoted_word(key) + " " + value +
+            "]";
   };
   for (std::size_t i = 0; i < script.steps.size(); ++i) {
     if (script.steps[i].who != who || result.steps[i].state != StepResult::State::done) continue;
-    const auto words = core::split_words(script.steps[i].words);
+    const auto tokens = core::split_words(script.steps[i].words);
     const auto& found = result.steps[i].found;
-    if (words.size() == 3) add(":w", words[1], quoted_word(versions.version_written_by(i)));
-    if (words.size() != 2 || words[0] == "require") continue;
+    if (tokens.size() == 3) add(":w", tokens[1], quoted_word(versions.version_written_by(i)));
+    if (tokens.size() != 2 || tokens[0] == "require") continue;
     std::string keys;
     for (const ReadValue& read_value : found)
       keys += (keys.empty() ? "" : " ") + quoted_word(read_value.key);
-    if (words[0] == "scan") add(":scan", words[1], "[" + keys + "]");
-    else if (found.empty()) add(":r", words[1], "nil");
+    if (tokens[0] == "scan") add(":scan", tokens[1], "[" + keys + "]");
+    else if (found.empty()) add(":r", tokens[1], "nil");
     for (const ReadValue& read_value : found)
       add(":r", read_value.key, versions.version_read_by(i, read_value));
   }
-  return "[" + all + "]";
+  return "[" + text + "]";
 }
 
 }  // namespace
@@ -84,9 +86,9 @@ check::History history_of(const Script& script, const ScriptResult& result) {
   std::set<std::size_t> begun;
   for (std::size_t i = 0; i < script.steps.size(); ++i) {
     const std::size_t who = script.steps[i].who;
-    const std::string what = transaction_edn(script, result, versions, who);
+    const std::string edn = transaction_edn(script, result, versions, who);
     if (begun.insert(who).second)
-      history.begin({who + 1, who + 1, core::Function::txn, "", what, ""});
+      history.begin({who + 1, who + 1, core::Function::txn, "", edn, ""});
     for (std::size_t other : begun) {
       const TransactionResult& t = result.transactions[other];
       if (t.state == TransactionResult::State::open || t.ended != i) continue;

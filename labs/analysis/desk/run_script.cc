@@ -30,15 +30,15 @@ world::System make_system(std::size_t transactions, const IsolationLevel& level)
 // A client's admin command: each step at its time. A transaction with no commit or rollback stays
 // open.
 std::string client_command(const Script& script, std::size_t who) {
-  std::string all = "txn";
+  std::string command = "txn";
   for (std::size_t i = 0; i < script.steps.size(); ++i) {
     if (script.steps[i].who != who) continue;
-    all += " at " + core::text(step_time(i));
-    if (script.steps[i].words == "commit") return all;
-    all += " " + script.steps[i].words;
-    if (script.steps[i].words == "rollback") return all;
+    command += " at " + core::text(step_time(i));
+    if (script.steps[i].words == "commit") return command;
+    command += " " + script.steps[i].words;
+    if (script.steps[i].words == "rollback") return command;
   }
-  return all + " at 30m";
+  return command + " at 30m";
 }
 
 }  // namespace
@@ -48,9 +48,9 @@ ScriptResult run_script(const Script& script, const IsolationLevel& level) {
   const std::size_t transactions = script.transaction_count();
   world::SimulatedWorld world(make_system(transactions, level), 1);
   ScriptObserver witness(script, world.nodes());
-  world.listen(&witness);
-  const auto tell = [&](std::size_t who, const std::string& words) {
-    world.apply("send C" + std::to_string(who + 1) + " " + words);
+  world.add_listener(&witness);
+  const auto tell = [&](std::size_t who, const std::string& command) {
+    world.apply("send C" + std::to_string(who + 1) + " " + command);
   };
   std::string given;
   for (const auto& [key, value] : script.given) given += " put " + key + " " + value;
@@ -72,10 +72,10 @@ std::string format_read_values(const Step& step, const StepResult& result) {
   const bool scans = step.words.starts_with("scan ");
   if (result.state != StepResult::State::done || (!scans && !step.words.starts_with("get ")))
     return "";
-  std::string all;
+  std::string text;
   for (const ReadValue& read_value : result.found)
-    all += (all.empty() ? "" : " ") + (scans ? read_value.key + "=" : "") + read_value.value;
-  return all.empty() ? "nothing" : all;
+    text += (text.empty() ? "" : " ") + (scans ? read_value.key + "=" : "") + read_value.value;
+  return text.empty() ? "nothing" : text;
 }
 
 }  // namespace desk

@@ -40,9 +40,9 @@ struct Script {
 Script parse_script(std::string_view text);
 void validate_script(const Script& script);
 // Why this text is not a valid step; empty if it is.
-std::string step_syntax_error(const std::string& words);
+std::string step_syntax_error(const std::string& text);
 
-std::string text_of(const Script& script);
+std::string format_script(const Script& script);
 inline std::string transaction_name(std::size_t who) { return "T" + std::to_string(who + 1); }
 
 }  // namespace desk

@@ -15,7 +15,7 @@ ScriptObserver::ScriptObserver(const Script& script, std::vector<record::NodeInf
 }
 
 void ScriptObserver::on_name(record::NameId id, std::string_view name) {
-  if (name == "TransactionReply") reply_ = id;
+  if (name == transactions::TransactionReply::kTypeName) reply_ = id;
 }
 
 void ScriptObserver::on_event(const record::Event& event, core::BytesView body) {
@@ -97,8 +97,8 @@ void ScriptObserver::observe(std::size_t who, const transactions::TransactionRep
 void ScriptObserver::finish_step() {
   DatabaseSnapshot moment{last_.locks, last_.keys};
   for (auto& lock : moment.locks)
-    for (auto* all : {&lock.held, &lock.waiting})
-      for (auto& item : *all) item = to_script_transaction_name(item);
+    for (auto* requests : {&lock.held, &lock.waiting})
+      for (auto& item : *requests) item = to_script_transaction_name(item);
   result_.moments.push_back(std::move(moment));
 }
 

@@ -44,7 +44,7 @@ bool FaultInjector::step(core::Rng& rng, core::Duration end) {
   // If no fault waits for an event, the script is known without running the world.
   if (watches_ && now_ < next) {
     now_ = std::min(next, now_ + std::max(draw_.soon / 4, core::Duration(1000)));
-    if (!std::exchange(hears_.begun, true)) world_.listen(this);
+    if (!std::exchange(hears_.begun, true)) world_.add_listener(this);
     world_.run_until(core::kStart + now_);
     inject_triggered_fault(rng);
     return true;
@@ -87,13 +87,13 @@ void FaultInjector::inject_triggered_fault(core::Rng& rng) {
 void FaultInjector::schedule_fault(core::Rng& rng, const Scenario::Fault& fault, core::Duration at,
                                    core::Duration undo) {
   const std::size_t servers = draw_.system.groups.front().count;
-  const std::string one = std::to_string(1 + rng.below(servers));
+  const std::string server = std::to_string(1 + rng.below(servers));
   std::string half;
   for (std::size_t i = 1; i <= servers; ++i)
     if (rng.chance(0.5)) half += (half.empty() ? "" : " ") + std::to_string(i);
-  if (half.empty()) half = one;
+  if (half.empty()) half = server;
   const auto filled = [&](const std::string& text) {
-    return strings::replace_all(strings::replace_all(text, "$$", half), "$", one);
+    return strings::replace_all(strings::replace_all(text, "$$", half), "$", server);
   };
   due_.emplace(at, filled(fault.command));
   if (!fault.undo.empty()) due_.emplace(at + rng.exponential(undo), filled(fault.undo));
@@ -108,30 +108,30 @@ constexpr std::size_t kMaxAhead = 3;  // Ranks beyond this all count as simply b
 std::uint64_t hash_cluster_state(const world::World& world, const Scenario& draw) {
   const std::size_t servers = draw.system.groups.front().count;
   std::vector<std::vector<std::uint64_t>> numbers(servers);
-  std::vector<std::set<std::uint64_t, std::greater<>>> known;
+  std::vector<std::set<std::uint64_t, std::greater<>>> distinct;
   for (std::size_t i = 0; i < servers; ++i) {
     const world::AnyNode* const node = world.node(static_cast<core::NodeId>(i + 1));
     if (node == nullptr) continue;
     core::Bytes shown;
     node->insides("", shown);
     numbers[i] = draw.ahead(shown);
-    known.resize(numbers[i].size());
-    for (std::size_t n = 0; n < known.size(); ++n) known[n].insert(numbers[i][n]);
+    distinct.resize(numbers[i].size());
+    for (std::size_t n = 0; n < distinct.size(); ++n) distinct[n].insert(numbers[i][n]);
   }
-  std::vector<std::string> all;
+  std::vector<std::string> states;
   for (std::size_t i = 0; i < servers; ++i) {
-    std::string& one = all.emplace_back();
+    std::string& state = states.emplace_back();
     if (numbers[i].empty()) continue;
-    one = world.node(static_cast<core::NodeId>(i + 1))->role_info().role;
-    for (std::size_t n = 0; n < known.size(); ++n)
-      one += static_cast<char>(
-          '0' +
-          std::min<std::size_t>(kMaxAhead, static_cast<std::size_t>(std::distance(
-                                               known[n].begin(), known[n].find(numbers[i][n])))));
+    state = world.node(static_cast<core::NodeId>(i + 1))->role_info().role;
+    for (std::size_t n = 0; n < distinct.size(); ++n)
+      state += static_cast<char>(
+          '0' + std::min<std::size_t>(kMaxAhead,
+                                      static_cast<std::size_t>(std::distance(
+                                          distinct[n].begin(), distinct[n].find(numbers[i][n])))));
   }
-  std::sort(all.begin(), all.end());
+  std::sort(states.begin(), states.end());
   std::uint64_t hash = 0;
-  for (const std::string& item : all) hash = core::derive_seed(hash, item);
+  for (const std::string& item : states) hash = core::derive_seed(hash, item);
   return hash;
 }
 
@@ -142,24 +142,26 @@ FaultInjector explore_states(const Scenario& draw, std::uint64_t seed, core::Rng
     FaultInjector attack;
     int visits = 0;
   };
-  std::vector<Known> all{{FaultInjector(draw, seed, rng)}};
-  all.front().attack.force_simulation();
-  std::set<std::uint64_t> seen{hash_cluster_state(all.front().attack.world(), draw)};
+  std::vector<Known> states{{FaultInjector(draw, seed, rng)}};
+  states.front().attack.force_simulation();
+  std::set<std::uint64_t> visited{hash_cluster_state(states.front().attack.world(), draw)};
   for (int round = 0; round < kRounds; ++round) {
-    std::size_t from = rng.below(all.size());
+    std::size_t from = rng.below(states.size());
     for (int others = 0; others < 4; ++others)
-      if (const std::size_t other = rng.below(all.size()); all[other].visits < all[from].visits)
+      if (const std::size_t other = rng.below(states.size());
+          states[other].visits < states[from].visits)
         from = other;
-    ++all[from].visits;
-    FaultInjector attack = all[from].attack;
+    ++states[from].visits;
+    FaultInjector attack = states[from].attack;
     const core::Duration end = std::min(draw.safety, attack.now() + draw.gap);
     attack.schedule_faults(rng, end);
     while (attack.step(rng, end)) {
       if (attack.world().has_violation()) return attack;
-      if (seen.insert(hash_cluster_state(attack.world(), draw)).second) all.push_back({attack});
+      if (visited.insert(hash_cluster_state(attack.world(), draw)).second)
+        states.push_back({attack});
     }
   }
-  return all.back().attack;
+  return states.back().attack;
 }
 
 }  // namespace check

@@ -58,7 +58,7 @@ class FuzzObserver : public record::Listener {
         is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
       history.mark_quiescent();
     if (e.kind == EventKind::invoke) begin(e.at, core::decode<core::Invocation>(body));
-    if (e.kind == EventKind::complete) complete(e.at, core::decode<core::Completion>(body));
+    if (e.kind == EventKind::complete) on_completion(e.at, core::decode<core::Completion>(body));
     if (e.kind == EventKind::show)
       unserved_[e.node] = std::find(roles_.begin(), roles_.end(), e.type) != roles_.end();
   }
@@ -72,7 +72,7 @@ class FuzzObserver : public record::Listener {
     history.begin(invocation);
     if (draw_.oldest > core::Duration{}) timed.begin(at, invocation);
   }
-  void complete(core::Time at, const core::Completion& completion) {
+  void on_completion(core::Time at, const core::Completion& completion) {
     ++operations;
     history.end(completion);
     if (draw_.oldest > core::Duration{}) timed.end(at, completion);
@@ -104,9 +104,9 @@ constexpr const char* kHealing[] = {"stop",
                                     "restart all"};
 
 std::vector<std::string> healing_commands(const Scenario& draw) {
-  std::vector<std::string> all(std::begin(kHealing), std::end(kHealing));
-  if (draw.clocks_never_jump) std::erase(all, "skew all off");
-  return all;
+  std::vector<std::string> commands(std::begin(kHealing), std::end(kHealing));
+  if (draw.clocks_never_jump) std::erase(commands, "skew all off");
+  return commands;
 }
 
 }  // namespace
@@ -134,9 +134,9 @@ FuzzPlan make_plan(const FuzzTarget& target, std::uint64_t seed,
 namespace {
 
 std::vector<Promise> promises_to_check(const FuzzPlan& plan, const FuzzResult& run) {
-  std::vector<Promise> all = plan.draw.promises;
-  if (run.drain_began) all.push_back(Promise::caught_up);
-  return all;
+  std::vector<Promise> promises = plan.draw.promises;
+  if (run.drain_began) promises.push_back(Promise::caught_up);
+  return promises;
 }
 
 void drain_backlog(const FuzzPlan& plan, world::SimulatedWorld& world,
@@ -155,7 +155,7 @@ void drain_backlog(const FuzzPlan& plan, world::SimulatedWorld& world,
 
 // Whether a promise is broken; `run` gets which one and why.
 bool check_promises(const FuzzPlan& plan, const FuzzObserver& witness, FuzzResult& run) {
-  Limits limits{200'000, std::chrono::seconds(5)};
+  SearchLimits limits{200'000, std::chrono::seconds(5)};
   limits.smallest = false;  // Shrinking checks a plan a thousand times.
   const auto broken = [&](const History& history, Promise promise, FuzzResult::Failure failure) {
     const Verdict verdict = check_promise(history, promise, plan.model, limits);
@@ -182,7 +182,7 @@ bool check_promises(const FuzzPlan& plan, const FuzzObserver& witness, FuzzResul
 FuzzResult run_plan(const FuzzPlan& plan) {
   world::SimulatedWorld world(plan.draw.system, plan.seed);
   FuzzObserver witness(plan.draw);
-  world.listen(&witness);
+  world.add_listener(&witness);
   for (const auto& [at, command] : plan.script) {
     world.run_until(core::kStart + at);
     if (!witness.violation.empty()) break;
@@ -211,7 +211,7 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   }
   run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart)
                                         : witness.violated_at - core::kStart;
-  run.events = world.events();
+  run.events = world.event_count();
   run.operations = witness.operations;
   run.commands = witness.commands;
   run.digest = witness.digest;
@@ -291,11 +291,11 @@ class Shrinker {
   }
 
   void drop_commands() {
-    const auto all = best_.script;
-    delta_debug(all.size(), [&](const std::vector<std::size_t>& kept) {
+    const auto commands = best_.script;
+    delta_debug(commands.size(), [&](const std::vector<std::size_t>& remaining) {
       FuzzPlan candidate = best_;
       candidate.script.clear();
-      for (const std::size_t i : kept) candidate.script.push_back(all[i]);
+      for (const std::size_t i : remaining) candidate.script.push_back(commands[i]);
       return try_candidate(std::move(candidate));
     });
   }
@@ -356,8 +356,8 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
   const core::Duration limit =
       std::max({plan.draw.safety, plan.draw.converge, run.ended - plan.draw.safety}) +
       std::chrono::seconds(1);
-  std::string kept = "no violation\n";
-  for (const Promise promise : promises_to_check(plan, run)) kept += core::text(promise) + "\n";
+  std::string verdict = "no violation\n";
+  for (const Promise promise : promises_to_check(plan, run)) verdict += core::text(promise) + "\n";
   std::string out =
       "# Fuzz, seed " + std::to_string(plan.seed) + "\n\nFound by search: " + failure_text(run) +
       ". " + run.reason + "\n\n```lab\nfamily = \"found\"\nseed = " + std::to_string(plan.seed) +
@@ -372,7 +372,7 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
   // `elapsed` counts from the first command.
   const core::Duration first = plan.script.empty() ? plan.draw.safety : plan.script.front().first;
   out += "```\n\n```until\nelapsed >= " + core::text(plan.draw.safety - first) + "\n";
-  if (before_healing) return out + kept + "```\n";
+  if (before_healing) return out + verdict + "```\n";
   out += "```\n\n## What must work again\n\n```do\n";
   for (const auto& command : healing_commands(plan.draw)) out += command + "\n";
   if (run.drain_began) {
@@ -391,7 +391,7 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
   } else {
     out += "elapsed >= " + core::text(run.ended - plan.draw.safety) + "\n";
   }
-  return out + kept + "```\n";
+  return out + verdict + "```\n";
 }
 
 std::string failure_text(const FuzzResult& run) {

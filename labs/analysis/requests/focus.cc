@@ -67,8 +67,8 @@ FocusRows::FocusRows(const timeline::Timeline& line, Focus subject)
     stop_ = line.first_row_after(trace.until) + kRowsAfterEnd;
 }
 
-bool FocusRows::read(std::size_t at_most) {
-  const std::size_t all = std::min(line_->rows(), stop_), end = std::min(all, read_ + at_most);
+bool FocusRows::scan_more_rows(std::size_t at_most) {
+  const std::size_t total = std::min(line_->rows(), stop_), end = std::min(total, read_ + at_most);
   std::size_t row = read_;
   line_->recording().visit(std::min(read_, end), end, [&](const Event& e, core::BytesView body) {
     if (is_in_focus(e, body)) {
@@ -80,7 +80,7 @@ bool FocusRows::read(std::size_t at_most) {
     ++row;
   });
   read_ = std::max(read_, end);
-  return read_ >= all;
+  return read_ >= total;
 }
 
 bool FocusRows::is_in_focus(const Event& e, core::BytesView body) {
@@ -142,10 +142,10 @@ std::string node_part_at(const timeline::Timeline& line, std::size_t row) {
 }
 
 bool belongs_to_request(const timeline::Timeline& line, std::size_t row) {
-  const auto said = line.recording().at(send_row_of(line, row));
-  if (said.event.kind == EventKind::invoke || said.event.kind == EventKind::complete) return true;
-  return said.event.kind == EventKind::send &&
-         decode_call_ids(line.recording(), said.event, said.body).has_value();
+  const auto send = line.recording().at(send_row_of(line, row));
+  if (send.event.kind == EventKind::invoke || send.event.kind == EventKind::complete) return true;
+  return send.event.kind == EventKind::send &&
+         decode_call_ids(line.recording(), send.event, send.body).has_value();
 }
 
 Focus focus_on_request(const timeline::Timeline& line, std::size_t invoke_row) {
@@ -159,22 +159,22 @@ Focus focus_on_request(const timeline::Timeline& line, std::size_t invoke_row) {
 
 std::optional<Focus> request_focus_at(const timeline::Timeline& line, std::size_t row) {
   const auto& run = line.recording();
-  const auto said = run.at(send_row_of(line, row));
-  std::uint64_t operation = said.event.ref;
+  const auto send = run.at(send_row_of(line, row));
+  std::uint64_t operation = send.event.ref;
   const std::size_t first = row - std::min(row, kRowsBefore);
-  if (said.event.kind == EventKind::send) {
-    const auto call = decode_call_ids(run, said.event, said.body);
+  if (send.event.kind == EventKind::send) {
+    const auto call = decode_call_ids(run, send.event, send.body);
     if (!call) return std::nullopt;
     operation = call->operation;
     if (call->answer)
       run.visit(first, row, [&](const Event& e, core::BytesView body) {
-        if (e.kind != EventKind::send || e.node != said.event.peer || e.peer != said.event.node)
+        if (e.kind != EventKind::send || e.node != send.event.peer || e.peer != send.event.node)
           return;
         const auto question = decode_call_ids(run, e, body);
         if (question && !question->answer && question->number == call->number)
           operation = question->operation;
       });
-  } else if (said.event.kind != EventKind::invoke && said.event.kind != EventKind::complete) {
+  } else if (send.event.kind != EventKind::invoke && send.event.kind != EventKind::complete) {
     return std::nullopt;
   }
   std::size_t found = timeline::kNone, at = first;

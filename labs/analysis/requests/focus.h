@@ -28,7 +28,7 @@ class FocusRows {
   FocusRows(const timeline::Timeline& line, Focus subject);
 
   // Reads up to the given number of further rows; false: there are more.
-  bool read(std::size_t at_most = 200'000);
+  bool scan_more_rows(std::size_t at_most = 200'000);
   const Focus& focus() const { return subject_; }
   const std::vector<std::uint32_t>& rows() const { return rows_; }  // Ascending.
 

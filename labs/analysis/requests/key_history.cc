@@ -17,8 +17,9 @@ bool contains_key(core::BytesView body, const std::string& key) {
 
 }  // namespace
 
-bool KeyHistory::read(const record::Recording& run, std::size_t rows, std::size_t at_most) {
-  const std::size_t all = std::min(rows, run.size()), stop = std::min(all, read_ + at_most);
+bool KeyHistory::scan_more_rows(const record::Recording& run, std::size_t rows,
+                                std::size_t at_most) {
+  const std::size_t total = std::min(rows, run.size()), stop = std::min(total, read_ + at_most);
   std::size_t row = read_;
   run.visit(read_, stop, [&](const record::Event& e, core::BytesView body) {
     try {
@@ -31,7 +32,7 @@ bool KeyHistory::read(const record::Recording& run, std::size_t rows, std::size_
     ++row;
   });
   read_ = stop;
-  return read_ == all;
+  return read_ == total;
 }
 
 void KeyHistory::on_fact(std::size_t row, const record::Event& e, const core::KeyFact& fact) {
@@ -57,14 +58,14 @@ bool KeyHistory::resolve_proposals(const record::Event& e, const core::KeyFact& 
     if (proposal.part != e.type || proposal.index > index ||
         (fact.proposed && proposal.index < index))
       return false;
-    ReplicaValue& kept = copies_[e.node][proposal.value];
-    const bool same =
-        proposal.index == index && fact.key == key_ && (!fact.proposed || fact.value == kept.value);
+    ReplicaValue& replica_value = copies_[e.node][proposal.value];
+    const bool same = proposal.index == index && fact.key == key_ &&
+                      (!fact.proposed || fact.value == replica_value.value);
     known |= same;
     if (same && fact.proposed) return false;  // A new leader has proposed the same command again.
-    (same ? kept.committed : kept.discarded) = e.at;
-    if (same && std::exchange(kept.value, fact.value) != fact.value)
-      kept.writes = writes_of_value(fact.value);
+    (same ? replica_value.committed : replica_value.discarded) = e.at;
+    if (same && std::exchange(replica_value.value, fact.value) != fact.value)
+      replica_value.writes = writes_of_value(fact.value);
     return true;
   });
   if (open->second.empty()) proposals_.erase(open);
@@ -74,9 +75,10 @@ bool KeyHistory::resolve_proposals(const record::Event& e, const core::KeyFact& 
 std::string_view KeyHistory::current_value(core::NodeId node) const {
   const auto copy = copies_.find(node);
   if (copy == copies_.end()) return "";
-  const auto last =
-      std::find_if(copy->second.rbegin(), copy->second.rend(),
-                   [](const ReplicaValue& kept) { return kept.committed != core::Time::max(); });
+  const auto last = std::find_if(copy->second.rbegin(), copy->second.rend(),
+                                 [](const ReplicaValue& replica_value) {
+                                   return replica_value.committed != core::Time::max();
+                                 });
   return last == copy->second.rend() ? std::string_view() : last->value;
 }
 
@@ -126,10 +128,10 @@ void KeyHistory::end(const record::Event& e, core::BytesView body) {
   const std::size_t index = it->second;
   open_.erase(it);
   KeyAccess& use = uses_[index];
-  const auto told = core::decode<core::Completion>(body);
+  const auto completion = core::decode<core::Completion>(body);
   use.end = e.at;
-  use.outcome = told.outcome;
-  if (use.function == core::Function::get) use.value = told.value.value_or("");
+  use.outcome = completion.outcome;
+  if (use.function == core::Function::get) use.value = completion.value.value_or("");
   if (use.outcome != core::Outcome::ok) return;
   if (use.function == core::Function::put) acknowledged_.push_back(index);
   if (use.function == core::Function::get && only_put_) use.stale = staleness(use);
@@ -139,8 +141,8 @@ void KeyHistory::end(const record::Event& e, core::BytesView body) {
 // read began.
 core::Duration KeyHistory::staleness(const KeyAccess& read) const {
   core::Time own_end = core::Time::min();
-  if (const auto own = last_put_of_.find(read.value); own != last_put_of_.end())
-    own_end = uses_[own->second].end;
+  if (const auto last_put = last_put_of_.find(read.value); last_put != last_put_of_.end())
+    own_end = uses_[last_put->second].end;
   else if (!read.value.empty()) return {};  // No client wrote this value.
   auto newer =
       std::upper_bound(acknowledged_.begin(), acknowledged_.end(), own_end,

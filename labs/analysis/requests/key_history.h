@@ -43,7 +43,8 @@ class KeyHistory {
   explicit KeyHistory(std::string key) : key_(std::move(key)) {}
 
   // Reads up to the given number of further rows; false: there are more.
-  bool read(const record::Recording& run, std::size_t rows, std::size_t at_most = 200'000);
+  bool scan_more_rows(const record::Recording& run, std::size_t rows,
+                      std::size_t at_most = 200'000);
   const std::string& key() const { return key_; }
   // By node, in order; each value lasts until the next one is committed.
   const std::map<core::NodeId, std::vector<ReplicaValue>>& replica_values() const {

@@ -36,20 +36,20 @@ void LatencyHistogram::keep_slowest(std::vector<SlowRequest>& slow) {
   slow.resize(most);
 }
 
-const LatencyHistogram::Slice* LatencyHistogram::cached_slice(const std::vector<Request>& all,
+const LatencyHistogram::Slice* LatencyHistogram::cached_slice(const std::vector<Request>& requests,
                                                               std::size_t begin, std::size_t end,
                                                               std::int64_t number) {
-  if (const auto known = slice_cache_.find(number); known != slice_cache_.end()) {
-    const auto& open = known->second.open;
+  if (const auto cached = slice_cache_.find(number); cached != slice_cache_.end()) {
+    const auto& open = cached->second.open;
     if (std::all_of(open.begin(), open.end(),
-                    [&](std::size_t i) { return all[i].end == timeline::kNone; }))
-      return &known->second;
-    slice_cache_.erase(known);
+                    [&](std::size_t i) { return requests[i].end == timeline::kNone; }))
+      return &cached->second;
+    slice_cache_.erase(cached);
   }
   Slice made;
   std::vector<LatencyBin> bins(kMaxBins);
   for (std::size_t i = begin; i < end; ++i) {
-    const Request& request = all[i];
+    const Request& request = requests[i];
     ++looked_at_;
     if (request.end == timeline::kNone) {
       made.open.push_back(i);
@@ -68,13 +68,14 @@ const LatencyHistogram::Slice* LatencyHistogram::cached_slice(const std::vector<
   return &(slice_cache_[number] = std::move(made));
 }
 
-void LatencyHistogram::add(const Slice& slice, const std::vector<Request>& all, core::Time at) {
+void LatencyHistogram::add(const Slice& slice, const std::vector<Request>& requests,
+                           core::Time at) {
   for (const auto& [bin, count] : slice.bins) {
     counted_[bin].good += count.good;
     counted_[bin].bad += count.bad;
   }
   slow_.insert(slow_.end(), slice.slowest.begin(), slice.slowest.end());
-  for (const std::size_t i : slice.open) add(all[i], i, at, nullptr);
+  for (const std::size_t i : slice.open) add(requests[i], i, at, nullptr);
 }
 
 void LatencyHistogram::add(const Request& request, std::size_t index, core::Time at,
@@ -89,11 +90,11 @@ void LatencyHistogram::add(const Request& request, std::size_t index, core::Time
     slow_.emplace_back(took, index);
 }
 
-void LatencyHistogram::update(const std::vector<Request>& all, core::Time from, core::Time at,
+void LatencyHistogram::update(const std::vector<Request>& requests, core::Time from, core::Time at,
                               const BinRange* only) {
   const auto after = [](core::Time t, const Request& request) { return t < request.at; };
-  const auto begin = std::upper_bound(all.begin(), all.end(), from, after),
-             end = std::upper_bound(begin, all.end(), at, after);
+  const auto begin = std::upper_bound(requests.begin(), requests.end(), from, after),
+             end = std::upper_bound(begin, requests.end(), at, after);
   counted_.assign(kMaxBins, {});
   slow_.clear();
   slowest_.clear();
@@ -101,19 +102,19 @@ void LatencyHistogram::update(const std::vector<Request>& all, core::Time from, 
   for (auto it = begin; it != end;) {
     const std::int64_t number = (it->at - core::kStart) / kSlice;
     const core::Time opens = core::kStart + kSlice * number, closes = opens + kSlice;
-    const auto next = std::upper_bound(it, all.end(), closes - core::Duration(1), after);
+    const auto next = std::upper_bound(it, requests.end(), closes - core::Duration(1), after);
     // Cache only a whole slice that neither new events nor a different time can change.
-    const bool whole = only == nullptr && opens > from && closes <= at && next != all.end();
-    const auto first = static_cast<std::size_t>(it - all.begin()),
-               last = static_cast<std::size_t>(next - all.begin());
-    const Slice* const known = whole ? cached_slice(all, first, last, number) : nullptr;
-    if (known != nullptr && known->ended <= at) {
-      add(*known, all, at);
+    const bool whole = only == nullptr && opens > from && closes <= at && next != requests.end();
+    const auto first = static_cast<std::size_t>(it - requests.begin()),
+               last = static_cast<std::size_t>(next - requests.begin());
+    const Slice* const cached = whole ? cached_slice(requests, first, last, number) : nullptr;
+    if (cached != nullptr && cached->ended <= at) {
+      add(*cached, requests, at);
       it = next;
       continue;
     }
     for (const auto stop = std::min(next, end); it != stop; ++it)
-      add(*it, static_cast<std::size_t>(it - all.begin()), at, only);
+      add(*it, static_cast<std::size_t>(it - requests.begin()), at, only);
   }
   const auto some = [](const LatencyBin& bin) { return bin.good + bin.bad > 0; };
   const auto least = std::find_if(counted_.begin(), counted_.end(), some);

@@ -26,7 +26,7 @@ class LatencyHistogram {
 
   // Covers requests that began in (`from`, `at`], as of `at`: unfinished ones count with their
   // duration so far. `only` restricts the search for the slowest to these bins.
-  void update(const std::vector<Request>& all, core::Time from, core::Time at,
+  void update(const std::vector<Request>& requests, core::Time from, core::Time at,
               const BinRange* only = nullptr);
   std::size_t total() const { return total_; }
   // From bin first_bin() on; the first and last are not empty.
@@ -46,9 +46,9 @@ class LatencyHistogram {
     std::vector<SlowRequest> slowest;
     std::vector<std::size_t> open;  // The rest; those of crashed clients never end.
   };
-  const Slice* cached_slice(const std::vector<Request>& all, std::size_t begin, std::size_t end,
-                            std::int64_t number);
-  void add(const Slice& slice, const std::vector<Request>& all, core::Time at);
+  const Slice* cached_slice(const std::vector<Request>& requests, std::size_t begin,
+                            std::size_t end, std::int64_t number);
+  void add(const Slice& slice, const std::vector<Request>& requests, core::Time at);
   void add(const Request& request, std::size_t index, core::Time at, const BinRange* only);
   static void keep_slowest(std::vector<SlowRequest>& slow);
 

@@ -18,21 +18,22 @@ namespace requests {
 
 using record::EventKind;
 
-bool RequestIndex::read(const record::Recording& run, std::size_t rows, std::size_t at_most) {
+bool RequestIndex::scan_more_rows(const record::Recording& run, std::size_t rows,
+                                  std::size_t at_most) {
   const std::size_t begin = read_, end = std::min({rows, run.size(), read_ + at_most});
   std::size_t row = begin;
   run.visit(begin, end, [&](const record::Event& e, core::BytesView) {
     const std::size_t here = row++;
     if (e.kind == EventKind::invoke) {
-      open_[e.ref] = all_.size();
-      all_.push_back({here, timeline::kNone, e.at, {}, core::Outcome::unknown});
+      open_[e.ref] = requests_.size();
+      requests_.push_back({here, timeline::kNone, e.at, {}, core::Outcome::unknown});
     } else if (e.kind == EventKind::complete) {
       const auto it = open_.find(e.ref);
       if (it == open_.end()) return;
-      Request& one = all_[it->second];
-      one.end = here;
-      one.took = e.at - one.at;
-      core::parse(run.name(e.type), one.outcome);
+      Request& request = requests_[it->second];
+      request.end = here;
+      request.took = e.at - request.at;
+      core::parse(run.name(e.type), request.outcome);
       open_.erase(it);
     }
   });
@@ -73,32 +74,38 @@ std::string activity_at(const Trace& trace, const Hop* there, core::Time at,
 template <class Key>
 std::vector<std::pair<Key, core::Duration>> sort_by_duration(
     const std::map<Key, core::Duration>& times) {
-  std::vector<std::pair<Key, core::Duration>> all(times.begin(), times.end());
-  std::stable_sort(all.begin(), all.end(),
+  std::vector<std::pair<Key, core::Duration>> sorted(times.begin(), times.end());
+  std::stable_sort(sorted.begin(), sorted.end(),
                    [](const auto& a, const auto& b) { return a.second > b.second; });
-  return all;
+  return sorted;
 }
 
 std::string format_breakdown(const Trace& trace,
                              const std::map<std::string, core::Duration>& activities,
                              const core::NodeNames& names) {
-  std::string words = strings::format_duration(trace.request.took);
-  std::size_t said = 0;
-  for (const auto& [what, time] : sort_by_duration(activities)) {
+  std::string text = strings::format_duration(trace.request.took);
+  std::size_t listed = 0;
+  for (const auto& [activity, time] : sort_by_duration(activities)) {
     const auto whole = std::max<core::Duration::rep>(1, trace.request.took.count());
     const auto percent =
         static_cast<int>(100 * static_cast<double>(time.count()) / static_cast<double>(whole));
-    if (said == 3 || percent < 1) break;
-    words += (said++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + what;
+    if (listed == 3 || percent < 1) break;
+    text += (listed++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + activity;
   }
   const Hop* last = nullptr;
   for (const Hop& hop : trace.hops)
     if (hop.end == Hop::HopOutcome::processed && (last == nullptr || hop.ended > last->ended))
       last = &hop;
   if (last != nullptr)
-    words += "; " + names.of(last->to) + " processed it after " +
-             strings::format_duration(last->ended - trace.request.at);
-  return words;
+    text += "; " + names.of(last->to) + " processed it after " +
+            strings::format_duration(last->ended - trace.request.at);
+  return text;
+}
+
+bool is_hedge_timer(const record::Recording& run, const record::Event& timer) {
+  const record::NodeInfo* const node = run.node(timer.node);
+  const world::Kind* const kind = node == nullptr ? nullptr : catalog::find_kind(node->kind);
+  return kind != nullptr && kind->is_hedge_timer(run.name(timer.type));
 }
 
 // Sets the shares and the sentence.
@@ -111,18 +118,18 @@ void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
           hop.arrived == kNever ? kNever : hop.arrived + hop.waited, hop.replied, hop.ended})
       if (at > trace.request.at && at < end) moments.push_back(at);
   std::sort(moments.begin(), moments.end());
-  std::map<core::NodeId, core::Duration> all;
+  std::map<core::NodeId, core::Duration> breakdown;
   std::map<std::string, core::Duration> activities;
   for (std::size_t i = 1; i < moments.size(); ++i) {
     const core::Duration time = moments[i] - moments[i - 1];
     if (time == core::Duration{}) continue;
     const Hop* const hop = active_hop_at(trace, moments[i - 1]);
     const bool queued = hop != nullptr && moments[i - 1] < hop->arrived + hop->waited;
-    all[hop == nullptr ? core::kNobody : hop->to] += time;
+    breakdown[hop == nullptr ? core::kNobody : hop->to] += time;
     activities[queued ? "in the queue of " + names.of(hop->to)
                       : activity_at(trace, hop, moments[i - 1], names)] += time;
   }
-  trace.shares = sort_by_duration(all);
+  trace.shares = sort_by_duration(breakdown);
   trace.sentence = format_breakdown(trace, activities, names);
 }
 
@@ -303,7 +310,7 @@ void RequestTracer::on_call(std::size_t row, const record::Event& e, const core:
     }
   }
   if (const auto timer = previous == timeline::kNone ? std::nullopt : triggering_timer(e)) {
-    if (line_.recording().name(timer->type).ends_with("hedge")) hop.beside = previous;
+    if (is_hedge_timer(line_.recording(), *timer)) hop.beside = previous;
     else if (hops[previous].parent == hop.parent)
       hop.held = backoff_duration(*timer, hops[previous], e.at);
   }
@@ -315,13 +322,13 @@ void RequestTracer::on_reply(std::size_t row, const record::Event& e, const core
   auto asked = unanswered_.find({e.peer, call.number, e.node});
   // A node that the call was forwarded to may reply instead. The callee's own reply takes
   // precedence, if there is one.
-  const bool own = asked != unanswered_.end();
-  if (!own) asked = unanswered_.lower_bound({e.peer, call.number, core::kNobody});
+  const bool matched = asked != unanswered_.end();
+  if (!matched) asked = unanswered_.lower_bound({e.peer, call.number, core::kNobody});
   if (asked == unanswered_.end() || std::get<0>(asked->first) != e.peer ||
       std::get<1>(asked->first) != call.number)
     return;
   Hop& hop = open_.at(asked->second.first).hops[asked->second.second];
-  if (own) unanswered_.erase(asked);
+  if (matched) unanswered_.erase(asked);
   else if (hop.reply != timeline::kNone || hop.arrived > e.at) return;
   hop.reply = row;
   hop.replied = e.at;
@@ -369,8 +376,8 @@ Trace trace_request(const timeline::Timeline& line, const Request& request) {
   if (core::parse(run.name(run.at(request.row).event.type), function) &&
       function == core::Function::poll)
     origin = origin_of_poll(line, request.row, request.end, kTracedRows);
-  const bool own = origin.row == timeline::kNone;
-  const std::size_t first = own ? request.row : origin.row;
+  const bool is_origin = origin.row == timeline::kNone;
+  const std::size_t first = is_origin ? request.row : origin.row;
   const std::uint64_t operation = run.at(first).event.ref;
   const std::size_t stop = std::min(first + kTracedRows, line.rows());
   RequestTracer follower(line, operation, origin.value);
@@ -381,8 +388,9 @@ Trace trace_request(const timeline::Timeline& line, const Request& request) {
       if (auto ended = follower.process_event(row++, e, body)) trace = std::move(ended);
     });
   if (!trace)
-    trace = follower.partial_trace(
-        operation, own && request.end != timeline::kNone ? request.at + request.took : line.end());
+    trace = follower.partial_trace(operation, is_origin && request.end != timeline::kNone
+                                                  ? request.at + request.took
+                                                  : line.end());
   if (!trace)
     return Trace{request, run.at(request.row).event.node, {}, {}, request.at + request.took, {},
                  {}};

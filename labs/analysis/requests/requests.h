@@ -28,12 +28,13 @@ struct Request {
 class RequestIndex {
  public:
   // Reads up to the given number of further rows; false: there are more.
-  bool read(const record::Recording& run, std::size_t rows, std::size_t at_most = 200'000);
+  bool scan_more_rows(const record::Recording& run, std::size_t rows,
+                      std::size_t at_most = 200'000);
   // In the order in which they began.
-  const std::vector<Request>& all() const { return all_; }
+  const std::vector<Request>& all() const { return requests_; }
 
  private:
-  std::vector<Request> all_;
+  std::vector<Request> requests_;
   std::unordered_map<std::uint64_t, std::size_t> open_;  // By operation.
   std::size_t read_ = 0;
 };

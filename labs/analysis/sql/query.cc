@@ -35,9 +35,9 @@ int authorize(void*, int action, const char* first, const char* second, const ch
   }
   if (action != SQLITE_READ) return SQLITE_DENY;
   if (is_view(name)) return SQLITE_OK;
-  const bool own = sqlite3_strnicmp(name.data(), "sqlite_", 7) == 0 ||
-                   sqlite3_strnicmp(name.data(), "pragma_", 7) == 0;
-  return database == nullptr && !own ? SQLITE_OK : SQLITE_DENY;
+  const bool internal = sqlite3_strnicmp(name.data(), "sqlite_", 7) == 0 ||
+                        sqlite3_strnicmp(name.data(), "pragma_", 7) == 0;
+  return database == nullptr && !internal ? SQLITE_OK : SQLITE_DENY;
 }
 
 // Checked between SQLite's steps. SQLite's own memory limit is not used, because it would hit
@@ -91,12 +91,12 @@ void percentile_step(sqlite3_context* context, int, sqlite3_value** values) {
 void percentile_final(sqlite3_context* context) {
   auto* samples = static_cast<PercentileState*>(sqlite3_aggregate_context(context, 0));
   if (samples == nullptr || samples->all == nullptr) return sqlite3_result_null(context);
-  const std::unique_ptr<std::vector<double>> all(samples->all);
+  const std::unique_ptr<std::vector<double>> values(samples->all);
   static_cast<QueryWatchdog*>(sqlite3_user_data(context))->samples -=
-      all->capacity() * sizeof(double);
+      values->capacity() * sizeof(double);
   if (!(samples->percent >= 0 && samples->percent <= 100))
     return sqlite3_result_error(context, "percentile takes a percentage from 0 to 100", -1);
-  sqlite3_result_double(context, timeline::percentile(*all, samples->percent / 100));
+  sqlite3_result_double(context, timeline::percentile(*values, samples->percent / 100));
 }
 
 void set_limits(sqlite3* db) {
@@ -133,20 +133,21 @@ class QueryConnection {
     db_.reset(raw);
     if (code != SQLITE_OK) throw BadQuery("out of memory");
     set_limits(raw);
-    bool all =
+    bool succeeded =
         sqlite3_exec(raw, "PRAGMA temp_store = MEMORY", nullptr, nullptr, nullptr) == SQLITE_OK;
     // Touch each view once before installing the authorizer, because SQLite learns its columns
     // through a CREATE TABLE.
     for (std::size_t i = 0; i < sources_.size(); ++i) {
       sources_[i].view = &views()[i];
       sources_[i].rows = rows_[i].get();
-      all = all && register_virtual_table(raw, sources_[i]) &&
-            StatementPtr(try_prepare("SELECT 1 FROM " + std::string(views()[i].name))) != nullptr;
+      succeeded =
+          succeeded && register_virtual_table(raw, sources_[i]) &&
+          StatementPtr(try_prepare("SELECT 1 FROM " + std::string(views()[i].name))) != nullptr;
     }
-    all = all && sqlite3_create_function_v2(
-                     raw, "percentile", 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, &watch_, nullptr,
-                     percentile_step, percentile_final, nullptr) == SQLITE_OK;
-    if (!all) throw BadQuery("out of memory");
+    succeeded = succeeded && sqlite3_create_function_v2(
+                                 raw, "percentile", 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, &watch_,
+                                 nullptr, percentile_step, percentile_final, nullptr) == SQLITE_OK;
+    if (!succeeded) throw BadQuery("out of memory");
     sqlite3_set_authorizer(raw, authorize, nullptr);
     watch_.end = WallClock::now() + limits.time;
     watch_.cancelled = limits.cancelled;
@@ -164,7 +165,7 @@ class QueryConnection {
     for (;;) {
       const int code = sqlite3_step(statement.get());
       if (code == SQLITE_DONE) return;
-      if (code != SQLITE_ROW) fail(question);
+      if (code != SQLITE_ROW) throw_query_error(question);
       for (int i = 0; i < columns; ++i)
         cells[static_cast<std::size_t>(i)] = read_cell(statement.get(), i);
       const auto before = WallClock::now();
@@ -184,7 +185,7 @@ class QueryConnection {
   StatementPtr prepare(const std::string& question) {
     const char* rest = nullptr;
     StatementPtr statement(try_prepare(question, &rest));
-    if (failed_) fail(question);
+    if (failed_) throw_query_error(question);
     if (!statement) throw BadQuery("the query is empty");
     if (sqlite3_column_count(statement.get()) == 0) throw BadQuery(select_only_message());
     if (std::string_view(rest).find_first_not_of(" \t\r\n;") != std::string_view::npos)
@@ -224,7 +225,7 @@ class QueryConnection {
            (from.empty() ? "" : ", before `" + from + "`") + ": ";
   }
 
-  [[noreturn]] void fail(const std::string& question) {
+  [[noreturn]] void throw_query_error(const std::string& question) {
     const std::string why = core::abbreviate(sqlite3_errmsg(db_.get()), 300);
     for (const TableSource& shown : sources_)
       if (shown.damaged) throw record::BadRun(why);
@@ -258,24 +259,24 @@ class QueryConnection {
     return "only SELECT is allowed, and only on the views " + view_names();
   }
   static std::string view_names() {
-    std::string all;
-    for (const View& view : views()) all += (all.empty() ? "" : ", ") + std::string(view.name);
-    return all;
+    std::string text;
+    for (const View& view : views()) text += (text.empty() ? "" : ", ") + std::string(view.name);
+    return text;
   }
 
   // SQLite's error, with a suggestion for a misspelled name.
   static std::string explain_error(const std::string& why) {
     const auto colon = why.rfind(": ");
-    std::vector<std::string> known;
+    std::vector<std::string> valid_names;
     for (const View& view : views()) {
-      if (why.starts_with("no such table")) known.emplace_back(view.name);
+      if (why.starts_with("no such table")) valid_names.emplace_back(view.name);
       if (why.starts_with("no such column"))
-        for (const Column& column : view.columns) known.emplace_back(column.name);
+        for (const Column& column : view.columns) valid_names.emplace_back(column.name);
     }
-    if (known.empty() || colon == std::string::npos) return why;
+    if (valid_names.empty() || colon == std::string::npos) return why;
     std::string word = why.substr(colon + 2);
     if (const auto dot = word.rfind('.'); dot != std::string::npos) word.erase(0, dot + 1);
-    const std::string near = core::closest_match(word, known);
+    const std::string near = core::closest_match(word, valid_names);
     if (!near.empty()) return why + ", did you mean `" + near + "`?";
     return why.starts_with("no such table") ? why + "; there are " + view_names() : why;
   }
@@ -296,7 +297,7 @@ void run_query(const record::Recording& recording, const std::string& question,
 }
 
 const std::vector<ExampleQuery>& example_queries() {
-  static const std::vector<ExampleQuery> all{
+  static const std::vector<ExampleQuery> examples{
       {"What share of the messages was lost, by type?",
        "select type, count(*) as sent,\n"
        "  round(100.0 * sum(fate = 'lost') / count(*), 2) as lost_percent\n"
@@ -315,7 +316,7 @@ const std::vector<ExampleQuery>& example_queries() {
        "from states where kind = 'show' and type = 'leader'\n"
        "group by node, value order by from_s"},
   };
-  return all;
+  return examples;
 }
 
 }  // namespace sql

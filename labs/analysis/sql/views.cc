@@ -33,7 +33,7 @@ class EventReader {
     const auto* info = recording_.node(id);
     return info != nullptr ? Cell(info->name) : Cell();
   }
-  Cell name(record::NameId id) const { return recording_.name(id); }
+  Cell name_cell(record::NameId id) const { return recording_.name(id); }
   std::string text(std::size_t row) {
     return catalog::body_text(recording_, event(row), body(row));
   }
@@ -158,7 +158,7 @@ class EventRows : public RowSource {
       case 5:
         return reader_.node_name_cell(e.peer);
       case 6:
-        return e.type == 0 ? Cell() : reader_.name(e.type);
+        return e.type == 0 ? Cell() : reader_.name_cell(e.type);
       case 7:
         return e.ref == 0 ? Cell() : integer_cell(e.ref);
       case 8:
@@ -190,7 +190,7 @@ class MessageRows : public RowSource {
       case 0:
         return integer_cell(sent.id);
       case 1:
-        return reader_.name(sent.type);
+        return reader_.name_cell(sent.type);
       case 2:
         return reader_.node_name_cell(sent.node);
       case 3:
@@ -206,7 +206,7 @@ class MessageRows : public RowSource {
                    ? Cell(to_nanos(ends_.event(message.ended).at) - to_nanos(sent.at))
                    : Cell();
       case 8:
-        return ended && message.lost ? ends_.name(ends_.event(message.ended).type) : Cell();
+        return ended && message.lost ? ends_.name_cell(ends_.event(message.ended).type) : Cell();
       default:
         return reader_.text(message.row);
     }
@@ -250,7 +250,7 @@ class OperationRows : public RowSource {
                             to_nanos(reader_.event(operation.row).at))
                      : Cell();
       case 10:
-        return ended ? ends_.name(ends_.event(operation.ended).type) : Cell();
+        return ended ? ends_.name_cell(ends_.event(operation.ended).type) : Cell();
       default:
         return ended ? result(operation) : Cell();
     }
@@ -309,12 +309,12 @@ class EventKindRows : public RowSource {
 Cell metric_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
   if (column == 2) return reader.node_name_cell(e.node);
-  return column == 3 ? reader.name(e.type) : Cell(e.value);
+  return column == 3 ? reader.name_cell(e.type) : Cell(e.value);
 }
 Cell command_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
   if (column == 2) return text_cell(reader.body(row));
-  return e.type == 0 ? Cell() : reader.name(e.type);
+  return e.type == 0 ? Cell() : reader.name_cell(e.type);
 }
 Cell note_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
@@ -340,7 +340,7 @@ class NodeRows : public RowSource {
 }  // namespace
 
 const std::vector<View>& views() {
-  static const std::vector<View> all{
+  static const std::vector<View> table{
       {"events",
        "everything that happened",
        {{"row", "INTEGER", "numbered from 0, without gaps"},
@@ -411,21 +411,22 @@ const std::vector<View>& views() {
         {"kind", "TEXT", "raft"},
         {"family", "TEXT", "its group in the lab file"}}},
   };
-  return all;
+  return table;
 }
 
 std::vector<std::unique_ptr<RowSource>> make_row_sources(const Recording& recording) {
   auto lists = std::make_shared<LazyRowIndex>(recording);
-  std::vector<std::unique_ptr<RowSource>> all;
-  all.push_back(std::make_unique<EventRows>(recording));
-  all.push_back(std::make_unique<MessageRows>(recording, lists));
-  all.push_back(std::make_unique<OperationRows>(recording, lists));
-  all.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::metrics, metric_cell));
-  all.push_back(
+  std::vector<std::unique_ptr<RowSource>> sources;
+  sources.push_back(std::make_unique<EventRows>(recording));
+  sources.push_back(std::make_unique<MessageRows>(recording, lists));
+  sources.push_back(std::make_unique<OperationRows>(recording, lists));
+  sources.push_back(
+      std::make_unique<EventKindRows>(recording, lists, &RowIndex::metrics, metric_cell));
+  sources.push_back(
       std::make_unique<EventKindRows>(recording, lists, &RowIndex::commands, command_cell));
-  all.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::notes, note_cell));
-  all.push_back(std::make_unique<NodeRows>(recording));
-  return all;
+  sources.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::notes, note_cell));
+  sources.push_back(std::make_unique<NodeRows>(recording));
+  return sources;
 }
 
 }  // namespace sql

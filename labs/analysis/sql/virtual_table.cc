@@ -26,9 +26,9 @@ TableSource& source_of(sqlite3_vtab_cursor* base) { return *table_of(base->pVtab
 
 // SQLite is written in C, so exceptions are caught here and reported as its error codes.
 template <class Do, class Fail>
-int catch_exceptions(TableSource& shown, const Do& what, const Fail& failed) {
+int catch_exceptions(TableSource& shown, const Do& action, const Fail& failed) {
   try {
-    what();
+    action();
     return SQLITE_OK;
   } catch (const record::BadRun& bad) {
     shown.damaged = true;
@@ -74,7 +74,7 @@ bool is_indexable_op(int op) {
 int best_index(sqlite3_vtab* base, sqlite3_index_info* info) {
   RowSource& rows = *table_of(base).shown->rows;
   std::string plan;
-  bool one = false;
+  bool single_row = false;
   for (int i = 0; i < info->nConstraint; ++i) {
     const auto& constraint = info->aConstraint[i];
     if (constraint.usable == 0 || constraint.iColumn < 0 || !is_indexable_op(constraint.op) ||
@@ -82,10 +82,10 @@ int best_index(sqlite3_vtab* base, sqlite3_index_info* info) {
       continue;
     plan += {static_cast<char>('a' + constraint.iColumn), static_cast<char>(constraint.op)};
     info->aConstraintUsage[i].argvIndex = static_cast<int>(plan.size() / 2);
-    one = one || constraint.op == SQLITE_INDEX_CONSTRAINT_EQ;
+    single_row = single_row || constraint.op == SQLITE_INDEX_CONSTRAINT_EQ;
   }
-  info->estimatedRows = one ? 3 : plan.empty() ? 1'000'000 : 100'000;
-  info->estimatedCost = one ? 30 : plan.empty() ? 1e6 : 1e5;
+  info->estimatedRows = single_row ? 3 : plan.empty() ? 1'000'000 : 100'000;
+  info->estimatedCost = single_row ? 30 : plan.empty() ? 1e6 : 1e5;
   if (info->nOrderBy == 1 && info->aOrderBy[0].desc == 0 && info->aOrderBy[0].iColumn >= 0)
     info->orderByConsumed = rows.is_sorted_by(info->aOrderBy[0].iColumn) ? 1 : 0;
   info->idxStr = sqlite3_mprintf("%s", plan.c_str());

@@ -79,32 +79,32 @@ Shard parse_shard(const std::string& text) {
 }
 
 std::uint64_t Grid::cell_count() const {
-  std::uint64_t all = 1;
-  for (const auto& axis : axes) all *= axis.values.size();
-  return all;
+  std::uint64_t count = 1;
+  for (const auto& axis : axes) count *= axis.values.size();
+  return count;
 }
 
 std::vector<std::string> Grid::settings_of(std::uint64_t cell) const {
-  std::vector<std::string> all(axes.size());
+  std::vector<std::string> settings(axes.size());
   for (std::size_t i = axes.size(); i-- > 0; cell /= axes[i].values.size())
-    all[i] = axes[i].setting + "=" + axes[i].values[cell % axes[i].values.size()];
-  return all;
+    settings[i] = axes[i].setting + "=" + axes[i].values[cell % axes[i].values.size()];
+  return settings;
 }
 
 std::vector<world::System> systems_per_cell(const Grid& grid, const guide::Lab& lab) {
   check_axes(grid);
   check_size(grid);
-  std::vector<world::System> all;
+  std::vector<world::System> systems;
   for (std::uint64_t cell = 0; cell < grid.cell_count(); ++cell) {
-    all.push_back(lab.system);
+    systems.push_back(lab.system);
     const auto settings = grid.settings_of(cell);
     try {
-      guide::apply_settings(all.back(), settings);
+      guide::apply_settings(systems.back(), settings);
     } catch (const guide::BadLab& bad) {
       throw BadSweep(strings::join(settings, ", ") + ": " + bad.what());
     }
   }
-  return all;
+  return systems;
 }
 
 std::string grid_json(const Grid& grid, const Shard& shard) {
@@ -148,8 +148,8 @@ void parse_grid_json(const std::string& text, Grid& grid, Shard& shard) {
 }
 
 std::string describe_difference(const Grid& item, const Grid& other) {
-  const auto not_that = [](const std::string& what, const std::string& a, const std::string& b) {
-    return what + " `" + a + "`, not `" + b + "`";
+  const auto not_that = [](const std::string& subject, const std::string& a, const std::string& b) {
+    return subject + " `" + a + "`, not `" + b + "`";
   };
   if (item.lab != other.lab) return not_that("its lab is", item.lab, other.lab);
   if (item.first_seed != other.first_seed || item.last_seed != other.last_seed)
@@ -158,10 +158,10 @@ std::string describe_difference(const Grid& item, const Grid& other) {
     return not_that("its duration is", core::text(item.until), core::text(other.until));
   if (item.axes != other.axes) {
     const auto set = [](const Grid& grid) {
-      std::vector<std::string> all;
+      std::vector<std::string> differences;
       for (const auto& axis : grid.axes)
-        all.push_back(axis.setting + "=" + strings::join(axis.values, ", "));
-      return strings::join(all, ", ");
+        differences.push_back(axis.setting + "=" + strings::join(axis.values, ", "));
+      return strings::join(differences, ", ");
     };
     return not_that("it sets", set(item), set(other));
   }

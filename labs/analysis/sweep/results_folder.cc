@@ -148,8 +148,8 @@ void ResultsFolder::read_results() {
 }
 
 std::uint64_t ResultsFolder::total_runs() const {
-  const std::uint64_t all = grid_.run_count();
-  return all / shard_.of + (all % shard_.of >= shard_.part ? 1 : 0);
+  const std::uint64_t total = grid_.run_count();
+  return total / shard_.of + (total % shard_.of >= shard_.part ? 1 : 0);
 }
 
 std::string run_file(const std::string& folder, const Grid& grid, std::uint64_t run) {
@@ -178,9 +178,9 @@ void ResultsFolder::finish(const std::map<std::uint64_t, std::string>& others) {
   for (const auto& [run, line] : others)
     if (const auto [it, fresh] = lines_.emplace(run, line); !fresh && it->second != line)
       throw_conflicting_results(grid_, run, path_, "the others");
-  std::string all;
-  for (const auto& [run, line] : lines_) all += line;
-  replace_file(path_ + kResultsFile, all);
+  std::string text;
+  for (const auto& [run, line] : lines_) text += line;
+  replace_file(path_ + kResultsFile, text);
 }
 
 SweepResults read_sweep_results(const std::string& path) {
@@ -194,30 +194,30 @@ SweepResults read_sweep_results(const std::string& path) {
 }
 
 SweepResults merge_folders(const std::vector<std::string>& folders) {
-  SweepResults all;
+  SweepResults merged;
   std::map<std::uint64_t, const std::string*> from;
   for (const auto& path : folders) {
     SweepResults sweep_results = read_sweep_results(path);
-    if (&path == &folders.front()) all.grid = sweep_results.grid;
-    if (const auto why = describe_difference(sweep_results.grid, all.grid); !why.empty())
+    if (&path == &folders.front()) merged.grid = sweep_results.grid;
+    if (const auto why = describe_difference(sweep_results.grid, merged.grid); !why.empty())
       throw BadSweep(path + " belongs to a different sweep than " + folders.front() + ": " + why);
     for (auto& [run, line] : sweep_results.lines) {
-      const auto [it, fresh] = all.lines.emplace(run, line);
+      const auto [it, fresh] = merged.lines.emplace(run, line);
       if (fresh) from[run] = &path;
-      else if (it->second != line) throw_conflicting_results(all.grid, run, *from[run], path);
+      else if (it->second != line) throw_conflicting_results(merged.grid, run, *from[run], path);
     }
   }
-  return all;
+  return merged;
 }
 
 std::vector<MissingRuns> find_missing_runs(const SweepResults& stored) {
   std::vector<std::uint64_t> done(stored.grid.cell_count(), 0);
   for (const auto& [run, line] : stored.lines) ++done[stored.grid.cell_of(run)];
-  std::vector<MissingRuns> all;
+  std::vector<MissingRuns> missing;
   for (std::uint64_t cell = 0; cell < done.size(); ++cell)
     if (done[cell] < stored.grid.seed_count())
-      all.push_back({cell, stored.grid.seed_count() - done[cell]});
-  return all;
+      missing.push_back({cell, stored.grid.seed_count() - done[cell]});
+  return missing;
 }
 
 }  // namespace sweep

@@ -15,19 +15,19 @@ namespace {
 // name.
 constexpr std::size_t kMaxByDefault = 4;
 
-void add_unique(std::vector<std::string>& all, const std::string& name) {
-  if (std::find(all.begin(), all.end(), name) == all.end()) all.push_back(name);
+void add_unique(std::vector<std::string>& names, const std::string& name) {
+  if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
 }
 
 }  // namespace
 
-ConfidenceInterval wilson_interval(std::uint64_t hits, std::uint64_t all) {
-  if (all == 0) return {};
+ConfidenceInterval wilson_interval(std::uint64_t hits, std::uint64_t trials) {
+  if (trials == 0) return {};
   constexpr double z = 1.959963984540054;  // 97.5 % of a normal distribution lie below it.
-  const double n = static_cast<double>(all), p = static_cast<double>(hits) / n;
+  const double n = static_cast<double>(trials), p = static_cast<double>(hits) / n;
   const double middle = (p + z * z / (2 * n)) / (1 + z * z / n);
   const double half = z / (1 + z * z / n) * std::sqrt(p * (1 - p) / n + z * z / (4 * n * n));
-  return {hits == 0 ? 0 : middle - half, hits == all ? 1 : middle + half};
+  return {hits == 0 ? 0 : middle - half, hits == trials ? 1 : middle + half};
 }
 
 void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<double>& values) {
@@ -37,7 +37,7 @@ void add_zero_counts(std::string_view figure, std::size_t runs, std::vector<doub
 std::vector<CellSummary> summarize(const Grid& grid,
                                    const std::map<std::uint64_t, std::string>& lines,
                                    const std::vector<std::string>& figures) {
-  std::vector<CellSummary> all;
+  std::vector<CellSummary> summaries;
   auto line = lines.begin();
   for (std::uint64_t cell = 0; cell < grid.cell_count(); ++cell) {
     CellSummary cell_summary{cell, grid.settings_of(cell), 0, 0, 0, {}};
@@ -60,35 +60,35 @@ std::vector<CellSummary> summarize(const Grid& grid,
             Spread{of_figure.size(), timeline::percentile(of_figure, 0.5),
                    timeline::percentile(of_figure, 0.1), timeline::percentile(of_figure, 0.9)});
     }
-    all.push_back(std::move(cell_summary));
+    summaries.push_back(std::move(cell_summary));
   }
-  return all;
+  return summaries;
 }
 
 std::vector<std::string> select_figures(const std::string& list, const guide::Lab& lab) {
-  std::vector<std::string> all;
+  std::vector<std::string> selected;
   if (list.empty()) {
-    all = guide::figures_in_conditions(lab);
-    if (all.empty()) all = {"length", "operations ok"};
-    if (all.size() > kMaxByDefault) all.resize(kMaxByDefault);
-    return all;
+    selected = guide::figures_in_conditions(lab);
+    if (selected.empty()) selected = {"length", "operations ok"};
+    if (selected.size() > kMaxByDefault) selected.resize(kMaxByDefault);
+    return selected;
   }
-  const std::vector<std::string> known = guide::figure_names(lab);
+  const std::vector<std::string> valid_names = guide::figure_names(lab);
   for (const std::string& word : strings::split<std::string>(list, ',')) {
     bool found = false;
-    for (const auto& name : known)
+    for (const auto& name : valid_names)
       if (name == word || guide::metric_of(name) == word) {
-        add_unique(all, name);
+        add_unique(selected, name);
         found = true;
       }
     if (found) continue;
-    std::vector<std::string> near_ones = known;
-    for (const auto& name : known) near_ones.push_back(guide::metric_of(name));
+    std::vector<std::string> near_ones = valid_names;
+    for (const auto& name : valid_names) near_ones.push_back(guide::metric_of(name));
     const std::string near = core::closest_match(word, near_ones);
     throw BadSweep("no run of `" + lab.name + "` has a metric `" + word + "`" +
                    (near.empty() ? "" : ", did you mean `" + near + "`?"));
   }
-  return all;
+  return selected;
 }
 
 }  // namespace sweep

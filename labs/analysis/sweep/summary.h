@@ -14,7 +14,7 @@ namespace sweep {
 struct ConfidenceInterval {
   double low = 0, high = 1;
 };
-ConfidenceInterval wilson_interval(std::uint64_t hits, std::uint64_t all);
+ConfidenceInterval wilson_interval(std::uint64_t hits, std::uint64_t trials);
 
 // A run does not report a counter that it never incremented. Adds a 0 for each such run, or medians
 // would come out too high.

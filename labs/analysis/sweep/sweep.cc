@@ -55,9 +55,9 @@ class SweepExecutor {
   bool run_one(std::uint64_t run) {
     RunOutcome outcome;
     const auto go_on_too = [this] { return should_continue(); };
-    const std::string kept = options_.keep == KeepPolicy::all ? prepare_partial_file(run) : "";
-    if (!execute_run(sweep_, run, kept, go_on_too, outcome)) return discard_file(kept);
-    if (!kept.empty()) rename_partial_file(kept, run);
+    const std::string run_path = options_.keep == KeepPolicy::all ? prepare_partial_file(run) : "";
+    if (!execute_run(sweep_, run, run_path, go_on_too, outcome)) return discard_file(run_path);
+    if (!run_path.empty()) rename_partial_file(run_path, run);
     if (options_.keep == KeepPolicy::failed && !outcome.passed()) {
       const std::string again = prepare_partial_file(run);
       RunOutcome same;
@@ -123,9 +123,9 @@ class SweepExecutor {
 }  // namespace
 
 bool run_sweep(const PreparedSweep& sweep, ResultsFolder& folder, const Options& options) {
-  const bool all = SweepExecutor(sweep, folder, options).run_all();
-  if (all) folder.finish();
-  return all;
+  const bool complete = SweepExecutor(sweep, folder, options).run_all();
+  if (complete) folder.finish();
+  return complete;
 }
 
 }  // namespace sweep

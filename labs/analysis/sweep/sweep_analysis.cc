@@ -36,7 +36,7 @@ RankInterval median_rank_interval(std::size_t runs) {
 
 SweepAnalysis::SweepAnalysis(const SweepResults& stored)
     : grid_(stored.grid), runs_(stored.lines.size()), figures_{"passed", "violated"} {
-  std::map<std::string, std::size_t> known;
+  std::map<std::string, std::size_t> indexes;
   values_.assign(2, std::vector<std::vector<double>>(grid_.cell_count()));
   for (const auto& [run, line] : stored.lines) {
     const RunOutcome outcome = parse_result_line(grid_, line);
@@ -44,7 +44,7 @@ SweepAnalysis::SweepAnalysis(const SweepResults& stored)
     values_[0][cell].push_back(outcome.passed() ? 100 : 0);
     values_[1][cell].push_back(outcome.violated ? 100 : 0);
     for (const auto& figure : outcome.figures) {
-      const auto [it, is_new] = known.try_emplace(figure.name, figures_.size());
+      const auto [it, is_new] = indexes.try_emplace(figure.name, figures_.size());
       if (is_new) {
         figures_.push_back(figure.name);
         values_.emplace_back(grid_.cell_count());
@@ -60,25 +60,25 @@ SweepAnalysis::SweepAnalysis(const SweepResults& stored)
 }
 
 MedianEstimate SweepAnalysis::median_estimate(std::size_t figure, std::uint64_t cell) const {
-  std::vector<double> all = values(figure, cell);
-  if (all.empty()) return {};
+  std::vector<double> samples = values(figure, cell);
+  if (samples.empty()) return {};
   MedianEstimate middle;
-  middle.runs = all.size();
+  middle.runs = samples.size();
   if (is_percentage(figure)) {
-    const auto hits = static_cast<std::uint64_t>(std::count(all.begin(), all.end(), 100.0));
-    const ConfidenceInterval sure = wilson_interval(hits, all.size());
-    middle.value = 100 * static_cast<double>(hits) / static_cast<double>(all.size());
+    const auto hits = static_cast<std::uint64_t>(std::count(samples.begin(), samples.end(), 100.0));
+    const ConfidenceInterval sure = wilson_interval(hits, samples.size());
+    middle.value = 100 * static_cast<double>(hits) / static_cast<double>(samples.size());
     middle.low = middle.p10 = 100 * sure.low;
     middle.high = middle.p90 = 100 * sure.high;
     return middle;
   }
-  const RankInterval sure = median_rank_interval(all.size());
-  middle.value = timeline::percentile(all, 0.5);
-  middle.p10 = timeline::percentile(all, 0.1);
-  middle.p90 = timeline::percentile(all, 0.9);
-  std::sort(all.begin(), all.end());
-  middle.low = all[sure.low];
-  middle.high = all[sure.high];
+  const RankInterval sure = median_rank_interval(samples.size());
+  middle.value = timeline::percentile(samples, 0.5);
+  middle.p10 = timeline::percentile(samples, 0.1);
+  middle.p90 = timeline::percentile(samples, 0.9);
+  std::sort(samples.begin(), samples.end());
+  middle.low = samples[sure.low];
+  middle.high = samples[sure.high];
   return middle;
 }
 

@@ -21,20 +21,20 @@ namespace {
 class Digest : public record::Listener {
  public:
   void on_name(record::NameId, std::string_view name) override {
-    all_.add(name.data(), name.size());
-    all_.add("", 1);
+    fingerprint_.add(name.data(), name.size());
+    fingerprint_.add("", 1);
   }
   void on_event(const record::Event& event, core::BytesView body) override {
     bytes_.clear();
     core::encode(event, bytes_);
     core::encode(static_cast<std::uint64_t>(body.size()), bytes_);
-    all_.add(bytes_.data(), bytes_.size());
-    all_.add(body.data(), body.size());
+    fingerprint_.add(bytes_.data(), bytes_.size());
+    fingerprint_.add(body.data(), body.size());
   }
-  std::uint64_t value() const { return all_.value(); }
+  std::uint64_t value() const { return fingerprint_.value(); }
 
  private:
-  record::Fingerprint all_;
+  record::Fingerprint fingerprint_;
   core::Bytes bytes_;
 };
 
@@ -63,7 +63,7 @@ class RunRecorder {
       : recording_(std::move(header), kMemory) {
     recording_.wall_start(std::chrono::system_clock::now());
     store_ = std::make_unique<record::RunStore>(recording_, path);
-    world.listen(&recording_);
+    world.add_listener(&recording_);
   }
   void finish() {
     store_->finish();
@@ -83,9 +83,9 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   const Grid& grid = sweep.grid;
   world::SimulatedWorld world(sweep.systems[grid.cell_of(run)], grid.seed_of(run));
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   Digest digest;
-  world.listen(&digest);
+  world.add_listener(&digest);
   std::unique_ptr<RunRecorder> recorder;
   if (!record.empty())
     recorder = std::make_unique<RunRecorder>(header_of(sweep, run, world), record, world);
@@ -106,8 +106,8 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   outcome.violated = !facts.violation().empty();
   outcome.length = world.now() - core::kStart;
   outcome.digest = digest.value();
-  for (const auto& all : {guide::figures_of(facts), guide::final_gauge_figures(facts)})
-    for (const auto& figure : all)
+  for (const auto& figures : {guide::figures_of(facts), guide::final_gauge_figures(facts)})
+    for (const auto& figure : figures)
       if (std::isfinite(figure.value)) outcome.figures.push_back(figure);
   return true;
 }

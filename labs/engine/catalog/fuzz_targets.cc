@@ -40,14 +40,14 @@ const check::FuzzTarget* find_fuzz_target(std::string_view name) {
 }
 
 const std::vector<check::FuzzTarget>& fuzz_targets() {
-  static const auto all = [] {
+  static const auto result = [] {
     std::vector<check::FuzzTarget> targets;
     for (const Library& family : libraries())
       if (!family.fuzz_targets.empty())
         std::ranges::copy(targets_of(family), std::back_inserter(targets));
     return targets;
   }();
-  return all;
+  return result;
 }
 
 }  // namespace catalog

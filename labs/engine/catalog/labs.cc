@@ -11,8 +11,8 @@
 namespace catalog {
 
 const std::vector<guide::Term>& glossary() {
-  static const std::vector<guide::Term> all = guide::parse_glossary(glossary_markdown());
-  return all;
+  static const std::vector<guide::Term> terms = guide::parse_glossary(glossary_markdown());
+  return terms;
 }
 
 std::string lab_title(std::string_view name) {
@@ -30,10 +30,10 @@ guide::KindResolver kind_resolver() {
     return kind;
   };
   const auto names = [] {
-    std::vector<std::string> all;
+    std::vector<std::string> name_list;
     for (const Library& family : libraries())
-      all.insert(all.end(), family.kinds.begin(), family.kinds.end());
-    return all;
+      name_list.insert(name_list.end(), family.kinds.begin(), family.kinds.end());
+    return name_list;
   };
   return {find, names, [] { return kinds(); }};
 }

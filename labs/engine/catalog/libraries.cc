@@ -30,7 +30,7 @@ Loader& loader() {
 
 // A list has lines such as `kind raft` and `fuzz raft`.
 std::vector<Library> libraries_in(const fs::path& folder) {
-  std::vector<Library> all;
+  std::vector<Library> found;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(folder, ignored)) {
     if (entry.path().extension() != ".txt") continue;
@@ -39,17 +39,16 @@ std::vector<Library> libraries_in(const fs::path& folder) {
     std::ifstream list(entry.path());
     for (std::string sort, name; list >> sort >> name;)
       (sort == "kind" ? library.kinds : library.fuzz_targets).push_back(name);
-    all.push_back(std::move(library));
+    found.push_back(std::move(library));
   }
-  std::ranges::sort(all, {}, &Library::name);
-  return all;
+  std::ranges::sort(found, {}, &Library::name);
+  return found;
 }
 
 // Null if it is not built, or cannot be loaded.
-void* load(std::string_view name) {
+void* load_family_library(std::string_view name) {
   const std::lock_guard lock(loader().mutex);
-  if (const auto known = loader().handles.find(name); known != loader().handles.end())
-    return known->second;
+  if (const auto it = loader().handles.find(name); it != loader().handles.end()) return it->second;
   const auto library = std::ranges::find(libraries(), name, &Library::name);
   std::error_code ignored;
   if (library == libraries().end() || !fs::exists(library->path, ignored)) return nullptr;
@@ -68,7 +67,7 @@ std::string engine_library_folder() {
 }
 
 const std::vector<Library>& libraries() {
-  static const auto all = [] {
+  static const auto list = [] {
     std::vector<Library> found = libraries_in(fs::path(engine_library_folder()) / "families");
     const char* const more = std::getenv("FAULTLINE_FAMILIES");
     std::istringstream folders(more == nullptr ? "" : more);
@@ -77,7 +76,7 @@ const std::vector<Library>& libraries() {
         std::ranges::move(libraries_in(fs::absolute(folder)), std::back_inserter(found));
     return found;
   }();
-  return all;
+  return list;
 }
 
 const Library* family_of(std::string_view kind) {
@@ -86,7 +85,7 @@ const Library* family_of(std::string_view kind) {
   return nullptr;
 }
 
-bool is_ready(std::string_view library) { return load(library) != nullptr; }
+bool is_ready(std::string_view library) { return load_family_library(library) != nullptr; }
 
 bool ensure_built(std::string_view library) {
   if (is_ready(library)) return true;
@@ -114,7 +113,7 @@ void set_builder(BuildCallback builder) {
 
 void* find_symbol(std::string_view library, const char* symbol) {
   if (!ensure_built(library)) throw LibraryNotReady(why_not_ready(library));
-  void* const address = ::dlsym(load(library), symbol);
+  void* const address = ::dlsym(load_family_library(library), symbol);
   if (address == nullptr)
     throw LibraryNotReady("the library `" + std::string(library) + "` does not define " + symbol);
   return address;

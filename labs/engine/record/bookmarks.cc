@@ -6,12 +6,12 @@
 
 namespace record {
 
-Bookmarks normalize_bookmarks(Bookmarks all) {
-  std::stable_sort(all.begin(), all.end(),
+Bookmarks normalize_bookmarks(Bookmarks bookmarks) {
+  std::stable_sort(bookmarks.begin(), bookmarks.end(),
                    [](const Bookmark& a, const Bookmark& b) { return a.at < b.at; });
-  if (all.size() > kMaxBookmarks) all.resize(kMaxBookmarks);
+  if (bookmarks.size() > kMaxBookmarks) bookmarks.resize(kMaxBookmarks);
   bool opens = false;
-  for (Bookmark& bookmark : all) {
+  for (Bookmark& bookmark : bookmarks) {
     bookmark.opens = bookmark.opens && !opens;
     opens = opens || bookmark.opens;
     if (bookmark.text.size() <= kMaxBookmarkBytes) continue;
@@ -20,22 +20,22 @@ Bookmarks normalize_bookmarks(Bookmarks all) {
     while (end > 0 && (bookmark.text[end] & 0xc0) == 0x80) --end;
     bookmark.text.resize(end);
   }
-  return all;
+  return bookmarks;
 }
 
-core::Bytes encode_bookmarks(const Bookmarks& all) { return core::encode(all); }
+core::Bytes encode_bookmarks(const Bookmarks& bookmarks) { return core::encode(bookmarks); }
 
 Bookmarks decode_bookmarks(core::BytesView bytes) {
   if (bytes.empty()) return {};
   if (bytes.size() > kMaxBookmarks * (kMaxBookmarkBytes + 64))
     throw BadRun("its bookmarks are too long");
   try {
-    Bookmarks all = core::decode<Bookmarks>(bytes);
-    if (all.size() > kMaxBookmarks) throw BadRun("it has too many bookmarks");
-    for (const Bookmark& bookmark : all)
+    Bookmarks bookmarks = core::decode<Bookmarks>(bytes);
+    if (bookmarks.size() > kMaxBookmarks) throw BadRun("it has too many bookmarks");
+    for (const Bookmark& bookmark : bookmarks)
       if (bookmark.at < core::kStart || bookmark.text.size() > kMaxBookmarkBytes)
         throw BadRun("a bookmark is damaged");
-    return normalize_bookmarks(std::move(all));
+    return normalize_bookmarks(std::move(bookmarks));
   } catch (const core::Malformed& bad) {
     throw BadRun(std::string("its bookmarks are damaged: ") + bad.what());
   }

@@ -24,14 +24,14 @@ inline constexpr std::size_t kMaxBookmarks = 1000, kMaxBookmarkBytes = 4096;
 inline constexpr const char* kBookmarksKey = "bookmarks";
 
 // Sorts them, keeps at most one opening bookmark, and enforces the count and length limits.
-Bookmarks normalize_bookmarks(Bookmarks all);
+Bookmarks normalize_bookmarks(Bookmarks bookmarks);
 
 // The file encoding. Decoding throws BadRun.
-core::Bytes encode_bookmarks(const Bookmarks& all);
+core::Bytes encode_bookmarks(const Bookmarks& bookmarks);
 Bookmarks decode_bookmarks(core::BytesView bytes);
 
 // Saves into a finished run file. The file is treated as untrusted, and stays valid if the process
 // is killed meanwhile. Throws BadRun, or StoreError if it cannot be written.
-void save_bookmarks(const std::string& path, const Bookmarks& all);
+void save_bookmarks(const std::string& path, const Bookmarks& bookmarks);
 
 }  // namespace record

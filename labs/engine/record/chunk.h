@@ -81,7 +81,7 @@ struct Chunk {
     body_size[i] = static_cast<std::uint32_t>(bytes.size());
     published.store(i + 1, std::memory_order_release);
   }
-  std::size_t rows() const { return published.load(std::memory_order_acquire); }
+  std::size_t row_count() const { return published.load(std::memory_order_acquire); }
   Event event(std::size_t i) const {
     return {core::Time(core::Duration(at[i])),
             id[i],

@@ -99,12 +99,12 @@ Gaps parse_gaps(const std::string& lines) {
   Gaps gaps;
   std::istringstream in(lines);
   for (std::string line; std::getline(in, line);) {
-    std::istringstream words(line);
+    std::istringstream tokens(line);
     std::int64_t first = 0, last = 0, from = 0, to = 0, events = 0;
     std::string cause;
     Gap gap;
     const bool whole =
-        words >> first >> last >> from >> to >> events >> cause && core::parse(cause, gap.cause);
+        tokens >> first >> last >> from >> to >> events >> cause && core::parse(cause, gap.cause);
     if (!whole || first < 1 || last < first || from < 0 || to < from || events < 0 ||
         gaps.size() == kMaxGaps ||
         (!gaps.empty() && static_cast<std::uint64_t>(first) <= gaps.back().last))

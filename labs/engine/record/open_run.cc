@@ -171,7 +171,7 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
     ::chmod((copy + "-wal").c_str(), 0600);
     auto db = std::make_unique<Database>(copy, Database::Mode::write);
     harden_connection(*db);
-    db->number("PRAGMA schema_version");  // Opens the log, too.
+    db->query_integer("PRAGMA schema_version");  // Opens the log, too.
     return db;
   }
   throw BadRun("it changes faster than it can be copied");
@@ -179,14 +179,15 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
 
 // Checks that it is a run file of this format.
 void check_format(Database& db) {
-  if (db.number("PRAGMA application_id") != kApplicationId) throw BadRun("it is not a run file");
-  const std::int64_t version = db.number("PRAGMA user_version");
+  if (db.query_integer("PRAGMA application_id") != kApplicationId)
+    throw BadRun("it is not a run file");
+  const std::int64_t version = db.query_integer("PRAGMA user_version");
   if (version != kFormatVersion)
     throw BadRun("another version of Faultline recorded it: it has format " +
                  std::to_string(version) + ", and this program reads only format " +
                  std::to_string(kFormatVersion));
   // SQLite's check keeps a bit for each page that the file claims to have.
-  if (db.number("PRAGMA page_size") < 4096) throw BadRun("its pages are too small");
+  if (db.query_integer("PRAGMA page_size") < 4096) throw BadRun("its pages are too small");
   check_schema(db);
 }
 
@@ -207,9 +208,9 @@ Gaps load_gaps(Database& db) {
 std::pair<std::int64_t, std::vector<std::int64_t>> count_rows_between_gaps(Database& db) {
   std::int64_t rows = 0, last = -1;
   std::vector<std::int64_t> ends;
-  Statement all(db, "SELECT row FROM events ORDER BY row");
-  while (all.step()) {
-    last = all.integer(0);
+  Statement query(db, "SELECT row FROM events ORDER BY row");
+  while (query.step()) {
+    last = query.integer(0);
     if (last < 0 || last > kMaxRows) throw BadRun("its events are not numbered from 0");
     if (++rows % kChunkRows == 0) ends.push_back(last);
   }
@@ -218,10 +219,10 @@ std::pair<std::int64_t, std::vector<std::int64_t>> count_rows_between_gaps(Datab
 }
 
 std::int64_t count_rows(Database& db) {
-  const std::int64_t rows = db.number("SELECT count(*) FROM events");
+  const std::int64_t rows = db.query_integer("SELECT count(*) FROM events");
   if (rows == 0) return 0;
-  if (rows > kMaxRows || db.number("SELECT max(row) FROM events") != rows - 1 ||
-      db.number("SELECT min(row) FROM events") != 0)
+  if (rows > kMaxRows || db.query_integer("SELECT max(row) FROM events") != rows - 1 ||
+      db.query_integer("SELECT min(row) FROM events") != 0)
     throw BadRun("its events are not numbered from 0");
   return rows;
 }
@@ -351,7 +352,7 @@ std::shared_ptr<const Recording> open_run(const std::string& path,
   return with_error_context(path, [&] { return open_checked(path, cancelled); });
 }
 
-void save_bookmarks(const std::string& path, const Bookmarks& all) {
+void save_bookmarks(const std::string& path, const Bookmarks& bookmarks) {
   with_error_context(path, [&] {
     std::error_code error;
     const std::string real = fs::canonical(path, error).string();
@@ -363,7 +364,7 @@ void save_bookmarks(const std::string& path, const Bookmarks& all) {
     // writer.
     db.execute("PRAGMA journal_mode = WAL");
     {
-      const core::Bytes bytes = encode_bookmarks(normalize_bookmarks(all));
+      const core::Bytes bytes = encode_bookmarks(normalize_bookmarks(bookmarks));
       Statement put(db, "INSERT OR REPLACE INTO meta VALUES(?1, ?2)");
       put.bind(1, std::string(kBookmarksKey)).bind(2, core::BytesView(bytes)).step();
     }

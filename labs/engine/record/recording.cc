@@ -20,9 +20,9 @@ constexpr std::size_t kRowsPerLook = 4096;
 constexpr std::size_t kChunkBodies = 32u << 20, kSmallBody = 2048;
 
 core::NodeNames names_of(const std::vector<NodeInfo>& nodes) {
-  std::vector<std::string> all;
-  for (const NodeInfo& node : nodes) all.push_back(node.name);
-  return core::NodeNames(std::move(all));
+  std::vector<std::string> names;
+  for (const NodeInfo& node : nodes) names.push_back(node.name);
+  return core::NodeNames(std::move(names));
 }
 
 }  // namespace
@@ -90,8 +90,8 @@ std::shared_ptr<const Bookmarks> Recording::bookmarks() const {
   return bookmarks_;
 }
 
-void Recording::set_bookmarks(Bookmarks all) const {
-  auto ordered = std::make_shared<const Bookmarks>(normalize_bookmarks(std::move(all)));
+void Recording::set_bookmarks(Bookmarks bookmarks) const {
+  auto ordered = std::make_shared<const Bookmarks>(normalize_bookmarks(std::move(bookmarks)));
   const std::lock_guard lock(mutex_);
   bookmarks_ = std::move(ordered);
 }
@@ -102,7 +102,7 @@ void Recording::wait_for_room() {
 }
 
 void Recording::close_full_chunk() {
-  if (!writing_ || writing_->rows() < kChunkRows) return;
+  if (!writing_ || writing_->row_count() < kChunkRows) return;
   const std::lock_guard lock(mutex_);
   in_memory_ += writing_->bytes();
   writing_ = nullptr;
@@ -143,9 +143,9 @@ void Recording::record_lost_event(const Event& event) {
 
 Gaps Recording::gaps() const {
   const std::lock_guard lock(mutex_);
-  Gaps all = gaps_;
-  if (losing_) record::add_gap(all, *losing_);
-  return all;
+  Gaps result = gaps_;
+  if (losing_) record::add_gap(result, *losing_);
+  return result;
 }
 
 void Recording::add_gap(const Gap& gap) {
@@ -282,20 +282,20 @@ void Recording::replay_to(Listener& listener) const {
 }
 
 std::uint64_t Recording::digest() const {
-  Fingerprint all;
+  Fingerprint fingerprint;
   for (NameId id = 0; id < names(); ++id) {
     const std::string word = name(id);
-    all.add(word.c_str(), word.size() + 1);
+    fingerprint.add(word.c_str(), word.size() + 1);
   }
   core::Bytes bytes;
   visit(0, size(), [&](const Event& event, core::BytesView body) {
     bytes.clear();
     core::encode(event, bytes);
     core::encode(static_cast<std::uint64_t>(body.size()), bytes);
-    all.add(bytes.data(), bytes.size());
-    all.add(body.data(), body.size());
+    fingerprint.add(bytes.data(), bytes.size());
+    fingerprint.add(body.data(), body.size());
   });
-  return all.value();
+  return fingerprint.value();
 }
 
 std::size_t Recording::memory_usage() const {

@@ -66,7 +66,7 @@ class Recording : public Listener {
   std::optional<WallTime> wall_start() const { return began_; }
   // Thread-safe. If the run has a file, its session saves changes there.
   std::shared_ptr<const Bookmarks> bookmarks() const;
-  void set_bookmarks(Bookmarks all) const;
+  void set_bookmarks(Bookmarks bookmarks) const;
   // The parts of the run that are currently missing.
   Gaps gaps() const;
   void add_gap(const Gap& gap);

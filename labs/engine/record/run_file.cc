@@ -112,7 +112,7 @@ void Database::execute(const char* sql) {
   if (sqlite3_exec(db_, sql, nullptr, nullptr, nullptr) != SQLITE_OK) throw StoreError(error());
 }
 
-std::int64_t Database::number(const char* sql) {
+std::int64_t Database::query_integer(const char* sql) {
   Statement statement(*this, sql);
   return statement.step() ? statement.integer(0) : 0;
 }
@@ -307,10 +307,10 @@ void RunFileChunks::read_rows(Chunk& chunk) {
     if (id <= last_id || at < last_time || at > kLastMoment) bad("it is out of order");
     if (kind < 0 || kind >= static_cast<std::int64_t>(names(EventKind{}).size()))
       bad("no such kind");
-    const auto what = static_cast<EventKind>(kind);
+    const auto event_kind = static_cast<EventKind>(kind);
     if (node < 0 || node > nodes || peer < 0 || peer > nodes) bad("no such node");
-    if (node == core::kNobody && requires_node(what)) bad("no such node");
-    if (peer == core::kNobody && what == EventKind::link) bad("no such node");
+    if (node == core::kNobody && requires_node(event_kind)) bad("no such node");
+    if (peer == core::kNobody && event_kind == EventKind::link) bad("no such node");
     if (type < 0 || type > std::numeric_limits<NameId>::max() ||
         static_cast<std::uint64_t>(type) >= names_)
       bad("no such name");
@@ -319,10 +319,10 @@ void RunFileChunks::read_rows(Chunk& chunk) {
     last_time = at;
     expected = row + 1;
     if (!first && row == begin) continue;
-    if (chunk.rows() == kChunkRows) bad("there are too many events");
+    if (chunk.row_count() == kChunkRows) bad("there are too many events");
     const Event event{core::Time(core::Duration(at)),
                       static_cast<std::uint64_t>(id),
-                      what,
+                      event_kind,
                       static_cast<core::NodeId>(node),
                       static_cast<core::NodeId>(peer),
                       static_cast<NameId>(type),
@@ -332,7 +332,7 @@ void RunFileChunks::read_rows(Chunk& chunk) {
     chunk.append(event, bodied ? s.blob(9) : core::BytesView());
   }
   if (may_miss_) fill(end);
-  if (chunk.rows() < static_cast<std::size_t>(count)) bad("one is missing");
+  if (chunk.row_count() < static_cast<std::size_t>(count)) bad("one is missing");
 }
 
 std::string make_scratch_folder() {

@@ -42,8 +42,9 @@ class Database {
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
 
-  void execute(const char* sql);         // Throws StoreError.
-  std::int64_t number(const char* sql);  // Runs a query that returns one number; throws StoreError.
+  void execute(const char* sql);  // Throws StoreError.
+  std::int64_t query_integer(
+      const char* sql);  // Runs a query that returns one number; throws StoreError.
   sqlite3* get() const { return db_; }
   std::string error() const;
 

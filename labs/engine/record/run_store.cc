@@ -150,9 +150,9 @@ void RunStore::writer_loop() {
     if (!paused_ || last || began >= retry_) {
       try {
         store_new_rows();
-        if (paused_) resume();
+        if (paused_) resume_writing();
       } catch (const std::exception& error) {
-        pause(error.what());
+        pause_writing(error.what());
       }
     }
     publish_status();
@@ -176,7 +176,7 @@ void RunStore::store_new_rows() {
     check_space();
     const std::size_t until = std::min(end, stored_ + kBatch), names = recording_.names();
     // Names first, so that no event ever refers to a name that the file lacks.
-    writer_->transaction([&] {
+    writer_->run_in_transaction([&] {
       writer_->put_names(recording_, stored_names_, names);
       writer_->put_rows(recording_, stored_, until);
     });
@@ -200,7 +200,7 @@ void RunStore::store_meta() {
   const Gaps gaps = recording_.gaps();
   const bool marked = bookmarks != stored_bookmarks_ && (stored_bookmarks_ || !bookmarks->empty());
   if (marked || gaps != stored_gaps_)
-    writer_->transaction([&] {
+    writer_->run_in_transaction([&] {
       if (marked) writer_->put_meta(kBookmarksKey, encode_bookmarks(*bookmarks));
       if (gaps != stored_gaps_) writer_->put_meta(kGapsKey, serialize_gaps(gaps));
     });
@@ -208,13 +208,13 @@ void RunStore::store_meta() {
   stored_gaps_ = gaps;
 }
 
-void RunStore::pause(const std::string& why) {
+void RunStore::pause_writing(const std::string& why) {
   if (!std::exchange(paused_, true)) recording_.stop_storing();
   why_ = why;
   retry_ = Clock::now() + kRetry;
 }
 
-void RunStore::resume() {
+void RunStore::resume_writing() {
   paused_ = nearly_full_ = false;
   why_.clear();
   backlog_ = std::max(kBacklog, recording_.size() - stored_);
@@ -297,13 +297,16 @@ void RunStore::reopen_file(const std::string& path, bool log_is_whole) {
   else if (log_is_whole) notice = path + "-wal was removed; no data was lost";
   else notice = path + "-wal was truncated; the lost data is being rewritten";
   // Some rows may have been evicted from memory because they were safe in the file.
-  if (const std::size_t kept = recording_.first_row_in_memory(); stored_ < kept) {
-    const Event last = writer_->event(kept), next = recording_.at(kept).event;
-    const Gap gap{last.id + 1, next.id - 1, last.at, next.at, kept - stored_, Gap::Cause::damage};
+  if (const std::size_t first_in_memory = recording_.first_row_in_memory();
+      stored_ < first_in_memory) {
+    const Event last = writer_->last_event_up_to(first_in_memory),
+                next = recording_.at(first_in_memory).event;
+    const Gap gap{last.id + 1,       next.id - 1, last.at, next.at, first_in_memory - stored_,
+                  Gap::Cause::damage};
     source_->allow_missing_rows();
     recording_.add_gap(gap);
     notice = path + "-wal was truncated; " + gap_text(gap);
-    stored_ = kept;
+    stored_ = first_in_memory;
   }
   recording_.set_stored_rows(stored_);
   const std::lock_guard lock(mutex_);
@@ -316,7 +319,7 @@ void RunStore::enforce_size_limit() {
   writer_->set_wal_limit(limit == 0 ? ~std::uint64_t{0} : limit / 16);
   if (limit == 0) return;
   const std::uint64_t most = limit - limit / 5;  // The rest is for the log.
-  const auto used = [&] { return writer_->bytes() - writer_->reusable_bytes(); };
+  const auto used = [&] { return writer_->file_size() - writer_->reusable_bytes(); };
   if (used() <= most) return;
   source_->allow_missing_rows();
   while (used() > most - most / 8 && prune_next_chunk()) checkpoint_if_due();
@@ -333,7 +336,8 @@ bool RunStore::prune_next_chunk() {
     thinned_id_ = 0;
     return true;
   }
-  const Event first = writer_->event(begin), last = writer_->event((hard ? begin : end) - 1);
+  const Event first = writer_->last_event_up_to(begin),
+              last = writer_->last_event_up_to((hard ? begin : end) - 1);
   Gap gap{thinned_id_ > 0 ? thinned_id_ + 1 : first.id,
           last.id,
           first.at,
@@ -345,7 +349,7 @@ bool RunStore::prune_next_chunk() {
     gap.from = core::kStart;
   }
   Gaps gaps = recording_.gaps();
-  writer_->transaction([&] {
+  writer_->run_in_transaction([&] {
     gap.events = writer_->prune_rows(hard ? 0 : begin, hard ? begin : end, hard);
     add_gap(gaps, gap);
     writer_->put_meta(kGapsKey, serialize_gaps(gaps));
@@ -362,8 +366,8 @@ bool RunStore::prune_next_chunk() {
 // Whether there is a bookmark in these rows or soon after, since the events leading up to a
 // bookmark belong with it.
 bool RunStore::is_near_bookmark(std::size_t begin, std::size_t end) {
-  const core::Time from = writer_->event(begin).at,
-                   to = writer_->event(std::min(end + kChunkRows / 2, stored_ - 1)).at;
+  const core::Time from = writer_->last_event_up_to(begin).at,
+                   to = writer_->last_event_up_to(std::min(end + kChunkRows / 2, stored_ - 1)).at;
   const auto bookmarks = recording_.bookmarks();
   return std::any_of(bookmarks->begin(), bookmarks->end(), [&](const Bookmark& bookmark) {
     return from <= bookmark.at && bookmark.at <= to;
@@ -377,13 +381,14 @@ void RunStore::store_essential_rows() {
   if (begin == end || !writer_) return;
   try {
     const Event first = recording_.at(begin).event, last = recording_.at(end - 1).event;
-    std::uint64_t kept = 0;
+    std::uint64_t stored_rows = 0;
     recording_.visit(begin, end, [&](const Event& event, core::BytesView) {
-      kept += is_kept_in_gaps(event.kind);
+      stored_rows += is_kept_in_gaps(event.kind);
     });
     Gaps gaps = recording_.gaps();
-    add_gap(gaps, {first.id, last.id, first.at, last.at, end - begin - kept, Gap::Cause::disk});
-    writer_->transaction([&] {
+    add_gap(gaps,
+            {first.id, last.id, first.at, last.at, end - begin - stored_rows, Gap::Cause::disk});
+    writer_->run_in_transaction([&] {
       writer_->put_names(recording_, stored_names_, names);
       writer_->put_rows(recording_, begin, end, RunWriter::RowSelection::kept_in_gaps);
       writer_->put_meta(kGapsKey, serialize_gaps(gaps));
@@ -418,7 +423,7 @@ void RunStore::publish_status() {
   const auto now = Clock::now();
   std::uint64_t bytes = measured_bytes_;
   try {
-    if (writer_ && !paused_) bytes = writer_->bytes();
+    if (writer_ && !paused_) bytes = writer_->file_size();
   } catch (const StoreError&) {
     // The next write will hit the same error and report it.
   }

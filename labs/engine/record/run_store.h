@@ -94,8 +94,8 @@ class RunStore {
   void enforce_size_limit();
   bool prune_next_chunk();
   bool is_near_bookmark(std::size_t begin, std::size_t end);
-  void pause(const std::string& why);
-  void resume();
+  void pause_writing(const std::string& why);
+  void resume_writing();
   void store_essential_rows();
   void close_file();
   void unlink_files() const;

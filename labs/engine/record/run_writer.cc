@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 
 #include "mechanisms/core/codec.h"
 
@@ -11,6 +12,9 @@ namespace {
 
 constexpr std::uint64_t kPage = 8192;
 constexpr int kLogPages = 4000;  // 32 MB: merging costs two syncs, whatever its size.
+constexpr int kEventColumns = 11;
+// Starting and ending a statement costs SQLite about as much as inserting a row.
+constexpr int kRowsPerInsert = 32;
 
 std::string kinds_kept_in_gaps() {
   std::string kinds;
@@ -18,6 +22,31 @@ std::string kinds_kept_in_gaps() {
     if (is_kept_in_gaps(static_cast<EventKind>(i)))
       kinds += (kinds.empty() ? "" : ",") + std::to_string(i);
   return kinds;
+}
+
+// `INSERT INTO events VALUES(?, ..), (?, ..)`
+std::string insert_events_sql(int rows) {
+  std::string sql = "INSERT OR FAIL INTO events VALUES";
+  for (int row = 0; row < rows; ++row)
+    sql += row == 0 ? "(?,?,?,?,?,?,?,?,?,?,?)" : ",(?,?,?,?,?,?,?,?,?,?,?)";
+  return sql;
+}
+
+// Fills the statement's row at `position`, counting from 0.
+void bind_event(Statement& insert, int position, std::int64_t row, const Event& e,
+                core::BytesView body) {
+  const int first = position * kEventColumns;
+  insert.bind(first + 1, row)
+      .bind(first + 2, static_cast<std::int64_t>(e.id))
+      .bind(first + 3, std::int64_t{e.at.time_since_epoch().count()})
+      .bind(first + 4, static_cast<std::int64_t>(e.kind))
+      .bind(first + 5, std::int64_t{e.node})
+      .bind(first + 6, std::int64_t{e.peer})
+      .bind(first + 7, std::int64_t{e.type})
+      .bind(first + 8, static_cast<std::int64_t>(e.ref))
+      .bind(first + 9, e.value)
+      .bind(first + 10, body)
+      .bind(first + 11, static_cast<std::int64_t>(e.stamp));
 }
 
 }  // namespace
@@ -84,12 +113,12 @@ void RunWriter::prepare_statements() {
         return SQLITE_OK;
       },
       &log_pages_);
-  insert_ = std::make_unique<Statement>(
-      db_, "INSERT INTO events VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)");
+  insert_ = std::make_unique<Statement>(db_, insert_events_sql(1).c_str());
+  insert_batch_ = std::make_unique<Statement>(db_, insert_events_sql(kRowsPerInsert).c_str());
   insert_name_ = std::make_unique<Statement>(db_, "INSERT INTO names VALUES(?1, ?2)");
 }
 
-void RunWriter::transaction(const std::function<void()>& change) {
+void RunWriter::run_in_transaction(const std::function<void()>& change) {
   db_.execute("BEGIN");
   try {
     change();
@@ -109,21 +138,23 @@ void RunWriter::put_names(const Recording& recording, std::size_t begin, std::si
 
 void RunWriter::put_rows(const Recording& recording, std::size_t begin, std::size_t end,
                          RowSelection which) {
-  auto at = static_cast<std::int64_t>(begin);
+  const std::size_t batched =
+      which == RowSelection::all ? (end - begin) / kRowsPerInsert * kRowsPerInsert : 0;
+  // A body is valid only during its visit, but must live until its batch is inserted.
+  std::array<core::Bytes, kRowsPerInsert> bodies;
+  std::size_t visited = 0;
   recording.visit(begin, end, [&](const Event& e, core::BytesView body) {
-    const std::int64_t row = at++;
-    if (which == RowSelection::kept_in_gaps && !is_kept_in_gaps(e.kind)) return;
-    insert_->bind(1, row)
-        .bind(2, static_cast<std::int64_t>(e.id))
-        .bind(3, std::int64_t{e.at.time_since_epoch().count()});
-    insert_->bind(4, static_cast<std::int64_t>(e.kind))
-        .bind(5, std::int64_t{e.node})
-        .bind(6, std::int64_t{e.peer});
-    insert_->bind(7, std::int64_t{e.type})
-        .bind(8, static_cast<std::int64_t>(e.ref))
-        .bind(9, e.value)
-        .bind(10, body);
-    insert_->bind(11, static_cast<std::int64_t>(e.stamp)).step();
+    const std::size_t index = visited++;
+    const auto row = static_cast<std::int64_t>(begin + index);
+    if (index < batched) {
+      const int position = static_cast<int>(index % kRowsPerInsert);
+      bodies[position].assign(body.begin(), body.end());
+      bind_event(*insert_batch_, position, row, e, bodies[position]);
+      if (position + 1 == kRowsPerInsert) insert_batch_->step();
+    } else if (which == RowSelection::all || is_kept_in_gaps(e.kind)) {
+      bind_event(*insert_, 0, row, e, body);
+      insert_->step();
+    }
   });
 }
 
@@ -147,12 +178,13 @@ void RunWriter::mark_finished() {
 
 std::uint64_t RunWriter::prune_rows(std::size_t begin, std::size_t end, bool hard) {
   const std::string show = std::to_string(static_cast<int>(EventKind::show));
-  const std::string kept = hard ? ""
-                                : " AND row NOT IN (SELECT max(row) FROM events WHERE row >= ?1 "
-                                  "AND row < ?2 AND kind = " +
-                                      show + " GROUP BY node)";
+  const std::string keep_clause =
+      hard ? ""
+           : " AND row NOT IN (SELECT max(row) FROM events WHERE row >= ?1 "
+             "AND row < ?2 AND kind = " +
+                 show + " GROUP BY node)";
   const std::string sql = "DELETE FROM events WHERE row >= ?1 AND row < ?2 AND kind NOT IN (" +
-                          kinds_kept_in_gaps() + ")" + kept;
+                          kinds_kept_in_gaps() + ")" + keep_clause;
   Statement(db_, sql.c_str())
       .bind(1, static_cast<std::int64_t>(begin))
       .bind(2, static_cast<std::int64_t>(end))
@@ -173,13 +205,13 @@ void RunWriter::checkpoint() {
 }
 
 std::size_t RunWriter::row_count() {
-  return static_cast<std::size_t>(db_.number("SELECT ifnull(max(row) + 1, 0) FROM events"));
+  return static_cast<std::size_t>(db_.query_integer("SELECT ifnull(max(row) + 1, 0) FROM events"));
 }
 std::size_t RunWriter::names() {
-  return static_cast<std::size_t>(db_.number("SELECT ifnull(max(id), 0) + 1 FROM names"));
+  return static_cast<std::size_t>(db_.query_integer("SELECT ifnull(max(id), 0) + 1 FROM names"));
 }
 
-Event RunWriter::event(std::size_t row) {
+Event RunWriter::last_event_up_to(std::size_t row) {
   Event event;
   Statement select(db_, "SELECT id, t_ns FROM events WHERE row <= ?1 ORDER BY row DESC LIMIT 1");
   if (select.bind(1, static_cast<std::int64_t>(row)).step()) {
@@ -189,11 +221,11 @@ Event RunWriter::event(std::size_t row) {
   return event;
 }
 
-std::uint64_t RunWriter::bytes() {
-  return static_cast<std::uint64_t>(db_.number("PRAGMA page_count")) * kPage;
+std::uint64_t RunWriter::file_size() {
+  return static_cast<std::uint64_t>(db_.query_integer("PRAGMA page_count")) * kPage;
 }
 std::uint64_t RunWriter::reusable_bytes() {
-  return static_cast<std::uint64_t>(db_.number("PRAGMA freelist_count")) * kPage;
+  return static_cast<std::uint64_t>(db_.query_integer("PRAGMA freelist_count")) * kPage;
 }
 std::uint64_t RunWriter::wal_bytes() const {
   return static_cast<std::uint64_t>(log_pages_) * kPage;

@@ -20,7 +20,7 @@ class RunWriter {
   RunWriter& operator=(const RunWriter&) = delete;
 
   // All of these throw StoreError if the disk is full or fails, and then change nothing.
-  void transaction(const std::function<void()>& change);
+  void run_in_transaction(const std::function<void()>& change);
   // Within a transaction:
   void put_names(const Recording& recording, std::size_t begin, std::size_t end);
   enum class RowSelection { all, kept_in_gaps };
@@ -40,8 +40,9 @@ class RunWriter {
 
   std::size_t row_count();  // Up to the last one.
   std::size_t names();
-  Event event(std::size_t row);     // Or the closest earlier one. Only its time and id are set.
-  std::uint64_t bytes();            // The file's size once everything is merged,
+  Event last_event_up_to(
+      std::size_t row);             // Or the closest earlier one. Only its time and id are set.
+  std::uint64_t file_size();        // The file's size once everything is merged,
   std::uint64_t reusable_bytes();   // and how much of that new rows will reuse first.
   std::uint64_t wal_bytes() const;  // Not yet merged.
   void set_wal_limit(std::uint64_t bytes);
@@ -51,7 +52,7 @@ class RunWriter {
   void prepare_statements();
 
   Database db_;
-  std::unique_ptr<Statement> insert_, insert_name_;
+  std::unique_ptr<Statement> insert_, insert_batch_, insert_name_;
   int log_pages_ = 0, max_log_pages_;
 };
 

@@ -49,7 +49,7 @@ class RecipeRunner {
     return world_.run_until(end, enough);
   }
   // Why commands were refused so far.
-  const std::vector<std::string>& refused() const { return refused_; }
+  const std::vector<std::string>& refusal_reasons() const { return refused_; }
 
  private:
   void apply_command(const world::Command& command);

@@ -12,14 +12,14 @@ namespace {
 constexpr unsigned kEventsBetweenWords = 4096;
 
 void run_to_end(const Recipe& recipe, RecipeRunner& making,
-                const std::function<void(double)>& told) {
+                const std::function<void(double)>& progress) {
   const auto whole = static_cast<double>(recipe.end.time_since_epoch().count());
   try {
     making.advance_to(recipe.end, [&, n = 0u]() mutable {
       if (++n % kEventsBetweenWords == 0)
-        told(whole > 0
-                 ? static_cast<double>(making.world().now().time_since_epoch().count()) / whole
-                 : 1);
+        progress(whole > 0
+                     ? static_cast<double>(making.world().now().time_since_epoch().count()) / whole
+                     : 1);
       return false;
     });
   } catch (const world::BadCommand&) {
@@ -37,23 +37,24 @@ struct UnsavedRun {
 }  // namespace
 
 RecordedRun record_recipe(const Recipe& recipe, const std::string& path,
-                          const std::function<void(double)>& told) {
+                          const std::function<void(double)>& progress) {
   RecipeRunner making(recipe);
   if (path.empty()) {
     const auto unkept = std::make_shared<UnsavedRun>(recipe.header);
     unkept->recording.wall_start(std::chrono::system_clock::now());
-    making.world().listen(&unkept->recording);
-    run_to_end(recipe, making, told);
+    making.world().add_listener(&unkept->recording);
+    run_to_end(recipe, making, progress);
     if (const auto trouble = unkept->spill.error_message(); !trouble.empty())
       throw record::StoreError(trouble);
-    return {std::shared_ptr<const record::Recording>(unkept, &unkept->recording), making.refused()};
+    return {std::shared_ptr<const record::Recording>(unkept, &unkept->recording),
+            making.refusal_reasons()};
   }
   record::Recording recording(recipe.header);
   recording.wall_start(std::chrono::system_clock::now());
   record::RunStore store(recording, path);
   try {
-    making.world().listen(&recording);
-    run_to_end(recipe, making, told);
+    making.world().add_listener(&recording);
+    run_to_end(recipe, making, progress);
     store.finish();
   } catch (...) {
     store.finish();
@@ -63,7 +64,7 @@ RecordedRun record_recipe(const Recipe& recipe, const std::string& path,
   }
   if (const auto trouble = store.error_message(); !trouble.empty())
     throw record::StoreError(trouble);
-  return {record::open_run(path), making.refused()};
+  return {record::open_run(path), making.refusal_reasons()};
 }
 
 }  // namespace replay

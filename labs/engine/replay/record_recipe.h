@@ -16,6 +16,6 @@ struct RecordedRun {
 // called periodically with the fraction done, and may throw to cancel. Throws NotAgain and
 // record::StoreError.
 RecordedRun record_recipe(const Recipe& recipe, const std::string& path,
-                          const std::function<void(double)>& told);
+                          const std::function<void(double)>& progress);
 
 }  // namespace replay

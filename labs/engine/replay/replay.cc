@@ -28,14 +28,15 @@ class EventComparator : public record::Listener {
     if (event.id < was.event.id && is_in_gap(event.id)) return;
     Event is = event;
     is.value = record::canonical_double(is.value);
-    const core::BytesView kept = recorded_.records_body(event.kind) ? body : core::BytesView();
-    const std::string differs = differing_fields(was, is, kept);
+    const core::BytesView recorded_body =
+        recorded_.records_body(event.kind) ? body : core::BytesView();
+    const std::string differs = differing_fields(was, is, recorded_body);
     if (differs.empty()) {
       ++row_;
       return;
     }
     parting_ = {row_, catalog::event_text(recorded_, was.event, was.body),
-                catalog::event_text(names_, is, kept), differs};
+                catalog::event_text(names_, is, recorded_body), differs};
   }
 
   // Everything was compared, or the runs have diverged.
@@ -65,9 +66,9 @@ class EventComparator : public record::Listener {
   std::string differing_fields(const record::Row& row, const Event& is,
                                core::BytesView body) const {
     const Event& was = row.event;
-    std::string all;
-    const auto add = [&](bool same, const char* what) {
-      if (!same) all += (all.empty() ? "" : ", ") + std::string(what);
+    std::string text;
+    const auto add = [&](bool same, const char* field) {
+      if (!same) text += (text.empty() ? "" : ", ") + std::string(field);
     };
     add(was.at == is.at, "time");
     add(was.id == is.id, "number");
@@ -81,7 +82,7 @@ class EventComparator : public record::Listener {
     add(same_value(was.value, is.value), "value");
     add(was.stamp == is.stamp, "stamp");
     add(std::ranges::equal(row.body, body), "body");
-    return all;
+    return text;
   }
 
   const Recording& recorded_;
@@ -101,7 +102,7 @@ class Replayer {
         recipe_(recipe_of(recording)),
         making_(recipe_),
         comparison_(recording) {
-    making_.world().listen(&comparison_);
+    making_.world().add_listener(&comparison_);
   }
 
   Result run() {
@@ -123,8 +124,8 @@ class Replayer {
     } catch (const world::BadCommand& bad) {
       if (!comparison_.is_finished()) comparison_.report_missing_event(bad.what());
     }
-    if (!making_.refused().empty() && !comparison_.is_finished())
-      comparison_.report_missing_event(making_.refused().front());
+    if (!making_.refusal_reasons().empty() && !comparison_.is_finished())
+      comparison_.report_missing_event(making_.refusal_reasons().front());
     return !comparison_.is_finished() && !stopped_;
   }
 

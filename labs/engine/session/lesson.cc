@@ -128,10 +128,10 @@ void Lesson::on_command(const world::Command& command) {
 
 bool Lesson::evaluate_step(bool may_be_done) {
   if (!in_progress() || status_.step_done) return false;
-  const bool all = progress_->update(facts_);
+  const bool all_met = progress_->update(facts_);
   const bool idle = !status_.acted && !lab_.steps[status_.step].commands.empty();
   if (!idle) record_milestones(true);
-  if (all && may_be_done && !idle && !status_.doing) {
+  if (all_met && may_be_done && !idle && !status_.doing) {
     status_.step_done = true;
     status_.done_at[status_.step] = facts_.now();
   }

@@ -72,14 +72,14 @@ bool Session::Worker::replay_until(core::Time until) {
         !lesson_begun_ && !past_->begun.empty() && past_->begun.back().first <= until;
     if (lesson_begun_) end = std::min(until, world_->now() + kSlice);
     if (begins) end = std::max(world_->now(), past_->begun.back().first);
-    const bool all =
+    const bool complete =
         simulated_->run_until(end, [&, n = 0u, late = WallClock::now() + kWallSlice]() mutable {
           return ++n % kSeldom == 0 &&
                  (ended_.load(std::memory_order_relaxed) || WallClock::now() >= late);
         });
     if (ended_) return false;
-    facts_->at(world_->now());
-    if (all && begins) {
+    facts_->advance_time(world_->now());
+    if (complete && begins) {
       lesson_->begin(past_->begun.back().second);
       lesson_begun_ = true;
     }
@@ -91,7 +91,7 @@ bool Session::Worker::replay_until(core::Time until) {
       rebuilding_ =
           std::min(0.999, static_cast<double>(world_->now().time_since_epoch().count()) / whole);
     publish_if_due();
-    if (all && end == until) return true;
+    if (complete && end == until) return true;
   }
 }
 

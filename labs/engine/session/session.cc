@@ -28,9 +28,10 @@ SessionConfig config_from_header(const record::RunHeader& header) {
 }  // namespace
 
 std::vector<TimedCommand> commands_of(const record::Recording& recording, core::Time until) {
-  const bool all = until == core::Time::max();
-  return commands_before(
-      recording, all ? recording.size() : recording.first_at_or_after(until + core::Duration(1)));
+  const bool whole_run = until == core::Time::max();
+  return commands_before(recording, whole_run
+                                        ? recording.size()
+                                        : recording.first_at_or_after(until + core::Duration(1)));
 }
 
 std::string to_script(const std::vector<TimedCommand>& given) {
@@ -61,31 +62,31 @@ Session::~Session() = default;
 Status Session::status() const { return worker_->status(); }
 void Session::on_change(std::function<void()> call) { worker_->on_change(std::move(call)); }
 
-void Session::run_until(core::Time target) { worker_->request(Worker::RunUntil{target}); }
+void Session::run_until(core::Time target) { worker_->post_request(Worker::RunUntil{target}); }
 void Session::run_at_max_speed() { run_until(core::Time::max()); }
 void Session::pause() { run_until(core::kStart); }
-void Session::step(StepUnit unit) { worker_->request(unit); }
-void Session::stop_at_violation(bool on) { worker_->request(Worker::StopAtViolation{on}); }
-void Session::pause_when_step_done(bool on) { worker_->request(Worker::StopWhenDone{on}); }
-void Session::submit(world::Command command) { worker_->request(std::move(command)); }
+void Session::step(StepUnit unit) { worker_->post_request(unit); }
+void Session::stop_at_violation(bool on) { worker_->post_request(Worker::StopAtViolation{on}); }
+void Session::pause_when_step_done(bool on) { worker_->post_request(Worker::StopWhenDone{on}); }
+void Session::submit(world::Command command) { worker_->post_request(std::move(command)); }
 void Session::submit(std::vector<world::Command> of_one_gesture) {
-  worker_->request(Worker::ApplyBatch{std::move(of_one_gesture)});
+  worker_->post_request(Worker::ApplyBatch{std::move(of_one_gesture)});
 }
 void Session::open_gateway(std::string where) {
-  worker_->request(Worker::OpenGateway{std::move(where)});
+  worker_->post_request(Worker::OpenGateway{std::move(where)});
 }
 void Session::close_gateway(std::string protocol) {
-  worker_->request(Worker::CloseGateway{std::move(protocol)});
+  worker_->post_request(Worker::CloseGateway{std::move(protocol)});
 }
 void Session::set_file_limit(std::uint64_t bytes) { worker_->set_file_limit(bytes); }
-void Session::set_bookmarks(record::Bookmarks all) {
-  recording_->set_bookmarks(std::move(all));
+void Session::set_bookmarks(record::Bookmarks bookmarks) {
+  recording_->set_bookmarks(std::move(bookmarks));
   worker_->bookmarks_changed();
 }
-void Session::next_lab_step() { worker_->request(Worker::NextStep{}); }
-void Session::begin_lab_step(std::size_t step) { worker_->request(Worker::BeginStep{step}); }
-void Session::guess_bug(std::size_t bug) { worker_->request(Worker::GuessBug{bug}); }
-void Session::run_step_commands() { worker_->request(Worker::RunStepCommands{}); }
+void Session::next_lab_step() { worker_->post_request(Worker::NextStep{}); }
+void Session::begin_lab_step(std::size_t step) { worker_->post_request(Worker::BeginStep{step}); }
+void Session::guess_bug(std::size_t bug) { worker_->post_request(Worker::GuessBug{bug}); }
+void Session::run_step_commands() { worker_->post_request(Worker::RunStepCommands{}); }
 
 std::unique_ptr<Session> Session::fork(core::Time at, std::string path,
                                        std::size_t commands) const {
@@ -98,9 +99,9 @@ std::unique_ptr<Session> Session::fork(core::Time at, std::string path,
       origin.lab = guide::read_lab(origin.lab.name, origin.lab.text, catalog::kind_resolver());
     std::unique_ptr<Session> branch(
         new Session(std::move(origin), worker_->fork_history(at, commands)));
-    record::Bookmarks known = *recording_->bookmarks();
-    std::erase_if(known, [&](const record::Bookmark& bookmark) { return bookmark.at > at; });
-    if (!known.empty()) branch->set_bookmarks(std::move(known));
+    record::Bookmarks bookmarks = *recording_->bookmarks();
+    std::erase_if(bookmarks, [&](const record::Bookmark& bookmark) { return bookmark.at > at; });
+    if (!bookmarks.empty()) branch->set_bookmarks(std::move(bookmarks));
     return branch;
   } catch (const guide::BadLab& bad) {
     throw world::BadCommand(std::string("its lab cannot be run again: ") + bad.what());

@@ -151,7 +151,7 @@ class Session {
   void close_gateway(std::string protocol);
   void set_file_limit(std::uint64_t bytes);  // See record::RunStore::set_limit.
   // Replaces the recording's bookmarks, also in its file.
-  void set_bookmarks(record::Bookmarks all);
+  void set_bookmarks(record::Bookmarks bookmarks);
 
   void next_lab_step();                   // Advances the lab, even if this step is not done.
   void begin_lab_step(std::size_t step);  // Evaluates this step from now on.

@@ -83,9 +83,9 @@ Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> 
   else
     store_ = std::make_unique<record::RunStore>(
         *live_, origin.path, record::RunStore::Options{.space = origin.disk_space});
-  world_->listen(facts_.get());
-  world_->listen(live_.get());
-  world_->listen(&witness_);
+  world_->add_listener(facts_.get());
+  world_->add_listener(live_.get());
+  world_->add_listener(&witness_);
   if (past_ || first_step_ > 0) rebuilding_ = 0;
   status_.live = status_.working = true;
   status_.rebuilding = rebuilding_;
@@ -119,7 +119,7 @@ Session::Worker::~Worker() {
   thread_.join();
 }
 
-void Session::Worker::request(Request wanted) {
+void Session::Worker::post_request(Request wanted) {
   if (!live_) return;
   {
     const std::lock_guard lock(mutex_);
@@ -153,7 +153,7 @@ void Session::Worker::main_loop() {
     if (past_) replay_history();
     else start_world();
   } catch (const std::exception& error) {
-    fail(error.what());
+    stop_with_error(error.what());
     const std::lock_guard lock(mutex_);
     why_no_past_ = error.what();
   }
@@ -167,7 +167,7 @@ void Session::Worker::main_loop() {
       if (can_advance()) run_slice();
       if (!can_advance()) evaluate_on_pause();
     } catch (const std::exception& error) {
-      fail(error.what());
+      stop_with_error(error.what());
     }
     if (can_advance()) {
       publish_if_due();
@@ -181,7 +181,7 @@ void Session::Worker::main_loop() {
 void Session::Worker::start_world() {
   measured_ = WallClock::now();
   if (!run_due_events()) return;
-  facts_->at(world_->now());
+  facts_->advance_time(world_->now());
   lesson_->begin(attempt_ ? static_cast<std::size_t>(-1) : 0);
   lesson_->evaluate_step();
   update_challenge_attempt();
@@ -212,13 +212,13 @@ bool Session::Worker::fast_forward_step() {
     if (simulated_ == nullptr) world_->run_until(end);
     else simulated_->run_until(end, [this] { return ended_.load(std::memory_order_relaxed); });
     if (ended_) return false;
-    facts_->at(world_->now());
+    facts_->advance_time(world_->now());
     publish_if_due();
   }
 }
 
 // An exception may have been thrown in the middle of a step, so the world's state is unknown.
-void Session::Worker::fail(const std::string& why) {
+void Session::Worker::stop_with_error(const std::string& why) {
   error_ = why;
   dead_ = true;
 }
@@ -294,19 +294,19 @@ void Session::Worker::apply(const world::Command& command) {
     if (dead_) throw world::BadCommand("the run has stopped: " + error_);
     if (!run_due_events()) return;
   } catch (const world::BadCommand& bad) {
-    if (!dead_) fail(bad.what());  // Simulated time is stuck.
+    if (!dead_) stop_with_error(bad.what());  // Simulated time is stuck.
     refused_.push_back({world_->now(), world::command_text(command), bad.what()});
     return;
   }
   try {
-    facts_->at(world_->now());
+    facts_->advance_time(world_->now());
     lesson_->before_command();
     world_->apply(command);
     lesson_->on_command(command);
   } catch (const world::BadCommand& bad) {
     refused_.push_back({world_->now(), world::command_text(command), bad.what()});
   }
-  facts_->at(world_->now());
+  facts_->advance_time(world_->now());
 }
 
 void Session::Worker::operator()(const OpenGateway& gateway) {
@@ -351,7 +351,7 @@ void Session::Worker::run_slice() {
     if (const auto due = lesson_->next_command_time()) end = std::min(end, *due);
     advance_to(end);
   }
-  facts_->at(world_->now());
+  facts_->advance_time(world_->now());
   evaluate_goals();
   check_for_violation();
 }
@@ -376,14 +376,14 @@ void Session::Worker::advance_to(core::Time end) {
   if (!simulated_) return world_->run_until(end);
   simulated_->run_until(end, [&, n = 0u, late = WallClock::now() + kWallSlice]() mutable {
     if (witness_.violated && !noticed_violation_) return true;
-    return ++n % kSeldom == 0 && (interrupted() || WallClock::now() >= late);
+    return ++n % kSeldom == 0 && (should_yield() || WallClock::now() >= late);
   });
 }
 
 // True if the requested step has happened, or nothing is left to happen.
 bool Session::Worker::single_step(StepUnit unit) {
   const auto count = [&] {
-    return unit == StepUnit::event ? world_->events() : witness_.deliveries;
+    return unit == StepUnit::event ? world_->event_count() : witness_.deliveries;
   };
   if (!std::exchange(step_begun_, true)) step_from_ = count();
   if (!simulated_) {
@@ -395,13 +395,13 @@ bool Session::Worker::single_step(StepUnit unit) {
   if (const auto due = lesson_->next_command_time()) {
     simulated_->run_until(*due, [&, n = 0u]() mutable {
       return count() > step_from_ ||
-             (++n % kSeldom == 0 && (interrupted() || WallClock::now() >= late));
+             (++n % kSeldom == 0 && (should_yield() || WallClock::now() >= late));
     });
     return count() > step_from_;
   }
   for (unsigned n = 1; count() == step_from_; ++n) {
     if (!simulated_->run_one()) return true;
-    if (n % kSeldom == 0 && (interrupted() || WallClock::now() >= late))
+    if (n % kSeldom == 0 && (should_yield() || WallClock::now() >= late))
       return count() > step_from_;
   }
   return true;
@@ -447,10 +447,11 @@ void Session::Worker::measure_speed(Status& status) {
   const auto now = WallClock::now();
   if (const std::chrono::duration<double> passed = now - measured_; passed >= kMeasure) {
     speed_ = std::chrono::duration<double>(world_->now() - measured_now_).count() / passed.count();
-    events_per_second_ = static_cast<double>(world_->events() - measured_events_) / passed.count();
+    events_per_second_ =
+        static_cast<double>(world_->event_count() - measured_events_) / passed.count();
     measured_ = now;
     measured_now_ = world_->now();
-    measured_events_ = world_->events();
+    measured_events_ = world_->event_count();
   }
   status.speed = speed_;
   status.events_per_second = events_per_second_;
@@ -464,7 +465,7 @@ void Session::Worker::publish_status() {
   published_ = WallClock::now();
   Status next;
   next.now = world_->now();
-  next.events = world_->events();
+  next.events = world_->event_count();
   next.live = true;
   next.rebuilding = rebuilding_;
   next.violated = witness_.violated;

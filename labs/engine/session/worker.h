@@ -89,7 +89,7 @@ struct Session::Worker {
                    NextStep, BeginStep, RunStepCommands, GuessBug, OpenGateway, CloseGateway>;
 
   // Thread-safe.
-  void request(Request wanted);
+  void post_request(Request wanted);
   Status status();
   void on_change(std::function<void()> call);
   void set_file_limit(std::uint64_t bytes) {
@@ -146,10 +146,10 @@ struct Session::Worker {
   void auto_pause();
   bool can_advance() const { return !dead_ && (!steps_.empty() || world_->now() < target_); }
   void wait_for_request();
-  bool interrupted() const {
+  bool should_yield() const {
     return ended_.load(std::memory_order_relaxed) || has_requests_.load(std::memory_order_relaxed);
   }
-  void fail(const std::string& why);
+  void stop_with_error(const std::string& why);
   void publish_status();
   void publish_if_due();
   void measure_speed(Status& status);

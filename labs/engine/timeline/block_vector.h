@@ -37,7 +37,7 @@ class BlockVector {
   T& operator[](std::size_t i) { return blocks_.data()[i >> kShift].data()[i & (kBlock - 1)]; }
   const T& back() const { return blocks_.back().back(); }
   // The contiguous elements from i to the end of its block.
-  const T* run(std::size_t i) const { return &(*this)[i]; }
+  const T* contiguous_from(std::size_t i) const { return &(*this)[i]; }
   // The first element in [begin, size) that is not before `value`. The list must be sorted.
   template <class Value, class Before>
   std::size_t lower_bound_index(const Value& value, std::size_t begin, const Before& before) const {

@@ -14,9 +14,9 @@ class ChunkCache {
   // Valid until the next call. Throws BadRun when it must be read back and its file is damaged.
   const record::Chunk& chunk_for(std::size_t row) {
     const std::size_t index = row / record::kChunkRows;
-    CacheEntry& kept = entries_[index % entries_.size()];
-    if (!kept.chunk || kept.index != index) kept = {index, recording_.chunk_of(row)};
-    return *kept.chunk;
+    CacheEntry& entry = entries_[index % entries_.size()];
+    if (!entry.chunk || entry.index != index) entry = {index, recording_.chunk_of(row)};
+    return *entry.chunk;
   }
 
  private:

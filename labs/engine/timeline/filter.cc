@@ -200,13 +200,13 @@ bool Filter::Impl::evaluate(const FilterNode& part, std::size_t row, const Event
 }
 
 bool Filter::matches(std::size_t row, const Event& event, core::BytesView body) const {
-  return !inside_ || inside_->evaluate(inside_->root, row, event, body);
+  return !impl_ || impl_->evaluate(impl_->root, row, event, body);
 }
 
-bool Filter::reads_bodies() const { return inside_ && inside_->root.costly; }
+bool Filter::reads_bodies() const { return impl_ && impl_->root.costly; }
 
 const std::vector<FilterExample>& filter_examples() {
-  static const std::vector<FilterExample> all{
+  static const std::vector<FilterExample> examples{
       {"node:S1", "everything that happened at S1, and its messages"},
       {"from:S1 to:S2", "messages in one direction"},
       {"kind:drop", "dropped messages; also send, deliver, note, crash, ..."},
@@ -219,7 +219,7 @@ const std::vector<FilterExample>& filter_examples() {
       {"-kind:metric,arm,show", "everything except these"},
       {"(kind:drop or kind:refuse) node:S3", "alternatives, combined with another condition"},
   };
-  return all;
+  return examples;
 }
 
 }  // namespace timeline

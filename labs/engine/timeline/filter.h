@@ -36,13 +36,13 @@ class Filter {
  public:
   Filter() = default;  // Everything.
   bool matches(std::size_t row, const record::Event& event, core::BytesView body) const;
-  bool matches_everything() const { return !inside_; }
+  bool matches_everything() const { return !impl_; }
   bool reads_bodies() const;  // Such a filter is slower.
 
  private:
   friend class FilterParser;
   struct Impl;
-  std::shared_ptr<const Impl> inside_;
+  std::shared_ptr<const Impl> impl_;
 };
 
 // Why a text is not a valid filter.

@@ -20,11 +20,11 @@ struct Token {
 struct ParseError {
   FilterError error;
 };
-[[noreturn]] void throw_parse_error(std::size_t at, std::size_t length, std::string words) {
-  throw ParseError{{at, length, std::move(words)}};
+[[noreturn]] void throw_parse_error(std::size_t at, std::size_t length, std::string message) {
+  throw ParseError{{at, length, std::move(message)}};
 }
-[[noreturn]] void throw_parse_error(const Token& token, std::string words) {
-  throw_parse_error(token.at, token.length, std::move(words));
+[[noreturn]] void throw_parse_error(const Token& token, std::string message) {
+  throw_parse_error(token.at, token.length, std::move(message));
 }
 
 std::string did_you_mean(const std::string& near, const std::string& before = "") {
@@ -32,8 +32,8 @@ std::string did_you_mean(const std::string& near, const std::string& before = ""
 }
 
 // Text between two delimiters, `"` or `/`, which a backslash escapes.
-Token scan_delimited(std::string_view text, std::size_t at, char mark, Token::Kind what) {
-  Token token{what, "", at, 0};
+Token scan_delimited(std::string_view text, std::size_t at, char mark, Token::Kind kind) {
+  Token token{kind, "", at, 0};
   std::size_t i = at + 1;
   for (; i < text.size() && text[i] != mark; ++i) {
     if (text[i] == '\\' && i + 1 < text.size()) {
@@ -51,7 +51,7 @@ Token scan_delimited(std::string_view text, std::size_t at, char mark, Token::Ki
 }
 
 std::vector<Token> tokenize(std::string_view text) {
-  std::vector<Token> all;
+  std::vector<Token> tokens;
   for (std::size_t i = 0; i < text.size();) {
     const char c = text[i];
     if (c == ' ' || c == '\t' || c == '\n') {
@@ -59,11 +59,11 @@ std::vector<Token> tokenize(std::string_view text) {
       continue;
     }
     if (c == '(' || c == ')')
-      all.push_back({c == '(' ? Token::open : Token::close, std::string(1, c), i, 1});
+      tokens.push_back({c == '(' ? Token::open : Token::close, std::string(1, c), i, 1});
     else if (c == '-' && i + 1 < text.size() && text[i + 1] != ' ')
-      all.push_back({Token::minus, "-", i, 1});
-    else if (c == '/') all.push_back(scan_delimited(text, i, '/', Token::regular));
-    else if (c == '"') all.push_back(scan_delimited(text, i, '"', Token::quoted));
+      tokens.push_back({Token::minus, "-", i, 1});
+    else if (c == '/') tokens.push_back(scan_delimited(text, i, '/', Token::regular));
+    else if (c == '"') tokens.push_back(scan_delimited(text, i, '"', Token::quoted));
     else {
       Token token{Token::word, "", i, 0};
       std::size_t end = i;
@@ -79,11 +79,11 @@ std::vector<Token> tokenize(std::string_view text) {
         }
       }
       token.length = end - i;
-      all.push_back(token);
+      tokens.push_back(token);
     }
-    i += all.back().length;
+    i += tokens.back().length;
   }
-  return all;
+  return tokens;
 }
 
 }  // namespace
@@ -96,7 +96,7 @@ class FilterParser {
   static Filter make_filter(const record::Recording& recording, BodyDecoder decode,
                             FilterNode root) {
     Filter filter;
-    filter.inside_ =
+    filter.impl_ =
         std::make_shared<Filter::Impl>(Filter::Impl{recording, std::move(decode), std::move(root)});
     return filter;
   }
@@ -137,25 +137,25 @@ class FilterParser {
     return order_by_cost(std::move(any));
   }
   FilterNode parse_and(int depth) {
-    FilterNode all;
-    all.what = FilterNode::all;
+    FilterNode conjunction;
+    conjunction.what = FilterNode::all;
     while (!at_end() && tokens_[at_].what != Token::close && !at_word("or")) {
-      if (at_word("and") && !all.parts.empty()) {
+      if (at_word("and") && !conjunction.parts.empty()) {
         ++at_;
         continue;
       }
-      all.parts.push_back(parse_term(depth));
+      conjunction.parts.push_back(parse_term(depth));
     }
-    if (all.parts.empty()) {
+    if (conjunction.parts.empty()) {
       if (at_end()) throw_parse_error(length_, 0, "the filter is incomplete");
       throw_parse_error(tokens_[at_], at_word("or") ? "`or` needs a condition on both sides"
                                                     : "these parentheses are empty");
     }
-    if (all.parts.size() == 1) {
-      FilterNode only = std::move(all.parts.front());
+    if (conjunction.parts.size() == 1) {
+      FilterNode only = std::move(conjunction.parts.front());
       return only;
     }
-    return order_by_cost(std::move(all));
+    return order_by_cost(std::move(conjunction));
   }
   // Orders cheap tests first.
   static FilterNode order_by_cost(FilterNode part) {
@@ -247,14 +247,15 @@ class FilterParser {
   }
   static std::uint32_t matching_kinds(const std::string& pattern, std::size_t at,
                                       std::size_t length) {
-    const auto all = names(record::EventKind{});
+    const auto kind_names = names(record::EventKind{});
     std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < all.size(); ++i)
-      if (glob_match(pattern, all[i])) bits |= 1u << i;
+    for (std::size_t i = 0; i < kind_names.size(); ++i)
+      if (glob_match(pattern, kind_names[i])) bits |= 1u << i;
     if (bits == 0)
-      throw_parse_error(at, length,
-                        "unknown event kind `" + core::abbreviate(pattern) + "`" +
-                            did_you_mean(core::closest_match(pattern, {all.begin(), all.end()})));
+      throw_parse_error(
+          at, length,
+          "unknown event kind `" + core::abbreviate(pattern) + "`" +
+              did_you_mean(core::closest_match(pattern, {kind_names.begin(), kind_names.end()})));
     return bits;
   }
   void select_matching_nodes(const std::string& pattern, std::vector<bool>& set, std::size_t at,
@@ -262,10 +263,10 @@ class FilterParser {
     const auto& nodes = recording_.header().nodes;
     set.resize(nodes.size() + 1);
     bool some = false;
-    std::vector<std::string> known;
+    std::vector<std::string> valid_names;
     for (const auto& node : nodes) {
-      known.push_back(node.name);
-      known.push_back(node.group);
+      valid_names.push_back(node.name);
+      valid_names.push_back(node.group);
       if (!glob_match(pattern, node.name) && !glob_match(pattern, node.group)) continue;
       some = true;
       if (node.id < set.size()) set[node.id] = true;
@@ -273,7 +274,7 @@ class FilterParser {
     if (!some)
       throw_parse_error(at, length,
                         "there is no node or group `" + core::abbreviate(pattern) + "`" +
-                            did_you_mean(core::closest_match(pattern, known)));
+                            did_you_mean(core::closest_match(pattern, valid_names)));
   }
 
   FilterNode parse_comparison(const Token& token, const std::string& field, std::string_view rest) {

@@ -29,25 +29,25 @@ bool FilterSearch::advance(std::size_t rows, std::chrono::microseconds budget) {
   return read_ >= rows;
 }
 
-std::size_t FilterSearch::before(std::size_t row) const {
+std::size_t FilterSearch::matches_before(std::size_t row) const {
   if (filter_.matches_everything()) return std::min(row, read_);
   return static_cast<std::size_t>(std::lower_bound(hits_.begin(), hits_.end(), row) -
                                   hits_.begin());
 }
 
 bool FilterSearch::is_match(std::size_t row) const {
-  const std::size_t i = before(row);
-  return i < size() && this->row(i) == row;
+  const std::size_t i = matches_before(row);
+  return i < size() && this->row_of_match(i) == row;
 }
 
-std::size_t FilterSearch::next(std::size_t row) const {
-  const std::size_t i = row == kNone ? 0 : before(row + 1);
-  return i < size() ? this->row(i) : kNone;
+std::size_t FilterSearch::next_match(std::size_t row) const {
+  const std::size_t i = row == kNone ? 0 : matches_before(row + 1);
+  return i < size() ? this->row_of_match(i) : kNone;
 }
 
-std::size_t FilterSearch::previous(std::size_t row) const {
-  const std::size_t i = row == kNone ? size() : before(row);
-  return i > 0 ? this->row(i - 1) : kNone;
+std::size_t FilterSearch::previous_match(std::size_t row) const {
+  const std::size_t i = row == kNone ? size() : matches_before(row);
+  return i > 0 ? this->row_of_match(i - 1) : kNone;
 }
 
 }  // namespace timeline

@@ -31,11 +31,12 @@ InFlightIndex::StateChange InFlightIndex::end(std::size_t row, std::size_t send_
     return dropped ? StateChange::lost : StateChange::delivered;
   }
   // A dropped duplicate was taken for the end, but the message was in flight all along.
-  reopen(make_open_send(send_row, chunks_.chunk_for(send_row)), end_row_of(send_row, was), row);
+  add_to_checkpoints(make_open_send(send_row, chunks_.chunk_for(send_row)),
+                     end_row_of(send_row, was), row);
   return StateChange::delivered_after_all;
 }
 
-void InFlightIndex::reopen(const OpenSend& open, std::size_t from, std::size_t to) {
+void InFlightIndex::add_to_checkpoints(const OpenSend& open, std::size_t from, std::size_t to) {
   for (auto at = checkpoints_.rbegin(); at != checkpoints_.rend() && at->row > from; ++at) {
     if (at->row > to) continue;
     const auto place =
@@ -73,10 +74,10 @@ std::size_t InFlightIndex::end_row_of(std::size_t row) const {
 
 // Construct in place, field by field: building and then copying costs three times as much.
 void InFlightIndex::append_flight(std::size_t row, std::uint32_t word,
-                                  std::vector<InFlightMessage>& all) const {
+                                  std::vector<InFlightMessage>& messages) const {
   const record::Chunk& chunk = chunks_.chunk_for(row);
   const std::size_t i = index_in_chunk(row);
-  InFlightMessage& flight = all.emplace_back();
+  InFlightMessage& flight = messages.emplace_back();
   flight.send = row;
   flight.from = chunk.node.data()[i];
   flight.to = chunk.peer.data()[i];
@@ -86,8 +87,8 @@ void InFlightIndex::append_flight(std::size_t row, std::uint32_t word,
 }
 
 void InFlightIndex::append_flight(const OpenSend& open, std::uint32_t word,
-                                  std::vector<InFlightMessage>& all) const {
-  InFlightMessage& flight = all.emplace_back();
+                                  std::vector<InFlightMessage>& messages) const {
+  InFlightMessage& flight = messages.emplace_back();
   flight.send = open.send;
   flight.from = open.from;
   flight.to = open.to;
@@ -113,33 +114,34 @@ const InFlightIndex::Checkpoint* InFlightIndex::checkpoint_before(std::size_t ro
 
 std::vector<InFlightMessage> InFlightIndex::in_flight_at(std::size_t rows,
                                                          std::size_t at_most) const {
-  std::vector<InFlightMessage> all;
+  std::vector<InFlightMessage> messages;
   const Checkpoint* const checkpoint = checkpoint_before(rows);
   // About as many are in flight as at the last checkpoint.
   if (checkpoint)
-    all.reserve(std::min(at_most, checkpoint->open.size() + checkpoint->open.size() / 4 + 16));
+    messages.reserve(std::min(at_most, checkpoint->open.size() + checkpoint->open.size() / 4 + 16));
   if (checkpoint)
     for (const OpenSend& open : checkpoint->open) {
-      if (all.size() >= at_most) return all;
+      if (messages.size() >= at_most) return messages;
       const std::uint32_t word = fates_[open.send];
-      if (is_in_flight(open.send, word, rows)) append_flight(open, word, all);
+      if (is_in_flight(open.send, word, rows)) append_flight(open, word, messages);
     }
   // Few of the rows since then match, in an unpredictable pattern, so each block's matches are
   // gathered without branching.
   std::array<std::uint32_t, BlockVector<std::uint32_t>::kBlock> found;
-  for (std::size_t row = checkpoint ? checkpoint->row : 0; row < rows && all.size() < at_most;) {
-    const std::uint32_t* const run = fates_.run(row);
+  for (std::size_t row = checkpoint ? checkpoint->row : 0;
+       row < rows && messages.size() < at_most;) {
+    const std::uint32_t* const run = fates_.contiguous_from(row);
     const std::size_t stop = std::min(rows, (row / fates_.kBlock + 1) * fates_.kBlock);
     std::size_t count = 0;
     for (std::size_t i = 0; i < stop - row; ++i) {
       found.data()[count] = static_cast<std::uint32_t>(i);
       count += is_in_flight(row + i, run[i], rows);
     }
-    for (std::size_t i = 0; i < count && all.size() < at_most; ++i)
-      append_flight(row + found.data()[i], run[found.data()[i]], all);
+    for (std::size_t i = 0; i < count && messages.size() < at_most; ++i)
+      append_flight(row + found.data()[i], run[found.data()[i]], messages);
     row = stop;
   }
-  return all;
+  return messages;
 }
 
 std::size_t InFlightIndex::count_at(std::size_t rows) const {
@@ -149,7 +151,7 @@ std::size_t InFlightIndex::count_at(std::size_t rows) const {
     for (const OpenSend& open : checkpoint->open)
       count += is_in_flight(open.send, fates_[open.send], rows);
   for (std::size_t row = checkpoint ? checkpoint->row : 0; row < rows;) {
-    const std::uint32_t* const run = fates_.run(row);
+    const std::uint32_t* const run = fates_.contiguous_from(row);
     const std::size_t stop = std::min(rows, (row / fates_.kBlock + 1) * fates_.kBlock);
     for (std::size_t i = 0; row < stop; ++row, ++i) count += is_in_flight(row, run[i], rows);
   }

@@ -26,7 +26,9 @@ class InFlightIndex {
   DeliveryState delivery_state(std::size_t row) const;
   std::size_t end_row_of(std::size_t row) const;  // kNone: not ended yet, or not a send.
   // The words from `row` to the end of its block of 4,096, for sequential reading.
-  const std::uint32_t* packed_states_from(std::size_t row) const { return fates_.run(row); }
+  const std::uint32_t* packed_states_from(std::size_t row) const {
+    return fates_.contiguous_from(row);
+  }
   static bool has_ended(std::uint32_t word) { return word > kUnderWay; }
   static bool is_send(std::uint32_t word) { return word != kNoSend; }
   static bool was_lost(std::uint32_t word) { return word > kUnderWay && (word & 1) != 0; }
@@ -52,11 +54,12 @@ class InFlightIndex {
     std::vector<OpenSend> open;
   };
   OpenSend make_open_send(std::size_t row, const record::Chunk& chunk) const;
-  void append_flight(std::size_t row, std::uint32_t word, std::vector<InFlightMessage>& all) const;
+  void append_flight(std::size_t row, std::uint32_t word,
+                     std::vector<InFlightMessage>& messages) const;
   void append_flight(const OpenSend& open, std::uint32_t word,
-                     std::vector<InFlightMessage>& all) const;
+                     std::vector<InFlightMessage>& messages) const;
   void end(std::size_t send, std::uint32_t word, InFlightMessage& flight) const;
-  void reopen(const OpenSend& open, std::size_t from, std::size_t to);
+  void add_to_checkpoints(const OpenSend& open, std::size_t from, std::size_t to);
   const Checkpoint* checkpoint_before(std::size_t rows) const;
   // Whether an earlier row is in flight before row `rows`. A row that is not a send has word 0, so
   // it ends immediately.

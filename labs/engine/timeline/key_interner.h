@@ -18,8 +18,8 @@ class KeyInterner {
     }
   }
   std::uint32_t intern(std::uint64_t key) {
-    const std::uint32_t known = find(key);
-    return known != kUnknown ? known : add(key);
+    const std::uint32_t existing = find(key);
+    return existing != kUnknown ? existing : add(key);
   }
   std::uint64_t key(std::uint32_t number) const { return keys_[number]; }
   std::size_t size() const { return keys_.size(); }

@@ -14,8 +14,8 @@ void LinkStates::apply(const Change& change, FaultyLinks& wrong) {
 void LinkStates::on_link_event(std::size_t row, const record::Event& event, core::BytesView body) {
   if (event.node - 1 >= nodes_ || event.peer - 1 >= nodes_) return;
   core::Bytes bytes(body.begin(), body.end());
-  auto known = fault_ids_.find(bytes);
-  if (known == fault_ids_.end()) {
+  auto it = fault_ids_.find(bytes);
+  if (it == fault_ids_.end()) {
     world::LinkFaults faults;
     try {
       core::decode_into(faults, body);
@@ -24,12 +24,11 @@ void LinkStates::on_link_event(std::size_t row, const record::Event& event, core
     }
     const bool wrong = !(faults == world::LinkFaults{});
     if (wrong) faults_.push_back(faults);
-    known =
-        fault_ids_
-            .emplace(std::move(bytes), wrong ? static_cast<std::uint32_t>(faults_.size() - 1) : 0)
-            .first;
+    it = fault_ids_
+             .emplace(std::move(bytes), wrong ? static_cast<std::uint32_t>(faults_.size() - 1) : 0)
+             .first;
   }
-  changes_.push_back({row, {event.node, event.peer}, {event.at, known->second}});
+  changes_.push_back({row, {event.node, event.peer}, {event.at, it->second}});
   apply(changes_.back(), wrong_);
   if (changes_.size() < next_checkpoint_) return;
   checkpoints_.push_back({changes_.size(), wrong_});

@@ -79,10 +79,10 @@ bool MinMaxPyramid::value_at(core::Time time, double& value) const {
   return true;
 }
 
-void MinMaxPyramid::widen_by_raw_samples(std::size_t begin, std::size_t end, Bounds& all) const {
+void MinMaxPyramid::widen_by_raw_samples(std::size_t begin, std::size_t end, Bounds& range) const {
   if (begin >= end) return;
-  const double* const values = values_.run(begin);
-  for (std::size_t i = 0; i < end - begin; ++i) all.add({values[i], values[i]});
+  const double* const values = values_.contiguous_from(begin);
+  for (std::size_t i = 0; i < end - begin; ++i) range.add({values[i], values[i]});
 }
 
 // Handles the ragged ends at each level, then the rest one level up. The left and right ends are
@@ -99,10 +99,11 @@ MinMaxPyramid::Bounds MinMaxPyramid::bounds(std::size_t begin, std::size_t end) 
     const BlockVector<Bounds>& level = levels_.data()[k];
     const std::size_t stop = std::min(end, (begin + kFan - 1) / kFan * kFan);
     if (begin < stop)
-      for (const Bounds* at = level.run(begin); begin < stop; ++begin) left.add(*at++);
+      for (const Bounds* at = level.contiguous_from(begin); begin < stop; ++begin) left.add(*at++);
     const std::size_t rest = std::max(begin, end / kFan * kFan);
     if (rest < end)
-      for (const Bounds* at = level.run(rest) + (end - rest); end > rest; --end) right.add(*--at);
+      for (const Bounds* at = level.contiguous_from(rest) + (end - rest); end > rest; --end)
+        right.add(*--at);
     begin /= kFan;
     end /= kFan;
   }
@@ -113,10 +114,10 @@ MinMaxPyramid::Bounds MinMaxPyramid::bounds(std::size_t begin, std::size_t end) 
 void MinMaxPyramid::bounds(std::size_t begin, std::size_t end, double& least,
                            double& greatest) const {
   if (begin >= end) return;
-  Bounds all{least, greatest};
-  all.add(bounds(begin, end));
-  least = all.least;
-  greatest = all.greatest;
+  Bounds range{least, greatest};
+  range.add(bounds(begin, end));
+  least = range.least;
+  greatest = range.greatest;
 }
 
 void MinMaxPyramid::summarize_columns(core::Time from, core::Time to,
@@ -129,10 +130,10 @@ void MinMaxPyramid::summarize_columns(core::Time from, core::Time to,
     before = end - begin;
     out[i] = {};
     if (begin < end) {
-      const Bounds all = bounds(begin, end);
-      const bool numbers = all.least <= all.greatest;
-      out[i] = {numbers ? all.least : kNoNumber, numbers ? all.greatest : kNoNumber, values_[begin],
-                values_[end - 1], end - begin};
+      const Bounds range = bounds(begin, end);
+      const bool numbers = range.least <= range.greatest;
+      out[i] = {numbers ? range.least : kNoNumber, numbers ? range.greatest : kNoNumber,
+                values_[begin], values_[end - 1], end - begin};
     }
     begin = end;
   }
@@ -145,10 +146,10 @@ bool MinMaxPyramid::value_range(core::Time from, core::Time to, double& least,
       from == core::Time::max() ? size() : first_at_or_after(from + core::Duration(1));
   if (begin > 0) --begin;  // Include the value at `from`.
   if (begin >= end && (begin >= size() || time(begin) > from)) return false;
-  const Bounds all = bounds(begin, std::max(end, begin + 1));
-  if (!(all.least <= all.greatest)) return false;
-  least = all.least;
-  greatest = all.greatest;
+  const Bounds range = bounds(begin, std::max(end, begin + 1));
+  if (!(range.least <= range.greatest)) return false;
+  least = range.least;
+  greatest = range.greatest;
   return true;
 }
 

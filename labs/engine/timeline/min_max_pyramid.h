@@ -44,7 +44,7 @@ class MinMaxPyramid {
     void add(const Bounds& other);
   };
   // Within one block of 16.
-  void widen_by_raw_samples(std::size_t begin, std::size_t end, Bounds& all) const;
+  void widen_by_raw_samples(std::size_t begin, std::size_t end, Bounds& range) const;
   Bounds bounds(std::size_t begin, std::size_t end) const;  // begin < end.
 
   BlockVector<std::int64_t> at_;

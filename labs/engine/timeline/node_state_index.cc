@@ -14,14 +14,14 @@ namespace {
 core::Duration skew_at(const world::NodeEnvironment& around, core::Time since, core::Time at) {
   __extension__ using Wide = __int128;
   const Wide passed = at > since ? Wide{to_nanos(at)} - to_nanos(since) : 0;
-  const Wide all = Wide{around.skew.count()} + passed * around.drift_ppm / 1'000'000;
+  const Wide total = Wide{around.skew.count()} + passed * around.drift_ppm / 1'000'000;
   constexpr Wide most = core::Duration::max().count();
-  return core::Duration(static_cast<core::Duration::rep>(std::clamp(all, -most, most)));
+  return core::Duration(static_cast<core::Duration::rep>(std::clamp(total, -most, most)));
 }
 
 std::string disk_text(const world::DiskFaults& faults) {
-  std::string all;
-  const auto add = [&](const std::string& words) { all += (all.empty() ? "" : ", ") + words; };
+  std::string text;
+  const auto add = [&](const std::string& label) { text += (text.empty() ? "" : ", ") + label; };
   if (faults.slow != core::Duration{}) add("slow " + core::text(faults.slow));
   if (faults.full) add("full");
   if (faults.failing != 0) {
@@ -31,7 +31,7 @@ std::string disk_text(const world::DiskFaults& faults) {
   }
   if (faults.torn) add("torn");
   if (faults.lossy) add("lossy");
-  return all;
+  return text;
 }
 
 // The last row below `rows` in a sorted list.
@@ -110,27 +110,27 @@ void NodeStateIndex::on_environment(const record::Event& event, std::size_t row,
 void NodeStateIndex::on_part_state(std::size_t row, const record::Event& event,
                                    const std::string& name) {
   NodeHistory& life = history_of(event.node);
-  auto known = life.part_of.find(event.type);
-  if (known == life.part_of.end()) {
+  auto it = life.part_of.find(event.type);
+  if (it == life.part_of.end()) {
     const std::string part = name.substr(0, name.rfind(core::kInside));
     auto same =
         std::find_if(life.parts.begin(), life.parts.end(),
                      [&](const PartHistory& part_history) { return part_history.name == part; });
     if (same == life.parts.end()) same = life.parts.insert(same, PartHistory{part, {}});
-    known = life.part_of.emplace(event.type, same - life.parts.begin()).first;
+    it = life.part_of.emplace(event.type, same - life.parts.begin()).first;
   }
-  life.parts[known->second].shows.push_back(static_cast<std::uint32_t>(row));
+  life.parts[it->second].shows.push_back(static_cast<std::uint32_t>(row));
 }
 
 std::vector<std::size_t> NodeStateIndex::part_rows(core::NodeId node, std::size_t rows) const {
   const NodeHistory& life = nodes_[node - 1];
   const auto after = std::lower_bound(life.starts.begin(), life.starts.end(), rows);
   const std::size_t started = after == life.starts.begin() ? 0 : *(after - 1);
-  std::vector<std::size_t> all;
+  std::vector<std::size_t> result;
   for (const PartHistory& part : life.parts)
     if (const std::size_t row = last_row_below(part.shows, rows); row != kNone && row >= started)
-      all.push_back(row);
-  return all;
+      result.push_back(row);
+  return result;
 }
 
 NodeSnapshot NodeStateIndex::snapshot_at(core::NodeId node, std::size_t rows, core::Time at) const {

@@ -26,7 +26,7 @@ class NodeStateIndex {
   void on_part_state(std::size_t row, const record::Event& event, const std::string& name);
 
   bool has_started(core::NodeId node) const { return nodes_[node - 1].started; }
-  const std::vector<StateInterval>& spells(core::NodeId node) const {
+  const std::vector<StateInterval>& state_intervals(core::NodeId node) const {
     return nodes_[node - 1].spells;
   }
   // Everything except its timers, after rows [0, rows).

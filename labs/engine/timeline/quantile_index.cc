@@ -101,17 +101,17 @@ bool QuantileIndex::RangeSet::descend(std::size_t level, std::size_t loose_zeros
     span.ones_end = at.ones_before(span.end);
     zeros += span.end - span.begin - (span.ones_end - span.ones_begin);
   }
-  const bool one = k >= zeros;
-  if (one) k -= zeros;
-  std::size_t kept = 0;
+  const bool bit = k >= zeros;
+  if (bit) k -= zeros;
+  std::size_t remaining = 0;
   for (Span span : spans_) {
-    const std::uint32_t first = one ? span.block->levels[level].zeros : 0;
-    span.begin = one ? first + span.ones_begin : span.begin - span.ones_begin;
-    span.end = one ? first + span.ones_end : span.end - span.ones_end;
-    if (span.begin < span.end) spans_[kept++] = span;
+    const std::uint32_t first = bit ? span.block->levels[level].zeros : 0;
+    span.begin = bit ? first + span.ones_begin : span.begin - span.ones_begin;
+    span.end = bit ? first + span.ones_end : span.end - span.ones_end;
+    if (span.begin < span.end) spans_[remaining++] = span;
   }
-  spans_.resize(kept);
-  return one;
+  spans_.resize(remaining);
+  return bit;
 }
 
 void QuantileIndex::RangeSet::count_unindexed(int shift, PrefixCounts& below) const {

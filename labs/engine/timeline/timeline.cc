@@ -143,111 +143,109 @@ void Timeline::Impl::index_row(const record::Chunk& chunk, std::size_t i) {
 Timeline::Timeline(const record::Recording& recording)
     : recording_(recording),
       identity_(next_unique_id()),
-      inside_(std::make_unique<Impl>(recording)) {}
+      impl_(std::make_unique<Impl>(recording)) {}
 Timeline::~Timeline() = default;
 
 bool Timeline::catch_up(std::chrono::microseconds budget) {
   const auto until = Clock::now() + budget;
   while (true) {
-    const std::size_t known = rows(), all = std::min(recording_.size(), kMaxRows);
-    if (known >= all) return true;
-    const auto chunk = recording_.chunk_of(known);
+    const std::size_t indexed = rows(), total = std::min(recording_.size(), kMaxRows);
+    if (indexed >= total) return true;
+    const auto chunk = recording_.chunk_of(indexed);
     const std::size_t stop =
-        std::min(all, chunk->first_row + record::kChunkRows) - chunk->first_row;
-    for (std::size_t i = known - chunk->first_row; i < stop;) {
+        std::min(total, chunk->first_row + record::kChunkRows) - chunk->first_row;
+    for (std::size_t i = indexed - chunk->first_row; i < stop;) {
       const std::size_t next = std::min(stop, (i / kBatch + 1) * kBatch);
-      inside_->index_rows(*chunk, i, next);
+      impl_->index_rows(*chunk, i, next);
       i = next;
       if (Clock::now() >= until) return rows() >= std::min(recording_.size(), kMaxRows);
     }
   }
 }
 
-std::size_t Timeline::rows() const { return inside_->rows.count(); }
-core::Time Timeline::end() const { return inside_->rows.end(); }
+std::size_t Timeline::rows() const { return impl_->rows.count(); }
+core::Time Timeline::end() const { return impl_->rows.end(); }
 std::size_t Timeline::first_row_after(core::Time at) const {
-  return inside_->rows.first_row_after(at);
+  return impl_->rows.first_row_after(at);
 }
-std::size_t Timeline::row_of(std::uint64_t event_id) const {
-  return inside_->rows.row_of(event_id);
-}
+std::size_t Timeline::row_of(std::uint64_t event_id) const { return impl_->rows.row_of(event_id); }
 std::size_t Timeline::delivery_or_drop_row(std::size_t send_row) const {
-  return inside_->flights.end_row_of(send_row);
+  return impl_->flights.end_row_of(send_row);
 }
 
 ClusterSnapshot Timeline::snapshot_at(core::Time at) const {
   ClusterSnapshot moment;
   moment.at = at;
   moment.rows = first_row_after(at);
-  moment.nodes.reserve(inside_->nodes);
-  for (core::NodeId node = 1; node <= inside_->nodes; ++node)
-    moment.nodes.push_back(inside_->lives.snapshot_at(node, moment.rows, at));
-  inside_->rings.fill_pending_timers(moment.rows, moment.nodes);
-  moment.links = inside_->links.faulty_links_at(moment.rows);
+  moment.nodes.reserve(impl_->nodes);
+  for (core::NodeId node = 1; node <= impl_->nodes; ++node)
+    moment.nodes.push_back(impl_->lives.snapshot_at(node, moment.rows, at));
+  impl_->rings.fill_pending_timers(moment.rows, moment.nodes);
+  moment.links = impl_->links.faulty_links_at(moment.rows);
   return moment;
 }
 
-std::vector<std::size_t> Timeline::parts(core::NodeId node, std::size_t rows) const {
-  return inside_->is_node(node) ? inside_->lives.part_rows(node, rows) : std::vector<std::size_t>();
+std::vector<std::size_t> Timeline::part_state_rows(core::NodeId node, std::size_t rows) const {
+  return impl_->is_node(node) ? impl_->lives.part_rows(node, rows) : std::vector<std::size_t>();
 }
 
 std::vector<InFlightMessage> Timeline::in_flight_at(core::Time at, std::size_t at_most) const {
-  return inside_->flights.in_flight_at(first_row_after(at), at_most);
+  return impl_->flights.in_flight_at(first_row_after(at), at_most);
 }
 
 std::size_t Timeline::in_flight_count(core::Time at) const {
-  return inside_->flights.count_at(first_row_after(at));
+  return impl_->flights.count_at(first_row_after(at));
 }
 
 std::vector<LinkTraffic> Timeline::traffic_between(core::Time from, core::Time to) const {
-  const std::size_t begin = inside_->rows.first_at_or_after(to_nanos(from));
-  return inside_->flows.traffic_between(
-      begin, std::max(begin, inside_->rows.first_at_or_after(to_nanos(to))));
+  const std::size_t begin = impl_->rows.first_at_or_after(to_nanos(from));
+  return impl_->flows.traffic_between(begin,
+                                      std::max(begin, impl_->rows.first_at_or_after(to_nanos(to))));
 }
 
 CausalCone Timeline::causal_cone(std::size_t row) const {
   CausalCone cone;
   if (row >= rows())
-    return {kNone, std::vector<std::size_t>(inside_->nodes, kNone),
-            std::vector<std::size_t>(inside_->nodes, kNone)};
-  const core::NodeId node = inside_->chunks.chunk_for(row).node[index_in_chunk(row)];
+    return {kNone, std::vector<std::size_t>(impl_->nodes, kNone),
+            std::vector<std::size_t>(impl_->nodes, kNone)};
+  const core::NodeId node = impl_->chunks.chunk_for(row).node[index_in_chunk(row)];
   cone.row = row;
   cone.past_until =
-      causal_past(row, node, inside_->nodes, inside_->chunks, inside_->flights, inside_->flows);
-  cone.future_from = causal_future(row, node, inside_->nodes, rows(), inside_->chunks,
-                                   inside_->flights, inside_->flows);
+      causal_past(row, node, impl_->nodes, impl_->chunks, impl_->flights, impl_->flows);
+  cone.future_from =
+      causal_future(row, node, impl_->nodes, rows(), impl_->chunks, impl_->flights, impl_->flows);
   return cone;
 }
 
 const std::vector<StateInterval>& Timeline::state_intervals(core::NodeId node) const {
   static const std::vector<StateInterval> none;
-  return inside_->is_node(node) ? inside_->lives.spells(node) : none;
+  return impl_->is_node(node) ? impl_->lives.state_intervals(node) : none;
 }
 
 const std::vector<std::unique_ptr<Series>>& Timeline::series() const {
-  return inside_->metrics.series();
+  return impl_->metrics.series();
 }
 const Series* Timeline::find(core::NodeId node, record::NameId metric) const {
-  return inside_->metrics.find(node, metric);
+  return impl_->metrics.find(node, metric);
 }
-const std::vector<Mark>& Timeline::marks() const { return inside_->marks; }
-const std::vector<std::size_t>& Timeline::setting_change_rows() const { return inside_->settings; }
+const std::vector<Mark>& Timeline::marks() const { return impl_->marks; }
+const std::vector<std::size_t>& Timeline::setting_change_rows() const { return impl_->settings; }
 
 void Timeline::event_counts(core::Time from, core::Time to, core::NodeId node,
                             std::vector<std::uint32_t>& out) const {
-  inside_->rows.event_counts(TimeBuckets(from, to, out.size()), node, out);
+  impl_->rows.event_counts(TimeBuckets(from, to, out.size()), node, out);
 }
 
 void Timeline::percentile(record::NameId metric, core::NodeId node, double part, core::Time from,
                           core::Time to, std::vector<double>& out) const {
-  inside_->metrics.percentile(metric, node, part, TimeBuckets(from, to, out.size()), out);
+  impl_->metrics.percentile(metric, node, part, TimeBuckets(from, to, out.size()), out);
 }
 
 std::size_t Timeline::memory_usage() const {
-  return sizeof(Impl) + inside_->rows.memory_usage() + inside_->flights.memory_usage() +
-         inside_->flows.memory_usage() + inside_->lives.memory_usage() +
-         inside_->rings.memory_usage() + inside_->links.memory_usage() +
-         inside_->metrics.memory_usage() + inside_->marks.capacity() * sizeof(Mark);
+  return sizeof(Impl) + impl_->rows.memory_usage() + impl_->flights.memory_usage() +
+         impl_->flows.memory_usage() + impl_->lives.memory_usage() + impl_->rings.memory_usage() +
+         impl_->links.memory_usage() + impl_->metrics.memory_usage() +
+         impl_->marks.capacity() * sizeof(Mark);
 }
 
 }  // namespace timeline

@@ -135,7 +135,7 @@ class Timeline {
   std::size_t row_of(std::uint64_t event_id) const;  // kNone: not recorded.
   ClusterSnapshot snapshot_at(core::Time at) const;
   // For a node made of parts: the row of each part's last displayed state, after rows [0, rows).
-  std::vector<std::size_t> parts(core::NodeId node, std::size_t rows) const;
+  std::vector<std::size_t> part_state_rows(core::NodeId node, std::size_t rows) const;
   // The messages in flight at a time, ordered by send row, up to `at_most`.
   std::vector<InFlightMessage> in_flight_at(core::Time at, std::size_t at_most = kNone) const;
   std::size_t in_flight_count(core::Time at) const;
@@ -166,7 +166,7 @@ class Timeline {
   struct Impl;
   const record::Recording& recording_;
   const std::uint64_t identity_;
-  std::unique_ptr<Impl> inside_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace timeline

@@ -102,11 +102,11 @@ const std::vector<std::uint32_t>& TrafficIndex::sorted_flow_ids() const {
   const auto before = [&](std::uint32_t a, std::uint32_t b) {
     return kinds_.key(a) < kinds_.key(b);
   };
-  const auto known = static_cast<std::ptrdiff_t>(by_key_.size());
+  const auto sorted_count = static_cast<std::ptrdiff_t>(by_key_.size());
   for (std::size_t kind = by_key_.size(); kind < kinds_.size(); ++kind)
     by_key_.push_back(static_cast<std::uint32_t>(kind));
-  std::sort(by_key_.begin() + known, by_key_.end(), before);
-  std::inplace_merge(by_key_.begin(), by_key_.begin() + known, by_key_.end(), before);
+  std::sort(by_key_.begin() + sorted_count, by_key_.end(), before);
+  std::inplace_merge(by_key_.begin(), by_key_.begin() + sorted_count, by_key_.end(), before);
   return by_key_;
 }
 
@@ -130,25 +130,26 @@ std::vector<LinkTraffic> TrafficIndex::traffic_between(std::size_t begin, std::s
     }
     sum_rows(last * kBlock, end, sums);
   }
-  std::vector<LinkTraffic> all;
+  std::vector<LinkTraffic> traffic;
   std::uint64_t most = 0;
   for (const std::uint32_t kind : sorted_flow_ids()) {
     const Sum& sum = sums[kind];
     if (sum.sent == 0) continue;
-    if (all.empty() || all.back().from != sender_of(kind) || all.back().to != receiver_of(kind)) {
-      all.push_back({sender_of(kind), receiver_of(kind)});
+    if (traffic.empty() || traffic.back().from != sender_of(kind) ||
+        traffic.back().to != receiver_of(kind)) {
+      traffic.push_back({sender_of(kind), receiver_of(kind)});
       most = 0;
     }
-    all.back().sent += sum.sent;
-    all.back().lost += sum.lost;
-    all.back().again += sum.again;
-    all.back().failed += sum.failed;
+    traffic.back().sent += sum.sent;
+    traffic.back().lost += sum.lost;
+    traffic.back().again += sum.again;
+    traffic.back().failed += sum.failed;
     if (sum.sent > most) {
       most = sum.sent;
-      all.back().most = type_of(kind);
+      traffic.back().most = type_of(kind);
     }
   }
-  return all;
+  return traffic;
 }
 
 std::size_t TrafficIndex::memory_usage() const {

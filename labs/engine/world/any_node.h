@@ -67,10 +67,10 @@ class AnyNode {
   virtual void on_timer(core::Step& step, std::string_view part, core::TypeId timer_kind,
                         std::uint64_t key) = 0;
   // Both return the reason if refused, or an empty string.
-  virtual std::string on_admin_command(core::Step& step, std::string_view words) = 0;
+  virtual std::string on_admin_command(core::Step& step, std::string_view command_line) = 0;
   virtual std::string set(core::Step& step, std::string_view setting, std::string_view value) = 0;
   // Returns the operation that it started, or 0 if its kind does not support that.
-  virtual std::uint64_t on_operation(core::Step& step, clients::KvOperation what) = 0;
+  virtual std::uint64_t on_operation(core::Step& step, clients::KvOperation operation) = 0;
   virtual std::string get(std::string_view setting) const = 0;
   virtual core::RoleInfo role_info() const = 0;
   // Appends its displayed state. Nullopt if it has no such part (any more).
@@ -84,11 +84,15 @@ class InvariantChecker {
   virtual std::unique_ptr<InvariantChecker> clone() const = 0;
   // Called after each step of a node, and when it goes down. `all` is in group order, with null for
   // a node that is down or in the middle of a durable write.
-  virtual std::string after(std::span<const AnyNode* const> all, std::size_t stepped,
+  virtual std::string after(std::span<const AnyNode* const> nodes, std::size_t stepped,
                             const core::GroundTruth& truth) = 0;
 };
 
 using SettingValues = std::vector<std::pair<std::string, std::string>>;
+
+// A message that answers another declares `static constexpr bool kReply = true;`.
+template <class Message>
+concept ReplyMessage = Message::kReply;
 
 // The metadata shared by all nodes of one kind.
 class Kind {
@@ -107,7 +111,10 @@ class Kind {
   // The names of its nodes' messages, timers and writes, including those of their parts
   // (`range / AppendEntries`).
   std::vector<std::string> messages, timers, writes;
+  // The messages that declare `kReply`, by the name of their type alone (`AppendReply`).
+  std::vector<std::string_view> replies;
   std::vector<std::string> retry_timers;  // Those that end the wait before a call is tried again.
+  std::vector<std::string> hedge_timers;  // Those that start a second attempt beside a slow one.
   std::vector<core::TypeId> understands;  // Messages that others may send it,
   std::vector<Request> requests;  // those that nodes to which it is connected must understand,
   std::vector<Request> later_requests;  // if any, those for all such groups after the first,
@@ -130,7 +137,7 @@ class Kind {
   virtual std::unique_ptr<AnyNode> make(const core::Roster&, const SettingValues&,
                                         std::span<const core::Bytes> disk) const = 0;
   // The fewest writes that produce an equivalent disk.
-  virtual std::vector<core::Bytes> compact(std::span<const core::Bytes> disk) const = 0;
+  virtual std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const = 0;
   // Why a setting cannot have this value, or an empty string. Suggests the closest match for an
   // unknown setting.
   std::string check_setting(std::string_view setting, std::string_view value) const;
@@ -153,6 +160,7 @@ class Kind {
                                           const core::NodeNames&) const;
   std::vector<std::string> guarantees(std::size_t nodes) const;  // Of a group of that size.
   bool is_retry_timer(std::string_view timer) const;             // By its recorded name.
+  bool is_hedge_timer(std::string_view timer) const;
   // Whether its nodes' own displayed state has this type.
   bool has_insides(core::TypeId type) const;
   // For one of `messages`.
@@ -171,13 +179,14 @@ class Kind {
     std::string_view name;
     core::TypeId id;
     void (*print)(core::BytesView, core::TextWriter&);  // Throws core::Malformed.
+    bool is_reply = false;
   };
   enum class TypeRole : std::uint8_t { message, write, insides };
 
   Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack);
   // `prefix`: `range / ` for a part's; empty for the node's own.
   void register_types(TypeRole use, const std::string& prefix, std::span<const TypeInfo> types);
-  void register_timers(const std::string& prefix, std::span<const std::string_view> words);
+  void register_timers(const std::string& prefix, std::span<const std::string_view> names);
   // `auxiliary`: the prefixes of such parts.
   void classify_parts(const std::vector<std::string>& auxiliary);
   // Why the default settings reject this value, or an empty string.

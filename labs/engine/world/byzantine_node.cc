@@ -30,7 +30,7 @@ void ByzantineNode::set_behavior(ByzantineMode how) {
   auto& s = world_.slot(node_);
   const NodeEnvironment before = world_.environment_of(node_);
   ByzantineState& liar = s.liar;
-  if (liar.second) world_.remove_part(node_, world_.name(kSecondSelf), world_.events_);
+  if (liar.second) world_.remove_part(node_, world_.intern_name(kSecondSelf), world_.events_);
   liar.how = how;
   liar.lied = liar.lied || how != ByzantineMode::off;
   liar.second = {};
@@ -42,7 +42,7 @@ void ByzantineNode::set_behavior(ByzantineMode how) {
   copy_timers();
 }
 
-void ByzantineNode::restart() {
+void ByzantineNode::restart_twin() {
   auto& s = world_.slot(node_);
   if (s.liar.how != ByzantineMode::equivocate || !s.node) return;
   s.liar.second = ClonePtr<AnyNode>(s.kind->make(s.roster, s.settings, s.disk.writes()));
@@ -51,18 +51,20 @@ void ByzantineNode::restart() {
 
 void ByzantineNode::copy_timers() {
   auto& s = world_.slot(node_);
-  std::vector<std::pair<World::ArmedTimer, World::TypeLabel>> armed;
+  std::vector<std::pair<ArmedTimer, World::TypeLabel>> armed;
   for (const auto& timer : s.timers)
     if (timer.armed) armed.emplace_back(timer, world_.labels_[timer.kind]);
   for (const auto& [timer, label] : armed) {
     const std::string part = world_.names_.lookup(label.part),
                       word = world_.names_.lookup(label.word);
-    const std::string own = part.empty() ? word : word.substr(part.size() + core::kInside.size());
+    const std::string timer_name =
+        part.empty() ? word : word.substr(part.size() + core::kInside.size());
     const std::string second =
         std::string(kSecondSelf) + (part.empty() ? "" : std::string(core::kInside) + part);
     const core::Duration left = s.clock.read(timer.due) - s.clock.read(world_.now_);
-    world_.change_timer(s, node_, world_.label(world_.name(second), label.type, own),
-                        {0, 0, {}, timer.key, true, left}, world_.events_);
+    world_.change_timer(
+        s, node_, world_.intern_type_label(world_.intern_name(second), label.type, timer_name),
+        {0, 0, {}, timer.key, true, left}, world_.events_);
   }
 }
 
@@ -100,16 +102,17 @@ void ByzantineNode::step_second_twin(std::uint64_t cause, const Handler& handler
   } catch (const core::CheckFailed& failed) {
     s.liar.second = {};
     // Otherwise its timers would fire in the first twin.
-    world_.remove_part(node_, world_.name(kSecondSelf), cause);
+    world_.remove_part(node_, world_.intern_name(kSecondSelf), cause);
     world_.emit_text(record::EventKind::note, node_,
                      std::string("its second self is gone: ") + failed.what(), cause);
     return;
   }
   for (const auto& send : step.sends) {
     if (twin_for(send.to) == Twin::first) continue;
-    const auto part =
-        send.message.part == 0 ? record::NameId{} : world_.name(step.part_name(send.message.part));
-    const std::uint32_t type = world_.label(part, send.message.type, send.message.name);
+    const auto part = send.message.part == 0
+                          ? record::NameId{}
+                          : world_.intern_name(step.part_name(send.message.part));
+    const std::uint32_t type = world_.intern_type_label(part, send.message.type, send.message.name);
     transmit(send.to, equivocates(send.to) ? type | kSecond : type, step.view(send.message),
              send.traffic, cause);
   }
@@ -117,8 +120,10 @@ void ByzantineNode::step_second_twin(std::uint64_t cause, const Handler& handler
     std::string part(kSecondSelf);
     if (change.part != 0)
       part += std::string(core::kInside) + std::string(step.part_name(change.part));
-    world_.change_timer(s, node_, world_.label(world_.name(part), change.timer_kind, change.name),
-                        change, cause);
+    world_.change_timer(
+        s, node_,
+        world_.intern_type_label(world_.intern_name(part), change.timer_kind, change.name), change,
+        cause);
   }
 }
 
@@ -160,7 +165,7 @@ void ByzantineNode::transmit(core::NodeId to, std::uint32_t type, core::BytesVie
                               static_cast<double>(traffic), bytes);
   if (world_.slot(node_).liar.how != ByzantineMode::silent)
     return world_.put_on_link(node_, to, type, id, bytes);
-  world_.emit_drop(node_, to, world_.name("withheld"), id, world_.stamps_[node_]);
+  world_.emit_drop(node_, to, world_.intern_name("withheld"), id, world_.stamps_[node_]);
 }
 
 void ByzantineNode::intercept_send(core::NodeId to, std::uint32_t type, core::BytesView bytes,
@@ -182,9 +187,9 @@ void ByzantineNode::replay_old_message(core::NodeId to, std::uint32_t type, core
     if (world_.slot(old.to).group == world_.slot(to).group)
       transmit(to, old.type, old.bytes, core::TrafficClass::again, cause);
   }
-  ByzantineState::SentMessage said{to, type, {bytes.begin(), bytes.end()}};
-  if (liar.said.size() < kRemembered) liar.said.push_back(std::move(said));
-  else liar.said[liar.rng.below(kRemembered)] = std::move(said);
+  ByzantineState::SentMessage message{to, type, {bytes.begin(), bytes.end()}};
+  if (liar.said.size() < kRemembered) liar.said.push_back(std::move(message));
+  else liar.said[liar.rng.below(kRemembered)] = std::move(message);
 }
 
 // The result still decodes, but to a different value.

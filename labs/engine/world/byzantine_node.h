@@ -36,7 +36,7 @@ class ByzantineNode {
   ByzantineNode(World& world, core::NodeId node) : world_(world), node_(node) {}
 
   void set_behavior(ByzantineMode how);
-  void restart();  // After a crash, the second twin starts from the same disk.
+  void restart_twin();  // After a crash, the second twin starts from the same disk.
   // Replaces the honest send path.
   void intercept_send(core::NodeId to, std::uint32_t type, core::BytesView bytes,
                       core::TrafficClass traffic, std::uint64_t cause);

@@ -20,7 +20,7 @@ class TokenReader {
   bool empty() const { return next_ == tokens_.size(); }
   const std::string& peek() const { return tokens_[next_]; }
   std::string take(const char* expected) {
-    if (empty()) fail(std::string("expected ") + expected);
+    if (empty()) throw_syntax_error(std::string("expected ") + expected);
     return tokens_[next_++];
   }
   bool take_if(std::string_view word) {
@@ -36,29 +36,30 @@ class TokenReader {
   }
   const std::string& last() const { return tokens_.back(); }
   std::string take_last(const char* expected) {
-    if (empty()) fail(std::string("expected ") + expected);
+    if (empty()) throw_syntax_error(std::string("expected ") + expected);
     std::string word = std::move(tokens_.back());
     tokens_.pop_back();
     return word;
   }
   std::vector<std::string> take_rest() {
-    std::vector<std::string> all(tokens_.begin() + static_cast<std::ptrdiff_t>(next_),
-                                 tokens_.end());
+    std::vector<std::string> rest(tokens_.begin() + static_cast<std::ptrdiff_t>(next_),
+                                  tokens_.end());
     next_ = tokens_.size();
-    return all;
+    return rest;
   }
   void expect_end() {
-    if (!empty()) fail("`" + peek() + "` is unexpected here");
+    if (!empty()) throw_syntax_error("`" + peek() + "` is unexpected here");
   }
   // Node and group names cannot contain spaces, which would split them in the command's text.
   void require_plain_names(const std::vector<std::string>& names) const {
     for (const auto& name : names)
       if (name.empty() || name.find_first_of(" \t\r") != std::string::npos)
-        fail("`" + core::abbreviate(name) + "` is not a valid name: names cannot contain spaces");
+        throw_syntax_error("`" + core::abbreviate(name) +
+                           "` is not a valid name: names cannot contain spaces");
   }
   const std::vector<std::string>& all() const { return tokens_; }
   // Throws the error, with the command's usage.
-  [[noreturn]] void fail(const std::string& why) const {
+  [[noreturn]] void throw_syntax_error(const std::string& why) const {
     std::string message = "`" + core::abbreviate(line_, 120) + "`: " + core::abbreviate(why, 240);
     for (const auto& form : command_syntaxes())
       if (!tokens_.empty() && form.verb == tokens_[0])
@@ -69,7 +70,8 @@ class TokenReader {
   template <class T>
   T parse_value(const std::string& word, const char* expected) const {
     T v{};
-    if (!core::parse(word, v)) fail("expected " + std::string(expected) + ", not `" + word + "`");
+    if (!core::parse(word, v))
+      throw_syntax_error("expected " + std::string(expected) + ", not `" + word + "`");
     return v;
   }
   core::Duration parse_duration(const std::string& word) const {
@@ -77,7 +79,8 @@ class TokenReader {
   }
   double parse_probability(const std::string& word) const {
     const auto p = parse_value<double>(word, "a percentage such as 5%");
-    if (p < 0 || p > 1) fail("expected a percentage between 0% and 100%, not `" + word + "`");
+    if (p < 0 || p > 1)
+      throw_syntax_error("expected a percentage between 0% and 100%, not `" + word + "`");
     return p;
   }
 
@@ -87,176 +90,183 @@ class TokenReader {
   std::size_t next_ = 0;
 };
 
-NodeSelector parse_node_selector(TokenReader& words) {
-  NodeSelector all = words.take_rest();
-  if (all.empty()) words.fail("expected at least one node");
-  for (const auto& word : all)
+NodeSelector parse_node_selector(TokenReader& tokens) {
+  NodeSelector selector = tokens.take_rest();
+  if (selector.empty()) tokens.throw_syntax_error("expected at least one node");
+  for (const auto& word : selector)
     if (word == "|" || word == "->" || word == "<->")
-      words.fail("expected nodes only, not `" + word + "`");
-  return all;
+      tokens.throw_syntax_error("expected nodes only, not `" + word + "`");
+  return selector;
 }
 
 // `A.. | B.. | C..` or `A.. -> B..`
-void parse_partition_sides(TokenReader& words, std::vector<NodeSelector>& groups, bool& one_way) {
+void parse_partition_sides(TokenReader& tokens, std::vector<NodeSelector>& groups, bool& one_way) {
   groups.emplace_back();
-  while (!words.empty()) {
-    const std::string word = words.take("a node");
+  while (!tokens.empty()) {
+    const std::string word = tokens.take("a node");
     if (word == "|" || word == "->") {
-      if (groups.back().empty()) words.fail("expected a node before `" + word + "`");
-      if (word == "->" && groups.size() > 1) words.fail("`->` must be between exactly two groups");
-      if (word == "|" && one_way) words.fail("either `->` or `|`");
+      if (groups.back().empty()) tokens.throw_syntax_error("expected a node before `" + word + "`");
+      if (word == "->" && groups.size() > 1)
+        tokens.throw_syntax_error("`->` must be between exactly two groups");
+      if (word == "|" && one_way) tokens.throw_syntax_error("either `->` or `|`");
       one_way = one_way || word == "->";
       groups.emplace_back();
     } else {
       groups.back().push_back(word);
     }
   }
-  if (groups.back().empty()) words.fail("expected a node at the end");
-  if (groups.size() < 2) words.fail("expected two groups");
+  if (groups.back().empty()) tokens.throw_syntax_error("expected a node at the end");
+  if (groups.size() < 2) tokens.throw_syntax_error("expected two groups");
 }
 
-LinkSelector parse_link_selector(TokenReader& words) {
+LinkSelector parse_link_selector(TokenReader& tokens) {
   LinkSelector result;
   NodeSelector* side = &result.from;
-  while (!words.empty()) {
-    const std::string word = words.take("a node");
+  while (!tokens.empty()) {
+    const std::string word = tokens.take("a node");
     if (word == "<->" || word == "->") {
-      if (side == &result.to) words.fail("expected only one arrow");
+      if (side == &result.to) tokens.throw_syntax_error("expected only one arrow");
       result.both = word == "<->";
       side = &result.to;
     } else {
       side->push_back(word);
     }
   }
-  if (result.from.empty()) words.fail("expected at least one node");
-  if (side == &result.to && result.to.empty()) words.fail("expected a node after the arrow");
+  if (result.from.empty()) tokens.throw_syntax_error("expected at least one node");
+  if (side == &result.to && result.to.empty())
+    tokens.throw_syntax_error("expected a node after the arrow");
   return result;
 }
 
 // `20ms`, or a distribution, which may have spaces around its commas and plus signs.
-void parse_delay_argument(TokenReader& words, LinkFaultCommand& disturb) {
-  std::string amount = words.take_last("how long, or `off`");
+void parse_delay_argument(TokenReader& tokens, LinkFaultCommand& disturb) {
+  std::string amount = tokens.take_last("how long, or `off`");
   const auto count = [&](char c) { return std::count(amount.begin(), amount.end(), c); };
   const auto goes_on = [&] {
-    return count(')') > count('(') || amount.starts_with('+') || words.last().ends_with('+');
+    return count(')') > count('(') || amount.starts_with('+') || tokens.last().ends_with('+');
   };
   if (amount.ends_with(')'))
-    while (!words.empty() && goes_on()) amount.insert(0, words.take_last(""));
+    while (!tokens.empty() && goes_on()) amount.insert(0, tokens.take_last(""));
   if (const auto why = parse_link_delay(amount, disturb.duration, disturb.distribution);
       !why.empty())
-    words.fail(why);
+    tokens.throw_syntax_error(why);
 }
 
-Command parse_link_fault(TokenReader& words, LinkFault fault) {
+Command parse_link_fault(TokenReader& tokens, LinkFault fault) {
   LinkFaultCommand disturb;
   disturb.fault = fault;
-  const bool off = words.take_last_if("off");
+  const bool off = tokens.take_last_if("off");
   if (fault == LinkFault::clog) {
     disturb.amount = off ? 0 : 1;
   } else if (!off && fault == LinkFault::delay) {
-    parse_delay_argument(words, disturb);
+    parse_delay_argument(tokens, disturb);
   } else if (!off) {
-    const std::string amount = words.take_last("how much, or `off`");
+    const std::string amount = tokens.take_last("how much, or `off`");
     if (fault == LinkFault::jitter) {
-      disturb.duration = words.parse_duration(amount);
-      if (disturb.duration < core::Duration{}) words.fail("a delay cannot be negative");
+      disturb.duration = tokens.parse_duration(amount);
+      if (disturb.duration < core::Duration{})
+        tokens.throw_syntax_error("a delay cannot be negative");
     } else if (fault == LinkFault::bandwidth) {
-      disturb.amount = words.parse_value<std::uint64_t>(amount, "bytes per second such as 64KiB");
+      disturb.amount = tokens.parse_value<std::uint64_t>(amount, "bytes per second such as 64KiB");
     } else {
-      disturb.probability = words.parse_probability(amount);
+      disturb.probability = tokens.parse_probability(amount);
     }
   }
-  disturb.where = parse_link_selector(words);
+  disturb.where = parse_link_selector(tokens);
   return disturb;
 }
 
-Command parse_clock_command(TokenReader& words, ClockFault fault) {
+Command parse_clock_command(TokenReader& tokens, ClockFault fault) {
   ClockCommand clock;
   clock.fault = fault;
-  const std::string amount = words.take_last("how far");
+  const std::string amount = tokens.take_last("how far");
   if (amount == "off" && fault != ClockFault::jump) {
   } else if (fault == ClockFault::drift) {
-    const double rate = words.parse_value<double>(amount, "a rate such as +2%");
-    if (rate <= -0.95 || rate > 10) words.fail("drift must be between -95% and +1000%");
+    const double rate = tokens.parse_value<double>(amount, "a rate such as +2%");
+    if (rate <= -0.95 || rate > 10)
+      tokens.throw_syntax_error("drift must be between -95% and +1000%");
     clock.ppm = static_cast<std::int64_t>(rate * 1e6 + (rate < 0 ? -0.5 : 0.5));
   } else {
-    clock.by = words.parse_duration(amount);
+    clock.by = tokens.parse_duration(amount);
   }
-  clock.who = parse_node_selector(words);
+  clock.who = parse_node_selector(tokens);
   return clock;
 }
 
 // Reports an unknown disk fault, with the valid ones and the closest match.
-[[noreturn]] void fail_unknown_disk_fault(const TokenReader& words, const std::string& word) {
-  std::vector<std::string> known;
+[[noreturn]] void fail_unknown_disk_fault(const TokenReader& tokens, const std::string& word) {
+  std::vector<std::string> valid_names;
   std::string list;
   for (const auto name : names(DiskFault{})) {
-    list += (known.empty() ? "" : ", ") + std::string(name);
-    known.emplace_back(name);
+    list += (valid_names.empty() ? "" : ", ") + std::string(name);
+    valid_names.emplace_back(name);
   }
-  const std::string near = core::closest_match(word, known);
-  words.fail("`" + word + "` is not a disk fault; expected one of " + list +
-             (near.empty() ? "" : ", did you mean `" + near + "`?"));
+  const std::string near = core::closest_match(word, valid_names);
+  tokens.throw_syntax_error("`" + word + "` is not a disk fault; expected one of " + list +
+                            (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
 // `A.. FAULT` or `A.. FAULT AMOUNT`
-Command parse_disk_command(TokenReader& words) {
+Command parse_disk_command(TokenReader& tokens) {
   DiskCommand disk;
-  NodeSelector all = words.take_rest();
-  if (all.empty()) words.fail("expected nodes and a fault");
+  NodeSelector arguments = tokens.take_rest();
+  if (arguments.empty()) tokens.throw_syntax_error("expected nodes and a fault");
   const auto takes_amount = [](DiskFault fault) {
     return fault == DiskFault::slow || fault == DiskFault::failing;
   };
-  const std::string last = all.back();
-  all.pop_back();
+  const std::string last = arguments.back();
+  arguments.pop_back();
   if (last == "off" || core::parse(last, disk.fault)) {
     if (last == "off") disk.fault = DiskFault::ok;
     if (disk.fault == DiskFault::slow)
-      words.fail("expected the time per write after `slow`, such as 10ms");
+      tokens.throw_syntax_error("expected the time per write after `slow`, such as 10ms");
     if (disk.fault == DiskFault::failing)
-      words.fail("expected the percentage of failing writes after `failing`, such as 5%");
-  } else if (!all.empty() && core::parse(all.back(), disk.fault)) {
-    if (!takes_amount(disk.fault)) words.fail("`" + last + "` is unexpected here");
+      tokens.throw_syntax_error(
+          "expected the percentage of failing writes after `failing`, such as 5%");
+  } else if (!arguments.empty() && core::parse(arguments.back(), disk.fault)) {
+    if (!takes_amount(disk.fault)) tokens.throw_syntax_error("`" + last + "` is unexpected here");
     if (disk.fault == DiskFault::slow) {
-      disk.slow = words.parse_duration(last);
-      if (disk.slow < core::Duration{}) words.fail("the time per write cannot be negative");
+      disk.slow = tokens.parse_duration(last);
+      if (disk.slow < core::Duration{})
+        tokens.throw_syntax_error("the time per write cannot be negative");
     } else {
-      disk.probability = words.parse_probability(last);
+      disk.probability = tokens.parse_probability(last);
     }
-    all.pop_back();
+    arguments.pop_back();
   } else {
     // If the last word is an amount such as `5ms`, the invalid fault is the word before it, unless
     // that is the only node.
     core::Duration duration{};
     const bool amount = last.ends_with('%') || core::parse(last, duration);
-    fail_unknown_disk_fault(words, amount && all.size() > 1 ? all.back() : last);
+    fail_unknown_disk_fault(tokens, amount && arguments.size() > 1 ? arguments.back() : last);
   }
-  if (all.empty()) words.fail("expected at least one node");
-  disk.who = all;
+  if (arguments.empty()) tokens.throw_syntax_error("expected at least one node");
+  disk.who = arguments;
   return disk;
 }
 
-Command parse_lie_command(TokenReader& words) {
+Command parse_lie_command(TokenReader& tokens) {
   LieCommand lie;
-  const std::string how = words.take_last("which lie, or off");
+  const std::string how = tokens.take_last("which lie, or off");
   if (!core::parse(how, lie.how))
-    words.fail("expected silent, equivocate, forge, replay or off, not `" + how + "`");
-  lie.who = parse_node_selector(words);
+    tokens.throw_syntax_error("expected silent, equivocate, forge, replay or off, not `" + how +
+                              "`");
+  lie.who = parse_node_selector(tokens);
   return lie;
 }
 
-Command parse_set_command(TokenReader& words) {
+Command parse_set_command(TokenReader& tokens) {
   SetCommand set;
-  std::vector<std::string> all = words.take_rest();
-  if (all.empty()) words.fail("expected name=value");
-  const auto equals = all.back().find('=');
+  std::vector<std::string> arguments = tokens.take_rest();
+  if (arguments.empty()) tokens.throw_syntax_error("expected name=value");
+  const auto equals = arguments.back().find('=');
   if (equals == std::string::npos || equals == 0)
-    words.fail("expected name=value, not `" + all.back() + "`");
-  set.name = all.back().substr(0, equals);
-  set.value = all.back().substr(equals + 1);
-  all.pop_back();
-  words.require_plain_names(all);
-  set.who = all;
+    tokens.throw_syntax_error("expected name=value, not `" + arguments.back() + "`");
+  set.name = arguments.back().substr(0, equals);
+  set.value = arguments.back().substr(equals + 1);
+  arguments.pop_back();
+  tokens.require_plain_names(arguments);
+  set.who = arguments;
   return set;
 }
 
@@ -264,109 +274,111 @@ constexpr core::Duration kShortestBeat = std::chrono::milliseconds(1);
 // So that sums of times cannot overflow.
 constexpr core::Duration kMaxScript = std::chrono::hours(24 * 365);
 
-Command parse_composite_fault(TokenReader& words, FaultPattern pattern) {
+Command parse_composite_fault(TokenReader& tokens, FaultPattern pattern) {
   CompositeFault composite;
   composite.pattern = pattern;
   // From the end: [every T] [for T], in either order.
-  std::vector<std::string> all = words.take_rest();
+  std::vector<std::string> arguments = tokens.take_rest();
   const auto take_pair = [&](std::string_view name, core::Duration& into) {
-    if (all.size() < 2 || all[all.size() - 2] != name || into != core::Duration{}) return false;
-    into = words.parse_duration(all.back());
+    if (arguments.size() < 2 || arguments[arguments.size() - 2] != name || into != core::Duration{})
+      return false;
+    into = tokens.parse_duration(arguments.back());
     if (into < kShortestBeat || into > kMaxScript)
-      words.fail("expected a time from 1ms to a year after `" + std::string(name) + "`, not `" +
-                 all.back() + "`");
-    all.resize(all.size() - 2);
+      tokens.throw_syntax_error("expected a time from 1ms to a year after `" + std::string(name) +
+                                "`, not `" + arguments.back() + "`");
+    arguments.resize(arguments.size() - 2);
     return true;
   };
   while (take_pair("for", composite.length) || take_pair("every", composite.every)) {}
   for (const std::string_view name : {"for", "every"})
-    if (std::find(all.begin(), all.end(), name) != all.end())
-      words.fail("`" + std::string(name) +
-                 "` must appear once, at the end, with a time such as 5s");
+    if (std::find(arguments.begin(), arguments.end(), name) != arguments.end())
+      tokens.throw_syntax_error("`" + std::string(name) +
+                                "` must appear once, at the end, with a time such as 5s");
   if (composite.every != core::Duration{} && pattern != FaultPattern::flap &&
       pattern != FaultPattern::strobe_skews)
-    words.fail("`every` is not allowed here");
+    tokens.throw_syntax_error("`every` is not allowed here");
   for (const std::string_view sign : {"|", "->", "<->"})
-    if (std::find(all.begin(), all.end(), sign) != all.end() &&
+    if (std::find(arguments.begin(), arguments.end(), sign) != arguments.end() &&
         (sign != "|" || pattern != FaultPattern::flap))
-      words.fail("`" + std::string(sign) + "` is not allowed here");
+      tokens.throw_syntax_error("`" + std::string(sign) + "` is not allowed here");
   if (pattern == FaultPattern::flap) {
-    if (composite.every == core::Duration{}) words.fail("expected `every 500ms`");
+    if (composite.every == core::Duration{}) tokens.throw_syntax_error("expected `every 500ms`");
     composite.groups.emplace_back();
-    for (const auto& word : all)
+    for (const auto& word : arguments)
       if (word == "|") composite.groups.emplace_back();
       else composite.groups.back().push_back(word);
     if (composite.groups.size() != 2 || composite.groups[0].empty() || composite.groups[1].empty())
-      words.fail("expected two groups");
+      tokens.throw_syntax_error("expected two groups");
     return composite;
   }
   if (pattern == FaultPattern::strobe_skews) {
-    if (all.empty()) words.fail("expected an offset such as 200ms");
-    composite.amount = words.parse_duration(all.back());
-    all.pop_back();
+    if (arguments.empty()) tokens.throw_syntax_error("expected an offset such as 200ms");
+    composite.amount = tokens.parse_duration(arguments.back());
+    arguments.pop_back();
     if (composite.every == core::Duration{}) composite.every = std::chrono::milliseconds(100);
   }
-  if (!all.empty()) composite.groups.push_back(all);
+  if (!arguments.empty()) composite.groups.push_back(arguments);
   return composite;
 }
 
-Command parse_partition_command(TokenReader& words) {
+Command parse_partition_command(TokenReader& tokens) {
   Partition partition;
-  partition.reset = words.take_last_if("reset");
-  parse_partition_sides(words, partition.groups, partition.one_way);
+  partition.reset = tokens.take_last_if("reset");
+  parse_partition_sides(tokens, partition.groups, partition.one_way);
   return partition;
 }
 
-Command parse_isolate_command(TokenReader& words) {
+Command parse_isolate_command(TokenReader& tokens) {
   Partition partition;
-  partition.reset = words.take_last_if("reset");
-  partition.groups = {parse_node_selector(words), {"rest"}};
+  partition.reset = tokens.take_last_if("reset");
+  partition.groups = {parse_node_selector(tokens), {"rest"}};
   return partition;
 }
 
-Command parse_heal_command(TokenReader& words) {
+Command parse_heal_command(TokenReader& tokens) {
   Heal heal;
-  if (!words.empty()) parse_partition_sides(words, heal.groups, heal.one_way);
+  if (!tokens.empty()) parse_partition_sides(tokens, heal.groups, heal.one_way);
   return heal;
 }
 
-Command parse_load_command(TokenReader& words) {
-  const std::string rate = words.take("operations per second, or off");
-  words.expect_end();
+Command parse_load_command(TokenReader& tokens) {
+  const std::string rate = tokens.take("operations per second, or off");
+  tokens.expect_end();
   if (rate == "off") return LoadCommand{0};
   std::string_view number = rate;
   if (number.ends_with("/s")) number.remove_suffix(2);
   const auto value =
-      words.parse_value<double>(std::string(number), "operations per second such as 200");
-  if (value < 0) words.fail("a rate cannot be negative");
+      tokens.parse_value<double>(std::string(number), "operations per second such as 200");
+  if (value < 0) tokens.throw_syntax_error("a rate cannot be negative");
   return LoadCommand{value};
 }
 
-Command parse_slow_command(TokenReader& words) {
-  const bool off = words.take_last_if("off");
+Command parse_slow_command(TokenReader& tokens) {
+  const bool off = tokens.take_last_if("off");
   SlowCommand slow;
   if (!off)
-    slow.each_step = words.parse_duration(words.take_last("how long each step takes, or off"));
-  if (slow.each_step < core::Duration{}) words.fail("the time per step cannot be negative");
-  slow.who = parse_node_selector(words);
+    slow.each_step = tokens.parse_duration(tokens.take_last("how long each step takes, or off"));
+  if (slow.each_step < core::Duration{})
+    tokens.throw_syntax_error("the time per step cannot be negative");
+  slow.who = parse_node_selector(tokens);
   return slow;
 }
 
-Command parse_lifecycle_command(TokenReader& words, LifecycleAction what) {
+Command parse_lifecycle_command(TokenReader& tokens, LifecycleAction action) {
   LifecycleCommand life;
-  life.what = what;
-  life.wipe = what == LifecycleAction::restart && words.take_last_if("wipe");
-  life.who = parse_node_selector(words);
+  life.what = action;
+  life.wipe = action == LifecycleAction::restart && tokens.take_last_if("wipe");
+  life.who = parse_node_selector(tokens);
   return life;
 }
 
 // The text after the first words, verbatim, including quotes.
-std::string_view text_after_words(std::string_view line, std::size_t words) {
+std::string_view text_after_words(std::string_view line, std::size_t word_count) {
   constexpr std::string_view kBlanks = " \t\r";
   const auto skip_blanks = [&] {
     line.remove_prefix(std::min(line.find_first_not_of(kBlanks), line.size()));
   };
-  for (; words > 0; --words) {
+  for (; word_count > 0; --word_count) {
     skip_blanks();
     bool quoted = false;
     for (; !line.empty() && (quoted || kBlanks.find(line.front()) == std::string_view::npos);
@@ -377,11 +389,11 @@ std::string_view text_after_words(std::string_view line, std::size_t words) {
   return line;
 }
 
-Command parse_send_command(TokenReader& words, std::string_view line) {
+Command parse_send_command(TokenReader& tokens, std::string_view line) {
   NodeCommand tell;
-  tell.who = {words.take("a node")};
-  words.require_plain_names(tell.who);
-  if (words.empty()) words.fail("expected some text");
+  tell.who = {tokens.take("a node")};
+  tokens.require_plain_names(tell.who);
+  if (tokens.empty()) tokens.throw_syntax_error("expected some text");
   tell.words = std::string(text_after_words(line, 2));
   while (!tell.words.empty() && (tell.words.back() == ' ' || tell.words.back() == '\r'))
     tell.words.pop_back();
@@ -396,67 +408,68 @@ Command parse_send_command(TokenReader& words, std::string_view line) {
                    (near.empty() ? "" : ", did you mean `" + near + "`?"));
 }
 
-Command parse_manual_delivery(TokenReader& words, bool drop) {
+Command parse_manual_delivery(TokenReader& tokens, bool drop) {
   ManualDelivery command;
   command.drop = drop;
-  if (words.empty()) return command;
-  command.from = {words.take("a node")};
-  command.to = {words.take("a destination node")};
-  if (!words.empty()) {
-    command.count = words.parse_value<std::uint64_t>(words.take("a count"), "a number of messages");
-    if (command.count == 0) words.fail("expected at least one message");
+  if (tokens.empty()) return command;
+  command.from = {tokens.take("a node")};
+  command.to = {tokens.take("a destination node")};
+  if (!tokens.empty()) {
+    command.count =
+        tokens.parse_value<std::uint64_t>(tokens.take("a count"), "a number of messages");
+    if (command.count == 0) tokens.throw_syntax_error("expected at least one message");
   }
-  words.expect_end();
+  tokens.expect_end();
   return command;
 }
 
-Command parse_fire_timer_command(TokenReader& words) {
+Command parse_fire_timer_command(TokenReader& tokens) {
   FireTimer fire;
-  fire.timer = words.take_last("which timer");
-  words.require_plain_names(words.all());
-  fire.who = parse_node_selector(words);
+  fire.timer = tokens.take_last("which timer");
+  tokens.require_plain_names(tokens.all());
+  fire.who = parse_node_selector(tokens);
   return fire;
 }
 
 }  // namespace
 
 Command parse_command(std::string_view line) {
-  TokenReader words(line);
-  if (words.empty()) throw BadCommand("expected a command");
-  const std::string verb = words.take("a command");
+  TokenReader tokens(line);
+  if (tokens.empty()) throw BadCommand("expected a command");
+  const std::string verb = tokens.take("a command");
   if (verb != "set" && verb != "send" && verb != "mark" && verb != "fire")
-    words.require_plain_names(words.all());
-  if (verb == "partition") return parse_partition_command(words);
-  if (verb == "isolate") return parse_isolate_command(words);
-  if (verb == "heal") return parse_heal_command(words);
-  if (verb == "slow") return parse_slow_command(words);
-  if (verb == "disk") return parse_disk_command(words);
-  if (verb == "lie") return parse_lie_command(words);
-  if (verb == "load") return parse_load_command(words);
-  if (verb == "set") return parse_set_command(words);
-  if (verb == "send") return parse_send_command(words, line);
-  if (verb == "deliver" || verb == "drop") return parse_manual_delivery(words, verb == "drop");
-  if (verb == "fire") return parse_fire_timer_command(words);
-  if (LinkFault fault{}; core::parse(verb, fault)) return parse_link_fault(words, fault);
-  if (LifecycleAction life{}; core::parse(verb, life)) return parse_lifecycle_command(words, life);
-  if (ClockFault clock{}; core::parse(verb, clock)) return parse_clock_command(words, clock);
+    tokens.require_plain_names(tokens.all());
+  if (verb == "partition") return parse_partition_command(tokens);
+  if (verb == "isolate") return parse_isolate_command(tokens);
+  if (verb == "heal") return parse_heal_command(tokens);
+  if (verb == "slow") return parse_slow_command(tokens);
+  if (verb == "disk") return parse_disk_command(tokens);
+  if (verb == "lie") return parse_lie_command(tokens);
+  if (verb == "load") return parse_load_command(tokens);
+  if (verb == "set") return parse_set_command(tokens);
+  if (verb == "send") return parse_send_command(tokens, line);
+  if (verb == "deliver" || verb == "drop") return parse_manual_delivery(tokens, verb == "drop");
+  if (verb == "fire") return parse_fire_timer_command(tokens);
+  if (LinkFault fault{}; core::parse(verb, fault)) return parse_link_fault(tokens, fault);
+  if (LifecycleAction life{}; core::parse(verb, life)) return parse_lifecycle_command(tokens, life);
+  if (ClockFault clock{}; core::parse(verb, clock)) return parse_clock_command(tokens, clock);
   if (FaultPattern pattern{}; core::parse(verb, pattern))
-    return parse_composite_fault(words, pattern);
+    return parse_composite_fault(tokens, pattern);
   if (verb == "mark") {
-    std::string all;
-    for (const auto& word : words.take_rest())
+    std::string text;
+    for (const auto& word : tokens.take_rest())
       // Joined by single spaces.
-      for (const auto& part : core::split_words(word)) all += (all.empty() ? "" : " ") + part;
-    return MarkCommand{all};
+      for (const auto& part : core::split_words(word)) text += (text.empty() ? "" : " ") + part;
+    return MarkCommand{text};
   }
   if (verb == "stop") {
-    words.expect_end();
+    tokens.expect_end();
     return Stop{};
   }
   if (verb == "wait") {
-    const core::Duration time = words.parse_duration(words.take("how long"));
-    words.expect_end();
-    if (time < core::Duration{}) words.fail("the time cannot be negative");
+    const core::Duration time = tokens.parse_duration(tokens.take("how long"));
+    tokens.expect_end();
+    if (time < core::Duration{}) tokens.throw_syntax_error("the time cannot be negative");
     return Wait{time};
   }
   fail_unknown_verb(verb);
@@ -475,13 +488,13 @@ std::vector<ScriptLine> parse_script(std::string_view text, int first_line) {
         begin == std::string_view::npos || line[begin] == '#')
       continue;
     try {
-      const auto words = core::split_words(line);
-      if (words[0] == "at") {
+      const auto tokens = core::split_words(line);
+      if (tokens[0] == "at") {
         core::Duration at{};
-        if (words.size() < 3 || !core::parse(words[1], at))
+        if (tokens.size() < 3 || !core::parse(tokens[1], at))
           throw BadCommand("expected `at 2s COMMAND`");
         if (at < elapsed + pending)
-          throw BadCommand("`at " + core::abbreviate(words[1]) +
+          throw BadCommand("`at " + core::abbreviate(tokens[1]) +
                            "` is earlier than the previous line");
         if (at > kMaxScript) throw BadCommand("a script can last at most a year");
         pending = at - elapsed;
@@ -506,7 +519,7 @@ std::vector<ScriptLine> parse_script(std::string_view text, int first_line) {
   return script;
 }
 
-std::string_view SetCommand::of(std::string_view kind, std::string_view group) const {
+std::string_view SetCommand::setting_name_for(std::string_view kind, std::string_view group) const {
   const auto dot = name.find('.');
   const std::string_view first = std::string_view(name).substr(0, dot);
   return dot != std::string::npos && (first == kind || first == group)

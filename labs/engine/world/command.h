@@ -157,7 +157,7 @@ struct SetCommand {
   FIELDS(SetCommand, who, name, value)
   // The setting's name for a node of this kind and group: what follows `KIND.` or `GROUP.`, or else
   // the whole name, which may itself contain dots (`breaker.failure_rate`, `flaw.forget_vote`).
-  std::string_view of(std::string_view kind, std::string_view group) const;
+  std::string_view setting_name_for(std::string_view kind, std::string_view group) const;
 };
 struct NodeCommand {
   NodeSelector who;

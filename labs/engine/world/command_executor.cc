@@ -13,19 +13,19 @@ namespace world {
 namespace {
 
 Candidates candidates_of(const World& world) {
-  Candidates all;
+  Candidates candidates;
   for (const auto& info : world.nodes()) {
     const AnyNode* node = world.node(info.id);
-    all.push_back({&info, node ? node->role_info() : core::RoleInfo{}});
+    candidates.push_back({&info, node ? node->role_info() : core::RoleInfo{}});
   }
-  return all;
+  return candidates;
 }
 
 SettingValues with_setting(SettingValues settings, const std::string& setting,
                            const std::string& value) {
-  const auto known = std::find_if(settings.begin(), settings.end(),
-                                  [&](const auto& p) { return p.first == setting; });
-  if (known != settings.end()) known->second = value;
+  const auto existing = std::find_if(settings.begin(), settings.end(),
+                                     [&](const auto& p) { return p.first == setting; });
+  if (existing != settings.end()) existing->second = value;
   else settings.emplace_back(setting, value);
   return settings;
 }
@@ -83,14 +83,15 @@ void CommandExecutor::change_link(core::NodeId from, core::NodeId to, const Chan
 }
 
 void CommandExecutor::unclog(core::NodeId from, core::NodeId to) {
-  auto& held = world_.clogged_packets_;
-  const auto freed = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
-    const auto& packet = world_.packets_[waiting.second];
-    return packet.from != from || packet.to != to;
-  });
-  for (auto it = freed; it != held.end(); ++it)
+  auto& clogged = world_.clogged_packets_;
+  const auto freed =
+      std::stable_partition(clogged.begin(), clogged.end(), [&](const auto& waiting) {
+        const auto& packet = world_.packets_[waiting.second];
+        return packet.from != from || packet.to != to;
+      });
+  for (auto it = freed; it != clogged.end(); ++it)
     world_.schedule(std::max(it->first, world_.now_), World::EntryKind::packet, it->second);
-  held.erase(freed, held.end());
+  clogged.erase(freed, clogged.end());
 }
 
 void CommandExecutor::reset_connection(core::NodeId a, core::NodeId b) {
@@ -102,12 +103,12 @@ void CommandExecutor::reset_connection(core::NodeId a, core::NodeId b) {
 }
 
 void CommandExecutor::require_disjoint(const std::vector<NodeIds>& sides) const {
-  std::vector<core::NodeId> seen;
+  std::vector<core::NodeId> used;
   for (const auto& side : sides)
     for (const auto id : side) {
-      if (std::find(seen.begin(), seen.end(), id) != seen.end())
+      if (std::find(used.begin(), used.end(), id) != used.end())
         throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is on both sides");
-      seen.push_back(id);
+      used.push_back(id);
     }
 }
 
@@ -195,7 +196,7 @@ void CommandExecutor::operator()(const LinkFaultCommand& c) {
 
 void CommandExecutor::operator()(const LifecycleCommand& c) {
   const NodeIds who = resolve_groups({c.who}).front();
-  using Condition = World::RunState;
+  using Condition = RunState;
   const auto fits = [&](core::NodeId id) {
     const Condition is = world_.slot(id).condition;
     switch (c.what) {
@@ -232,13 +233,13 @@ void CommandExecutor::apply_lifecycle(const LifecycleCommand& c, core::NodeId id
       }
       return world_.start_node(id);
     case LifecycleAction::pause:
-      s.condition = World::RunState::paused;
+      s.condition = RunState::paused;
       world_.emit(record::EventKind::pause, id);
       return;
     case LifecycleAction::resume:
-      s.condition = World::RunState::up;
+      s.condition = RunState::up;
       world_.emit(record::EventKind::resume, id);
-      if (std::exchange(s.finish_on_resume, false)) world_.finish(id);
+      if (std::exchange(s.finish_on_resume, false)) world_.finish_batch(id);
       world_.drain_inbox(id);
       return;
   }
@@ -315,25 +316,24 @@ void CommandExecutor::apply_setting(core::NodeId id, const std::string& setting,
                                     const std::string& value) {
   auto& s = world_.slot(id);
   s.settings = with_setting(std::move(s.settings), setting, value);
-  world_.emit_text(record::EventKind::setting, id, value, 0, world_.name(setting));
-  if (s.node) world_.set(id, setting, value);
+  world_.emit_text(record::EventKind::setting, id, value, 0, world_.intern_name(setting));
+  if (s.node) world_.apply_setting(id, setting, value);
 }
 
 void CommandExecutor::operator()(const LoadCommand& c) {
   NodeIds clients;
   for (const auto& info : world_.infos_)
-    if (world_.kind(info.id).check_setting("rate", "1").empty() &&
-        world_.kind(info.id).check_setting("active", "on").empty())
-      clients.push_back(info.id);
+    if (world_.kind(info.id).descriptor.generates_load()) clients.push_back(info.id);
   if (clients.empty()) throw BadCommand("`" + text_ + "`: no node in this run issues operations");
   begin();
   for (const auto id : clients) {
+    const core::LoadSettings& settings = world_.kind(id).descriptor.load;
     if (c.rate > 0) {
       std::string share;
       core::TextWriter(share).put(c.rate / static_cast<double>(clients.size()));
-      apply_setting(id, "rate", share);
+      apply_setting(id, std::string(settings.rate), share);
     }
-    apply_setting(id, "active", c.rate > 0 ? "on" : "off");
+    apply_setting(id, std::string(settings.active), c.rate > 0 ? "on" : "off");
   }
 }
 
@@ -347,19 +347,19 @@ void CommandExecutor::operator()(const SetCommand& c) {
   const std::string family = dot == std::string::npos ? "" : c.name.substr(0, dot + 1);
   std::string wanted = c.name;
   std::vector<std::pair<core::NodeId, std::string>> fitting;
-  std::string why;                 // Some node has the setting, but rejects the value.
-  std::vector<std::string> known;  // The settings of all target nodes.
+  std::string why;                       // Some node has the setting, but rejects the value.
+  std::vector<std::string> valid_names;  // The settings of all target nodes.
   for (const auto id : who) {
     const auto& info = world_.infos_[id - 1];
-    const std::string_view setting = c.of(info.kind, info.group);
+    const std::string_view setting = c.setting_name_for(info.kind, info.group);
     const bool meant = family.empty() || setting.size() < c.name.size();
     bool has = false;
     for (const auto& item : world_.kind(id).settings) {
       has = has || item.name == setting;
       if (meant) {
-        known.push_back(item.name);
+        valid_names.push_back(item.name);
         wanted = setting;
-      } else if (item.name.starts_with(family)) known.push_back(item.name);
+      } else if (item.name.starts_with(family)) valid_names.push_back(item.name);
     }
     if (!has) continue;
     std::string refused = world_.kind(id).check_setting(setting, c.value);
@@ -371,8 +371,8 @@ void CommandExecutor::operator()(const SetCommand& c) {
     else why = refused;
   }
   if (fitting.empty() && why.empty()) {
-    const std::string near = core::closest_match(wanted, known);
-    if (known.empty())
+    const std::string near = core::closest_match(wanted, valid_names);
+    if (valid_names.empty())
       why = "there is no kind or group `" + family.substr(0, family.size() - 1) + "`";
     else
       why = "none of these nodes has a setting `" + wanted + "`" +
@@ -386,7 +386,7 @@ void CommandExecutor::operator()(const SetCommand& c) {
 void CommandExecutor::operator()(const NodeCommand& c) {
   const NodeIds who = resolve_groups({c.who}).front();
   for (const auto id : who)
-    if (world_.slot(id).condition != World::RunState::up)
+    if (world_.slot(id).condition != RunState::up)
       throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is not running");
   begin();
   std::string why;
@@ -407,19 +407,20 @@ void CommandExecutor::operator()(const ManualDelivery& c) {
     };
     return sides.empty() || (has(sides[0], packet.from) && has(sides[1], packet.to));
   };
-  auto& held = world_.clogged_packets_;
-  const auto taken = std::stable_partition(held.begin(), held.end(), [&](const auto& waiting) {
-    if (left == 0 || !meant(world_.packets_[waiting.second])) return true;
-    --left;
-    return false;
-  });
-  const std::vector<std::pair<core::Time, std::uint32_t>> all(taken, held.end());
-  held.erase(taken, held.end());
-  if (all.empty())
+  auto& clogged = world_.clogged_packets_;
+  const auto taken =
+      std::stable_partition(clogged.begin(), clogged.end(), [&](const auto& waiting) {
+        if (left == 0 || !meant(world_.packets_[waiting.second])) return true;
+        --left;
+        return false;
+      });
+  const std::vector<std::pair<core::Time, std::uint32_t>> released(taken, clogged.end());
+  clogged.erase(taken, clogged.end());
+  if (released.empty())
     throw BadCommand("`" + text_ +
                      "`: no messages are held there; use `clog` to make links hold them");
   begin();
-  for (const auto& [at, index] : all) {
+  for (const auto& [at, index] : released) {
     const World::Packet& packet = world_.packets_[index];
     if (c.drop) world_.drop_packet(index, packet.from, packet.to, world_.lost_);
     else world_.schedule(world_.now_, World::EntryKind::packet, index);
@@ -428,7 +429,7 @@ void CommandExecutor::operator()(const ManualDelivery& c) {
 
 void CommandExecutor::operator()(const FireTimer& c) {
   std::vector<std::string> set;
-  std::vector<std::pair<core::NodeId, World::ArmedTimer*>> meant;
+  std::vector<std::pair<core::NodeId, ArmedTimer*>> meant;
   const NodeIds who = resolve_groups({c.who}).front();
   for (const auto id : who)
     for (auto& timer : world_.slot(id).timers) {
@@ -437,9 +438,9 @@ void CommandExecutor::operator()(const FireTimer& c) {
       if (timer.armed && std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
     }
   if (meant.empty()) {
-    const std::string all = strings::join(set, ", ");
+    const std::string text = strings::join(set, ", ");
     throw BadCommand("`" + text_ + "`: none of them has a pending timer `" + c.timer +
-                     "`; pending timers: " + (all.empty() ? "none" : all));
+                     "`; pending timers: " + (text.empty() ? "none" : text));
   }
   begin();
   for (const auto& [id, timer] : meant) {

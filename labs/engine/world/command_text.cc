@@ -9,24 +9,24 @@ namespace world {
 namespace {
 
 std::string selector_text(const NodeSelector& who) {
-  std::string all;
-  for (const auto& word : who) all += " " + word;
-  return all;
+  std::string text;
+  for (const auto& word : who) text += " " + word;
+  return text;
 }
 
 std::string partition_sides_text(const std::vector<NodeSelector>& groups, bool one_way) {
-  std::string all;
+  std::string text;
   for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (i > 0) all += one_way ? " ->" : " |";
-    all += selector_text(groups[i]);
+    if (i > 0) text += one_way ? " ->" : " |";
+    text += selector_text(groups[i]);
   }
-  return all;
+  return text;
 }
 
 std::string links_text(const LinkSelector& where) {
-  std::string all = selector_text(where.from);
-  if (!where.to.empty()) all += (where.both ? " <->" : " ->") + selector_text(where.to);
-  return all;
+  std::string text = selector_text(where.from);
+  if (!where.to.empty()) text += (where.both ? " <->" : " ->") + selector_text(where.to);
+  return text;
 }
 
 struct CommandFormatter {
@@ -37,13 +37,13 @@ struct CommandFormatter {
     return "heal" + partition_sides_text(c.groups, c.one_way);
   }
   std::string operator()(const LinkFaultCommand& c) const {
-    std::string all = std::string(core::name_of(c.fault)) + links_text(c.where);
-    if (c.fault == LinkFault::clog) return all + (c.amount ? "" : " off");
+    std::string text = std::string(core::name_of(c.fault)) + links_text(c.where);
+    if (c.fault == LinkFault::clog) return text + (c.amount ? "" : " off");
     if (c.duration != core::Duration{} || !c.distribution.empty())
-      return all + " " + delay_text(c.duration, c.distribution);
-    if (c.probability != 0) return all + " " + core::text(c.probability);
-    if (c.amount != 0) return all + " " + core::text(c.amount);
-    return all + " off";
+      return text + " " + delay_text(c.duration, c.distribution);
+    if (c.probability != 0) return text + " " + core::text(c.probability);
+    if (c.amount != 0) return text + " " + core::text(c.amount);
+    return text + " off";
   }
   std::string operator()(const LifecycleCommand& c) const {
     return std::string(core::name_of(c.what)) + selector_text(c.who) + (c.wipe ? " wipe" : "");
@@ -53,19 +53,19 @@ struct CommandFormatter {
            (c.each_step == core::Duration{} ? " off" : " " + core::text(c.each_step));
   }
   std::string operator()(const ClockCommand& c) const {
-    std::string all = std::string(core::name_of(c.fault)) + selector_text(c.who) + " ";
+    std::string text = std::string(core::name_of(c.fault)) + selector_text(c.who) + " ";
     if (c.fault == ClockFault::drift) {
-      if (c.ppm == 0) return all + "off";
-      return all + (c.ppm > 0 ? "+" : "") + core::text(static_cast<double>(c.ppm) / 1e6);
+      if (c.ppm == 0) return text + "off";
+      return text + (c.ppm > 0 ? "+" : "") + core::text(static_cast<double>(c.ppm) / 1e6);
     }
-    if (c.by == core::Duration{}) return all + (c.fault == ClockFault::jump ? "0s" : "off");
-    return all + (c.by > core::Duration{} ? "+" : "") + core::text(c.by);
+    if (c.by == core::Duration{}) return text + (c.fault == ClockFault::jump ? "0s" : "off");
+    return text + (c.by > core::Duration{} ? "+" : "") + core::text(c.by);
   }
   std::string operator()(const DiskCommand& c) const {
-    std::string all = "disk" + selector_text(c.who) + " " + std::string(core::name_of(c.fault));
-    if (c.fault == DiskFault::slow) all += " " + core::text(c.slow);
-    if (c.fault == DiskFault::failing) all += " " + core::text(c.probability);
-    return all;
+    std::string text = "disk" + selector_text(c.who) + " " + std::string(core::name_of(c.fault));
+    if (c.fault == DiskFault::slow) text += " " + core::text(c.slow);
+    if (c.fault == DiskFault::failing) text += " " + core::text(c.probability);
+    return text;
   }
   std::string operator()(const LieCommand& c) const {
     return "lie" + selector_text(c.who) + " " + std::string(core::name_of(c.how));
@@ -81,11 +81,12 @@ struct CommandFormatter {
   }
   std::string operator()(const MarkCommand& c) const { return "mark " + c.text; }
   std::string operator()(const CompositeFault& c) const {
-    std::string all = std::string(core::name_of(c.pattern)) + partition_sides_text(c.groups, false);
-    if (c.pattern == FaultPattern::strobe_skews) all += " " + core::text(c.amount);
-    if (c.every != core::Duration{}) all += " every " + core::text(c.every);
-    if (c.length != core::Duration{}) all += " for " + core::text(c.length);
-    return all;
+    std::string text =
+        std::string(core::name_of(c.pattern)) + partition_sides_text(c.groups, false);
+    if (c.pattern == FaultPattern::strobe_skews) text += " " + core::text(c.amount);
+    if (c.every != core::Duration{}) text += " every " + core::text(c.every);
+    if (c.length != core::Duration{}) text += " for " + core::text(c.length);
+    return text;
   }
   std::string operator()(const ManualDelivery& c) const {
     return (c.drop ? "drop" : "deliver") + selector_text(c.from) + selector_text(c.to) +

@@ -9,9 +9,9 @@ namespace world {
 namespace {
 
 NodeSelector selector_for_nodes(const std::vector<core::NodeId>& nodes) {
-  NodeSelector all;
-  for (const auto id : nodes) all.push_back(std::to_string(id));
-  return all;
+  NodeSelector selector;
+  for (const auto id : nodes) selector.push_back(std::to_string(id));
+  return selector;
 }
 NodeSelector selector_for_node(core::NodeId id) { return {std::to_string(id)}; }
 
@@ -40,16 +40,16 @@ void CommandExecutor::operator()(const Stop&) {
   std::vector<Command> undo;
   undo.swap(world_.undo_);
   for (auto it = undo.rbegin(); it != undo.rend(); ++it)
-    CommandExecutor(world_, world_.name("stop")).run(*it);
+    CommandExecutor(world_, world_.intern_name("stop")).run(*it);
 }
 
 // A composite's target nodes: those named, or else the system's first group.
 CommandExecutor::NodeIds CommandExecutor::target_nodes(const CompositeFault& c) const {
   if (!c.groups.empty()) return resolve_groups(c.groups).front();
-  NodeIds all;
+  NodeIds targets;
   for (const auto& info : world_.infos_)
-    if (info.group == world_.infos_.front().group) all.push_back(info.id);
-  return all;
+    if (info.group == world_.infos_.front().group) targets.push_back(info.id);
+  return targets;
 }
 
 CommandExecutor::NodeIds CommandExecutor::shuffled(NodeIds nodes) {
@@ -60,7 +60,8 @@ CommandExecutor::NodeIds CommandExecutor::shuffled(NodeIds nodes) {
 
 void CommandExecutor::schedule_command(core::Duration after, Command command) {
   const auto index = static_cast<std::uint32_t>(world_.scheduled_.size());
-  world_.scheduled_.push_back({std::move(command), world_.composites_, world_.name(pattern_)});
+  world_.scheduled_.push_back(
+      {std::move(command), world_.composites_, world_.intern_name(pattern_)});
   world_.schedule(world_.now_ + after, World::EntryKind::command, index);
 }
 
@@ -90,11 +91,11 @@ void CommandExecutor::continue_composite(std::uint32_t scheduled) {
 // Every node sees a majority, itself included, and no two see the same one: each sees its nearest
 // on a ring.
 void CommandExecutor::majority_ring(const CompositeFault& c) {
-  const NodeIds all = target_nodes(c);
-  if (all.size() < 4)
+  const NodeIds targets = target_nodes(c);
+  if (targets.size() < 4)
     throw BadCommand("`" + text_ + "`: a ring of majorities needs at least four nodes");
   begin();
-  const NodeIds ring = shuffled(all);
+  const NodeIds ring = shuffled(targets);
   const std::size_t n = ring.size();
   // This many neighbors on each side, plus the node itself, form a majority.
   const std::size_t reach = (n / 2 + 1) / 2;
@@ -113,10 +114,10 @@ void CommandExecutor::majority_ring(const CompositeFault& c) {
 
 // Two halves that cannot talk, and one node in the middle that talks to both.
 void CommandExecutor::bridge_partition(const CompositeFault& c) {
-  const NodeIds all = target_nodes(c);
-  if (all.size() < 3) throw BadCommand("`" + text_ + "`: a bridge needs at least three nodes");
+  const NodeIds targets = target_nodes(c);
+  if (targets.size() < 3) throw BadCommand("`" + text_ + "`: a bridge needs at least three nodes");
   begin();
-  const NodeIds mixed = shuffled(all);
+  const NodeIds mixed = shuffled(targets);
   const auto half = static_cast<std::ptrdiff_t>((mixed.size() - 1) / 2);
   const NodeIds left(mixed.begin(), mixed.begin() + half);
   const NodeIds right(mixed.begin() + half + 1, mixed.end());
@@ -140,9 +141,9 @@ void CommandExecutor::flap_partition(const CompositeFault& c) {
 // From FoundationDB: clog a random subset of the nodes one by one, then unclog them in a different
 // order.
 void CommandExecutor::swizzle_clog(const CompositeFault& c) {
-  const NodeIds all = target_nodes(c);
+  const NodeIds targets = target_nodes(c);
   begin();
-  NodeIds some = shuffled(all);
+  NodeIds some = shuffled(targets);
   some.resize(1 + world_.faults_rng_.below(some.size()));
   const core::Duration length = c.length > core::Duration{} ? c.length : std::chrono::seconds(5);
   const core::Duration gap = length / static_cast<core::Duration::rep>(2 * some.size());
@@ -165,9 +166,9 @@ void CommandExecutor::swizzle_clog(const CompositeFault& c) {
 
 // Clocks jump back and forth, each node on its own beat.
 void CommandExecutor::strobe_skews(const CompositeFault& c) {
-  const NodeIds all = target_nodes(c);
+  const NodeIds targets = target_nodes(c);
   begin();
-  for (const auto id : all) {
+  for (const auto id : targets) {
     world_.undo_.push_back(ClockCommand{ClockFault::skew, selector_for_node(id), {}, 0});
     CompositeFault going = c;
     going.groups = {selector_for_node(id)};

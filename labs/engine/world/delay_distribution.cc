@@ -37,17 +37,18 @@ double parse_fraction(std::string_view text) {
 }
 
 std::vector<std::pair<double, core::Duration>> parse_quantiles(std::string_view text) {
-  std::vector<std::pair<double, core::Duration>> all;
+  std::vector<std::pair<double, core::Duration>> quantiles;
   for (const std::string_view item : strings::split(text, ',')) {
     const auto colon = item.find(':');
     if (colon == std::string_view::npos)
       throw_bad_distribution("expected a quantile such as 99%:8ms, not " + quoted(item));
-    all.emplace_back(parse_fraction(item.substr(0, colon)), parse_duration(item.substr(colon + 1)));
-    if (all.size() > 1 &&
-        (all.end()[-2].first >= all.back().first || all.end()[-2].second > all.back().second))
+    quantiles.emplace_back(parse_fraction(item.substr(0, colon)),
+                           parse_duration(item.substr(colon + 1)));
+    if (quantiles.size() > 1 && (quantiles.end()[-2].first >= quantiles.back().first ||
+                                 quantiles.end()[-2].second > quantiles.back().second))
       throw_bad_distribution("quantiles must increase: " + quoted(item) + " is out of order");
   }
-  return all;
+  return quantiles;
 }
 
 // Normally distributed, with mean 0 and standard deviation 1, by Marsaglia's polar method: it needs
@@ -117,11 +118,11 @@ DelayDistribution::DelayDistribution(std::string_view text) {
 
 // Interpolates linearly between the two surrounding quantiles.
 double DelayDistribution::quantile_ns(const Component& part, double share) {
-  const auto& all = part.quantiles;
-  const auto after =
-      std::find_if(all.begin(), all.end(), [&](const auto& entry) { return entry.first > share; });
-  if (after == all.begin()) return static_cast<double>(all.front().second.count());
-  if (after == all.end()) return static_cast<double>(all.back().second.count());
+  const auto& quantiles = part.quantiles;
+  const auto after = std::find_if(quantiles.begin(), quantiles.end(),
+                                  [&](const auto& entry) { return entry.first > share; });
+  if (after == quantiles.begin()) return static_cast<double>(quantiles.front().second.count());
+  if (after == quantiles.end()) return static_cast<double>(quantiles.back().second.count());
   const auto& [low, from] = after[-1];
   const auto& [high, to] = *after;
   return static_cast<double>(from.count()) +
@@ -157,33 +158,33 @@ core::Duration DelayDistribution::draw(core::Rng& rng) const {
 }
 
 core::Duration DelayDistribution::typical_delay() const {
-  double all = 0;
+  double total = 0;
   for (const Component& part : parts_) {
     const auto scale = static_cast<double>(part.scale.count());
     double median = scale;
     if (part.shape == Shape::exponential) median = scale * core::log(2);
     if (part.shape == Shape::pareto) median = scale * core::power(2, 1 / part.spread);
     if (part.shape == Shape::quantiles) median = quantile_ns(part, 0.5);
-    all += part.weight * std::min(median, static_cast<double>(kMax.count()));
+    total += part.weight * std::min(median, static_cast<double>(kMax.count()));
   }
-  return core::Duration(static_cast<core::Duration::rep>(all));
+  return core::Duration(static_cast<core::Duration::rep>(total));
 }
 
 std::string DelayDistribution::text() const {
-  std::string all;
+  std::string text;
   for (const Component& part : parts_) {
-    if (!all.empty()) all += '+';
-    if (parts_.size() > 1) all += core::text(part.weight) + "*";
-    all += std::string(core::name_of(part.shape)) + "(";
-    if (part.shape != Shape::quantiles) all += core::text(part.scale);
+    if (!text.empty()) text += '+';
+    if (parts_.size() > 1) text += core::text(part.weight) + "*";
+    text += std::string(core::name_of(part.shape)) + "(";
+    if (part.shape != Shape::quantiles) text += core::text(part.scale);
     if (part.shape == Shape::pareto || part.shape == Shape::lognormal)
-      all += "," + core::text(part.spread);
+      text += "," + core::text(part.spread);
     for (std::size_t i = 0; i < part.quantiles.size(); ++i)
-      all += (i > 0 ? "," : "") + core::text(part.quantiles[i].first) + ":" +
-             core::text(part.quantiles[i].second);
-    all += ")";
+      text += (i > 0 ? "," : "") + core::text(part.quantiles[i].first) + ":" +
+              core::text(part.quantiles[i].second);
+    text += ")";
   }
-  return all;
+  return text;
 }
 
 std::string parse_link_delay(std::string_view text, core::Duration& fixed,

@@ -6,11 +6,11 @@ namespace world {
 
 core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write) {
-  const core::BytesView said = effects.view(write);
+  const core::BytesView encoded = effects.view(write);
   core::Bytes bytes;
-  bytes.reserve(said.size() + 6);
+  bytes.reserve(encoded.size() + 6);
   core::encode(std::pair(std::string(effects.part_name(write.part)), write.type), bytes);
-  bytes.insert(bytes.end(), said.begin(), said.end());
+  bytes.insert(bytes.end(), encoded.begin(), encoded.end());
   return bytes;
 }
 
@@ -19,7 +19,7 @@ DiskWrite decode_disk_write(core::BytesView bytes) {
   DiskWrite write;
   in.get(write.part);
   in.get(write.type);
-  write.bytes = bytes.last(in.left());
+  write.bytes = bytes.last(in.bytes_left());
   return write;
 }
 

@@ -24,7 +24,7 @@ class PartsChecker<Node> {
   std::string after(const std::vector<const Node*>& nodes, std::size_t stepped,
                     const core::GroundTruth& truth) {
     std::string broken;
-    each([&](auto& judged, auto member) {
+    for_each_checker([&](auto& judged, auto member) {
       if (broken.empty()) broken = check_changed_parts(judged, member, nodes, stepped, truth);
     });
     return broken;
@@ -42,14 +42,16 @@ class PartsChecker<Node> {
       const std::tuple<P Node::*...>&);
 
   template <class Visit>
-  void each(const Visit& visit) {
+  void for_each_checker(const Visit& visit) {
     std::apply(
-        [&](auto... member) { std::apply([&](auto&... all) { (visit(all, member), ...); }, all_); },
+        [&](auto... member) {
+          std::apply([&](auto&... invariants) { (visit(invariants, member), ...); }, invariants_);
+        },
         Node::kParts);
   }
   // Checks only parts that have taken a step since, as there may be hundreds.
   template <class P>
-  static std::string check_changed_parts(std::map<std::uint64_t, PartInvariants<P>>& all,
+  static std::string check_changed_parts(std::map<std::uint64_t, PartInvariants<P>>& invariants,
                                          P Node::*member, const std::vector<const Node*>& nodes,
                                          std::size_t stepped, const core::GroundTruth& truth) {
     const Node* const node = nodes[stepped];
@@ -66,17 +68,17 @@ class PartsChecker<Node> {
     };
     std::size_t there = 0;
     if (node != nullptr)
-      (node->*member).each([&](std::uint64_t number, std::uint64_t steps) {
+      (node->*member).for_each([&](std::uint64_t number, std::uint64_t steps) {
         ++there;
-        look_at(number, all[number], steps);
+        look_at(number, invariants[number], steps);
       });
-    if (there < all.size())  // Some are gone.
-      for (auto& [number, judged] : all)
+    if (there < invariants.size())  // Some are gone.
+      for (auto& [number, judged] : invariants)
         if (node == nullptr || (node->*member).find(number) == nullptr) look_at(number, judged, 0);
     return broken;
   }
 
-  decltype(invariants_by_number(Node::kParts)) all_;
+  decltype(invariants_by_number(Node::kParts)) invariants_;
 };
 
 template <class Node>

@@ -46,12 +46,13 @@ void Kind::register_types(TypeRole use, const std::string& prefix,
         {use, use == TypeRole::insides ? prefix : prefix + std::string(type.name), type});
     if (use == TypeRole::write) writes.push_back(types_.back().name);
     if (use == TypeRole::message) messages.push_back(types_.back().name);
+    if (use == TypeRole::message && type.is_reply) replies.push_back(type.name);
     if (use == TypeRole::message && prefix.empty()) understands.push_back(type.id);
   }
 }
 
-void Kind::register_timers(const std::string& prefix, std::span<const std::string_view> words) {
-  for (const auto word : words) timers.push_back(prefix + std::string(word));
+void Kind::register_timers(const std::string& prefix, std::span<const std::string_view> names) {
+  for (const auto word : names) timers.push_back(prefix + std::string(word));
 }
 
 void Kind::classify_parts(const std::vector<std::string>& auxiliary) {
@@ -64,28 +65,32 @@ void Kind::classify_parts(const std::vector<std::string>& auxiliary) {
 }
 
 std::vector<std::string> Kind::guarantees(std::size_t nodes) const {
-  std::vector<std::string> all;
+  std::vector<std::string> result;
   for (const std::string_view guarantee : descriptor.guarantees) {
     if (guarantee.empty()) continue;
-    std::string& text = all.emplace_back(guarantee);
+    std::string& text = result.emplace_back(guarantee);
     for (const auto& [place, number] :
          {std::pair<std::string_view, std::size_t>{"{majority}", nodes / 2 + 1}, {"{all}", nodes}})
       if (const auto at = text.find(place); at != std::string::npos)
         text.replace(at, place.size(), std::to_string(number));
   }
-  return all;
+  return result;
 }
 
 bool Kind::is_retry_timer(std::string_view timer) const {
   return std::ranges::count(retry_timers, strip_part_numbers(timer)) > 0;
 }
 
+bool Kind::is_hedge_timer(std::string_view timer) const {
+  return std::ranges::count(hedge_timers, strip_part_numbers(timer)) > 0;
+}
+
 std::string Kind::check_setting(std::string_view setting, std::string_view value) const {
   for (const auto& info : settings)
     if (info.name == setting) return setting_error(setting, value);
-  std::vector<std::string> known;
-  for (const auto& info : settings) known.push_back(info.name);
-  const std::string near = core::closest_match(setting, known);
+  std::vector<std::string> valid_names;
+  for (const auto& info : settings) valid_names.push_back(info.name);
+  const std::string near = core::closest_match(setting, valid_names);
   return name + " has no setting `" + std::string(setting) + "`" +
          (near.empty() ? "" : ", did you mean `" + near + "`?");
 }

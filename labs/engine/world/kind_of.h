@@ -7,7 +7,7 @@
 
 #include "labs/engine/world/any_node.h"
 #include "labs/engine/world/disk.h"
-#include "labs/engine/world/invariants_of.h"
+#include "labs/engine/world/hosted_node.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/text.h"
@@ -53,22 +53,6 @@ std::string command_text(const core::Packed& packed, const core::NodeNames& name
   return text;
 }
 
-// False: the leading words do not name a part, so the command is for the node itself.
-template <class Node>
-bool send_part_command(Node& node, core::Step& step, std::string_view part, std::string_view words,
-                       std::string& refused) {
-  try {
-    return core::dispatch_to_part(node, step, part, [&]<class Target>(Target& target) {
-      if constexpr (requires { Target::kAdminCommands; })
-        refused = target.on_admin_command(step, words);
-      else refused = "this part accepts no admin commands";
-      return true;
-    });
-  } catch (const core::Malformed&) {
-    return false;
-  }
-}
-
 template <class M>
 std::optional<core::CallIds> decode_tracing_ids(core::BytesView bytes) {
   try {
@@ -92,108 +76,6 @@ core::Picture picture_of(const Insides& shown, bool large) {
 }  // namespace detail
 
 template <class Node>
-class HostedNode final : public AnyNode {
- public:
-  using Settings = typename Node::Settings;
-
-  HostedNode(const core::Roster& roster, const Settings& settings, typename Node::Durable durable)
-      : node_(roster, settings, std::move(durable)), settings_(settings) {}
-
-  const Node& node() const { return node_; }
-
-  std::unique_ptr<AnyNode> clone() const override {
-    return std::unique_ptr<AnyNode>(new HostedNode(*this));
-  }
-
-  void start(core::Step& step) override { node_.start(step); }
-  bool on_message(core::Step& step, std::string_view part, core::NodeId from, core::TypeId type,
-                  core::BytesView message) override {
-    return core::deliver(node_, step, part, from, type,
-                         [&]<class M>(std::type_identity<M>) -> const M& {
-                           M& m = static_cast<MessageBuffer<M>&>(last_).message;
-                           core::decode_into(m, message);
-                           return m;
-                         });
-  }
-  void on_timer(core::Step& step, std::string_view part, core::TypeId timer_kind,
-                std::uint64_t key) override {
-    core::fire_timer(node_, step, part, timer_kind, key);
-  }
-  // `range 7 / snapshot` addresses a single part.
-  std::string on_admin_command(core::Step& step, std::string_view words) override {
-    if constexpr (core::MadeOfParts<Node>) {
-      std::string refused;
-      if (const auto inside = words.find(core::kInside); inside != words.npos)
-        if (detail::send_part_command(node_, step, words.substr(0, inside),
-                                      words.substr(inside + core::kInside.size()), refused))
-          return refused;
-    }
-    if constexpr (requires { Node::kAdminCommands; }) return node_.on_admin_command(step, words);
-    else return "this kind of node accepts no admin commands";
-  }
-  std::uint64_t on_operation(core::Step& step,
-                             [[maybe_unused]] clients::KvOperation what) override {
-    if constexpr (requires { &Node::on_operation; })
-      return node_.on_operation(step, std::move(what));
-    else return 0;
-  }
-  std::string set(core::Step& step, std::string_view setting, std::string_view value) override {
-    std::string refused = core::set_setting(settings_, setting, value);
-    if (refused.empty()) node_.on_settings(step, settings_);
-    return refused;
-  }
-  std::string get(std::string_view setting) const override {
-    return core::get_setting(settings_, setting);
-  }
-  core::RoleInfo role_info() const override { return node_.role_info(); }
-  std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override {
-    std::optional<core::RoleInfo> standing;
-    core::inspect_part(node_, part, [&](const auto& target) {
-      core::encode(target.insides(), out);
-      standing = target.role_info();
-    });
-    return standing;
-  }
-
- private:
-  // The last message of each type, kept only to reuse its memory; not part of the node.
-  template <class M>
-  struct MessageBuffer {
-    M message{};
-  };
-  template <class... M>
-  struct MessageBuffers : MessageBuffer<M>... {
-    MessageBuffers() = default;
-    MessageBuffers(const MessageBuffers&) : MessageBuffers() {}
-  };
-  template <class... M>
-  static MessageBuffers<M...> buffers_for(core::Types<M...>);
-
-  Node node_;
-  Settings settings_;
-  decltype(buffers_for(core::handled_messages<Node>())) last_;
-};
-
-template <class Node>
-class InvariantCheckerOf final : public InvariantChecker {
- public:
-  std::unique_ptr<InvariantChecker> clone() const override {
-    return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf(*this));
-  }
-  std::string after(std::span<const AnyNode* const> all, std::size_t stepped,
-                    const core::GroundTruth& truth) override {
-    nodes_.clear();
-    for (const AnyNode* hosted : all)
-      nodes_.push_back(hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr);
-    return invariants_.after(nodes_, stepped, truth);
-  }
-
- private:
-  InvariantsOf<Node> invariants_;
-  std::vector<const Node*> nodes_;  // Scratch space for after(), kept to reuse its memory.
-};
-
-template <class Node>
 class KindOf final : public Kind {
  public:
   using Settings = typename Node::Settings;
@@ -210,10 +92,12 @@ class KindOf final : public Kind {
       register_types(TypeRole::message, prefix, type_infos(typename N::Messages{}));
       register_types(TypeRole::write, prefix, type_infos(typename N::Durable::Writes{}));
       register_types(TypeRole::insides, prefix, type_infos(core::Types<typename N::Insides>{}));
-      N::Timers::each([&]<class TimerKind>(std::type_identity<TimerKind>) {
+      N::Timers::for_each([&]<class TimerKind>(std::type_identity<TimerKind>) {
         this->register_timers(prefix, names(TimerKind{}));
         if constexpr (requires { retry_timer(TimerKind{}); })
           retry_timers.push_back(prefix + std::string(core::name_of(retry_timer(TimerKind{}))));
+        if constexpr (requires { hedge_timer(TimerKind{}); })
+          hedge_timers.push_back(prefix + std::string(core::name_of(hedge_timer(TimerKind{}))));
       });
     });
     classify_parts(auxiliary);
@@ -240,7 +124,7 @@ class KindOf final : public Kind {
     return std::unique_ptr<AnyNode>(
         new HostedNode<Node>(roster, settings_of(values), replay_disk(disk)));
   }
-  std::vector<core::Bytes> compact(std::span<const core::Bytes> disk) const override {
+  std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const override {
     core::Step step;
     core::write_snapshot(replay_disk(disk), step);
     std::vector<core::Bytes> fewest;
@@ -269,7 +153,7 @@ class KindOf final : public Kind {
   std::optional<core::CallIds> decode_call_ids(std::string_view type,
                                                core::BytesView bytes) const override {
     std::optional<core::CallIds> call;
-    Node::Messages::each([&]<class M>(std::type_identity<M>) {
+    Node::Messages::for_each([&]<class M>(std::type_identity<M>) {
       if constexpr (requires(const M& m) { m.call(); })
         if (!call && type == M::kTypeName) call = detail::decode_tracing_ids<M>(bytes);
     });
@@ -287,7 +171,7 @@ class KindOf final : public Kind {
   template <class... T>
   static std::span<const TypeInfo> type_infos(core::Types<T...>) {
     static constexpr std::array<TypeInfo, sizeof...(T)> kAll{
-        TypeInfo{T::kTypeName, core::type_id<T>, detail::print<T>}...};
+        TypeInfo{T::kTypeName, core::type_id<T>, detail::print<T>, ReplyMessage<T>}...};
     return kAll;
   }
   template <class... M>

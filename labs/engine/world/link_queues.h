@@ -24,7 +24,7 @@ class LinkQueues {
     senders_[from - 1].bytes += bytes + kOverhead;
     senders_[from - 1].links[to - 1].bytes += bytes + kOverhead;
   }
-  void leave(core::NodeId from, core::NodeId to, std::size_t bytes) {
+  void dequeue(core::NodeId from, core::NodeId to, std::size_t bytes) {
     if (senders_.empty()) return;
     Link& link = senders_[from - 1].links[to - 1];
     senders_[from - 1].bytes -= bytes + kOverhead;

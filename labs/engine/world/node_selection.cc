@@ -30,13 +30,13 @@ std::string singular(std::string word) {
 }
 
 [[noreturn]] void fail_no_match(const Candidates& candidates, const std::string& word) {
-  std::set<std::string> known{"all", "rest"};
+  std::set<std::string> valid_names{"all", "rest"};
   for (const auto& candidate : candidates) {
-    known.insert(candidate.info->group);
-    if (!candidate.face.role.empty()) known.insert(std::string(candidate.face.role));
+    valid_names.insert(candidate.info->group);
+    if (!candidate.face.role.empty()) valid_names.insert(std::string(candidate.face.role));
   }
   std::string list;
-  for (const auto& item : known) list += ", " + item;
+  for (const auto& item : valid_names) list += ", " + item;
   throw BadCommand("`" + word + "` currently matches no node; expected a number from 1 to " +
                    std::to_string(candidates.size()) + ", a name" + list);
 }
@@ -66,12 +66,15 @@ std::vector<core::NodeId> resolve_selector(const Candidates& candidates, const s
     if (candidate.face.role == word && (best == nullptr || candidate.face.epoch > best->face.epoch))
       best = &candidate;
   if (best != nullptr) return {best->info->id};
-  const std::string one = singular(word);
+  const std::string singular_name = singular(word);
   if (add_if([&](const Candidate& c) { return c.info->group == word || c.info->kind == word; }))
     return found;
-  if (add_if([&](const Candidate& c) { return one != word && c.face.role == one; })) return found;
   if (add_if([&](const Candidate& c) {
-        return singular(c.info->group) == one || c.info->kind == one;
+        return singular_name != word && c.face.role == singular_name;
+      }))
+    return found;
+  if (add_if([&](const Candidate& c) {
+        return singular(c.info->group) == singular_name || c.info->kind == singular_name;
       }))
     return found;
   fail_no_match(candidates, word);

@@ -9,13 +9,14 @@ namespace world {
 
 using record::EventKind;
 
-void World::release(core::NodeId node, const core::Effects& effects, std::uint64_t cause) {
+void World::release_effects(core::NodeId node, const core::Effects& effects, std::uint64_t cause) {
   const auto part = [&](std::uint32_t of) {
-    return of == 0 ? record::NameId{} : name(effects.part_name(of));
+    return of == 0 ? record::NameId{} : intern_name(effects.part_name(of));
   };
   for (const auto& operation : effects.operations)
     emit(operation.completed ? EventKind::complete : EventKind::invoke, node, core::kNobody,
-         name(operation.word), operation.id, 0, effects.view(operation.begin, operation.end));
+         intern_name(operation.word), operation.id, 0,
+         effects.view(operation.begin, operation.end));
   for (const auto& note : effects.notes)
     emit_text(note.refusal ? EventKind::refuse : EventKind::note, node, note.text, cause,
               part(note.part));
@@ -27,23 +28,25 @@ void World::release(core::NodeId node, const core::Effects& effects, std::uint64
   for (const auto& item : effects.parts) emit_part_state(node, item);
   for (const auto& item : effects.sends) send(node, effects, item, cause);
   for (const auto& change : effects.timers)
-    change_timer(slot(node), node, label(part(change.part), change.timer_kind, change.name), change,
+    change_timer(slot(node), node,
+                 intern_type_label(part(change.part), change.timer_kind, change.name), change,
                  cause);
 }
 
 void World::send(core::NodeId from, const core::Effects& effects, const core::Effects::Send& send,
                  std::uint64_t cause) {
-  const auto& said = send.message;
+  const auto& message = send.message;
   // A node cannot check an address that it got from a message.
   if (send.to > slots_.size()) {
     emit_text(EventKind::refuse, from,
-              std::string(said.name) + " not sent: there is no node " + std::to_string(send.to),
+              std::string(message.name) + " not sent: there is no node " + std::to_string(send.to),
               cause);
     return;
   }
   const std::uint32_t type =
-      label(said.part == 0 ? 0 : name(effects.part_name(said.part)), said.type, said.name);
-  const core::BytesView bytes = effects.view(said);
+      intern_type_label(message.part == 0 ? 0 : intern_name(effects.part_name(message.part)),
+                        message.type, message.name);
+  const core::BytesView bytes = effects.view(message);
   if (slot(from).liar.how != ByzantineMode::off)
     return ByzantineNode(*this, from).intercept_send(send.to, type, bytes, send.traffic, cause);
   const auto id = emit(EventKind::send, from, send.to, labels_[type].word, cause,
@@ -54,7 +57,7 @@ void World::send(core::NodeId from, const core::Effects& effects, const core::Ef
 void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
                         std::uint64_t send_id, core::BytesView bytes) {
   if (links_.queues().is_full(from, to))
-    return emit_drop(from, to, name("link full"), send_id, stamps_[from]);
+    return emit_drop(from, to, intern_name("link full"), send_id, stamps_[from]);
   // Plus one, since even an empty message takes space.
   const TransitResult passage = links_.transmit(from, to, bytes.size() + 1, now_);
   const std::uint64_t stamp = stamps_[from];
@@ -95,7 +98,7 @@ void World::free_packet(std::uint32_t index) {
   // A packet keeps its memory for the next message, unless that is more than this.
   constexpr std::size_t kKept = 16 * 1024;
   Packet& packet = packets_[index];
-  links_.queues().leave(packet.from, packet.to, packet.bytes.size());
+  links_.queues().dequeue(packet.from, packet.to, packet.bytes.size());
   if (packet.bytes.capacity() > kKept) core::Bytes().swap(packet.bytes);
   packet.used = false;
   free_packets_.push_back(index);
@@ -153,7 +156,7 @@ void World::schedule_timer(ArmedTimer& timer, core::NodeId node) {
   schedule(timer.due, EntryKind::timer, index);
 }
 
-std::vector<World::ArmedTimer>::iterator World::find_timer(NodeSlot& at, const TimerExpiry& due) {
+std::vector<ArmedTimer>::iterator World::find_timer(NodeSlot& at, const TimerExpiry& due) {
   const ArmedTimer wanted{due.kind, due.key};
   const auto set = std::lower_bound(at.timers.begin(), at.timers.end(), wanted);
   return set == at.timers.end() || set->generation != due.generation ? at.timers.end() : set;
@@ -212,8 +215,8 @@ std::size_t World::metric_index(core::NodeId node, record::NameId part,
   });
   if (tally == tallies.end()) {
     const std::string of_part = part == 0 ? "" : names_.lookup(part) + std::string(core::kInside);
-    tally =
-        tallies.insert(tally, {&metric, part, name(of_part + std::string(metric.name)), 0, false});
+    tally = tallies.insert(
+        tally, {&metric, part, intern_name(of_part + std::string(metric.name)), 0, false});
   }
   return static_cast<std::size_t>(tally - tallies.begin());
 }
@@ -231,53 +234,53 @@ void World::record_sample(core::NodeId node, record::NameId part,
                           const core::Effects::Sample& sample, std::uint64_t cause) {
   using Of = core::Metric::Kind;
   const core::Metric& metric = *sample.metric;
-  const std::size_t own = metric_index(node, part, metric),
-                    whole = part == 0 ? own : metric_index(node, 0, metric);
+  const std::size_t part_index = metric_index(node, part, metric),
+                    whole = part == 0 ? part_index : metric_index(node, 0, metric);
   auto& tallies = slot(node).tallies;
-  const double before = tallies[own].value;
+  const double before = tallies[part_index].value;
   const double now = metric.kind == Of::counter ? before + sample.value : sample.value;
-  emit_metric(node, tallies[own], now, cause);
+  emit_metric(node, tallies[part_index], now, cause);
   if (part == 0) return;
-  double all = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
+  double total = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
   if (metric.kind == Of::gauge && metric.unit.empty()) {
-    all = now;
+    total = now;
     for (const MetricValue& t : tallies)
-      if (t.metric == &metric && t.part != 0) all = std::max(all, t.value);
+      if (t.metric == &metric && t.part != 0) total = std::max(total, t.value);
   }
-  emit_metric(node, tallies[whole], all, cause);
+  emit_metric(node, tallies[whole], total, cause);
 }
 
 void World::emit_state(core::NodeId node) {
   NodeSlot& s = slot(node);
   const std::size_t begin = s.shown.size();
   // Append the new state after the old one, so that an unchanged state costs no allocation.
-  const core::RoleInfo standing = *s.node->insides("", s.shown);
-  const core::BytesView all(s.shown);
-  const core::BytesView was = all.first(begin), is = all.subspan(begin);
-  const bool same = s.role_word == standing.role.data() && s.epoch == standing.epoch &&
-                    std::ranges::equal(was, is);
+  const core::RoleInfo role = *s.node->insides("", s.shown);
+  const core::BytesView bytes(s.shown);
+  const core::BytesView was = bytes.first(begin), is = bytes.subspan(begin);
+  const bool same =
+      s.role_word == role.role.data() && s.epoch == role.epoch && std::ranges::equal(was, is);
   if (same) {
     s.shown.resize(begin);
     return;
   }
-  if (s.role_word != standing.role.data()) s.role = name(standing.role);
-  s.role_word = standing.role.data();
-  s.epoch = standing.epoch;
-  emit(EventKind::show, node, core::kNobody, s.role, 0, static_cast<double>(standing.epoch), is);
+  if (s.role_word != role.role.data()) s.role = intern_name(role.role);
+  s.role_word = role.role.data();
+  s.epoch = role.epoch;
+  emit(EventKind::show, node, core::kNobody, s.role, 0, static_cast<double>(role.epoch), is);
   s.shown.erase(s.shown.begin(), s.shown.begin() + static_cast<std::ptrdiff_t>(begin));
 }
 
 void World::emit_part_state(core::NodeId node, std::string_view part) {
   NodeSlot& s = slot(node);
   core::Bytes is;
-  const auto standing = s.node->insides(part, is);
-  if (!standing) return;
-  core::Bytes& was = s.shown_parts[name(part)];
+  const auto role = s.node->insides(part, is);
+  if (!role) return;
+  core::Bytes& was = s.shown_parts[intern_name(part)];
   if (was == is) return;
   was = std::move(is);
   emit(EventKind::part, node, core::kNobody,
-       name(std::string(part) + std::string(core::kInside) + std::string(standing->role)), 0,
-       static_cast<double>(standing->epoch), was);
+       intern_name(std::string(part) + std::string(core::kInside) + std::string(role->role)), 0,
+       static_cast<double>(role->epoch), was);
 }
 
 }  // namespace world

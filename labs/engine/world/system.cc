@@ -16,15 +16,15 @@ const Kind::Request* first_unhandled_request(const Kind& kind, const Requests& r
   return missing == requests.end() ? nullptr : &*missing;
 }
 
-bool sends_message(const Kind& kind, const Kind::Request& what) {
+bool sends_message(const Kind& kind, const Kind::Request& request) {
   return std::any_of(kind.requests.begin(), kind.requests.end(),
-                     [&](const auto& item) { return item.type == what.type; });
+                     [&](const auto& item) { return item.type == request.type; });
 }
 
 template <class Fits>
-std::string list_matching_kinds(const std::vector<const Kind*>& known, const Fits& fits) {
+std::string list_matching_kinds(const std::vector<const Kind*>& kinds, const Fits& fits) {
   std::string names;
-  for (const Kind* kind : known)
+  for (const Kind* kind : kinds)
     if (fits(*kind)) names += (names.empty() ? "" : ", ") + kind->name;
   return names;
 }
@@ -53,19 +53,19 @@ const Group* find_unserved_group(const System& system) {
   return first == groups.size() ? nullptr : &groups[first];
 }
 
-std::string missing_upstream_error(const System& system, const std::vector<const Kind*>& known) {
+std::string missing_upstream_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& group : system.groups)
     if (group.kind->needs_upstream && group.to.empty())
       return describe_group(group) +
              " is connected to nothing. Set its `to` to a group of one of these kinds: " +
-             list_matching_kinds(known, [&](const Kind& kind) {
+             list_matching_kinds(kinds, [&](const Kind& kind) {
                return first_unhandled_request(kind, group.kind->requests) == nullptr;
              });
   const Group* const lost = find_unserved_group(system);
   if (lost == nullptr) return "";
   return "the requests of " + describe_group(*lost) +
          " go round in a cycle. They must reach one of these kinds: " +
-         list_matching_kinds(known, [&](const Kind& kind) {
+         list_matching_kinds(kinds, [&](const Kind& kind) {
            return !kind.needs_upstream &&
                   first_unhandled_request(kind, lost->kind->requests) == nullptr;
          });
@@ -74,7 +74,7 @@ std::string missing_upstream_error(const System& system, const std::vector<const
 }  // namespace
 
 std::string connection_error(const Group& from, const Group& to,
-                             const std::vector<const Kind*>& known) {
+                             const std::vector<const Kind*>& kinds) {
   const bool later =
       !from.kind->later_requests.empty() && !from.to.empty() && from.to.front() != to.name;
   const Requests& requests = later ? from.kind->later_requests : from.kind->requests;
@@ -84,28 +84,28 @@ std::string connection_error(const Group& from, const Group& to,
   if (missing == nullptr) return "";
   return describe_group(from) + " cannot be connected to " + describe_group(to) +
          ", which does not handle its " + missing->name +
-         "; these do: " + list_matching_kinds(known, [&](const Kind& kind) {
+         "; these do: " + list_matching_kinds(kinds, [&](const Kind& kind) {
            return first_unhandled_request(kind, requests) == nullptr;
          });
 }
 
-std::string connection_error(const System& system, const std::vector<const Kind*>& known) {
+std::string connection_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)
       if (is_connected_to(from, to))
-        if (auto why = connection_error(from, to, known); !why.empty()) return why;
+        if (auto why = connection_error(from, to, kinds); !why.empty()) return why;
   for (const Group& group : system.groups)
     for (const auto& awaited : group.kind->awaits) {
-      const auto told = [&](const Group& other) {
+      const auto is_target = [&](const Group& other) {
         return is_connected_to(other, group) && sends_message(*other.kind, awaited);
       };
-      if (std::any_of(system.groups.begin(), system.groups.end(), told)) continue;
+      if (std::any_of(system.groups.begin(), system.groups.end(), is_target)) continue;
       return describe_group(group) + " needs a " + awaited.name +
              ", but no group sends it one: connect a group of one of these kinds to it: " +
-             list_matching_kinds(known,
+             list_matching_kinds(kinds,
                                  [&](const Kind& kind) { return sends_message(kind, awaited); });
     }
-  return missing_upstream_error(system, known);
+  return missing_upstream_error(system, kinds);
 }
 
 }  // namespace world

@@ -68,9 +68,9 @@ struct System {
 // Why one group cannot be connected to another, which would not handle its requests, with the kinds
 // in `known` that would. Empty if it can.
 std::string connection_error(const Group& from, const Group& to,
-                             const std::vector<const Kind*>& known);
+                             const std::vector<const Kind*>& kinds);
 // The same for all groups of a system. Also reports a group that would never start because no group
 // sends what it awaits.
-std::string connection_error(const System& system, const std::vector<const Kind*>& known);
+std::string connection_error(const System& system, const std::vector<const Kind*>& kinds);
 
 }  // namespace world

@@ -44,13 +44,13 @@ World::World(const System& system, std::uint64_t seed)
       stamps_(count_nodes(system) + 1),
       faults_rng_(core::derive_seed(seed, "faults")),
       links_(seed, count_nodes(system), system.link) {
-  lost_ = name("loss");
-  cut_ = name("partition");
-  corrupt_ = name("corrupt");
-  reset_ = name("reset");
-  down_ = name("down");
-  malformed_ = name("malformed");
-  not_understood_ = name("not understood");
+  lost_ = intern_name("loss");
+  cut_ = intern_name("partition");
+  corrupt_ = intern_name("corrupt");
+  reset_ = intern_name("reset");
+  down_ = intern_name("down");
+  malformed_ = intern_name("malformed");
+  not_understood_ = intern_name("not understood");
   std::vector<std::string> prefixes;
   std::vector<std::vector<core::NodeId>> members(system.groups.size());
   for (std::size_t g = 0; g < system.groups.size(); ++g) {
@@ -99,14 +99,14 @@ void World::reseed(std::uint64_t seed) {
   }
 }
 
-void World::listen(record::Listener* listener) {
+void World::add_listener(record::Listener* listener) {
   for (record::NameId id = 1; id < names_.size(); ++id) listener->on_name(id, names_.lookup(id));
   listeners_.all.push_back(listener);
 }
 
 void World::remove_listener(record::Listener* listener) { std::erase(listeners_.all, listener); }
 
-record::NameId World::name(std::string_view word) {
+record::NameId World::intern_name(std::string_view word) {
   const std::size_t before = names_.size();
   const record::NameId id = names_.intern(word);
   if (names_.size() > before)
@@ -114,17 +114,18 @@ record::NameId World::name(std::string_view word) {
   return id;
 }
 
-std::uint32_t World::label(record::NameId part, core::TypeId type, std::string_view word) {
+std::uint32_t World::intern_type_label(record::NameId part, core::TypeId type,
+                                       std::string_view word) {
   std::uint32_t& recent = recent_labels_[(type + part) % recent_labels_.size()];
   if (recent < labels_.size() && labels_[recent].type == type && labels_[recent].part == part)
     return recent;
   const auto [at, fresh] =
       label_of_.try_emplace({part, type}, static_cast<std::uint32_t>(labels_.size()));
   if (fresh)
-    labels_.push_back(
-        {part == 0 ? name(word)
-                   : name(names_.lookup(part) + std::string(core::kInside) + std::string(word)),
-         part, type});
+    labels_.push_back({part == 0 ? intern_name(word)
+                                 : intern_name(names_.lookup(part) + std::string(core::kInside) +
+                                               std::string(word)),
+                       part, type});
   return recent = at->second;
 }
 
@@ -165,7 +166,7 @@ void World::dispatch_next() {
       return run_scheduled_command(due.index);
     case EntryKind::wake: {
       const core::NodeId node = due.index & 0xffff;
-      if ((slot(node).life & 0xffff) == due.index >> 16) finish(node);
+      if ((slot(node).life & 0xffff) == due.index >> 16) finish_batch(node);
       return;
     }
     case EntryKind::timer:
@@ -189,11 +190,11 @@ void World::handle_or_enqueue(core::NodeId node, const InboxItem& waiting) {
     s.inbox.push_back(waiting);
     return;
   }
-  handle(node, waiting);
+  handle_inbox_item(node, waiting);
   commit_pending(node);
 }
 
-void World::handle(core::NodeId node, const InboxItem& waiting) {
+void World::handle_inbox_item(core::NodeId node, const InboxItem& waiting) {
   // Even within a command or another message's step, its only cause is its own message.
   const std::uint64_t before =
       std::exchange(follows_, waiting.is_timer ? 0 : packets_[waiting.packet].stamp);
@@ -262,35 +263,36 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
     return;
   }
   if (writes) append_writes(node, scratch_, cause);
-  release(node, scratch_, cause);
+  release_effects(node, scratch_, cause);
   scratch_.clear();
   check_invariants(node);
 }
 
 // Admin commands from users and scripts. Returns the reason if the node refuses, or an empty
 // string.
-std::string World::admin_command(core::NodeId node, std::string_view words) {
+std::string World::admin_command(core::NodeId node, std::string_view command_line) {
   const std::uint64_t cause = events_;
   std::string refused;
-  step(node, cause,
-       [&](AnyNode& hosted, core::Step& step) { refused = hosted.on_admin_command(step, words); });
+  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+    refused = hosted.on_admin_command(step, command_line);
+  });
   if (!refused.empty()) emit_text(record::EventKind::refuse, node, refused, cause);
   commit_pending(node);
   return refused;
 }
 
-std::uint64_t World::submit_operation(core::NodeId node, clients::KvOperation what) {
+std::uint64_t World::submit_operation(core::NodeId node, clients::KvOperation kv_operation) {
   NodeSlot& s = slot(node);
   if (s.condition != RunState::up) return 0;
   std::uint64_t operation = 0;
   step(node, events_, [&](AnyNode& hosted, core::Step& step) {
-    operation = hosted.on_operation(step, std::move(what));
+    operation = hosted.on_operation(step, std::move(kv_operation));
   });
   commit_pending(node);
   return operation;
 }
 
-void World::set(core::NodeId node, std::string_view setting, std::string_view value) {
+void World::apply_setting(core::NodeId node, std::string_view setting, std::string_view value) {
   step(node, events_, [&](AnyNode& hosted, core::Step& step) { hosted.set(step, setting, value); });
   commit_pending(node);
 }
@@ -321,7 +323,7 @@ void World::commit_pending(core::NodeId node) {
     takes += system_.disk.sync + s.disk.faults.slow;
   }
   s.in_sync = s.pending.size();
-  if (takes == core::Duration{} && (!writes || has_instant_sync())) return finish(node);
+  if (takes == core::Duration{} && (!writes || has_instant_sync())) return finish_batch(node);
   s.busy = true;
   if (writes) sync(node, takes);
   else World::sync(node, takes);
@@ -329,9 +331,9 @@ void World::commit_pending(core::NodeId node) {
 
 // The first half of the write reaches the disk, and none of its effects are released.
 void World::tear_write(NodeSlot& s) {
-  std::size_t all = 0;
-  for (const PendingEffects& item : s.pending) all += item.effects.writes.size();
-  std::size_t left = all / 2;
+  std::size_t total = 0;
+  for (const PendingEffects& item : s.pending) total += item.effects.writes.size();
+  std::size_t left = total / 2;
   for (const PendingEffects& item : s.pending)
     for (const auto& write : item.effects.writes)
       if (left > 0) {
@@ -356,7 +358,7 @@ void World::sync(core::NodeId node, core::Duration takes) {
 }
 
 // The batch is durable, so release all its effects.
-void World::finish(core::NodeId node, std::string_view failure) {
+void World::finish_batch(core::NodeId node, std::string_view failure) {
   NodeSlot& s = slot(node);
   if (s.condition == RunState::paused) {
     s.finish_on_resume = true;
@@ -368,7 +370,7 @@ void World::finish(core::NodeId node, std::string_view failure) {
   std::size_t released = 0;
   for (; released < s.in_sync && !links_.queues().is_sender_blocked(node, now_); ++released) {
     append_writes(node, batch[released].effects, batch[released].cause);
-    release(node, batch[released].effects, batch[released].cause);
+    release_effects(node, batch[released].effects, batch[released].cause);
   }
   batch.erase(batch.begin(), batch.begin() + static_cast<std::ptrdiff_t>(released));
   s.pending = std::move(batch);
@@ -389,7 +391,7 @@ void World::drain_inbox(core::NodeId node) {
          --n) {
       const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();
-      handle(node, waiting);
+      handle_inbox_item(node, waiting);
     }
     commit_pending(node);
   }
@@ -411,7 +413,7 @@ void World::start_node(core::NodeId node) {
     return stop_node(node, std::string("cannot start from its disk: ") + error.what());
   }
   step(node, cause, [&](AnyNode& hosted, core::Step& step) { hosted.start(step); });
-  ByzantineNode(*this, node).restart();
+  ByzantineNode(*this, node).restart_twin();
   commit_pending(node);
 }
 
@@ -441,10 +443,11 @@ void World::stop_node(core::NodeId node, std::string_view why) {
 void World::append_writes(core::NodeId node, const core::Effects& effects, std::uint64_t cause) {
   NodeSlot& s = slot(node);
   for (const auto& write : effects.writes) {
-    const record::NameId part = name(effects.part_name(write.part));
+    const record::NameId part = intern_name(effects.part_name(write.part));
     s.disk.append(encode_disk_write(effects, write));
     emit(record::EventKind::persist, node, core::kNobody,
-         labels_[label(part, write.type, write.name)].word, cause, 0, effects.view(write));
+         labels_[intern_type_label(part, write.type, write.name)].word, cause, 0,
+         effects.view(write));
     if (write.type == core::kRemoved) remove_part(node, part, cause);
   }
   if (s.disk.needs_compaction()) compact_disk(node);
@@ -452,13 +455,13 @@ void World::append_writes(core::NodeId node, const core::Effects& effects, std::
 
 void World::compact_disk(core::NodeId node) {
   NodeSlot& s = slot(node);
-  s.disk.replace(s.kind->compact(s.disk.writes()));
+  s.disk.replace(s.kind->compact_disk(s.disk.writes()));
   on_disk_replaced(node);
 }
 
-class World::Clocks final : public core::GroundTruth {
+class World::TrueClocks final : public core::GroundTruth {
  public:
-  explicit Clocks(const World& world) : world_(world) {}
+  explicit TrueClocks(const World& world) : world_(world) {}
   core::Time now() const override { return world_.now_; }
   core::Time clock(core::NodeId node) const override {
     return world_.slot(node).clock.read(world_.now_);
@@ -483,11 +486,11 @@ void World::check_invariants(core::NodeId node) {
     const NodeSlot& other = slot(peer);
     checked_.push_back(other.pending.empty() && !other.liar.lied ? other.node.get() : nullptr);
   }
-  const std::string broken = judge->after(checked_, s.place, Clocks(*this));
+  const std::string broken = judge->after(checked_, s.place, TrueClocks(*this));
   if (broken.empty()) return;
   ++violations_;
   judge = {};
-  emit_text(record::EventKind::violation, node, broken, 0, name(s.kind->name));
+  emit_text(record::EventKind::violation, node, broken, 0, intern_name(s.kind->name));
 }
 
 }  // namespace world

@@ -21,7 +21,7 @@
 #include "labs/engine/world/event_queue.h"
 #include "labs/engine/world/links.h"
 #include "labs/engine/world/name_table.h"
-#include "labs/engine/world/node_clock.h"
+#include "labs/engine/world/node_slot.h"
 #include "labs/engine/world/system.h"
 #include "mechanisms/core/codec.h"
 
@@ -34,7 +34,7 @@ class World {
 
   // The listener receives the names used so far, then all future events. It does not affect the
   // world, and is not copied with it.
-  void listen(record::Listener* listener);
+  void add_listener(record::Listener* listener);
   void remove_listener(record::Listener* listener);
 
   // Advances time. The first call starts the nodes.
@@ -49,7 +49,7 @@ class World {
   void reseed(std::uint64_t seed);
 
   core::Time now() const { return now_; }
-  std::uint64_t events() const { return events_; }
+  std::uint64_t event_count() const { return events_; }
   const std::vector<record::NodeInfo>& nodes() const { return infos_; }
   std::vector<core::NodeId> select(const NodeSelector& who) const;
   bool has_violation() const { return violations_ > 0; }
@@ -68,8 +68,6 @@ class World {
  protected:
   World(const World& other);  // Copies no listener: see Listeners.
 
-  enum class RunState : std::uint8_t { down, up, paused };
-
   // The type of a queue entry.
   enum class EntryKind : std::uint32_t { packet, timer, wake, command };
 
@@ -83,73 +81,7 @@ class World {
     std::uint64_t stamp = 0;  // and its stamp.
     core::Bytes bytes;
   };
-  // A timer that is reset repeatedly, like an election timer, keeps its one queue entry. If that
-  // entry comes up too early, it is rescheduled.
-  struct ArmedTimer {
-    std::uint32_t kind;  // An index into labels_.
-    std::uint64_t key;
-    bool armed = false;  // False: it was cancelled, and only its queue entry is left.
-    core::Time due{};    // When it fires,
-    // and when its queue entry comes up, which is never later. kNoEntry: it has none.
-    core::Time planned{};
-    std::uint64_t generation = 0;  // That entry's generation; older entries are ignored.
-    bool operator<(const ArmedTimer& o) const {
-      return kind != o.kind ? kind < o.kind : key < o.key;
-    }
-  };
-  static constexpr core::Time kNoEntry = core::Time::max();
-  struct TimerExpiry {
-    core::NodeId node;
-    std::uint32_t kind;
-    std::uint64_t key;
-    std::uint64_t generation;
-  };
-  struct InboxItem {  // An inbox item: a packet, or a timer that fired.
-    bool is_timer;
-    std::uint32_t packet;
-    TimerExpiry timer;
-  };
-  struct MetricValue {  // A metric of one node, or of its part.
-    const core::Metric* metric;
-    record::NameId part;
-    record::NameId name;
-    double value;
-    bool said;
-  };
-  struct PendingEffects {
-    core::Effects effects;
-    std::uint64_t cause;  // The event that began the step.
-  };
-  struct NodeSlot {
-    const Kind* kind = nullptr;
-    std::size_t group = 0, place = 0;  // Which group, and which of its nodes.
-    core::Roster roster;
-    SettingValues settings;  // The group's, plus later changes.
-    ClonePtr<AnyNode> node;  // Null when it is down.
-    RunState condition = RunState::down;
-    bool busy = false;  // In the middle of a durable write or of a slow step.
-    // Counts starts and crashes; entries scheduled in an earlier life are ignored.
-    std::uint32_t life = 0;
-    core::Duration slow{};  // The time that each step takes.
-    NodeClock clock;
-    core::Rng rng;
-    core::UniqueNumbers numbers;
-    Disk disk;
-    ByzantineState liar;
-    std::vector<ArmedTimer> timers;  // Sorted.
-    std::deque<InboxItem> inbox;
-    // Effects of steps that are not released yet, in order ...
-    std::vector<PendingEffects> pending;
-    std::size_t in_sync = 0;        // ... of which this many belong to the write in progress.
-    bool finish_on_resume = false;  // The write ended while the node was paused.
-    std::vector<MetricValue> tallies;
-    core::Bytes shown;                                  // Its last displayed state,
-    std::map<record::NameId, core::Bytes> shown_parts;  // and that of each part.
-    // The role's string constant: equal pointers mean equal roles.
-    const char* role_word = nullptr;
-    record::NameId role = 0;
-    std::uint64_t epoch = 0;
-  };
+
   // The name of a message, timer or write, from its type and the part it belongs to.
   struct TypeLabel {
     record::NameId word;  // `range 7 / AppendEntries`
@@ -159,7 +91,7 @@ class World {
 
   // Submits an external operation to a client node. Returns the invoked operation, or 0 if the
   // client is down or its store does not support it.
-  std::uint64_t submit_operation(core::NodeId node, clients::KvOperation what);
+  std::uint64_t submit_operation(core::NodeId node, clients::KvOperation kv_operation);
 
   void ensure_started();
   bool started() const { return started_; }
@@ -174,7 +106,7 @@ class World {
   virtual void sync(core::NodeId node, core::Duration takes);
   // Whether a durable write that should take no time is durable at once.
   virtual bool has_instant_sync() const { return true; }
-  void finish(core::NodeId node, std::string_view failure = {});
+  void finish_batch(core::NodeId node, std::string_view failure = {});
   // The writes of the batch that is in sync.
   template <class Visit>
   void for_each_syncing_write(core::NodeId node, const Visit& visit) const {
@@ -190,8 +122,8 @@ class World {
   virtual void on_crash(core::NodeId, std::string_view /*why*/) {}
   virtual void on_reset(core::NodeId, core::NodeId) {}
 
-  void schedule(core::Time at, EntryKind what, std::uint32_t index) {
-    queue_.push({at, ++planned_, static_cast<std::uint32_t>(what), index});
+  void schedule(core::Time at, EntryKind kind, std::uint32_t index) {
+    queue_.push({at, ++planned_, static_cast<std::uint32_t>(kind), index});
   }
   std::uint32_t new_packet();
   void free_packet(std::uint32_t index);
@@ -213,18 +145,18 @@ class World {
     if (!listeners_.all.empty()) core::encode(body, coded_);
     emit(kind, node, peer, type, ref, 0, coded_);
   }
-  record::NameId name(std::string_view word);
+  record::NameId intern_name(std::string_view word);
 
   NodeSlot& slot(core::NodeId id) { return slots_[id - 1]; }
   const NodeSlot& slot(core::NodeId id) const { return slots_[id - 1]; }
-  std::uint32_t label(record::NameId part, core::TypeId type, std::string_view word);
+  std::uint32_t intern_type_label(record::NameId part, core::TypeId type, std::string_view word);
 
   core::Time now_{};
 
  private:
   friend class CommandExecutor;  // The commands: command_executor.cc.
   friend class ByzantineNode;    // Alters the messages of lying nodes: byzantine_node.cc.
-  class Clocks;                  // The true time, as given to invariant checkers: world.cc.
+  class TrueClocks;              // The true time, as given to invariant checkers: world.cc.
   struct Listeners {             // Not copied with the world.
     std::vector<record::Listener*> all;
     Listeners() = default;
@@ -242,13 +174,13 @@ class World {
   void stop_node(core::NodeId node, std::string_view why);
   template <class Handler>
   void step(core::NodeId node, std::uint64_t cause, const Handler& handler);
-  void handle(core::NodeId node, const InboxItem& waiting);
+  void handle_inbox_item(core::NodeId node, const InboxItem& waiting);
   void handle_timer(core::NodeId node, const TimerExpiry& rung);
   void handle_packet(core::NodeId node, std::uint32_t index);
   void handle_or_enqueue(core::NodeId node, const InboxItem& waiting);
   void drain_inbox(core::NodeId node);
-  std::string admin_command(core::NodeId node, std::string_view words);
-  void set(core::NodeId node, std::string_view setting, std::string_view value);
+  std::string admin_command(core::NodeId node, std::string_view command_line);
+  void apply_setting(core::NodeId node, std::string_view setting, std::string_view value);
   void commit_pending(core::NodeId node);
   static void tear_write(NodeSlot& s);
   NodeEnvironment environment_of(core::NodeId node) const;
@@ -257,7 +189,7 @@ class World {
   void run_scheduled_command(std::uint32_t scheduled);
 
   // Effects (release.cc).
-  void release(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
+  void release_effects(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
   void send(core::NodeId from, const core::Effects& effects, const core::Effects::Send& send,
             std::uint64_t cause);
   void put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type, std::uint64_t send_id,

@@ -1,8 +1,6 @@
 #include "labs/engine/catalog/family.h"
 #include "mechanisms/serving/client.h"
 #include "mechanisms/serving/descriptors.h"
-#include "mechanisms/serving/flood/descriptors.h"
-#include "mechanisms/serving/flood/flood.h"
 #include "mechanisms/serving/proxy.h"
 #include "mechanisms/serving/service.h"
 #include "mechanisms/serving/users.h"
@@ -12,5 +10,4 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<serving::Proxy>(kinds, descriptors::kProxy);
   catalog::add<serving::Service>(kinds, descriptors::kService);
   catalog::add<serving::Client>(kinds, descriptors::kServiceClient);
-  catalog::add<flood::Node>(kinds, descriptors::kFlood);
 }

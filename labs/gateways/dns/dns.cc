@@ -50,14 +50,14 @@ std::string encode_answer_records(const discovery::ServiceListing& listing, std:
                                   const core::NodeNames& names) {
   const auto ttl =
       static_cast<std::size_t>(std::chrono::ceil<std::chrono::seconds>(listing.ttl).count());
-  std::string all;
+  std::string records;
   for (const core::NodeId node : listing.healthy) {
     const std::string name = names.of(node).substr(0, kMaxName);
     const std::string data =
         type == kA ? encode_u16s({127 << 8 | 1, node}) : static_cast<char>(name.size()) + name;
-    all += encode_u16s({kNameOfQuestion, type, kInternet, ttl >> 16, ttl, data.size()}) + data;
+    records += encode_u16s({kNameOfQuestion, type, kInternet, ttl >> 16, ttl, data.size()}) + data;
   }
-  return all;
+  return records;
 }
 
 DnsZone zone_of(const world::World& world) {

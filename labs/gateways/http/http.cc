@@ -22,9 +22,9 @@ std::string help_page(const Gateway& gateway) {
 }
 
 std::string format_siblings(const OperationResult& read) {
-  std::string all = *read.value + "\n";
-  for (const auto& sibling : read.siblings) all += sibling + "\n";
-  return all;
+  std::string body = *read.value + "\n";
+  for (const auto& sibling : read.siblings) body += sibling + "\n";
+  return body;
 }
 
 // Maps the cluster's answer to an HTTP response.
@@ -82,14 +82,15 @@ void serve_key(Gateway& gateway, const HttpRequest& request, const HttpResponder
         {501, "the backing store does not support " + std::string(core::name_of(function)) + "\n"});
   const std::size_t expected =
       function == core::Function::get ? gateway.asker.estimated_value_size(*key) : 0;
-  say.reply.reserve(
-      request.body.size(), expected,
-      [&gateway, say, what = clients::KvOperation{function, *key, request.body, ""}]() mutable {
-        const core::Function asked = what.function;
-        gateway.asker.submit(std::move(what), [asked, say](const OperationResult& got) {
-          say(to_http_response(asked, got));
-        });
-      });
+  say.reply.reserve(request.body.size(), expected,
+                    [&gateway, say,
+                     operation = clients::KvOperation{function, *key, request.body, ""}]() mutable {
+                      const core::Function asked = operation.function;
+                      gateway.asker.submit(std::move(operation),
+                                           [asked, say](const OperationResult& got) {
+                                             say(to_http_response(asked, got));
+                                           });
+                    });
 }
 
 RequestHandler make_kv_handler(Gateway& gateway) {

@@ -310,19 +310,19 @@ std::string encode_http_response(const HttpResponse& answer, bool stays, bool wi
 }
 
 std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string all;
+  std::string decoded;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] != '%') {
-      all += text[i];
+      decoded += text[i];
       continue;
     }
     std::size_t byte = 0;
     if (text.size() - i < 3 || !parse_unsigned(text.substr(i + 1, 2), byte, 16))
       return std::nullopt;
-    all += static_cast<char>(byte);
+    decoded += static_cast<char>(byte);
     i += 2;
   }
-  return all;
+  return decoded;
 }
 
 std::optional<HttpHost> parse_host_header(std::string_view text) {

@@ -187,14 +187,14 @@ class KafkaGateway final : public Gateway {
     const auto counted =
         gather_answers<int>(partitions.size(), [this, open](const std::vector<int>& has_page) {
           const auto pages = static_cast<std::size_t>(std::ranges::count(has_page, 1));
-          const auto& all = open->request.partitions;
+          const auto& requested = open->request.partitions;
           const bool idle = std::ranges::all_of(
-              all, [](const PartitionRequest& request) { return request.at_end; });
+              requested, [](const PartitionRequest& request) { return request.at_end; });
           if (!idle || log_.relay.now() >= open->deadline || open->line->closing())
             return open->reply.reserve(0, pages * LogClient::kPageBytes,
                                        [this, open] { serve_partition_requests(open); });
           LogClient::Offsets from;
-          for (const PartitionRequest& request : all)
+          for (const PartitionRequest& request : requested)
             from.emplace_back(request.index + 1, request.offset);
           open->reply.release();
           log_.wait_for_records(std::move(from), open->deadline, open->line,
@@ -215,23 +215,23 @@ class KafkaGateway final : public Gateway {
   void serve_partition_requests(const std::shared_ptr<PendingRequest>& open) {
     ApiRequest& request = open->request;
     const auto answer = gather_answers<WireWriter>(
-        request.partitions.size(), [open](const std::vector<WireWriter>& all) {
-          open->respond(encode_answers_by_topic(open->request, all));
+        request.partitions.size(), [open](const std::vector<WireWriter>& responses) {
+          open->respond(encode_answers_by_topic(open->request, responses));
         });
     for (std::size_t i = 0; i < request.partitions.size(); ++i) {
-      PartitionRequest& one = request.partitions[i];
+      PartitionRequest& partition = request.partitions[i];
       const ResponseCallback respond = [answer, i](const WireWriter& part) { answer(i, part); };
-      if (!partition_exists(one)) one.error = kUnknownTopicOrPartition;
-      if (one.error != kNone) respond(encode_partition_error(request.api, one.error));
-      else if (request.api == Api::produce) produce(one, request.acks, respond);
-      else if (request.api == Api::fetch) fetch(one, respond);
-      else if (request.api == Api::list_offsets) list_offset(one, respond);
-      else if (request.api == Api::offset_commit) commit_offset(one, request.group, respond);
-      else fetch_committed_offset(one, request.group, respond);
+      if (!partition_exists(partition)) partition.error = kUnknownTopicOrPartition;
+      if (partition.error != kNone) respond(encode_partition_error(request.api, partition.error));
+      else if (request.api == Api::produce) handle_produce(partition, request.acks, respond);
+      else if (request.api == Api::fetch) handle_fetch(partition, respond);
+      else if (request.api == Api::list_offsets) list_offset(partition, respond);
+      else if (request.api == Api::offset_commit) commit_offset(partition, request.group, respond);
+      else fetch_committed_offset(partition, request.group, respond);
     }
   }
 
-  void produce(PartitionRequest& request, int acks, const ResponseCallback& respond) {
+  void handle_produce(PartitionRequest& request, int acks, const ResponseCallback& respond) {
     log_.append(request.index + 1, std::move(request.messages),
                 acks < 0 ? messaging::Acks::all : messaging::Acks::leader,
                 [respond](const messaging::ProduceReply* reply) {
@@ -240,7 +240,7 @@ class KafkaGateway final : public Gateway {
                 });
   }
 
-  void fetch(const PartitionRequest& request, const ResponseCallback& respond) {
+  void handle_fetch(const PartitionRequest& request, const ResponseCallback& respond) {
     const Offset from = request.offset;
     if (request.at_end) return respond(WireWriter().i16(kNone).i64(from).i64(from).i32(0).blob(""));
     log_.read(request.index + 1, from, [=, this](const PollReply* reply) {
@@ -299,11 +299,12 @@ class KafkaGateway final : public Gateway {
   void fetch_committed_offset(const PartitionRequest& request, const GroupRequest& group,
                               const ResponseCallback& respond) {
     log_.committed_offsets("kafka:" + group.name, [respond, partition = request.index + 1](
-                                                      const LogClient::Positions* all) {
-      if (all && all->contains(partition))
-        respond(WireWriter().i64(all->at(partition).offset).text("").i16(kNone));
+                                                      const LogClient::Positions* positions) {
+      if (positions && positions->contains(partition))
+        respond(WireWriter().i64(positions->at(partition).offset).text("").i16(kNone));
       else
-        respond(encode_partition_error(Api::offset_fetch, all ? kNone : kCoordinatorNotAvailable));
+        respond(encode_partition_error(Api::offset_fetch,
+                                       positions ? kNone : kCoordinatorNotAvailable));
     });
   }
 

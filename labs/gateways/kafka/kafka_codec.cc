@@ -46,10 +46,10 @@ Error read_record(WireReader in, std::vector<messaging::Message>& messages) {
   return kNone;
 }
 
-Error read_batches(WireReader all, std::vector<messaging::Message>& messages) {
-  while (!all.rest().empty()) {
-    all.bytes(8);  // Base offset.
-    WireReader in(all.length_prefixed<int32_t>());
+Error read_batches(WireReader batches, std::vector<messaging::Message>& messages) {
+  while (!batches.rest().empty()) {
+    batches.bytes(8);  // Base offset.
+    WireReader in(batches.length_prefixed<int32_t>());
     in.bytes(4);  // Leader epoch.
     if (in.read<std::int8_t>() != 2) return kInvalidRecord;
     const auto crc = in.read<std::uint32_t>();
@@ -70,15 +70,16 @@ void read_partition_requests(WireReader& in, ApiRequest& request) {
   for (auto topics = in.read<int32_t>(); topics > 0; --topics) {
     const std::string topic = read_name(in);
     for (auto count = in.read<int32_t>(); count > 0; --count) {
-      PartitionRequest one{topic, in.read<int32_t>()};
-      if (!named.emplace(topic, one.index).second || named.size() > kMaxPartitions)
+      PartitionRequest partition{topic, in.read<int32_t>()};
+      if (!named.emplace(topic, partition.index).second || named.size() > kMaxPartitions)
         throw BadWire("too many partitions, or a duplicate partition");
       if (request.api == Api::produce)
-        one.error = read_batches(WireReader(in.length_prefixed<int32_t>()), one.messages);
-      else if (request.api != Api::offset_fetch) one.offset = in.read<int64_t>();
+        partition.error =
+            read_batches(WireReader(in.length_prefixed<int32_t>()), partition.messages);
+      else if (request.api != Api::offset_fetch) partition.offset = in.read<int64_t>();
       if (request.api == Api::fetch) in.bytes(4);                            // Size limit.
       if (request.api == Api::offset_commit) in.length_prefixed<int16_t>();  // Metadata.
-      request.partitions.push_back(std::move(one));
+      request.partitions.push_back(std::move(partition));
     }
   }
 }
@@ -102,7 +103,7 @@ void read_group_request(WireReader& in, Api api, int version, GroupRequest& grou
   }
 }
 
-void read_body(WireReader& in, ApiRequest& request) {
+void read_request_body(WireReader& in, ApiRequest& request) {
   switch (request.api) {
     case Api::metadata:
       if (auto count = in.read<int32_t>(); count >= (request.version == 0 ? 1 : 0))
@@ -137,8 +138,8 @@ bool is_supported(Api api, std::int16_t version) {
 }
 
 bool begins_with_throttle_time(const ApiRequest& request) {
-  const auto one = std::ranges::find(kVersions, request.api, &ApiVersionRange::api);
-  return request.api != Api::api_versions && request.version >= one->throttled;
+  const auto range = std::ranges::find(kVersions, request.api, &ApiVersionRange::api);
+  return request.api != Api::api_versions && request.version >= range->throttled;
 }
 
 std::size_t read_request(std::string_view bytes, ApiRequest& request) {
@@ -155,7 +156,7 @@ std::size_t read_request(std::string_view bytes, ApiRequest& request) {
   if (request.api == Api::api_versions) return 4 + length;
   if (!is_supported(request.api, request.version)) throw BadWire("unsupported request or version");
   in.length_prefixed<int16_t>();  // Client id.
-  read_body(in, request);
+  read_request_body(in, request);
   return 4 + length;
 }
 

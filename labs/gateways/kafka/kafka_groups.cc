@@ -30,7 +30,7 @@ Error GroupCoordinator::validate_member(const GroupRequest& request) const {
 void GroupCoordinator::join(core::Time now, const GroupRequest& request,
                             const ResponseCallback& respond) {
   std::size_t members = 0;
-  for (const auto& [name, one] : groups_) members += one.members.size();
+  for (const auto& [name, existing] : groups_) members += existing.members.size();
   if (request.member.empty() && members >= kMaxMembers)
     return respond(join_error_response(kGroupFull));
   if (!request.member.empty() && validate_member(request) == kUnknownMember)
@@ -73,8 +73,8 @@ void GroupCoordinator::rebalance(core::Time now, Group& group) {
         .text(id)
         .i32(id == leader ? group.members.size() : 0);
     if (id == leader)
-      for (const auto& [other, one] : group.members)
-        reply.text(other).blob(*find_entry(one.joined, group.protocol));
+      for (const auto& [other, other_member] : group.members)
+        reply.text(other).blob(*find_entry(other_member.joined, group.protocol));
     member.renew_session(now);
     member.assignment.clear();
     respond_once(member.awaits_join, reply);

@@ -67,12 +67,12 @@ void MaelstromOutput::reply(const MaelstromMessage& to, const std::string& type,
 }
 
 // Never reply to a reply: two nodes could otherwise exchange errors forever.
-void MaelstromOutput::reply_error(const MaelstromMessage& what, MaelstromError code,
+void MaelstromOutput::reply_error(const MaelstromMessage& request, MaelstromError code,
                                   const std::string& why) {
-  log.push_back("refuses " + quote_excerpt(what.type) + " of " + quote_excerpt(what.src) + ": " +
-                why);
-  if (what.body.contains("in_reply_to")) return;
-  reply(what, "error", {{"code", static_cast<int>(code)}, {"text", why}});
+  log.push_back("refuses " + quote_excerpt(request.type) + " of " + quote_excerpt(request.src) +
+                ": " + why);
+  if (request.body.contains("in_reply_to")) return;
+  reply(request, "error", {{"code", static_cast<int>(code)}, {"text", why}});
 }
 
 const Json& required_field(const MaelstromMessage& message, const char* name) {

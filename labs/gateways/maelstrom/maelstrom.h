@@ -65,7 +65,7 @@ class MaelstromOutput {
   void send(const std::string& dest, Json body);
   // Replies to the message with `type`, unless it asked for no reply.
   void reply(const MaelstromMessage& to, const std::string& type, Json body = Json::object());
-  void reply_error(const MaelstromMessage& what, MaelstromError code, const std::string& why);
+  void reply_error(const MaelstromMessage& request, MaelstromError code, const std::string& why);
   void set_sender(std::string name) { self_ = std::move(name); }
 
  private:

@@ -22,12 +22,13 @@ class MaelstromBroadcast final : public MaelstromWorkload {
   }
   void on_message(core::Time now, const MaelstromMessage& message, MaelstromOutput& out) override {
     if (message.type == kMaelstromPeer)
-      return host_.deliver(node_, now, host_.decode_peer_message(message), out);
+      return host_.deliver(node_, now, host_.peer_message_from_json(message), out);
     if (message.type == "topology") return out.reply(message, "topology_ok");
-    if (message.type == "read") return out.reply(message, "read_ok", {{"messages", values()}});
+    if (message.type == "read")
+      return out.reply(message, "read_ok", {{"messages", delivered_as_json()}});
     if (message.type != "broadcast") throw_not_supported(message);
-    const std::string words = broadcast_command_for(node_, field_as_text(message, "message"));
-    host_.step(now, out, [&](core::Step& step) { node_.on_admin_command(step, words); });
+    const std::string command = broadcast_command_for(node_, field_as_text(message, "message"));
+    host_.step(now, out, [&](core::Step& step) { node_.on_admin_command(step, command); });
     out.reply(message, "broadcast_ok");
   }
   void on_tick(core::Time now, MaelstromOutput& out) override {
@@ -54,12 +55,13 @@ class MaelstromBroadcast final : public MaelstromWorkload {
     return texts;
   }
   // In the order of delivery, each once, even if a client has sent it twice.
-  Json values() const {
-    Json all = Json::array();
-    std::set<std::string> seen;
+  Json delivered_as_json() const {
+    Json array = Json::array();
+    std::set<std::string> unique;
     for (const std::string& text : delivered_values(node_))
-      if (seen.insert(text).second && is_valid_json_text(text)) all.push_back(Json::parse(text));
-    return all;
+      if (unique.insert(text).second && is_valid_json_text(text))
+        array.push_back(Json::parse(text));
+    return array;
   }
 
   MaelstromHost host_;

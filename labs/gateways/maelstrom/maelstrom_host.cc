@@ -55,7 +55,7 @@ void MaelstromHost::send(core::NodeId to, std::string_view part, std::string_vie
   out.send(cluster_.nodes[to - 1], std::move(body));
 }
 
-MaelstromHost::PeerMessage MaelstromHost::decode_peer_message(
+MaelstromHost::PeerMessage MaelstromHost::peer_message_from_json(
     const MaelstromMessage& message) const {
   const std::size_t from = cluster_.position_of(message.src);
   const Json &type = required_field(message, "says"), &bytes = required_field(message, "bytes");

@@ -42,11 +42,11 @@ class MaelstromHost {
             MaelstromOutput& out) const;
 
   // For a message of type kMaelstromPeer. Both throw MaelstromRefusal.
-  PeerMessage decode_peer_message(const MaelstromMessage& message) const;
+  PeerMessage peer_message_from_json(const MaelstromMessage& message) const;
   template <class Node>
   void deliver(Node& node, core::Time now, const PeerMessage& m, MaelstromOutput& out) try {
     bool understood = false;
-    core::handled_messages<Node>().each([&]<class M>(std::type_identity<M>) {
+    core::handled_messages<Node>().for_each([&]<class M>(std::type_identity<M>) {
       if (!understood && m.type == M::kTypeName)
         step(now, out, [&](core::Step& s) {
           understood = core::deliver(node, s, m.part, m.from, core::type_id<M>, m.bytes);

@@ -54,7 +54,7 @@ template <consensus::Agreement Protocol>
 void MaelstromStore<Protocol>::on_message(core::Time now, const MaelstromMessage& message,
                                           MaelstromOutput& out) {
   if (message.type == kMaelstromPeer) {
-    deliver(now, host_.decode_peer_message(message), out);
+    deliver(now, host_.peer_message_from_json(message), out);
   } else if (message.type == "read" || message.type == "write" || message.type == "cas" ||
              message.type == "add" || message.type == "generate") {
     begin(now, message, out);

@@ -60,7 +60,7 @@ class MemcachedStore {
   void put(const std::string& key, MemcachedItem item, ReplyCallback say);
   void read_modify_write(const std::string& key, ChangeFunction make, ReplyCallback say);
   void remove(const std::string& key, ReplyCallback say);
-  void flush(std::int64_t delay);
+  void invalidate_all(std::int64_t delay);
   std::size_t estimated_value_size(const std::string& key) const {
     return cluster_.estimated_value_size(key);
   }
@@ -101,7 +101,7 @@ bool MemcachedStore::is_expired(const MemcachedItem& item) {
   return (item.until != 0 && item.until <= now) || (item.written != 0 && item.written <= flushed_);
 }
 
-void MemcachedStore::flush(std::int64_t delay) {
+void MemcachedStore::invalidate_all(std::int64_t delay) {
   ++counts.flushes;
   if (delay > 0) flush_at_ = expiry_deadline(delay, unix_time_ns());
   else flushed_ = next_write_time();
@@ -127,7 +127,7 @@ void MemcachedStore::submit(const std::string& key, KeyCommand::Kind kind,
                             ReplyCallback say) {
   keys_.submit(
       key,
-      {kind, cluster_.now(), std::move(change),
+      {kind, cluster_.current_ticket(), std::move(change),
        [kind, say = std::move(say)](const OperationResult& done, bool wrote, std::string says) {
          if (done.outcome == core::Outcome::ok) return say(std::move(says));
          say(kind == KeyCommand::Kind::erase && key_was_absent(done) ? "NOT_FOUND"
@@ -258,23 +258,23 @@ void get_keys(MemcachedStore& of, MemcachedRequest request, const Reply& reply) 
        },
        [](const std::string& line) { return line.starts_with(kTrouble); },
        [](const std::vector<std::string>& lines) {
-         std::string all;
-         for (const auto& line : lines) all += line;
-         return all + "END\r\n";
+         std::string response;
+         for (const auto& line : lines) response += line;
+         return response + "END\r\n";
        }});
 }
 
-std::string stats_text(const MemcachedStore& of, const std::string& what) {
-  if (what == "reset") return "RESET";
+std::string stats_text(const MemcachedStore& of, const std::string& section) {
+  if (section == "reset") return "RESET";
   // These have nothing to report; no other arguments are valid.
-  if (!what.empty() && what != "items" && what != "slabs" && what != "sizes" &&
-      what != "settings" && what != "conns")
+  if (!section.empty() && section != "items" && section != "slabs" && section != "sizes" &&
+      section != "settings" && section != "conns")
     return "ERROR";
-  std::string all;
+  std::string text;
   const auto add = [&](const char* name, const std::string& value) {
-    (((all += "STAT ") += name) += " " + value) += "\r\n";
+    (((text += "STAT ") += name) += " " + value) += "\r\n";
   };
-  if (what.empty()) {
+  if (section.empty()) {
     const std::int64_t now = unix_time_ns();
     add("pid", std::to_string(::getpid()));
     add("uptime", std::to_string((now - of.began) / 1'000'000'000));
@@ -287,7 +287,7 @@ std::string stats_text(const MemcachedStore& of, const std::string& what) {
     add("get_hits", std::to_string(of.counts.hits));
     add("get_misses", std::to_string(of.counts.misses));
   }
-  return all + "END";
+  return text + "END";
 }
 
 class MemcachedHandler final : public ProtocolHandler {
@@ -352,7 +352,7 @@ class MemcachedHandler final : public ProtocolHandler {
       case Verb::del:
         return of_.remove(asked.keys[0], say);
       case Verb::flush_all:
-        of_.flush(asked.seconds);
+        of_.invalidate_all(asked.seconds);
         return say("OK");
       case Verb::version:
         return say(std::string("VERSION ") + kMemcachedVersion);

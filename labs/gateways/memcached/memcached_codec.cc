@@ -23,15 +23,15 @@ bool parse_number(std::string_view text, Number& number) {
 class MemcachedLineParser {
  public:
   MemcachedLineParser(std::string_view line, const MemcachedLimits& limits)
-      : limits_(limits), words_(strings::split_nonempty(line, ' ')) {
-    if (words_.empty() || !core::parse(words_[0], request_.verb)) throw BadMemcached("ERROR");
+      : limits_(limits), tokens_(strings::split_nonempty(line, ' ')) {
+    if (tokens_.empty() || !core::parse(tokens_[0], request_.verb)) throw BadMemcached("ERROR");
     // Reads have no noreply: there it would be a key.
     const bool writes =
         request_.verb >= MemcachedVerb::set && request_.verb <= MemcachedVerb::flush_all;
-    if (words_.size() > 1 && words_.back() == "noreply" &&
+    if (tokens_.size() > 1 && tokens_.back() == "noreply" &&
         (writes || request_.verb == MemcachedVerb::verbosity)) {
       request_.quiet = true;
-      words_.pop_back();
+      tokens_.pop_back();
     }
   }
 
@@ -66,7 +66,7 @@ class MemcachedLineParser {
         return read_storage_command(block);
       case MemcachedVerb::del:
         expect_arg_count(2, 3);
-        if (words_.size() == 3 && words_[2] != "0")
+        if (tokens_.size() == 3 && tokens_[2] != "0")
           throw BadMemcached(
               "CLIENT_ERROR bad command line format.  Usage: delete <key> [noreply]");
         return read_key(1);
@@ -81,7 +81,7 @@ class MemcachedLineParser {
         return read_number(2, request_.seconds, "CLIENT_ERROR invalid exptime argument");
       case MemcachedVerb::flush_all:
         expect_arg_count(1, 2);
-        if (words_.size() == 2) read_number(1, request_.seconds, kBadLine);
+        if (tokens_.size() == 2) read_number(1, request_.seconds, kBadLine);
         return;
       case MemcachedVerb::verbosity: {
         expect_arg_count(2, 2);
@@ -89,7 +89,7 @@ class MemcachedLineParser {
         return read_number(1, level, kBadLine);
       }
       case MemcachedVerb::stats:
-        if (words_.size() > 1) request_.what = words_[1];
+        if (tokens_.size() > 1) request_.what = tokens_[1];
         return;
       case MemcachedVerb::version:
       case MemcachedVerb::quit:
@@ -100,10 +100,10 @@ class MemcachedLineParser {
   // `set KEY FLAGS EXPTIME BYTES`, followed by the unique value for a cas. The byte count is parsed
   // first, so that the data is not mistaken for requests if the rest of the line is invalid.
   void read_storage_command(std::size_t& block) {
-    const std::size_t words = request_.verb == MemcachedVerb::cas ? 6 : 5;
-    expect_arg_count(words, words);
+    const std::size_t token_count = request_.verb == MemcachedVerb::cas ? 6 : 5;
+    expect_arg_count(token_count, token_count);
     std::int32_t bytes = 0;
-    if (!parse_number(words_[4], bytes) || bytes < 0) {
+    if (!parse_number(tokens_[4], bytes) || bytes < 0) {
       BadMemcached bad(kBadLine);
       bad.ends = true;
       throw bad;
@@ -112,21 +112,21 @@ class MemcachedLineParser {
     read_key(1);
     read_number(2, request_.flags, kBadLine);
     read_number(3, request_.seconds, kBadLine);
-    if (words == 6) read_number(5, request_.number, kBadLine);
+    if (token_count == 6) read_number(5, request_.number, kBadLine);
     if (block - 2 > limits_.value) throw BadMemcached("SERVER_ERROR object too large for cache");
   }
 
   void expect_arg_count(std::size_t least, std::size_t most) const {
-    if (words_.size() < least || words_.size() > most) throw BadMemcached("ERROR");
+    if (tokens_.size() < least || tokens_.size() > most) throw BadMemcached("ERROR");
   }
   void read_keys_from(std::size_t first) {
     expect_arg_count(first + 1, std::string::npos);
-    if (words_.size() - first > limits_.keys)
+    if (tokens_.size() - first > limits_.keys)
       throw BadMemcached("CLIENT_ERROR more than " + std::to_string(limits_.keys) + " keys");
-    for (std::size_t i = first; i < words_.size(); ++i) read_key(i);
+    for (std::size_t i = first; i < tokens_.size(); ++i) read_key(i);
   }
   void read_key(std::size_t which) {
-    const std::string_view word = words_[which];
+    const std::string_view word = tokens_[which];
     const bool control = std::any_of(word.begin(), word.end(), [](char c) {
       return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
     });
@@ -135,11 +135,11 @@ class MemcachedLineParser {
   }
   template <class Number>
   void read_number(std::size_t which, Number& into, const char* otherwise) const {
-    if (!parse_number(words_[which], into)) throw BadMemcached(otherwise);
+    if (!parse_number(tokens_[which], into)) throw BadMemcached(otherwise);
   }
 
   const MemcachedLimits& limits_;
-  std::vector<std::string_view> words_;
+  std::vector<std::string_view> tokens_;
   MemcachedRequest request_;
 };
 
@@ -194,9 +194,9 @@ MemcachedItem decode_item(std::string_view stored) {
   MemcachedItem item;
   const auto end = stored.find('\n');
   if (stored.starts_with(kStoredMark) && end != stored.npos) {
-    const auto words = strings::split_nonempty(stored.substr(0, end), ' ');
-    if (words.size() == 4 && parse_number(words[1], item.flags) &&
-        parse_number(words[2], item.until) && parse_number(words[3], item.written)) {
+    const auto tokens = strings::split_nonempty(stored.substr(0, end), ' ');
+    if (tokens.size() == 4 && parse_number(tokens[1], item.flags) &&
+        parse_number(tokens[2], item.until) && parse_number(tokens[3], item.written)) {
       item.value = stored.substr(end + 1);
       return item;
     }

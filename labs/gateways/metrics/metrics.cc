@@ -18,7 +18,7 @@ using MetricKind = core::Metric::Kind;
 // The last value of every metric of every node.
 class LatestMetrics final : public record::Listener {
  public:
-  explicit LatestMetrics(world::LoopbackWorld& world) : world_(world) { world_.listen(this); }
+  explicit LatestMetrics(world::LoopbackWorld& world) : world_(world) { world_.add_listener(this); }
   ~LatestMetrics() override { world_.remove_listener(this); }
   LatestMetrics(const LatestMetrics&) = delete;
   LatestMetrics& operator=(const LatestMetrics&) = delete;
@@ -26,9 +26,9 @@ class LatestMetrics final : public record::Listener {
   void on_name(record::NameId id, std::string_view name) override { names_[id] = name; }
   void on_event(const record::Event& event, core::BytesView) override {
     if (event.kind == record::EventKind::crash)
-      for (auto& [id, one] : measured_) {
-        one.values.erase(event.node);
-        one.histograms.erase(event.node);
+      for (auto& [id, entry] : measured_) {
+        entry.values.erase(event.node);
+        entry.histograms.erase(event.node);
       }
     if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
     const auto [it, fresh] = measured_.try_emplace(event.type);
@@ -41,16 +41,16 @@ class LatestMetrics final : public record::Listener {
     else metric_series.values[event.node] = event.value;
   }
 
-  void put(MetricsWriter& text) const {
+  void write_metrics(MetricsWriter& text) const {
     std::map<std::string, const MetricSeries*> sorted;
-    for (const auto& [id, one] : measured_)
+    for (const auto& [id, entry] : measured_)
       // The node's own metric has the total.
-      if (!core::is_part_name(names_.at(id))) sorted.emplace(one.family.name, &one);
-    for (const auto& [name, one] : sorted) {
-      if (one->values.empty() && one->histograms.empty()) continue;
-      text.begin(one->family);
-      for (const auto& [node, value] : one->values) text.put_value(labels(node), value);
-      for (const auto& [node, histogram] : one->histograms)
+      if (!core::is_part_name(names_.at(id))) sorted.emplace(entry.family.name, &entry);
+    for (const auto& [name, entry] : sorted) {
+      if (entry->values.empty() && entry->histograms.empty()) continue;
+      text.begin(entry->family);
+      for (const auto& [node, value] : entry->values) text.put_value(labels(node), value);
+      for (const auto& [node, histogram] : entry->histograms)
         text.put_histogram(labels(node), histogram);
     }
   }
@@ -82,10 +82,10 @@ void write_node_up_metrics(MetricsWriter& text, const world::LoopbackWorld& worl
 }
 
 void write_gateway_metrics(MetricsWriter& text, const Gateways& gateways) {
-  const auto seen = gateways.status();
+  const auto statuses = gateways.status();
   const auto put = [&](const char* name, const char* help, MetricKind kind, const auto& of) {
     text.begin({name, "", help, kind});
-    for (const GatewayStatus& gateway_status : seen)
+    for (const GatewayStatus& gateway_status : statuses)
       text.put_value(
           MetricsWriter::format_labels(
               {{"gateway", gateway_status.protocol},
@@ -121,7 +121,7 @@ class MetricsPageCache {
                    open ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                         : "text/plain; version=0.0.4; charset=utf-8"};
     MetricsWriter text(page.answer.body, format);
-    last_.put(text);
+    last_.write_metrics(text);
     write_node_up_metrics(text, house_.world);
     write_gateway_metrics(text, house_.gateways);
     text.end();

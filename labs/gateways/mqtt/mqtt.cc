@@ -31,7 +31,7 @@ class MqttGateway final : public Gateway {
 };
 
 enum ConnectCode { kAccepted, kBadVersion, kBadIdentifier, kUnavailable };
-std::string connack(ConnectCode code, bool session_present = false) {
+std::string encode_connack(ConnectCode code, bool session_present = false) {
   return encode_packet(PacketType::connack, WireWriter().i8(session_present).i8(code));
 }
 
@@ -58,7 +58,7 @@ class MqttSession final : public ProtocolHandler {
       const std::size_t length = read_packet(bytes, packet);
       if (length > 0) {
         last_packet_at_ = relay_.now();
-        handle(packet, length);
+        handle_packet(packet, length);
       }
       return length;
     } catch (const BadWire&) {
@@ -76,12 +76,12 @@ class MqttSession final : public ProtocolHandler {
   }
 
  private:
-  void handle(Packet& packet, std::size_t length) {
+  void handle_packet(Packet& packet, std::size_t length) {
     switch (packet.type) {
       case PacketType::connect:
-        return connect(packet);
+        return handle_connect(packet);
       case PacketType::publish:
-        return publish(packet, length);
+        return handle_publish(packet, length);
       case PacketType::puback:
         return feed_->confirm(packet.id);
       case PacketType::pubrel:
@@ -98,17 +98,17 @@ class MqttSession final : public ProtocolHandler {
     }
   }
 
-  void connect(const Packet& packet) {
+  void handle_connect(const Packet& packet) {
     const Connect& asked = packet.connect;
     if (!asked.supported || (asked.client.empty() && !asked.clean)) {
-      line_->send_reply(connack(asked.supported ? kBadIdentifier : kBadVersion));
+      line_->send_reply(encode_connack(asked.supported ? kBadIdentifier : kBadVersion));
       return line_->close_after_replies();
     }
     keep_alive_ = asked.keep_alive;
     will_ = packet.message;
     const std::string name = "mqtt:" + asked.client;
     feed_ = std::make_shared<TopicFeed>(relay_, line_, asked.clean ? "" : name, encode_publish);
-    if (asked.client.empty()) return line_->send_reply(connack(kAccepted));
+    if (asked.client.empty()) return line_->send_reply(encode_connack(kAccepted));
     for (MqttSession* other : gateway_.sessions)  // Section 3.1.4: the newer connection takes over.
       if (other->client_ == asked.client) other->line_->disconnect();
     client_ = asked.client;
@@ -117,7 +117,8 @@ class MqttSession final : public ProtocolHandler {
     const auto answer = [reply, line = line_,
                          clean = asked.clean](const pubsub::SubscriptionReply* done) {
       if (!done) line->close_after_replies();
-      reply(done ? connack(kAccepted, done->existed && !clean) : connack(kUnavailable));
+      reply(done ? encode_connack(kAccepted, done->existed && !clean)
+                 : encode_connack(kUnavailable));
     };
     if (asked.clean)
       relay_.call<pubsub::SubscriptionReply>(pubsub::ChangeSubscription{.name = name, .end = true},
@@ -125,7 +126,7 @@ class MqttSession final : public ProtocolHandler {
     else feed_->update_filters({}, {}, answer);
   }
 
-  void publish(Packet& packet, std::size_t length) {
+  void handle_publish(Packet& packet, std::size_t length) {
     const std::string ack =
         packet.qos == 0 ? ""
                         : encode_packet(packet.qos == 1 ? PacketType::puback : PacketType::pubrec,

@@ -22,7 +22,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
 
   // Keys that it only overwrites are read too, which orders it after the commands that its client
   // pipelined earlier.
-  void read() {
+  void read_keys() {
     awaited_ = read_.size();
     if (awaited_ == 0) return end({});
     for (auto& entry : read_)
@@ -45,7 +45,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
       if (watch.fingerprint != core::fingerprint(0, read_.at(key)) ||
           *watch.writes != watch.writes_then)
         return fail("");
-    if (!execute()) return fail("the replies would be too large");
+    if (!run_commands_locally()) return fail("the replies would be too large");
     std::vector<clients::Access> accesses;
     for (const std::string& key : validated_) accesses.push_back({false, key, {}, read_.at(key)});
     for (const auto& [key, value] : written_) accesses.push_back({true, key, value});
@@ -54,7 +54,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
         [self = shared_from_this()](const OperationResult& done) { self->on_commit(done); });
   }
 
-  bool execute() {
+  bool run_commands_locally() {
     written_.clear();
     replies_.clear();
     std::size_t bytes = 0;
@@ -77,7 +77,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
     if (done.outcome != core::Outcome::failed || !done.why.empty()) return end(done);
     if (++attempts_ == kAttempts) return fail("the store aborted every attempt");
     keys_.cluster_client().after(keys_.backoff(attempts_) * attempts_,
-                                 [self = shared_from_this()] { self->read(); });
+                                 [self = shared_from_this()] { self->read_keys(); });
   }
 
   void fail(std::string why) { end({core::Outcome::failed, {}, {}, std::move(why)}); }
@@ -101,7 +101,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
 }  // namespace
 
 void run_transaction(KeyBatcher& keys, KeyTransaction transaction) {
-  std::make_shared<OptimisticTransaction>(keys, std::move(transaction))->read();
+  std::make_shared<OptimisticTransaction>(keys, std::move(transaction))->read_keys();
 }
 
 void read_after_pending_commands(

@@ -28,34 +28,34 @@ RespGateway::RespGateway(const GatewayContext& of, std::uint16_t port, const Lim
 }
 
 std::vector<std::uint16_t> RespGateway::ports() const {
-  std::vector<std::uint16_t> all;
-  for (const auto& port : ports_) all.push_back(port.connections->port());
-  return all;
+  std::vector<std::uint16_t> result;
+  for (const auto& port : ports_) result.push_back(port.connections->port());
+  return result;
 }
 
 std::size_t RespGateway::clients() const {
-  std::size_t all = 0;
-  for (const auto& port : ports_) all += port.connections->clients();
-  return all;
+  std::size_t total = 0;
+  for (const auto& port : ports_) total += port.connections->clients();
+  return total;
 }
 
 std::size_t RespGateway::memory_usage() const {
-  std::size_t all = 0;
-  for (const auto& port : ports_) all += port.connections->memory_usage();
-  return all;
+  std::size_t total = 0;
+  for (const auto& port : ports_) total += port.connections->memory_usage();
+  return total;
 }
 
 std::uint64_t RespGateway::accepted_count() const {
-  std::uint64_t all = 0;
-  for (const auto& port : ports_) all += port.connections->accepted_count();
-  return all;
+  std::uint64_t total = 0;
+  for (const auto& port : ports_) total += port.connections->accepted_count();
+  return total;
 }
 
 std::uint64_t RespGateway::dropped_count() const {
-  std::uint64_t all = refused;
+  std::uint64_t total = refused;
   for (const auto& port : ports_)
-    all += port.connections->dropped_count() + port.connections->rejected_count();
-  return all;
+    total += port.connections->dropped_count() + port.connections->rejected_count();
+  return total;
 }
 
 std::uint16_t RespGateway::port(core::NodeId node) const {

@@ -15,7 +15,7 @@ enum class AggregateType {
 };
 
 // Moves one value from `in` to `out`.
-void translate(std::string_view& in, std::string& out, AggregateType shape, int depth) {
+void translate_to_resp3(std::string_view& in, std::string& out, AggregateType shape, int depth) {
   const std::string_view line = in.substr(0, in.find('\n') + 1);
   in.remove_prefix(line.size());
   long long count = 0;
@@ -39,14 +39,14 @@ void translate(std::string_view& in, std::string& out, AggregateType shape, int 
   else if (shape == AggregateType::map_of_pairs && depth == 0) header('%', count);
   else if (shape == AggregateType::push && depth == 0) header('>', count);
   else if (shape != AggregateType::map_of_pairs || depth != 1) header('*', count);
-  for (; count > 0; --count) translate(in, out, shape, depth + 1);
+  for (; count > 0; --count) translate_to_resp3(in, out, shape, depth + 1);
 }
 
 template <AggregateType kShape>
 std::string translate_all(std::string replies) {
   std::string out;
   out.reserve(replies.size());
-  for (std::string_view in = replies; !in.empty();) translate(in, out, kShape, 0);
+  for (std::string_view in = replies; !in.empty();) translate_to_resp3(in, out, kShape, 0);
   return out;
 }
 

@@ -21,10 +21,10 @@ std::string redis_node_id(core::NodeId node) {
 }
 
 std::map<core::NodeId, SlotRanges> slots_by_node(const RespCall& c) {
-  std::map<core::NodeId, SlotRanges> all;
-  for (const core::NodeId node : RespSlots::shard_nodes(c.gateway().house.world)) all[node];
-  for (const auto& row : c.gateway().slots->slot_ranges()) all[row.owner].push_back(row);
-  return all;
+  std::map<core::NodeId, SlotRanges> slots;
+  for (const core::NodeId node : RespSlots::shard_nodes(c.gateway().house.world)) slots[node];
+  for (const auto& row : c.gateway().slots->slot_ranges()) slots[row.owner].push_back(row);
+  return slots;
 }
 
 // How many slots have an owner, and how many of those owners are up.
@@ -32,15 +32,15 @@ struct SlotCounts {
   std::uint32_t assigned = 0, served = 0, owners = 0;
 };
 SlotCounts count_slots(const RespCall& c) {
-  SlotCounts all;
+  SlotCounts counts;
   for (const auto& [node, rows] : slots_by_node(c)) {
     std::uint32_t slots = 0;
     for (const auto& row : rows) slots += row.last - row.first + 1u;
-    all.assigned += slots;
-    all.owners += slots > 0 ? 1 : 0;
-    all.served += c.gateway().is_node_up(node) ? slots : 0;
+    counts.assigned += slots;
+    counts.owners += slots > 0 ? 1 : 0;
+    counts.served += c.gateway().is_node_up(node) ? slots : 0;
   }
-  return all;
+  return counts;
 }
 
 bool reject_if_standalone(const RespCall& c) {
@@ -53,18 +53,18 @@ bool reject_if_standalone(const RespCall& c) {
 
 void cluster_slots(const RespCall& c) {
   if (reject_if_standalone(c)) return;
-  std::vector<std::string> told;
+  std::vector<std::string> entries;
   for (const auto& row : c.gateway().slots->slot_ranges())
-    told.push_back(
+    entries.push_back(
         resp_array({resp_integer(row.first), resp_integer(row.last),
                     resp_array({resp_bulk("127.0.0.1"), resp_integer(c.gateway().port(row.owner)),
                                 resp_bulk(redis_node_id(row.owner)), resp_array({})})}));
-  c.answer(resp_array(told));
+  c.answer(resp_array(entries));
 }
 
 void cluster_shards(const RespCall& c) {
   if (reject_if_standalone(c)) return;
-  std::vector<std::string> told;
+  std::vector<std::string> entries;
   for (const auto& [node, rows] : slots_by_node(c)) {
     std::vector<std::string> slots;
     for (const auto& row : rows) {
@@ -77,10 +77,10 @@ void cluster_shards(const RespCall& c) {
          resp_bulk("endpoint"), resp_bulk("127.0.0.1"), resp_bulk("role"), resp_bulk("master"),
          resp_bulk("replication-offset"), resp_integer(0), resp_bulk("health"),
          resp_bulk(c.gateway().is_node_up(node) ? "online" : "fail")});
-    told.push_back(resp_array(
+    entries.push_back(resp_array(
         {resp_bulk("slots"), resp_array(slots), resp_bulk("nodes"), resp_array({of_node})}));
   }
-  c.answer(resp_array(told));
+  c.answer(resp_array(entries));
 }
 
 // id, address, flags, master, ping sent, pong received, epoch, link, slots.

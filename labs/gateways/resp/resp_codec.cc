@@ -12,17 +12,18 @@ constexpr std::size_t kWordsKept = 64;   // Memory for more words is not kept fo
 // Parses the number in `*3\r\n` or `$5\r\n` at `at`, and advances past it. Nullopt if it is
 // incomplete.
 std::optional<long long> read_length_line(std::string_view bytes, std::size_t& at,
-                                          const char* what) {
+                                          const char* description) {
   const auto line = bytes.substr(at, kNumberLine);
   const auto end = line.find("\r\n");
   if (end == line.npos) {
-    if (line.size() == kNumberLine) throw BadResp(std::string("Protocol error: invalid ") + what);
+    if (line.size() == kNumberLine)
+      throw BadResp(std::string("Protocol error: invalid ") + description);
     return std::nullopt;
   }
   long long number = 0;
   const auto read = std::from_chars(line.data() + 1, line.data() + end, number);
   if (read.ec != std::errc{} || read.ptr != line.data() + end)
-    throw BadResp(std::string("Protocol error: invalid ") + what);
+    throw BadResp(std::string("Protocol error: invalid ") + description);
   at += end + 2;
   return number;
 }
@@ -77,19 +78,19 @@ std::string read_quoted(std::string_view line, std::size_t& i) {
 
 // "a b", 'c d' and bare words, as redis-cli and Redis read them.
 std::vector<std::string> split_inline_command(std::string_view line) {
-  std::vector<std::string> words;
+  std::vector<std::string> arguments;
   for (std::size_t i = 0; i < line.size();) {
     if (line[i] == ' ' || line[i] == '\t') {
       ++i;
     } else if (line[i] == '"' || line[i] == '\'') {
-      words.push_back(read_quoted(line, i));
+      arguments.push_back(read_quoted(line, i));
     } else {
       const std::size_t end = std::min(line.find_first_of(" \t", i), line.size());
-      words.emplace_back(line.substr(i, end - i));
+      arguments.emplace_back(line.substr(i, end - i));
       i = end;
     }
   }
-  return words;
+  return arguments;
 }
 
 }  // namespace
@@ -157,8 +158,8 @@ bool RespReader::read_array(std::string_view bytes) {
 
 std::string resp_simple(std::string_view word) { return "+" + std::string(word) + "\r\n"; }
 
-std::string resp_error(std::string_view words) {
-  std::string line(words);
+std::string resp_error(std::string_view message) {
+  std::string line(message);
   std::replace_if(
       line.begin(), line.end(), [](char c) { return c == '\r' || c == '\n'; }, ' ');
   return "-" + line + "\r\n";
@@ -171,12 +172,12 @@ std::string resp_bulk(const std::optional<std::string>& value) {
 }
 
 std::string resp_array(const std::vector<std::string>& written) {
-  std::string all = "*" + std::to_string(written.size()) + "\r\n";
-  std::size_t bytes = all.size();
+  std::string encoded = "*" + std::to_string(written.size()) + "\r\n";
+  std::size_t bytes = encoded.size();
   for (const auto& item : written) bytes += item.size();
-  all.reserve(bytes);
-  for (const auto& item : written) all += item;
-  return all;
+  encoded.reserve(bytes);
+  for (const auto& item : written) encoded += item;
+  return encoded;
 }
 
 }  // namespace gateways

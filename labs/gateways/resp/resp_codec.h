@@ -52,7 +52,7 @@ class RespReader {
 
 std::string resp_simple(std::string_view word);  // +OK
 // `words` includes the prefix, such as ERR. Line ends are removed.
-std::string resp_error(std::string_view words);
+std::string resp_error(std::string_view message);
 std::string resp_integer(long long value);
 std::string resp_bulk(const std::optional<std::string>& value);
 // From elements that are already encoded.

@@ -13,7 +13,7 @@ namespace gateways {
 
 const std::vector<RespCommand>& resp_commands() {
   namespace r = resp;
-  static const std::vector<RespCommand> all{
+  static const std::vector<RespCommand> table{
       {"get", 2, r::get, "readonly fast", 1, 1, 1, "string", "Read a key."},
       {"set", -3, r::set, "write denyoom", 1, 1, 1, "string",
        "Write a key: EX PX EXAT PXAT KEEPTTL, NX XX, GET."},
@@ -126,7 +126,7 @@ const std::vector<RespCommand>& resp_commands() {
       {"cluster|myid", 2, r::cluster_my_id, "", 0, 0, 0, "cluster",
        "Get the ID of the node that serves this port."},
   };
-  return all;
+  return table;
 }
 
 const RespCommand* find_resp_command(std::string_view name) {
@@ -180,18 +180,18 @@ std::string encode_command_info(const RespCommand& resp_command) {
 }
 
 std::string encode_command_docs(const RespCommand& resp_command) {
-  std::vector<std::string> told{resp_bulk("summary"), resp_bulk(resp_command.summary),
-                                resp_bulk("group"), resp_bulk(resp_command.group)};
+  std::vector<std::string> fields{resp_bulk("summary"), resp_bulk(resp_command.summary),
+                                  resp_bulk("group"), resp_bulk(resp_command.group)};
   std::vector<std::string> below;
   for (const auto* sub : subcommands(resp_command)) {
     below.push_back(resp_bulk(sub->name));
     below.push_back(encode_command_docs(*sub));
   }
   if (!below.empty()) {
-    told.push_back(resp_bulk("subcommands"));
-    told.push_back(resp_array(below));
+    fields.push_back(resp_bulk("subcommands"));
+    fields.push_back(resp_array(below));
   }
-  return resp_array(told);
+  return resp_array(fields);
 }
 
 }  // namespace
@@ -206,10 +206,10 @@ void command(const RespCall& c) {
 }
 
 void command_count(const RespCall& c) {
-  const auto& all = resp_commands();
-  c.answer(resp_integer(std::count_if(all.begin(), all.end(), [](const RespCommand& resp_command) {
-    return !is_subcommand(resp_command);
-  })));
+  const auto& commands = resp_commands();
+  c.answer(resp_integer(
+      std::count_if(commands.begin(), commands.end(),
+                    [](const RespCommand& resp_command) { return !is_subcommand(resp_command); })));
 }
 
 void command_list(const RespCall& c) {
@@ -221,19 +221,19 @@ void command_list(const RespCall& c) {
 
 void command_info(const RespCall& c) {
   std::vector<std::string> rows;
-  for (const auto& [name, one] : requested_commands(c))
-    rows.push_back(one != nullptr ? encode_command_info(*one) : "*-1\r\n");
+  for (const auto& [name, command] : requested_commands(c))
+    rows.push_back(command != nullptr ? encode_command_info(*command) : "*-1\r\n");
   c.answer(resp_array(rows));
 }
 
 void command_docs(const RespCall& c) {
-  std::vector<std::string> told;
-  for (const auto& [name, one] : requested_commands(c))
-    if (one != nullptr) {
-      told.push_back(resp_bulk(name));
-      told.push_back(encode_command_docs(*one));
+  std::vector<std::string> entries;
+  for (const auto& [name, command] : requested_commands(c))
+    if (command != nullptr) {
+      entries.push_back(resp_bulk(name));
+      entries.push_back(encode_command_docs(*command));
     }
-  c.answer(resp_array(told));
+  c.answer(resp_array(entries));
 }
 
 }  // namespace resp

@@ -37,7 +37,7 @@ InfoFields info_server_section(const RespCall& c) {
 InfoFields info_clients_section(const RespCall& c) {
   return {{"connected_clients", decimal_text(c.gateway().clients())},
           {"maxclients", decimal_text(c.gateway().limits.clients)},
-          {"operations_open", decimal_text(c.gateway().asker.open())},
+          {"operations_open", decimal_text(c.gateway().asker.outstanding_count())},
           {"client_memory", decimal_text(c.gateway().memory_usage())},
           {"maxmemory_clients", decimal_text(c.gateway().limits.memory)}};
 }
@@ -67,12 +67,11 @@ InfoFields info_replication_section(const RespCall& c) {
     const auto* node = world.node(info.id);
     if (node == nullptr) continue;
     ++up;
-    const auto standing = node->role_info();
+    const auto role = node->role_info();
     const auto leads = world.kind(info.id).leading_role;
-    if (leads.empty() || standing.role != leads || (leader != nullptr && standing.epoch < epoch))
-      continue;
+    if (leads.empty() || role.role != leads || (leader != nullptr && role.epoch < epoch)) continue;
     leader = &info;
-    epoch = standing.epoch;
+    epoch = role.epoch;
   }
   facts.emplace_back("nodes", decimal_text(world.nodes().size()));
   facts.emplace_back("nodes_up", decimal_text(up));
@@ -196,7 +195,7 @@ void quit(const RespCall& c) {
 }
 
 void info(const RespCall& c) {
-  std::string all;
+  std::string text;
   for (const auto& section : kSections) {
     const bool asked =
         c.words.size() == 1 ||
@@ -206,10 +205,10 @@ void info(const RespCall& c) {
                  wanted == "default" || wanted == "everything";
         });
     if (!asked) continue;
-    all += (all.empty() ? "# " : "\r\n# ") + std::string(section.name) + "\r\n";
-    for (const auto& [name, value] : section.facts(c)) all += name + ":" + value + "\r\n";
+    text += (text.empty() ? "# " : "\r\n# ") + std::string(section.name) + "\r\n";
+    for (const auto& [name, value] : section.facts(c)) text += name + ":" + value + "\r\n";
   }
-  c.answer(resp_bulk(all));
+  c.answer(resp_bulk(text));
 }
 
 void dbsize(const RespCall& c) {
@@ -218,7 +217,7 @@ void dbsize(const RespCall& c) {
 }
 
 void config_get(const RespCall& c) {
-  std::vector<std::string> told;
+  std::vector<std::string> entries;
   for (const auto& [name, value] : config_values(c)) {
     const bool asked =
         std::any_of(c.words.begin() + 2, c.words.end(), [&name = name](const std::string& pattern) {
@@ -226,11 +225,11 @@ void config_get(const RespCall& c) {
           return pattern.size() <= 32 && glob_match(strings::to_lower(pattern), name);
         });
     if (asked) {
-      told.push_back(resp_bulk(name));
-      told.push_back(resp_bulk(value));
+      entries.push_back(resp_bulk(name));
+      entries.push_back(resp_bulk(value));
     }
   }
-  c.answer(resp_array(told));
+  c.answer(resp_array(entries));
 }
 
 void client_id(const RespCall& c) { c.answer(resp_integer(static_cast<long long>(c.session.id))); }

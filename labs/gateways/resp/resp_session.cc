@@ -11,36 +11,36 @@ namespace gateways {
 namespace {
 
 // `GET / HTTP/1.1`, `POST ..`, `Host: ..`: a browser that a web page has sent here.
-bool is_http(const std::vector<std::string>& words, bool is_inline) {
-  const std::string first = strings::to_lower(words[0]);
+bool is_http(const std::vector<std::string>& arguments, bool is_inline) {
+  const std::string first = strings::to_lower(arguments[0]);
   return first == "post" || first == "host:" ||
-         (is_inline && words.size() > 1 && words.back().starts_with("HTTP/"));
+         (is_inline && arguments.size() > 1 && arguments.back().starts_with("HTTP/"));
 }
 
-std::string unknown_command_error(const std::vector<std::string>& words) {
+std::string unknown_command_error(const std::vector<std::string>& arguments) {
   constexpr std::size_t kMax = 128;
-  std::string told =
-      "ERR unknown command '" + words[0].substr(0, kMax) + "', with args beginning with: ";
-  for (std::size_t i = 1; i < words.size() && told.size() < 2 * kMax; ++i)
-    told += "'" + words[i].substr(0, kMax) + "' ";
-  return resp_error(told);
+  std::string message =
+      "ERR unknown command '" + arguments[0].substr(0, kMax) + "', with args beginning with: ";
+  for (std::size_t i = 1; i < arguments.size() && message.size() < 2 * kMax; ++i)
+    message += "'" + arguments[i].substr(0, kMax) + "' ";
+  return resp_error(message);
 }
 
 // A rough estimate of an open request's memory: its text twice, its words, and the state that waits
 // for the cluster's answer.
-std::size_t estimate_request_memory(const std::vector<std::string>& words, std::size_t bytes) {
+std::size_t estimate_request_memory(const std::vector<std::string>& arguments, std::size_t bytes) {
   constexpr std::size_t kEachRequest = 600, kEachWord = 2 * sizeof(std::string);
-  return kEachRequest + 2 * bytes + words.size() * kEachWord;
+  return kEachRequest + 2 * bytes + arguments.size() * kEachWord;
 }
 
 std::vector<std::string_view> keys_of(const RespCommand& command,
-                                      const std::vector<std::string>& words) {
+                                      const std::vector<std::string>& arguments) {
   std::vector<std::string_view> keys;
   if (command.first_key == 0) return keys;
-  const int last =
-      command.last_key < 0 ? static_cast<int>(words.size()) + command.last_key : command.last_key;
+  const int last = command.last_key < 0 ? static_cast<int>(arguments.size()) + command.last_key
+                                        : command.last_key;
   for (int i = command.first_key; i <= last; i += command.step)
-    keys.push_back(words[static_cast<std::size_t>(i)]);
+    keys.push_back(arguments[static_cast<std::size_t>(i)]);
   return keys;
 }
 
@@ -50,9 +50,9 @@ bool queues_in_multi(const RespCommand& command) {
          name != "quit";
 }
 
-bool arity_matches(const RespCommand& command, std::size_t words) {
-  return command.arity >= 0 ? words == static_cast<std::size_t>(command.arity)
-                            : words >= static_cast<std::size_t>(-command.arity);
+bool arity_matches(const RespCommand& command, std::size_t argument_count) {
+  return command.arity >= 0 ? argument_count == static_cast<std::size_t>(command.arity)
+                            : argument_count >= static_cast<std::size_t>(-command.arity);
 }
 
 }  // namespace
@@ -90,43 +90,44 @@ void RespSession::reject(std::string error) {
   line_->send_reply(std::move(error));
 }
 
-void RespSession::handle_command(std::vector<std::string> words, std::size_t bytes) {
+void RespSession::handle_command(std::vector<std::string> arguments, std::size_t bytes) {
   ++gateway.commands;
-  const auto* command = find_resp_command(strings::to_lower(words[0]));
-  if (command == nullptr) return reject(unknown_command_error(words));
-  if (!arity_matches(*command, words.size())) return reject(resp_arity_error(command->name));
+  const auto* command = find_resp_command(strings::to_lower(arguments[0]));
+  if (command == nullptr) return reject(unknown_command_error(arguments));
+  if (!arity_matches(*command, arguments.size())) return reject(resp_arity_error(command->name));
   if (command->run == nullptr) {
     const auto* sub =
-        find_resp_command(std::string(command->name) + "|" + strings::to_lower(words[1]));
+        find_resp_command(std::string(command->name) + "|" + strings::to_lower(arguments[1]));
     if (sub == nullptr)
-      return reject(resp_error("ERR unknown subcommand '" + words[1].substr(0, 128) + "' of '" +
+      return reject(resp_error("ERR unknown subcommand '" + arguments[1].substr(0, 128) + "' of '" +
                                command->name + "'"));
-    if (!arity_matches(*sub, words.size())) return reject(resp_arity_error(sub->name));
+    if (!arity_matches(*sub, arguments.size())) return reject(resp_arity_error(sub->name));
     command = sub;
   }
   if (const auto why = messaging_error(*command, bytes); !why.empty())
     return reject(resp_error(why));
-  if (const auto why = redirect_error(*command, words); !why.empty()) return reject(why);
+  if (const auto why = redirect_error(*command, arguments); !why.empty()) return reject(why);
   if (transaction.open && queues_in_multi(*command))
-    return line_->send_reply(transaction.queue(*command, std::move(words)));
+    return line_->send_reply(transaction.queue(*command, std::move(arguments)));
   const Reply reply(line_, protocol == 3 && command->name != std::string_view("hello")
                                ? resp3::resp3_translator_for(command->name)
                                : nullptr);
-  const std::size_t held = estimate_request_memory(words, bytes),
-                    stored = estimate_read_bytes(*command, words);
-  reply.charge_memory(held);
-  reply.reserve(bytes, stored, [this, command, reply, held, words = std::move(words)]() mutable {
-    command->run({*this, *command, words, held, reply});
-  });
+  const std::size_t reserved = estimate_request_memory(arguments, bytes),
+                    stored = estimate_read_bytes(*command, arguments);
+  reply.charge_memory(reserved);
+  reply.reserve(bytes, stored,
+                [this, command, reply, reserved, arguments = std::move(arguments)]() mutable {
+                  command->run({*this, *command, arguments, reserved, reply});
+                });
 }
 
 // The size of the values that the command may read. EXEC reads those of the commands that it runs.
 std::size_t RespSession::estimate_read_bytes(const RespCommand& command,
-                                             const std::vector<std::string>& words) const {
+                                             const std::vector<std::string>& arguments) const {
   const std::string_view called = command.name;
-  if (called == "mset" || (called == "set" && words.size() == 3)) return 0;
+  if (called == "mset" || (called == "set" && arguments.size() == 3)) return 0;
   std::size_t bytes = 0;
-  for (const std::string_view key : keys_of(command, words))
+  for (const std::string_view key : keys_of(command, arguments))
     bytes += gateway.asker.estimated_value_size(key);
   if (called == "exec")
     for (const auto& [queued, its_words] : transaction.queued)
@@ -151,9 +152,9 @@ std::string RespSession::messaging_error(const RespCommand& command, std::size_t
 }
 
 std::string RespSession::redirect_error(const RespCommand& command,
-                                        const std::vector<std::string>& words) {
+                                        const std::vector<std::string>& arguments) {
   if (!gateway.is_cluster() || command.first_key == 0) return "";
-  const std::vector<std::string_view> keys = keys_of(command, words);
+  const std::vector<std::string_view> keys = keys_of(command, arguments);
   const auto slot = partitioning::slot_of(keys.front());
   for (const std::string_view key : keys)
     if (partitioning::slot_of(key) != slot)

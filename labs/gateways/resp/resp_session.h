@@ -89,15 +89,15 @@ class RespSession final : public ProtocolHandler {
   RespChannels channels;
 
  private:
-  void handle_command(std::vector<std::string> words, std::size_t bytes);
+  void handle_command(std::vector<std::string> arguments, std::size_t bytes);
   std::size_t estimate_read_bytes(const RespCommand& command,
-                                  const std::vector<std::string>& words) const;
+                                  const std::vector<std::string>& arguments) const;
   void reject(std::string error);
   void refuse_connection(const std::string& why);
   // Why streams or channels rule out this command, or an empty string.
   std::string messaging_error(const RespCommand& command, std::size_t bytes) const;
   // Why these keys cannot be served at this port, or an empty string.
-  std::string redirect_error(const RespCommand& command, const std::vector<std::string>& words);
+  std::string redirect_error(const RespCommand& command, const std::vector<std::string>& arguments);
 
   std::shared_ptr<ReplyChannel> line_;
   RespReader reader_;

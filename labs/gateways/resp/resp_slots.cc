@@ -27,10 +27,11 @@ std::vector<core::NodeId> RespSlots::shard_nodes(const world::World& world) {
   std::vector<core::NodeId> shards;
   bool by_slot = false;
   for (const auto& node : world.nodes()) {
-    if (node.kind == "shard") shards.push_back(node.id);
+    const core::ShardingRole& role = world.kind(node.id).descriptor.sharding;
+    if (role.holds_shards) shards.push_back(node.id);
     by_slot =
-        by_slot || (node.kind == "placement" &&
-                    world.setting(node.id, "order") == core::name_of(partitioning::KeyOrder::slot));
+        by_slot || (!role.order_setting.empty() && world.setting(node.id, role.order_setting) ==
+                                                       core::name_of(partitioning::KeyOrder::slot));
   }
   return by_slot ? shards : std::vector<core::NodeId>{};
 }
@@ -62,7 +63,7 @@ std::uint64_t RespSlots::epoch() const {
 }
 
 void RespSlots::on_name(record::NameId id, std::string_view name) {
-  if (name == "Table") table_name_ = id;
+  if (name == partitioning::Table::kTypeName) table_name_ = id;
 }
 
 void RespSlots::on_event(const record::Event& event, core::BytesView body) {

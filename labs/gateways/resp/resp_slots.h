@@ -14,7 +14,7 @@ class RespSlots final : public record::Listener {
   // The shard nodes; empty if the world is not sharded by slot.
   static std::vector<core::NodeId> shard_nodes(const world::World& world);
 
-  explicit RespSlots(world::World& world) : world_(world) { world_.listen(this); }
+  explicit RespSlots(world::World& world) : world_(world) { world_.add_listener(this); }
   ~RespSlots() override { world_.remove_listener(this); }
 
   // kNobody: not known yet.

@@ -17,7 +17,7 @@ std::string resp_failure_reply(const OperationResult& answer, bool writes) {
   return resp_error("ERR " + why + (writes ? "; it may or may not have been applied" : ""));
 }
 
-long long RespStore::now() {
+long long RespStore::unix_time_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
              std::chrono::system_clock::now().time_since_epoch())
       .count();
@@ -33,7 +33,7 @@ void RespStore::read(Ticket turn, const std::string& key, FormatReply answer, Re
          {KeyCommand::Kind::read, turn,
           [this, key, answer = std::move(answer)](const OperationResult& got) {
             if (!got.siblings.empty()) ++siblings;
-            const auto found = decode_value(got.value, now());
+            const auto found = decode_value(got.value, unix_time_ms());
             ++(found.value ? hits : misses);
             if (found.expired) purge_expired(key);
             return KeyChange{KeyChange::Action::keep, answer(found.value)};
@@ -59,7 +59,7 @@ void RespStore::remove(Ticket turn, const std::string& key, ReplyCallback then) 
   submit(key,
          {KeyCommand::Kind::erase, turn,
           [](const OperationResult& got) {
-            const bool there = decode_value(got.value, now()).value.has_value();
+            const bool there = decode_value(got.value, unix_time_ms()).value.has_value();
             return KeyChange{got.value ? KeyChange::Action::remove : KeyChange::Action::keep,
                              resp_integer(there ? 1 : 0)};
           },
@@ -76,7 +76,7 @@ void RespStore::update(Ticket turn, const std::string& key, UpdateFunction how,
          {KeyCommand::Kind::alter, turn,
           [this, how = std::move(how)](const OperationResult& got) {
             if (!got.siblings.empty()) ++siblings;
-            return to_key_change(got, how(decode_value(got.value, now()).value));
+            return to_key_change(got, how(decode_value(got.value, unix_time_ms()).value));
           },
           [then = std::move(then)](const OperationResult& done, bool wrote, std::string reply) {
             then(done.outcome == Outcome::ok ? std::move(reply) : resp_failure_reply(done, wrote));
@@ -99,14 +99,14 @@ void RespStore::purge_expired(const std::string& key) {
   if (!sweeping_.insert(key).second) return;
   auto over = std::make_shared<bool>(false);  // The current value has expired.
   update(
-      cluster_.now(), key,
+      cluster_.current_ticket(), key,
       [over](const std::optional<ExpiringValue>& there) {
         *over = !there;
         return RespChange{there ? RespChange::Action::leave : RespChange::Action::remove, ""};
       },
-      [this, key, over](const std::string& said) {
+      [this, key, over](const std::string& reply) {
         sweeping_.erase(key);
-        if (*over && said.empty()) ++expired;
+        if (*over && reply.empty()) ++expired;
       });
 }
 

@@ -43,7 +43,7 @@ class RespStore {
   KeyBatcher& key_batcher() { return keys_; }
   bool supports_cas() const { return keys_.supports_cas(); }
   std::uint64_t cas_retry_count() const { return keys_.cas_retry_count(); }
-  static long long now();  // Milliseconds of Unix time.
+  static long long unix_time_ms();  // Milliseconds of Unix time.
 
   // Since the gateway was opened.
   std::uint64_t hits = 0, misses = 0;  // Reads that found something, or nothing.

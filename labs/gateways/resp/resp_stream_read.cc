@@ -48,31 +48,33 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
   // Gets the stream's part of the reply, an error, or nothing. Keeps this object alive.
   using ScanCallback = std::function<void(std::string)>;
 
-  std::string parse(const std::vector<std::string>& words, bool grouped) {
+  std::string parse(const std::vector<std::string>& arguments, bool grouped) {
     std::size_t i = 1;
-    for (; i + 2 < words.size() && strings::to_lower(words[i]) != "streams"; ++i) {
-      const std::string option = strings::to_lower(words[i]);
+    for (; i + 2 < arguments.size() && strings::to_lower(arguments[i]) != "streams"; ++i) {
+      const std::string option = strings::to_lower(arguments[i]);
       std::uint32_t number = 0;
       if (option == "group") {
-        group_ = words[++i];
-        consumer_ = std::hash<std::string>()(words[++i]);
+        group_ = arguments[++i];
+        consumer_ = std::hash<std::string>()(arguments[++i]);
       } else if (option == "noack") no_ack_ = true;
-      else if ((option != "count" && option != "block") || !core::parse(words[++i], number))
+      else if ((option != "count" && option != "block") || !core::parse(arguments[++i], number))
         return resp_error("ERR syntax error");
       else if (option == "count") count_ = number;
       else
         deadline_ =
             streams_.log.relay.now() + std::chrono::milliseconds(number == 0 ? ~0u : number);
     }
-    if (i + 2 >= words.size() || (words.size() - i) % 2 == 0 || grouped != group_.has_value())
+    if (i + 2 >= arguments.size() || (arguments.size() - i) % 2 == 0 ||
+        grouped != group_.has_value())
       return resp_error("ERR syntax error");
-    const std::size_t count = (words.size() - i) / 2;
+    const std::size_t count = (arguments.size() - i) / 2;
     if (count > kMaxStreams)
       return resp_error("ERR at most " + std::to_string(kMaxStreams) +
                         " streams can be read at once");
-    for (++i; i + count < words.size(); ++i) {
-      cursors_.push_back({words[i], offset_after_id(words[i + count])});
-      if (!cursors_.back().from && words[i + count] != (grouped ? ">" : "$")) return kBadStreamId;
+    for (++i; i + count < arguments.size(); ++i) {
+      cursors_.push_back({arguments[i], offset_after_id(arguments[i + count])});
+      if (!cursors_.back().from && arguments[i + count] != (grouped ? ">" : "$"))
+        return kBadStreamId;
     }
     return "";
   }
@@ -83,7 +85,7 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
         cursors_.size(), [self = shared_from_this()](const std::vector<int>& pages) {
           if (std::ranges::count(pages, -1) > 0) return self->answer_(kLogUnavailable);
           const auto count = static_cast<std::size_t>(std::ranges::count(pages, 1));
-          if (count == 0) return self->finish({});
+          if (count == 0) return self->reply_or_block({});
           self->answer_.reserve(0, count * LogClient::kPageBytes, [self] { self->scan_all(); });
         });
     for (std::size_t i = 0; i < cursors_.size(); ++i)
@@ -99,13 +101,14 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
 
   void scan_all() {
     const auto found = gather_answers<std::string>(
-        cursors_.size(), [self = shared_from_this()](const auto& all) { self->finish(all); });
+        cursors_.size(),
+        [self = shared_from_this()](const auto& results) { self->reply_or_block(results); });
     for (std::size_t i = 0; i < cursors_.size(); ++i)
-      scan(cursors_[i], [found, i](std::string part) { found(i, std::move(part)); });
+      read_stream(cursors_[i], [found, i](std::string part) { found(i, std::move(part)); });
   }
 
   // Reads page after page until one has entries of this stream.
-  void scan(Cursor& cursor, const ScanCallback& found) {
+  void read_stream(Cursor& cursor, const ScanCallback& found) {
     const auto partition = streams_.partition(cursor.stream);
     if (!cursor.has_page) return found("");
     if (!cursor.from && cursor.group->pending.size() >= RespStreams::kMaxPending)
@@ -117,7 +120,7 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
           if (deadline_ != core::Time{} && line_->closing()) return found("");
           const std::vector<std::string> entries = collect_entries(cursor, *page);
           if (entries.empty() && cursor.position() > asked && cursor.position() < page->watermark)
-            return scan(cursor, found);
+            return read_stream(cursor, found);
           if (cursor.group && no_ack_ && !entries.empty())
             streams_.commit(cursor.stream, *group_, *cursor.group, [](bool) {});
           found(entries.empty() && !cursor.reads_pending()
@@ -146,7 +149,7 @@ class StreamRead : public std::enable_shared_from_this<StreamRead> {
     return entries;
   }
 
-  void finish(std::vector<std::string> parts) {
+  void reply_or_block(std::vector<std::string> parts) {
     std::string error;
     for (std::string& part : parts)
       if (part.starts_with('-')) error = std::exchange(part, "");

@@ -53,10 +53,10 @@ void RespStreams::find_group(const std::string& stream, const std::string& name,
     return then(nullptr, resp_error("ERR the name is too long"));
   const std::string key = stream_group_name(stream, name);
   if (groups.contains(key)) return then(&groups[key], "");
-  log.committed_offsets(key, [=, this](const LogClient::Positions* all) {
-    if (!all) return then(nullptr, kLogUnavailable);
-    const auto it = all->find(partition(stream));
-    if (it == all->end())
+  log.committed_offsets(key, [=, this](const LogClient::Positions* positions) {
+    if (!positions) return then(nullptr, kLogUnavailable);
+    const auto it = positions->find(partition(stream));
+    if (it == positions->end())
       return then(nullptr, resp_error("NOGROUP No such consumer group '" + name + "' for key '" +
                                       stream + "'"));
     then(&groups.try_emplace(key, StreamGroup{it->second.offset, {}}).first->second, "");
@@ -75,16 +75,16 @@ void resp::xadd(const RespCall& c) {
     return c.answer(
         resp_error("ERR the log assigns IDs and trims automatically: use XADD KEY * FIELD VALUE"));
   if (c.words.size() % 2 == 0) return c.answer(resp_arity_error("xadd"));
-  std::vector<messaging::Message> one(1);
-  one[0].key = c.words[1];
+  std::vector<messaging::Message> batch(1);
+  batch[0].key = c.words[1];
   for (std::size_t i = 3; i < c.words.size(); ++i)
-    one[0]
+    batch[0]
         .value.append(i == 3       ? ""
                       : i % 2 == 0 ? "="
                                    : "&")
         .append(escape_message(c.words[i], "=&"));
   RespStreams& streams = *c.gateway().streams;
-  streams.log.append(streams.partition(c.words[1]), std::move(one), messaging::Acks::all,
+  streams.log.append(streams.partition(c.words[1]), std::move(batch), messaging::Acks::all,
                      [answer = c.answer](const messaging::ProduceReply* done) {
                        answer(done ? encode_entry_id(done->offset) : kLogUnavailable);
                      });
@@ -116,17 +116,19 @@ void resp::xack(const RespCall& c) {
     if (!offset_after_id(c.words[i])) return c.answer(kBadStreamId);
   RespStreams* const streams = &*c.gateway().streams;
   c.answer.pause_until_answered();
-  streams->find_group(
-      c.words[1], c.words[2],
-      [streams, words = c.words, answer = c.answer](StreamGroup* group, const std::string& error) {
-        if (!group) return answer(error.starts_with("-NOGROUP") ? resp_integer(0) : error);
-        long long removed = 0;
-        for (std::size_t i = 3; i < words.size(); ++i)
-          removed += group->pending.erase(*offset_after_id(words[i]) - 1);
-        streams->commit(words[1], words[2], *group, [answer, removed](bool ok) {
-          answer(ok ? resp_integer(removed) : kLogUnavailable);
-        });
-      });
+  streams->find_group(c.words[1], c.words[2],
+                      [streams, arguments = c.words, answer = c.answer](StreamGroup* group,
+                                                                        const std::string& error) {
+                        if (!group)
+                          return answer(error.starts_with("-NOGROUP") ? resp_integer(0) : error);
+                        long long removed = 0;
+                        for (std::size_t i = 3; i < arguments.size(); ++i)
+                          removed += group->pending.erase(*offset_after_id(arguments[i]) - 1);
+                        streams->commit(arguments[1], arguments[2], *group,
+                                        [answer, removed](bool ok) {
+                                          answer(ok ? resp_integer(removed) : kLogUnavailable);
+                                        });
+                      });
 }
 
 }  // namespace gateways

@@ -42,7 +42,7 @@ RespStore::ReplyCallback reply_callback(const Reply& reply) {
 
 // The command calls `begin` for every `step`th word, starting with the first key.
 using KeyOperation = void (*)(RespStore& store, ClusterClient::Ticket turn,
-                              const std::vector<std::string>& words, std::size_t key,
+                              const std::vector<std::string>& arguments, std::size_t key,
                               MultiKeyScheduler::DoneCallback done);
 void for_each_key(const RespCall& c, std::size_t step, KeyOperation begin,
                   std::string (*join)(const std::vector<std::string>&)) {
@@ -52,9 +52,9 @@ void for_each_key(const RespCall& c, std::size_t step, KeyOperation begin,
   c.gateway().many_keys.submit(
       {c.answer, count, c.bytes, writes,
        [=, &store = c.store(),
-        words = std::make_shared<std::vector<std::string>>(std::move(c.words))](
+        arguments = std::make_shared<std::vector<std::string>>(std::move(c.words))](
            std::size_t which, MultiKeyScheduler::DoneCallback done) {
-         begin(store, first + which, *words, 1 + which * step, std::move(done));
+         begin(store, first + which, *arguments, 1 + which * step, std::move(done));
        },
        [](const std::string& reply) { return reply.starts_with('-'); }, join,
        c.store().collecting != nullptr});
@@ -73,7 +73,7 @@ std::optional<long long> parse_expiry_time(std::string_view number, bool seconds
     return std::nullopt;
   }
   constexpr long long kMax = std::numeric_limits<long long>::max();
-  const long long scale = seconds ? 1000 : 1, base = from_now ? RespStore::now() : 0;
+  const long long scale = seconds ? 1000 : 1, base = from_now ? RespStore::unix_time_ms() : 0;
   if (*given > (kMax - base) / scale || *given < -(kMax / scale)) {
     error = "ERR invalid expire time in '" + command + "' command";
     return std::nullopt;
@@ -88,28 +88,30 @@ struct SetOptions {
 };
 
 // Whether the option at `i` is an expiry, and if so its time. Advances `i` to its number.
-bool read_expiry_option(const std::vector<std::string>& words, std::size_t& i, SetOptions& into) {
-  const std::string option = strings::to_lower(words[i]);
+bool read_expiry_option(const std::vector<std::string>& arguments, std::size_t& i,
+                        SetOptions& into) {
+  const std::string option = strings::to_lower(arguments[i]);
   if ((option != "ex" && option != "px" && option != "exat" && option != "pxat") ||
-      i + 1 >= words.size())
+      i + 1 >= arguments.size())
     return false;
   const bool from_now = !option.ends_with("at");
-  const auto number = parse_integer(words[++i]);
-  into.until = parse_expiry_time(words[i], option.starts_with("e"), from_now, "set", into.error);
+  const auto number = parse_integer(arguments[++i]);
+  into.until =
+      parse_expiry_time(arguments[i], option.starts_with("e"), from_now, "set", into.error);
   if (number && *number <= 0) into.error = "ERR invalid expire time in 'set' command";
   return true;
 }
 
-SetOptions parse_set_options(const std::vector<std::string>& words) {
+SetOptions parse_set_options(const std::vector<std::string>& arguments) {
   SetOptions options;
   bool timed = false;
-  for (std::size_t i = 3; i < words.size() && options.error.empty(); ++i) {
-    const std::string option = strings::to_lower(words[i]);
+  for (std::size_t i = 3; i < arguments.size() && options.error.empty(); ++i) {
+    const std::string option = strings::to_lower(arguments[i]);
     if (option == "nx" && !options.if_present) options.if_absent = true;
     else if (option == "xx" && !options.if_absent) options.if_present = true;
     else if (option == "get") options.get = true;
     else if (option == "keepttl" && !timed) options.keep = timed = true;
-    else if (!timed && read_expiry_option(words, i, options)) timed = true;
+    else if (!timed && read_expiry_option(arguments, i, options)) timed = true;
     else options.error = kSyntax;
   }
   return options;
@@ -211,8 +213,8 @@ void type(const RespCall& c) {
 void get_many(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
-         auto done) { store.read(turn, words[key], bulk_reply, std::move(done)); },
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& arguments, std::size_t key,
+         auto done) { store.read(turn, arguments[key], bulk_reply, std::move(done)); },
       resp_array);
 }
 
@@ -220,9 +222,9 @@ void set_many(const RespCall& c) {
   if (c.words.size() % 2 == 0) return c.answer(resp_arity_error("mset"));
   for_each_key(
       c, 2,
-      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& arguments, std::size_t key,
          auto done) {
-        store.write(turn, words[key], {words[key + 1], {}}, kOk, std::move(done));
+        store.write(turn, arguments[key], {arguments[key + 1], {}}, kOk, std::move(done));
       },
       [](const auto&) { return kOk; });
 }
@@ -230,18 +232,18 @@ void set_many(const RespCall& c) {
 void remove_many(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
-         auto done) { store.remove(turn, words[key], std::move(done)); },
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& arguments, std::size_t key,
+         auto done) { store.remove(turn, arguments[key], std::move(done)); },
       sum_replies);
 }
 
 void count_existing(const RespCall& c) {
   for_each_key(
       c, 1,
-      [](RespStore& store, ClusterClient::Ticket turn, const auto& words, std::size_t key,
+      [](RespStore& store, ClusterClient::Ticket turn, const auto& arguments, std::size_t key,
          auto done) {
         store.read(
-            turn, words[key], [](const Value& now) { return resp_integer(now ? 1 : 0); },
+            turn, arguments[key], [](const Value& now) { return resp_integer(now ? 1 : 0); },
             std::move(done));
       },
       sum_replies);
@@ -303,7 +305,7 @@ void expire(const RespCall& c) {
         if ((if_none && now->until) || (if_some && !now->until) || (if_later && !later) ||
             (if_sooner && !sooner))
           return no_change(resp_integer(0));
-        if (until <= RespStore::now()) return RespChange{Action::remove, resp_integer(1)};
+        if (until <= RespStore::unix_time_ms()) return RespChange{Action::remove, resp_integer(1)};
         return make_write_change({now->text, until}, resp_integer(1));
       },
       reply_callback(c.answer));
@@ -316,7 +318,7 @@ void ttl(const RespCall& c) {
       [seconds](const Value& now) {
         if (!now) return resp_integer(-2);
         if (!now->until) return resp_integer(-1);
-        const long long left = std::max(*now->until - RespStore::now(), 0LL);
+        const long long left = std::max(*now->until - RespStore::unix_time_ms(), 0LL);
         return resp_integer(seconds ? (left + 500) / 1000 : left);
       },
       reply_callback(c.answer));

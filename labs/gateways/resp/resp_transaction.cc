@@ -14,7 +14,7 @@ struct ReplyCollector final : ReplyChannel {
     replies.emplace_back();
     return replies.size() - 1;
   }
-  void fill(std::uint64_t at, std::string reply) override { replies[at] = std::move(reply); }
+  void set_reply(std::uint64_t at, std::string reply) override { replies[at] = std::move(reply); }
   bool charge_memory(std::uint64_t, std::size_t) override { return true; }
   void reserve(std::uint64_t, std::size_t, std::size_t, std::function<void()> then) override {
     then();
@@ -72,10 +72,11 @@ void watch(const RespCall& c) {
         c.store().key_batcher(), c.next_ticket(), c.words[i],
         [awaited, key = c.words[i], &keys = c.store().key_batcher(), watched = transaction.watched,
          answer = c.answer](const OperationResult& done, const std::string& value) {
-          WatchedKey seen{{}, keys.track_write_count(key)};
-          seen.writes_then = *seen.writes;
-          if (done.outcome == core::Outcome::ok) seen.fingerprint = core::fingerprint(0, value);
-          watched->try_emplace(key, std::move(seen));
+          WatchedKey watched_key{{}, keys.track_write_count(key)};
+          watched_key.writes_then = *watched_key.writes;
+          if (done.outcome == core::Outcome::ok)
+            watched_key.fingerprint = core::fingerprint(0, value);
+          watched->try_emplace(key, std::move(watched_key));
           if (--*awaited == 0) answer(resp_simple("OK"));
         });
 }
@@ -101,8 +102,8 @@ void exec(const RespCall& c) {
       }};
   if (asked.watched) transaction.watched = std::move(*asked.watched);
   c.store().collecting = &transaction;
-  for (auto& [command, words] : asked.queued)
-    command->run({c.session, *command, words, 0, Reply(gathered)});
+  for (auto& [command, arguments] : asked.queued)
+    command->run({c.session, *command, arguments, 0, Reply(gathered)});
   c.store().collecting = nullptr;
   c.answer.charge_memory(c.bytes + asked.bytes);
   c.answer.pause_until_answered();

@@ -21,7 +21,7 @@ ZkSessionTable::ZkSessionTable(world::LoopbackWorld& world, core::NodeId client)
                             world.nodes()[client - 1].name +
                             " is not a client of one: open it on a node of kind "
                             "coordination-client, as in zookeeper@C1");
-  world_.listen(this);
+  world_.add_listener(this);
 }
 
 ZkSessionTable::~ZkSessionTable() {

@@ -58,7 +58,7 @@ class ZkSession : public std::enable_shared_from_this<ZkSession> {
         epoch_ms_(epoch_ms),
         takes_session_(std::move(takes)) {}
 
-  void connect(const ZkConnect& intent) {
+  void handle_connect(const ZkConnect& intent) {
     guest_ = book_.add_session([self = weak_from_this()](const GuestInsides* shown) {
       if (const auto visit = self.lock()) visit->on_state_update(shown);
     });
@@ -73,7 +73,7 @@ class ZkSession : public std::enable_shared_from_this<ZkSession> {
     submit_call(call);
     check_session_timeout(cluster_);
   }
-  void request(ZkRequest wanted) {
+  void handle_request(ZkRequest wanted) {
     request_ = std::move(wanted);
     switch (request_.code) {
       case ZkOpCode::ping:
@@ -246,13 +246,13 @@ class ZkSession : public std::enable_shared_from_this<ZkSession> {
   void on_watch_restored(const coordination::SessionReply& now) {
     const coordination::Watch& watch = request_.watches[watch_++];
     const auto since = static_cast<std::uint64_t>(std::max<std::int64_t>(request_.seen, 0));
-    std::optional<EventType> what;
-    if (!now.found) what = watch.there ? std::optional(EventType::removed) : std::nullopt;
-    else if (!watch.there) what = EventType::created;
+    std::optional<EventType> event_type;
+    if (!now.found) event_type = watch.there ? std::optional(EventType::removed) : std::nullopt;
+    else if (!watch.there) event_type = EventType::created;
     else if (watch.aspect == coordination::WatchType::children) {
-      if (now.found->stat.children_modified > since) what = EventType::children;
-    } else if (now.found->stat.modified > since) what = EventType::changed;
-    if (what) events_ += encode_watch_event({*what, watch.path});
+      if (now.found->stat.children_modified > since) event_type = EventType::children;
+    } else if (now.found->stat.modified > since) event_type = EventType::changed;
+    if (event_type) events_ += encode_watch_event({*event_type, watch.path});
     restore_next_watch();
   }
 
@@ -293,11 +293,11 @@ class ZkHandler final : public ProtocolHandler {
       if (std::exchange(greeted_, true)) {
         ZkRequest request = read_zk_request(message);
         visit_->reserve_reply();
-        visit_->request(std::move(request));
+        visit_->handle_request(std::move(request));
       } else {
         const ZkConnect connect = read_zk_connect(message);
         visit_->reserve_reply();
-        visit_->connect(connect);
+        visit_->handle_connect(connect);
       }
       return length;
     } catch (const BadZookeeper&) {

@@ -13,7 +13,7 @@ class JuteReader {
  public:
   explicit JuteReader(std::string_view bytes) : left_(bytes) {}
 
-  std::uint64_t number(std::size_t size) {
+  std::uint64_t read_big_endian(std::size_t size) {
     if (left_.size() < size) throw BadZookeeper("the message ends too early");
     std::uint64_t value = 0;
     for (std::size_t i = 0; i < size; ++i)
@@ -21,22 +21,22 @@ class JuteReader {
     left_.remove_prefix(size);
     return value;
   }
-  std::int32_t int32() { return static_cast<std::int32_t>(number(4)); }
-  std::int64_t int64() { return static_cast<std::int64_t>(number(8)); }
-  bool boolean() { return number(1) != 0; }
+  std::int32_t int32() { return static_cast<std::int32_t>(read_big_endian(4)); }
+  std::int64_t int64() { return static_cast<std::int64_t>(read_big_endian(8)); }
+  bool boolean() { return read_big_endian(1) != 0; }
   // -1 means null, which is treated as empty.
   std::string text() {
     const std::int32_t length = int32();
     if (length < 0) return "";
     if (static_cast<std::size_t>(length) > left_.size())
       throw BadZookeeper("a string is longer than its message");
-    const std::string_view all = left_.substr(0, static_cast<std::size_t>(length));
-    left_.remove_prefix(all.size());
-    return std::string(all);
+    const std::string_view bytes = left_.substr(0, static_cast<std::size_t>(length));
+    left_.remove_prefix(bytes.size());
+    return std::string(bytes);
   }
   bool next_is_null() const { return JuteReader(*this).int32() < 0; }
   // A list's length. Each item takes at least four bytes.
-  std::size_t count(std::size_t most) {
+  std::size_t read_list_length(std::size_t most) {
     const std::int32_t items = int32();
     if (items < 0) return 0;
     if (static_cast<std::size_t>(items) > std::min(most, left_.size() / 4))
@@ -51,13 +51,17 @@ class JuteReader {
 
 class JuteWriter {
  public:
-  JuteWriter& number(std::uint64_t value, std::size_t size) {
+  JuteWriter& write_big_endian(std::uint64_t value, std::size_t size) {
     for (std::size_t i = size; i-- > 0;) out_ += static_cast<char>(value >> (8 * i) & 0xff);
     return *this;
   }
-  JuteWriter& int32(std::int64_t value) { return number(static_cast<std::uint64_t>(value), 4); }
-  JuteWriter& int64(std::int64_t value) { return number(static_cast<std::uint64_t>(value), 8); }
-  JuteWriter& boolean(bool value) { return number(value ? 1 : 0, 1); }
+  JuteWriter& int32(std::int64_t value) {
+    return write_big_endian(static_cast<std::uint64_t>(value), 4);
+  }
+  JuteWriter& int64(std::int64_t value) {
+    return write_big_endian(static_cast<std::uint64_t>(value), 8);
+  }
+  JuteWriter& boolean(bool value) { return write_big_endian(value ? 1 : 0, 1); }
   JuteWriter& text(std::string_view value) {
     int32(static_cast<std::int64_t>(value.size()));
     out_ += value;
@@ -82,9 +86,9 @@ class JuteWriter {
   }
   // With its length prefix.
   std::string framed_message() const {
-    JuteWriter all;
-    all.text(out_);
-    return all.out_;
+    JuteWriter frame;
+    frame.text(out_);
+    return frame.out_;
   }
   std::string take() { return std::move(out_); }
 
@@ -94,7 +98,7 @@ class JuteWriter {
 
 // ACLs are not stored: all clients may do everything.
 void skip_acl(JuteReader& in) {
-  for (std::size_t left = in.count(1000); left > 0; --left) {
+  for (std::size_t left = in.read_list_length(1000); left > 0; --left) {
     in.int32();
     in.text();
     in.text();
@@ -153,7 +157,7 @@ void read_watches(JuteReader& in, ZkRequest& into, const ZkLimits& limits) {
   using coordination::WatchType;
   into.seen = in.int64();
   const auto read = [&](WatchType aspect, bool there) {
-    for (std::size_t left = in.count(limits.watches); left > 0; --left)
+    for (std::size_t left = in.read_list_length(limits.watches); left > 0; --left)
       into.watches.push_back({aspect, in.text(), there});
   };
   read(WatchType::data, true);
@@ -198,7 +202,7 @@ ZkError error_of(Status status) {
 
 std::size_t zk_frame_length(std::string_view bytes, const ZkLimits& limits) {
   if (bytes.size() < 4) return 0;
-  const std::uint64_t length = JuteReader(bytes).number(4);
+  const std::uint64_t length = JuteReader(bytes).read_big_endian(4);
   if (length > limits.message) throw BadZookeeper("the message is too long");
   return bytes.size() < length + 4 ? 0 : static_cast<std::size_t>(length) + 4;
 }

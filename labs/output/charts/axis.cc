@@ -59,7 +59,7 @@ float TimeAxis::x(Time at) const {
       -kFar, kFar);
 }
 
-Time TimeAxis::at(float x) const { return shown.from + duration_of(x - left); }
+Time TimeAxis::time_at(float x) const { return shown.from + duration_of(x - left); }
 
 Duration TimeAxis::duration_of(float pixels) const {
   return from_nanos(static_cast<double>(pixels) / std::max(1.0, static_cast<double>(right - left)) *

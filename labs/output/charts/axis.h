@@ -32,7 +32,7 @@ struct TimeAxis {
   float left = 0, right = 1;  // Where it begins and ends, in pixels.
 
   float x(core::Time at) const;  // Clamped to a million pixels, which a draw list can handle.
-  core::Time at(float x) const;
+  core::Time time_at(float x) const;
   core::Duration duration_of(float pixels) const;  // The duration that this many pixels span.
 };
 

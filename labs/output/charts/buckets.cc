@@ -35,44 +35,44 @@ BucketGrid grid_of(Time from, Time to, Duration step) {
 // Reuses the grid's cached pieces and reads the rest: the earlier ones, and those from the first
 // open piece on.
 template <class T, class Read>
-const T* ColumnCache::get_or_read(std::map<Key, CacheEntry<T>>& all, const Key& key,
+const T* ColumnCache::get_or_read(std::map<Key, CacheEntry<T>>& cache, const Key& key,
                                   const timeline::Timeline& line, const BucketGrid& grid,
                                   const Read& read) {
-  CacheEntry<T>& known = all[key];
-  known.idle = 0;
+  CacheEntry<T>& entry = cache[key];
+  entry.idle = 0;
   // Nothing has happened since, so even the open pieces are unchanged.
-  const bool same = known.rows == line.rows() && grid.first >= known.first &&
-                    grid.end - known.first <= static_cast<std::int64_t>(known.pieces.size());
-  if (same) return known.pieces.data() + (grid.first - known.first);
-  known.rows = line.rows();
+  const bool same = entry.rows == line.rows() && grid.first >= entry.first &&
+                    grid.end - entry.first <= static_cast<std::int64_t>(entry.pieces.size());
+  if (same) return entry.pieces.data() + (grid.first - entry.first);
+  entry.rows = line.rows();
   const std::int64_t closed =
       std::clamp(line.end().time_since_epoch().count() / grid.step.count(), grid.first, grid.end);
-  if (grid.end < known.first || grid.first > known.closed) {
-    known.first = known.closed = grid.first;
-    known.pieces.clear();
+  if (grid.end < entry.first || grid.first > entry.closed) {
+    entry.first = entry.closed = grid.first;
+    entry.pieces.clear();
   }
-  known.pieces.resize(static_cast<std::size_t>(known.closed - known.first));
-  if (grid.first < known.first) {
-    read(grid.first, known.first, known.pieces, known.pieces.begin());
-    pieces_read_ += static_cast<std::uint64_t>(known.first - grid.first);
-    known.first = grid.first;
+  entry.pieces.resize(static_cast<std::size_t>(entry.closed - entry.first));
+  if (grid.first < entry.first) {
+    read(grid.first, entry.first, entry.pieces, entry.pieces.begin());
+    pieces_read_ += static_cast<std::uint64_t>(entry.first - grid.first);
+    entry.first = grid.first;
   }
   const auto most = static_cast<std::int64_t>(4 * grid.count() + 64);
-  if (grid.first - known.first > most) {  // The view has scrolled far forward or back.
-    known.pieces.erase(known.pieces.begin(), known.pieces.begin() + static_cast<std::ptrdiff_t>(
-                                                                        grid.first - known.first));
-    known.first = grid.first;
+  if (grid.first - entry.first > most) {  // The view has scrolled far forward or back.
+    entry.pieces.erase(entry.pieces.begin(), entry.pieces.begin() + static_cast<std::ptrdiff_t>(
+                                                                        grid.first - entry.first));
+    entry.first = grid.first;
   }
-  if (known.closed - grid.end > most) {
-    known.closed = grid.end;
-    known.pieces.resize(static_cast<std::size_t>(known.closed - known.first));
+  if (entry.closed - grid.end > most) {
+    entry.closed = grid.end;
+    entry.pieces.resize(static_cast<std::size_t>(entry.closed - entry.first));
   }
-  if (known.closed < grid.end) {
-    read(known.closed, grid.end, known.pieces, known.pieces.end());
-    pieces_read_ += static_cast<std::uint64_t>(grid.end - known.closed);
-    known.closed = std::max(known.closed, closed);
+  if (entry.closed < grid.end) {
+    read(entry.closed, grid.end, entry.pieces, entry.pieces.end());
+    pieces_read_ += static_cast<std::uint64_t>(grid.end - entry.closed);
+    entry.closed = std::max(entry.closed, closed);
   }
-  return known.pieces.data() + (grid.first - known.first);
+  return entry.pieces.data() + (grid.first - entry.first);
 }
 
 const ColumnSummary* ColumnCache::columns_for(const timeline::Timeline& line,
@@ -121,9 +121,9 @@ record::NameId ColumnCache::metric_id(const timeline::Timeline& line, const std:
 }
 
 void ColumnCache::end_frame() {
-  const auto forget = [](auto& all) {
-    for (auto entry = all.begin(); entry != all.end();)
-      entry = ++entry->second.idle > kKept ? all.erase(entry) : std::next(entry);
+  const auto forget = [](auto& cache) {
+    for (auto entry = cache.begin(); entry != cache.end();)
+      entry = ++entry->second.idle > kKept ? cache.erase(entry) : std::next(entry);
   };
   forget(columns_);
   forget(percentiles_);

@@ -73,7 +73,7 @@ class ColumnCache {
     int idle = 0;
   };
   template <class T, class Read>
-  const T* get_or_read(std::map<Key, CacheEntry<T>>& all, const Key& key,
+  const T* get_or_read(std::map<Key, CacheEntry<T>>& cache, const Key& key,
                        const timeline::Timeline& line, const BucketGrid& grid, const Read& read);
 
   std::map<Key, CacheEntry<timeline::ColumnSummary>> columns_;

@@ -147,7 +147,7 @@ void FaultTracker::track_partition(const timeline::Timeline& line, const Mark& m
   cut_ = std::move(now);
 }
 
-void FaultTracker::read(const timeline::Timeline& line) {
+void FaultTracker::catch_up(const timeline::Timeline& line) {
   if (line.unique_id() != line_) {
     *this = {};
     line_ = line.unique_id();
@@ -161,11 +161,12 @@ void FaultTracker::read(const timeline::Timeline& line) {
 std::vector<FaultBand> FaultTracker::bands(const timeline::Timeline& line, const TimeAxis& time,
                                            Time until) const {
   std::vector<FaultBand> bands;
-  const auto seen = [&](Time from, Time to) {
+  const auto is_visible = [&](Time from, Time to) {
     return from < time.shown.to && to > time.shown.from && from <= until;
   };
   for (const OngoingFault& ongoing_fault : lasting_)
-    if (seen(ongoing_fault.band.from, ongoing_fault.band.to)) bands.push_back(ongoing_fault.band);
+    if (is_visible(ongoing_fault.band.from, ongoing_fault.band.to))
+      bands.push_back(ongoing_fault.band);
   const Duration pixel = time.duration_of(1);
   for (const auto& node : line.recording().header().nodes) {
     const auto& spells = line.state_intervals(node.id);
@@ -176,12 +177,12 @@ std::vector<FaultBand> FaultTracker::bands(const timeline::Timeline& line, const
     for (; spell != spells.end() && spell->since < time.shown.to; ++spell) {
       if (spell->up && !spell->paused) continue;
       const Time to = spell + 1 == spells.end() ? Time::max() : (spell + 1)->since;
-      const FaultBand::Kind what = spell->up ? FaultBand::Kind::paused : FaultBand::Kind::down;
+      const FaultBand::Kind kind = spell->up ? FaultBand::Kind::paused : FaultBand::Kind::down;
       const bool goes_on = !bands.empty() && bands.back().node == node.id &&
-                           bands.back().what == what && spell->since - bands.back().to < pixel;
+                           bands.back().what == kind && spell->since - bands.back().to < pixel;
       if (goes_on) bands.back().to = to;
-      else if (seen(spell->since, to))
-        bands.push_back({what, spell->since, to,
+      else if (is_visible(spell->since, to))
+        bands.push_back({kind, spell->since, to,
                          node_name(line, node.id) + (spell->up ? " is paused" : " is down"),
                          node.id});
     }
@@ -224,34 +225,34 @@ std::vector<MarkGlyph> merge_marks_into_glyphs(const std::vector<Mark>& marks, c
 
 std::string glyph_text(const timeline::Timeline& line, const MarkGlyph& glyph,
                        std::size_t at_most) {
-  std::string all;
+  std::string text;
   const auto& marks = line.marks();
   for (std::size_t i = glyph.first; i < std::min(glyph.first + glyph.count, marks.size()); ++i) {
     if (i - glyph.first == at_most)
-      return all + "\nand " + std::to_string(glyph.count - at_most) + " more";
+      return text + "\nand " + std::to_string(glyph.count - at_most) + " more";
     const Mark& mark = marks[i];
     const std::string node = node_name(line, line.recording().at(mark.row).event.node);
     const std::string body = body_of(line, mark.row);
-    std::string words;
+    std::string fragment;
     switch (mark.kind) {
       case Mark::Kind::command:
-        words = body;
+        fragment = body;
         break;
       case Mark::Kind::crash:
-        words = node + " crashed" + (body.empty() ? "" : ": " + body);
+        fragment = node + " crashed" + (body.empty() ? "" : ": " + body);
         break;
       case Mark::Kind::restart:
-        words = node + " restarted";
+        fragment = node + " restarted";
         break;
       case Mark::Kind::violation:
-        words = "A guarantee was broken: " + body;
+        fragment = "A guarantee was broken: " + body;
         break;
     }
-    all += (all.empty() ? "" : "\n") + strings::format_time(mark.at) + "  " + words;
+    text += (text.empty() ? "" : "\n") + strings::format_time(mark.at) + "  " + fragment;
   }
   if (glyph.count > 0 && glyph.first < marks.size())
-    all += wall_time_tooltip(line.recording(), marks[glyph.first].at);
-  return all;
+    text += wall_time_tooltip(line.recording(), marks[glyph.first].at);
+  return text;
 }
 
 std::string band_text(const FaultBand& band, Time now) {
@@ -265,13 +266,13 @@ std::vector<FaultBand> merge_bands(std::vector<FaultBand> bands) {
   std::sort(bands.begin(), bands.end(), [](const FaultBand& a, const FaultBand& b) {
     return std::pair(a.what, a.from) < std::pair(b.what, b.from);
   });
-  std::vector<FaultBand> all;
+  std::vector<FaultBand> merged;
   for (const FaultBand& band : bands) {
-    if (!all.empty() && all.back().what == band.what && band.from <= all.back().to)
-      all.back().to = std::max(all.back().to, band.to);
-    else all.push_back({band.what, band.from, band.to, {}, core::kNobody});
+    if (!merged.empty() && merged.back().what == band.what && band.from <= merged.back().to)
+      merged.back().to = std::max(merged.back().to, band.to);
+    else merged.push_back({band.what, band.from, band.to, {}, core::kNobody});
   }
-  return all;
+  return merged;
 }
 
 }  // namespace charts

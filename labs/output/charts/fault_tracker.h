@@ -24,7 +24,7 @@ std::vector<FaultBand> merge_bands(std::vector<FaultBand> bands);
 // Reads a run's commands incrementally, and tracks which ones last and until when.
 class FaultTracker {
  public:
-  void read(const timeline::Timeline& line);
+  void catch_up(const timeline::Timeline& line);
   // The bands that overlap a time range: from commands, and from nodes that are down or paused.
   std::vector<FaultBand> bands(const timeline::Timeline& line, const TimeAxis& time,
                                core::Time until) const;

@@ -54,13 +54,25 @@ StyleIndexMap assign_style_indexes() {
       std::set<std::size_t> taken;
       for (const auto mechanism : mechanisms_of[message])
         for (const auto other : messages_of[mechanism])
-          if (const auto known = places.find(other); known != places.end())
-            taken.insert(known->second);
+          if (const auto it = places.find(other); it != places.end()) taken.insert(it->second);
       std::size_t place = 0;
       while (taken.contains(place)) ++place;
       places.emplace(message, place);
     }
   return places;
+}
+
+// Also for the message of a part, such as `range 7 / AppendReply`.
+bool is_declared_reply(std::string_view name) {
+  thread_local std::set<std::string_view> replies;
+  thread_local std::size_t kinds = 0;  // Families are loaded while the window is open.
+  if (const auto& all = catalog::kinds(); kinds != all.size()) {
+    kinds = all.size();
+    for (const auto* kind : all) replies.insert(kind->replies.begin(), kind->replies.end());
+  }
+  if (const auto part = name.rfind(core::kInside); part != name.npos)
+    name.remove_prefix(part + core::kInside.size());
+  return replies.contains(name);
 }
 
 }  // namespace
@@ -72,16 +84,14 @@ MessageStyle style_of_message(std::string_view name) {
     kinds = catalog::kinds().size();
     places = assign_style_indexes();
   }
-  if (const auto known = places.find(name); known != places.end()) return style_at(known->second);
+  if (const auto it = places.find(name); it != places.end()) return style_at(it->second);
   std::size_t letters = 0;  // A run from a newer version: any stable number will do.
   for (const char c : name) letters = letters * 31 + static_cast<unsigned char>(c);
   return style_at(letters % (kOrders * 5));
 }
 
 DashPattern dash_of_message(std::string_view name) {
-  const bool answer =
-      name.ends_with("Reply") || name.ends_with("Response") || name.ends_with("Ack");
-  return dash_of_glyph(style_of_message(name).glyph, answer);
+  return dash_of_glyph(style_of_message(name).glyph, is_declared_reply(name));
 }
 
 }  // namespace charts

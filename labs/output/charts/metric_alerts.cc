@@ -40,15 +40,15 @@ double alert_threshold(const core::Metric& gauge) {
 }
 
 std::string alert_text(const core::Metric& metric, double amount) {
-  const std::string_view words = metric.trouble;
-  const std::size_t at = words.find('%');
-  if (at == std::string_view::npos) return std::string(words);
+  const std::string_view text = metric.trouble;
+  const std::size_t at = text.find('%');
+  if (at == std::string_view::npos) return std::string(text);
   const std::string number =
       metric.unit == "ms" && !is_counter_metric(metric)
           ? strings::format_duration(Duration(static_cast<std::int64_t>(amount * 1e6)))
           : strings::format_count(std::round(amount)) +
                 (metric.unit == "percent" && !is_counter_metric(metric) ? " %" : "");
-  return std::string(words.substr(0, at)) + number + std::string(words.substr(at + 1));
+  return std::string(text.substr(0, at)) + number + std::string(text.substr(at + 1));
 }
 
 std::string alert_label(const core::Metric& metric) {

@@ -6,8 +6,8 @@
 namespace charts {
 namespace {
 
-Color band_color(const Theme& theme, FaultBand::Kind what) {
-  switch (what) {
+Color band_color(const Theme& theme, FaultBand::Kind kind) {
+  switch (kind) {
     case FaultBand::Kind::cut:
       return theme.bad;
     case FaultBand::Kind::disturbed:
@@ -27,12 +27,12 @@ std::vector<Vertex> marker_positions(const PlotLine& line, const TimeAxis& time,
   if (line.cells.empty()) return places;
   // Place markers at multiples of a duration, so that they move with the line.
   const core::Duration step = std::max(time.duration_of(apart), core::Duration(1));
-  const core::Duration own = step / static_cast<core::Duration::rep>(looks + 1) *
-                             static_cast<core::Duration::rep>(line.look + 1);
+  const core::Duration offset = step / static_cast<core::Duration::rep>(looks + 1) *
+                                static_cast<core::Duration::rep>(line.look + 1);
   auto n = std::max<core::Duration::rep>(
       0, time.shown.from.time_since_epoch().count() / step.count() - 1);
-  for (; core::kStart + step * n + own < time.shown.to; ++n) {
-    const core::Time at = core::kStart + step * n + own;
+  for (; core::kStart + step * n + offset < time.shown.to; ++n) {
+    const core::Time at = core::kStart + step * n + offset;
     const Bucket* const cell = line.at(at);
     if (at < time.shown.from || cell == nullptr || std::isnan(cell->last)) continue;
     const auto k = static_cast<std::int64_t>(cell - line.cells.data()) + line.grid.first;
@@ -192,16 +192,16 @@ void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_wo
         p.rect({std::floor((at.left + at.right) / 2 + p.px(dx)), at.top + p.px(3),
                 std::floor((at.left + at.right) / 2 + p.px(dx + 1.5f)), at.bottom - p.px(3)},
                t.text);
-  const std::string words = bar.kind == Kind::down       ? "down"
-                            : bar.kind == Kind::paused   ? ""
-                            : bar.kind == Kind::outdated ? "outdated " + bar.role
-                                                         : bar.role;
-  if (!with_words || bar.kind == Kind::usual || words.empty()) return;
-  const Vertex size = p.measure_text(words, Font::small_mono);
+  const std::string text = bar.kind == Kind::down       ? "down"
+                           : bar.kind == Kind::paused   ? ""
+                           : bar.kind == Kind::outdated ? "outdated " + bar.role
+                                                        : bar.role;
+  if (!with_words || bar.kind == Kind::usual || text.empty()) return;
+  const Vertex size = p.measure_text(text, Font::small_mono);
   if (size.x + p.px(8) > at.right - at.left || size.y > at.bottom - at.top + p.px(3)) return;
   if (bar.kind == Kind::down)
     p.rect({at.left + p.px(2), at.top, at.left + size.x + p.px(7), at.bottom}, t.ground);
-  p.text({at.left + p.px(4), middle - size.y / 2}, words, front, Font::small_mono);
+  p.text({at.left + p.px(4), middle - size.y / 2}, text, front, Font::small_mono);
 }
 
 void paint_bands(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,

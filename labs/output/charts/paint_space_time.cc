@@ -230,11 +230,11 @@ void paint_crashes_and_restarts(Painter& p, const SpaceTimeChart& chart) {
       if (mark.kind == Kind::command) continue;
       const core::NodeId node = chart.line.recording().at(mark.row).event.node;
       if (node == core::kNobody) continue;
-      const auto what = mark.kind == Kind::crash     ? EventMarker::Kind::crash
-                        : mark.kind == Kind::restart ? EventMarker::Kind::restart
-                                                     : EventMarker::Kind::violation;
+      const auto marker_kind = mark.kind == Kind::crash     ? EventMarker::Kind::crash
+                               : mark.kind == Kind::restart ? EventMarker::Kind::restart
+                                                            : EventMarker::Kind::violation;
       paint_marker_with_tooltip(
-          p, {what, x, chart.lanes.y(node), static_cast<std::uint32_t>(mark.row)},
+          p, {marker_kind, x, chart.lanes.y(node), static_cast<std::uint32_t>(mark.row)},
           1 - chart.shapes.detail, chart.tooltips);
     }
   }
@@ -270,7 +270,7 @@ void paint_space_time(Painter& p, const SpaceTimeChart& chart) {
 void paint_shapes(Painter& p, const record::Recording& run, const SpaceTimeShapes& shapes,
                   const ShapeTooltips& tooltips) {
   if (shapes.detail <= 0) return;
-  for (const Operation& o : shapes.operations) {
+  for (const OperationBar& o : shapes.operations) {
     const ScopedGroup group(p, "operation", [&] { return tooltips.operation(o); });
     const Color color = o.ok ? p.theme.good : o.complete == kNoRow ? p.theme.faint : p.theme.warn;
     p.line({o.x0, o.y}, {std::max(o.x1, o.x0 + p.px(1)), o.y},

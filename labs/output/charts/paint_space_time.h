@@ -33,7 +33,7 @@ std::vector<FaultBand> only_network_faults(std::vector<FaultBand> bands);
 // Required if the painter has groups.
 struct ShapeTooltips {
   std::function<std::string(const Arrow&)> arrow;
-  std::function<std::string(const Operation&)> operation;
+  std::function<std::string(const OperationBar&)> operation;
   std::function<std::string(const EventMarker&)> sign;
 };
 

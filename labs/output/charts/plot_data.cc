@@ -59,10 +59,10 @@ std::vector<Bucket> node_buckets(const PlotContext& m, core::NodeId node) {
   return cells;
 }
 
-void combine(std::vector<Bucket>& all, const std::vector<Bucket>& more, NodeAggregation how) {
-  if (all.empty()) return void(all = more);
-  for (std::size_t i = 0; i < std::min(all.size(), more.size()); ++i) {
-    Bucket& a = all[i];
+void combine(std::vector<Bucket>& combined, const std::vector<Bucket>& more, NodeAggregation how) {
+  if (combined.empty()) return void(combined = more);
+  for (std::size_t i = 0; i < std::min(combined.size(), more.size()); ++i) {
+    Bucket& a = combined[i];
     const Bucket& b = more[i];
     if (std::isnan(b.last)) continue;
     if (std::isnan(a.last)) a = b;
@@ -123,27 +123,28 @@ void add_lines(PlotData& plot, const PlotContext& m) {
   if (percentiles) return add_percentiles(plot, m, 0, nodes[0], m.spec.node + " ");
   if (m.spec.nodes == NodeAggregation::sum || m.spec.nodes == NodeAggregation::max ||
       (m.info.kind == MetricKind::timing && m.spec.nodes == NodeAggregation::each)) {
-    std::vector<Bucket> all;
+    std::vector<Bucket> combined;
     if (m.info.kind == MetricKind::timing) {
       for (const core::NodeId node : nodes) {
         const auto cells = node_buckets(m, node);
-        if (all.empty()) all = cells;
+        if (combined.empty()) combined = cells;
         else
-          for (std::size_t i = 0; i < std::min(all.size(), cells.size()); ++i)
+          for (std::size_t i = 0; i < std::min(combined.size(), cells.size()); ++i)
             if (!std::isnan(cells[i].last))
-              all[i] = std::isnan(all[i].last)
-                           ? cells[i]
-                           : Bucket{std::min(all[i].least, cells[i].least),
-                                    std::max(all[i].greatest, cells[i].greatest), cells[i].last};
+              combined[i] =
+                  std::isnan(combined[i].last)
+                      ? cells[i]
+                      : Bucket{std::min(combined[i].least, cells[i].least),
+                               std::max(combined[i].greatest, cells[i].greatest), cells[i].last};
       }
     } else {
-      for (const core::NodeId node : nodes) combine(all, node_buckets(m, node), m.spec.nodes);
+      for (const core::NodeId node : nodes) combine(combined, node_buckets(m, node), m.spec.nodes);
     }
     add_line(plot, m,
              m.info.kind == MetricKind::timing      ? "all samples"
              : m.spec.nodes == NodeAggregation::sum ? "sum"
                                                     : "highest",
-             0, core::kNobody, std::move(all));
+             0, core::kNobody, std::move(combined));
     return;
   }
   for (std::size_t i = 0; i < nodes.size(); ++i)
@@ -230,12 +231,12 @@ std::string value_text_at(const PlotData& plot, const PlotLine& line, const Plot
   if (line.source > 0 && at < source.from) return value_text(kNoValue);
   if (line.stepped && line.node != core::kNobody) {
     const timeline::Series* const series = source.line->find(line.node, name);
-    const Time own = at - line.shift;
-    const auto downs = downtimes_of(*source.line, line.node, own, own + Duration(1));
+    const Time line_time = at - line.shift;
+    const auto downs = downtimes_of(*source.line, line.node, line_time, line_time + Duration(1));
     if (!downs.empty()) return "down";
     double value = 0;
-    return series != nullptr && series->samples.value_at(own, value) ? value_text(value)
-                                                                     : value_text(kNoValue);
+    return series != nullptr && series->samples.value_at(line_time, value) ? value_text(value)
+                                                                           : value_text(kNoValue);
   }
   const Bucket* cell = line.at(at);
   // The current piece is incomplete or empty, so use one of the two before it.

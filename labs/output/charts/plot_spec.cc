@@ -76,22 +76,22 @@ std::string text_of(const PlotSpec& spec) {
 }
 
 std::optional<PlotSpec> parse_plot_spec(std::string_view text) {
-  const auto words = strings::split_nonempty(text, ' ');
-  if (words.size() < 2 || (words[0] != "metric" && words[0] != "roles")) return std::nullopt;
+  const auto tokens = strings::split_nonempty(text, ' ');
+  if (tokens.size() < 2 || (tokens[0] != "metric" && tokens[0] != "roles")) return std::nullopt;
   PlotSpec spec;
-  spec.what = words[0] == "roles" ? PlotSpec::Kind::roles : PlotSpec::Kind::metric;
-  spec.name = unescaped(words[1]);
-  for (std::size_t i = 2; i < words.size(); ++i)
-    if (!parse_plot_option(words[i], spec)) return std::nullopt;
+  spec.what = tokens[0] == "roles" ? PlotSpec::Kind::roles : PlotSpec::Kind::metric;
+  spec.name = unescaped(tokens[1]);
+  for (std::size_t i = 2; i < tokens.size(); ++i)
+    if (!parse_plot_option(tokens[i], spec)) return std::nullopt;
   return spec;
 }
 
 std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
-  std::vector<MetricInfo> all;
+  std::vector<MetricInfo> metrics;
   const auto entry = [&](std::string_view name) -> MetricInfo& {
-    for (auto& info : all)
+    for (auto& info : metrics)
       if (info.name == name) return info;
-    return all.emplace_back(MetricInfo{std::string(name), MetricKind::gauge, {}, {}, {}});
+    return metrics.emplace_back(MetricInfo{std::string(name), MetricKind::gauge, {}, {}, {}});
   };
   const record::Recording& run = line.recording();
   for (const auto& node : run.header().nodes) {
@@ -115,11 +115,11 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
     if (std::find(info.nodes.begin(), info.nodes.end(), series->node) == info.nodes.end())
       info.nodes.push_back(series->node);
   }
-  return all;
+  return metrics;
 }
 
-const MetricInfo* find_metric(const std::vector<MetricInfo>& all, std::string_view name) {
-  for (const auto& info : all)
+const MetricInfo* find_metric(const std::vector<MetricInfo>& metrics, std::string_view name) {
+  for (const auto& info : metrics)
     if (info.name == name) return &info;
   return nullptr;
 }
@@ -131,19 +131,18 @@ record::NameId name_id(const record::Recording& recording, std::string_view name
   return 0;
 }
 
-std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& all) {
+std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& metrics) {
   if (spec.what == PlotSpec::Kind::roles) return "Roles of " + spec.name;
-  std::string words = spec.name;
+  std::string text = spec.name;
   const auto cut = [&](std::string_view end) {
-    if (words.size() > end.size() + 2 && words.ends_with(end))
-      words.resize(words.size() - end.size());
+    if (text.size() > end.size() + 2 && text.ends_with(end)) text.resize(text.size() - end.size());
   };
   cut("_total");
-  if (const MetricInfo* const info = find_metric(all, spec.name);
+  if (const MetricInfo* const info = find_metric(metrics, spec.name);
       info != nullptr && !info->unit.empty()) {
     // Keep a word such as `operations` that is both the subject and the unit.
-    const std::size_t first = words.find('_');
-    if (first != std::string::npos && words.find('_', first + 1) != std::string::npos)
+    const std::size_t first = text.find('_');
+    if (first != std::string::npos && text.find('_', first + 1) != std::string::npos)
       cut("_" + info->unit);
     else if (info->unit == "ms" || info->unit == "bytes" || info->unit == "percent")
       cut("_" + info->unit);
@@ -151,21 +150,21 @@ std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& all) {
   // The first word is the mechanism's shared prefix. Drop it if the rest still identifies one
   // metric.
   const std::size_t first = spec.name.find('_');
-  if (first != std::string::npos && first + 1 < words.size()) {
+  if (first != std::string::npos && first + 1 < text.size()) {
     const auto shares = [&](const MetricInfo& m) {
       return m.name != spec.name && m.name.starts_with(spec.name.substr(0, first + 1));
     };
     const auto ends_alike = [&](const MetricInfo& m) {
       return m.name != spec.name && m.name.ends_with(spec.name.substr(first));
     };
-    if (std::any_of(all.begin(), all.end(), shares) &&
-        std::none_of(all.begin(), all.end(), ends_alike))
-      words.erase(0, first + 1);
+    if (std::any_of(metrics.begin(), metrics.end(), shares) &&
+        std::none_of(metrics.begin(), metrics.end(), ends_alike))
+      text.erase(0, first + 1);
   }
-  std::replace(words.begin(), words.end(), '_', ' ');
-  if (!words.empty() && words[0] >= 'a' && words[0] <= 'z')
-    words[0] = static_cast<char>(words[0] - 'a' + 'A');
-  return words;
+  std::replace(text.begin(), text.end(), '_', ' ');
+  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z')
+    text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  return text;
 }
 
 namespace {
@@ -225,11 +224,11 @@ struct PlotCandidate {
 // In order: metrics that the lab mentions, the most informative gauge of each unit, timings, roles,
 // and throughput.
 std::vector<PlotSpec> default_plots(const timeline::Timeline& line,
-                                    const std::vector<MetricInfo>& all,
-                                    const std::vector<std::string>& told) {
+                                    const std::vector<MetricInfo>& metrics,
+                                    const std::vector<std::string>& requested) {
   constexpr std::size_t kMaxTold = 4;
   std::vector<PlotCandidate> gauges, timings, counters;
-  for (const auto& info : all) {
+  for (const auto& info : metrics) {
     const record::NameId name = name_id(line.recording(), info.name);
     const MetricScore worth = name == 0 ? MetricScore{} : score_metric(line, info, name);
     if (worth.changes == 0) continue;
@@ -255,8 +254,8 @@ std::vector<PlotSpec> default_plots(const timeline::Timeline& line,
                                                        : PlotSpec::NodeAggregation::max;
     plots.push_back(spec);
   };
-  for (const auto& name : told)
-    if (const MetricInfo* const info = find_metric(all, name);
+  for (const auto& name : requested)
+    if (const MetricInfo* const info = find_metric(metrics, name);
         info != nullptr && plots.size() < kMaxTold)
       add({info, 0});
   const std::size_t first = plots.size();

@@ -44,17 +44,17 @@ struct MetricInfo {
 };
 // In declaration order; undeclared metrics come last.
 std::vector<MetricInfo> metrics_of(const timeline::Timeline& line);
-const MetricInfo* find_metric(const std::vector<MetricInfo>& all, std::string_view name);
+const MetricInfo* find_metric(const std::vector<MetricInfo>& metrics, std::string_view name);
 // The id of a metric's name in a recording; 0: it does not occur.
 record::NameId name_id(const record::Recording& recording, std::string_view name);
 // A display title, such as "Replication lag" for consensus_replication_lag_entries.
-std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& all);
+std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& metrics);
 
 // The most informative plots for any lab: first the metrics that the lab mentions (`told`), then
 // others based on what its kinds declare and what changes.
 std::vector<PlotSpec> default_plots(const timeline::Timeline& line,
-                                    const std::vector<MetricInfo>& all,
-                                    const std::vector<std::string>& told = {});
+                                    const std::vector<MetricInfo>& metrics,
+                                    const std::vector<std::string>& requested = {});
 
 // The metrics that a lab's conditions mention, in order.
 std::vector<std::string> mentioned_metrics(const guide::Lab& lab);

@@ -178,13 +178,13 @@ void mark_stale_leaders(std::vector<RoleRow>& rows) {
 }  // namespace
 
 bool is_leader_role(std::string_view kind, std::string_view role) {
-  const world::Kind* const known = catalog::find_kind(kind);
-  return known != nullptr && !role.empty() && role == known->leading_role;
+  const world::Kind* const kind_info = catalog::find_kind(kind);
+  return kind_info != nullptr && !role.empty() && role == kind_info->leading_role;
 }
 
 std::string epoch_noun(std::string_view kind) {
-  const world::Kind* const known = catalog::find_kind(kind);
-  return std::string(known != nullptr ? known->epoch_word : "epoch");
+  const world::Kind* const kind_info = catalog::find_kind(kind);
+  return std::string(kind_info != nullptr ? kind_info->epoch_word : "epoch");
 }
 
 std::vector<RoleRow> role_rows(const timeline::Timeline& line, const std::string& group,
@@ -223,16 +223,15 @@ std::vector<RoleRow> state_gauge_rows(const timeline::Timeline& line, const Metr
 
 std::string role_text(const RoleRow& row, const RoleBar& bar) {
   using Kind = RoleBar::Kind;
-  std::string words = row.name + ": ";
-  if (bar.kind == Kind::down) words += "down";
-  else if (bar.kind == Kind::paused)
-    words += "paused" + (bar.role.empty() ? "" : " as " + bar.role);
-  else words += bar.role.empty() ? "no role yet" : bar.role;
+  std::string text = row.name + ": ";
+  if (bar.kind == Kind::down) text += "down";
+  else if (bar.kind == Kind::paused) text += "paused" + (bar.role.empty() ? "" : " as " + bar.role);
+  else text += bar.role.empty() ? "no role yet" : bar.role;
   if (bar.epoch > 0 && bar.kind != Kind::down && bar.kind != Kind::changing)
-    words += ", " + row.epoch_word + " " + value_text(bar.epoch);
+    text += ", " + row.epoch_word + " " + value_text(bar.epoch);
   if (bar.kind == Kind::outdated)
-    words += "\nAnother node has a later " + row.epoch_word + ": this one is out of date.";
-  return words + "\n" + strings::format_time(bar.from) + " \u2013 " + strings::format_time(bar.to) +
+    text += "\nAnother node has a later " + row.epoch_word + ": this one is out of date.";
+  return text + "\n" + strings::format_time(bar.from) + " \u2013 " + strings::format_time(bar.to) +
          " (" + strings::format_duration(bar.to - bar.from) + ")";
 }
 

@@ -136,8 +136,8 @@ class SpaceTimeBuilder {
     for (const std::uint32_t row : chosen_) process_row(*run_.chunk_of(row), row);
     if (ask_.only != nullptr) return;
     for (std::size_t row = begin_; row < end_;) {
-      const auto held = run_.chunk_of(row);
-      const record::Chunk& chunk = *held;
+      const auto chunk_ptr = run_.chunk_of(row);
+      const record::Chunk& chunk = *chunk_ptr;
       for (const std::size_t stop = std::min(end_, chunk.first_row + record::kChunkRows);
            row < stop; ++row)
         process_row(chunk, row);
@@ -186,14 +186,14 @@ class SpaceTimeBuilder {
   }
 
   // `room`: the sign is omitted with more visible events than this. Node faults are always shown.
-  void add_marker(const Event& e, std::uint32_t row, EventMarker::Kind what, double room) {
+  void add_marker(const Event& e, std::uint32_t row, EventMarker::Kind kind, double room) {
     if (room < kAlways && ask_.lanes.is_thin(e.node)) return;
     const double thousands =
         std::max(0.1, static_cast<double>(ask_.time.right - ask_.time.left) / 1000);
     if (!is_node(e.node) || static_cast<double>(out_.events) > room * thousands || !is_visible(row))
       return;
     out_.signs.push_back(
-        {what, x_of(timeline::to_nanos(e.at)), lane_y(e.node), row, emphasis_of(e.node, row)});
+        {kind, x_of(timeline::to_nanos(e.at)), lane_y(e.node), row, emphasis_of(e.node, row)});
   }
   bool is_hidden_type(record::NameId type) const { return hides_ && ask_.hidden->count(type) > 0; }
 
@@ -333,7 +333,7 @@ class SpaceTimeBuilder {
     if (ask_.lanes.is_thin(open.node)) return;
     const float y =
         lane_y(open.node) + ask_.scale * (7 + 4 * static_cast<float>(open.slot % kMaxSlots));
-    Operation operation{open.x, x1, y, open.invoke, complete, ok, Emphasis::usual};
+    OperationBar operation{open.x, x1, y, open.invoke, complete, ok, Emphasis::usual};
     const std::uint32_t row = complete != kNoRow ? complete : open.invoke;
     if (ask_.cone != nullptr) operation.light = emphasis_of(open.node, row);
     out_.operations.push_back(operation);
@@ -422,7 +422,7 @@ std::string outcome_text(const timeline::Timeline& line, const SpaceTimeShapes& 
     if (a.ends == Arrow::Delivery::under_way) return "is still in flight";
     return (a.ends == Arrow::Delivery::lost ? "is lost after " : "arrives after ") + after(a.end);
   }
-  for (const Operation& o : shapes.operations)
+  for (const OperationBar& o : shapes.operations)
     if (o.invoke == row)
       return o.complete == kNoRow ? "has no response in the visible range"
                                   : "ends after " + after(o.complete) + ": " +
@@ -460,7 +460,7 @@ std::uint32_t hit_test(const SpaceTimeShapes& shapes, float x, float y, float re
     if (a.ends != Arrow::Delivery::under_way) take(std::hypot(x - a.x1, y - a.y1) * 0.8f, a.end);
     take(distance_to(x, y, a) + 1, a.send);
   }
-  for (const Operation& o : shapes.operations)
+  for (const OperationBar& o : shapes.operations)
     if (x >= o.x0 - 1 && x <= o.x1 + 1)
       take(std::abs(y - o.y) + 0.5f, o.invoke != kNoRow ? o.invoke : o.complete);
   return found;

@@ -67,7 +67,7 @@ struct EventMarker {  // A glyph on a lane.
   std::uint32_t row = 0;
   Emphasis light = Emphasis::usual;
 };
-struct Operation {              // A client operation, from invoke to complete.
+struct OperationBar {           // A client operation, from invoke to complete.
   float x0 = 0, x1 = 0, y = 0;  // Concurrent operations are stacked.
   std::uint32_t invoke = kNoRow, complete = kNoRow;
   bool ok = false;
@@ -77,7 +77,7 @@ struct Operation {              // A client operation, from invoke to complete.
 struct SpaceTimeShapes {
   std::vector<Arrow> arrows;
   std::vector<EventMarker> signs;
-  std::vector<Operation> operations;
+  std::vector<OperationBar> operations;
   // By lane: 0 to 1 for each piece of `kPiece` pixels; empty: not needed.
   std::vector<std::vector<float>> density;
   std::size_t events = 0;  // In the visible range.

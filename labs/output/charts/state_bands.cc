@@ -20,9 +20,9 @@ constexpr std::size_t kChunksPerCall = 4, kSmallRun = 128 * record::kChunkRows;
 StateIndicator level_indicator(std::string_view label, Severity tone, double amount) {
   return {label, tone, false, amount, amount};
 }
-StateIndicator count_indicator(std::string_view label, std::uint64_t all, std::uint64_t settled) {
-  return {label, Severity::usual, true, static_cast<double>(all),
-          static_cast<double>(std::min(all, settled))};
+StateIndicator count_indicator(std::string_view label, std::uint64_t total, std::uint64_t settled) {
+  return {label, Severity::usual, true, static_cast<double>(total),
+          static_cast<double>(std::min(total, settled))};
 }
 double fraction(std::uint32_t part, std::uint32_t whole) {
   return whole == 0 ? 0 : std::min(1.0, 1.0 * part / whole);
@@ -124,18 +124,18 @@ const std::vector<const StateSlice*>& StateBands::slices(const timeline::Timelin
       end <= core::kStart ? -1 : (end - core::kStart - core::Duration(1)) / length;
   for (std::int64_t i = (std::max(shown.from, core::kStart) - core::kStart) / length; i <= last;
        ++i) {
-    auto known = cache_.find(i);
-    if (known == cache_.end()) {
+    auto cached = cache_.find(i);
+    if (cached == cache_.end()) {
       if (chunks == kChunksPerCall) break;
       const StateSlice* const before = visible_.empty() ? nullptr : visible_.back();
-      known = cache_.emplace(i, build_slice(line, core::kStart + length * i, before)).first;
-      const std::size_t rows = known->second.rows;
+      cached = cache_.emplace(i, build_slice(line, core::kStart + length * i, before)).first;
+      const std::size_t rows = cached->second.rows;
       const bool on_disk = line.rows() > kSmallRun && rows < line.recording().first_row_in_memory();
       if (on_disk &&
           (before == nullptr || before->rows / record::kChunkRows != rows / record::kChunkRows))
         ++chunks;
     }
-    visible_.push_back(&known->second);
+    visible_.push_back(&cached->second);
   }
   return visible_;
 }

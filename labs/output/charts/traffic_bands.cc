@@ -22,11 +22,11 @@ const std::vector<const TrafficSlice*>& TrafficBands::slices(const timeline::Tim
   const core::Time end = std::min(shown.to, line.end() + core::Duration(1));
   for (std::int64_t i = (std::max(shown.from, core::kStart) - core::kStart) / length;
        core::kStart + length * i < end; ++i) {
-    auto known = cache_.find(i);
-    const bool open = known != cache_.end() && known->second.to + kSettled > line.end();
-    if (known == cache_.end() || open)
-      known = cache_.insert_or_assign(i, build_slice(line, core::kStart + length * i)).first;
-    visible_.push_back(&known->second);
+    auto cached = cache_.find(i);
+    const bool open = cached != cache_.end() && cached->second.to + kSettled > line.end();
+    if (cached == cache_.end() || open)
+      cached = cache_.insert_or_assign(i, build_slice(line, core::kStart + length * i)).first;
+    visible_.push_back(&cached->second);
   }
   return visible_;
 }

@@ -40,33 +40,33 @@ bool has_parts(const record::NodeInfo& node) {
 
 }  // namespace
 
-void TurningPoints::read(const timeline::Timeline& line) {
+void TurningPoints::catch_up(const timeline::Timeline& line) {
   if (line_ != line.unique_id()) {
     *this = {};
     line_ = line.unique_id();
     find_leader_candidates(line.recording());
   }
-  const auto known = static_cast<std::ptrdiff_t>(all_.size());
+  const auto previous_size = static_cast<std::ptrdiff_t>(points_.size());
   scan_role_changes(line);
   find_alert_rules(line);
   for (AlertRule& alarm : alarms_) evaluate_alert(alarm);
   scan_marks(line);
-  std::stable_sort(all_.begin() + known, all_.end(),
+  std::stable_sort(points_.begin() + previous_size, points_.end(),
                    [](const auto& a, const auto& b) { return a.at < b.at; });
 }
 
-const TurningPoint* TurningPoints::last(Time at) const {
+const TurningPoint* TurningPoints::latest_at(Time at) const {
   const auto later =
-      std::upper_bound(all_.begin(), all_.end(), at,
+      std::upper_bound(points_.begin(), points_.end(), at,
                        [](Time t, const TurningPoint& moment) { return t < moment.at; });
-  return later == all_.begin() ? nullptr : &*(later - 1);
+  return later == points_.begin() ? nullptr : &*(later - 1);
 }
 
-const TurningPoint* TurningPoints::next(Time after, Time until) const {
-  auto one = std::upper_bound(all_.begin(), all_.end(), after,
-                              [](Time t, const TurningPoint& moment) { return t < moment.at; });
-  while (one != all_.end() && !one->turned) ++one;
-  return one == all_.end() || one->at > until ? nullptr : &*one;
+const TurningPoint* TurningPoints::next_between(Time after, Time until) const {
+  auto it = std::upper_bound(points_.begin(), points_.end(), after,
+                             [](Time t, const TurningPoint& moment) { return t < moment.at; });
+  while (it != points_.end() && !it->turned) ++it;
+  return it == points_.end() || it->at > until ? nullptr : &*it;
 }
 
 // --- Leadership.
@@ -106,16 +106,16 @@ void TurningPoints::on_role_change(LeaderCandidate& member, const timeline::Stat
                                strings::format_integer(static_cast<std::uint64_t>(spell.epoch));
   // Routine handovers without an election, as with a lock, are no reason to slow down.
   const bool routine =
-      spell.epoch > greatest && !all_.empty() && spell.since - all_.back().at < kQuiet;
+      spell.epoch > greatest && !points_.empty() && spell.since - points_.back().at < kQuiet;
   const core::NodeId id = member.info->id;
   if (began && spell.epoch == 0 && has_parts(*member.info))
-    all_.push_back({spell.since, member.info->name + " leads a range", false, id});
+    points_.push_back({spell.since, member.info->name + " leads a range", false, id});
   else if (began && !other.empty())
-    all_.push_back({spell.since, member.info->name + " and " + other + " both lead", true, id});
+    points_.push_back({spell.since, member.info->name + " and " + other + " both lead", true, id});
   else if (began)
-    all_.push_back({spell.since, member.info->name + " leads" + in_epoch, !routine, id});
+    points_.push_back({spell.since, member.info->name + " leads" + in_epoch, !routine, id});
   else if (spell.up && !leads && spell.epoch > greatest)
-    all_.push_back({spell.since, "election" + in_epoch, true, id});
+    points_.push_back({spell.since, "election" + in_epoch, true, id});
   member.leads = leads;
   member.epoch = std::max(member.epoch, spell.epoch);
 }
@@ -123,9 +123,9 @@ void TurningPoints::on_role_change(LeaderCandidate& member, const timeline::Stat
 // --- Metrics that indicate trouble.
 
 void TurningPoints::find_alert_rules(const timeline::Timeline& line) {
-  const auto& all = line.series();
-  for (; series_ < all.size(); ++series_) {
-    const timeline::Series& series = *all[series_];
+  const auto& all_series = line.series();
+  for (; series_ < all_series.size(); ++series_) {
+    const timeline::Series& series = *all_series[series_];
     const auto* const node = line.recording().node(series.node);
     const core::Metric* const metric =
         node == nullptr ? nullptr : find_declared_metric(*node, line.recording().name(series.name));
@@ -155,7 +155,7 @@ void TurningPoints::evaluate_alert(AlertRule& alarm) {
     if (worst > 0 ? value < worst || before >= worst : value <= before) continue;
     const Time at = samples.time(alarm.read), rose = std::exchange(alarm.rose, at);
     if (rose == Time::min() || at - rose > kQuiet)
-      all_.push_back({at, alarm.text, alarm.worst > 0, alarm.series->node});
+      points_.push_back({at, alarm.text, alarm.worst > 0, alarm.series->node});
   }
 }
 
@@ -164,11 +164,11 @@ void TurningPoints::scan_marks(const timeline::Timeline& line) {
     const timeline::Mark& mark = marks[marks_];
     if (mark.kind == timeline::Mark::Kind::crash)
       if (const auto* const node = line.recording().node(line.recording().at(mark.row).event.node))
-        all_.push_back({mark.at, node->name + " crashes", false, node->id});
+        points_.push_back({mark.at, node->name + " crashes", false, node->id});
     if (mark.kind != timeline::Mark::Kind::violation) continue;
     const Time before = std::exchange(violated_, mark.at);
     if (before == Time::min() || mark.at - before > kQuiet)
-      all_.push_back(
+      points_.push_back(
           {mark.at, "a guarantee is broken", true, line.recording().at(mark.row).event.node});
   }
 }

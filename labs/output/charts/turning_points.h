@@ -22,12 +22,12 @@ struct TurningPoint {
 class TurningPoints {
  public:
   // Reads incrementally; starts over for a different run.
-  void read(const timeline::Timeline& line);
-  const std::vector<TurningPoint>& all() const { return all_; }  // In order of time.
+  void catch_up(const timeline::Timeline& line);
+  const std::vector<TurningPoint>& all() const { return points_; }  // In order of time.
   // The last one at or before `at`; null if there is none.
-  const TurningPoint* last(core::Time at) const;
+  const TurningPoint* latest_at(core::Time at) const;
   // The first turning point in (`after`, `until`]; null if there is none.
-  const TurningPoint* next(core::Time after, core::Time until) const;
+  const TurningPoint* next_between(core::Time after, core::Time until) const;
 
  private:
   struct LeaderCandidate {  // A node in a group that has a leading role.
@@ -61,7 +61,7 @@ class TurningPoints {
   std::vector<AlertRule> alarms_;
   std::size_t series_ = 0, marks_ = 0;  // How many have been read.
   core::Time violated_ = core::Time::min();
-  std::vector<TurningPoint> all_;
+  std::vector<TurningPoint> points_;
 };
 
 }  // namespace charts

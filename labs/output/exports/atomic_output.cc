@@ -40,10 +40,10 @@ AtomicOutput::AtomicOutput(std::string target, bool force, bool folder)
     beside_ = name;
     if (folder_) break;
     std::FILE* const stream = ::fdopen(file, "w");
-    if (stream == nullptr) fail();
+    if (stream == nullptr) throw_write_error();
     files_.push_back(stream);
   }
-  if (beside_.empty()) fail();
+  if (beside_.empty()) throw_write_error();
 }
 
 AtomicOutput::~AtomicOutput() {
@@ -56,13 +56,13 @@ AtomicOutput::~AtomicOutput() {
 std::size_t AtomicOutput::begin_file(const std::string& name) {
   names_.push_back(name);
   std::FILE* const stream = std::fopen((beside_ + "/" + name).c_str(), "wxe");
-  if (stream == nullptr) fail();
+  if (stream == nullptr) throw_write_error();
   files_.push_back(stream);
   return files_.size() - 1;
 }
 
 void AtomicOutput::write(std::string_view text, std::size_t file) {
-  if (std::fwrite(text.data(), 1, text.size(), files_[file]) != text.size()) fail();
+  if (std::fwrite(text.data(), 1, text.size(), files_[file]) != text.size()) throw_write_error();
 }
 
 void AtomicOutput::close_files() {
@@ -70,7 +70,7 @@ void AtomicOutput::close_files() {
     std::FILE* const file = files_.back();
     files_.pop_back();
     const bool written = std::fflush(file) == 0 && ::fsync(::fileno(file)) == 0;
-    if (std::fclose(file) != 0 || !written) fail();
+    if (std::fclose(file) != 0 || !written) throw_write_error();
   }
 }
 
@@ -84,16 +84,16 @@ void AtomicOutput::finish() {
 // the other.
 void AtomicOutput::rename_into_place() const {
   if (force_ && folder_) clear_folder(target_);
-  if (force_) return ::rename(beside_.c_str(), target_.c_str()) == 0 ? void() : fail();
+  if (force_) return ::rename(beside_.c_str(), target_.c_str()) == 0 ? void() : throw_write_error();
   if (::renameat2(AT_FDCWD, beside_.c_str(), AT_FDCWD, target_.c_str(), RENAME_NOREPLACE) == 0)
     return;
-  if (errno != EINVAL && errno != ENOSYS) fail();
+  if (errno != EINVAL && errno != ENOSYS) throw_write_error();
   // A folder replaces an empty one; a file is hard-linked.
   const bool moved =
       folder_
           ? ::mkdir(target_.c_str(), 0755) == 0 && ::rename(beside_.c_str(), target_.c_str()) == 0
           : ::link(beside_.c_str(), target_.c_str()) == 0 && ::unlink(beside_.c_str()) == 0;
-  if (!moved) fail();
+  if (!moved) throw_write_error();
 }
 
 // Removes only files that an export writes. A folder with anything else in it belongs to the user.
@@ -106,10 +106,10 @@ void AtomicOutput::clear_folder(const std::string& folder) const {
       throw StoreError("cannot overwrite " + target_ + ": it also has " + path.filename().string() +
                        " in it");
   for (const auto& path : old)
-    if (::unlink(path.c_str()) != 0) fail();
+    if (::unlink(path.c_str()) != 0) throw_write_error();
 }
 
-void AtomicOutput::fail() const {
+void AtomicOutput::throw_write_error() const {
   throw StoreError("cannot write " + target_ + ": " + std::strerror(errno));
 }
 

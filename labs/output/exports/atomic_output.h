@@ -24,7 +24,7 @@ class AtomicOutput {
   void close_files();
   void rename_into_place() const;
   void clear_folder(const std::string& folder) const;
-  [[noreturn]] void fail() const;
+  [[noreturn]] void throw_write_error() const;
 
   std::string target_, beside_;
   bool force_, folder_, done_ = false;

@@ -18,8 +18,8 @@ std::int64_t to_nanos(core::Time time) { return time.time_since_epoch().count();
 void write_run_info(ExportContext& e) {
   const record::RunHeader& h = e.run.header();
   std::string out = "what,value\n";
-  const auto row = [&](std::string_view what, std::string_view value) {
-    (out += what) += ',';
+  const auto row = [&](std::string_view label, std::string_view value) {
+    (out += label) += ',';
     put_csv_field(out, value);
     out += '\n';
   };
@@ -113,15 +113,15 @@ std::string_view CsvWriter::put_event(std::string& out, const Event& event,
 void CsvWriter::put_message(std::string& out, std::uint64_t id, const SendInfo* sent,
                             const Event* end) const {
   const bool arrived = end != nullptr && end->kind == Kind::deliver;
-  Event said = sent != nullptr ? sent->event : *end;
-  if (sent == nullptr && arrived) std::swap(said.node, said.peer);
-  if (sent == nullptr && !arrived) said.type = 0;  // It says why.
+  Event message = sent != nullptr ? sent->event : *end;
+  if (sent == nullptr && arrived) std::swap(message.node, message.peer);
+  if (sent == nullptr && !arrived) message.type = 0;  // It says why.
   put_number(out, id);
   out += ',';
   if (sent != nullptr) put_number(out, to_nanos(sent->event.at));
-  (out += ',') += named_.node(said.node);
-  (out += ',') += named_.node(said.peer);
-  (out += ',') += named_.name(said.type);
+  (out += ',') += named_.node(message.node);
+  (out += ',') += named_.node(message.peer);
+  (out += ',') += named_.name(message.type);
   ((out += ',') += end == nullptr ? "on its way"
                    : arrived      ? "delivered"
                                   : named_.name(end->type)) += ',';
@@ -182,10 +182,10 @@ void CsvWriter::put_command(std::string& out, const Event& event, core::BytesVie
 }
 
 void CsvWriter::put(SegmentOutput& stretch, const Event& event, core::BytesView body) const {
-  const std::string_view said = put_event(stretch.events, event, body);
+  const std::string_view description = put_event(stretch.events, event, body);
   switch (event.kind) {
     case Kind::send:
-      return stretch.messages.begin(event.id, {event, std::string(said)});
+      return stretch.messages.begin(event.id, {event, std::string(description)});
     case Kind::deliver:
     case Kind::drop:
       return stretch.messages.end(event.ref, event, message_row_writer());
@@ -227,8 +227,8 @@ void CsvWriter::write() {
   };
   e_.for_each_segment(make, [&](SegmentOutput next) {
     std::string arrived, done;
-    sent.join(std::move(next.messages), arrived, message_row_writer());
-    open.join(std::move(next.operations), done, put_operation);
+    sent.merge_next_segment(std::move(next.messages), arrived, message_row_writer());
+    open.merge_next_segment(std::move(next.operations), done, put_operation);
     e_.out.write(next.events, events);
     e_.out.write(arrived, messages);
     e_.out.write(next.metrics, metrics);

@@ -117,15 +117,15 @@ void write_mermaid(ExportContext& e) {
   const auto& nodes = e.run.header().nodes;
   if (nodes.empty()) return;
   const auto arrow = [&](std::string& out, core::NodeId from, std::string_view how, core::NodeId to,
-                         std::string_view words) {
+                         std::string_view text) {
     if (e.run.node(from) == nullptr || e.run.node(to) == nullptr) return;
     put_number(out += "  n", from);
     put_number((out += how) += 'n', to);
-    put_mermaid_text(out += ": ", words.empty() ? "message" : words);
+    put_mermaid_text(out += ": ", text.empty() ? "message" : text);
     out += '\n';
     ++lines;
   };
-  const auto note = [&](std::string& out, core::NodeId node, std::string_view words) {
+  const auto note = [&](std::string& out, core::NodeId node, std::string_view text) {
     if (node == core::kNobody) {
       put_number(out += "  Note over n", nodes.front().id);
       if (nodes.size() > 1) put_number(out += ",n", nodes.back().id);
@@ -133,7 +133,7 @@ void write_mermaid(ExportContext& e) {
       if (e.run.node(node) == nullptr) return;
       put_number(out += "  Note over n", node);
     }
-    put_mermaid_text(out += ": ", words);
+    put_mermaid_text(out += ": ", text);
     out += '\n';
     ++lines;
   };

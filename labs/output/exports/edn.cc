@@ -90,27 +90,31 @@ class EdnWriter {
     }
   }
   // `told` is null while the outcome is not known.
-  void put_messages(std::string& out, const core::Invocation& asked, const core::Completion* told) {
+  void put_messages(std::string& out, const core::Invocation& asked,
+                    const core::Completion* completion) {
     const bool sends = asked.function == core::Function::send;
     std::uint64_t offset = 0;
-    const bool placed = sends && told != nullptr && core::parse(told->version, offset);
+    const bool placed = sends && completion != nullptr && core::parse(completion->version, offset);
     out += ", :value [";
     if (!sends) {
       put_string(out += "[:poll {", asked.key);
       out += " [";
     }
-    const std::string all = sends ? asked.value : told != nullptr ? told->value.value_or("") : "";
-    for (std::size_t at = 0; at < all.size(); ++offset) {
-      const std::size_t end = std::min(all.find(' ', at), all.size()), equals = all.find('=', at);
+    const std::string text = sends                   ? asked.value
+                             : completion != nullptr ? completion->value.value_or("")
+                                                     : "";
+    for (std::size_t at = 0; at < text.size(); ++offset) {
+      const std::size_t end = std::min(text.find(' ', at), text.size()),
+                        equals = text.find('=', at);
       if (at > 0) out += ' ';
       if (sends) {
         put_string(out += "[:send ", asked.key);
         if (placed) put_number(out += " [", offset);
-        put_string(out += ' ', std::string_view(all).substr(at, end - at));
+        put_string(out += ' ', std::string_view(text).substr(at, end - at));
         out += placed ? "]]" : "]";
       } else {
-        (out += '[').append(all, at, equals - at);
-        put_string(out += ' ', std::string_view(all).substr(equals + 1, end - equals - 1));
+        (out += '[').append(text, at, equals - at);
+        put_string(out += ' ', std::string_view(text).substr(equals + 1, end - equals - 1));
         out += ']';
       }
       at = end + 1;
@@ -163,13 +167,13 @@ class EdnWriter {
     out += "}\n";
     open_.erase(it);
   }
-  void put_command(std::string& out, const Event& event, std::string_view words) {
-    std::string function(words.substr(0, words.find(' ')));
-    if (check::is_quiet_mark(words)) function = "quiet";
+  void put_command(std::string& out, const Event& event, std::string_view text) {
+    std::string function(text.substr(0, text.find(' ')));
+    if (check::is_quiet_mark(text)) function = "quiet";
     for (char& c : function)
       if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_') c = '-';
     put_entry_header(out, event, ":nemesis", "info", function.empty() ? "nothing" : function);
-    put_string(out += ", :value ", words);
+    put_string(out += ", :value ", text);
     out += "}\n";
   }
 

@@ -5,7 +5,7 @@
 namespace exports {
 
 const std::vector<Format>& formats() {
-  static const std::vector<Format> all{
+  static const std::vector<Format> table{
       {"csv", "CSV tables", "",
        "A folder of tables: events, messages, metrics, operations, commands. For spreadsheets, "
        "pandas, R.",
@@ -52,7 +52,7 @@ const std::vector<Format>& formats() {
        "any browser.",
        write_html},
   };
-  return all;
+  return table;
 }
 
 const Format* find_format(std::string_view name) {
@@ -69,15 +69,15 @@ ExportResult export_recording(const record::Recording& recording, const ExportRe
   return {e.end - e.begin, std::move(e.warning)};
 }
 
-ExportContext::ExportContext(const record::Recording& recording, const ExportRequest& what,
-                             AtomicOutput& to)
+ExportContext::ExportContext(const record::Recording& recording,
+                             const ExportRequest& export_request, AtomicOutput& to)
     : run(recording),
-      request(what),
+      request(export_request),
       out(to),
-      begin(run.first_at_or_after(what.range.from)),
-      end(what.range.to == core::Time::max()
+      begin(run.first_at_or_after(export_request.range.from)),
+      end(export_request.range.to == core::Time::max()
               ? run.size()
-              : run.first_at_or_after(what.range.to + core::Duration(1))) {
+              : run.first_at_or_after(export_request.range.to + core::Duration(1))) {
   if (end < begin) end = begin;
 }
 

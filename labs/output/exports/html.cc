@@ -84,7 +84,7 @@ struct ReportData {
 
 class ReportCollector {
  public:
-  ReportCollector(const ExportContext& e, ReportData& told) : e_(e), report_(told) {}
+  ReportCollector(const ExportContext& e, ReportData& report) : e_(e), report_(report) {}
 
   void add_event(const Event& event, core::BytesView body) {
     using record::EventKind;
@@ -115,9 +115,9 @@ class ReportCollector {
   void add_command(const Event& event, const std::string& text) {
     if (check::is_quiet_mark(text)) report_.history.mark_quiescent();
     else if (!text.starts_with("mark ")) note_first_fault(event.at);
-    std::string words = text;
-    if (event.type != 0) words += "   (" + e_.run.name(event.type) + ")";
-    report_.commands.emplace_back(event.at, std::move(words));
+    std::string label = text;
+    if (event.type != 0) label += "   (" + e_.run.name(event.type) + ")";
+    report_.commands.emplace_back(event.at, std::move(label));
   }
 
   void add_operation(const Event& event, core::BytesView body) {
@@ -130,15 +130,15 @@ class ReportCollector {
         report_.history.begin(asked);
         return;
       }
-      const auto told = core::decode<core::Completion>(body);
-      const auto found = begun_.find(told.id);
+      const auto completion = core::decode<core::Completion>(body);
+      const auto found = begun_.find(completion.id);
       if (found == begun_.end()) return void(report_.odd_history = true);
-      ++report_.operations[found->second.second][1 + static_cast<std::size_t>(told.outcome)];
-      if (told.outcome == core::Outcome::ok)
+      ++report_.operations[found->second.second][1 + static_cast<std::size_t>(completion.outcome)];
+      if (completion.outcome == core::Outcome::ok)
         report_.latencies[found->second.second].push_back(
             static_cast<double>((event.at - found->second.first).count()) / 1e6);
       begun_.erase(found);
-      report_.history.end(told);
+      report_.history.end(completion);
     } catch (const core::Malformed&) {
       report_.odd_history = true;
     } catch (const check::BadHistory&) {
@@ -153,8 +153,8 @@ class ReportCollector {
 
 class ReportPage {
  public:
-  ReportPage(ExportContext& e, const timeline::Timeline& line, const ReportData& told)
-      : e_(e), run_(e.run), line_(line), report_(told) {
+  ReportPage(ExportContext& e, const timeline::Timeline& line, const ReportData& report)
+      : e_(e), run_(e.run), line_(line), report_(report) {
     try {
       lab_ = guide::read_lab(run_.header().lab, run_.header().lab_text, catalog::kind_resolver());
     } catch (const guide::BadLab& bad) {
@@ -176,27 +176,27 @@ class ReportPage {
   }
 
  private:
-  void put_text(std::string_view words) { put_xml_escaped(out_, words); }
-  void put_heading(std::string_view words) {
+  void put_text(std::string_view text) { put_xml_escaped(out_, text); }
+  void put_heading(std::string_view text) {
     out_ += "<h2>";
-    put_text(words);
+    put_text(text);
     out_ += "</h2>\n";
   }
-  void put_paragraph(std::string_view words) {
+  void put_paragraph(std::string_view text) {
     out_ += "<p>";
-    put_text(words);
+    put_text(text);
     out_ += "</p>\n";
   }
-  void put_row(std::string_view what, std::string_view value) {
+  void put_row(std::string_view label, std::string_view value) {
     out_ += "<tr><th>";
-    put_text(what);
+    put_text(label);
     out_ += "</th><td><code>";
     put_text(value);
     out_ += "</code></td></tr>\n";
   }
-  void put_cell(std::string_view words, bool number = false) {
+  void put_cell(std::string_view text, bool number = false) {
     out_ += number ? "<td class=\"n\">" : "<td>";
-    put_text(words);
+    put_text(text);
     out_ += "</td>";
   }
   static std::string time_text(core::Time at) {
@@ -205,8 +205,8 @@ class ReportPage {
     return out + " s";
   }
   std::string node_name(core::NodeId id) const {
-    const auto* known = run_.node(id);
-    return known != nullptr ? known->name : "";
+    const auto* info = run_.node(id);
+    return info != nullptr ? info->name : "";
   }
 
   void put_head() {
@@ -238,18 +238,18 @@ class ReportPage {
     for (const auto& setting : h.settings) put_row("Setting", setting);
     std::map<std::string, std::vector<std::string>> groups;
     for (const auto& node : h.nodes) groups[node.kind].push_back(node.name);
-    for (const auto& [kind, all] : groups) {
-      const std::string words = strings::join(all, ", ");
-      put_row("Nodes of kind " + kind, ellipsize(words, 300));
+    for (const auto& [kind, members] : groups) {
+      const std::string text = strings::join(members, ", ");
+      put_row("Nodes of kind " + kind, ellipsize(text, 300));
     }
     if (const auto began = run_.wall_start()) {
       const std::time_t seconds =
           std::chrono::floor<std::chrono::seconds>(*began).time_since_epoch().count();
       std::tm utc{};
-      char words[64] = "";
+      char text[64] = "";
       if (::gmtime_r(&seconds, &utc) != nullptr)
-        std::strftime(words, sizeof words, "%Y-%m-%d %H:%M:%S UTC", &utc);
-      put_row("Begun", words);
+        std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S UTC", &utc);
+      put_row("Begun", text);
     }
     put_row("Shown here", time_text(e_.export_time_range().from) + " to " +
                               time_text(e_.export_time_range().to) + " of " +
@@ -363,20 +363,20 @@ class ReportPage {
     const bool messages = check::has_messages(report_.history);
     const auto model = messages ? check::Model::kv : check::find_model(report_.history);
     if (!model) return put_unchecked_notice();
-    const auto told = lab_ ? guide::mentioned_promises(*lab_) : std::vector<check::Promise>{};
-    if (!told.empty()) put_verdict_table("The lab speaks of", told, *model);
+    const auto promised = lab_ ? guide::mentioned_promises(*lab_) : std::vector<check::Promise>{};
+    if (!promised.empty()) put_verdict_table("The lab speaks of", promised, *model);
     if (!lab_)
       put_paragraph(
           "This program cannot read the lab of this run, so the guarantees to clients are "
           "unknown: " +
           no_lab_);
-    else if (told.empty()) put_paragraph("The lab names no guarantees to clients.");
+    else if (promised.empty()) put_paragraph("The lab names no guarantees to clients.");
     auto others = check::applicable_promises(report_.history);
     std::erase_if(others, [&](const check::Promise promise) {
-      return std::find(told.begin(), told.end(), promise) != told.end();
+      return std::find(promised.begin(), promised.end(), promise) != promised.end();
     });
     put_verdict_table(
-        told.empty() ? "What clients could rely on" : "What else clients could rely on", others,
+        promised.empty() ? "What clients could rely on" : "What else clients could rely on", others,
         *model);
     put_paragraph("Their operations are checked against the model of " +
                   (messages ? "a log of messages" : model_text(*model)) + ".");
@@ -403,17 +403,17 @@ class ReportPage {
     out_ += "<table>\n<tr><th>";
     put_text(head);
     out_ += "</th><th>Kept?</th><th>Why</th></tr>\n";
-    check::Limits limits;
+    check::SearchLimits limits;
     limits.time = kJudgedFor;
     limits.smallest = false;
     for (const auto promise : promises) {
       const auto verdict = check::check_promise(report_.history, promise, model, limits);
       using Answer = check::Verdict::Answer;
-      const bool kept = verdict.answer == Answer::kept, broken = verdict.answer == Answer::broken;
+      const bool passed = verdict.answer == Answer::kept, broken = verdict.answer == Answer::broken;
       out_ += "<tr>";
       put_cell(core::name_of(promise));
-      ((out_ += "<td><b class=\"") += kept ? "good" : broken ? "bad" : "warn") += "\">";
-      put_text(kept ? "kept" : broken ? "broken" : "unknown");
+      ((out_ += "<td><b class=\"") += passed ? "good" : broken ? "bad" : "warn") += "\">";
+      put_text(passed ? "kept" : broken ? "broken" : "unknown");
       out_ += "</b></td>";
       put_cell(verdict.reason);
       out_ += "</tr>\n";
@@ -425,9 +425,9 @@ class ReportPage {
     put_heading("Around the first fault");
     if (report_.fault == core::Time::max())
       return put_paragraph("No commands were given in this run, and nothing went wrong.");
-    const auto all = e_.export_time_range();
-    const charts::TimeRange around{std::max(all.from, report_.fault - kBeforeFault),
-                                   std::min(all.to, report_.fault + kAfterFault)};
+    const auto whole_range = e_.export_time_range();
+    const charts::TimeRange around{std::max(whole_range.from, report_.fault - kBeforeFault),
+                                   std::min(whole_range.to, report_.fault + kAfterFault)};
     picture(space_time_picture(e_, line_, around, false));
   }
 
@@ -443,13 +443,13 @@ class ReportPage {
 }  // namespace
 
 void write_html(ExportContext& e) {
-  ReportData told;
-  ReportCollector telling(e, told);
+  ReportData report;
+  ReportCollector telling(e, report);
   e.for_each_event([&](std::string&, const Event& event, core::BytesView body) {
     telling.add_event(event, body);
   });
   const auto line = e.build_timeline();
-  e.out.write(ReportPage(e, *line, told).render());
+  e.out.write(ReportPage(e, *line, report).render());
 }
 
 }  // namespace exports

@@ -48,16 +48,16 @@ MetricFamily metric_family(const std::string& name, const core::Metric* declared
 
 MetricsWriter::Labels MetricsWriter::format_labels(
     const std::vector<std::pair<std::string_view, std::string_view>>& names_and_values) {
-  Labels all;
+  Labels merged;
   for (const auto& [name, value] : names_and_values) {
-    ((all += all.empty() ? "" : ",") += name) += "=\"";
+    ((merged += merged.empty() ? "" : ",") += name) += "=\"";
     for (const char c : value) {
-      if (c == '"' || c == '\\') all += '\\';
-      c == '\n' ? all += "\\n" : all += c;
+      if (c == '"' || c == '\\') merged += '\\';
+      c == '\n' ? merged += "\\n" : merged += c;
     }
-    all += '"';
+    merged += '"';
   }
-  return all;
+  return merged;
 }
 
 MetricsWriter::Labels MetricsWriter::format_labels(const record::NodeInfo& node) {

@@ -80,19 +80,19 @@ class OtlpWriter {
   void put_trace(std::string& out, const requests::Trace& trace) {
     const std::size_t before = out.size();
     const auto& request = trace.request;
-    const std::string what =
+    const std::string description =
         core::text(trace.asked.function) + (trace.asked.key.empty() ? "" : " " + trace.asked.key);
     const bool well = request.outcome == core::Outcome::ok;
-    put_span(out, trace, trace.client, 0, 0, what, kClient, request.at, request.at + request.took,
-             well ? "" : core::name_of(request.outcome), 1);
-    for (std::size_t i = 0; i < trace.hops.size(); ++i) put_hop(out, trace, i, what);
+    put_span(out, trace, trace.client, 0, 0, description, kClient, request.at,
+             request.at + request.took, well ? "" : core::name_of(request.outcome), 1);
+    for (std::size_t i = 0; i < trace.hops.size(); ++i) put_hop(out, trace, i, description);
     bytes_ += out.size() - before;
   }
 
   // Hop i is span 3i + 1 on the caller's side and span 3i + 2 on the callee's. Span 3i + 3 is the
   // wait before it.
   void put_hop(std::string& out, const requests::Trace& trace, std::size_t i,
-               const std::string& what) {
+               const std::string& description) {
     using End = requests::Hop::HopOutcome;
     const requests::Hop& hop = trace.hops[i];
     const bool call = hop.message.empty();
@@ -115,7 +115,7 @@ class OtlpWriter {
     const core::Time end =
         std::max(hop.arrived, hop.replied == requests::kNever ? hop.ended : hop.replied);
     put_span(out, trace, hop.to, span + 1, span,
-             (call ? what : hop.message) + (hop.note.empty() ? "" : " (" + hop.note + ")"),
+             (call ? description : hop.message) + (hop.note.empty() ? "" : " (" + hop.note + ")"),
              consumed ? kConsumer : kServer, hop.arrived, end,
              hop.end == End::refused || consumed ? failure : "", hop.attempt);
   }

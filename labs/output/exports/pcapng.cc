@@ -50,13 +50,13 @@ std::uint16_t checksum(std::string_view bytes, std::uint32_t sum = 0) {
 
 std::uint32_t node_ip_address(core::NodeId node) { return 10u << 24 | (node & 0xffffffu); }
 
-std::string make_udp_packet(core::NodeId from, core::NodeId to, std::string_view said) {
-  said = said.substr(0, kLargest);
+std::string make_udp_packet(core::NodeId from, core::NodeId to, std::string_view payload) {
+  payload = payload.substr(0, kLargest);
   std::string addresses;
   put_big_endian(addresses, node_ip_address(from), 4);
   put_big_endian(addresses, node_ip_address(to), 4);
   std::string udp;
-  const std::size_t length = said.size() + 8;
+  const std::size_t length = payload.size() + 8;
   put_big_endian(udp, kPort, 2);
   put_big_endian(udp, kPort, 2);
   put_big_endian(udp, length, 2);
@@ -65,7 +65,7 @@ std::string make_udp_packet(core::NodeId from, core::NodeId to, std::string_view
   put_big_endian(summed, length, 2);
   summed += udp;
   put_big_endian(summed, 0, 2);
-  summed += said;
+  summed += payload;
   const std::uint16_t sum = checksum(summed);
   put_big_endian(udp, sum == 0 ? 0xffff : sum, 2);
   std::string ip;
@@ -77,7 +77,7 @@ std::string make_udp_packet(core::NodeId from, core::NodeId to, std::string_view
   put_u8(ip, 17);
   const std::string end = addresses;
   put_big_endian(ip, checksum(ip + std::string(2, '\0') + end), 2);
-  return ip + end + udp + std::string(said);
+  return ip + end + udp + std::string(payload);
 }
 
 }  // namespace
@@ -110,12 +110,12 @@ void write_pcapng(ExportContext& e) {
     const bool sent = event.kind == Kind::send;
     if (!sent && (event.kind != Kind::drop || !dropped)) return;
     const Event& message = sent ? event : *dropped;
-    std::string said = sent ? "{\"type\":" : "{\"dropped\":";
-    said += named.name(event.type);
-    put_number(said += sent ? ",\"event\":" : ",\"message\":", sent ? event.id : event.ref);
-    if (sent) put_json_string(said += ",\"body\":", e.format_body(event, body));
-    said += '}';
-    const std::string bytes = make_udp_packet(message.node, message.peer, said);
+    std::string payload = sent ? "{\"type\":" : "{\"dropped\":";
+    payload += named.name(event.type);
+    put_number(payload += sent ? ",\"event\":" : ",\"message\":", sent ? event.id : event.ref);
+    if (sent) put_json_string(payload += ",\"body\":", e.format_body(event, body));
+    payload += '}';
+    const std::string bytes = make_udp_packet(message.node, message.peer, payload);
     const auto at = static_cast<std::uint64_t>(began + event.at.time_since_epoch().count());
     std::string block;
     put_little_endian(block, 0, 4);

@@ -77,10 +77,10 @@ class PerfettoWriter {
   void put_track_metadata(std::string& out) const {
     out += R"({"ph":"M","pid":0,"tid":0,"name":"process_name","args":{"name":"world"}})";
     for (const auto& node : e_.run.header().nodes) {
-      const auto meta = [&](int track, std::string_view what, std::string_view name) {
+      const auto meta = [&](int track, std::string_view key, std::string_view name) {
         put_number(out += ",\n{\"ph\":\"M\",\"pid\":", node.id);
         put_number(out += ",\"tid\":", track);
-        put_string(out, "name", what);
+        put_string(out, "name", key);
         put_json_string(out += ",\"args\":{\"name\":", name);
         out += "}}";
       };
@@ -104,7 +104,7 @@ class PerfettoWriter {
   // Each node's role and whether it is up, as consecutive slices from one change to the next.
   class StateTracks {
    public:
-    explicit StateTracks(const PerfettoWriter& all) : run_(all.e_.run) {}
+    explicit StateTracks(const PerfettoWriter& writer) : run_(writer.e_.run) {}
     void put(std::string& out, const Event& change) {
       const std::string role = change.kind == Kind::crash    ? "down"
                                : change.kind == Kind::pause  ? "paused"

@@ -72,7 +72,8 @@ class ShiVizWriter {
     if (event.kind == Kind::send || event.kind == Kind::deliver)
       if (const auto* peer = e_.run.node(event.peer))
         (out += event.kind == Kind::send ? " to " : " from ") += peer->name;
-    if (const std::string said = e_.format_body(event, body); !said.empty()) (out += ' ') += said;
+    if (const std::string body_text = e_.format_body(event, body); !body_text.empty())
+      (out += ' ') += body_text;
     for (std::size_t i = from; i < out.size(); ++i)
       if (static_cast<unsigned char>(out[i]) < ' ') out[i] = ' ';
     out += '\n';

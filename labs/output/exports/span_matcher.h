@@ -27,7 +27,7 @@ class SpanMatcher {
   }
   // Appends all rows of the following segment to `out`.
   template <class Row>
-  void join(SpanMatcher next, std::string& out, const Row& row) {
+  void merge_next_segment(SpanMatcher next, std::string& out, const Row& row) {
     std::size_t told = 0;
     for (const auto& item : next.early_) {
       out.append(next.rows_, told, item.at - told);

@@ -230,12 +230,12 @@ std::string SvgPainter::to_document(float height, bool alone) const {
   return (out += body_) += "</svg>\n";
 }
 
-std::string ellipsize(std::string_view words, std::size_t letters) {
+std::string ellipsize(std::string_view text, std::size_t letters) {
   std::size_t count = 0;
-  for (std::size_t i = 0; i < words.size(); ++i)
-    if ((static_cast<unsigned char>(words[i]) & 0xc0) != 0x80 && count++ == letters)
-      return std::string(words.substr(0, i)) + "\u2026";
-  return std::string(words);
+  for (std::size_t i = 0; i < text.size(); ++i)
+    if ((static_cast<unsigned char>(text[i]) & 0xc0) != 0x80 && count++ == letters)
+      return std::string(text.substr(0, i)) + "\u2026";
+  return std::string(text);
 }
 
 MarkLabelLayout::MarkLabelLayout(const SvgPainter& svg, const timeline::Timeline& line,

@@ -66,7 +66,7 @@ class SvgPainter final : public charts::Painter {
 };
 
 // Truncates to this many characters, with an ellipsis.
-std::string ellipsize(std::string_view words, std::size_t letters);
+std::string ellipsize(std::string_view text, std::size_t letters);
 
 struct Picture {
   std::string svg;

@@ -28,7 +28,7 @@ class PlotRenderer {
         metrics_(charts::metrics_of(line)),
         sources_{{&line, "this run", {}, {}}} {
     charts::FaultTracker faults;
-    faults.read(line);
+    faults.catch_up(line);
     bands_ = faults.bands(line, time_, line.end());
   }
 
@@ -98,8 +98,8 @@ class PlotRenderer {
 
   // The bands of a timing: per node if there are few, otherwise combined.
   charts::PlotData build_plot_data(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
-    const auto fold = [&](const charts::PlotSpec& what) {
-      return charts::plot_data(what, metrics_, sources_, time_.shown, time_.right - time_.left,
+    const auto fold = [&](const charts::PlotSpec& plot_spec) {
+      return charts::plot_data(plot_spec, metrics_, sources_, time_.shown, time_.right - time_.left,
                                kRateOver, {}, columns_);
     };
     std::vector<std::string> nodes;
@@ -110,23 +110,23 @@ class PlotRenderer {
             series != nullptr && series->samples.size() > 0)
           nodes.push_back(run_.node(id)->name);
     if (nodes.size() < 2 || nodes.size() > kBandsApart) return fold(spec);
-    charts::PlotData all;
+    charts::PlotData data;
     for (const auto& node : nodes) {
       charts::PlotSpec of = spec;
       of.nodes = charts::PlotSpec::NodeAggregation::one;
       of.node = node;
       charts::PlotData plot = fold(of);
-      for (auto& one_line : plot.lines) one_line.look += all.looks;
-      if (all.lines.empty()) {
-        all = std::move(plot);
+      for (auto& one_line : plot.lines) one_line.look += data.looks;
+      if (data.lines.empty()) {
+        data = std::move(plot);
         continue;
       }
-      all.looks += plot.looks;
-      all.least = std::fmin(all.least, plot.least);
-      all.greatest = std::fmax(all.greatest, plot.greatest);
-      for (auto& one_line : plot.lines) all.lines.push_back(std::move(one_line));
+      data.looks += plot.looks;
+      data.least = std::fmin(data.least, plot.least);
+      data.greatest = std::fmax(data.greatest, plot.greatest);
+      for (auto& one_line : plot.lines) data.lines.push_back(std::move(one_line));
     }
-    return all;
+    return data;
   }
 
   void draw_line_plot(const charts::PlotSpec& spec, const charts::MetricInfo* info) {
@@ -192,23 +192,23 @@ class PlotRenderer {
 
 std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
                                               const timeline::Timeline& line) {
-  const auto all = charts::metrics_of(line);
-  std::vector<std::string> known;
-  for (const auto& info : all)
-    if (charts::name_id(line.recording(), info.name) != 0) known.push_back(info.name);
+  const auto metrics = charts::metrics_of(line);
+  std::vector<std::string> valid_names;
+  for (const auto& info : metrics)
+    if (charts::name_id(line.recording(), info.name) != 0) valid_names.push_back(info.name);
   std::vector<charts::PlotSpec> plots;
   for (std::size_t at = 0; at <= names.size();) {
     const std::size_t comma = std::min(names.find(',', at), names.size());
     const std::string name = names.substr(at, comma - at);
     at = comma + 1;
-    if (std::find(known.begin(), known.end(), name) == known.end()) {
-      const std::string near = core::closest_match(name, known);
+    if (std::find(valid_names.begin(), valid_names.end(), name) == valid_names.end()) {
+      const std::string near = core::closest_match(name, valid_names);
       throw UnsupportedExport("this run has no metric `" + name + "`" +
                               (near.empty() ? "" : ", did you mean `" + near + "`?"));
     }
     charts::PlotSpec spec;
     spec.name = name;
-    const auto* info = charts::find_metric(all, name);
+    const auto* info = charts::find_metric(metrics, name);
     // More lines than this cannot be told apart.
     if (info->nodes.size() > 8)
       spec.nodes = info->kind == MetricKind::counter ? charts::PlotSpec::NodeAggregation::sum

@@ -73,7 +73,7 @@ class SpaceTimeRenderer {
 
   void draw_diagram() {
     charts::FaultTracker faults;
-    faults.read(line_);
+    faults.catch_up(line_);
     const auto bands = charts::only_network_faults(faults.bands(line_, time_, line_.end()));
     charts::SpaceTimeChart chart{.line = line_,
                                  .lanes = lanes_,
@@ -116,48 +116,48 @@ class SpaceTimeRenderer {
     const std::string type = run_.name(arrow.type);
     const bool lost = arrow.ends == End::lost;
     const auto sent = run_.at(arrow.send);
-    std::string words = type + " " + node_name(sent.event.node) + " \u2192 " +
-                        node_name(sent.event.peer) + "\nsent " + exact_time_text(sent.event.at);
+    std::string text = type + " " + node_name(sent.event.node) + " \u2192 " +
+                       node_name(sent.event.peer) + "\nsent " + exact_time_text(sent.event.at);
     if (arrow.end != charts::kNoRow) {
       const auto end = run_.at(arrow.end);
-      words += lost ? ", lost " : ", arrives ";
-      words += exact_time_text(end.event.at) + " (" +
-               strings::format_duration(end.event.at - sent.event.at) + ")";
-      if (lost) words += ": " + run_.name(end.event.type);
+      text += lost ? ", lost " : ", arrives ";
+      text += exact_time_text(end.event.at) + " (" +
+              strings::format_duration(end.event.at - sent.event.at) + ")";
+      if (lost) text += ": " + run_.name(end.event.type);
     } else {
-      words += ", still in flight";
+      text += ", still in flight";
     }
-    if (const std::string said = e_.format_body(sent.event, sent.body); !said.empty())
-      words += "\n" + ellipsize(said, 300);
-    return words;
+    if (const std::string body_text = e_.format_body(sent.event, sent.body); !body_text.empty())
+      text += "\n" + ellipsize(body_text, 300);
+    return text;
   }
 
-  std::string shape_tooltip(const charts::Operation& operation) const {
+  std::string shape_tooltip(const charts::OperationBar& operation) const {
     const std::uint32_t row =
         operation.invoke != charts::kNoRow ? operation.invoke : operation.complete;
     const auto at = run_.at(row);
-    std::string words = e_.format_body(at.event, at.body) + "\n" +
-                        (operation.invoke != charts::kNoRow ? "asked " : "answered ") +
-                        exact_time_text(at.event.at);
+    std::string text = e_.format_body(at.event, at.body) + "\n" +
+                       (operation.invoke != charts::kNoRow ? "asked " : "answered ") +
+                       exact_time_text(at.event.at);
     if (operation.invoke != charts::kNoRow && operation.complete != charts::kNoRow) {
       const auto end = run_.at(operation.complete);
-      words += ", " + run_.name(end.event.type) + " " + exact_time_text(end.event.at) + " (" +
-               strings::format_duration(end.event.at - at.event.at) + ")";
+      text += ", " + run_.name(end.event.type) + " " + exact_time_text(end.event.at) + " (" +
+              strings::format_duration(end.event.at - at.event.at) + ")";
     } else if (operation.invoke != charts::kNoRow) {
-      words += ", no response in this range";
+      text += ", no response in this range";
     }
-    return words;
+    return text;
   }
 
   std::string shape_tooltip(const charts::EventMarker& sign) const {
     const auto row = run_.at(sign.row);
     const auto& event = row.event;
-    std::string words = node_name(event.node) + ": " + std::string(core::name_of(event.kind));
-    if (event.type != 0) words += " " + run_.name(event.type);
-    words += "\n" + exact_time_text(event.at);
-    if (const std::string said = e_.format_body(event, row.body); !said.empty())
-      words += "\n" + ellipsize(said, 300);
-    return words;
+    std::string text = node_name(event.node) + ": " + std::string(core::name_of(event.kind));
+    if (event.type != 0) text += " " + run_.name(event.type);
+    text += "\n" + exact_time_text(event.at);
+    if (const std::string body_text = e_.format_body(event, row.body); !body_text.empty())
+      text += "\n" + ellipsize(body_text, 300);
+    return text;
   }
 
   // Lists each symbol in the picture once. Returns the middle of its last row.
@@ -203,13 +203,13 @@ class SpaceTimeRenderer {
     using What = charts::EventMarker::Kind;
     std::set<What> signs;
     for (const auto& sign : shapes_.signs) signs.insert(sign.what);
-    for (const What what : signs) {
-      const float offset = what == What::persist ? -6
-                           : what == What::note || what == What::refuse
+    for (const What sign_kind : signs) {
+      const float offset = sign_kind == What::persist ? -6
+                           : sign_kind == What::note || sign_kind == What::refuse
                                ? 8
                                : 0;  // These sit off the lane.
-      entry(kSignNames[static_cast<std::size_t>(what)], [&] {
-        charts::paint_event_marker(svg_, {what, x + 22, y + offset}, 1);
+      entry(kSignNames[static_cast<std::size_t>(sign_kind)], [&] {
+        charts::paint_event_marker(svg_, {sign_kind, x + 22, y + offset}, 1);
       });
     }
     return y;

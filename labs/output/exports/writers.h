@@ -20,7 +20,8 @@
 namespace exports {
 
 struct ExportContext {
-  ExportContext(const record::Recording& recording, const ExportRequest& what, AtomicOutput& to);
+  ExportContext(const record::Recording& recording, const ExportRequest& export_request,
+                AtomicOutput& to);
 
   const record::Recording& run;
   const ExportRequest& request;

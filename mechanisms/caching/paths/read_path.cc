@@ -3,17 +3,17 @@
 namespace caching {
 
 ReadPath::LookupResult ReadPath::lookup(const std::string& key, core::Time now, core::Rng& rng) {
-  const CachedValue* kept = cache_.get(key, now);
-  if (kept != nullptr && now < kept->fresh_until) {
+  const CachedValue* cached = cache_.get(key, now);
+  if (cached != nullptr && now < cached->fresh_until) {
     ++counts_.hits;
-    const Lease lease = should_refresh_early(*kept, now, rng) ? acquire_lease(key, now) : 0;
+    const Lease lease = should_refresh_early(*cached, now, rng) ? acquire_lease(key, now) : 0;
     counts_.refreshes += lease != 0 ? 1 : 0;
-    return {lease != 0 ? LookupStatus::refresh : LookupStatus::hit, lease, kept};
+    return {lease != 0 ? LookupStatus::refresh : LookupStatus::hit, lease, cached};
   }
-  if (kept != nullptr && now < kept->fresh_until + settings_.stale_while_revalidate) {
+  if (cached != nullptr && now < cached->fresh_until + settings_.stale_while_revalidate) {
     ++counts_.hits;
     ++counts_.stale;
-    return {LookupStatus::stale, acquire_lease(key, now), kept};
+    return {LookupStatus::stale, acquire_lease(key, now), cached};
   }
   ++counts_.misses;
   const Lease lease = acquire_lease(key, now);
@@ -24,25 +24,26 @@ ReadPath::LookupResult ReadPath::lookup(const std::string& key, core::Time now, 
 // Grants a lease unless another is still valid.
 Lease ReadPath::acquire_lease(const std::string& key, core::Time now) {
   if (settings_.lock) {
-    ActiveLease& held = leases_[key];
-    if (held.lease != 0 && now < held.until) return 0;
-    held = {last_ + 1, now + settings_.lock_timeout};
+    ActiveLease& lease = leases_[key];
+    if (lease.lease != 0 && now < lease.until) return 0;
+    lease = {last_ + 1, now + settings_.lock_timeout};
   }
   ++counts_.fetches;
   return ++last_;
 }
 
-bool ReadPath::should_refresh_early(const CachedValue& kept, core::Time now, core::Rng& rng) const {
+bool ReadPath::should_refresh_early(const CachedValue& cached, core::Time now,
+                                    core::Rng& rng) const {
   if (settings_.refresh_ahead_percent > 0) {
-    const core::Duration whole = kept.fresh_until - kept.filled;
-    if (now - kept.filled >= whole / 100 * settings_.refresh_ahead_percent) return true;
+    const core::Duration whole = cached.fresh_until - cached.filled;
+    if (now - cached.filled >= whole / 100 * settings_.refresh_ahead_percent) return true;
   }
   if (settings_.early_beta <= 0) return false;
   // Figure 3 of Vattani et al.: refresh if now - delta * beta * log(uniform) reaches the expiry
   // time. -log(uniform) is exponentially distributed.
-  const auto mean = static_cast<double>(kept.took.count()) * settings_.early_beta;
+  const auto mean = static_cast<double>(cached.took.count()) * settings_.early_beta;
   return now + rng.exponential(core::Duration(static_cast<core::Duration::rep>(mean))) >=
-         kept.fresh_until;
+         cached.fresh_until;
 }
 
 ReadPath::FillResult ReadPath::fill(const std::string& key, Lease lease, std::string value,
@@ -51,8 +52,8 @@ ReadPath::FillResult ReadPath::fill(const std::string& key, Lease lease, std::st
   fail_fetch(key, lease);  // Release the lease, whatever happens to the value.
   if (!settings_.flaws.fill_without_lease && is_stale_fill(key, lease, version)) {
     // The fetcher has seen this version and must not find an older one here later.
-    const CachedValue* kept = cache_.peek(key, now);
-    if (version > 0 && (kept == nullptr || kept->version > 0)) invalidate(key, version, now);
+    const CachedValue* cached = cache_.peek(key, now);
+    if (version > 0 && (cached == nullptr || cached->version > 0)) invalidate(key, version, now);
     ++counts_.late_fills;
     return FillResult::late;
   }
@@ -67,8 +68,8 @@ ReadPath::FillResult ReadPath::fill(const std::string& key, Lease lease, std::st
 }
 
 void ReadPath::fail_fetch(const std::string& key, Lease lease) {
-  const auto held = leases_.find(key);
-  if (held != leases_.end() && held->second.lease == lease) leases_.erase(held);
+  const auto it = leases_.find(key);
+  if (it != leases_.end() && it->second.lease == lease) leases_.erase(it);
 }
 
 // Whether it was fetched before the key's last known change.
@@ -85,8 +86,8 @@ bool ReadPath::is_older(const std::string& key, Version version, core::Time now)
   if (version == 0) return false;
   const auto buried = tombstones_.find(key);
   if (buried != tombstones_.end() && version < buried->second.version) return true;
-  const CachedValue* kept = cache_.peek(key, now);
-  return kept != nullptr && version < kept->version;
+  const CachedValue* cached = cache_.peek(key, now);
+  return cached != nullptr && version < cached->version;
 }
 
 ReadPath::FillResult ReadPath::store(const std::string& key, std::string value, Version version,
@@ -107,14 +108,15 @@ ReadPath::FillResult ReadPath::store(const std::string& key, std::string value, 
 
 const ReadPath::CachedValue* ReadPath::stale_on_error(const std::string& key,
                                                       core::Time now) const {
-  const CachedValue* kept = cache_.peek(key, now);
-  return kept != nullptr && now < kept->fresh_until + settings_.stale_if_error ? kept : nullptr;
+  const CachedValue* cached = cache_.peek(key, now);
+  return cached != nullptr && now < cached->fresh_until + settings_.stale_if_error ? cached
+                                                                                   : nullptr;
 }
 
 void ReadPath::invalidate(const std::string& key, Version version, core::Time now) {
   // The invalidation may arrive after the value it announces.
-  const CachedValue* kept = cache_.peek(key, now);
-  if (kept != nullptr && version > 0 && kept->version >= version) return;
+  const CachedValue* cached = cache_.peek(key, now);
+  if (cached != nullptr && version > 0 && cached->version >= version) return;
   cache_.erase(key);
   add_tombstone(key, version, now);
 }
@@ -153,7 +155,7 @@ void ReadPath::expire_tombstones(core::Time now) {
 
 void ReadPath::expire(core::Time now) {
   cache_.expire(now);
-  std::erase_if(leases_, [now](const auto& held) { return held.second.until <= now; });
+  std::erase_if(leases_, [now](const auto& entry) { return entry.second.until <= now; });
   expire_tombstones(now);
 }
 

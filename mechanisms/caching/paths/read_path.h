@@ -167,8 +167,8 @@ class ReadPath {
   std::size_t lease_count() const { return leases_.size(); }
   // With `lock`: the key's current lease, or 0.
   Lease current_lease(const std::string& key) const {
-    const auto held = leases_.find(key);
-    return held == leases_.end() ? 0 : held->second.lease;
+    const auto lease = leases_.find(key);
+    return lease == leases_.end() ? 0 : lease->second.lease;
   }
   std::size_t tombstone_count() const { return tombstones_.size(); }
   friend bool operator==(const ReadPath&, const ReadPath&) = default;
@@ -188,7 +188,7 @@ class ReadPath {
     FIELDS(Tombstone, since, version, known, at)
   };
   Lease acquire_lease(const std::string& key, core::Time now);
-  bool should_refresh_early(const CachedValue& kept, core::Time now, core::Rng& rng) const;
+  bool should_refresh_early(const CachedValue& cached, core::Time now, core::Rng& rng) const;
   bool is_stale_fill(const std::string& key, Lease lease, Version version) const;
   bool is_older(const std::string& key, Version version, core::Time now) const;
   void add_tombstone(const std::string& key, Version version, core::Time now);

@@ -48,11 +48,12 @@ std::vector<WriteBack::Flush> WriteBack::take_due_flushes(core::Time now, core::
     const Write& flying = *dirty_.at(key).flying;
     flushes.push_back({key, flying.value, flying.number});
   }
-  const bool all = queue_.size() >= settings_.flush_count;
+  const bool batch_full = queue_.size() >= settings_.flush_count;
   for (auto next = queue_.begin(); next != queue_.end() && flushes.size() < settings_.batch;) {
     DirtyEntry& dirty = dirty_.at(next->second);
     // Later keys have not waited longer.
-    if (!all && !dirty.waiting->hurried && now - dirty.waiting->since < settings_.flush_after)
+    if (!batch_full && !dirty.waiting->hurried &&
+        now - dirty.waiting->since < settings_.flush_after)
       break;
     // The newer value must not overtake the one in flight.
     if (dirty.flying) {
@@ -71,12 +72,12 @@ std::vector<WriteBack::Flush> WriteBack::take_due_flushes(core::Time now, core::
 
 std::optional<core::Time> WriteBack::next_due() const {
   if (!unsure_.empty()) return dirty_.at(*unsure_.begin()).flying->since;
-  const bool all = queue_.size() >= settings_.flush_count;
+  const bool batch_full = queue_.size() >= settings_.flush_count;
   for (const auto& [place, key] : queue_) {
     const DirtyEntry& dirty = dirty_.at(key);
     if (!dirty.flying)
       return dirty.waiting->since +
-             (all || dirty.waiting->hurried ? core::Duration{} : settings_.flush_after);
+             (batch_full || dirty.waiting->hurried ? core::Duration{} : settings_.flush_after);
   }
   return std::nullopt;
 }

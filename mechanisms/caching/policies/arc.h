@@ -45,12 +45,13 @@ inline void Arc::reconfigure(const CacheSettings& settings) {
   c_ = settings.capacity();
   p_ = std::min(p_, static_cast<double>(c_));
   b1_.trim(c_);
-  b2_.trim(2 * c_ - b1_.load());
+  b2_.trim(2 * c_ - b1_.used_capacity());
 }
 
 inline void Arc::before_insert(const Slab& slab, const IncomingEntry& x) {
   const auto c = static_cast<double>(c_), step = static_cast<double>(x.load);
-  const auto b1 = static_cast<double>(b1_.load()), b2 = static_cast<double>(b2_.load());
+  const auto b1 = static_cast<double>(b1_.used_capacity()),
+             b2 = static_cast<double>(b2_.used_capacity());
   if (b1_.remove(x.hash)) {  // Case II.
     p_ = std::min(c, p_ + step * (b1 >= b2 ? 1 : b2 / b1));
     arrival_ = GhostHit::b1;
@@ -59,11 +60,13 @@ inline void Arc::before_insert(const Slab& slab, const IncomingEntry& x) {
     arrival_ = GhostHit::b2;
   } else {  // Case IV: including the new key, T1 + B1 <= c, and all four lists <= 2c.
     arrival_ = GhostHit::nowhere;
-    const std::uint64_t t1 = slab.load(kT1);
-    if (t1 + b1_.load() + x.load > c_)  // Case A; if B1 is empty, victim() handles it.
-      while (!b1_.empty() && t1 + b1_.load() + x.load > c_) b1_.drop_oldest();
+    const std::uint64_t t1 = slab.used_capacity(kT1);
+    if (t1 + b1_.used_capacity() + x.load > c_)  // Case A; if B1 is empty, victim() handles it.
+      while (!b1_.empty() && t1 + b1_.used_capacity() + x.load > c_) b1_.drop_oldest();
     else  // Case B.
-      while (!b2_.empty() && t1 + slab.load(kT2) + b1_.load() + b2_.load() + x.load > 2 * c_)
+      while (!b2_.empty() &&
+             t1 + slab.used_capacity(kT2) + b1_.used_capacity() + b2_.used_capacity() + x.load >
+                 2 * c_)
         b2_.drop_oldest();
   }
 }
@@ -71,7 +74,7 @@ inline void Arc::before_insert(const Slab& slab, const IncomingEntry& x) {
 // The paper's REPLACE, plus the part of case IV where T1 fills the cache: its oldest entry is
 // evicted without a ghost.
 inline Slot Arc::victim(Slab& slab) {
-  const std::uint64_t t1 = slab.load(kT1);
+  const std::uint64_t t1 = slab.used_capacity(kT1);
   if (arrival_ == GhostHit::nowhere && b1_.empty() && t1 >= c_) return slab.back(kT1);
   const auto size = static_cast<double>(t1);
   const bool from_t1 =

@@ -65,7 +65,7 @@ class Cache {
   Value* get(const K& key, core::Time now, const Gone& gone = {}) {
     const Slot at = find(key, hash_of(key));
     if (at == kNoSlot || expired(at, now)) {
-      if (at != kNoSlot) remove(at, RemovalCause::expired, gone);
+      if (at != kNoSlot) evict(at, RemovalCause::expired, gone);
       ++counts_.misses;
       return nullptr;
     }
@@ -89,7 +89,7 @@ class Cache {
   template <class K>
   bool erase(const K& key) {
     const Slot at = find(key, hash_of(key));
-    if (at != kNoSlot) drop(at);
+    if (at != kNoSlot) free_slot(at);
     return at != kNoSlot;
   }
   // Scans the given number of slots, resuming where the last scan stopped. Drops expired entries
@@ -150,16 +150,16 @@ class Cache {
   void make_room(std::uint64_t entries, std::uint64_t bytes, core::Time now, const Gone& gone) {
     while (!fits(slab_.count() + entries, slab_.bytes() + bytes)) {
       const Slot at = policy_.victim(slab_);
-      remove(at, expired(at, now) ? RemovalCause::expired : RemovalCause::evicted, gone);
+      evict(at, expired(at, now) ? RemovalCause::expired : RemovalCause::evicted, gone);
     }
   }
   template <class Gone>
-  void remove(Slot at, RemovalCause why, const Gone& gone) {
+  void evict(Slot at, RemovalCause why, const Gone& gone) {
     ++(why == RemovalCause::expired ? counts_.expired : counts_.evictions);
     gone(std::as_const(items_[at].key), std::move(items_[at].value), why);
-    drop(at);
+    free_slot(at);
   }
-  void drop(Slot at) {
+  void free_slot(Slot at) {
     policy_.on_remove(slab_, at);
     index_.erase(slab_.hash(at), at);
     slab_.unlink(at);
@@ -202,7 +202,7 @@ bool Cache<Key, Value>::put(const Key& key, Value value, std::uint64_t bytes, co
   const std::uint64_t hash = hash_of(key);
   Slot at = find(key, hash);
   if (!fits(1, bytes)) {
-    if (at != kNoSlot) drop(at);
+    if (at != kNoSlot) free_slot(at);
     ++counts_.refused;
     return false;
   }
@@ -234,7 +234,7 @@ std::uint64_t Cache<Key, Value>::expire_some(core::Time now, std::size_t looks, 
     if (expiry_cursor_ >= items_.size()) expiry_cursor_ = 0;
     const auto at = static_cast<Slot>(expiry_cursor_++);
     if (!slab_.is_allocated(at) || !expired(at, now)) continue;
-    remove(at, RemovalCause::expired, gone);
+    evict(at, RemovalCause::expired, gone);
     ++found;
   }
   return found;

@@ -23,12 +23,12 @@ class GhostList {
   bool remove(std::uint64_t hash) {
     const Slot at = find(hash);
     if (at == kNoSlot) return false;
-    drop(at);
+    free_slot(at);
     return true;
   }
-  void drop_oldest() { drop(slab_.back(0)); }
+  void drop_oldest() { free_slot(slab_.back(0)); }
   void trim(std::uint64_t load) {
-    while (slab_.load(0) > load) drop_oldest();
+    while (slab_.used_capacity(0) > load) drop_oldest();
   }
   // Prefetches for an upcoming has(), add() or remove() of this hash, and for dropping the oldest.
   void prefetch(std::uint64_t hash) const {
@@ -36,7 +36,7 @@ class GhostList {
     if (!empty()) index_.prefetch(slab_.hash(slab_.back(0)));
   }
   bool empty() const { return slab_.empty(0); }
-  std::uint64_t load() const { return slab_.load(0); }
+  std::uint64_t used_capacity() const { return slab_.used_capacity(0); }
   std::size_t memory_usage() const { return slab_.memory_usage() + index_.memory_usage(); }
   friend bool operator==(const GhostList&, const GhostList&) = default;
 
@@ -44,7 +44,7 @@ class GhostList {
   Slot find(std::uint64_t hash) const {
     return index_.find(hash, [&](Slot at) { return slab_.hash(at) == hash; });
   }
-  void drop(Slot at) {
+  void free_slot(Slot at) {
     index_.erase(slab_.hash(at), at);
     slab_.unlink(at);
     slab_.release(at);

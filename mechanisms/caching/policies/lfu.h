@@ -75,14 +75,14 @@ inline void Lfu::on_hit(Slab& slab, Slot at) {
   // The oldest entry of the next more frequent group.
   const Slot before = slab.newer(groups_[old].newest);
   const std::uint64_t frequency = groups_[old].frequency + 1;
-  const bool known = before != kNoSlot && groups_[group_of_[before]].frequency == frequency;
-  if (!known && groups_[old].members == 1) {
+  const bool group_exists = before != kNoSlot && groups_[group_of_[before]].frequency == frequency;
+  if (!group_exists && groups_[old].members == 1) {
     groups_[old].frequency = frequency;  // The only member: raise the group's frequency in place.
     return;
   }
   on_remove(slab, at);
   slab.unlink(at);
-  if (known) return join_group(slab, group_of_[before], at);
+  if (group_exists) return join_group(slab, group_of_[before], at);
   slab.push_before(groups_[old].newest, at);
   group_of_[at] = create_group(frequency, at);
 }

@@ -65,24 +65,24 @@ class ReplacementPolicy {
   }
   // A switch can be inlined, whereas std::visit uses a function pointer table for larger variants.
   template <class Ask>
-  void with_policy(const Ask& words) {
+  void with_policy(const Ask& action) {
     switch (any_.index()) {
       case 0:
-        return words(*std::get_if<0>(&any_));
+        return action(*std::get_if<0>(&any_));
       case 1:
-        return words(*std::get_if<1>(&any_));
+        return action(*std::get_if<1>(&any_));
       case 2:
-        return words(*std::get_if<2>(&any_));
+        return action(*std::get_if<2>(&any_));
       case 3:
-        return words(*std::get_if<3>(&any_));
+        return action(*std::get_if<3>(&any_));
       case 4:
-        return words(*std::get_if<4>(&any_));
+        return action(*std::get_if<4>(&any_));
       case 5:
-        return words(*std::get_if<5>(&any_));
+        return action(*std::get_if<5>(&any_));
       case 6:
-        return words(*std::get_if<6>(&any_));
+        return action(*std::get_if<6>(&any_));
       default:
-        return words(*std::get_if<7>(&any_));
+        return action(*std::get_if<7>(&any_));
     }
   }
 

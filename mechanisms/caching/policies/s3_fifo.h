@@ -35,7 +35,7 @@ class S3Fifo : public PolicyBase {
     if (std::uint8_t& hits = slab.policy_byte(at); hits < kMaxHits) ++hits;
   }
   Slot victim(Slab& slab) {
-    while (!slab.empty(kSmall) && (slab.load(kSmall) >= small_ || slab.empty(kMain))) {
+    while (!slab.empty(kSmall) && (slab.used_capacity(kSmall) >= small_ || slab.empty(kMain))) {
       const Slot at = slab.back(kSmall);
       if (slab.policy_byte(at) <= 1) {
         ghosts_.add(slab.hash(at), measure_ == CapacityUnit::bytes ? slab.bytes(at) : 1, main_);
@@ -43,7 +43,7 @@ class S3Fifo : public PolicyBase {
       }
       slab.policy_byte(at) = 0;
       slab.move_to_front(kMain, at);
-      if (slab.load(kMain) > main_) break;
+      if (slab.used_capacity(kMain) > main_) break;
     }
     return slab.clock_sweep(kMain);
   }

@@ -52,7 +52,7 @@ class Slab {
   Slot older(Slot at) const { return nodes_[at].older; }
   QueueId queue_of(Slot at) const { return nodes_[at].state; }
   bool empty(QueueId queue) const { return queues_[queue].count == 0; }
-  std::uint64_t load(QueueId queue) const {
+  std::uint64_t used_capacity(QueueId queue) const {
     return measure_ == CapacityUnit::bytes ? queues_[queue].bytes : queues_[queue].count;
   }
 

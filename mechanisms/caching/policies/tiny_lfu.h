@@ -31,7 +31,7 @@ class WTinyLfu : public PolicyBase {
     arrives_ = 0;
     slab.push_front(kWindow, at);
     // The main cache has room as long as the cache is not full.
-    while (slab.load(kWindow) > window_ && slab.back(kWindow) != at)
+    while (slab.used_capacity(kWindow) > window_ && slab.back(kWindow) != at)
       slab.move_to_front(kProbation, slab.back(kWindow));
   }
   void on_hit(Slab& slab, Slot at);
@@ -51,7 +51,8 @@ inline void WTinyLfu::on_hit(Slab& slab, Slot at) {
   sketch_.add(slab.hash(at));
   const QueueId queue = slab.queue_of(at);
   slab.move_to_front(queue == kWindow ? kWindow : kProtected, at);
-  while (slab.load(kProtected) > protected_ && slab.back(kProtected) != slab.front(kProtected))
+  while (slab.used_capacity(kProtected) > protected_ &&
+         slab.back(kProtected) != slab.front(kProtected))
     slab.move_to_front(kProbation, slab.back(kProtected));
 }
 
@@ -59,7 +60,7 @@ inline Slot WTinyLfu::victim(Slab& slab) {
   const Slot least = slab.back(slab.empty(kProbation) ? kProtected : kProbation);
   const Slot candidate = slab.back(kWindow);
   if (least == kNoSlot) return candidate;
-  if (candidate == kNoSlot || slab.load(kWindow) + arrives_ <= window_) return least;
+  if (candidate == kNoSlot || slab.used_capacity(kWindow) + arrives_ <= window_) return least;
   if (sketch_.estimate(slab.hash(candidate)) <= sketch_.estimate(slab.hash(least)))
     return candidate;
   slab.move_to_front(kProbation, candidate);

@@ -57,7 +57,7 @@ void CacheServer::on_timer(Step& step, core::Timer<QueueTimer> timer) {
 
 void CacheServer::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (timer.kind == TimerKind::flush) {
-    flush(step);
+    flush_dirty_entries(step);
   } else if (queue_.find(timer.key) != nullptr) {  // Otherwise it was already answered.
     unpark_request(timer.key);
     serve_get(step, timer.key, true);
@@ -110,7 +110,7 @@ void CacheServer::drain_upstream_results(Step& step) {
   }
 }
 
-void CacheServer::send(Step& step, UpstreamCall errand, Request request) {
+void CacheServer::send_upstream(Step& step, UpstreamCall errand, Request request) {
   // One caller's deadline must not end a fetch that others are waiting for.
   std::optional<core::Time> until;
   if (errand.ticket != kNobody &&
@@ -144,7 +144,8 @@ void CacheServer::process_request(Step& step, Ticket ticket) {
   const auto& open = *queue_.find(ticket);
   const Request request = open.request;
   if (request.function == Function::scan) {
-    if (!is_cache_aside()) return send(step, {UpstreamCall::Purpose::pass, ticket}, request);
+    if (!is_cache_aside())
+      return send_upstream(step, {UpstreamCall::Purpose::pass, ticket}, request);
     Reply no;
     no.status = Status::failed;
     return queue_.answer(step, ticket, no);
@@ -159,7 +160,7 @@ void CacheServer::process_request(Step& step, Ticket ticket) {
   // A write must not bypass a dirty key's pending flush.
   if (settings_.mode == CacheMode::write_back || back_.find(request.key) != nullptr)
     return buffer_write(step, ticket);
-  send(step, {UpstreamCall::Purpose::write, ticket, request.key}, request);
+  send_upstream(step, {UpstreamCall::Purpose::write, ticket, request.key}, request);
 }
 
 // --- Display state.
@@ -171,10 +172,10 @@ void CacheServer::report_metrics(Step& step) {
     return entry.second + settings_.read.lock_timeout < step.now;
   });
   report_counters(step);
-  const auto kept =
+  const auto cached_count =
       static_cast<std::size_t>(settings_.hit_rate_window / std::chrono::milliseconds(100));
   before_.emplace_back(hits_, misses_);
-  while (before_.size() > kept + 1) before_.pop_front();
+  while (before_.size() > cached_count + 1) before_.pop_front();
   const auto hits = hits_ - before_.front().first, misses = misses_ - before_.front().second;
   if (hits + misses > 0)
     step.gauge(caching::kHitRate,
@@ -200,13 +201,14 @@ void CacheServer::note_recent_key(const std::string& key) {
 
 std::vector<core::KeyState> CacheServer::recent_key_states(core::Time now) const {
   constexpr std::size_t kMaxLetters = 12;
-  std::vector<core::KeyState> all;
+  std::vector<core::KeyState> states;
   for (const auto& key : recent_keys_)
-    if (const auto* kept = path_.cache().peek(key, now))
-      all.push_back({key,
-                     kept->version,
-                     {{core::abbreviate(kept->value, kMaxLetters), core::kNobody, kept->version}}});
-  return all;
+    if (const auto* cached = path_.cache().peek(key, now))
+      states.push_back(
+          {key,
+           cached->version,
+           {{core::abbreviate(cached->value, kMaxLetters), core::kNobody, cached->version}}});
+  return states;
 }
 
 // Reports the counts accumulated since the last call.
@@ -234,14 +236,14 @@ void CacheServer::report_counters(Step& step) {
 // --- Admin commands.
 
 std::string CacheServer::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
-  if (words.size() == 1 && words[0] == "clear") {
+  const auto tokens = core::split_words(line);
+  if (tokens.size() == 1 && tokens[0] == "clear") {
     path_.clear();
     return "";
   }
-  if (words.size() == 2 && words[0] == "warm") {
+  if (tokens.size() == 2 && tokens[0] == "warm") {
     std::uint32_t wanted = 0;
-    if (!core::parse(words[1], wanted) || wanted == 0) return "expected `warm N`";
+    if (!core::parse(tokens[1], wanted) || wanted == 0) return "expected `warm N`";
     if (is_cache_aside())
       return "it does not fetch values itself: in `aside` mode its callers fill it";
     Request list;
@@ -249,7 +251,7 @@ std::string CacheServer::on_admin_command(Step& step, std::string_view line) {
     list.value = "~";
     UpstreamCall errand{UpstreamCall::Purpose::list};
     errand.wanted = wanted;
-    send(step, std::move(errand), std::move(list));
+    send_upstream(step, std::move(errand), std::move(list));
     drain_upstream_results(step);
     return "";
   }

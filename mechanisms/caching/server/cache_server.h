@@ -150,12 +150,12 @@ class CacheServer {
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"cache", 0}; }
   const std::string& name() const { return name_; }
   const caching::ReadPath& read_path() const { return path_; }
-  const caching::WriteBack& back() const { return back_; }
+  const caching::WriteBack& write_back_buffer() const { return back_; }
   friend bool operator==(const CacheServer&, const CacheServer&) = default;
 
  private:
@@ -186,7 +186,7 @@ class CacheServer {
   bool is_cache_aside() const { return settings_.mode == CacheMode::aside || !store_; }
   void drain_upstream_results(Step& step);
   void process_request(Step& step, Ticket ticket);
-  void send(Step& step, UpstreamCall errand, Request request);
+  void send_upstream(Step& step, UpstreamCall errand, Request request);
   void on_upstream_reply(Step& step, const UpstreamCall& errand, const Reply& reply);
   void report_metrics(Step& step);
   void note_recent_key(const std::string& key);
@@ -218,7 +218,7 @@ class CacheServer {
   void buffer_write(Step& step, Ticket ticket, const Reply* base = nullptr);    // back
   std::optional<Reply> previous_value(const Request& request, core::Time now,
                                       const Reply* base) const;
-  void flush(Step& step);
+  void flush_dirty_entries(Step& step);
   void on_flushed(Step& step, const UpstreamCall& errand, const Reply& reply);
   void schedule_flush(Step& step);
   void report_cached_value(Step& step, const std::string& key) const;

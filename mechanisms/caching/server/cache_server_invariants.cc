@@ -2,31 +2,32 @@
 
 namespace serving {
 
-std::string CacheServerInvariants::after(std::span<const CacheServer* const> all,
+std::string CacheServerInvariants::after(std::span<const CacheServer* const> nodes,
                                          std::size_t stepped) {
-  last_states_.resize(all.size());
-  const CacheServer* node = all[stepped];
+  last_states_.resize(nodes.size());
+  const CacheServer* node = nodes[stepped];
   const LastState before = std::exchange(last_states_[stepped], {});
   if (node == nullptr) return "";
   std::string why;
-  const auto& counts = node->back().counts();
-  LastState& seen = last_states_[stepped];
-  seen.begun = counts.begun;
+  const auto& counts = node->write_back_buffer().counts();
+  LastState& last = last_states_[stepped];
+  last.begun = counts.begun;
   std::uint64_t at_risk = 0;
-  node->back().for_each([&](const std::string& key, const caching::WriteBack::Value& newest,
-                            std::optional<core::Time> since, std::uint64_t writes) {
+  node->write_back_buffer().for_each([&](const std::string& key,
+                                         const caching::WriteBack::Value& newest,
+                                         std::optional<core::Time> since, std::uint64_t writes) {
     at_risk += writes;
     const auto waited = before.since.find(key);
-    if (since) seen.since.emplace(key, *since);
-    if (since && seen.begun == before.begun && waited != before.since.end() &&
+    if (since) last.since.emplace(key, *since);
+    if (since && last.begun == before.begun && waited != before.since.end() &&
         *since > waited->second)
       why = "key " + key + " was written again, and its flush delay was reset";
-    const auto* kept = node->read_path().cache().peek(key, core::kStart);
-    if (kept == nullptr) return;
+    const auto* cached = node->read_path().cache().peek(key, core::kStart);
+    if (cached == nullptr) return;
     if (newest.deleted)
-      why = "key " + key + " was deleted, but `" + kept->value + "` is still cached";
-    else if (kept->value != newest.value)
-      why = "for key " + key + " `" + kept->value + "` is cached, but `" + newest.value +
+      why = "key " + key + " was deleted, but `" + cached->value + "` is still cached";
+    else if (cached->value != newest.value)
+      why = "for key " + key + " `" + cached->value + "` is cached, but `" + newest.value +
             "` was written";
   });
   if (counts.writes != counts.stored + at_risk)

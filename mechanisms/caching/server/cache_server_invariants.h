@@ -18,7 +18,7 @@ class CacheServerInvariants {
  public:
   // `all` is in group order, with null for nodes that are down. Returns the violation, or an empty
   // string.
-  std::string after(std::span<const CacheServer* const> all, std::size_t stepped);
+  std::string after(std::span<const CacheServer* const> nodes, std::size_t stepped);
 
  private:
   // A node's state when it was last observed.

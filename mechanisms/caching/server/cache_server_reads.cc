@@ -5,11 +5,11 @@ namespace serving {
 
 namespace {
 
-Reply make_hit_reply(const caching::ReadPath::CachedValue& kept, core::Time now) {
+Reply make_hit_reply(const caching::ReadPath::CachedValue& cached, core::Time now) {
   Reply reply;
-  reply.value = kept.value;
-  reply.version = kept.version;
-  reply.age = kept.age_at(now);
+  reply.value = cached.value;
+  reply.version = cached.version;
+  reply.age = cached.age_at(now);
   return reply;
 }
 
@@ -78,7 +78,7 @@ void CacheServer::fetch(Step& step, UpstreamCall::Purpose why, Ticket ticket,
   get.value.clear();
   get.lease = 0;
   get.version = 0;
-  send(step, {why, ticket, key, lease}, std::move(get));
+  send_upstream(step, {why, ticket, key, lease}, std::move(get));
 }
 
 void CacheServer::on_fetched(Step& step, const UpstreamCall& errand, const Reply& reply) {

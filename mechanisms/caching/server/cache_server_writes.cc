@@ -102,7 +102,7 @@ void CacheServer::send_transaction(Step& step, Ticket ticket, const Request& req
   // Dirty keys remain for a while after the mode has changed.
   for (const std::string& key : keys_of(request))
     if (back_.find(key) != nullptr) return queue_.answer(step, ticket, later);
-  send(step, {UpstreamCall::Purpose::write, ticket}, request);
+  send_upstream(step, {UpstreamCall::Purpose::write, ticket}, request);
 }
 
 // A caller has learned of a value whose version is unknown here, so the writes in flight may be
@@ -174,14 +174,14 @@ void CacheServer::buffer_write(Step& step, Ticket ticket, const Reply* base) {
   const core::NodeId from = open.from;
   Reply before;
   if (request.function != Function::put) {
-    const auto known = previous_value(request, step.now, base);
-    if (!known) {
+    const auto has_previous = previous_value(request, step.now, base);
+    if (!has_previous) {
       const caching::Lease lease = path_.lookup(request.key, step.now, *step.rng).lease;
       set_awaited_lease(request.key, lease);
       return fetch(step, UpstreamCall::Purpose::fetch, ticket, request.key,
                    lease != 0 ? lease : path_.issue_lease());
     }
-    before = *known;
+    before = *has_previous;
     if (!is_answered(before.status)) return queue_.answer(step, ticket, before);
   }
   if (settings_.idempotent)
@@ -216,7 +216,7 @@ void CacheServer::schedule_flush(Step& step) {
   step.set_timer(TimerKind::flush, at - step.now);
 }
 
-void CacheServer::flush(Step& step) {
+void CacheServer::flush_dirty_entries(Step& step) {
   flush_again_.reset();
   for (auto& take_due_flush : back_.take_due_flushes(step.now, *step.rng)) {
     Request request;
@@ -226,7 +226,7 @@ void CacheServer::flush(Step& step) {
     request.value = take_due_flush.value.value;
     UpstreamCall errand{UpstreamCall::Purpose::flush, kNobody, take_due_flush.key};
     errand.deletes = take_due_flush.value.deleted;
-    send(step, std::move(errand), std::move(request));
+    send_upstream(step, std::move(errand), std::move(request));
   }
   schedule_flush(step);
 }

@@ -13,6 +13,7 @@ inline constexpr core::Descriptor kCache{
     .common = true,
     .guarantees = {"No value is served as fresh past its time to live",
                    "A value fetched before a change is not kept after it"},
+    .workers = {.count = "workers", .time = "time"},
 };
 
 }  // namespace descriptors

@@ -16,7 +16,8 @@ Process::Process(const core::Roster& roster, const Settings& settings, Durable d
     holdback_queue_.erase(id);
     causes_.merge({std::map<core::NodeId, std::uint64_t>{id}});
   }
-  if (!durable.order.all.empty()) order_.put(0, {roster, settings.log, durable.order.take(0)});
+  if (!durable.order.all.empty())
+    order_.add_recovered(0, {roster, settings.log, durable.order.take(0)});
 }
 
 void Process::start(Step& step) {
@@ -36,12 +37,12 @@ void Process::on_settings(Step& step, const Settings& settings) {
 
 // --- Spreading posts.
 
-std::string Process::on_admin_command(Step& step, std::string_view words) {
-  if (!words.starts_with("post ")) return "expected: post WORDS";
+std::string Process::on_admin_command(Step& step, std::string_view command_line) {
+  if (!command_line.starts_with("post ")) return "expected: post WORDS";
   const Post post{.id = {roster_.self, received_.of(roster_.self) + 1},
                   .guarantee = settings_.guarantee,
                   .causes = causes_,
-                  .text = std::string(words.substr(5))};
+                  .text = std::string(command_line.substr(5))};
   for (const core::NodeId peer : roster_.peers)
     if (peer != roster_.self) step.send(peer, post);
   on_message(step, roster_.self, post);
@@ -49,11 +50,11 @@ std::string Process::on_admin_command(Step& step, std::string_view words) {
 }
 
 void Process::on_message(Step& step, core::NodeId, const Post& m) {
-  receive(step, m);
+  store_post(step, m);
   deliver_ready(step);
 }
 
-void Process::receive(Step& step, const Post& post) {
+void Process::store_post(Step& step, const Post& post) {
   if (!posts_.emplace(post.id, post).second) return;
   step.persist(post);
   holdback_queue_.insert(post.id);
@@ -80,9 +81,9 @@ void Process::on_message(Step& step, core::NodeId from, const ReceivedCounts& m)
 // --- Delivering them.
 
 bool Process::has_delivered(core::NodeId sender, std::uint64_t count) const {
-  const auto held = holdback_queue_.lower_bound({sender, 1});
+  const auto pending = holdback_queue_.lower_bound({sender, 1});
   return received_.of(sender) >= count &&
-         (held == holdback_queue_.end() || *held > PostId{sender, count});
+         (pending == holdback_queue_.end() || *pending > PostId{sender, count});
 }
 
 // Whether all its prerequisites have been delivered, ignoring the total order.
@@ -130,7 +131,7 @@ void Process::propose_order(Step& step) {
       if (std::holds_alternative<consensus::LeadershipLost>(news)) proposed_.clear();
       const auto* const decided = std::get_if<consensus::DecidedCommand>(&news);
       if (const auto post = decided != nullptr ? decided->command.as<Post>() : std::nullopt) {
-        receive(step, *post);
+        store_post(step, *post);
         ordered_.push_back(post->id);
       }
     } catch (const core::Malformed& error) {

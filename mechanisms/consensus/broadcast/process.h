@@ -64,7 +64,7 @@ class Process {
   };
   class Invariants {
    public:
-    std::string after(std::span<const Process* const> all, std::size_t stepped);
+    std::string after(std::span<const Process* const> nodes, std::size_t stepped);
 
    private:
     struct LastState {
@@ -72,7 +72,7 @@ class Process {
       std::set<PostId> delivered;
       std::uint64_t life = 0;
     };
-    std::string check_delivery_order(const Post& post, LastState& seen);
+    std::string check_delivery_order(const Post& post, LastState& last);
     std::map<std::size_t, LastState> last_states_;
     std::vector<PostId> order_;
   };
@@ -92,7 +92,7 @@ class Process {
   void on_timer(Step& step, core::Timer<TimerKind>);
   void on_part(Step& step, OrderingLog&, std::uint64_t) { deliver_ready(step); }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const {
     return {holdback_queue_.empty() && received_.covers(announced_) ? "process" : "waiting", 0};
@@ -100,7 +100,7 @@ class Process {
   std::vector<std::string> delivered_texts() const;  // In the order of delivery.
 
  private:
-  void receive(Step& step, const Post& post);
+  void store_post(Step& step, const Post& post);
   void deliver_ready(Step& step);
   void propose_order(Step& step);
   bool has_delivered(core::NodeId sender, std::uint64_t count) const;

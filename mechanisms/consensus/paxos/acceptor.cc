@@ -52,10 +52,11 @@ void Server::on_message(Step& step, core::NodeId from, const Accept& m) {
   }
   // Only proposals accepted from this leader, not from an earlier one, are known to be the chosen
   // ones.
-  Index known = chosen_;
-  while (known < m.chosen && log_.has_entry(known + 1) && log_.at(known + 1).ballot == m.ballot)
-    ++known;
-  mark_chosen(step, known);
+  Index previously_chosen = chosen_;
+  while (previously_chosen < m.chosen && log_.has_entry(previously_chosen + 1) &&
+         log_.at(previously_chosen + 1).ballot == m.ballot)
+    ++previously_chosen;
+  mark_chosen(step, previously_chosen);
   if (!too_far)
     step.send(
         from,
@@ -67,10 +68,11 @@ void Server::on_message(Step& step, core::NodeId from, const Accept& m) {
 
 // Slots that are already chosen never change.
 void Server::accept(Step& step, Index first, std::vector<Proposal> proposals) {
-  const std::uint64_t known = first > chosen_ ? 0 : chosen_ + 1 - first;
-  if (known >= proposals.size()) return;
-  proposals.erase(proposals.begin(), proposals.begin() + static_cast<std::ptrdiff_t>(known));
-  first += known;
+  const std::uint64_t already_chosen = first > chosen_ ? 0 : chosen_ + 1 - first;
+  if (already_chosen >= proposals.size()) return;
+  proposals.erase(proposals.begin(),
+                  proposals.begin() + static_cast<std::ptrdiff_t>(already_chosen));
+  first += already_chosen;
   for (std::size_t i = 0; i < proposals.size(); ++i) log_.put(first + i, proposals[i]);
   step.persist(SaveAccepted{.chosen = chosen_, .first = first, .proposals = std::move(proposals)});
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));

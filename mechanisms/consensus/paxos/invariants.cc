@@ -15,9 +15,9 @@ std::uint64_t command_fingerprint(const core::Packed* command) {
 
 }  // namespace
 
-std::string Invariants::after(std::span<const Server* const> all, std::size_t stepped) {
-  last_checked_.resize(all.size());
-  const Server* const server = all[stepped];
+std::string Invariants::after(std::span<const Server* const> servers, std::size_t stepped) {
+  last_checked_.resize(servers.size());
+  const Server* const server = servers[stepped];
   if (server == nullptr) {
     last_checked_[stepped] = 0;
     return "";
@@ -32,11 +32,13 @@ std::string Invariants::after(std::span<const Server* const> all, std::size_t st
              " than the one already chosen";
   }
   last_checked_[stepped] = server->applied();
-  const Configuration& own = server->configuration();
-  if (!own.members.empty() && configurations_.try_emplace(own.generation, own).first->second != own)
+  const Configuration& configuration = server->configuration();
+  if (!configuration.members.empty() &&
+      configurations_.try_emplace(configuration.generation, configuration).first->second !=
+          configuration)
     return "One configuration a generation: server " + server->name_of(server->id()) +
-           " has different members or quorums in generation " + std::to_string(own.generation) +
-           " than another server";
+           " has different members or quorums in generation " +
+           std::to_string(configuration.generation) + " than another server";
   return "";
 }
 

@@ -14,7 +14,7 @@ class Invariants {
  public:
   // `all` is in cluster order, with null for a server that is down. Returns a description of the
   // invariant that the step of `all[stepped]` violated, or an empty string.
-  std::string after(std::span<const Server* const> all, std::size_t stepped);
+  std::string after(std::span<const Server* const> servers, std::size_t stepped);
 
  private:
   // Fingerprint of the first command delivered for each slot.

@@ -34,7 +34,7 @@ class Log {
   }
   // Drops proposals from the end while they are after slot `chosen` and from before this
   // generation.
-  void trim(Index chosen, Generation generation) {
+  void drop_stale_tail(Index chosen, Generation generation) {
     while (!proposals_.empty() && last() > chosen &&
            generation_of(proposals_.back().ballot) < generation)
       proposals_.pop_back();

@@ -33,18 +33,18 @@ bool Server::is_valid(const Configuration& configuration) const {
 
 // --- Asking for a change.
 
-std::string Server::change_members(Step& step, const std::vector<std::string>& words) {
+std::string Server::change_members(Step& step, const std::vector<std::string>& tokens) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return why_not_leader();
-  const std::string& verb = words[0];
-  if (words.size() < 2 || (verb != "change" && words.size() > 2))
+  const std::string& verb = tokens[0];
+  if (tokens.size() < 2 || (verb != "change" && tokens.size() > 2))
     return "expected " + verb + (verb == "change" ? " NODE.." : " NODE");
   std::set<core::NodeId> members;
   if (verb != "change")
     members.insert(configuration().members.begin(), configuration().members.end());
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    const core::NodeId id = names_.find(words[i]);
-    if (!is_server(id)) return "`" + words[i] + "` is not a server";
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    const core::NodeId id = names_.find(tokens[i]);
+    if (!is_server(id)) return "`" + tokens[i] + "` is not a server";
     if (verb == "remove") members.erase(id);
     else members.insert(id);
   }
@@ -72,8 +72,8 @@ void Server::poll_joining_servers(Step& step) {
   constexpr int kPatience = 10;  // Election timeouts.
   auto& change = std::get<Leader>(role_).change;
   if (!change) return;
-  for (const auto& [id, heard] : change->learners) {
-    if (step.now > heard + settings_.election_timeout.high * kPatience) {
+  for (const auto& [id, progress] : change->learners) {
+    if (step.now > progress + settings_.election_timeout.high * kPatience) {
       step.refuse("server " + name_of(id) + " is not responding: the change is aborted");
       return change.reset();
     }
@@ -113,7 +113,7 @@ void Server::adopt_configuration(const core::Packed& command) {
 void Server::begin_generation(Step& step) {
   // A restart must not take it back to the last generation.
   step.persist(SaveAccepted{.chosen = chosen_, .first = chosen_ + 1, .proposals = {}});
-  log_.trim(chosen_, generation());
+  log_.drop_stale_tail(chosen_, generation());
   std::string members;
   for (const core::NodeId id : configuration().members) members += " " + name_of(id);
   step.log("members" + members + " are committed");

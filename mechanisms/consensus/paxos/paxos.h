@@ -104,7 +104,7 @@ class Server {
   void on_message(Step& step, core::NodeId from, const Reconfigured& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
@@ -121,7 +121,7 @@ class Server {
   core::Time last_leader_contact() const { return last_leader_contact_; }
   const Configuration& configuration() const { return configurations_.rbegin()->second; }
   // The slot in which that was chosen; 0: it is the first.
-  Index changed() const { return configurations_.rbegin()->first; }
+  Index configuration_index() const { return configurations_.rbegin()->first; }
   // For a slot that is chosen and not compacted, or the last one in the snapshot.
   const Configuration& configuration_as_of(Index i) const {
     return std::prev(configurations_.upper_bound(i))->second;
@@ -206,7 +206,7 @@ class Server {
   Configuration make_configuration(Generation generation, std::vector<core::NodeId> members) const;
   bool is_valid(const Configuration& configuration) const;
   bool reconcile_generation(Step& step, core::NodeId from, Generation theirs);
-  std::string change_members(Step& step, const std::vector<std::string>& words);
+  std::string change_members(Step& step, const std::vector<std::string>& tokens);
   void poll_joining_servers(Step& step);
   void on_progress(Step& step, core::NodeId from, Index chosen);
   void propose_change_when_ready(Step& step);

@@ -111,8 +111,9 @@ bool Server::is_established_leader() const {
 bool Server::can_transfer_to(const Step& step, core::NodeId to) const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return false;
-  const auto heard = leader->heard.find(to);
-  return heard != leader->heard.end() && step.now < heard->second + settings_.election_timeout.low;
+  const auto contact = leader->heard.find(to);
+  return contact != leader->heard.end() &&
+         step.now < contact->second + settings_.election_timeout.low;
 }
 
 // It goes on leading until the successor's Prepare arrives.

@@ -27,7 +27,7 @@ Server::Server(const core::Roster& roster, const Settings& settings, Durable dur
   }
   chosen_ = snapshot_.index;
   while (chosen_ < durable.chosen) apply_chosen();
-  log_.trim(chosen_, generation());
+  log_.drop_stale_tail(chosen_, generation());
 }
 
 void Server::start(Step& step) {
@@ -51,10 +51,10 @@ void Server::check_ballot(core::NodeId from, Ballot ballot) const {
 // Its lowest ballot that is higher than any it has seen.
 Ballot Server::next_ballot() const {
   const auto count = servers_.size();
-  const auto own =
+  const auto own_slot =
       static_cast<std::size_t>(std::find(servers_.begin(), servers_.end(), id_) - servers_.begin());
-  const Ballot known = std::max({promised_, highest_ballot_, generation() * kGeneration});
-  return known + 1 + (own + count - known % kGeneration % count) % count;
+  const Ballot highest = std::max({promised_, highest_ballot_, generation() * kGeneration});
+  return highest + 1 + (own_slot + count - highest % kGeneration % count) % count;
 }
 
 // The only requirement is that every phase 1 quorum intersects every phase 2 quorum (Flexible
@@ -104,20 +104,20 @@ std::string Server::why_not_leader() const {
   return "it is not the leader" + (leader_ == core::kNobody ? "" : ", " + name_of(leader_) + " is");
 }
 
-std::string Server::on_admin_command(Step& step, std::string_view words) {
-  if (words == "campaign") {
+std::string Server::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line == "campaign") {
     if (is_leader()) return "it is already the leader";
     if (!may_campaign())
       return is_witness() ? "a witness cannot lead" : "it is not a member of the cluster";
     campaign(step);
     return "";
   }
-  if (words == "snapshot") {
+  if (command_line == "snapshot") {
     if (chosen_ == log_.base()) return "nothing has been chosen since the last snapshot";
     snapshot_requested_ = true;
     return "";
   }
-  const auto each = core::split_words(words);
+  const auto each = core::split_words(command_line);
   const std::string verb = each.empty() ? "" : each[0];
   if (verb == "transfer" && each.size() == 2)
     return transfer_leadership(step, names_.find(each[1]));

@@ -20,7 +20,7 @@ bool Replica::check_window(Step& step, Sequence sequence) {
 
 // --- The primary.
 
-void Replica::propose(Step& step) {
+void Replica::propose_queued_requests(Step& step) {
   while (!queue_.empty() && in_window(last_ + 1) && last_ < executed_ + settings_.max_in_flight) {
     PrePrepare m{.view = view_, .sequence = last_ + 1, .requests = {}, .signature = {}};
     for (; !queue_.empty() && m.requests.size() < settings_.max_batch; queue_.pop_front())
@@ -30,7 +30,7 @@ void Replica::propose(Step& step) {
     step.count(kProposals, static_cast<double>(m.requests.size()));
     m.signature = signer_.sign(Proposal{view_, m.sequence, digest_of(m.requests)});
     send_to_peers(step, m);
-    accept(step, std::move(m));
+    accept_pre_prepare(step, std::move(m));
   }
 }
 
@@ -52,16 +52,16 @@ void Replica::on_message(Step& step, core::NodeId from, const PrePrepare& m) {
     slot.committed = true;
     slot.commits[id_] = proposal;
     step.persist(SaveAccepted{m});
-    return execute(step);
+    return execute_committed(step);
   }
   if (changing_ || m.view != view_ || primary_of(view_) == id_) return arm_timers(step);
-  if (!slot.accepted || slot.accepted->view != view_) return accept(step, m);
+  if (!slot.accepted || slot.accepted->view != view_) return accept_pre_prepare(step, m);
   if (slot.digest != proposal.digest)
     step.log(names_.of(m.signature.signer) + " has signed two proposals for " +
              std::to_string(m.sequence));
 }
 
-void Replica::accept(Step& step, PrePrepare m) {
+void Replica::accept_pre_prepare(Step& step, PrePrepare m) {
   const Proposal proposal{m.view, m.sequence, digest_of(m.requests)};
   Slot& slot = slots_[m.sequence];
   last_ = std::max(last_, m.sequence);
@@ -87,17 +87,17 @@ void Replica::on_message(Step& step, core::NodeId from, const Prepare& m) {
   if (!is_replica(from) || from == primary_of(proposal.view) ||
       !check_window(step, proposal.sequence))
     return;
-  Prepare& known = slots_[proposal.sequence].prepares[from];
-  if (known.proposal.view > proposal.view) return;
-  known = m;
+  Prepare& existing = slots_[proposal.sequence].prepares[from];
+  if (existing.proposal.view > proposal.view) return;
+  existing = m;
   advance_slot(step, proposal.sequence);
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const Commit& m) {
   if (!is_replica(from) || !check_window(step, m.proposal.sequence)) return;
-  Proposal& known = slots_[m.proposal.sequence].commits[from];
-  if (known.view > m.proposal.view) return;
-  known = m.proposal;
+  Proposal& existing = slots_[m.proposal.sequence].commits[from];
+  if (existing.view > m.proposal.view) return;
+  existing = m.proposal;
   advance_slot(step, m.proposal.sequence);
 }
 
@@ -105,7 +105,7 @@ void Replica::on_message(Step& step, core::NodeId from, const Commit& m) {
 bool Replica::is_decided(const Slot& slot, const Proposal& proposal) const {
   const auto agree = std::count_if(slot.commits.begin(), slot.commits.end(),
                                    [&](const auto& entry) { return entry.second == proposal; });
-  return static_cast<std::size_t>(agree) >= quorum();
+  return static_cast<std::size_t>(agree) >= quorum_size();
 }
 
 void Replica::advance_slot(Step& step, Sequence sequence) {
@@ -117,7 +117,7 @@ void Replica::advance_slot(Step& step, Sequence sequence) {
     PreparedCertificate proof{proposal, slot.accepted->requests, slot.accepted->signature, {}};
     for (const auto& [from, prepare] : slot.prepares)
       if (prepare.proposal == proposal) proof.backups.push_back(prepare.signature);
-    if (proof.backups.size() + 1 < quorum()) return;
+    if (proof.backups.size() + 1 < quorum_size()) return;
     step.persist(SavePrepared{proof});
     slot.prepared = std::move(proof);
     slot.commits[id_] = proposal;
@@ -127,16 +127,16 @@ void Replica::advance_slot(Step& step, Sequence sequence) {
   // decision.
   if (slot.committed) return;
   slot.committed = is_decided(slot, proposal) || (settings_.flaws.skip_commit && slot.prepared);
-  if (slot.committed) execute(step);
+  if (slot.committed) execute_committed(step);
 }
 
 // Resends this replica's messages for that sequence number.
 void Replica::resend_slot(Step& step, core::NodeId who, const Slot& slot) const {
   if (slot.accepted) step.send(who, *slot.accepted);
-  if (const auto own = slot.prepares.find(id_); own != slot.prepares.end())
-    step.send(who, own->second);
-  if (const auto own = slot.commits.find(id_); own != slot.commits.end())
-    step.send(who, Commit{own->second});
+  if (const auto own_vote = slot.prepares.find(id_); own_vote != slot.prepares.end())
+    step.send(who, own_vote->second);
+  if (const auto own_vote = slot.commits.find(id_); own_vote != slot.commits.end())
+    step.send(who, Commit{own_vote->second});
 }
 
 }  // namespace pbft

@@ -32,20 +32,20 @@ void Replica::on_message(Step& step, core::NodeId from, const Checkpoint& m) {
     throw core::Malformed("not signed by its sender");
   const Sequence sequence = m.state.sequence;
   if (!is_replica(from) || sequence <= stable_.state.sequence) return;
-  auto& known = checkpoints_[from];
-  known[sequence] = m;
-  if (known.size() > kRemembered) known.erase(known.begin());
+  auto& votes = checkpoints_[from];
+  votes[sequence] = m;
+  if (votes.size() > kRemembered) votes.erase(votes.begin());
   const auto made = made_.find(sequence);
   if (made == made_.end()) {
     missed_ = std::max(missed_, sequence);
     return arm_timers(step);
   }
   StateTransfer checkpoint = made->second;
-  for (const auto& [replica, all] : checkpoints_)
-    if (const auto same = all.find(sequence);
-        same != all.end() && same->second.state == checkpoint.state)
+  for (const auto& [replica, by_sequence] : checkpoints_)
+    if (const auto same = by_sequence.find(sequence);
+        same != by_sequence.end() && same->second.state == checkpoint.state)
       checkpoint.proof.push_back(same->second.signature);
-  if (checkpoint.proof.size() < quorum()) return;
+  if (checkpoint.proof.size() < quorum_size()) return;
   step.count(kSnapshots);
   set_stable_checkpoint(step, std::move(checkpoint));
 }
@@ -56,9 +56,10 @@ void Replica::set_stable_checkpoint(Step& step, StateTransfer checkpoint) {
   step.persist(SaveStableCheckpoint{stable_});
   slots_.erase(slots_.begin(), slots_.upper_bound(sequence));
   made_.erase(made_.begin(), made_.upper_bound(sequence));
-  for (auto& [replica, all] : checkpoints_) all.erase(all.begin(), all.upper_bound(sequence));
+  for (auto& [replica, votes] : checkpoints_)
+    votes.erase(votes.begin(), votes.upper_bound(sequence));
   step.gauge(kLogEntries, static_cast<double>(slots_.size()));
-  if (is_primary()) propose(step);
+  if (is_primary()) propose_queued_requests(step);
 }
 
 // --- Catching up.
@@ -112,7 +113,7 @@ void Replica::on_message(Step& step, core::NodeId from, const StateTransfer& m) 
   set_stable_checkpoint(step, m);
   reset_view_timer(step);
   missed_ = executed_ + 1;  // The others may be further ahead.
-  execute(step);
+  execute_committed(step);
   arm_timers(step);
 }
 

@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kPbftClient{
     .summary = "Clients of a key-value store on PBFT.",
     .purpose = core::NodeCategory::traffic,
     .nodes = 2,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

@@ -13,12 +13,11 @@ class Invariants {
  public:
   // `all` is in cluster order, with null for a replica that is down or Byzantine. Returns a
   // description of the invariant that the step of `all[stepped]` violated, or an empty string.
-  std::string after(std::span<const Replica* const> all, std::size_t stepped) {
-    const Replica* const replica = all[stepped];
+  std::string after(std::span<const Replica* const> replicas, std::size_t stepped) {
+    const Replica* const replica = replicas[stepped];
     if (replica == nullptr) return "";
-    const auto [known, fresh] =
-        stores_.emplace(replica->last_executed(), replica->store().digest());
-    if (known->second == replica->store().digest()) return "";
+    const auto [it, fresh] = stores_.emplace(replica->last_executed(), replica->store().digest());
+    if (it->second == replica->store().digest()) return "";
     return "Agreement: replica " + replica->name() +
            " has executed different requests up to number " +
            std::to_string(replica->last_executed()) + " than another honest replica";

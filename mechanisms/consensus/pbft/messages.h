@@ -40,6 +40,7 @@ struct Reply {
   std::uint64_t session{};
   std::uint64_t serial{};
   consensus::Result result;
+  static constexpr bool kReply = true;
   FIELDS(Reply, view, session, serial, result)
   core::CallIds call() const { return {0, clients::make_operation_id(session, serial), true}; }
 };

@@ -100,7 +100,7 @@ class Replica {
   void on_message(Step& step, core::NodeId from, const StateTransfer& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
@@ -109,7 +109,7 @@ class Replica {
   std::string name() const { return names_.of(id_); }
   View view() const { return view_; }
   Sequence last_executed() const { return executed_; }
-  Sequence stable() const { return stable_.state.sequence; }
+  Sequence stable_checkpoint() const { return stable_.state.sequence; }
   const consensus::Store& store() const { return store_; }
   friend bool operator==(const Replica&, const Replica&) = default;
 
@@ -132,7 +132,7 @@ class Replica {
   // replica.cc
   // f: how many replicas may be Byzantine.
   std::size_t max_faulty() const { return (replicas_.size() - 1) / 3; }
-  std::size_t quorum() const;
+  std::size_t quorum_size() const;
   core::NodeId primary_of(View view) const { return replicas_[view % replicas_.size()]; }
   bool is_primary() const { return !changing_ && primary_of(view_) == id_; }
   bool is_replica(core::NodeId id) const {
@@ -140,7 +140,7 @@ class Replica {
   }
   bool is_checkpoint_proven(const StateDigest& state, const std::vector<Signature>& proof) const;
   void track_request(Step& step, const Request& request);
-  void execute(Step& step);
+  void execute_committed(Step& step);
   void reply_to_client(Step& step, const Request& request);
   core::Duration view_change_timeout() const {
     return settings_.view_timeout * (1 << std::min(attempts_, 6u));
@@ -157,8 +157,8 @@ class Replica {
   // agreement.cc
   bool in_window(Sequence sequence) const;
   bool check_window(Step& step, Sequence sequence);
-  void propose(Step& step);
-  void accept(Step& step, PrePrepare m);
+  void propose_queued_requests(Step& step);
+  void accept_pre_prepare(Step& step, PrePrepare m);
   void advance_slot(Step& step, Sequence sequence);
   bool is_decided(const Slot& slot, const Proposal& proposal) const;
   void resend_slot(Step& step, core::NodeId who, const Slot& slot) const;

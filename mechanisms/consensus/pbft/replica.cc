@@ -28,8 +28,8 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
   for (auto& [sequence, proposal] : durable.accepted) {
     Slot& slot = slots_[last_ = sequence];
     slot.digest = digest_of(proposal.requests);
-    const Proposal said{proposal.view, sequence, slot.digest};
-    if (primary_of(proposal.view) != id_) slot.prepares[id_] = {said, signer_.sign(said)};
+    const Proposal restored{proposal.view, sequence, slot.digest};
+    if (primary_of(proposal.view) != id_) slot.prepares[id_] = {restored, signer_.sign(restored)};
     slot.accepted = std::move(proposal);
   }
   for (auto& [sequence, proof] : durable.prepared) {
@@ -45,7 +45,7 @@ void Replica::start(Step& step) {
   arm_timers(step);
 }
 
-std::size_t Replica::quorum() const {
+std::size_t Replica::quorum_size() const {
   if (settings_.flaws.small_quorums) return max_faulty() + 1;
   return (replicas_.size() + max_faulty()) / 2 + 1;  // 2f + 1 of 3f + 1.
 }
@@ -57,7 +57,7 @@ bool Replica::is_checkpoint_proven(const StateDigest& state,
   for (const Signature& signature : proof)
     if (is_replica(signature.signer) && verify_signature(signature, state))
       signers.insert(signature.signer);
-  return signers.size() >= quorum();
+  return signers.size() >= quorum_size();
 }
 
 // --- Requests. A client sends to the primary, and to all replicas after a timeout (section 4.1).
@@ -70,7 +70,7 @@ void Replica::on_message(Step& step, core::NodeId from, const Request& m) {
     return;
   }
   track_request(step, m);
-  if (is_primary()) propose(step);
+  if (is_primary()) propose_queued_requests(step);
   else if (!is_replica(from) && !changing_) step.send(primary_of(view_), m);
 }
 
@@ -78,15 +78,15 @@ void Replica::track_request(Step& step, const Request& request) {
   const std::uint64_t session = request.command.session;
   // Its client will retry.
   if (waiting_.size() >= clients::kMaxSessions && !waiting_.contains(session)) return;
-  const auto [known, fresh] = waiting_.try_emplace(session, request);
-  if (!fresh && known->second.command.serial >= request.command.serial) return arm_timers(step);
-  known->second = request;
+  const auto [it, fresh] = waiting_.try_emplace(session, request);
+  if (!fresh && it->second.command.serial >= request.command.serial) return arm_timers(step);
+  it->second = request;
   if (is_primary()) queue_.push_back(session);
   arm_timers(step);
 }
 
 // Executes committed requests in order, skipping those already executed in an earlier view.
-void Replica::execute(Step& step) {
+void Replica::execute_committed(Step& step) {
   const Sequence before = executed_;
   for (auto next = slots_.find(executed_ + 1); next != slots_.end() && next->second.committed;
        next = slots_.find(executed_ + 1)) {
@@ -100,7 +100,7 @@ void Replica::execute(Step& step) {
   if (!changing_) reset_view_timer(step);
   step.gauge(kCommitIndex, static_cast<double>(executed_));
   arm_timers(step);
-  if (is_primary()) propose(step);
+  if (is_primary()) propose_queued_requests(step);
 }
 
 void Replica::reply_to_client(Step& step, const Request& request) {
@@ -168,8 +168,8 @@ void Replica::on_settings(Step& step, const Settings& settings) {
   arm_timers(step);
 }
 
-std::string Replica::on_admin_command(Step& step, std::string_view words) {
-  if (words != "change-view") return "expected change-view";
+std::string Replica::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line != "change-view") return "expected change-view";
   start_view_change(step, view_ + 1);
   return "";
 }
@@ -180,14 +180,14 @@ Insides Replica::insides() const {
   constexpr Sequence kShown = 8;
   const Sequence last = slots_.empty() ? executed_ : std::max(executed_, slots_.rbegin()->first);
   Insides shown{view_, primary_of(view_), stable_.state.sequence, last, executed_, {},
-                {},    store_.keys()};
+                {},    store_.key_count()};
   for (Sequence i = std::max(stable_.state.sequence, last < kShown ? 0 : last - kShown) + 1;
        i <= last; ++i) {
     const auto slot = slots_.find(i);
-    const bool known = slot != slots_.end() && slot->second.accepted;
-    shown.newest.push_back(known ? slot->second.accepted->view + 1 : 0);
+    const bool accepted = slot != slots_.end() && slot->second.accepted;
+    shown.newest.push_back(accepted ? slot->second.accepted->view + 1 : 0);
     std::string& text = shown.text.emplace_back();
-    if (!known) continue;
+    if (!accepted) continue;
     for (const Request& request : slot->second.accepted->requests) {
       // Built after every step, and a batch may have thousands of requests.
       if (text.size() > 60) {

@@ -22,8 +22,8 @@ struct Signature {
 namespace detail {
 
 template <core::Described T>
-std::uint64_t compute_signature(core::NodeId signer, const T& what) {
-  const core::Bytes bytes = core::encode(what);
+std::uint64_t compute_signature(core::NodeId signer, const T& message) {
+  const core::Bytes bytes = core::encode(message);
   const std::uint64_t secret = core::fingerprint(signer, "the signer's secret");
   return core::fingerprint(
       secret ^ core::type_id<T>,
@@ -36,8 +36,8 @@ class Signer {
  public:
   explicit Signer(core::NodeId self) : self_(self) {}
   template <core::Described T>
-  Signature sign(const T& what) const {
-    return {self_, detail::compute_signature(self_, what)};
+  Signature sign(const T& message) const {
+    return {self_, detail::compute_signature(self_, message)};
   }
   friend bool operator==(const Signer&, const Signer&) = default;
 
@@ -46,8 +46,8 @@ class Signer {
 };
 
 template <core::Described T>
-bool verify_signature(const Signature& signature, const T& what) {
-  return signature.mark == detail::compute_signature(signature.signer, what);
+bool verify_signature(const Signature& signature, const T& message) {
+  return signature.mark == detail::compute_signature(signature.signer, message);
 }
 
 }  // namespace pbft

@@ -39,9 +39,9 @@ void Replica::on_message(Step& step, core::NodeId from, const ViewChange& m) {
     if (began_) step.send(from, *began_);
     return;
   }
-  ViewChange& known = changes_[from];
-  if (known.view > m.view) return;
-  known = m;
+  ViewChange& existing = changes_[from];
+  if (existing.view > m.view) return;
+  existing = m;
   maybe_send_new_view(step);
 }
 
@@ -55,11 +55,11 @@ void Replica::maybe_send_new_view(Step& step) {
   NewView m{.view = view_, .changes = {}, .proposals = {}};
   for (const auto& [replica, change] : changes_)
     if (change.view == view_) m.changes.push_back(change);
-  if (!changing_ || m.changes.size() + later.size() < quorum()) return;
+  if (!changing_ || m.changes.size() + later.size() < quorum_size()) return;
   // Start the timer only now, so that a lone replica does not run ahead. Replicas in later views
   // count too: they will not come back, and without them neither view may ever reach a quorum.
   if (!std::exchange(patient_, true)) step.set_timer(TimerKind::patience, view_change_timeout());
-  if (m.changes.size() < quorum() || primary_of(view_) != id_) return;
+  if (m.changes.size() < quorum_size() || primary_of(view_) != id_) return;
   const NewViewPlan begins = plan_new_view(m.changes);
   for (std::size_t i = 0; i < begins.requests.size(); ++i)
     m.proposals.push_back(signer_.sign(
@@ -75,17 +75,17 @@ Replica::NewViewPlan Replica::plan_new_view(const std::vector<ViewChange>& chang
   for (const ViewChange& change : changes) {
     if (change.stable.sequence > plan.stable.sequence) plan.stable = change.stable;
     for (const PreparedCertificate& certificate : change.prepared) {
-      const PreparedCertificate*& known = latest[certificate.proposal.sequence];
-      if (known == nullptr || known->proposal.view < certificate.proposal.view)
-        known = &certificate;
+      const PreparedCertificate*& existing = latest[certificate.proposal.sequence];
+      if (existing == nullptr || existing->proposal.view < certificate.proposal.view)
+        existing = &certificate;
     }
   }
   latest.erase(latest.begin(), latest.upper_bound(plan.stable.sequence));
   if (latest.empty()) return plan;
   plan.requests.resize(latest.rbegin()->first - plan.stable.sequence);
   if (settings_.flaws.ignore_prepared) return plan;
-  for (const auto& [sequence, one] : latest)
-    plan.requests[sequence - plan.stable.sequence - 1] = one->requests;
+  for (const auto& [sequence, certificate] : latest)
+    plan.requests[sequence - plan.stable.sequence - 1] = certificate->requests;
   return plan;
 }
 
@@ -105,7 +105,7 @@ bool Replica::is_valid_proof(const PreparedCertificate& proof, const ViewChange&
     if (is_replica(signature.signer) && signature.signer != primary &&
         verify_signature(signature, proposal))
       backups.insert(signature.signer);
-  return backups.size() + 1 >= quorum();
+  return backups.size() + 1 >= quorum_size();
 }
 
 bool Replica::is_valid_proof(const ViewChange& m) const {
@@ -125,7 +125,7 @@ void Replica::on_message(Step& step, core::NodeId, const NewView& m) {
   for (const ViewChange& change : m.changes)
     if (change.view == m.view && is_replica(change.signature.signer) && is_valid_proof(change))
       replicas.insert(change.signature.signer);
-  if (replicas.size() < quorum() || replicas.size() != m.changes.size())
+  if (replicas.size() < quorum_size() || replicas.size() != m.changes.size())
     throw core::Malformed("no quorum requested that view");
   const NewViewPlan begins = plan_new_view(m.changes);
   if (m.proposals.size() != begins.requests.size())
@@ -155,12 +155,12 @@ void Replica::enter_view(Step& step, const NewView& m, const NewViewPlan& begins
     if (!slot->second.committed) slot->second.accepted.reset();
   for (std::size_t i = 0; i < begins.requests.size(); ++i)
     if (const Sequence sequence = begins.stable.sequence + 1 + i; sequence > stable_.state.sequence)
-      accept(step, {view_, sequence, begins.requests[i], m.proposals[i]});
+      accept_pre_prepare(step, {view_, sequence, begins.requests[i], m.proposals[i]});
   queue_.clear();
   if (!is_primary()) forward_to_primary(step);
   else
     for (const auto& [session, request] : waiting_) queue_.push_back(session);
-  if (is_primary()) propose(step);
+  if (is_primary()) propose_queued_requests(step);
   arm_timers(step);
 }
 

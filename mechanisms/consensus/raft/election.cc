@@ -80,12 +80,12 @@ void Server::check_quorum(Step& step) {
   step.set_timer(TimerKind::quorum, settings_.election_timeout.high);
   if (!settings_.check_quorum) return;
   const core::Time since = step.now - settings_.election_timeout.high;
-  const bool heard = log_.config().has_quorum([&](core::NodeId id) {
+  const bool has_quorum = log_.config().has_quorum([&](core::NodeId id) {
     if (id == id_) return true;
     const auto it = leader->others.find(id);
     return it != leader->others.end() && it->second.last_heard >= since;
   });
-  if (!heard) become_follower(step, term_, core::kNobody, "cannot reach a majority");
+  if (!has_quorum) become_follower(step, term_, core::kNobody, "cannot reach a majority");
 }
 
 // Thesis, section 3.10: the leader wants this server to take over.

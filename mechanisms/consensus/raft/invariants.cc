@@ -70,7 +70,7 @@ std::string check_log_matching(ClusterHistory& facts, const Server& server,
 std::string check_committed_kept(ClusterHistory& facts, const Server& server, Index before,
                                  const LogFingerprints& now) {
   if (!now.anchored) return {};
-  for (Index i = before < now.base ? now.base : before + 1; i <= server.commit(); ++i) {
+  for (Index i = before < now.base ? now.base : before + 1; i <= server.commit_index(); ++i) {
     if (i == 0 || !now.covers(i)) continue;
     if (facts.committed.size() <= i) {
       // A snapshot may cover entries that were never individually seen committed.
@@ -139,29 +139,30 @@ std::string check_monotonic(const Server& server, const LastState& before) {
   if (!before.known) return {};
   if (server.term() < before.term)
     return name(server) + " went back to term " + std::to_string(server.term());
-  if (server.commit() < before.commit)
-    return name(server) + " went back to commit " + std::to_string(server.commit());
-  if (server.applied() > server.commit()) return name(server) + " has applied uncommitted entries";
+  if (server.commit_index() < before.commit)
+    return name(server) + " went back to commit " + std::to_string(server.commit_index());
+  if (server.applied() > server.commit_index())
+    return name(server) + " has applied uncommitted entries";
   return {};
 }
 
 }  // namespace
 
-std::string Invariants::after(std::span<const Server* const> all, std::size_t stepped) {
-  summaries_.resize(all.size());
-  prints_.resize(all.size());
+std::string Invariants::after(std::span<const Server* const> servers, std::size_t stepped) {
+  summaries_.resize(servers.size());
+  prints_.resize(servers.size());
   if (facts_.committed.empty()) facts_.committed.resize(1);
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i] == nullptr) summaries_[i].known = false;
-  if (all[stepped] == nullptr) return {};
-  const Server& server = *all[stepped];
+  for (std::size_t i = 0; i < servers.size(); ++i)
+    if (servers[i] == nullptr) summaries_[i].known = false;
+  if (servers[stepped] == nullptr) return {};
+  const Server& server = *servers[stepped];
   const Log& log = server.log();
   const LastState before = summaries_[stepped];
   // Most steps change neither the log nor the role, so the expensive checks can be skipped.
   const bool same_log =
       before.known && before.log_version == log.change_count() && before.base == log.base();
   if (same_log && before.term == server.term() && before.led == server.is_leader() &&
-      before.commit == server.commit())
+      before.commit == server.commit_index())
     return {};
 
   LogFingerprints& prints = prints_[stepped];
@@ -174,8 +175,8 @@ std::string Invariants::after(std::span<const Server* const> all, std::size_t st
   if (broken.empty())
     broken = check_committed_kept(facts_, server, before.known ? before.commit : 0, prints);
   if (broken.empty()) broken = check_acknowledged_kept(facts_, server, before, prints);
-  summaries_[stepped] = {true,       server.is_leader(), server.term(),     log.last(),
-                         log.base(), server.commit(),    log.change_count()};
+  summaries_[stepped] = {true,       server.is_leader(),    server.term(),     log.last(),
+                         log.base(), server.commit_index(), log.change_count()};
   return broken;
 }
 

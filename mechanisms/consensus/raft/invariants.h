@@ -60,7 +60,7 @@ class Invariants {
   // `all` is in cluster order, with null for a server that is down or in the middle of a durable
   // write. Returns a description of the invariant that the step of `all[stepped]` violated, or an
   // empty string. The cost is proportional to what changed.
-  std::string after(std::span<const Server* const> all, std::size_t stepped);
+  std::string after(std::span<const Server* const> servers, std::size_t stepped);
 
   const ClusterHistory& cluster_history() const { return facts_; }
 

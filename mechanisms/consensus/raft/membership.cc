@@ -5,9 +5,9 @@
 namespace raft {
 
 std::string Server::format_ids(const std::vector<core::NodeId>& ids) const {
-  std::string all;
-  for (const auto id : ids) all += (all.empty() ? "" : " ") + name_of(id);
-  return all;
+  std::string text;
+  for (const auto id : ids) text += (text.empty() ? "" : " ") + name_of(id);
+  return text;
 }
 
 // The leader replicates to the members of the latest configuration, and to servers that are
@@ -28,24 +28,24 @@ void Server::track_members() {
     }
 }
 
-std::string Server::change_membership(Step& step, const std::vector<std::string>& words) {
+std::string Server::change_membership(Step& step, const std::vector<std::string>& tokens) {
   std::vector<core::NodeId> ids;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    const core::NodeId id = names_.find(words[i]);
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    const core::NodeId id = names_.find(tokens[i]);
     if (std::find(servers_.begin(), servers_.end(), id) == servers_.end())
-      return "`" + words[i] + "` is not a server; the servers are " + format_ids(servers_);
+      return "`" + tokens[i] + "` is not a server; the servers are " + format_ids(servers_);
     ids.push_back(id);
   }
-  if (ids.empty() || (words[0] != "change" && ids.size() > 1))
-    return "expected " + words[0] + (words[0] == "change" ? " NODE.." : " NODE");
-  if (words[0] == "transfer") return transfer_leadership(step, ids[0]);
+  if (ids.empty() || (tokens[0] != "change" && ids.size() > 1))
+    return "expected " + tokens[0] + (tokens[0] == "change" ? " NODE.." : " NODE");
+  if (tokens[0] == "transfer") return transfer_leadership(step, ids[0]);
   Configuration target{.voters = log_.config().voters, .next = {}};
   const auto at = std::lower_bound(target.voters.begin(), target.voters.end(), ids[0]);
   const bool there = at != target.voters.end() && *at == ids[0];
-  if (words[0] == "add") {
+  if (tokens[0] == "add") {
     if (there) return "it is already a member";
     target.voters.insert(at, ids[0]);
-  } else if (words[0] == "remove") {
+  } else if (tokens[0] == "remove") {
     if (!there) return "it is not a member";
     if (target.voters.size() == 1) return "it is the last member";
     target.voters.erase(at);

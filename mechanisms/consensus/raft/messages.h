@@ -19,6 +19,7 @@ struct VoteReply {
   Term term{};
   bool granted{};
   bool pre{};
+  static constexpr bool kReply = true;
   FIELDS(VoteReply, term, granted, pre)
 };
 
@@ -43,6 +44,7 @@ struct AppendReply {
   Index hint{};
   Term hint_term{};
   std::uint64_t round{};
+  static constexpr bool kReply = true;
   FIELDS(AppendReply, term, success, match, hint, hint_term, round)
 };
 
@@ -64,6 +66,7 @@ struct SnapshotReply {
   std::uint64_t wanted{};  // Offset of the next byte.
   bool installed{};
   std::uint64_t round{};
+  static constexpr bool kReply = true;
   FIELDS(SnapshotReply, term, index, wanted, installed, round)
 };
 

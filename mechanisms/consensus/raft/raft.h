@@ -46,6 +46,7 @@
 #include "mechanisms/consensus/raft/insides.h"
 #include "mechanisms/consensus/raft/log.h"
 #include "mechanisms/consensus/raft/messages.h"
+#include "mechanisms/consensus/raft/roles.h"
 #include "mechanisms/consensus/raft/settings.h"
 #include "mechanisms/core/step.h"
 
@@ -106,7 +107,7 @@ class Server {
   void on_message(Step& step, core::NodeId from, const TimeoutNow& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
@@ -143,67 +144,14 @@ class Server {
   }
   Index last() const { return log_.last(); }
   Term epoch(Index i) const { return log_.at(i).term; }
-  Index commit() const { return commit_; }
+  Index commit_index() const { return commit_; }
   Index applied() const { return applied_; }
   Index acknowledged_index() const { return acknowledged_; }
   core::NodeId voted_for() const { return voted_for_; }
   friend bool operator==(const Server&, const Server&) = default;
 
  private:
-  // --- Roles: state that exists only while the server has that role. Only the become_ functions
-  // change role_.
-  struct Follower {
-    std::optional<InstallSnapshot> incoming;  // The chunks received so far, in `data`.
-    friend bool operator==(const Follower&, const Follower&) = default;
-  };
-  struct PreCandidate {  // Asks whether it could win the next term.
-    std::set<core::NodeId> votes;
-    friend bool operator==(const PreCandidate&, const PreCandidate&) = default;
-  };
-  struct Candidate {
-    std::set<core::NodeId> votes;
-    friend bool operator==(const Candidate&, const Candidate&) = default;
-  };
-  // The leader's view of another server.
-  struct Progress {
-    Index match = 0;               // Its log is confirmed to match ours up to here.
-    Index next = 1;                // The next entry to send.
-    std::vector<Index> in_flight;  // The last entry of each unacknowledged message with entries.
-    bool probing = true;           // The match point is unknown: send one message at a time.
-    bool heard = false;            // It has replied since the last heartbeat.
-    core::Time last_heard{};
-    std::uint64_t round = 0;   // The last round that it answered.
-    Index snapshot = 0;        // The index of the snapshot being sent to it; 0: none.
-    std::uint64_t offset = 0;  // Offset of the next snapshot byte to send.
-    friend bool operator==(const Progress&, const Progress&) = default;
-  };
-  // A membership change that is waiting for new servers to catch up (thesis, section 4.2.1).
-  struct MembershipChange {
-    Configuration target;
-    std::set<core::NodeId> learners;  // Not caught up yet.
-    std::uint32_t round = 1;
-    Index round_end = 0;  // The last log index when the round began.
-    core::Time round_began{};
-    friend bool operator==(const MembershipChange&, const MembershipChange&) = default;
-  };
-  struct Leader {
-    std::map<core::NodeId, Progress> others;
-    std::uint64_t round = 0;                   // Counts broadcasts; echoed in replies.
-    std::map<std::uint64_t, core::Time> sent;  // When each unconfirmed round was sent.
-    std::uint64_t confirmed = 0;               // A majority has answered this round.
-    // When the confirmed round was sent: no other leader had been elected by then.
-    core::Time confirmed_at{};
-    std::vector<std::uint64_t> queued;  // Reads that wait for the next round.
-    // Waiting reads, by the round that must be confirmed.
-    std::map<std::uint64_t, std::vector<std::uint64_t>> reads;
-    std::map<Index, std::uint64_t> logged_reads;  // By the entry that must be committed.
-    std::optional<MembershipChange> change;
-    core::NodeId transfer_to = core::kNobody;
-    bool handed_over = false;  // It has sent TimeoutNow to another server in this term.
-    friend bool operator==(const Leader&, const Leader&) = default;
-  };
-
-  // server.cc: roles and terms.
+  // server.cc: roles and terms. Only the become_ functions change role_.
   void become_follower(Step& step, Term term, core::NodeId leader, const char* why);
   void become_pre_candidate(Step& step);
   void become_candidate(Step& step, bool transfer);
@@ -232,7 +180,7 @@ class Server {
 
   // replication.cc
   void append(Step& step, Entry entry);
-  void broadcast(Step& step);
+  void start_append_round(Step& step);
   void replicate(Step& step, core::NodeId to, Progress& progress);
   void send_entries(Step& step, core::NodeId to, Progress& progress, std::uint32_t at_most);
   void heartbeat(Step& step);
@@ -251,7 +199,7 @@ class Server {
   void time_out_learners(Step& step);
   void finish_config_change(Step& step);
   void on_config_committed(Step& step, Index index, const Configuration& config);
-  std::string change_membership(Step& step, const std::vector<std::string>& words);
+  std::string change_membership(Step& step, const std::vector<std::string>& tokens);
   std::string format_ids(const std::vector<core::NodeId>& ids) const;  // In words.
 
   // recovery.cc

@@ -19,7 +19,7 @@ consensus::ProposeResult Server::read(Step& step, std::uint64_t read) {
     return {log_.last()};
   }
   leader->queued.push_back(read);
-  if (knows_commit && leader->confirmed == leader->round) broadcast(step);
+  if (knows_commit && leader->confirmed == leader->round) start_append_round(step);
   return {log_.last()};
 }
 
@@ -76,7 +76,7 @@ void Server::confirm_read_rounds(Step& step) {
        it = leader->reads.erase(it))
     for (const auto read : it->second) notify_read_ready(step, read);
   if (!leader->queued.empty() && leader->confirmed == leader->round && log_.term(commit_) == term_)
-    broadcast(step);
+    start_append_round(step);
 }
 
 // --- Leadership transfer (thesis, section 3.10).

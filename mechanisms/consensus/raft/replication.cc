@@ -70,7 +70,7 @@ void Server::send_entries(Step& step, core::NodeId to, Progress& progress, std::
 }
 
 // Starts a new round. Replies to it prove that this server was the leader when the round began.
-void Server::broadcast(Step& step) {
+void Server::start_append_round(Step& step) {
   auto& leader = std::get<Leader>(role_);
   ++leader.round;
   leader.sent[leader.round] = step.now;
@@ -103,13 +103,13 @@ void Server::heartbeat(Step& step) {
     }
     progress.heard = false;
   }
-  broadcast(step);
+  start_append_round(step);
 }
 
 // Handling common to all replies. Returns null if the reply is not for this leader, or its sender
 // is no longer tracked.
-Server::Progress* Server::progress_for_reply(Step& step, core::NodeId from, Term term,
-                                             std::uint64_t round) {
+Progress* Server::progress_for_reply(Step& step, core::NodeId from, Term term,
+                                     std::uint64_t round) {
   observe_term(step, term);
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr || term != term_) return nullptr;
@@ -123,9 +123,9 @@ Server::Progress* Server::progress_for_reply(Step& step, core::NodeId from, Term
 }
 
 void Server::on_message(Step& step, core::NodeId from, const AppendReply& m) {
-  Progress* const known = progress_for_reply(step, from, m.term, m.round);
-  if (known == nullptr || (m.success && m.match > log_.last())) return;
-  Progress& progress = *known;
+  Progress* const on_progress = progress_for_reply(step, from, m.term, m.round);
+  if (on_progress == nullptr || (m.success && m.match > log_.last())) return;
+  Progress& progress = *on_progress;
   // This rejects a message sent before we backed up. The relevant reply is still in flight.
   const bool outdated = !m.success && progress.probing && m.match + 1 != progress.next;
   if (m.success) {

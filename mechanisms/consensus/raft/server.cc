@@ -170,8 +170,8 @@ void Server::report_metrics(Step& step) {
 }
 
 std::string Server::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
-  const std::string verb = words.empty() ? "" : words[0];
+  const auto tokens = core::split_words(line);
+  const std::string verb = tokens.empty() ? "" : tokens[0];
   if (verb == "campaign") {
     if (is_leader()) return "it is already the leader";
     if (!may_campaign()) return "it is not a member of the cluster";
@@ -190,7 +190,7 @@ std::string Server::on_admin_command(Step& step, std::string_view line) {
     if (!is_leader())
       return "it is not the leader" +
              (leader_ == core::kNobody ? "" : ", " + name_of(leader_) + " is");
-    return change_membership(step, words);
+    return change_membership(step, tokens);
   }
   std::string forms;
   for (const auto& tell : kAdminCommands)

@@ -62,9 +62,9 @@ void Server::send_snapshot(Step& step, core::NodeId to, Progress& progress) {
 }
 
 void Server::on_message(Step& step, core::NodeId from, const SnapshotReply& m) {
-  Progress* const known = progress_for_reply(step, from, m.term, m.round);
-  if (known == nullptr) return;
-  Progress& progress = *known;
+  Progress* const on_progress = progress_for_reply(step, from, m.term, m.round);
+  if (on_progress == nullptr) return;
+  Progress& progress = *on_progress;
   confirm_read_rounds(step);
   if (progress.snapshot != m.index) return;
   if (m.installed) {

@@ -29,16 +29,16 @@ struct Configuration {
            std::binary_search(next.begin(), next.end(), id);
   }
   std::vector<core::NodeId> all_voters() const {
-    std::vector<core::NodeId> all = voters;
-    all.insert(all.end(), next.begin(), next.end());
-    std::sort(all.begin(), all.end());
-    all.erase(std::unique(all.begin(), all.end()), all.end());
-    return all;
+    std::vector<core::NodeId> ids = voters;
+    ids.insert(ids.end(), next.begin(), next.end());
+    std::sort(ids.begin(), ids.end());
+    ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+    return ids;
   }
   // For one that came in a message. Throws Malformed.
   void check() const {
-    const auto all = all_voters();
-    if (!all.empty() && all.front() == core::kNobody)
+    const auto ids = all_voters();
+    if (!ids.empty() && ids.front() == core::kNobody)
       core::throw_malformed("a configuration with node 0");
   }
   // Whether the servers for which `agrees(id)` holds form a quorum.

@@ -33,6 +33,7 @@ inline constexpr core::Descriptor kKvClient{
     .title = "Key-value clients",
     .summary = "Clients of a key-value store on Raft or Paxos.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

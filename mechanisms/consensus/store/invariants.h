@@ -43,25 +43,25 @@ class StoreInvariants {
  public:
   // `all` is in cluster order, with null for a server that is down. Returns a description of the
   // invariant that the step of `all[stepped]` violated, or an empty string.
-  std::string after(std::span<const StoreServer<Server>* const> all, std::size_t stepped) {
-    last_digests_.resize(all.size());
-    const auto* const one = all[stepped];
-    if (one == nullptr ||
-        std::exchange(last_digests_[stepped], one->store().digest()) == one->store().digest())
+  std::string after(std::span<const StoreServer<Server>* const> nodes, std::size_t stepped) {
+    last_digests_.resize(nodes.size());
+    const auto* const server = nodes[stepped];
+    if (server == nullptr ||
+        std::exchange(last_digests_[stepped], server->store().digest()) == server->store().digest())
       return {};
-    const Index applied = one->server().applied();
-    const auto name = [&] { return "server " + one->server().name_of(one->server().id()); };
-    if (const auto [it, fresh] = facts_.stores.try_emplace(applied, one->store().digest());
-        it->second != one->store().digest())
+    const Index applied = server->server().applied();
+    const auto name = [&] { return "server " + server->server().name_of(server->server().id()); };
+    if (const auto [it, fresh] = facts_.stores.try_emplace(applied, server->store().digest());
+        it->second != server->store().digest())
       return "State Machine Safety: the store of " + name() + " after entry " +
              std::to_string(applied) + " differs from another server's";
     // From a forged snapshot: too many entries to count.
     if (applied > facts_.commands.size() + 1'000'000) return {};
-    facts_.count_commands(one->server(), one->store().applied_count());
+    facts_.count_commands(server->server(), server->store().applied_count());
     const std::uint64_t different = facts_.commands[applied];
-    if (one->store().applied_count() <= different) return {};
+    if (server->store().applied_count() <= different) return {};
     return "No write is applied twice: " + name() + " has applied " +
-           std::to_string(one->store().applied_count()) + " commands up to entry " +
+           std::to_string(server->store().applied_count()) + " commands up to entry " +
            std::to_string(applied) + ", but there are " + std::to_string(different);
   }
 

@@ -20,12 +20,12 @@ void RangeDirectory::start(core::Time now) {
 }
 
 bool RangeDirectory::is_valid(const RangeReport& report) const {
-  const auto known = [&](core::NodeId node) {
+  const auto is_member = [&](core::NodeId node) {
     return std::find(nodes_.begin(), nodes_.end(), node) != nodes_.end();
   };
   return report.version > 0 && report.version < kLast && report.term < kLast && report.id < kLast &&
          !report.span.empty() && !report.nodes.empty() &&
-         std::all_of(report.nodes.begin(), report.nodes.end(), known);
+         std::all_of(report.nodes.begin(), report.nodes.end(), is_member);
 }
 
 void RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeReport& report) {
@@ -34,11 +34,11 @@ void RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeRepo
   node->second = {now, report.copies};
   for (const RangeReport& range_report : report.led) {
     if (!is_valid(range_report)) continue;
-    RangeInfo& known = ranges_[range_report.id];
-    if (report_version(range_report) < report_version(known.report)) continue;
-    if (range_report.version != known.report.version) known.changed = now;
-    known.report = range_report;
-    known.leader = from;
+    RangeInfo& info = ranges_[range_report.id];
+    if (report_version(range_report) < report_version(info.report)) continue;
+    if (range_report.version != info.report.version) info.changed = now;
+    info.report = range_report;
+    info.leader = from;
     partitioning::Shard shard{range_report.id,
                               range_report.span,
                               from,
@@ -78,14 +78,14 @@ bool RangeDirectory::has_copy(core::NodeId node, RangeId id) const {
 }
 
 std::map<core::NodeId, std::size_t> RangeDirectory::copies_per_node(core::Time since) const {
-  std::map<core::NodeId, std::size_t> all;
+  std::map<core::NodeId, std::size_t> counts;
   for (const auto& [node, is] : node_reports_)
-    if (is.heard >= since) all[node] = 0;
-  for (const auto& [id, known] : ranges_)
+    if (is.heard >= since) counts[node] = 0;
+  for (const auto& [id, info] : ranges_)
     if (!was_merged(id))
-      for (const core::NodeId node : known.report.nodes)
-        if (const auto it = all.find(node); it != all.end()) ++it->second;
-  return all;
+      for (const core::NodeId node : info.report.nodes)
+        if (const auto it = counts.find(node); it != counts.end()) ++it->second;
+  return counts;
 }
 
 RangeId RangeDirectory::next_unused_id() const {

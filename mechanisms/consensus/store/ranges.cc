@@ -70,27 +70,27 @@ AnyServer::Durable make_invited_log(const Invite& invite, core::NodeId node,
 
 std::optional<std::string> parse_order(std::string_view line, const core::NodeNames& names,
                                        partitioning::KeyOrder order, RangeOrder& into) {
-  const auto words = core::split_words(line);
-  const std::string verb = words.empty() ? "" : words[0];
+  const auto tokens = core::split_words(line);
+  const std::string verb = tokens.empty() ? "" : tokens[0];
   if (verb != "split" && verb != "merge" && verb != "move") return std::nullopt;
   const std::size_t least = verb == "move" ? 4 : 2, most = verb == "merge"   ? 2
                                                            : verb == "split" ? 3
                                                                              : 4;
-  if (words.size() < least || words.size() > most || !core::parse(words[1], into.range))
+  if (tokens.size() < least || tokens.size() > most || !core::parse(tokens[1], into.range))
     return "expected " + std::string(kRangeCommands[verb == "split"   ? 0
                                                     : verb == "merge" ? 1
                                                                       : 2]
                                          .form);
   if (verb == "split") {
     into.does = RangeOrder::Op::split;
-    if (words.size() == 3)
-      into.at = partitioning::align_split_point(order, partitioning::point_of(order, words[2]));
+    if (tokens.size() == 3)
+      into.at = partitioning::align_split_point(order, partitioning::point_of(order, tokens[2]));
   } else if (verb == "merge") {
     into.does = RangeOrder::Op::merge;
   } else {
     into.does = RangeOrder::Op::move;
-    into.from = names.find(words[2]);
-    into.to = names.find(words[3]);
+    into.from = names.find(tokens[2]);
+    into.to = names.find(tokens[3]);
     if (into.from == core::kNobody || into.to == core::kNobody) return "there is no such node";
   }
   return "";

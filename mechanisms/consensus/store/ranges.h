@@ -85,12 +85,12 @@ class Ranges {
   void on_part(Step& step, Copies&, RangeId range) { process_range_changes(step, range); }
   // One of kRangeCommands, executed by the range's leader. Other commands go to every range's
   // server.
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
 
   // For the owning node. Null if it has no copy.
   Replica* find(RangeId range) { return copies_.find(range); }
   const Replica* find(RangeId range) const { return copies_.find(range); }
-  std::vector<RangeId> numbers() const { return copies_.numbers(); }
+  std::vector<RangeId> range_ids() const { return copies_.numbers(); }
   template <class Act>
   void with_replica(Step& step, RangeId range, const Act& act) {
     copies_.with_part(step, range, act);
@@ -99,7 +99,7 @@ class Ranges {
   // The ranges that have taken a step or been dropped since the last call.
   std::set<RangeId> take_changed_ranges() { return std::exchange(touched_, {}); }
   // Records a request for this key, for load-based splitting.
-  void count(Step& step, const std::string& key, bool reads);
+  void count_load(Step& step, const std::string& key, bool reads);
   const std::set<RangeId>& led_ranges() const { return led_; }
   const RangeDirectory& directory() const { return directory_; }
   // The leader of a range, if this node knows it.
@@ -113,14 +113,14 @@ class Ranges {
  private:
   const partitioning::Shard* initial_shard(RangeId range) const;
   Replica make_replica(RangeId range, typename Replica::Durable durable) const;
-  void add(Step& step, RangeId range, AnyServer::Durable log);
+  void add_replica(Step& step, RangeId range, AnyServer::Durable log);
   void add_split_range(Step& step, RangeId from, const NewRange& made);
-  void drop(Step& step, RangeId range);
+  void drop_replica(Step& step, RangeId range);
   void drop_stale_copies(Step& step);
   void process_range_changes(Step& step, RangeId range);
   void on_shape_changed(Step& step, RangeId range);
   void propose_reshape(Step& step, RangeId range, const core::Packed& command);
-  std::string run_admin_command(Step& step, RangeId range, const std::string& words);
+  std::string run_admin_command(Step& step, RangeId range, const std::string& command_line);
   void execute_order(Step& step, const RangeOrder& order);
   void move_copy(Step& step, const RangeOrder& order);
   void request_merge(Step& step, RangeId range);

@@ -5,7 +5,7 @@ namespace consensus {
 std::string RangeOverlapChecker::claim(RangeId range, const Shape& shape) {
   if (shape.version == 0) return "";
   auto& claims = by_version_[shape.version];
-  if (const auto [known, fresh] = claims.emplace(range, shape.span); !fresh) return "";
+  if (const auto [existing, fresh] = claims.emplace(range, shape.span); !fresh) return "";
   for (const auto& [other, span] : claims)
     if (other != range && !partitioning::intersection(span, shape.span).empty())
       return "Every key is in one range: range " + std::to_string(other) + " and range " +

@@ -23,14 +23,14 @@ class RangeOverlapChecker {
 template <class Replica>
 class RangesInvariants {
  public:
-  std::string after(std::span<const Ranges<Replica>* const> all, std::size_t stepped) {
-    const auto* const one = all[stepped];
-    last_checked_.resize(all.size());
-    if (one == nullptr || std::exchange(last_checked_[stepped], one->shape_change_count()) ==
-                              one->shape_change_count())
+  std::string after(std::span<const Ranges<Replica>* const> nodes, std::size_t stepped) {
+    const auto* const server = nodes[stepped];
+    last_checked_.resize(nodes.size());
+    if (server == nullptr || std::exchange(last_checked_[stepped], server->shape_change_count()) ==
+                                 server->shape_change_count())
       return "";
-    for (const RangeId range : one->numbers())
-      if (std::string broken = claims_.claim(range, one->find(range)->shape()); !broken.empty())
+    for (const RangeId range : server->range_ids())
+      if (std::string broken = claims_.claim(range, server->find(range)->shape()); !broken.empty())
         return broken;
     return "";
   }

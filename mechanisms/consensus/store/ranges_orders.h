@@ -17,7 +17,7 @@ std::optional<RangeReport> Ranges<Replica>::make_range_report(Step& step, RangeI
   RangeReport report{range,         copy.shape().span,         copy.shape().version,
                      server.term(), server.membership_index(), server.members()};
   if (const raft::Server* const raft = server.as_raft();
-      raft && (raft->log().config().is_joint() || report.config > raft->commit()))
+      raft && (raft->log().config().is_joint() || report.config > raft->commit_index()))
     return std::nullopt;
   if (const auto load = loads_.find(range); load != loads_.end()) {
     load->second.roll_window(step.now);
@@ -30,14 +30,14 @@ std::optional<RangeReport> Ranges<Replica>::make_range_report(Step& step, RangeI
 template <class Replica>
 void Ranges<Replica>::broadcast_report(Step& step) {
   if (settings_.rebalance == core::Duration{}) return;
-  NodeReport all;
+  NodeReport node_report;
   for (const RangeId range : copies_.numbers()) {
-    all.copies.insert(range);
-    if (auto item = make_range_report(step, range)) all.led.push_back(std::move(*item));
+    node_report.copies.insert(range);
+    if (auto item = make_range_report(step, range)) node_report.led.push_back(std::move(*item));
   }
-  directory_.on_report(step.now, id_, all);
+  directory_.on_report(step.now, id_, node_report);
   for (const core::NodeId peer : peers_)
-    if (peer != id_) step.send(peer, all);
+    if (peer != id_) step.send(peer, node_report);
 }
 
 template <class Replica>
@@ -87,8 +87,8 @@ void Ranges<Replica>::rebalance_leaders(Step& step) {
   for (const core::NodeId peer : peers_) leads[peer] = 0;
   std::map<RangeId, core::NodeId> leaders;
   for (const auto& shard : directory_.table().shards) {
-    const auto known = leader_of(shard.id);
-    leaders[shard.id] = known && known->epoch >= shard.epoch ? known->owner : shard.owner;
+    const auto leader = leader_of(shard.id);
+    leaders[shard.id] = leader && leader->epoch >= shard.epoch ? leader->owner : shard.owner;
   }
   for (const auto& [range, leader] : leaders) ++leads[leader];
   std::set<core::NodeId> ready{id_};  // Nodes that are caught up enough to lead.
@@ -113,16 +113,16 @@ void Ranges<Replica>::rebalance_leaders(Step& step) {
 
 template <class Replica>
 std::string Ranges<Replica>::run_admin_command(Step& step, RangeId range,
-                                               const std::string& words) {
+                                               const std::string& command_line) {
   std::string refused;
   with_replica(step, range,
-               [&](Replica& replica) { refused = replica.on_admin_command(step, words); });
+               [&](Replica& replica) { refused = replica.on_admin_command(step, command_line); });
   return refused;
 }
 
 template <class Replica>
 void Ranges<Replica>::propose_reshape(Step& step, RangeId range, const core::Packed& command) {
-  with_replica(step, range, [&](Replica& replica) { replica.reshape(step, command); });
+  with_replica(step, range, [&](Replica& replica) { replica.propose_range_change(step, command); });
 }
 
 // Ids are unique across nodes: each node uses its own residue modulo the number of nodes.
@@ -169,15 +169,15 @@ void Ranges<Replica>::move_copy(Step& step, const RangeOrder& order) {
   const AnyServer& server = copies_.find(order.range)->server();
   std::vector<core::NodeId> nodes = server.members();
   const auto from = std::find(nodes.begin(), nodes.end(), order.from);
-  const bool known = std::find(peers_.begin(), peers_.end(), order.to) != peers_.end();
-  if (from == nodes.end() || !known ||
+  const bool is_peer = std::find(peers_.begin(), peers_.end(), order.to) != peers_.end();
+  if (from == nodes.end() || !is_peer ||
       std::find(nodes.begin(), nodes.end(), order.to) != nodes.end())
     return;
   *from = order.to;
-  std::string words = "change";
-  for (const core::NodeId node : nodes) words += " " + names_.of(node);
+  std::string command_line = "change";
+  for (const core::NodeId node : nodes) command_line += " " + names_.of(node);
   step.send(order.to, detail::make_invite(order.range, server));
-  if (run_admin_command(step, order.range, words).empty()) step.count(metrics::kMoves);
+  if (run_admin_command(step, order.range, command_line).empty()) step.count(metrics::kMoves);
 }
 
 // Resends until the neighbor confirms that it has absorbed the range.
@@ -210,9 +210,9 @@ void Ranges<Replica>::on_message(Step& step, core::NodeId, const RangeOrder& m) 
 }
 
 template <class Replica>
-std::string Ranges<Replica>::on_admin_command(Step& step, std::string_view words) {
+std::string Ranges<Replica>::on_admin_command(Step& step, std::string_view command_line) {
   RangeOrder order;
-  if (const auto refused = detail::parse_order(words, names_, first_.order, order)) {
+  if (const auto refused = detail::parse_order(command_line, names_, first_.order, order)) {
     if (!refused->empty()) return *refused;
     if (settings_.rebalance == core::Duration{})
       return "the nodes do not exchange range reports: set `rebalance`";
@@ -229,7 +229,7 @@ std::string Ranges<Replica>::on_admin_command(Step& step, std::string_view words
   std::string why;
   bool done = false;
   for (const RangeId range : copies_.numbers()) {
-    why = run_admin_command(step, range, std::string(words));
+    why = run_admin_command(step, range, std::string(command_line));
     done = done || why.empty();
   }
   return done ? "" : why;

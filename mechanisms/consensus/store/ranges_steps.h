@@ -38,7 +38,7 @@ Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& setting
       records_(durable),
       directory_(first_, roster.peers) {
   const auto put = [&](RangeId range) {
-    copies_.put(range, make_replica(range, durable.copies.take(range)));
+    copies_.add_recovered(range, make_replica(range, durable.copies.take(range)));
   };
   for (const auto& shard : first_.shards) {
     const auto nodes = detail::nodes_of(shard);
@@ -107,7 +107,7 @@ void Ranges<Replica>::on_settings(Step& step, const RangeSettings& settings,
 // --- Adding and dropping copies.
 
 template <class Replica>
-void Ranges<Replica>::add(Step& step, RangeId range, AnyServer::Durable log) {
+void Ranges<Replica>::add_replica(Step& step, RangeId range, AnyServer::Durable log) {
   step.persist(SaveRangeKept{range});
   records_.apply(SaveRangeKept{range});
   typename Replica::Durable durable = Replica::durable_from_log(std::move(log));
@@ -123,7 +123,7 @@ void Ranges<Replica>::on_message(Step& step, core::NodeId from, const Invite& m)
   };
   if (!is_peer(from) || !std::all_of(m.paxos.begin(), m.paxos.end(), is_peer)) return;
   if (copies_.find(m.range) != nullptr || directory_.was_merged(m.range)) return;
-  add(step, m.range, detail::make_invited_log(m, id_, records_));
+  add_replica(step, m.range, detail::make_invited_log(m, id_, records_));
 }
 
 // A split has created a range, whose log starts with the same entries everywhere. The old range's
@@ -135,9 +135,9 @@ void Ranges<Replica>::add_split_range(Step& step, RangeId from, const NewRange& 
   if (records_.was_dropped(made.id)) return;  // The range has since moved away.
   const Replica* const invited = copies_.find(made.id);
   if (invited != nullptr && invited->server().last() > 0) return;
-  add(step, made.id,
-      detail::make_split_log(made, copies_.find(from)->server(),
-                             invited ? &invited->server() : nullptr));
+  add_replica(step, made.id,
+              detail::make_split_log(made, copies_.find(from)->server(),
+                                     invited ? &invited->server() : nullptr));
   if (!copies_.find(from)->server().is_leader()) return;
   for (const core::NodeId node : made.nodes)
     if (node != id_) step.send(node, detail::make_invite(made.id, copies_.find(made.id)->server()));
@@ -145,7 +145,7 @@ void Ranges<Replica>::add_split_range(Step& step, RangeId from, const NewRange& 
 }
 
 template <class Replica>
-void Ranges<Replica>::drop(Step& step, RangeId range) {
+void Ranges<Replica>::drop_replica(Step& step, RangeId range) {
   const SaveRangeDropped write{.range = range, .term = copies_.find(range)->server().term()};
   step.persist(write);
   records_.apply(write);
@@ -168,19 +168,19 @@ void Ranges<Replica>::drop_stale_copies(Step& step) {
     const bool knows = copy.shape().version > 0;
     if (knows ? directory_.was_merged(range, copy.shape().span.from, copy.shape().version)
               : directory_.was_merged(range)) {
-      drop(step, range);
+      drop_replica(step, range);
       continue;
     }
-    const auto known = directory_.ranges().find(range);
+    const auto it = directory_.ranges().find(range);
     const AnyServer& server = copy.server();
-    if (known == directory_.ranges().end() || server.is_leader()) continue;
-    const auto& nodes = known->second.report.nodes;
+    if (it == directory_.ranges().end() || server.is_leader()) continue;
+    const auto& nodes = it->second.report.nodes;
     const bool silent =
         step.now > server.last_leader_contact() +
                        std::max(2 * settings_.rebalance, core::Duration(std::chrono::seconds(1)));
-    if (silent && known->second.report.config >= server.membership_index() &&
+    if (silent && it->second.report.config >= server.membership_index() &&
         std::find(nodes.begin(), nodes.end(), id_) == nodes.end())
-      drop(step, range);
+      drop_replica(step, range);
   }
 }
 
@@ -228,13 +228,13 @@ std::optional<partitioning::Shard> Ranges<Replica>::leader_of(RangeId range) con
 }
 
 template <class Replica>
-void Ranges<Replica>::count(Step& step, const std::string& key, bool reads) {
+void Ranges<Replica>::count_load(Step& step, const std::string& key, bool reads) {
   if (settings_.rebalance == core::Duration{}) return;
   const std::string point = partitioning::point_of(first_.order, key);
   const RangeId range = directory_.table().find(point)->id;
   if (led_.count(range) == 0) return;
   const auto sample = loads_.try_emplace(range, 2 * settings_.rebalance).first;
-  sample->second.count(step.now, point, *step.rng, reads);
+  sample->second.record_request(step.now, point, *step.rng, reads);
 }
 
 }  // namespace consensus

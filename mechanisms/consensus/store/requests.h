@@ -70,6 +70,7 @@ struct ClientReply {
   std::uint64_t serial{};
   Result result;
   core::NodeId leader = core::kNobody;  // The server to try instead, if known.
+  static constexpr bool kReply = true;
   FIELDS(ClientReply, session, serial, result, leader)
   // A redirect to a known leader is no failure.
   core::TrafficClass traffic() const {

@@ -79,7 +79,8 @@ class StoreServer {
   StoreServer(const core::Roster& roster, const Settings& settings, Durable durable,
               Shape shape = {}, const Founders&... founders)
       : id_(roster.self), settings_(settings.store), store_(std::move(shape)) {
-    server_.put(0, Server(roster, settings.agreement, durable.server.take(0), founders...));
+    server_.add_recovered(0,
+                          Server(roster, settings.agreement, durable.server.take(0), founders...));
   }
   void start(Step& step) {
     server_.start(step);
@@ -99,10 +100,10 @@ class StoreServer {
     server_.with_part(step, 0,
                       [&](Server& server) { server.on_settings(step, settings.agreement); });
   }
-  std::string on_admin_command(Step& step, std::string_view words) {
+  std::string on_admin_command(Step& step, std::string_view command_line) {
     std::string refused;
-    server_.with_part(step, 0,
-                      [&](Server& server) { refused = server.on_admin_command(step, words); });
+    server_.with_part(
+        step, 0, [&](Server& server) { refused = server.on_admin_command(step, command_line); });
     drain_notifications(step);
     return refused;
   }
@@ -114,7 +115,7 @@ class StoreServer {
   std::vector<ClientReply> drain_replies() { return std::exchange(answers_, {}); }
   Insides insides() const {
     Insides shown = server().insides();
-    shown.keys = store_.keys();
+    shown.keys = store_.key_count();
     shown.entries.reserve(shown.newest.size());
     for (Index end = server().last() + 1, i = end - shown.newest.size(); i < end; ++i)
       shown.entries.push_back(lines_[i % kLines].text);
@@ -128,7 +129,7 @@ class StoreServer {
     durable.server.all.emplace(0, std::move(log));
     return durable;
   }
-  void reshape(Step& step, core::Packed change) {
+  void propose_range_change(Step& step, core::Packed change) {
     server_.with_part(step, 0, [&](Server& server) { server.propose(step, std::move(change)); });
     drain_notifications(step);
   }
@@ -136,7 +137,7 @@ class StoreServer {
   const Shape& shape() const { return store_.shape(); }
   core::Bytes state() const { return core::encode(store_); }
   std::string median_point() const { return store_.median_point(); }
-  std::size_t key_count() const { return store_.keys(); }
+  std::size_t key_count() const { return store_.key_count(); }
 
   const Server& server() const { return *server_.find(0); }
   const Store& store() const { return store_; }

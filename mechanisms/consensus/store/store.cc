@@ -20,7 +20,7 @@ Result Store::apply(const Command& command, bool no_sessions) {
   if (command.max_sessions != 0) sessions_.set_capacity(command.max_sessions);
   if (!shape_.serves_key(command.key)) return {Status::elsewhere, {}};
   const Result result = no_sessions ? execute(command) : apply_once(command);
-  const auto mix = [&](const auto& what) { digest_ = core::fingerprint(digest_, what); };
+  const auto mix = [&](const auto& value) { digest_ = core::fingerprint(digest_, value); };
   mix(command.session);
   mix(command.serial);
   mix(static_cast<std::uint64_t>(command.function));
@@ -34,17 +34,17 @@ Result Store::apply(const Command& command, bool no_sessions) {
 }
 
 Result Store::apply_once(const Command& command) {
-  const auto* const known = sessions_.find(command.session);
-  if (known == nullptr && (command.serial != 1 || sessions_.may_be_evicted(command.session))) {
+  const auto* const session = sessions_.find(command.session);
+  if (session == nullptr && (command.serial != 1 || sessions_.may_be_evicted(command.session))) {
     // The session was evicted. This command may have been applied before, so it must not be applied
     // now.
     return {Status::expired, {}};
   }
-  if (known != nullptr && command.serial <= known->serial) {
+  if (session != nullptr && command.serial <= session->serial) {
     // Already applied. Only the last result is kept: a client has one outstanding operation, so it
     // has seen the older ones.
     sessions_.touch(command.session);
-    return command.serial == known->serial ? known->reply : Result{Status::expired, {}};
+    return command.serial == session->serial ? session->reply : Result{Status::expired, {}};
   }
   const Result result = execute(command);
   sessions_.record_reply(command.session, command.serial, result);

@@ -29,7 +29,7 @@ class Store {
   // A fingerprint of everything applied, in order: equal stores have equal digests.
   std::uint64_t digest() const { return digest_; }
   const std::map<std::string, std::string>& data() const { return data_; }
-  std::size_t keys() const { return data_.size(); }
+  std::size_t key_count() const { return data_.size(); }
   // The number of commands actually applied, excluding deduplicated retries.
   std::uint64_t applied_count() const { return done_; }
 

@@ -4,7 +4,7 @@
 namespace synod {
 
 // Phase 1a.
-void Proposer::prepare(Step& step) {
+void Proposer::start_prepare_phase(Step& step) {
   proposal_.ballot = {next_round_++, roster_.self};
   step.persist(clients::ReserveNumbers{next_round_});
   phase_ = Phase::prepare;
@@ -90,13 +90,13 @@ void Proposer::on_message(Step& step, core::NodeId, const Rejected& m) {
 }
 
 void Proposer::on_timer(Step& step, core::Timer<TimerKind> timer) {
-  if (timer.kind == TimerKind::retry) return prepare(step);
+  if (timer.kind == TimerKind::retry) return start_prepare_phase(step);
   if (settings_.decree_every == core::Duration{}) return;
   on_settings(step, settings_);
   if (phase_ != Phase::idle) return;
   decree_ = static_cast<Decree>((step.now - core::kStart) / settings_.decree_every);
   proposal_.value = roster_.names.of(roster_.self);
-  prepare(step);
+  start_prepare_phase(step);
 }
 
 void Proposer::on_settings(Step& step, const Settings& settings) {
@@ -106,13 +106,13 @@ void Proposer::on_settings(Step& step, const Settings& settings) {
 }
 
 std::string Proposer::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
+  const auto tokens = core::split_words(line);
   Decree decree = 0;
-  if (words.size() != 3 || words[0] != "propose" || !core::parse(words[1], decree))
+  if (tokens.size() != 3 || tokens[0] != "propose" || !core::parse(tokens[1], decree))
     return "expected a number and a value, as in: propose 1 red";
   decree_ = decree;
-  proposal_.value = words[2];
-  prepare(step);
+  proposal_.value = tokens[2];
+  start_prepare_phase(step);
   return "";
 }
 
@@ -126,18 +126,21 @@ std::string check_agreement(std::map<Decree, std::string>& values, Decree decree
                               " is both " + first + " and " + value;
 }
 
-std::string Acceptor::Invariants::after(std::span<const Acceptor* const> all, std::size_t stepped) {
-  if (all[stepped] == nullptr) return "";
-  const auto& [decree, promised, accepted] = all[stepped]->last_;
+std::string Acceptor::Invariants::after(std::span<const Acceptor* const> acceptors,
+                                        std::size_t stepped) {
+  if (acceptors[stepped] == nullptr) return "";
+  const auto& [decree, promised, accepted] = acceptors[stepped]->last_;
   const bool chosen =
-      accepted.ballot.round > 0 &&
-      tally_.record_acceptance({decree, accepted, all.size()}, all[stepped]->roster_.self);
+      accepted.ballot.round > 0 && tally_.record_acceptance({decree, accepted, acceptors.size()},
+                                                            acceptors[stepped]->roster_.self);
   return chosen ? check_agreement(chosen_, decree, accepted.value) : "";
 }
 
-std::string Learner::Invariants::after(std::span<const Learner* const> all, std::size_t stepped) {
-  if (all[stepped] == nullptr || all[stepped]->learned_.empty()) return "";
-  return check_agreement(learned_, all[stepped]->last_.decree, all[stepped]->last_.proposal.value);
+std::string Learner::Invariants::after(std::span<const Learner* const> learners,
+                                       std::size_t stepped) {
+  if (learners[stepped] == nullptr || learners[stepped]->learned_.empty()) return "";
+  return check_agreement(learned_, learners[stepped]->last_.decree,
+                         learners[stepped]->last_.proposal.value);
 }
 
 core::Picture picture(const Insides& shown) {

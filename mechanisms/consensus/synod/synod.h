@@ -83,7 +83,7 @@ class Proposer {
 
  private:
   enum class Phase : std::uint8_t { idle, prepare, accept };
-  void prepare(Step& step);
+  void start_prepare_phase(Step& step);
 
   core::Roster roster_;
   std::vector<core::NodeId> acceptors_;
@@ -116,7 +116,7 @@ class Acceptor {
   };
   class Invariants {
    public:
-    std::string after(std::span<const Acceptor* const> all, std::size_t stepped);
+    std::string after(std::span<const Acceptor* const> acceptors, std::size_t stepped);
 
    private:
     AcceptanceTally tally_;
@@ -157,7 +157,7 @@ class Learner {
   };
   class Invariants {
    public:
-    std::string after(std::span<const Learner* const> all, std::size_t stepped);
+    std::string after(std::span<const Learner* const> learners, std::size_t stepped);
 
    private:
     std::map<Decree, std::string> learned_;

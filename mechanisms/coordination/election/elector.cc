@@ -5,9 +5,9 @@
 
 namespace election {
 
-std::string Elector::Invariants::after(std::span<const Elector* const> all,
+std::string Elector::Invariants::after(std::span<const Elector* const> electors,
                                        std::size_t stepped) const {
-  const Elector* const node = all[stepped];
+  const Elector* const node = electors[stepped];
   if (node == nullptr || node->leader() == core::kNobody || node->settings().sticky ||
       node->leader() >= node->id())
     return "";
@@ -44,8 +44,8 @@ void Elector::on_settings(Step& step, const Settings& settings) {
   else if (leader_ != core::kNobody) become_follower(step, leader_);
 }
 
-std::string Elector::on_admin_command(Step& step, std::string_view words) {
-  if (words != "elect") return "expected: elect";
+std::string Elector::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line != "elect") return "expected: elect";
   start_election(step);
   return "";
 }

@@ -64,7 +64,7 @@ class Elector {
   };
   // Guarantee 1.
   struct Invariants {
-    std::string after(std::span<const Elector* const> all, std::size_t stepped) const;
+    std::string after(std::span<const Elector* const> electors, std::size_t stepped) const;
   };
   using Messages = core::Types<Heartbeat, LeaderCheck, NotLeading, Challenge, Answer, Victory,
                                Candidate, Elected, RingAck>;
@@ -90,7 +90,7 @@ class Elector {
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const {
     return {leader_, electing_, leader_ == core::kNobody ? "" : names_.of(leader_)};
   }

@@ -71,16 +71,16 @@ void LeaseElector::request_lease(Step& step) {
   step.set_timer(TimerKind::unanswered, settings_.answer_timeout);
   for (const core::NodeId id : members_)
     if (id != id_) send(step, id, ask);
-  grant(step, id_, ask);
+  grant_or_refuse(step, id_, ask);
 }
 
 void LeaseElector::on_message(Step& step, core::NodeId from, const LeaseRequest& m) {
   // No node may ask for more than the configured lease. A longer lease is refused until this node
   // has the new setting.
-  if (is_peer(from) && m.lease <= settings_.lease) grant(step, from, m);
+  if (is_peer(from) && m.lease <= settings_.lease) grant_or_refuse(step, from, m);
 }
 
-void LeaseElector::grant(Step& step, core::NodeId to, const LeaseRequest& ask) {
+void LeaseElector::grant_or_refuse(Step& step, core::NodeId to, const LeaseRequest& ask) {
   if (granted_to_ != to && step.now < granted_until_) return send(step, to, Refusal{ask.number});
   if (granted_to_ == to && ask.number < granted_number_) return;
   granted_to_ = to;

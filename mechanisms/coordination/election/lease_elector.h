@@ -56,11 +56,11 @@ class LeaseElector {
   // The guarantee.
   class Invariants {
    public:
-    std::string after(std::span<const LeaseElector* const> all, std::size_t stepped,
+    std::string after(std::span<const LeaseElector* const> nodes, std::size_t stepped,
                       const core::GroundTruth& truth);
 
    private:
-    bool clocks_are_steady(std::span<const LeaseElector* const> all,
+    bool clocks_are_steady(std::span<const LeaseElector* const> nodes,
                            const core::GroundTruth& truth);
     // How often each node's clock had been set at the last check.
     std::vector<std::uint64_t> times_set_;
@@ -95,7 +95,7 @@ class LeaseElector {
 
  private:
   void request_lease(Step& step);
-  void grant(Step& step, core::NodeId to, const LeaseRequest& ask);
+  void grant_or_refuse(Step& step, core::NodeId to, const LeaseRequest& ask);
   void on_grant(Step& step, core::NodeId from, std::uint64_t number);
   void abandon_attempt(Step& step);
   void schedule_retry(Step& step);

@@ -4,12 +4,12 @@
 
 namespace election {
 
-std::string LeaseElector::Invariants::after(std::span<const LeaseElector* const> all,
+std::string LeaseElector::Invariants::after(std::span<const LeaseElector* const> nodes,
                                             std::size_t stepped, const core::GroundTruth& truth) {
-  const bool promised = clocks_are_steady(all, truth);
-  if (!promised || all[stepped] == nullptr) return "";
+  const bool promised = clocks_are_steady(nodes, truth);
+  if (!promised || nodes[stepped] == nullptr) return "";
   const LeaseElector* first = nullptr;
-  for (const LeaseElector* node : all) {
+  for (const LeaseElector* node : nodes) {
     if (node == nullptr || !node->is_leader_at(truth.clock(node->id()))) continue;
     if (first != nullptr)
       return "nodes " + std::to_string(first->id()) + " and " + std::to_string(node->id()) +
@@ -19,12 +19,12 @@ std::string LeaseElector::Invariants::after(std::span<const LeaseElector* const>
   return "";
 }
 
-bool LeaseElector::Invariants::clocks_are_steady(std::span<const LeaseElector* const> all,
+bool LeaseElector::Invariants::clocks_are_steady(std::span<const LeaseElector* const> nodes,
                                                  const core::GroundTruth& truth) {
-  times_set_.resize(all.size());
+  times_set_.resize(nodes.size());
   core::Duration longest{};
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    const LeaseElector* const node = all[i];
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const LeaseElector* const node = nodes[i];
     if (node == nullptr) continue;
     const std::uint64_t set = truth.clock_change_count(node->id());
     const double drift = static_cast<double>(std::abs(truth.drift_ppm(node->id()))) / 1e6;

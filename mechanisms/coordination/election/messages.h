@@ -48,6 +48,7 @@ struct Elected {
 };
 struct RingAck {
   std::uint64_t number{};
+  static constexpr bool kReply = true;
   FIELDS(RingAck, number)
 };
 

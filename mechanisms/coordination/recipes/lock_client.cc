@@ -30,7 +30,7 @@ void LockClient::become_idle(Step& step) {
 }
 
 void LockClient::request_lock(Step& step) {
-  if (session_.session() == 0)
+  if (session_.session_id() == 0)
     session_.open(step, settings_.session,
                   static_cast<SessionId>(id_) << kSessionBits | step.numbers->take());
   std::uint64_t first = step.rng->below(settings_.locks);
@@ -163,7 +163,7 @@ void LockClient::on_lock_acquired(Step& step) {
   step.count(kAcquired);
   step.timing(kWait, core::to_ms(step.now - queued_));
   step.set_timer(TimerKind::let_go, settings_.hold);
-  write(step);
+  write_under_lock(step);
 }
 
 core::Time LockClient::lease_end() const {
@@ -177,7 +177,7 @@ core::Time LockClient::lease_end() const {
                            static_cast<double>(lease->length.count()) * share));
 }
 
-void LockClient::write(Step& step) {
+void LockClient::write_under_lock(Step& step) {
   if (session_.lease() && step.now >= lease_end())
     return on_lock_lost(step, "its session may have ended");
   step.set_timer(TimerKind::write, settings_.write_every);
@@ -225,14 +225,14 @@ void LockClient::on_timer(Step& step, core::Timer<TimerKind> timer) {
       if (stage_ == Stage::idle && settings_.active) request_lock(step);
       return;
     case TimerKind::write:
-      return holds_lock() ? write(step) : void();
+      return holds_lock() ? write_under_lock(step) : void();
     case TimerKind::let_go:
       return holds_lock() ? release_lock(step) : void();
   }
 }
 
-std::string LockClient::on_admin_command(Step& step, std::string_view words) {
-  if (words != "release") return clients::format_expected_commands(kAdminCommands);
+std::string LockClient::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line != "release") return clients::format_expected_commands(kAdminCommands);
   if (!holds_lock()) return "it does not hold a lock";
   release_lock(step);
   return "";
@@ -249,20 +249,20 @@ LockClient::Insides LockClient::insides() const {
           holds_lock() ? token_ : 0,
           acquired_,
           lost_,
-          session_.session(),
+          session_.session_id(),
           session_.server()};
 }
 
-std::string LockClient::Invariants::after(std::span<const LockClient* const> all,
+std::string LockClient::Invariants::after(std::span<const LockClient* const> nodes,
                                           std::size_t stepped, const core::GroundTruth& truth) {
-  const bool promised = clocks_are_steady(all, truth);
-  const LockClient* const lock_client = all[stepped];
+  const bool promised = clocks_are_steady(nodes, truth);
+  const LockClient* const lock_client = nodes[stepped];
   const auto believes = [&](const LockClient* client) {
     return client != nullptr && client->settings_.recipe == Recipe::lock &&
            client->settings_.check_lease && client->assumes_lock_at(truth.clock(client->id_));
   };
   if (!promised || !believes(lock_client)) return "";
-  for (const LockClient* other : all)
+  for (const LockClient* other : nodes)
     if (other != lock_client && believes(other) && other->lock_ == lock_client->lock_)
       return lock_client->names_.display_name(lock_client->id_) + " and " +
              other->names_.display_name(other->id_) + " both have the lock " +
@@ -271,7 +271,7 @@ std::string LockClient::Invariants::after(std::span<const LockClient* const> all
 }
 
 // Setting a clock, or drift beyond the allowed rate, voids all leases measured by that clock.
-bool LockClient::Invariants::clocks_are_steady(std::span<const LockClient* const> all,
+bool LockClient::Invariants::clocks_are_steady(std::span<const LockClient* const> nodes,
                                                const core::GroundTruth& truth) {
   core::Duration longest{};
   const auto look_at = [&](core::NodeId node, double max_drift) {
@@ -279,7 +279,7 @@ bool LockClient::Invariants::clocks_are_steady(std::span<const LockClient* const
     const double drift = static_cast<double>(std::abs(truth.drift_ppm(node))) / 1e6;
     if (std::exchange(times_set_[node], set) != set || drift > max_drift) disturbed_ = truth.now();
   };
-  for (const LockClient* client : all) {
+  for (const LockClient* client : nodes) {
     if (client == nullptr) continue;
     look_at(client->id_, client->settings_.max_drift);
     for (const core::NodeId service : client->services_)

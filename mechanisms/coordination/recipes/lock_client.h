@@ -121,11 +121,12 @@ class LockClient {
   };
   class Invariants {
    public:
-    std::string after(std::span<const LockClient* const> all, std::size_t stepped,
+    std::string after(std::span<const LockClient* const> nodes, std::size_t stepped,
                       const core::GroundTruth& truth);
 
    private:
-    bool clocks_are_steady(std::span<const LockClient* const> all, const core::GroundTruth& truth);
+    bool clocks_are_steady(std::span<const LockClient* const> nodes,
+                           const core::GroundTruth& truth);
     std::map<core::NodeId, std::uint64_t> times_set_;
     std::optional<core::Time> disturbed_;
   };
@@ -150,7 +151,7 @@ class LockClient {
     session_.on_timer(step, timer.kind);
   }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
@@ -180,7 +181,7 @@ class LockClient {
   void request_second_lock(Step& step);
   void check_deadlock(Step& step, const ReadResult& waits);
   void on_lock_acquired(Step& step);
-  void write(Step& step);
+  void write_under_lock(Step& step);
   void release_lock(Step& step);
   void on_lock_lost(Step& step, const std::string& why);
   void become_idle(Step& step);

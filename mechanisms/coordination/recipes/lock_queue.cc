@@ -16,16 +16,16 @@ std::uint64_t sequence_number(std::string_view name) {
 
 }  // namespace
 
-QueueStatus queue_status(const std::string& own, const std::vector<std::string>& queue,
+QueueStatus queue_status(const std::string& own_node, const std::vector<std::string>& queue,
                          std::uint64_t came, Recipe recipe, std::uint32_t places) {
   std::vector<std::string> before;
-  const std::uint64_t place = sequence_number(own);
+  const std::uint64_t place = sequence_number(own_node);
   for (const std::string& name : queue)
     if (sequence_number(name) < place) before.push_back(name);
   std::sort(before.begin(), before.end(),
             [](const auto& a, const auto& b) { return sequence_number(a) < sequence_number(b); });
   QueueStatus turn;
-  turn.there = std::find(queue.begin(), queue.end(), own) != queue.end();
+  turn.there = std::find(queue.begin(), queue.end(), own_node) != queue.end();
   switch (recipe) {
     case Recipe::semaphore:
       turn.go = before.size() < places;
@@ -37,7 +37,7 @@ QueueStatus queue_status(const std::string& own, const std::vector<std::string>&
       return turn;
     case Recipe::read_write_lock:
       // Readers do not wait for readers.
-      if (own.starts_with(kReader))
+      if (own_node.starts_with(kReader))
         std::erase_if(before, [](const std::string& name) { return name.starts_with(kReader); });
       break;
     case Recipe::lock:
@@ -48,25 +48,25 @@ QueueStatus queue_status(const std::string& own, const std::vector<std::string>&
   return turn;
 }
 
-std::string wait_edge_name(std::string_view held, std::string_view wanted) {
-  return std::string(held) + ">" + std::string(wanted) + "-";
+std::string wait_edge_name(std::string_view holding, std::string_view wanted) {
+  return std::string(holding) + ">" + std::string(wanted) + "-";
 }
 
-bool closes_cycle(std::string_view own, const std::vector<std::string>& waits) {
-  const auto held = [](std::string_view wait) { return wait.substr(0, wait.find('>')); };
+bool closes_cycle(std::string_view own_edge, const std::vector<std::string>& waits) {
+  const auto held_lock = [](std::string_view wait) { return wait.substr(0, wait.find('>')); };
   const auto wanted = [](std::string_view wait) {
     return wait.substr(wait.find('>') + 1, wait.rfind('-') - wait.find('>') - 1);
   };
   const auto serial = [](std::string_view wait) { return wait.substr(wait.rfind('-') + 1); };
-  std::string_view lock = wanted(own);
-  for (std::size_t hops = 0; hops < waits.size() && lock != held(own); ++hops) {
+  std::string_view lock = wanted(own_edge);
+  for (std::size_t hops = 0; hops < waits.size() && lock != held_lock(own_edge); ++hops) {
     const auto next = std::find_if(waits.begin(), waits.end(), [&](const auto& wait) {
-      return held(wait) == lock && serial(wait) < serial(own);
+      return held_lock(wait) == lock && serial(wait) < serial(own_edge);
     });
     if (next == waits.end()) return false;
     lock = wanted(*next);
   }
-  return lock == held(own);
+  return lock == held_lock(own_edge);
 }
 
 }  // namespace coordination

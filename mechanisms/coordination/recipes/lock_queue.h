@@ -32,14 +32,14 @@ struct QueueStatus {
 
 // `queue`: the names of all queued nodes, in any order. `came`: total arrivals so far, including
 // those that have left.
-QueueStatus queue_status(const std::string& own, const std::vector<std::string>& queue,
+QueueStatus queue_status(const std::string& own_node, const std::vector<std::string>& queue,
                          std::uint64_t came, Recipe recipe, std::uint32_t places);
 
 // The wait-for graph across locks is a list of sequential nodes. `L1>L2-0000000007`: the holder of
 // L1 waits for L2.
-std::string wait_edge_name(std::string_view held, std::string_view wanted);
+std::string wait_edge_name(std::string_view holding, std::string_view wanted);
 // Whether this wait forms a cycle with older ones. Only the newest wait of a cycle does, so only
 // one client backs off.
-bool closes_cycle(std::string_view own, const std::vector<std::string>& waits);
+bool closes_cycle(std::string_view own_edge, const std::vector<std::string>& waits);
 
 }  // namespace coordination

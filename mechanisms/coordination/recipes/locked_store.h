@@ -85,14 +85,14 @@ class LockedStore {
     std::vector<core::KeyState> newest;
     FIELDS(Insides, files, newest)
     friend core::Picture picture(const Insides& shown) {
-      core::Picture all;
-      all.keys = core::KeysSummary{shown.files, shown.newest, ""};
-      return all;
+      core::Picture result;
+      result.keys = core::KeysSummary{shown.files, shown.newest, ""};
+      return result;
     }
   };
   struct Invariants {
-    std::string after(std::span<const LockedStore* const> all, std::size_t stepped) const {
-      return all[stepped] == nullptr ? "" : all[stepped]->overwritten_;
+    std::string after(std::span<const LockedStore* const> nodes, std::size_t stepped) const {
+      return nodes[stepped] == nullptr ? "" : nodes[stepped]->overwritten_;
     }
   };
   using Messages = core::Types<WriteFile>;

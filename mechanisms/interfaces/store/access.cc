@@ -11,12 +11,12 @@ namespace {
 constexpr std::size_t kMaxAccesses = 1000;
 
 std::string quoted(const std::string& word) {
-  std::string all = "\"";
+  std::string text = "\"";
   for (const char c : word) {
-    if (c == '"' || c == '\\') all += '\\';
-    all += c;
+    if (c == '"' || c == '\\') text += '\\';
+    text += c;
   }
-  return all + '"';
+  return text + '"';
 }
 
 std::string edn_version(std::uint64_t writer, const std::string& value) {
@@ -24,27 +24,28 @@ std::string edn_version(std::uint64_t writer, const std::string& value) {
 }
 
 std::string edn_elements(const std::string& list) {
-  std::string all;
+  std::string text;
   for (const auto& element : core::split_words(list))
-    all += (all.empty() ? "" : " ") + quoted(element);
-  return "[" + all + "]";
+    text += (text.empty() ? "" : " ") + quoted(element);
+  return "[" + text + "]";
 }
 
 std::string edn_keys(const std::vector<Row>& rows) {
-  std::string all;
-  for (const Row& row : rows) all += (all.empty() ? "" : " ") + quoted(row.key);
-  return "[" + all + "]";
+  std::string text;
+  for (const Row& row : rows) text += (text.empty() ? "" : " ") + quoted(row.key);
+  return "[" + text + "]";
 }
 
-void append_edn_op(std::string& all, const char* what, const std::string& key,
+void append_edn_op(std::string& out, const char* operation, const std::string& key,
                    const std::string& value) {
-  all += (all.empty() ? "[" : " [") + std::string(what) + " " + quoted(key) + " " + value + "]";
+  out +=
+      (out.empty() ? "[" : " [") + std::string(operation) + " " + quoted(key) + " " + value + "]";
 }
 
-void append_edn_write(std::string& all, const Access& item, std::uint64_t writer) {
-  if (item.does == Op::append) append_edn_op(all, ":append", item.key, quoted(item.value));
+void append_edn_write(std::string& out, const Access& item, std::uint64_t writer) {
+  if (item.does == Op::append) append_edn_op(out, ":append", item.key, quoted(item.value));
   else
-    append_edn_op(all, ":w", item.key, edn_version(writer, item.does == Op::put ? item.value : ""));
+    append_edn_op(out, ":w", item.key, edn_version(writer, item.does == Op::put ? item.value : ""));
 }
 
 // List elements are separated by spaces.
@@ -60,41 +61,42 @@ bool takes_value(Op does) {
 }  // namespace
 
 std::vector<Access> parse_accesses(std::string_view text) {
-  const auto words = clients::parse_words(text);
-  std::vector<Access> all;
-  for (std::size_t i = 0; i < words.size();) {
-    Access one;
-    if (!core::parse(words[i], one.does)) return {};
-    const bool has_key = !one.is_application_step(), has_value = takes_value(one.does);
-    if (i + has_key + has_value >= words.size() || all.size() == kMaxAccesses) return {};
-    if (has_key) one.key = words[++i];
-    if (has_value) one.value = words[++i];
+  const auto tokens = clients::parse_words(text);
+  std::vector<Access> accesses;
+  for (std::size_t i = 0; i < tokens.size();) {
+    Access access;
+    if (!core::parse(tokens[i], access.does)) return {};
+    const bool has_key = !access.is_application_step(), has_value = takes_value(access.does);
+    if (i + has_key + has_value >= tokens.size() || accesses.size() == kMaxAccesses) return {};
+    if (has_key) access.key = tokens[++i];
+    if (has_value) access.value = tokens[++i];
     std::int64_t number = 0;
-    if (has_key && one.key.empty()) return {};
-    if (one.does == Op::append && !is_word(one.value)) return {};
-    if ((one.does == Op::add || one.does == Op::change || one.does == Op::require) &&
-        !core::parse(one.value, number))
+    if (has_key && access.key.empty()) return {};
+    if (access.does == Op::append && !is_word(access.value)) return {};
+    if ((access.does == Op::add || access.does == Op::change || access.does == Op::require) &&
+        !core::parse(access.value, number))
       return {};
     if (core::Duration when{};
-        one.does == Op::at && (!core::parse(one.value, when) || when < core::Duration(0)))
+        access.does == Op::at && (!core::parse(access.value, when) || when < core::Duration(0)))
       return {};
     if (core::Duration when{};
-        one.does == Op::as_of && (!all.empty() || !core::parse(one.value, when)))
+        access.does == Op::as_of && (!accesses.empty() || !core::parse(access.value, when)))
       return {};
-    if (one.writes() && !all.empty() && all[0].does == Op::as_of) return {};
+    if (access.writes() && !accesses.empty() && accesses[0].does == Op::as_of) return {};
     const auto reads_it = [&](const Access& earlier) {
-      return earlier.does == Op::get && earlier.key == one.key;
+      return earlier.does == Op::get && earlier.key == access.key;
     };
-    if (one.does == Op::change && std::none_of(all.begin(), all.end(), reads_it)) return {};
-    all.push_back(std::move(one));
+    if (access.does == Op::change && std::none_of(accesses.begin(), accesses.end(), reads_it))
+      return {};
+    accesses.push_back(std::move(access));
     ++i;
   }
-  return all;
+  return accesses;
 }
 
-std::string format_accesses(const std::vector<Access>& all) {
+std::string format_accesses(const std::vector<Access>& accesses) {
   std::string text;
-  for (const Access& item : all) {
+  for (const Access& item : accesses) {
     text += (text.empty() ? "" : " ") + std::string(core::name_of(item.does));
     if (!item.is_application_step()) text += " " + clients::quote_word(item.key);
     if (takes_value(item.does)) text += " " + clients::quote_word(item.value);
@@ -102,18 +104,18 @@ std::string format_accesses(const std::vector<Access>& all) {
   return text;
 }
 
-std::string to_edn(const std::vector<Access>& all, std::uint64_t writer) {
+std::string to_edn(const std::vector<Access>& accesses, std::uint64_t writer) {
   std::string text;
-  for (const Access& item : all) {
+  for (const Access& item : accesses) {
     if (item.reads()) append_edn_op(text, ":r", item.key, "nil");
     if (item.writes()) append_edn_write(text, item, writer);
   }
   return "[" + text + "]";
 }
 
-std::string to_edn(const std::vector<AccessResult>& all, std::uint64_t writer) {
+std::string to_edn(const std::vector<AccessResult>& results, std::uint64_t writer) {
   std::string text;
-  for (const AccessResult& access_result : all) {
+  for (const AccessResult& access_result : results) {
     const Access& access = access_result.access;
     if (access.does == Op::list)
       append_edn_op(text, ":r", access.key,

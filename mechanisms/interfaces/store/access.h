@@ -78,13 +78,13 @@ struct AccessResult {
 };
 
 // Empty if the text is not a list of accesses.
-std::vector<Access> parse_accesses(std::string_view words);
-std::string format_accesses(const std::vector<Access>& all);
+std::vector<Access> parse_accesses(std::string_view text);
+std::string format_accesses(const std::vector<Access>& accesses);
 
 // In the format of Elle's checkers (labs/analysis/check/isolation/transactions.h). A register's
 // version is identified by its writer, because two may write the same number: [[:r "a" {:by 17 :is
 // "90"}] [:w "a" {:by 21}]].
-std::string to_edn(const std::vector<Access>& all, std::uint64_t writer);
-std::string to_edn(const std::vector<AccessResult>& all, std::uint64_t writer);
+std::string to_edn(const std::vector<Access>& accesses, std::uint64_t writer);
+std::string to_edn(const std::vector<AccessResult>& results, std::uint64_t writer);
 
 }  // namespace transactions

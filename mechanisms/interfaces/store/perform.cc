@@ -10,19 +10,19 @@ namespace clients {
 using core::Function;
 
 std::optional<std::string> add_counters(std::string_view counter, std::string_view more) {
-  std::int64_t a = 0, b = 0, all = 0;
-  if (!core::parse(counter, a) || !core::parse(more, b) || __builtin_add_overflow(a, b, &all))
+  std::int64_t a = 0, b = 0, sum = 0;
+  if (!core::parse(counter, a) || !core::parse(more, b) || __builtin_add_overflow(a, b, &sum))
     return std::nullopt;
-  return std::to_string(all);
+  return std::to_string(sum);
 }
 
 std::string add_to_set(std::string_view set, const std::string& word) {
-  auto words = core::split_words(set);
-  const auto at = std::lower_bound(words.begin(), words.end(), word);
-  if (at == words.end() || *at != word) words.insert(at, word);
-  std::string all;
-  for (const auto& item : words) all += (all.empty() ? "" : " ") + item;
-  return all;
+  auto elements = core::split_words(set);
+  const auto at = std::lower_bound(elements.begin(), elements.end(), word);
+  if (at == elements.end() || *at != word) elements.insert(at, word);
+  std::string text;
+  for (const auto& item : elements) text += (text.empty() ? "" : " ") + item;
+  return text;
 }
 
 std::string format_write(Function function, std::string_view key, std::string_view value) {

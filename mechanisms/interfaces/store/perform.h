@@ -60,26 +60,26 @@ Result perform(Data& data, const Command& command) {
       data.put(command.key, command.value);
       return {Status::ok, {}};
     case core::Function::add: {
-      const auto all = add_counters(there != nullptr ? *there : "0", command.value);
-      if (!all) return {Status::mismatch, {}};
-      data.put(command.key, *all);
-      return {Status::ok, all};
+      const auto sum = add_counters(there != nullptr ? *there : "0", command.value);
+      if (!sum) return {Status::mismatch, {}};
+      data.put(command.key, *sum);
+      return {Status::ok, sum};
     }
     case core::Function::insert:
       data.put(command.key, add_to_set(there != nullptr ? *there : "", command.value));
       return {Status::ok, {}};
     case core::Function::txn: {
-      auto all = parse_accesses(command.value);
-      for (const Access& access : all) {
+      auto accesses = parse_accesses(command.value);
+      for (const Access& access : accesses) {
         const std::string* const found = data.find(access.key);
         if (access.expected && *access.expected != (found != nullptr ? *found : ""))
           return {Status::mismatch, {}};
       }
-      for (Access& access : all) {
+      for (Access& access : accesses) {
         if (access.writes) data.put(access.key, *access.value);
         else if (const std::string* found = data.find(access.key)) access.value = *found;
       }
-      return {Status::ok, to_edn(all)};
+      return {Status::ok, to_edn(accesses)};
     }
     default:  // Not a store's function; only a corrupt or forged message has one.
       return {Status::mismatch, {}};

@@ -21,12 +21,12 @@ char consume_escape(std::string_view& text) {
 
 // EDN has fewer escapes than C.
 std::string edn_quote(const std::string& word) {
-  std::string all = "\"";
+  std::string text = "\"";
   for (const char c : word) {
-    if (c == '"' || c == '\\') all += '\\';
-    all += c;
+    if (c == '"' || c == '\\') text += '\\';
+    text += c;
   }
-  return all + '"';
+  return text + '"';
 }
 
 }  // namespace
@@ -38,37 +38,37 @@ std::string quote_word(const std::string& bytes) {
 }
 
 std::vector<std::string> parse_words(std::string_view text) {
-  std::vector<std::string> words;
+  std::vector<std::string> tokens;
   for (bool in_word = false, in_quotes = false; !text.empty();) {
     const char c = text.front();
     text.remove_prefix(1);
     const bool blank = c == ' ' && !in_quotes;
-    if (!blank && !in_word) words.emplace_back();
+    if (!blank && !in_word) tokens.emplace_back();
     in_word = !blank;
     if (c == '"') in_quotes = !in_quotes;
     else if (!blank)
-      words.back() += c == '\\' && in_quotes && !text.empty() ? consume_escape(text) : c;
+      tokens.back() += c == '\\' && in_quotes && !text.empty() ? consume_escape(text) : c;
   }
-  return words;
+  return tokens;
 }
 
 std::vector<Access> parse_accesses(std::string_view text) {
-  const auto words = parse_words(text);
-  std::vector<Access> all;
-  for (std::size_t i = 0; i < words.size();) {
-    const bool writes = words[i] == "put", has_value = writes || words[i] == "expect";
+  const auto tokens = parse_words(text);
+  std::vector<Access> accesses;
+  for (std::size_t i = 0; i < tokens.size();) {
+    const bool writes = tokens[i] == "put", has_value = writes || tokens[i] == "expect";
     const std::size_t length = has_value ? 3 : 2;
-    if ((!has_value && words[i] != "get") || i + length > words.size()) return {};
-    Access& access = all.emplace_back(Access{writes, words[i + 1], {}});
-    if (has_value) (writes ? access.value : access.expected) = words[i + 2];
+    if ((!has_value && tokens[i] != "get") || i + length > tokens.size()) return {};
+    Access& access = accesses.emplace_back(Access{writes, tokens[i + 1], {}});
+    if (has_value) (writes ? access.value : access.expected) = tokens[i + 2];
     i += length;
   }
-  return all;
+  return accesses;
 }
 
-std::string format_accesses(const std::vector<Access>& all) {
+std::string format_accesses(const std::vector<Access>& accesses) {
   std::string text;
-  for (const Access& access : all) {
+  for (const Access& access : accesses) {
     text += (text.empty() ? "" : " ") +
             std::string(access.writes     ? "put "
                         : access.expected ? "expect "
@@ -80,18 +80,18 @@ std::string format_accesses(const std::vector<Access>& all) {
   return text;
 }
 
-std::vector<std::string> keys_of(const std::vector<Access>& all, bool written) {
+std::vector<std::string> keys_of(const std::vector<Access>& accesses, bool written) {
   std::vector<std::string> keys;
-  for (const Access& access : all)
+  for (const Access& access : accesses)
     if ((access.writes || !written) &&
         std::find(keys.begin(), keys.end(), access.key) == keys.end())
       keys.push_back(access.key);
   return keys;
 }
 
-std::string to_edn(const std::vector<Access>& all) {
+std::string to_edn(const std::vector<Access>& accesses) {
   std::string text;
-  for (const Access& access : all)
+  for (const Access& access : accesses)
     text += (text.empty() ? "[" : " [") + std::string(access.writes ? ":write " : ":read ") +
             edn_quote(access.key) + " " + (access.value ? edn_quote(*access.value) : "nil") + "]";
   return "[" + text + "]";

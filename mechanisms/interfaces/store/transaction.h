@@ -24,11 +24,11 @@ std::string quote_word(const std::string& bytes);
 std::vector<std::string> parse_words(std::string_view text);
 
 // Parses words such as `get a put b 2`; empty if they are invalid.
-std::vector<Access> parse_accesses(std::string_view words);
-std::string format_accesses(const std::vector<Access>& all);
+std::vector<Access> parse_accesses(std::string_view text);
+std::string format_accesses(const std::vector<Access>& accesses);
 // Their keys in order, each once; with `written`, only those that are written.
-std::vector<std::string> keys_of(const std::vector<Access>& all, bool written = false);
+std::vector<std::string> keys_of(const std::vector<Access>& accesses, bool written = false);
 // In the format of Jepsen and its checkers: [[:read "a" "1"] [:write "b" "2"]].
-std::string to_edn(const std::vector<Access>& all);
+std::string to_edn(const std::vector<Access>& accesses);
 
 }  // namespace clients

@@ -85,22 +85,23 @@ void Registry::on_settings(Step& step, const Settings& settings) {
 }
 
 std::string Registry::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
-  if (words.size() != 2 || (words[0] != "register" && words[0] != "deregister"))
+  const auto tokens = core::split_words(line);
+  if (tokens.size() != 2 || (tokens[0] != "register" && tokens[0] != "deregister"))
     return "expected register NODE or deregister NODE";
   const auto instances = roster_.servers();
-  const core::NodeId node = roster_.names.find(words[1]);
+  const core::NodeId node = roster_.names.find(tokens[1]);
   if (std::find(instances.begin(), instances.end(), node) == instances.end())
-    return words[1] + " is not one of its instances";
-  if (words[0] == "register") deregistered_.nodes.erase(node);
+    return tokens[1] + " is not one of its instances";
+  if (tokens[0] == "register") deregistered_.nodes.erase(node);
   else deregistered_.nodes.insert(node);
   step.persist(deregistered_);
   refresh_instances(step);
   return "";
 }
 
-std::string Registry::Invariants::after(std::span<const Registry* const> all, std::size_t stepped) {
-  const Registry* const registry = all[stepped];
+std::string Registry::Invariants::after(std::span<const Registry* const> nodes,
+                                        std::size_t stepped) {
+  const Registry* const registry = nodes[stepped];
   if (registry == nullptr) return "";
   for (const core::NodeId node : registry->listing_.healthy) {
     const Health& health = registry->health_.at(node);

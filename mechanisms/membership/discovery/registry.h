@@ -70,7 +70,7 @@ class Registry {
   enum class TimerKind : std::uint8_t { check };
   friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"check"}; }
   struct Invariants {
-    static std::string after(std::span<const Registry* const> all, std::size_t stepped);
+    static std::string after(std::span<const Registry* const> nodes, std::size_t stepped);
   };
   using Messages = core::Types<serving::Lookup, serving::Request, serving::ProbeReply>;
   // Its callers send the latter to what it lists.
@@ -112,8 +112,8 @@ class Registry {
     bool passed = false;
     bool vouched = false;  // By SWIM, when the list was made.
   };
-  membership::FailureDetector new_detector(core::Time heard) const {
-    return {settings_.detection, settings_.check_every, settings_.lease, heard};
+  membership::FailureDetector new_detector(core::Time last_heartbeat) const {
+    return {settings_.detection, settings_.check_every, settings_.lease, last_heartbeat};
   }
   core::Belief belief_about(core::NodeId node) const;
   void refresh_instances(Step& step);

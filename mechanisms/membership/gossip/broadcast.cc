@@ -10,9 +10,9 @@ constexpr std::size_t kParcelBytes = 256u << 10;
 
 }  // namespace
 
-void Broadcast::connect(const std::vector<core::NodeId>& neighbors) {
-  std::erase_if(neighbors_, [&](const auto& known) {
-    return std::find(neighbors.begin(), neighbors.end(), known.first) == neighbors.end();
+void Broadcast::set_neighbors(const std::vector<core::NodeId>& neighbors) {
+  std::erase_if(neighbors_, [&](const auto& entry) {
+    return std::find(neighbors.begin(), neighbors.end(), entry.first) == neighbors.end();
   });
   for (const core::NodeId id : neighbors) {
     const auto [it, fresh] = neighbors_.try_emplace(id);
@@ -28,8 +28,8 @@ bool Broadcast::add_value(const std::string& value, core::NodeId from) {
     for (auto& [id, neighbor] : neighbors_) neighbor.owed.insert(position);
   }
   // The sender already knows it.
-  if (const auto told = neighbors_.find(from); told != neighbors_.end())
-    told->second.owed.erase(position);
+  if (const auto sender = neighbors_.find(from); sender != neighbors_.end())
+    sender->second.owed.erase(position);
   return fresh;
 }
 

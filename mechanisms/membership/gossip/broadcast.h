@@ -35,7 +35,7 @@ class Broadcast {
       : next_number_(first_number), retry_(retry) {}
 
   // Replaces the set of neighbors. A new neighbor is assumed to know nothing.
-  void connect(const std::vector<core::NodeId>& neighbors);
+  void set_neighbors(const std::vector<core::NodeId>& neighbors);
   // Adds a value, received from neighbor `from` if any. Returns false if it was already known.
   bool add_value(const std::string& value, core::NodeId from = core::kNobody);
   // The neighbor has acknowledged the parcel with this number.

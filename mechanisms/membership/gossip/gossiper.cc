@@ -38,10 +38,10 @@ void Gossiper::on_settings(Step& step, const Settings& settings) {
     return settings_.spread != SpreadMethod::rumors || entry.second >= settings_.stop_after;
   });
   if (settings_.spread == SpreadMethod::flood) {
-    flood_.connect(others_);
+    flood_.set_neighbors(others_);
     for (const auto& [id, rumor] : rumors_) flood_.add_value(encode_rumor(rumor));
   }
-  flood(step);
+  send_due_batches(step);
   // All nodes start their rounds together, as the paper's formulas assume.
   step.set_timer(TimerKind::round, settings_.interval);
   if (settings_.update_interval > core::Duration{})
@@ -61,13 +61,13 @@ void Gossiper::on_timer(Step& step, core::Timer<TimerKind> timer) {
       step.set_timer(TimerKind::news, step.rng->exponential(settings_.update_interval));
       return start_rumor(step, "news " + std::to_string(next_));
     case TimerKind::resend:
-      return flood(step);
+      return send_due_batches(step);
   }
 }
 
-std::string Gossiper::on_admin_command(Step& step, std::string_view words) {
-  if (!words.starts_with("say ") || words.size() < 5) return "expected: say WORDS";
-  start_rumor(step, std::string(words.substr(4, kMaxWords)));
+std::string Gossiper::on_admin_command(Step& step, std::string_view command_line) {
+  if (!command_line.starts_with("say ") || command_line.size() < 5) return "expected: say WORDS";
+  start_rumor(step, std::string(command_line.substr(4, kMaxWords)));
   return "";
 }
 
@@ -75,7 +75,7 @@ void Gossiper::start_rumor(Step& step, std::string text) {
   const Rumor rumor{{id_, next_}, step.now, std::move(text)};
   learn_rumor(step, rumor, id_);
   if (settings_.spread == SpreadMethod::flood) flood_.add_value(encode_rumor(rumor));
-  flood(step);
+  send_due_batches(step);
 }
 
 bool Gossiper::is_valid(const Rumor& rumor) const {
@@ -191,7 +191,7 @@ void Gossiper::count_redundant_send(Step& step, RumorId id) {
   }
 }
 
-void Gossiper::flood(Step& step) {
+void Gossiper::send_due_batches(Step& step) {
   if (settings_.spread != SpreadMethod::flood) return;
   for (auto& parcel : flood_.take_due_batches(step.now)) {
     step.count(kCopies, static_cast<double>(parcel.values.size()));
@@ -212,12 +212,12 @@ void Gossiper::on_message(Step& step, core::NodeId from, const FloodBatch& m) {
       learn_rumor(step, rumor, from);
       if (settings_.spread == SpreadMethod::flood) flood_.add_value(value, from);
     }
-  flood(step);
+  send_due_batches(step);
 }
 
 void Gossiper::on_message(Step& step, core::NodeId from, const FloodAck& m) {
   flood_.on_ack(from, m.number);
-  flood(step);
+  send_due_batches(step);
 }
 
 Gossiper::Insides Gossiper::insides() const {

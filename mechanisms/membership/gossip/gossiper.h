@@ -88,7 +88,7 @@ class Gossiper {
   void on_message(Step& step, core::NodeId from, const FloodAck& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {spreading_.empty() ? "quiet" : "spreading", 0}; }
 
@@ -109,7 +109,7 @@ class Gossiper {
   void send_digest(Step& step, core::NodeId with);
   void send_rumors(Step& step, core::NodeId to);
   void count_redundant_send(Step& step, RumorId id);
-  void flood(Step& step);
+  void send_due_batches(Step& step);
   std::vector<core::NodeId> pick_peers(Step& step);
   template <class M>
   void send(Step& step, core::NodeId to, const M& message) {

@@ -15,7 +15,7 @@ std::string check_stops_spreading(const Gossiper& node);
 class Invariants {
  public:
   // `all` is in group order, with null for a node that is down or in the middle of a durable write.
-  std::string after(std::span<const Gossiper* const> all, std::size_t stepped);
+  std::string after(std::span<const Gossiper* const> nodes, std::size_t stepped);
 
  private:
   std::map<RumorId, Rumor> ever_;          // Every rumor that any node ever knew.

@@ -52,6 +52,7 @@ struct FloodBatch {
 };
 struct FloodAck {
   std::uint64_t number{};
+  static constexpr bool kReply = true;
   FIELDS(FloodAck, number)
 };
 

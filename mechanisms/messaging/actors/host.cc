@@ -57,16 +57,16 @@ std::string Host::on_admin_command(core::Step& step, std::string_view text) {
     schedule_actors(step);
     return "";
   }
-  const auto words = core::split_words(text);
-  const bool moves = words.size() == 3 && words[0] == "move",
-             sends = words.size() == 2 && (words[0] == "send" || words[0] == "poison");
+  const auto tokens = core::split_words(text);
+  const bool moves = tokens.size() == 3 && tokens[0] == "move",
+             sends = tokens.size() == 2 && (tokens[0] == "send" || tokens[0] == "poison");
   if (!moves && !sends)
     return "expected `send ACTOR`, `poison ACTOR`, `move ACTOR NODE` or `revive`";
   ActorId id = 0;
-  if (!words[1].starts_with('a') || !core::parse(words[1].substr(1), id) || !actors_.contains(id))
+  if (!tokens[1].starts_with('a') || !core::parse(tokens[1].substr(1), id) || !actors_.contains(id))
     return "the actors are a1 to " + name(settings_.actors);
-  if (moves) return move(step, find(id), roster_.names.find(words[2]));
-  route(step, {id, words[0] == "poison"});
+  if (moves) return start_migration(step, find(id), roster_.names.find(tokens[2]));
+  route(step, {id, tokens[0] == "poison"});
   return "";
 }
 
@@ -121,7 +121,7 @@ void Host::handle_actor_crash(core::Step& step, ActorId crashed) {
   for (auto& [id, actor] : actors_) {
     if (!is_local(actor) || !supervisor_.should_terminate(settings_.supervisor, crashed, id))
       continue;
-    interrupt(step, actor);
+    cancel_processing(step, actor);
     if (!settings_.persistent) actor.count = 0;
     if (supervisor_.gave_up()) continue;
     actor.activity = Activity::restarting;
@@ -131,7 +131,7 @@ void Host::handle_actor_crash(core::Step& step, ActorId crashed) {
   }
 }
 
-void Host::interrupt(core::Step& step, Actor& actor) const {
+void Host::cancel_processing(core::Step& step, Actor& actor) const {
   actor.activity = Activity::idle;
   step.cancel_timer(TimerKind::processed, actor.location.actor);
   step.cancel_timer(TimerKind::restart, actor.location.actor);

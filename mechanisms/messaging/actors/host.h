@@ -89,7 +89,7 @@ class Host {
     }
   };
   struct Invariants {
-    static std::string after(std::span<const Host* const> all, std::size_t stepped);
+    static std::string after(std::span<const Host* const> hosts, std::size_t stepped);
   };
   using Messages = core::Types<ActorMessage, Handoff, Location>;
   using Timers = core::Types<TimerKind>;
@@ -138,8 +138,8 @@ class Host {
   void schedule_actors(core::Step& step);
   void process_next_message(core::Step& step, Actor& actor);
   void handle_actor_crash(core::Step& step, ActorId crashed);
-  void interrupt(core::Step& step, Actor& actor) const;
-  std::string move(core::Step& step, Actor& actor, core::NodeId to);
+  void cancel_processing(core::Step& step, Actor& actor) const;
+  std::string start_migration(core::Step& step, Actor& actor, core::NodeId to);
   void send_handoff(core::Step& step, const Actor& actor) const;
 
   core::Roster roster_;

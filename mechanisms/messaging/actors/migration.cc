@@ -4,12 +4,12 @@
 
 namespace actors {
 
-std::string Host::move(core::Step& step, Actor& actor, core::NodeId to) {
+std::string Host::start_migration(core::Step& step, Actor& actor, core::NodeId to) {
   if (!is_local(actor))
     return name(actor.location.actor) + " was last seen on " +
            roster_.names.display_name(actor.location.host);
   if (!is_peer(to) || to == roster_.self) return "expected another host of this group";
-  interrupt(step, actor);
+  cancel_processing(step, actor);
   ++actor.location.epoch;
   actor.location.host = to;
   actor.leaving =
@@ -63,8 +63,8 @@ void Host::on_message(core::Step& step, core::NodeId, const Location& m) {
   schedule_actors(step);
 }
 
-std::string Host::Invariants::after(std::span<const Host* const> all, std::size_t stepped) {
-  const Host* const host = all[stepped];
+std::string Host::Invariants::after(std::span<const Host* const> hosts, std::size_t stepped) {
+  const Host* const host = hosts[stepped];
   if (host == nullptr) return "";
   for (const auto& [id, actor] : host->actors_) {
     if (!host->is_local(actor)) continue;
@@ -72,14 +72,14 @@ std::string Host::Invariants::after(std::span<const Host* const> all, std::size_
       return "A mailbox moves with its actor: " + name(id) + " has " +
              std::to_string(actor.mailbox.size()) + " of its " + std::to_string(actor.unread) +
              " letters";
-    for (const Host* other : all) {
+    for (const Host* other : hosts) {
       if (other == nullptr || other == host) continue;
-      const core::NodeNames& known = host->roster_.names;
+      const core::NodeNames& names = host->roster_.names;
       if (const auto twin = other->actors_.find(id);
           twin != other->actors_.end() && other->is_local(twin->second))
         return "An actor lives on one host: " + name(id) + " runs on " +
-               known.display_name(host->roster_.self) + " and " +
-               known.display_name(other->roster_.self);
+               names.display_name(host->roster_.self) + " and " +
+               names.display_name(other->roster_.self);
     }
   }
   return "";

@@ -316,22 +316,22 @@ void Consumer::rewind(Step& step, core::Duration back) {
   }
 }
 
-std::string Consumer::on_admin_command(Step& step, std::string_view words) {
-  const auto all = core::split_words(std::string(words));
-  if (!all.empty() && all[0] == "rewind") {
+std::string Consumer::on_admin_command(Step& step, std::string_view command_line) {
+  const auto tokens = core::split_words(std::string(command_line));
+  if (!tokens.empty() && tokens[0] == "rewind") {
     core::Duration back{};
-    if (all.size() != 2 || !core::parse(all[1], back) || back < 0ms)
+    if (tokens.size() != 2 || !core::parse(tokens[1], back) || back < 0ms)
       return "expected: rewind DURATION";
     rewind(step, back);
     return readings_.empty() ? "this consumer has no partitions" : "";
   }
   std::uint32_t partition = 0;
   Offset offset = 0;
-  if (all.size() != 3 || all[0] != "seek" || !core::parse(all[1], partition) ||
-      !core::parse(all[2], offset))
+  if (tokens.size() != 3 || tokens[0] != "seek" || !core::parse(tokens[1], partition) ||
+      !core::parse(tokens[2], offset))
     return "expected: seek PARTITION OFFSET";
   const auto it = readings_.find(partition);
-  if (it == readings_.end()) return "this consumer does not have partition " + all[1];
+  if (it == readings_.end()) return "this consumer does not have partition " + tokens[1];
   if (it->second.state != State::polling)
     return "it is busy with messages of this partition: try again";
   seek(step, it->second, offset);
@@ -344,9 +344,9 @@ bool Consumer::is_consuming(Partition partition, core::Time now) const {
 }
 
 std::vector<Partition> Consumer::partitions() const {
-  std::vector<Partition> all;
-  for (const auto& [partition, reading] : readings_) all.push_back(partition);
-  return all;
+  std::vector<Partition> result;
+  for (const auto& [partition, reading] : readings_) result.push_back(partition);
+  return result;
 }
 
 Consumer::Insides Consumer::insides() const {
@@ -357,11 +357,11 @@ Consumer::Insides Consumer::insides() const {
   return shown;
 }
 
-std::string ConsumerInvariants::after(std::span<const Consumer* const> all, std::size_t stepped,
-                                      const core::GroundTruth& truth) const {
-  const Consumer* const consumer = all[stepped];
+std::string ConsumerInvariants::after(std::span<const Consumer* const> consumers,
+                                      std::size_t stepped, const core::GroundTruth& truth) const {
+  const Consumer* const consumer = consumers[stepped];
   if (consumer == nullptr) return "";
-  for (const Consumer* other : all) {
+  for (const Consumer* other : consumers) {
     if (other == nullptr || other == consumer || other->group() != consumer->group()) continue;
     for (const Partition partition : consumer->partitions())
       if (consumer->is_consuming(partition, truth.clock(consumer->id())) &&

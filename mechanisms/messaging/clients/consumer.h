@@ -163,7 +163,7 @@ class Consumer {
   void on_message(Step& step, core::NodeId from, const TransactionReply& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {readings_.empty() ? "waiting" : "consumer", 0}; }
 
@@ -240,7 +240,7 @@ class Consumer {
 // No two members of a group read the same partition.
 class ConsumerInvariants {
  public:
-  std::string after(std::span<const Consumer* const> all, std::size_t stepped,
+  std::string after(std::span<const Consumer* const> consumers, std::size_t stepped,
                     const core::GroundTruth& truth) const;
 };
 

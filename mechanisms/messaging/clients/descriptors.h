@@ -10,6 +10,7 @@ inline constexpr core::Descriptor kProducer{
     .summary = "Sends messages to the brokers' log.",
     .products = "Kafka",
     .purpose = core::NodeCategory::messaging,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 inline constexpr core::Descriptor kConsumer{

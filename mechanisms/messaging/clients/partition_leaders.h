@@ -25,7 +25,7 @@ class PartitionLeaders {
     return partition < metadata_.leaders.size() ? metadata_.leaders[partition] : core::kNobody;
   }
   // The topic's partition count; 0: not known yet.
-  Partition partitions() const {
+  Partition partition_count() const {
     return metadata_.leaders.empty()
                ? 0
                : static_cast<Partition>(metadata_.leaders.size() - 1) - first_result_partition();

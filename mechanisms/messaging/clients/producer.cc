@@ -33,10 +33,10 @@ void Producer::on_timer(Step& step, core::Timer<TimerKind> timer) {
         value.append(256, '_');
         step.count(kOversized);
       }
-      return add(step, {key, value, step.rng->chance(settings_.urgent)});
+      return buffer_message(step, {key, value, step.rng->chance(settings_.urgent)});
     }
     case TimerKind::linger:
-      return begin(step, partition);
+      return start_batch(step, partition);
     case TimerKind::attempt:
       leaders_.request_metadata(step);
       if (partition != 0) {
@@ -44,15 +44,15 @@ void Producer::on_timer(Step& step, core::Timer<TimerKind> timer) {
         lines_[partition].repeated = true;
         return send_batch(step, partition);
       }
-      if (leaders_.partitions() == 0) step.set_timer(TimerKind::attempt, kAskAgain);
+      if (leaders_.partition_count() == 0) step.set_timer(TimerKind::attempt, kAskAgain);
       return;
     case TimerKind::give_up:
       return end(step, partition, core::Outcome::unknown, 0);
   }
 }
 
-void Producer::add(Step& step, Message message) {
-  const Partition partitions = leaders_.partitions();
+void Producer::buffer_message(Step& step, Message message) {
+  const Partition partitions = leaders_.partition_count();
   if (partitions == 0) {
     if (early_.size() < settings_.buffer) early_.push_back(std::move(message));
     else step.count(kBufferFull);
@@ -64,13 +64,13 @@ void Producer::add(Step& step, Message message) {
   if (line.waiting.size() >= settings_.buffer) return step.count(kBufferFull);
   line.waiting.push_back(std::move(message));
   line.created.push_back(step.now);
-  begin(step, partition);
+  start_batch(step, partition);
   std::size_t waiting = 0;
-  for (const auto& [number, one] : lines_) waiting += one.waiting.size();
+  for (const auto& [number, partition_state] : lines_) waiting += partition_state.waiting.size();
   step.gauge(kBuffered, static_cast<double>(waiting));
 }
 
-void Producer::begin(Step& step, Partition partition) {
+void Producer::start_batch(Step& step, Partition partition) {
   PartitionQueue& line = lines_[partition];
   if (!line.batch.empty() || line.waiting.empty()) return;
   const std::size_t full = line.halves.empty() ? settings_.batch : line.halves.back();
@@ -171,8 +171,8 @@ void Producer::end(Step& step, Partition partition, core::Outcome outcome, Offse
   if (line.batch.empty()) return;
   step.cancel_timer(TimerKind::attempt, partition);
   step.cancel_timer(TimerKind::give_up, partition);
-  const bool told = outcome == core::Outcome::ok && settings_.acks != Acks::none;
-  step.complete({operation_id(line), outcome, {}, {}, told ? std::to_string(offset) : ""});
+  const bool acknowledged = outcome == core::Outcome::ok && settings_.acks != Acks::none;
+  step.complete({operation_id(line), outcome, {}, {}, acknowledged ? std::to_string(offset) : ""});
   const auto messages = static_cast<double>(line.batch.size());
   if (outcome == core::Outcome::ok) {
     sent_ += line.batch.size();
@@ -190,12 +190,12 @@ void Producer::end(Step& step, Partition partition, core::Outcome outcome, Offse
   line.batch.clear();
   constexpr std::uint64_t kMaxSerials = 1 << 20;
   if (outcome != core::Outcome::ok || line.serial + 1 == kMaxSerials) line.session = 0;
-  begin(step, partition);
+  start_batch(step, partition);
 }
 
 void Producer::on_message(Step& step, core::NodeId, const Leaders& m) {
   leaders_.on_metadata(m);
-  if (leaders_.partitions() == 0) return;
+  if (leaders_.partition_count() == 0) return;
   // Ask a new leader immediately.
   for (auto& [partition, line] : lines_)
     if (const core::NodeId leader = leaders_.leader_of(partition);
@@ -203,22 +203,22 @@ void Producer::on_message(Step& step, core::NodeId, const Leaders& m) {
       line.repeated = line.repeated || line.asked != core::kNobody;
       send_batch(step, partition);
     }
-  for (Message& message : std::exchange(early_, {})) add(step, std::move(message));
+  for (Message& message : std::exchange(early_, {})) buffer_message(step, std::move(message));
 }
 
 void Producer::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
-  for (const auto& [partition, line] : lines_) begin(step, partition);
+  for (const auto& [partition, line] : lines_) start_batch(step, partition);
   step.cancel_timer(TimerKind::arrival);
   if (settings_.active)
     step.set_timer(TimerKind::arrival, clients::next_arrival_delay(*step.rng, settings_.rate));
 }
 
-std::string Producer::on_admin_command(Step& step, std::string_view words) {
-  const auto all = core::split_words(std::string(words));
-  if (all.size() != 3 || all[0] != "send") return "expected: send KEY VALUE";
-  if (all[2].find(' ') != std::string::npos) return "a value must not contain spaces";
-  add(step, {all[1], all[2], false});
+std::string Producer::on_admin_command(Step& step, std::string_view command_line) {
+  const auto tokens = core::split_words(std::string(command_line));
+  if (tokens.size() != 3 || tokens[0] != "send") return "expected: send KEY VALUE";
+  if (tokens[2].find(' ') != std::string::npos) return "a value must not contain spaces";
+  buffer_message(step, {tokens[1], tokens[2], false});
   return "";
 }
 

@@ -121,7 +121,7 @@ class Producer {
   void on_message(Step& step, core::NodeId from, const Leaders& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {"producer", 0}; }
   friend bool operator==(const Producer&, const Producer&) = default;
@@ -144,8 +144,8 @@ class Producer {
     friend bool operator==(const PartitionQueue&, const PartitionQueue&) = default;
   };
 
-  void add(Step& step, Message message);
-  void begin(Step& step, Partition partition);
+  void buffer_message(Step& step, Message message);
+  void start_batch(Step& step, Partition partition);
   void on_rejected(Step& step, Partition partition, Offset offset);
   void send_batch(Step& step, Partition partition);
   void end(Step& step, Partition partition, core::Outcome outcome, Offset offset);

@@ -13,9 +13,9 @@ ResultWriter::ResultWriter(const std::string& group, Partition input, std::uint6
   if (transactional_) prepare_transaction_request(TransactionStep::init);
 }
 
-void ResultWriter::prepare_transaction_request(TransactionStep what) {
+void ResultWriter::prepare_transaction_request(TransactionStep action) {
   request_.number = clients::make_operation_id(request_.session, ++requests_);
-  request_.step = what;
+  request_.step = action;
   asking_ = true;
 }
 
@@ -24,7 +24,7 @@ void ResultWriter::write(core::Step& step, const std::vector<Message>& results,
   auto& outputs = request_.outputs;
   if (!open_) {
     outputs.resize(leaders.first_result_partition());
-    std::iota(outputs.begin(), outputs.end(), leaders.partitions() + 1);
+    std::iota(outputs.begin(), outputs.end(), leaders.partition_count() + 1);
   }
   if (transactional_ && !std::exchange(open_, true)) {
     ++request_.epoch;
@@ -82,7 +82,7 @@ ResultWriter::Progress ResultWriter::on_reply(core::Step& step, const Transactio
   if (request_.step == TransactionStep::init) return Progress::initialized;
   if (request_.step == TransactionStep::begin) return Progress::begun;
   open_ = false;
-  complete(step, core::Outcome::ok);
+  complete_operations(step, core::Outcome::ok);
   return Progress::committed;
 }
 
@@ -96,17 +96,17 @@ ResultWriter::Progress ResultWriter::on_reply(core::Step& step, const ProduceRep
   if (m.status != Status::ok) return Progress::failed;
   written_[m.number] = m.offset;
   batches_.erase(batch);
-  if (!transactional_) complete(step, core::Outcome::ok);
+  if (!transactional_) complete_operations(step, core::Outcome::ok);
   return batches_.empty() ? Progress::written : Progress::none;
 }
 
 void ResultWriter::abandon(core::Step& step) {
   for (const auto& [partition, batch] : std::exchange(batches_, {})) written_[batch.number] = 0;
   const bool may_count = !transactional_ || request_.step == TransactionStep::commit;
-  complete(step, may_count ? core::Outcome::unknown : core::Outcome::failed);
+  complete_operations(step, may_count ? core::Outcome::unknown : core::Outcome::failed);
 }
 
-void ResultWriter::complete(core::Step& step, core::Outcome outcome) {
+void ResultWriter::complete_operations(core::Step& step, core::Outcome outcome) {
   for (const auto& [operation, offset] : std::exchange(written_, {}))
     step.complete(
         {operation, outcome, {}, {}, outcome == core::Outcome::ok ? std::to_string(offset) : ""});

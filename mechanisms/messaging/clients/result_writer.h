@@ -45,8 +45,8 @@ class ResultWriter {
   friend bool operator==(const ResultWriter&, const ResultWriter&) = default;
 
  private:
-  void prepare_transaction_request(TransactionStep what);
-  void complete(core::Step& step, core::Outcome outcome);
+  void prepare_transaction_request(TransactionStep action);
+  void complete_operations(core::Step& step, core::Outcome outcome);
 
   bool transactional_;
   bool open_ = false;

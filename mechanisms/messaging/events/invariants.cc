@@ -4,12 +4,12 @@
 
 namespace events {
 
-std::string OrderService::Invariants::after(std::span<const OrderService* const> all,
+std::string OrderService::Invariants::after(std::span<const OrderService* const> nodes,
                                             std::size_t stepped) {
-  const OrderService* const reader = all[stepped];
+  const OrderService* const reader = nodes[stepped];
   if (reader == nullptr) return "";
   if (std::string broken = check_duplicates(*reader); !broken.empty()) return broken;
-  for (const OrderService* writer : all)
+  for (const OrderService* writer : nodes)
     if (writer != nullptr)
       if (std::string broken = check_gaps(*reader, *writer); !broken.empty()) return broken;
   return "";
@@ -19,7 +19,7 @@ std::string OrderService::Invariants::check_duplicates(const OrderService& reade
   const OrderDatabase& data = reader.data_;
   const std::uint64_t checked = std::exchange(unique_[reader.roster_.self], data.changes);
   for (std::uint64_t i = std::max(checked, data.first_recent_change()); i < data.changes; ++i)
-    if (const OrderChange& made = data.change(i); data.inbox.at(made.cause).at(made.order) != i)
+    if (const OrderChange& made = data.change_at(i); data.inbox.at(made.cause).at(made.order) != i)
       return "An event takes effect once: `" + made.order + " " + core::text(made.cause) +
              "` was handled twice";
   return "";
@@ -33,7 +33,7 @@ std::string OrderService::Invariants::check_gaps(const OrderService& reader,
   const OrderChange* missing = nullptr;
   for (std::uint64_t i = std::max(checked, writer.data_.first_recent_change());
        i < writer.data_.changes; ++i) {
-    const OrderChange& made = writer.data_.change(i);
+    const OrderChange& made = writer.data_.change_at(i);
     if (made.outbox && reader.reaction_to(made.result) != nullptr) {
       const bool handled = reader.data_.was_handled(made.order, made.result);
       if (missing != nullptr)
@@ -47,8 +47,8 @@ std::string OrderService::Invariants::check_gaps(const OrderService& reader,
   return "";
 }
 
-std::string Ledger::Invariants::after(std::span<const Ledger* const> all, std::size_t stepped) {
-  const Ledger* const node = all[stepped];
+std::string Ledger::Invariants::after(std::span<const Ledger* const> nodes, std::size_t stepped) {
+  const Ledger* const node = nodes[stepped];
   if (node == nullptr) return "";
   for (const messaging::Record& record : node->fetched_) {
     if (record.offset != before_.size() - 1) continue;

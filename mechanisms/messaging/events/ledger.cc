@@ -14,7 +14,7 @@ void Ledger::on_settings(core::Step& step, const Settings& settings) {
   if (is_command_side())
     return messaging::schedule_arrival(step, TimerKind::command, settings_.rate);
   if (std::exchange(table_.view, settings_.view) != settings_.view && !settings_.flaws.skip_rebuild)
-    rebuild(step);
+    rebuild_projection(step);
 }
 
 void Ledger::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
@@ -27,17 +27,17 @@ void Ledger::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
 
 std::string Ledger::on_admin_command(core::Step& step, std::string_view text) {
   if (text == "rebuild") {
-    rebuild(step);
+    rebuild_projection(step);
     return "";
   }
-  const auto words = core::split_words(text);
+  const auto tokens = core::split_words(text);
   std::int64_t amount = 0;
-  if (words.size() != 3 || (words[0] != "deposit" && words[0] != "withdraw") ||
-      !core::parse(words[2], amount))
+  if (tokens.size() != 3 || (tokens[0] != "deposit" && tokens[0] != "withdraw") ||
+      !core::parse(tokens[2], amount))
     return "expected `deposit K N`, `withdraw K N` or `rebuild`";
   if (amount < 1 || amount > AccountEvent::kMaxAmount)
     return "the amount must be from 1 to 1,000,000";
-  return execute(step, words[1], words[0] == "deposit" ? amount : -amount);
+  return execute(step, tokens[1], tokens[0] == "deposit" ? amount : -amount);
 }
 
 // --- Commands.
@@ -72,7 +72,7 @@ void Ledger::confirm_command(core::Step& step, const AccountEvent& event) {
 
 // --- Following the log.
 
-void Ledger::rebuild(core::Step& step) {
+void Ledger::rebuild_projection(core::Step& step) {
   table_ = {table_.view};
   fetched_.clear();
   step.persist(table_);
@@ -87,7 +87,7 @@ void Ledger::replay(core::Step& step) {
 }
 
 void Ledger::on_message(core::Step& step, core::NodeId, const messaging::PollReply& m) {
-  if (!log_.accept(step, m)) return;
+  if (!log_.accept_reply(step, m)) return;
   log_start_ = m.start;
   log_end_ = m.watermark;
   fetched_.assign(m.records.begin(), m.records.end());

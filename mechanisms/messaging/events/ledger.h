@@ -85,6 +85,7 @@ struct ViewReply {
   ViewQuery query;
   Offset applied{};
   std::int64_t value{};
+  static constexpr bool kReply = true;
   FIELDS(ViewReply, query, applied, value)
 };
 
@@ -107,7 +108,7 @@ class Ledger {
   // Replays the log once, without crashes or snapshots, and compares each node with the result.
   class Invariants {
    public:
-    std::string after(std::span<const Ledger* const> all, std::size_t stepped);
+    std::string after(std::span<const Ledger* const> nodes, std::size_t stepped);
 
    private:
     struct Sums {
@@ -136,7 +137,7 @@ class Ledger {
   void start(core::Step& step);
   void on_message(core::Step& step, core::NodeId, const messaging::PollReply& m);
   void on_message(core::Step& step, core::NodeId, const messaging::ProduceReply& m) {
-    log_.accept(step, m);
+    log_.accept_reply(step, m);
   }
   void on_message(core::Step& step, core::NodeId, const messaging::Leaders& m) {
     log_.on_leaders(step, m);
@@ -160,7 +161,7 @@ class Ledger {
   bool is_command_side() const { return roster_.self == roster_.peers.front(); }
   std::string execute(core::Step& step, const std::string& account, std::int64_t amount);
   void confirm_command(core::Step& step, const AccountEvent& event);
-  void rebuild(core::Step& step);
+  void rebuild_projection(core::Step& step);
   void replay(core::Step& step);
   void apply_next(core::Step& step);
   void advance_projection(core::Step& step);

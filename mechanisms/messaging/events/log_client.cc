@@ -21,14 +21,14 @@ void LogClient::seek(core::Step& step, Offset offset) {
 
 void LogClient::record_processed(core::Step& step, std::span<const messaging::Record> records) {
   if (records.empty()) return;
-  std::string words;
+  std::string text;
   for (const messaging::Record& record : records)
-    words += (words.empty() ? "" : " ") + std::to_string(record.offset) + "=" +
-             format_for_history(record.key, record.value);
+    text += (text.empty() ? "" : " ") + std::to_string(record.offset) + "=" +
+            format_for_history(record.key, record.value);
   const std::uint64_t operation = history_.next_id(step);
   step.invoke({operation, reader_, core::Function::poll,
                messaging::partition_name(messaging::Topic::events, kPartition), name_, ""});
-  step.complete({operation, core::Outcome::ok, std::move(words)});
+  step.complete({operation, core::Outcome::ok, std::move(text)});
 }
 
 void LogClient::read(core::Step& step, Offset offset) {
@@ -45,12 +45,12 @@ void LogClient::append(core::Step& step, std::vector<messaging::Message> message
                                 .producer = 0,
                                 .sequence = 0,
                                 .messages = std::move(messages)};
-  std::string words;
+  std::string text;
   for (const messaging::Message& message : produce_->messages)
-    words += (words.empty() ? "" : " ") + format_for_history(message.key, message.value);
+    text += (text.empty() ? "" : " ") + format_for_history(message.key, message.value);
   const std::uint64_t operation = produce_->operation = history_.next_id(step);
   step.invoke({operation, operation, core::Function::send,
-               messaging::partition_name(messaging::Topic::events, kPartition), std::move(words),
+               messaging::partition_name(messaging::Topic::events, kPartition), std::move(text),
                ""});
   send(step, TimerKind::produce);
 }
@@ -78,7 +78,7 @@ void LogClient::on_leaders(core::Step& step, const messaging::Leaders& m) {
   if (produce_) send(step, TimerKind::produce);
 }
 
-bool LogClient::accept(core::Step& step, const messaging::PollReply& m) {
+bool LogClient::accept_reply(core::Step& step, const messaging::PollReply& m) {
   if (!poll_ || m.number != poll_->number) return false;
   if (m.status == messaging::Status::out_of_range)
     step.refuse("the log no longer has offset " + std::to_string(poll_->offset));
@@ -88,7 +88,7 @@ bool LogClient::accept(core::Step& step, const messaging::PollReply& m) {
   return true;
 }
 
-bool LogClient::accept(core::Step& step, const messaging::ProduceReply& m) {
+bool LogClient::accept_reply(core::Step& step, const messaging::ProduceReply& m) {
   if (!produce_ || m.number != produce_->number || m.status != messaging::Status::ok) return false;
   step.complete({produce_->operation, core::Outcome::ok, {}, {}, std::to_string(m.offset)});
   produce_.reset();

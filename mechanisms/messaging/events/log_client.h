@@ -33,8 +33,8 @@ class LogClient {
   void record_processed(core::Step& step, std::span<const messaging::Record> records);
 
   // True if the reply completes the open request.
-  bool accept(core::Step& step, const messaging::PollReply& m);
-  bool accept(core::Step& step, const messaging::ProduceReply& m);
+  bool accept_reply(core::Step& step, const messaging::PollReply& m);
+  bool accept_reply(core::Step& step, const messaging::ProduceReply& m);
   void on_leaders(core::Step& step, const messaging::Leaders& m);
   void retry(core::Step& step, TimerKind request);
 

@@ -92,7 +92,7 @@ struct OrderDatabase {
   FIELDS(OrderDatabase, recent, changes, inbox, outbox, open, next, starts)
 
   std::uint64_t first_recent_change() const { return changes - recent.size(); }
-  const OrderChange& change(std::uint64_t number) const {
+  const OrderChange& change_at(std::uint64_t number) const {
     return recent[number - first_recent_change()];
   }
   bool was_handled(const std::string& order, OrderStage cause) const {

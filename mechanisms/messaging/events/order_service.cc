@@ -31,8 +31,8 @@ void OrderService::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
   schedule_order(step);
 }
 
-std::string OrderService::on_admin_command(core::Step& step, std::string_view words) {
-  if (words != "order") return "expected `order`";
+std::string OrderService::on_admin_command(core::Step& step, std::string_view command_line) {
+  if (command_line != "order") return "expected `order`";
   if (!hosts_service(ServiceKind::orders))
     return "orders are placed at " + roster_.names.display_name(roster_.peers.front());
   place_order(step);
@@ -40,13 +40,14 @@ std::string OrderService::on_admin_command(core::Step& step, std::string_view wo
 }
 
 void OrderService::place_order(core::Step& step) {
-  change(step, {"o" + std::to_string(data_.starts) + "." + std::to_string(++orders_),
-                OrderStage::requested, OrderStage::placed, step.now});
+  commit_and_queue_event(step,
+                         {"o" + std::to_string(data_.starts) + "." + std::to_string(++orders_),
+                          OrderStage::requested, OrderStage::placed, step.now});
   relay_outbox(step);
 }
 
 void OrderService::on_message(core::Step& step, core::NodeId, const messaging::PollReply& m) {
-  if (!log_.accept(step, m)) return;
+  if (!log_.accept_reply(step, m)) return;
   for (const messaging::Record& event : m.records) handle_event(step, event);
   log_.record_processed(step, m.records);
   relay_outbox(step);
@@ -79,10 +80,10 @@ void OrderService::handle_event(core::Step& step, const messaging::Record& event
   }
   const OrderStage result =
       step.rng->chance(settings_.failures) ? reaction->failure : reaction->success;
-  change(step, {event.key, cause, result, step.now, event.offset + 1});
+  commit_and_queue_event(step, {event.key, cause, result, step.now, event.offset + 1});
 }
 
-void OrderService::change(core::Step& step, OrderChange made) {
+void OrderService::commit_and_queue_event(core::Step& step, OrderChange made) {
   made.outbox = settings_.publish == PublishMode::outbox;
   if (settings_.publish != PublishMode::before_commit) commit_change(step, made);
   unpublished_.push_back(std::move(made));
@@ -116,7 +117,7 @@ void OrderService::relay_outbox(core::Step& step) {
 
 void OrderService::on_message(core::Step& step, core::NodeId, const messaging::ProduceReply& m) {
   const std::size_t published = log_.in_flight();
-  if (!log_.accept(step, m)) return;
+  if (!log_.accept_reply(step, m)) return;
   for (std::size_t i = 0; i < published; ++i) {
     if (const OrderChange& made = unpublished_.front(); !data_.was_handled(made.order, made.cause))
       commit_change(step, made);

@@ -91,7 +91,7 @@ class OrderService {
   };
   class Invariants {
    public:
-    std::string after(std::span<const OrderService* const> all, std::size_t stepped);
+    std::string after(std::span<const OrderService* const> nodes, std::size_t stepped);
 
    private:
     std::string check_duplicates(const OrderService& reader);
@@ -127,7 +127,7 @@ class OrderService {
     log_.retry(step, timer.kind);
   }
   void on_settings(core::Step& step, const Settings& settings);
-  std::string on_admin_command(core::Step& step, std::string_view words);
+  std::string on_admin_command(core::Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
 
@@ -140,7 +140,7 @@ class OrderService {
   void schedule_order(core::Step& step) const;
   void place_order(core::Step& step);
   void handle_event(core::Step& step, const messaging::Record& event);
-  void change(core::Step& step, OrderChange made);
+  void commit_and_queue_event(core::Step& step, OrderChange made);
   void commit_change(core::Step& step, const OrderChange& made);
   void relay_outbox(core::Step& step);
   void trim_outbox(core::Step& step);

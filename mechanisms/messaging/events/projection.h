@@ -22,10 +22,10 @@ struct AccountEvent {
     return {account, std::to_string(version) + " " + std::to_string(amount)};
   }
   static std::optional<AccountEvent> from_record(const messaging::Record& record) {
-    const auto words = core::split_words(record.value);
+    const auto tokens = core::split_words(record.value);
     AccountEvent event{record.key};
-    if (words.size() != 2 || !core::parse(words[0], event.version) ||
-        !core::parse(words[1], event.amount))
+    if (tokens.size() != 2 || !core::parse(tokens[0], event.version) ||
+        !core::parse(tokens[1], event.amount))
       return std::nullopt;
     if (event.amount < -kMaxAmount || event.amount > kMaxAmount) return std::nullopt;
     return event;

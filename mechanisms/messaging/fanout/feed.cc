@@ -41,13 +41,13 @@ void Feed::on_timer(core::Step& step, core::Timer<TimerKind> timer) {
 }
 
 std::string Feed::on_admin_command(core::Step& step, std::string_view text) {
-  const auto words = core::split_words(text);
+  const auto tokens = core::split_words(text);
   UserId user = 0;
-  if (words.size() != 2 || (words[0] != "post" && words[0] != "read") ||
-      !core::parse(words[1], user))
+  if (tokens.size() != 2 || (tokens[0] != "post" && tokens[0] != "read") ||
+      !core::parse(tokens[1], user))
     return "expected `post N` or `read N`";
   if (user > settings_.users) return "the last user is " + std::to_string(settings_.users);
-  if (words[0] == "read") {
+  if (tokens[0] == "read") {
     if (user == kCelebrity) return "the celebrity follows no one";
     read(step, user, true);
   } else {
@@ -160,8 +160,8 @@ Feed::Insides Feed::insides() const {
   return shown;
 }
 
-std::string Feed::Invariants::after(std::span<const Feed* const> all, std::size_t stepped) {
-  const Feed* const shard = all[stepped];
+std::string Feed::Invariants::after(std::span<const Feed* const> nodes, std::size_t stepped) {
+  const Feed* const shard = nodes[stepped];
   if (shard == nullptr) return "";
   const auto& timeline = shard->timeline_;
   if (const auto twice = std::adjacent_find(timeline.begin(), timeline.end());

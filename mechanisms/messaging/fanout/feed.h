@@ -88,6 +88,7 @@ struct Gather {
 struct GatherReply {
   std::uint64_t read{};
   std::vector<Post> posts{};
+  static constexpr bool kReply = true;
   FIELDS(GatherReply, read, posts)
 };
 
@@ -109,7 +110,7 @@ class Feed {
   };
   class Invariants {
    public:
-    std::string after(std::span<const Feed* const> all, std::size_t stepped);
+    std::string after(std::span<const Feed* const> nodes, std::size_t stepped);
 
    private:
     std::map<std::size_t, std::size_t> deliveries_;  // How many each shard has acknowledged.

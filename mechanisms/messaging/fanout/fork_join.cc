@@ -95,10 +95,12 @@ ForkJoin::Insides ForkJoin::insides() const {
   return {{task_ || is_coordinator() ? 1u : 0u, 1}};
 }
 
-std::string ForkJoin::Invariants::after(std::span<const ForkJoin* const> all, std::size_t stepped) {
+std::string ForkJoin::Invariants::after(std::span<const ForkJoin* const> nodes,
+                                        std::size_t stepped) {
   constexpr std::uint64_t kExpected = kNumbers * (kNumbers - 1) / 2;
-  if (all[stepped] == nullptr || all[stepped]->result_.value_or(kExpected) == kExpected) return "";
-  return "Every task counts once: the result is " + std::to_string(*all[stepped]->result_) +
+  if (nodes[stepped] == nullptr || nodes[stepped]->result_.value_or(kExpected) == kExpected)
+    return "";
+  return "Every task counts once: the result is " + std::to_string(*nodes[stepped]->result_) +
          " instead of " + std::to_string(kExpected);
 }
 

@@ -62,6 +62,7 @@ struct Task {
 struct TaskReply {
   Task task;
   std::uint64_t sum{};
+  static constexpr bool kReply = true;
   FIELDS(TaskReply, task, sum)
 };
 
@@ -77,7 +78,7 @@ class ForkJoin {
     friend core::Picture picture(const Insides& shown) { return {.workers = shown.tasks}; }
   };
   struct Invariants {
-    static std::string after(std::span<const ForkJoin* const> all, std::size_t stepped);
+    static std::string after(std::span<const ForkJoin* const> nodes, std::size_t stepped);
   };
   using Messages = core::Types<Task, TaskReply>;
   using Timers = core::Types<TimerKind>;

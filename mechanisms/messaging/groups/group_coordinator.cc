@@ -4,24 +4,24 @@
 
 namespace messaging {
 
-GroupCoordinator::Assignment GroupCoordinator::heartbeat(core::Time now, core::NodeId member,
-                                                         const GroupHeartbeat& m,
-                                                         Partition partitions,
-                                                         const GroupSettings& settings,
-                                                         Partition first) {
+GroupCoordinator::Assignment GroupCoordinator::on_heartbeat(core::Time now, core::NodeId member,
+                                                            const GroupHeartbeat& m,
+                                                            Partition partitions,
+                                                            const GroupSettings& settings,
+                                                            Partition first) {
   const auto [it, fresh] = groups_.try_emplace(m.group);
   Group& group = it->second;
   if (fresh) group.ready = now + settings.session_timeout;
   bool changed = !group.members.contains(member);
-  Member& one = group.members[member];
+  Member& entry = group.members[member];
   // An overtaken heartbeat would release partitions that the member has taken since. The member
   // ignores the answer.
-  const bool overtaken = m.number < one.number && now - one.heard <= settings.session_timeout;
-  if (overtaken && m.owned != one.claimed) return {group.generation, {}};
-  if (!overtaken) one.number = m.number;
-  one.claimed = m.owned;
-  one.heard = now;
-  one.holds = {m.owned.begin(), m.owned.end()};
+  const bool overtaken = m.number < entry.number && now - entry.heard <= settings.session_timeout;
+  if (overtaken && m.owned != entry.claimed) return {group.generation, {}};
+  if (!overtaken) entry.number = m.number;
+  entry.claimed = m.owned;
+  entry.heard = now;
+  entry.holds = {m.owned.begin(), m.owned.end()};
   if (m.leaves) {
     group.members.erase(member);
     changed = true;
@@ -36,22 +36,22 @@ GroupCoordinator::Assignment GroupCoordinator::heartbeat(core::Time now, core::N
     assign_partitions(group, first, partitions, settings.rebalance);
     group.stopping = settings.rebalance == RebalanceProtocol::eager && now >= group.ready;
   }
-  Assignment told{group.generation, {}};
-  if (m.leaves) return told;
+  Assignment assignment{group.generation, {}};
+  if (m.leaves) return assignment;
   if (now < group.ready) {  // A new coordinator changes nothing at first.
-    for (const Partition p : one.holds)
-      if (!is_owned_by_other(group, member, p)) told.may_have.insert(p);
-    return told;
+    for (const Partition p : entry.holds)
+      if (!is_owned_by_other(group, member, p)) assignment.may_have.insert(p);
+    return assignment;
   }
   group.stopping =
       group.stopping && std::any_of(group.members.begin(), group.members.end(),
                                     [](const auto& x) { return !x.second.holds.empty(); });
-  if (group.stopping) return told;
+  if (group.stopping) return assignment;
   for (const auto& [partition, owner] : group.shares)
     if (owner == member && !is_owned_by_other(group, member, partition))
-      told.may_have.insert(partition);
-  one.holds.insert(told.may_have.begin(), told.may_have.end());
-  return told;
+      assignment.may_have.insert(partition);
+  entry.holds.insert(assignment.may_have.begin(), assignment.may_have.end());
+  return assignment;
 }
 
 bool GroupCoordinator::is_owned_by_other(const Group& group, core::NodeId member,
@@ -102,10 +102,10 @@ bool GroupCoordinator::owns_partition(const std::string& name, core::NodeId memb
   return entry != group->second.members.end() && entry->second.holds.contains(partition);
 }
 
-std::size_t GroupCoordinator::members() const {
-  std::size_t all = 0;
-  for (const auto& [name, group] : groups_) all += group.members.size();
-  return all;
+std::size_t GroupCoordinator::member_count() const {
+  std::size_t total = 0;
+  for (const auto& [name, group] : groups_) total += group.members.size();
+  return total;
 }
 
 }  // namespace messaging

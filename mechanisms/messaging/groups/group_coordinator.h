@@ -45,11 +45,11 @@ class GroupCoordinator {
     std::set<Partition> may_have;
   };
   // The partitions are numbered from `first`.
-  Assignment heartbeat(core::Time now, core::NodeId member, const GroupHeartbeat& m,
-                       Partition partitions, const GroupSettings& settings, Partition first = 1);
+  Assignment on_heartbeat(core::Time now, core::NodeId member, const GroupHeartbeat& m,
+                          Partition partitions, const GroupSettings& settings, Partition first = 1);
   // Whether this member may still commit offsets.
   bool owns_partition(const std::string& group, core::NodeId member, Partition partition) const;
-  std::size_t members() const;
+  std::size_t member_count() const;
   std::uint64_t rebalance_count() const { return rebalances_; }
   friend bool operator==(const GroupCoordinator&, const GroupCoordinator&) = default;
 

@@ -42,6 +42,7 @@ struct GroupReply {
   std::uint64_t generation{};               // Counts how often the group was rebalanced.
   std::vector<AssignedPartition> assigned;  // It may consume these, and no others,
   core::Duration session{};  // and must stop on its own after this long without a reply.
+  static constexpr bool kReply = true;
   FIELDS(GroupReply, number, status, generation, assigned, session)
 };
 struct Commit {
@@ -54,6 +55,7 @@ struct Commit {
 struct CommitReply {
   std::uint64_t number{};
   Status status{};
+  static constexpr bool kReply = true;
   FIELDS(CommitReply, number, status)
 };
 

@@ -22,9 +22,9 @@ LogSettings offsets_log_settings(LogSettings settings) {
 Broker::Broker(const core::Roster& roster, const Settings& settings, Durable durable)
     : roster_(roster), settings_(settings) {
   for (auto& [number, disk] : durable.offsets.all)
-    offsets_.put(0, {roster, offsets_log_settings(settings.log), std::move(disk)});
+    offsets_.add_recovered(0, {roster, offsets_log_settings(settings.log), std::move(disk)});
   for (auto& [number, disk] : durable.partitions.all)
-    partitions_.put(number, {roster, settings.log, std::move(disk)});
+    partitions_.add_recovered(number, {roster, settings.log, std::move(disk)});
 }
 
 void Broker::start(Step& step) {
@@ -37,17 +37,18 @@ void Broker::on_message(Step& step, core::NodeId from, const Metadata& m) {
   controller_ = from;
   lease_start_ = m.alive_at;
   if (m.version > metadata_.version)
-    for (Partition p = 0; p < m.partitions.size(); ++p) assign(step, p, m.partitions[p]);
+    for (Partition p = 0; p < m.partitions.size(); ++p)
+      apply_partition_state(step, p, m.partitions[p]);
   metadata_ = m;
   step.send(from,
             BrokerHeartbeat{.version = m.version, .at = step.now, .progress = offset_report()});
   // The controller's heartbeat also paces transaction timeouts and the retries of markers.
-  for (auto& [id, one] : transactions_) one.markers_sent = false;
+  for (auto& [id, transaction] : transactions_) transaction.markers_sent = false;
   advance_transactions(step);
   report_metrics(step);
 }
 
-void Broker::assign(Step& step, Partition partition, const PartitionState& state) {
+void Broker::apply_partition_state(Step& step, Partition partition, const PartitionState& state) {
   if (std::find(state.replicas.begin(), state.replicas.end(), roster_.self) == state.replicas.end())
     return;
   if (find(partition) == nullptr) {
@@ -55,7 +56,8 @@ void Broker::assign(Step& step, Partition partition, const PartitionState& state
       offsets_.add(step, 0, {roster_, offsets_log_settings(settings_.log), {}});
     else partitions_.add(step, partition, {roster_, settings_.log, {}});
   }
-  with_replica(step, partition, [&](Replica& replica) { replica.assign(step, state); });
+  with_replica(step, partition,
+               [&](Replica& replica) { replica.apply_partition_state(step, state); });
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const Produce& m) {
@@ -64,7 +66,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Produce& m) {
       step.send(from, ProduceReply{.number = m.number, .status = Status::not_leader, .offset = 0});
     return;
   }
-  with_replica(step, m.partition, [&](Replica& replica) { replica.produce(step, from, m); });
+  with_replica(step, m.partition, [&](Replica& replica) { replica.handle_produce(step, from, m); });
   report_metrics(step);
 }
 
@@ -76,13 +78,13 @@ void Broker::on_message(Step& step, core::NodeId from, const Poll& m) {
                                      .start = 0,
                                      .watermark = 0,
                                      .records = {}});
-  with_replica(step, m.partition, [&](Replica& replica) { replica.poll(step, from, m); });
+  with_replica(step, m.partition, [&](Replica& replica) { replica.handle_poll(step, from, m); });
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const AskLeaders&) {
-  Leaders all{.version = metadata_.version, .leaders = {}, .results = result_partitions()};
-  for (const auto& partition : metadata_.partitions) all.leaders.push_back(partition.leader);
-  if (!all.leaders.empty()) step.send(from, all);
+  Leaders reply{.version = metadata_.version, .leaders = {}, .results = result_partitions()};
+  for (const auto& partition : metadata_.partitions) reply.leaders.push_back(partition.leader);
+  if (!reply.leaders.empty()) step.send(from, reply);
 }
 
 // Forwards a part's messages that are not addressed to its peer replicas.
@@ -174,18 +176,18 @@ void Broker::on_message(Step& step, core::NodeId from, const GroupHeartbeat& m) 
   topics_[m.group] = m.topic;
   const std::uint64_t before = groups_.rebalance_count();
   const Partition events = last_partition() - result_partitions();
-  const auto told =
-      m.topic == Topic::events
-          ? groups_.heartbeat(step.now, from, m, events, settings_.groups)
-          : groups_.heartbeat(step.now, from, m, result_partitions(), settings_.groups, events + 1);
-  reply.generation = told.generation;
-  for (const Partition p : told.may_have) reply.assigned.push_back({p, position_of(m.group, p)});
+  const auto it = m.topic == Topic::events
+                      ? groups_.on_heartbeat(step.now, from, m, events, settings_.groups)
+                      : groups_.on_heartbeat(step.now, from, m, result_partitions(),
+                                             settings_.groups, events + 1);
+  reply.generation = it.generation;
+  for (const Partition p : it.may_have) reply.assigned.push_back({p, position_of(m.group, p)});
   step.send(from, reply);
-  step.gauge(kMembers, static_cast<double>(groups_.members()));
+  step.gauge(kMembers, static_cast<double>(groups_.member_count()));
   if (groups_.rebalance_count() > before) {
     step.count(kRebalances);
     step.log("group " + core::abbreviate(m.group) + ": generation " +
-             std::to_string(told.generation) +
+             std::to_string(it.generation) +
              (m.leaves ? ", " + roster_.names.display_name(from) + " has left" : ""));
   }
 }
@@ -212,7 +214,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Commit& m) {
   record.messages.push_back(offset_record(m.group, m.partition, m.position));
   const Offset end = find(kOffsets)->log().end();
   with_replica(step, kOffsets,
-               [&](Replica& replica) { replica.produce(step, roster_.self, record); });
+               [&](Replica& replica) { replica.handle_produce(step, roster_.self, record); });
   // Otherwise it was rejected.
   if (find(kOffsets)->log().end() > end) committed_[m.group][m.partition] = m.position;
   report_metrics(step);
@@ -222,7 +224,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Commit& m) {
 
 template <class Visit>
 void Broker::for_each_replica(const Visit& visit) const {
-  partitions_.each([&](std::uint64_t number, std::uint64_t) {
+  partitions_.for_each([&](std::uint64_t number, std::uint64_t) {
     visit(static_cast<Partition>(number), *partitions_.find(number));
   });
 }
@@ -251,21 +253,23 @@ void Broker::report_metrics(Step& step) {
   step.gauge(kSegments, static_cast<double>(segments));
   step.gauge(kInSync, static_cast<double>(in_sync));
   step.gauge(kUnstable, static_cast<double>(unstable));
-  step.gauge(kLag, static_cast<double>(lag()));
+  step.gauge(kLag, static_cast<double>(consumer_lag()));
 }
 
 OffsetReport Broker::offset_report() const {
-  OffsetReport own;
+  OffsetReport offsets;
   for_each_replica([&](Partition partition, const Replica& replica) {
-    if (replica.is_leader()) own.extents[partition] = {replica.log().start(), replica.watermark()};
+    if (replica.is_leader())
+      offsets.extents[partition] = {replica.log().start(), replica.watermark()};
   });
   for (const auto& [group, positions] : committed_)
-    for (const auto& [partition, done] : positions) own.committed[group][partition] = done.offset;
-  return own;
+    for (const auto& [partition, done] : positions)
+      offsets.committed[group][partition] = done.offset;
+  return offsets;
 }
 
 // Where a group has committed nothing, the whole partition is still to be read.
-Offset Broker::lag() const {
+Offset Broker::consumer_lag() const {
   const auto lag_of = [&](const std::string& group, Topic topic) {
     Offset sum = 0;
     for (Partition p = 1; p <= last_partition(); ++p) {
@@ -280,13 +284,13 @@ Offset Broker::lag() const {
     }
     return sum;
   };
-  Offset all = 0;
-  for (const auto& [group, topic] : topics_) all += lag_of(group, topic);
+  Offset total = 0;
+  for (const auto& [group, topic] : topics_) total += lag_of(group, topic);
   // A new coordinator knows a group without members only by its commits.
   for (const auto& [group, positions] : committed_)
     if (!topics_.contains(group) && !positions.empty())
-      all += lag_of(group, topic_of(positions.begin()->first));
-  return all;
+      total += lag_of(group, topic_of(positions.begin()->first));
+  return total;
 }
 
 void Broker::on_settings(Step& step, const Settings& settings) {
@@ -300,14 +304,14 @@ void Broker::on_settings(Step& step, const Settings& settings) {
                  [&](Replica& replica) { replica.on_settings(step, settings.log); });
 }
 
-std::string Broker::on_admin_command(Step& step, std::string_view words) {
-  const auto all = core::split_words(std::string(words));
+std::string Broker::on_admin_command(Step& step, std::string_view command_line) {
+  const auto tokens = core::split_words(std::string(command_line));
   std::uint32_t partition = 0;
   Offset offset = 0;
-  if (all.size() != 3 || all[0] != "damage" || !core::parse(all[1], partition) ||
-      !core::parse(all[2], offset))
+  if (tokens.size() != 3 || tokens[0] != "damage" || !core::parse(tokens[1], partition) ||
+      !core::parse(tokens[2], offset))
     return "expected: damage PARTITION OFFSET";
-  if (find(partition) == nullptr) return "this broker has no copy of partition " + all[1];
+  if (find(partition) == nullptr) return "this broker has no copy of partition " + tokens[1];
   std::string refused;
   with_replica(step, partition, [&](Replica& replica) { refused = replica.corrupt(step, offset); });
   return refused;
@@ -339,9 +343,10 @@ BrokerInsides Broker::insides() const {
       shown.strips.push_back(make_log_strip(partition, replica));
   });
   if (shown.leads.size() + shown.follows.size() != 1) shown.newest.clear();
-  shown.members = groups_.members();
+  shown.members = groups_.member_count();
   shown.committed = committed_;
-  for (const auto& [id, one] : transactions_) shown.transactions[id] = one.state.phase;
+  for (const auto& [id, transaction] : transactions_)
+    shown.transactions[id] = transaction.state.phase;
   return shown;
 }
 

@@ -1,7 +1,7 @@
 // A broker. It holds replicas of some of a topic's partitions, leads some of them, and serves their
 // producers and consumers. Each replica is a separate part (replica.h). The leader of the offsets
 // log also coordinates consumer groups (groups/coordinator.h) and transactions
-// (transactions/transaction.h).
+// (transactions/coordinator_state.h).
 #pragma once
 #include <map>
 #include <string>
@@ -12,7 +12,7 @@
 #include "mechanisms/core/parts.h"
 #include "mechanisms/messaging/groups/group_coordinator.h"
 #include "mechanisms/messaging/log/replica.h"
-#include "mechanisms/messaging/transactions/transaction.h"
+#include "mechanisms/messaging/transactions/coordinator_state.h"
 
 namespace messaging {
 
@@ -118,7 +118,7 @@ class Broker {
     report_metrics(step);
   }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   // A broker that leads any partition is a leader.
   core::RoleInfo role_info() const;
@@ -158,7 +158,7 @@ class Broker {
     else partitions_.with_part(step, partition, doing);
     drain_replica_output(step, partition);
   }
-  void assign(Step& step, Partition partition, const PartitionState& state);
+  void apply_partition_state(Step& step, Partition partition, const PartitionState& state);
   void drain_replica_output(Step& step, Partition partition);
   void report_metrics(Step& step);
   template <class Visit>
@@ -171,7 +171,7 @@ class Broker {
   Partition result_partitions() const;
   Topic topic_of(Partition partition) const;
   OffsetReport offset_report() const;
-  Offset lag() const;
+  Offset consumer_lag() const;
   core::LogOverview make_log_strip(Partition partition, const Replica& replica) const;
 
   // transacting.cc

@@ -71,14 +71,14 @@ void Replica::compact(Step& step) {
   std::size_t removed = 0;
   for (const Segment& segment : log_.segments()) {
     if (!closed(segment)) continue;
-    Segment kept(segment.base());
+    Segment compacted(segment.base());
     const std::size_t before = removed;
     if (!segment.read(segment.base(), [&](const Record& r) {
-          replaced(r) ? void(++removed) : kept.append(r);
+          replaced(r) ? void(++removed) : compacted.append(r);
           return true;
         }))
       return mark_corrupt(step, segment.base());
-    if (removed > before) shorter.emplace_back(segment.base(), segment.end(), kept.data());
+    if (removed > before) shorter.emplace_back(segment.base(), segment.end(), compacted.data());
   }
   for (Segment& segment : shorter) {
     step.persist(SaveSegment{.base = segment.base(), .end = segment.end(), .data = segment.data()});

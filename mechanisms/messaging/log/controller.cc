@@ -7,7 +7,7 @@
 namespace messaging {
 Controller::Controller(const core::Roster& roster, const Settings& settings, Durable durable)
     : brokers_(roster.servers()), names_(roster.names), settings_(settings.own) {
-  log_.put(0, {roster, settings.log, durable.log.take(0)});
+  log_.add_recovered(0, {roster, settings.log, durable.log.take(0)});
 }
 
 void Controller::start(Step& step) {
@@ -52,9 +52,9 @@ void Controller::broadcast_metadata(Step& step) {
 }
 
 bool Controller::is_alive(core::NodeId broker, core::Time now) const {
-  const auto heard = last_contact_.find(broker);
-  return heard != last_contact_.end() &&
-         (now < heard->second || now - heard->second <= settings_.broker_timeout);
+  const auto contact = last_contact_.find(broker);
+  return contact != last_contact_.end() &&
+         (now < contact->second || now - contact->second <= settings_.broker_timeout);
 }
 
 void Controller::on_message(Step& step, core::NodeId from, const BrokerHeartbeat& m) {
@@ -72,7 +72,7 @@ void Controller::on_message(Step& step, core::NodeId from, const BrokerHeartbeat
 // Assign replicas round robin, so that each broker leads the same number of partitions.
 void Controller::create_partitions(Step& step) {
   if (brokers_.empty()) return;
-  CreatePartitions all;
+  CreatePartitions request;
   const std::size_t copies = std::min<std::size_t>(settings_.copies, brokers_.size());
   for (std::size_t p = 0; p <= settings_.partitions; ++p) {
     PartitionState state{1, 1, {}, false, {}, {}};
@@ -80,9 +80,9 @@ void Controller::create_partitions(Step& step) {
       state.replicas.push_back(brokers_[(p + brokers_.size() - 1 + i) % brokers_.size()]);
     state.in_sync = state.replicas;
     state.leader = state.replicas.front();
-    all.partitions.push_back(std::move(state));
+    request.partitions.push_back(std::move(state));
   }
-  propose(step, all);
+  propose(step, request);
 }
 
 void Controller::replace_leader(Step& step, Partition partition) {
@@ -117,9 +117,11 @@ void Controller::replace_leader(Step& step, Partition partition) {
 void Controller::on_message(Step& step, core::NodeId from, const ChangeIsr& m) {
   if (!log().is_leader() || m.partition >= metadata_.partitions.size()) return;
   PartitionState next = metadata_.partitions[m.partition];
-  const bool known = std::all_of(m.in_sync.begin(), m.in_sync.end(),
-                                 [&](auto item) { return contains_node(next.replicas, item); });
-  if (next.leader != from || next.version != m.version || !known || !contains_node(m.in_sync, from))
+  const bool all_replicas = std::all_of(m.in_sync.begin(), m.in_sync.end(), [&](auto item) {
+    return contains_node(next.replicas, item);
+  });
+  if (next.leader != from || next.version != m.version || !all_replicas ||
+      !contains_node(m.in_sync, from))
     return;
   ++next.version;
   next.in_sync = m.in_sync;
@@ -127,18 +129,18 @@ void Controller::on_message(Step& step, core::NodeId from, const ChangeIsr& m) {
   propose(step, ChangePartition{.partition = m.partition, .state = std::move(next)});
 }
 
-std::string Controller::on_admin_command(Step& step, std::string_view words) {
-  const auto all = core::split_words(std::string(words));
+std::string Controller::on_admin_command(Step& step, std::string_view command_line) {
+  const auto tokens = core::split_words(std::string(command_line));
   std::uint32_t partition = 0;
-  if (all.size() != 3 || all[0] != "lead" || !core::parse(all[1], partition))
+  if (tokens.size() != 3 || tokens[0] != "lead" || !core::parse(tokens[1], partition))
     return "expected: lead PARTITION NODE";
   if (!log().is_leader())
     return "this controller does not lead; ask " + names_.display_name(log().leader());
-  if (partition >= metadata_.partitions.size()) return "there is no partition " + all[1];
+  if (partition >= metadata_.partitions.size()) return "there is no partition " + tokens[1];
   PartitionState next = metadata_.partitions[partition];
-  const core::NodeId node = names_.find(all[2]);
-  if (!contains_node(next.in_sync, node)) return all[2] + " is not in sync";
-  if (next.leader == node) return all[2] + " already leads it";
+  const core::NodeId node = names_.find(tokens[2]);
+  if (!contains_node(next.in_sync, node)) return tokens[2] + " is not in sync";
+  if (next.leader == node) return tokens[2] + " already leads it";
   next.leader = node;
   next.unclean = false;
   ++next.version;

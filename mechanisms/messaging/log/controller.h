@@ -89,10 +89,10 @@ class Controller {
     std::vector<core::NodeId> dead;  // Brokers that do not answer.
     FIELDS(Insides, term, version, partitions, dead)
     friend core::Picture picture(const Insides& shown) {
-      core::Picture all;
+      core::Picture result;
       for (const core::NodeId broker : shown.dead)
-        all.members.push_back({broker, core::Belief::dead});
-      return all;
+        result.members.push_back({broker, core::Belief::dead});
+      return result;
     }
   };
   using Messages = core::Types<BrokerHeartbeat, ChangeIsr>;
@@ -113,7 +113,7 @@ class Controller {
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_part(Step& step, core::Parts<consensus::AnyServer, "">& part, std::uint64_t number);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const {
     return {log().is_leader() ? "controller" : "standby", log().term()};

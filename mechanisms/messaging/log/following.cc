@@ -43,7 +43,7 @@ void Replica::on_settings(Step& step, const Settings& settings) {
   if (leads_) step.set_timer(ReplicaTimer::follow, settings_.replica_lag / 2);
 }
 
-void Replica::assign(Step& step, const PartitionState& state) {
+void Replica::apply_partition_state(Step& step, const PartitionState& state) {
   if (state.epoch < marks_.epoch || (epoch_ != 0 && state.version <= state_.version)) return;
   const bool begins = state.epoch != epoch_;
   state_ = state;

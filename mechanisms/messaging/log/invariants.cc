@@ -11,13 +11,13 @@ constexpr std::uint64_t kNotSeen = ~std::uint64_t{0};
 
 // False if it is down, or unchanged since the last check.
 template <class Node, class Changes>
-bool has_changed(std::span<const Node* const> all, std::size_t stepped,
-                 std::vector<std::uint64_t>& seen, const Changes& changes) {
-  seen.resize(all.size(), kNotSeen);
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i] == nullptr) seen[i] = kNotSeen;
-  return all[stepped] != nullptr &&
-         std::exchange(seen[stepped], changes(*all[stepped])) != changes(*all[stepped]);
+bool has_changed(std::span<const Node* const> nodes, std::size_t stepped,
+                 std::vector<std::uint64_t>& last, const Changes& changes) {
+  last.resize(nodes.size(), kNotSeen);
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (nodes[i] == nullptr) last[i] = kNotSeen;
+  return nodes[stepped] != nullptr &&
+         std::exchange(last[stepped], changes(*nodes[stepped])) != changes(*nodes[stepped]);
 }
 
 std::uint64_t record_fingerprint(const Record& r) {
@@ -29,11 +29,12 @@ std::string name(const Replica& node) { return node.names().display_name(node.id
 
 }  // namespace
 
-std::string ReplicaInvariants::after(std::span<const Replica* const> all, std::size_t stepped) {
-  if (!has_changed(all, stepped, last_checked_,
+std::string ReplicaInvariants::after(std::span<const Replica* const> replicas,
+                                     std::size_t stepped) {
+  if (!has_changed(replicas, stepped, last_checked_,
                    [](const Replica& replica) { return replica.change_count(); }))
     return "";
-  const Replica& node = *all[stepped];
+  const Replica& node = *replicas[stepped];
   std::string broken;
   if (node.is_leader()) {
     const auto [it, fresh] = leaders_.emplace(node.epoch(), node.id());
@@ -47,7 +48,7 @@ std::string ReplicaInvariants::after(std::span<const Replica* const> all, std::s
                std::to_string(node.served_offset()) + ", and only those before " +
                std::to_string(node.watermark()) + " are committed";
   }
-  return broken.empty() ? check_isr_complete(all) : broken;
+  return broken.empty() ? check_isr_complete(replicas) : broken;
 }
 
 std::string ReplicaInvariants::check_new_leader(const Replica& node) {
@@ -67,8 +68,8 @@ std::string ReplicaInvariants::check_new_leader(const Replica& node) {
   if (!prints_.empty())
     for (const Record& r :
          node.log().read(prints_.begin()->first, committed_, std::size_t{1} << 20, damaged))
-      if (const auto known = prints_.find(r.offset);
-          known != prints_.end() && known->second != record_fingerprint(r) && broken.empty())
+      if (const auto it = prints_.find(r.offset);
+          it != prints_.end() && it->second != record_fingerprint(r) && broken.empty())
         broken = "Committed: the record at offset " + std::to_string(r.offset) + " of " +
                  name(node) + " is not the one that was committed there";
   return broken;
@@ -92,12 +93,12 @@ std::string ReplicaInvariants::check_new_commits(const Replica& node) {
   return broken;
 }
 
-std::string ReplicaInvariants::check_isr_complete(std::span<const Replica* const> all) const {
+std::string ReplicaInvariants::check_isr_complete(std::span<const Replica* const> replicas) const {
   const auto find = [&](const auto& wanted) {
-    const auto it = std::find_if(all.begin(), all.end(), [&](const Replica* replica) {
+    const auto it = std::find_if(replicas.begin(), replicas.end(), [&](const Replica* replica) {
       return replica != nullptr && wanted(*replica);
     });
-    return it == all.end() ? nullptr : *it;
+    return it == replicas.end() ? nullptr : *it;
   };
   const Replica* leader = find(
       [&](const Replica& replica) { return replica.is_leader() && replica.epoch() == latest_; });
@@ -119,9 +120,9 @@ std::string BrokerInvariants::check_single_outcome(const Broker& node) {
     const Replica* replica = node.find(p);
     if (replica == nullptr) continue;
     for (const auto& [writer, ending] : replica->transaction_index().end_markers()) {
-      TransactionTag& known = outcomes_[writer];
-      if (known.epoch < ending.tag.epoch) known = ending.tag;
-      if (known.epoch == ending.tag.epoch && known.marker != ending.tag.marker)
+      TransactionTag& outcome = outcomes_[writer];
+      if (outcome.epoch < ending.tag.epoch) outcome = ending.tag;
+      if (outcome.epoch == ending.tag.epoch && outcome.marker != ending.tag.marker)
         return "One outcome: the transaction that ends at offset " + std::to_string(ending.offset) +
                " of partition " + std::to_string(p) + " was both committed and aborted";
     }
@@ -129,14 +130,15 @@ std::string BrokerInvariants::check_single_outcome(const Broker& node) {
   return "";
 }
 
-std::string BrokerInvariants::after(std::span<const Broker* const> all, std::size_t stepped) {
-  if (all[stepped] != nullptr)
-    if (std::string broken = check_single_outcome(*all[stepped]); !broken.empty()) return broken;
+std::string BrokerInvariants::after(std::span<const Broker* const> brokers, std::size_t stepped) {
+  if (brokers[stepped] != nullptr)
+    if (std::string broken = check_single_outcome(*brokers[stepped]); !broken.empty())
+      return broken;
   const auto changes = [](const Broker& broker) {
     return broker.find(kOffsets) == nullptr ? 0 : broker.find(kOffsets)->change_count();
   };
-  if (!has_changed(all, stepped, last_checked_, changes)) return "";
-  const Broker& node = *all[stepped];
+  if (!has_changed(brokers, stepped, last_checked_, changes)) return "";
+  const Broker& node = *brokers[stepped];
   const Replica* const log = node.find(kOffsets);
   if (log == nullptr || !log->is_leader() || log->epoch() < latest_) return "";
   if (log->epoch() > latest_ && log->state().unclean) committed_.clear();

@@ -15,12 +15,12 @@ class ReplicaInvariants {
  public:
   // `all` is in broker order, with null for a broker that is down or has no replica. Describes the
   // invariant that the step of `all[stepped]` violated, or returns an empty string.
-  std::string after(std::span<const Replica* const> all, std::size_t stepped);
+  std::string after(std::span<const Replica* const> replicas, std::size_t stepped);
 
  private:
   std::string check_new_leader(const Replica& node);
   std::string check_new_commits(const Replica& node);
-  std::string check_isr_complete(std::span<const Replica* const> all) const;
+  std::string check_isr_complete(std::span<const Replica* const> replicas) const;
 
   static constexpr std::size_t kRemembered = 256;
 
@@ -37,7 +37,7 @@ class ReplicaInvariants {
 // transaction agree.
 class BrokerInvariants {
  public:
-  std::string after(std::span<const Broker* const> all, std::size_t stepped);
+  std::string after(std::span<const Broker* const> brokers, std::size_t stepped);
 
  private:
   std::string check_single_outcome(const Broker& node);

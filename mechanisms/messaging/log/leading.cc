@@ -36,7 +36,7 @@ Status Replica::validate(const Produce& m) const {
   return Status::ok;
 }
 
-void Replica::produce(Step& step, core::NodeId client, const Produce& m) {
+void Replica::handle_produce(Step& step, core::NodeId client, const Produce& m) {
   const auto answer = [&](Status status, Offset offset) {
     if (m.acks != Acks::none)
       answers_.push_back(
@@ -45,9 +45,9 @@ void Replica::produce(Step& step, core::NodeId client, const Produce& m) {
   if (!leads_) return answer(Status::not_leader, 0);
   if (m.messages.empty()) return answer(Status::ok, log_.end());
   Offset offset = log_.end();
-  const auto known = producers_.find(m.producer);
+  const auto producer = producers_.find(m.producer);
   const bool numbered =
-      m.producer != 0 && known != producers_.end() && !settings_.flaws.forget_sequences;
+      m.producer != 0 && producer != producers_.end() && !settings_.flaws.forget_sequences;
   const std::uint64_t last = m.sequence + m.messages.size() - 1;
   const bool marks = m.transaction && m.transaction->marker != Marker::none;
   if (const Status status = validate(m); status != Status::ok) {
@@ -56,11 +56,11 @@ void Replica::produce(Step& step, core::NodeId client, const Produce& m) {
   }
   if (const auto* ending = marks ? transactions_.find_end_marker(*m.transaction) : nullptr) {
     offset = ending->offset;  // A repeated marker must not end the writer's next transaction.
-  } else if (numbered && last <= known->second.sequence) {
+  } else if (numbered && last <= producer->second.sequence) {
     step.count(kRepeated);
-    offset =
-        known->second.offset - std::min(known->second.offset, known->second.sequence - m.sequence);
-  } else if (numbered && m.sequence != known->second.sequence + 1) {
+    offset = producer->second.offset -
+             std::min(producer->second.offset, producer->second.sequence - m.sequence);
+  } else if (numbered && m.sequence != producer->second.sequence + 1) {
     step.count(kRefused);
     return answer(Status::out_of_order, 0);
   } else if (m.acks == Acks::all && state_.in_sync.size() < settings_.min_in_sync) {
@@ -97,10 +97,10 @@ void Replica::append(Step& step, const Produce& m) {
 
 // Includes followers whose in-sync status is still undecided.
 std::set<core::NodeId> Replica::maximal_isr() const {
-  std::set<core::NodeId> all = joining_;
-  all.insert(state_.in_sync.begin(), state_.in_sync.end());
-  all.erase(id_);
-  return all;
+  std::set<core::NodeId> isr = joining_;
+  isr.insert(state_.in_sync.begin(), state_.in_sync.end());
+  isr.erase(id_);
+  return isr;
 }
 
 void Replica::advance_high_watermark(Step& step) {
@@ -145,14 +145,14 @@ void Replica::on_message(Step& step, core::NodeId from, const Fetch& m) {
 }
 
 void Replica::update_follower(Step& step, core::NodeId from, Offset offset) {
-  Progress& known = followers_[from];
-  if (offset >= log_.end()) known.caught_up = step.now;
-  else if (offset >= known.end_then) known.caught_up = known.asked;
-  known.asked = step.now;
-  known.end_then = log_.end();
-  if (known.end != offset) ++changes_;
-  known.end = offset;
-  known.heard = true;
+  Progress& progress = followers_[from];
+  if (offset >= log_.end()) progress.caught_up = step.now;
+  else if (offset >= progress.end_then) progress.caught_up = progress.asked;
+  progress.asked = step.now;
+  progress.end_then = log_.end();
+  if (progress.end != offset) ++changes_;
+  progress.end = offset;
+  progress.heard = true;
   if (!contains_node(state_.in_sync, from) && !joining_.contains(from)) update_isr(step);
   advance_high_watermark(step);
 }
@@ -181,7 +181,7 @@ bool Replica::answer_fetch(Step& step, core::NodeId to, const Fetch& m, bool any
   return true;
 }
 
-void Replica::poll(Step& step, core::NodeId client, const Poll& m) {
+void Replica::handle_poll(Step& step, core::NodeId client, const Poll& m) {
   if (answer_poll(step, client, m, false)) return;
   polls_.push_back({client, m, step.now});
   arm_delay_timer(step);
@@ -261,14 +261,15 @@ void Replica::update_isr(Step& step) {
   std::vector<core::NodeId> wanted{id_};
   for (const core::NodeId other : state_.replicas) {
     if (other == id_) continue;
-    const Progress& known = followers_[other];
+    const Progress& progress = followers_[other];
     const bool fresh =
-        step.now < known.caught_up || step.now - known.caught_up <= settings_.replica_lag;
+        step.now < progress.caught_up || step.now - progress.caught_up <= settings_.replica_lag;
     // A new leader's watermark may be stale: everything in its log when it took over may be
     // committed.
     const Offset enough =
         settings_.flaws.join_early ? marks_.watermark : std::max(marks_.watermark, begins_);
-    if (contains_node(state_.in_sync, other) ? fresh : known.heard && fresh && known.end >= enough)
+    if (contains_node(state_.in_sync, other) ? fresh
+                                             : progress.heard && fresh && progress.end >= enough)
       wanted.push_back(other);
   }
   std::sort(wanted.begin(), wanted.end());

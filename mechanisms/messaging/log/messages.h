@@ -92,6 +92,7 @@ struct FetchReply {
   Offset watermark{};              // Everything before it is on all in-sync replicas.
   std::vector<EpochStart> epochs;  // The epochs that begin in these records.
   std::vector<Record> records;
+  static constexpr bool kReply = true;
   FIELDS(FetchReply, number, epoch, parted, start, watermark, epochs, records)
 };
 // Asks other replicas for the records of a damaged segment.
@@ -103,6 +104,7 @@ struct RepairSegment {
 struct RepairSegmentReply {
   Offset base{}, end{};
   core::Bytes data;
+  static constexpr bool kReply = true;
   FIELDS(RepairSegmentReply, base, end, data)
 };
 
@@ -152,6 +154,7 @@ struct ProduceReply {
   std::uint64_t number{};
   Status status{};
   Offset offset{};  // The offset of the first message.
+  static constexpr bool kReply = true;
   FIELDS(ProduceReply, number, status, offset)
   core::TrafficClass traffic() const {
     return status != Status::ok ? core::TrafficClass::failed : core::TrafficClass::ordinary;
@@ -174,6 +177,7 @@ struct PollReply {
   Offset next{};  // Where to continue.
   Offset start{}, watermark{};
   std::vector<Record> records;
+  static constexpr bool kReply = true;
   FIELDS(PollReply, number, status, next, start, watermark, records)
 };
 struct AskLeaders {

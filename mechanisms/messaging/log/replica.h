@@ -95,10 +95,10 @@ class Replica {
   }
 
   // For the broker. The controller's decisions:
-  void assign(Step& step, const PartitionState& state);
+  void apply_partition_state(Step& step, const PartitionState& state);
   // Client requests and their replies, which may come much later.
-  void produce(Step& step, core::NodeId client, const Produce& m);
-  void poll(Step& step, core::NodeId client, const Poll& m);
+  void handle_produce(Step& step, core::NodeId client, const Produce& m);
+  void handle_poll(Step& step, core::NodeId client, const Poll& m);
   using ClientReply = std::pair<core::NodeId, std::variant<ProduceReply, PollReply>>;
   std::vector<ClientReply> take_replies() { return std::exchange(answers_, {}); }
   // For the controller: the proposed in-sync set, if it has changed.

@@ -25,8 +25,8 @@ std::uint64_t checksum_of(const core::Bytes& body) {
 Segment tail_from(const Segment& segment, Offset offset) {
   const core::Bytes& data = segment.data();
   try {
-    for (core::Reader in(data); in.left() > 0;) {
-      const auto begin = data.end() - static_cast<std::ptrdiff_t>(in.left());
+    for (core::Reader in(data); in.bytes_left() > 0;) {
+      const auto begin = data.end() - static_cast<std::ptrdiff_t>(in.bytes_left());
       Frame frame;
       in.get(frame);
       if (checksum_of(frame.body) == frame.checksum &&
@@ -79,7 +79,7 @@ std::optional<Record> Segment::read_record(std::size_t& at) const {
     Frame frame;
     in.get(frame);
     if (checksum_of(frame.body) != frame.checksum) return std::nullopt;
-    at = data_.size() - in.left();
+    at = data_.size() - in.bytes_left();
     return core::decode<Record>(frame.body);
   } catch (const core::Malformed&) {
     return std::nullopt;
@@ -98,9 +98,9 @@ bool Segment::corrupt(Offset offset) {
 }
 
 std::size_t SegmentedLog::bytes() const {
-  std::size_t all = 0;
-  for (const Segment& segment : segments_) all += segment.bytes();
-  return all;
+  std::size_t total = 0;
+  for (const Segment& segment : segments_) total += segment.bytes();
+  return total;
 }
 
 Epoch SegmentedLog::epoch_of(Offset offset) const {

@@ -60,12 +60,12 @@ void Broker::on_message(Step& step, core::NodeId, const ProduceReply& m) {
 
 void Broker::on_marker_written(const ProduceReply& m) {
   if (m.status != Status::ok) return;
-  for (auto& [id, one] : transactions_) one.unmarked.erase(m.number);
+  for (auto& [id, transaction] : transactions_) transaction.unmarked.erase(m.number);
 }
 
 void Broker::advance_transactions(Step& step) {
-  for (auto& [id, one] : transactions_)
-    while (advance_transaction(step, id, one)) {}
+  for (auto& [id, transaction] : transactions_)
+    while (advance_transaction(step, id, transaction)) {}
 }
 
 // False: it has to wait.
@@ -113,7 +113,7 @@ bool Broker::append_transaction_state(Step& step, const std::string& id, const T
   if (moves) batch.messages.push_back(offset_record(cause->group, cause->input, cause->position));
   const Offset end = find(kOffsets)->log().end();
   with_replica(step, kOffsets,
-               [&](Replica& replica) { replica.produce(step, roster_.self, batch); });
+               [&](Replica& replica) { replica.handle_produce(step, roster_.self, batch); });
   if (find(kOffsets)->log().end() == end) return false;
   if (moves) committed_[cause->group][cause->input] = cause->position;
   set_transaction_state(step.now, id, state);
@@ -146,7 +146,7 @@ void Broker::send_markers(Step& step, const std::string& id, CoordinatedTransact
     if (leader != roster_.self && leader != core::kNobody) step.send(leader, marker);
     else if (find(output) != nullptr)
       with_replica(step, output,
-                   [&](Replica& replica) { replica.produce(step, roster_.self, marker); });
+                   [&](Replica& replica) { replica.handle_produce(step, roster_.self, marker); });
   }
 }
 

@@ -24,6 +24,7 @@ struct PublishReply {
   Status status{};  // `full`: a subscriber is too far behind; try again.
   Offset offset{};  // Of the first message.
   std::uint32_t receivers{};
+  static constexpr bool kReply = true;
   FIELDS(PublishReply, number, status, offset, receivers)
 };
 
@@ -44,6 +45,7 @@ struct SubscriptionReply {
   std::uint64_t number{};
   Status status{};  // `out_of_range`: too many subscriptions or filters.
   bool existed{};
+  static constexpr bool kReply = true;
   FIELDS(SubscriptionReply, number, status, existed)
 };
 

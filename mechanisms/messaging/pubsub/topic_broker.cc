@@ -17,7 +17,7 @@ void TopicBroker::on_message(Step& step, core::NodeId from, const Publish& m) {
     else save(step, SavePublish{m});
     step.count(kPublished, static_cast<double>(m.messages.size()));
     if (settings_.when_full != OverflowPolicy::block) shed_backlogs(step);
-    deliver(step, false);
+    answer_waiting_subscribers(step, false);
   }
   if (const LastProducerBatch& last = producers[m.producer]; last.sequence == m.sequence)
     step.send(from, PublishReply{.number = m.number,
@@ -38,9 +38,10 @@ Status TopicBroker::admit(const Publish& m) const {
     if (bytes > TopicStore::kMaxStored) return Status::out_of_range;
   }
   if (settings_.when_full == OverflowPolicy::block)
-    for (const auto& [name, one] : state.subscriptions)
-      if ((one.backlog.size() >= settings_.capacity || one.bytes >= topics_.max_backlog_bytes()) &&
-          one.match_topic(m.topic).has_value())
+    for (const auto& [name, subscription] : state.subscriptions)
+      if ((subscription.backlog.size() >= settings_.capacity ||
+           subscription.bytes >= topics_.max_backlog_bytes()) &&
+          subscription.match_topic(m.topic).has_value())
         return Status::full;
   return Status::ok;
 }
@@ -48,12 +49,12 @@ Status TopicBroker::admit(const Publish& m) const {
 // Brings every backlog back within its limits.
 void TopicBroker::shed_backlogs(Step& step) {
   std::vector<TrimBacklog> trims;
-  for (const auto& [name, one] : topics_.state.subscriptions) {
-    std::uint64_t left = one.backlog.size(), bytes = one.bytes;
+  for (const auto& [name, subscription] : topics_.state.subscriptions) {
+    std::uint64_t left = subscription.backlog.size(), bytes = subscription.bytes;
     Offset through = 0;
     // A single message may be larger than a backlog, unless the broker is full.
     const std::uint64_t least = topics_.state.bytes > TopicStore::kMaxStored ? 0 : 1;
-    for (auto it = one.backlog.begin();
+    for (auto it = subscription.backlog.begin();
          left > settings_.capacity || (left > least && bytes > topics_.max_backlog_bytes());
          ++it, --left) {
       through = it->first;
@@ -62,7 +63,7 @@ void TopicBroker::shed_backlogs(Step& step) {
     if (through == 0) continue;
     trims.push_back({name, through, true});
     step.count(kDropped,
-               static_cast<double>(one.backlog.size() -
+               static_cast<double>(subscription.backlog.size() -
                                    (settings_.when_full == OverflowPolicy::disconnect ? 0 : left)));
   }
   for (const TrimBacklog& trim : trims) {
@@ -73,12 +74,13 @@ void TopicBroker::shed_backlogs(Step& step) {
 }
 
 void TopicBroker::on_message(Step& step, core::NodeId from, const ChangeSubscription& m) {
-  const auto& all = topics_.state.subscriptions;
-  const auto it = all.find(m.name);
-  const bool existed = it != all.end();
+  const auto& subscriptions = topics_.state.subscriptions;
+  const auto it = subscriptions.find(m.name);
+  const bool existed = it != subscriptions.end();
   Filters filters = existed ? it->second.filters : Filters{};
   filters.insert(m.add.begin(), m.add.end());
-  if (!m.end && (filters.size() > kMaxFilters || (!existed && all.size() >= kMaxSubscriptions)))
+  if (!m.end &&
+      (filters.size() > kMaxFilters || (!existed && subscriptions.size() >= kMaxSubscriptions)))
     return step.send(
         from,
         SubscriptionReply{.number = m.number, .status = Status::out_of_range, .existed = existed});
@@ -89,7 +91,7 @@ void TopicBroker::on_message(Step& step, core::NodeId from, const ChangeSubscrip
   if (m.end) last_contact_.erase(m.name);
   else last_contact_[m.name] = step.now;
   step.send(from, SubscriptionReply{.number = m.number, .status = Status::ok, .existed = existed});
-  deliver(step, false);
+  answer_waiting_subscribers(step, false);
 }
 
 void TopicBroker::on_message(Step& step, core::NodeId from, const NextMessages& m) {
@@ -102,7 +104,7 @@ void TopicBroker::on_message(Step& step, core::NodeId from, const NextMessages& 
   }
   if (m.most == 0) return step.send(from, next_publications(m));
   waiting_[m.name] = {from, m};
-  deliver(step, false);
+  answer_waiting_subscribers(step, false);
 }
 
 Publications TopicBroker::next_publications(const NextMessages& request) const {
@@ -123,7 +125,7 @@ Publications TopicBroker::next_publications(const NextMessages& request) const {
   return reply;
 }
 
-void TopicBroker::deliver(Step& step, bool even_if_empty) {
+void TopicBroker::answer_waiting_subscribers(Step& step, bool even_if_empty) {
   std::erase_if(waiting_, [&](const auto& entry) {
     const Publications reply = next_publications(entry.second.second);
     if (reply.status == Status::ok && reply.messages.empty() && reply.next_bytes == 0 &&
@@ -142,12 +144,12 @@ void TopicBroker::deliver(Step& step, bool even_if_empty) {
 void TopicBroker::on_timer(Step& step, core::Timer<TimerKind>) {
   step.set_timer(TimerKind::sweep, std::chrono::milliseconds(200));
   std::vector<std::string> expired;
-  for (const auto& [name, one] : topics_.state.subscriptions)
-    if (!one.durable &&
+  for (const auto& [name, subscription] : topics_.state.subscriptions)
+    if (!subscription.durable &&
         (!last_contact_.contains(name) || step.now - last_contact_[name] > settings_.expiry))
       expired.push_back(name);
   for (const auto& name : expired) end(step, name, "it is not durable, and contact was lost");
-  deliver(step, true);
+  answer_waiting_subscribers(step, true);
 }
 
 void TopicBroker::end(Step& step, const std::string& name, std::string_view why) {
@@ -159,8 +161,8 @@ void TopicBroker::end(Step& step, const std::string& name, std::string_view why)
 
 std::uint32_t TopicBroker::longest_backlog() const {
   std::size_t longest = 0;
-  for (const auto& [name, one] : topics_.state.subscriptions)
-    longest = std::max(longest, one.backlog.size());
+  for (const auto& [name, subscription] : topics_.state.subscriptions)
+    longest = std::max(longest, subscription.backlog.size());
   return static_cast<std::uint32_t>(longest);
 }
 
@@ -170,8 +172,9 @@ TopicBroker::Insides TopicBroker::insides() const {
   core::LogOverview strip{"messages",
                           state.next - std::min<Offset>(state.next - 1, settings_.capacity),
                           state.next, state.next};
-  for (const auto& [name, one] : state.subscriptions) {
-    const Offset at = one.backlog.empty() ? state.next : one.backlog.begin()->first;
+  for (const auto& [name, subscription] : state.subscriptions) {
+    const Offset at =
+        subscription.backlog.empty() ? state.next : subscription.backlog.begin()->first;
     strip.start = std::min(strip.start, at);
     if (strip.cursors.size() < kMaxShown) strip.cursors.push_back({name, at});
   }

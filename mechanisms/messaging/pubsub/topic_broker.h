@@ -103,7 +103,7 @@ class TopicBroker {
   Status admit(const Publish& m) const;
   void shed_backlogs(Step& step);
   void end(Step& step, const std::string& name, std::string_view why);
-  void deliver(Step& step, bool even_if_empty);
+  void answer_waiting_subscribers(Step& step, bool even_if_empty);
   Publications next_publications(const NextMessages& request) const;
   std::uint32_t longest_backlog() const;
 

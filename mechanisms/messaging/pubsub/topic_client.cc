@@ -42,7 +42,7 @@ void TopicClient::schedule_publish(Step& step) {
 
 std::uint64_t TopicClient::publish(Step& step, const Publish& m) {
   step.send(broker_, m);
-  return history_.begin(step, m.number, m.topic, {m.messages.begin(), m.messages.end()});
+  return history_.record_send(step, m.number, m.topic, {m.messages.begin(), m.messages.end()});
 }
 
 void TopicClient::on_message(Step& step, core::NodeId, const PublishReply& m) {
@@ -130,14 +130,16 @@ std::uint64_t TopicClient::on_operation(Step& step, const clients::KvOperation& 
 }
 
 TopicClient::Insides TopicClient::insides() const {
-  const auto held = static_cast<std::uint32_t>(inbox_.size()), busy = std::min(held, 1u);
-  return {
-      publishing_.has_value(), subscribed_, processed_, {busy, 1, held - busy, settings_.prefetch}};
+  const auto buffered = static_cast<std::uint32_t>(inbox_.size()), busy = std::min(buffered, 1u);
+  return {publishing_.has_value(),
+          subscribed_,
+          processed_,
+          {busy, 1, buffered - busy, settings_.prefetch}};
 }
 
-std::string TopicClient::Invariants::after(std::span<const TopicClient* const> all,
+std::string TopicClient::Invariants::after(std::span<const TopicClient* const> nodes,
                                            std::size_t stepped) const {
-  const TopicClient* const topic_client = all[stepped];
+  const TopicClient* const topic_client = nodes[stepped];
   if (topic_client == nullptr || topic_client->missed_ == 0) return "";
   return "No silent gap: " + topic_client->name_ + " never got message " +
          std::to_string(topic_client->missed_) + ", and the broker did not report it as dropped";

@@ -54,7 +54,7 @@ class TopicClient {
   };
   // A subscriber misses a message only if the broker says that it was dropped.
   struct Invariants {
-    std::string after(std::span<const TopicClient* const> all, std::size_t stepped) const;
+    std::string after(std::span<const TopicClient* const> nodes, std::size_t stepped) const;
   };
   enum class TimerKind : std::uint8_t { arrival, republish, fetch, work };
   friend constexpr auto names(TimerKind) {

@@ -14,9 +14,9 @@ void Queue::Durable::apply(const SaveJobs& save) {
 
 void Queue::Durable::write_snapshot(core::Step& step) const {
   step.persist(SaveNextId{next});
-  SaveJobs all;
-  for (const auto& [id, job] : jobs) all.jobs.push_back(job);
-  step.persist(all);
+  SaveJobs record;
+  for (const auto& [id, job] : jobs) record.jobs.push_back(job);
+  step.persist(record);
   for (const auto& [producer, last] : producers) step.persist(SaveJobs{.last = last, .jobs = {}});
 }
 
@@ -54,10 +54,11 @@ void Queue::on_message(Step& step, core::NodeId from, const Produce& m) {
   };
   const std::uint64_t last = m.sequence + m.messages.size() - 1;
   if (m.messages.empty()) return answer(Status::ok, durable_.next);
-  if (const auto known = durable_.producers.find(m.producer);
-      known != durable_.producers.end() && last <= known->second.sequence)
-    return answer(Status::ok, known->second.job -
-                                  std::min(known->second.job, known->second.sequence - m.sequence));
+  if (const auto producer = durable_.producers.find(m.producer);
+      producer != durable_.producers.end() && last <= producer->second.sequence)
+    return answer(Status::ok,
+                  producer->second.job -
+                      std::min(producer->second.job, producer->second.sequence - m.sequence));
   if (waiting_.size() + urgent_.size() >= settings_.capacity) {
     step.count(kFull);
     return answer(Status::full, 0);
@@ -139,8 +140,8 @@ void Queue::on_settings(Step& step, const Settings& settings) {
   dispatch_jobs(step);
 }
 
-std::string Queue::on_admin_command(Step& step, std::string_view words) {
-  if (words != "revive") return "expected: revive";
+std::string Queue::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line != "revive") return "expected: revive";
   for (auto& [id, job] : durable_.jobs) {
     if (!job.dead) continue;
     job.dead = false;
@@ -180,32 +181,32 @@ Queue::Insides Queue::insides() const {
   return shown;
 }
 
-std::string QueueInvariants::after(std::span<const Queue* const> all, std::size_t stepped,
+std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::size_t stepped,
                                    const core::GroundTruth& truth) {
-  last_states_.resize(all.size());
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i] == nullptr) last_states_[i].seen = 0;
-  if (all[stepped] == nullptr) return "";
-  const Queue& node = *all[stepped];
-  LastState& known = last_states_[stepped];
-  known.finished += node.finished_count() - known.seen;
-  known.seen = node.finished_count();
-  const JobId accepted = std::max(known.accepted, node.accepted_count());
-  known.accepted = accepted;
-  if (accepted - known.finished != node.jobs().size())
+  last_states_.resize(nodes.size());
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (nodes[i] == nullptr) last_states_[i].seen = 0;
+  if (nodes[stepped] == nullptr) return "";
+  const Queue& node = *nodes[stepped];
+  LastState& last = last_states_[stepped];
+  last.finished += node.finished_count() - last.seen;
+  last.seen = node.finished_count();
+  const JobId accepted = std::max(last.accepted, node.accepted_count());
+  last.accepted = accepted;
+  if (accepted - last.finished != node.jobs().size())
     return "No job is lost: " + std::to_string(accepted) + " jobs were accepted and " +
-           std::to_string(known.finished) + " finished, and there are " +
+           std::to_string(last.finished) + " finished, and there are " +
            std::to_string(node.jobs().size());
   // Timers measure elapsed time, so a deadline from before the clock was set says nothing about the
   // present clock.
   const std::uint64_t times_set = truth.clock_change_count(node.id());
-  if (std::exchange(known.times_set, times_set) != times_set)
-    known.old_deadlines = node.hidden_jobs();
+  if (std::exchange(last.times_set, times_set) != times_set)
+    last.old_deadlines = node.hidden_jobs();
   const core::Time now = truth.clock(node.id());
   for (const auto& [job, back] : node.hidden_jobs()) {
-    const auto old = known.old_deadlines.find(job);
+    const auto old = last.old_deadlines.find(job);
     if (now > back + std::chrono::milliseconds(1) &&
-        (old == known.old_deadlines.end() || old->second != back))
+        (old == last.old_deadlines.end() || old->second != back))
       return "Redelivery: job " + std::to_string(job) +
              " is hidden for longer than the visibility timeout";
   }

@@ -154,7 +154,7 @@ class Queue {
   void on_message(Step& step, core::NodeId from, const FinishJob& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {"queue", 0}; }
 
@@ -193,7 +193,7 @@ class Queue {
 
 class QueueInvariants {
  public:
-  std::string after(std::span<const Queue* const> all, std::size_t stepped,
+  std::string after(std::span<const Queue* const> nodes, std::size_t stepped,
                     const core::GroundTruth& truth);
 
  private:

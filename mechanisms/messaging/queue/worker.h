@@ -44,11 +44,11 @@ class Worker {
     std::uint64_t done{}, failed{};
     FIELDS(Insides, job, attempt, done, failed)
     friend core::Picture picture(const Insides& shown) {
-      core::Picture all = clients::outcomes_picture(shown.done, shown.failed);
+      core::Picture result = clients::outcomes_picture(shown.done, shown.failed);
       if (shown.job != 0)
-        all.locks.push_back(
+        result.locks.push_back(
             {"job " + std::to_string(shown.job), {"attempt " + std::to_string(shown.attempt)}, {}});
-      return all;
+      return result;
     }
   };
   using Messages = core::Types<Job>;

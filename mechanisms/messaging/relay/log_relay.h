@@ -55,7 +55,7 @@ class LogRelay {
   void on_message(Step&, core::NodeId, const GroupReply&) {}
   void on_message(Step&, core::NodeId, const CommitReply&) {}
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
-  Insides insides() const { return {leaders_.partitions(), history_.open_count()}; }
+  Insides insides() const { return {leaders_.partition_count(), history_.open_count()}; }
   core::RoleInfo role_info() const { return {"relay", 0}; }
   friend bool operator==(const LogRelay&, const LogRelay&) = default;
 
@@ -64,7 +64,7 @@ class LogRelay {
     std::vector<std::string_view> values;
     for (const Message& message : m.messages) values.push_back(message.value);
     if (!values.empty())
-      m.operation = history_.begin(step, m.number, "p" + std::to_string(m.partition), values);
+      m.operation = history_.record_send(step, m.number, "p" + std::to_string(m.partition), values);
     m.acks = std::min(m.acks, settings_.acks);
     forward(step, m.partition, m);
     return m.operation;

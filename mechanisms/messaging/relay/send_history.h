@@ -20,18 +20,18 @@ class SendHistory {
     return clients::make_operation_id(session_, 1 + serial_++ % kSerials);
   }
   // Returns the operation's id. A retry of an open request belongs to the same operation.
-  std::uint64_t begin(core::Step& step, std::uint64_t request, const std::string& key,
-                      const std::vector<std::string_view>& values) {
+  std::uint64_t record_send(core::Step& step, std::uint64_t request, const std::string& key,
+                            const std::vector<std::string_view>& values) {
     if (const auto it = open_.find(request); it != open_.end()) return it->second.id;
     if (open_.size() >= kMaxOpen)
       step.complete({open_.extract(open_.begin()).mapped().id, core::Outcome::unknown});
     PendingSend& open = open_[request] = {next_id(step), step.now};
-    std::string words;
+    std::string text;
     for (const std::string_view value : values) {
-      words.append(words.empty() ? "" : " ").append(value);
+      text.append(text.empty() ? "" : " ").append(value);
       open.has_gaps |= value.empty();
     }
-    step.invoke({open.id, open.id, core::Function::send, key, std::move(words), ""});
+    step.invoke({open.id, open.id, core::Function::send, key, std::move(text), ""});
     return open.id;
   }
   void on_acknowledged(core::Step& step, std::uint64_t request, Offset offset) {

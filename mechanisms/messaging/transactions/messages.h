@@ -36,6 +36,7 @@ struct TransactionReply {
   Status status{};
   std::uint64_t epoch{};                // After init, the first transaction has the next one.
   std::optional<Position> committed{};  // The committed input position.
+  static constexpr bool kReply = true;
   FIELDS(TransactionReply, number, status, epoch, committed)
 };
 

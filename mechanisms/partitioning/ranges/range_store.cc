@@ -10,7 +10,7 @@ namespace serving {
 
 RangeStore::RangeStore(const core::Roster& roster, const Settings& settings, Durable durable)
     : StoreFrontend(settings.front.requests) {
-  ranges_.put(
+  ranges_.add_recovered(
       0, Ranges(roster, settings.ranges, settings.front.copy_settings(), durable.ranges.take(0)));
 }
 
@@ -22,14 +22,15 @@ void RangeStore::start(Step& step) {
 
 void RangeStore::on_settings(Step& step, const Settings& settings) {
   queue_.set(step, settings.front.requests);
-  ranges_.with_part(step, 0, [&](Ranges& all) {
-    all.on_settings(step, settings.ranges, settings.front.copy_settings());
+  ranges_.with_part(step, 0, [&](Ranges& host) {
+    host.on_settings(step, settings.ranges, settings.front.copy_settings());
   });
 }
 
-std::string RangeStore::on_admin_command(Step& step, std::string_view words) {
+std::string RangeStore::on_admin_command(Step& step, std::string_view command_line) {
   std::string refused;
-  ranges_.with_part(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+  ranges_.with_part(step, 0,
+                    [&](Ranges& host) { refused = host.on_admin_command(step, command_line); });
   drain_replies(step);
   return refused;
 }
@@ -38,40 +39,40 @@ void RangeStore::drain_replies(Step& step) {
   for (const auto range : ranges_.find(0)->take_changed_ranges()) {
     StoreCopy* const copy = ranges_.find(0)->find(range);
     if (copy == nullptr) {
-      abandon(step, range);
+      abandon_commands_of_range(step, range);
       continue;
     }
     for (const auto& answer : copy->drain_replies()) {
       const Request* const request = request_of(answer);
       if (request == nullptr) continue;
       if (answer.result.status == consensus::Status::elsewhere)
-        finish(step, *copy, answer, owner_of(request->key));
-      else finish(step, *copy, answer, ranges().leader_of(range));
+        finish_command(step, *copy, answer, owner_of(request->key));
+      else finish_command(step, *copy, answer, ranges().leader_of(range));
     }
   }
 }
 
 partitioning::Table RangeStore::table() const {
   partitioning::Table now = ranges().directory().table();
-  for (const auto range : ranges().numbers())
+  for (const auto range : ranges().range_ids())
     if (const auto shard = ranges().leader_of(range)) now.merge_newer(*shard);
   return now;
 }
 
 const partitioning::Shard& RangeStore::range_of(const std::string& key) const {
-  const auto& known = ranges().directory().table();
-  return *known.find(partitioning::point_of(known.order, key));
+  const auto& table = ranges().directory().table();
+  return *table.find(partitioning::point_of(table.order, key));
 }
 
 partitioning::Shard RangeStore::owner_of(const std::string& key) const {
   const partitioning::Shard& reported = range_of(key);
-  const auto own = ranges().leader_of(reported.id);
-  return own && own->epoch > reported.epoch ? *own : reported;
+  const auto leader = ranges().leader_of(reported.id);
+  return leader && leader->epoch > reported.epoch ? *leader : reported;
 }
 
 // Rejected requests count too, since they are the load that a split should relieve.
 void RangeStore::on_message(Step& step, core::NodeId from, const Request& m) {
-  ranges_.find(0)->count(step, m.key, m.function == Function::get);
+  ranges_.find(0)->count_load(step, m.key, m.function == Function::get);
   queue_.on_request(step, from, m);
 }
 
@@ -81,9 +82,10 @@ void RangeStore::on_message(Step& step, core::NodeId from, const AskTable&) {
 }
 
 void RangeStore::on_message(Step& step, core::NodeId from, const Probe& m) {
-  const auto all = ranges().numbers();
-  const bool reachable = std::any_of(
-      all.begin(), all.end(), [&](auto range) { return ranges().leader_of(range).has_value(); });
+  const auto range_ids = ranges().range_ids();
+  const bool reachable = std::any_of(range_ids.begin(), range_ids.end(), [&](auto range) {
+    return ranges().leader_of(range).has_value();
+  });
   queue_.on_probe(step, from, m, reachable);
 }
 
@@ -94,10 +96,10 @@ void RangeStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
   const consensus::RangeId range = range_of(request->key).id;
   const StoreCopy* const copy = ranges().find(range);
   if (copy == nullptr) return redirect(step, timer.key, owner_of(request->key));
-  consensus::Command command = begin(step, timer.key, range, *copy);
-  ranges_.with_part(step, 0, [&](Ranges& all) {
-    all.with_replica(step, range,
-                     [&](StoreCopy& store) { store.submit(step, std::move(command)); });
+  consensus::Command command = start_command(step, timer.key, range, *copy);
+  ranges_.with_part(step, 0, [&](Ranges& host) {
+    host.with_replica(step, range,
+                      [&](StoreCopy& store) { store.submit(step, std::move(command)); });
   });
   drain_replies(step);
 }
@@ -111,16 +113,16 @@ void RangeStore::report_leaders() {
 }
 
 RangeStore::Insides RangeStore::insides() const {
-  const auto copies = ranges().numbers();
+  const auto copies = ranges().range_ids();
   Insides shown{copies.size(),       ranges().led_ranges().size(), 0,
                 queue_.open_count(), queue_.worker_stats(),        leaders_};
-  for (const auto range : copies) shown.keys += ranges().find(range)->store().keys();
+  for (const auto range : copies) shown.keys += ranges().find(range)->store().key_count();
   return shown;
 }
 
 // A node counts as a leader if it leads at least one range.
 core::RoleInfo RangeStore::role_info() const {
-  const auto copies = ranges().numbers();
+  const auto copies = ranges().range_ids();
   return copies.size() == 1 ? ranges().find(copies[0])->role_info() : ranges().role_info();
 }
 

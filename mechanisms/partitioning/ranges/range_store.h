@@ -44,7 +44,7 @@ class RangeStore : public StoreFrontend {
   void on_part(Step& step, core::Parts<Ranges, "">&, std::uint64_t) { drain_replies(step); }
   void on_settings(Step& step, const Settings& settings);
   // A command for one range (consensus::kRangeCommands), or one passed to every range's server.
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
   friend bool operator==(const RangeStore&, const RangeStore&) = default;

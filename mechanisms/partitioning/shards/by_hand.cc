@@ -70,10 +70,10 @@ std::string Placement::set_replicas(core::Time now, ShardId id, std::vector<core
   const Shard* shard = find(id);
   if (shard == nullptr) return "there is no shard " + std::to_string(id);
   if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
-  std::vector<core::NodeId> all = nodes;
-  all.push_back(shard->owner);
-  std::sort(all.begin(), all.end());
-  if (std::adjacent_find(all.begin(), all.end()) != all.end())
+  std::vector<core::NodeId> replicas = nodes;
+  replicas.push_back(shard->owner);
+  std::sort(replicas.begin(), replicas.end());
+  if (std::adjacent_find(replicas.begin(), replicas.end()) != replicas.end())
     return "two copies would be on one node: its owner already has one";
   if (nodes == shard->replicas) return "they already have copies";
   pending_[id] = {shard->epoch, now, {}, {}};

@@ -46,9 +46,9 @@ struct Cell {
   void record_operation(const AppliedOperation& item, std::size_t most) {
     done.push_back(item);
     if (done.size() <= most) return;
-    const auto kept = done.end() - static_cast<std::ptrdiff_t>(most);
-    for (auto it = done.begin(); it != kept; ++it) results.erase(it->operation);
-    done.erase(done.begin(), kept);
+    const auto first_retained = done.end() - static_cast<std::ptrdiff_t>(most);
+    for (auto it = done.begin(); it != first_retained; ++it) results.erase(it->operation);
+    done.erase(done.begin(), first_retained);
   }
 };
 

@@ -14,6 +14,8 @@ inline constexpr core::Descriptor kShard{
     .nodes = 3,
     .guarantees = {"Every key has one owner", "Linearizable for each key",
                    "No acknowledged write is lost when shards split or move"},
+    .workers = {.count = "workers", .time = "time"},
+    .sharding = {.holds_shards = true},
 };
 
 inline constexpr core::Descriptor kPlacement{
@@ -23,6 +25,7 @@ inline constexpr core::Descriptor kPlacement{
     .products = "TiKV Placement Driver",
     .purpose = core::NodeCategory::coordination,
     .guarantees = {"Every key belongs to exactly one shard"},
+    .sharding = {.order_setting = "order"},
 };
 
 }  // namespace descriptors

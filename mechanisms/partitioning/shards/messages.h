@@ -57,6 +57,7 @@ struct MoveChunk {
 struct ChunkAck {
   MoveAttempt attempt{};
   std::uint64_t number{};
+  static constexpr bool kReply = true;
   FIELDS(ChunkAck, attempt, number)
 };
 

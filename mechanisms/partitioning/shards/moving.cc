@@ -6,18 +6,18 @@
 namespace sharding {
 
 std::string ShardStore::execute_order(core::Time now, const MoveShard& move, StoreOutput& out) {
-  const auto held = durable_.kept.held.find(move.shard);
-  if (held == durable_.kept.held.end()) return "it is not on this node";
-  if (held->second.shard.epoch != move.epoch) return "its epoch does not match";
+  const auto owned = durable_.kept.held.find(move.shard);
+  if (owned == durable_.kept.held.end()) return "it is not on this node";
+  if (owned->second.shard.epoch != move.epoch) return "its epoch does not match";
   if (is_moving(move.shard)) return "it is already being moved";
   if (move.to == self_ || move.to == core::kNobody) return "it cannot be moved there";
-  const MoveAttempt attempt{move.shard, move.epoch, held->second.attempts + 1};
+  const MoveAttempt attempt{move.shard, move.epoch, owned->second.attempts + 1};
   // Durable, so that after a crash no reply to this attempt is mistaken for a reply to another.
   persist(SaveMoveStart{attempt}, out);
   OutgoingMove& begun = outgoing_[move.shard];
   begun.attempt = attempt;
   begun.to = move.to;
-  begun.copied = held->second.shard.range.from;
+  begun.copied = owned->second.shard.range.from;
   begun.send_at = now;
   begun.resend_at = now + settings_.resend;
   begun.give_up_at = now + settings_.give_up;
@@ -33,18 +33,18 @@ std::size_t ShardStore::OutgoingMove::remaining_rows() const {
 
 // Queues the next chunk after those in flight. Returns false if there is nothing more to send yet.
 bool ShardStore::next_chunk(OutgoingMove& move) const {
-  const OwnedShard& held = durable_.kept.held.at(move.attempt.shard);
+  const OwnedShard& owned = durable_.kept.held.at(move.attempt.shard);
   MoveChunk chunk{.attempt = move.attempt,
                   .number = move.sent + 1,
                   .snapshot = !move.all_copied,
                   .rows = {},
-                  .range = held.shard.range};
+                  .range = owned.shard.range};
   if (!move.all_copied) {
     chunk.rows =
-        held.store.scan_bytes({move.copied, held.shard.range.until}, settings_.chunk_bytes);
+        owned.store.scan_bytes({move.copied, owned.shard.range.until}, settings_.chunk_bytes);
     // The last point followed by a zero byte is the next possible point.
     if (!chunk.rows.empty()) move.copied = chunk.rows.back().point + '\0';
-    move.all_copied = held.store.scan({move.copied, held.shard.range.until}, 1).empty();
+    move.all_copied = owned.store.scan({move.copied, owned.shard.range.until}, 1).empty();
   } else {
     std::size_t count = 0;
     for (std::uint64_t bytes = 0; count < move.log.size() && bytes < settings_.chunk_bytes; ++count)
@@ -92,8 +92,8 @@ bool ShardStore::advance_move(core::Time now, OutgoingMove& move, StoreOutput& o
 
 void ShardStore::hand_over_shard(core::Time now, const OutgoingMove& move, StoreOutput& out) {
   const ShardId id = move.attempt.shard;
-  const OwnedShard& held = durable_.kept.held.at(id);
-  HandOver over{.attempt = move.attempt, .shard = held.shard, .sequence = held.sequence};
+  const OwnedShard& owned = durable_.kept.held.at(id);
+  HandOver over{.attempt = move.attempt, .shard = owned.shard, .sequence = owned.sequence};
   over.shard.owner = move.to;
   // If the new owner was a replica, swap roles so that the number of copies stays the same.
   std::replace(over.shard.replicas.begin(), over.shard.replicas.end(), move.to, self_);
@@ -182,14 +182,15 @@ std::optional<core::Time> ShardStore::next_deadline() const {
 
 void ShardStore::on_message(core::Time, core::NodeId from, const MoveChunk& chunk,
                             StoreOutput& out) {
-  const ShardState& kept = durable_.kept;
+  const ShardState& state = durable_.kept;
   // Ignore a late chunk from an old move: the shard has since arrived here or gone elsewhere.
-  for (const Shard& known : kept.known.shards)
-    if (known.epoch > chunk.attempt.epoch && !intersection(known.range, chunk.range).empty())
+  for (const Shard& entry : state.known.shards)
+    if (entry.epoch > chunk.attempt.epoch && !intersection(entry.range, chunk.range).empty())
       return;
-  const auto receiving = kept.receiving.find(chunk.attempt.shard);
-  if (receiving != kept.receiving.end() && chunk.attempt < receiving->second.attempt) return;
-  const bool same = receiving != kept.receiving.end() && chunk.attempt == receiving->second.attempt;
+  const auto receiving = state.receiving.find(chunk.attempt.shard);
+  if (receiving != state.receiving.end() && chunk.attempt < receiving->second.attempt) return;
+  const bool same =
+      receiving != state.receiving.end() && chunk.attempt == receiving->second.attempt;
   const std::uint64_t have = same ? receiving->second.chunks : 0;
   if (chunk.number == have + 1) persist(chunk, out);
   out.send(from, ChunkAck{.attempt = chunk.attempt,
@@ -197,16 +198,16 @@ void ShardStore::on_message(core::Time, core::NodeId from, const MoveChunk& chun
 }
 
 void ShardStore::on_message(core::Time, core::NodeId from, const HandOver& over, StoreOutput& out) {
-  const ShardState& kept = durable_.kept;
-  const auto receiving = kept.receiving.find(over.shard.id);
-  if (receiving != kept.receiving.end() && receiving->second.attempt == over.attempt) {
+  const ShardState& state = durable_.kept;
+  const auto receiving = state.receiving.find(over.shard.id);
+  if (receiving != state.receiving.end() && receiving->second.attempt == over.attempt) {
     persist(SaveHandoffAccepted{over}, out);
     out.news.push_back(over.shard);
   } else {
     // Either a duplicate of a handoff already accepted, and perhaps passed on since, or one never
     // meant for this node.
-    const Shard* known = kept.known.find(over.shard.range.from);
-    if (known == nullptr || known->epoch < over.shard.epoch) return;
+    const Shard* existing = state.known.find(over.shard.range.from);
+    if (existing == nullptr || existing->epoch < over.shard.epoch) return;
   }
   out.send(from, Accepted{.shard = over.shard.id, .epoch = over.shard.epoch});
 }

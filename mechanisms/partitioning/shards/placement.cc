@@ -22,8 +22,8 @@ std::string PlacementSettings::conflict() const {
 
 void Placement::on_report(core::Time now, const ShardReport& report) {
   update_shard(now, report.shard);
-  const auto known = reports_.find(report.shard.id);
-  if (known == reports_.end() || known->second.shard.epoch <= report.shard.epoch)
+  const auto existing = reports_.find(report.shard.id);
+  if (existing == reports_.end() || existing->second.shard.epoch <= report.shard.epoch)
     reports_[report.shard.id] = report;
 }
 
@@ -53,15 +53,15 @@ double Placement::weight(const Shard& shard) const {
 
 // Each node's total, including shards being moved to it.
 Placement::NodeTotals Placement::node_totals(const std::vector<core::NodeId>& nodes) const {
-  NodeTotals all;
-  for (const core::NodeId node : nodes) all[node] = 0;
+  NodeTotals totals;
+  for (const core::NodeId node : nodes) totals[node] = 0;
   for (const Shard& shard : table_.shards) {
     const auto pending = pending_.find(shard.id);
     const bool moves = pending != pending_.end() && pending->second.to != core::kNobody;
-    const auto node = all.find(moves ? pending->second.to : shard.owner);
-    if (node != all.end()) node->second += weight(shard);
+    const auto node = totals.find(moves ? pending->second.to : shard.owner);
+    if (node != totals.end()) node->second += weight(shard);
   }
-  return all;
+  return totals;
 }
 
 std::optional<core::Time> Placement::last_changed(ShardId shard) const {
@@ -113,10 +113,10 @@ std::vector<AddressedOrder> Placement::plan_orders(core::Time now,
                                                    const std::vector<core::NodeId>& nodes) {
   std::vector<AddressedOrder> out;
   expire_pending(now);
-  split(now, out);
-  merge(now, out);
+  order_splits(now, out);
+  order_merges(now, out);
   set_replicas(now, nodes, out);
-  while (settings_.balance != BalanceBy::nothing && balance(now, nodes, out)) {}
+  while (settings_.balance != BalanceBy::nothing && order_balancing_move(now, nodes, out)) {}
   return out;
 }
 
@@ -134,7 +134,7 @@ void Placement::expire_pending(core::Time now) {
   std::erase_if(pending_, gone);
 }
 
-void Placement::split(core::Time now, std::vector<AddressedOrder>& out) {
+void Placement::order_splits(core::Time now, std::vector<AddressedOrder>& out) {
   for (const Shard& shard : table_.shards) {
     if (!can_take_order(now, shard)) continue;
     const ShardReport& report = *report_of(shard);
@@ -148,7 +148,7 @@ void Placement::split(core::Time now, std::vector<AddressedOrder>& out) {
   }
 }
 
-void Placement::merge(core::Time now, std::vector<AddressedOrder>& out) {
+void Placement::order_merges(core::Time now, std::vector<AddressedOrder>& out) {
   if (settings_.merge_bytes == 0) return;
   for (std::size_t i = 0; i + 1 < table_.shards.size(); ++i) {
     const Shard &left = table_.shards[i], &right = table_.shards[i + 1];
@@ -204,8 +204,8 @@ void Placement::set_replicas(core::Time now, const std::vector<core::NodeId>& no
 }
 
 // Orders the most helpful move. Returns false if no move helps or none is allowed.
-bool Placement::balance(core::Time now, const std::vector<core::NodeId>& nodes,
-                        std::vector<AddressedOrder>& out) {
+bool Placement::order_balancing_move(core::Time now, const std::vector<core::NodeId>& nodes,
+                                     std::vector<AddressedOrder>& out) {
   std::vector<partitioning::MovableCopy> candidates;
   for (const Shard& shard : table_.shards)
     if (can_take_order(now, shard))
@@ -225,13 +225,13 @@ bool Placement::balance(core::Time now, const std::vector<core::NodeId>& nodes,
 }
 
 double Placement::imbalance(const std::vector<core::NodeId>& nodes) const {
-  const NodeTotals all = node_totals(nodes);
+  const NodeTotals totals = node_totals(nodes);
   double total = 0, most = 0;
-  for (const auto& [node, sum] : all) {
+  for (const auto& [node, sum] : totals) {
     total += sum;
     most = std::max(most, sum);
   }
-  return total > 0 ? (most * static_cast<double>(all.size()) / total - 1) * 100 : 0;
+  return total > 0 ? (most * static_cast<double>(totals.size()) / total - 1) * 100 : 0;
 }
 
 }  // namespace sharding

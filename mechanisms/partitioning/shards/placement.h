@@ -110,9 +110,9 @@ struct AddressedOrder {
 // 105562).
 template <class KeyOrder>
 void add_order(std::vector<AddressedOrder>& out, core::NodeId to, KeyOrder order) {
-  AddressedOrder& one = out.emplace_back();
-  one.to = to;
-  one.order.template emplace<KeyOrder>(std::move(order));
+  AddressedOrder& entry = out.emplace_back();
+  entry.to = to;
+  entry.order.template emplace<KeyOrder>(std::move(order));
 }
 
 class Placement {
@@ -168,12 +168,12 @@ class Placement {
   void order_move(core::Time now, const Shard& shard, core::NodeId to,
                   std::vector<AddressedOrder>& out);
   void expire_pending(core::Time now);
-  void split(core::Time now, std::vector<AddressedOrder>& out);
-  void merge(core::Time now, std::vector<AddressedOrder>& out);
+  void order_splits(core::Time now, std::vector<AddressedOrder>& out);
+  void order_merges(core::Time now, std::vector<AddressedOrder>& out);
   void set_replicas(core::Time now, const std::vector<core::NodeId>& nodes,
                     std::vector<AddressedOrder>& out);
-  bool balance(core::Time now, const std::vector<core::NodeId>& nodes,
-               std::vector<AddressedOrder>& out);
+  bool order_balancing_move(core::Time now, const std::vector<core::NodeId>& nodes,
+                            std::vector<AddressedOrder>& out);
 
   PlacementSettings settings_;
   Table table_;

@@ -20,9 +20,9 @@ std::vector<std::string> split_commas(std::string_view text) {
 }
 
 // The cluster's initial table, or the one already on disk.
-Table initial_table(const Table& kept, const DriverSettings& settings,
+Table initial_table(const Table& saved, const DriverSettings& settings,
                     const std::vector<core::NodeId>& servers) {
-  if (!kept.shards.empty() || servers.empty()) return kept;
+  if (!saved.shards.empty() || servers.empty()) return saved;
   if (settings.order == KeyOrder::key)
     return partitioning::range_table(split_commas(settings.split_points), servers,
                                      settings.replicas);
@@ -111,10 +111,10 @@ void PlacementDriver::publish_table(Step& step) const {
 }
 
 std::vector<core::NodeId> PlacementDriver::live_nodes(core::Time now) const {
-  std::vector<core::NodeId> all;
+  std::vector<core::NodeId> nodes;
   for (const auto& [node, at] : last_contact_)
-    if (now - at <= settings_.interval * kMissed) all.push_back(node);
-  return all;
+    if (now - at <= settings_.interval * kMissed) nodes.push_back(node);
+  return nodes;
 }
 
 void PlacementDriver::update_shard(Step& step, const Shard& shard) {
@@ -172,24 +172,26 @@ std::string PlacementDriver::set_replicas(core::Time now, ShardId shard, std::st
 }
 
 std::string PlacementDriver::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
+  const auto tokens = core::split_words(line);
   std::vector<AddressedOrder> orders;
   std::string why;
   ShardId shard_id = 0, other = 0;
-  const bool numbered = words.size() > 1 && core::parse(words[1], shard_id);
-  if (numbered && words[0] == "split" &&
-      (words.size() == 2 || (words.size() == 4 && words[2] == "at"))) {
+  const bool numbered = tokens.size() > 1 && core::parse(tokens[1], shard_id);
+  if (numbered && tokens[0] == "split" &&
+      (tokens.size() == 2 || (tokens.size() == 4 && tokens[2] == "at"))) {
     std::string at;
-    if (words.size() == 4) at = align_split_point(table().order, point_of(table().order, words[3]));
+    if (tokens.size() == 4)
+      at = align_split_point(table().order, point_of(table().order, tokens[3]));
     why = placement_.split(step.now, shard_id, at, orders);
-  } else if (numbered && words[0] == "merge" && words.size() == 3 && core::parse(words[2], other)) {
+  } else if (numbered && tokens[0] == "merge" && tokens.size() == 3 &&
+             core::parse(tokens[2], other)) {
     why = placement_.merge(step.now, shard_id, other, orders);
-  } else if (numbered && words[0] == "move" && words.size() == 3) {
-    const core::NodeId to = find_server(words[2]);
-    why = to == core::kNobody ? "there is no shard server `" + words[2] + "`"
+  } else if (numbered && tokens[0] == "move" && tokens.size() == 3) {
+    const core::NodeId to = find_server(tokens[2]);
+    why = to == core::kNobody ? "there is no shard server `" + tokens[2] + "`"
                               : placement_.move(step.now, shard_id, to, orders);
-  } else if (numbered && words[0] == "copy" && words.size() == 3) {
-    why = set_replicas(step.now, shard_id, words[2], orders);
+  } else if (numbered && tokens[0] == "copy" && tokens.size() == 3) {
+    why = set_replicas(step.now, shard_id, tokens[2], orders);
   } else {
     return clients::format_expected_commands(kAdminCommands);
   }
@@ -199,17 +201,17 @@ std::string PlacementDriver::on_admin_command(Step& step, std::string_view line)
 
 // --- Invariants.
 
-std::string DriverInvariants::after(std::span<const PlacementDriver* const> all,
+std::string DriverInvariants::after(std::span<const PlacementDriver* const> nodes,
                                     std::size_t stepped) {
-  const PlacementDriver* node = all[stepped];
+  const PlacementDriver* node = nodes[stepped];
   if (node == nullptr) return "";
   if (const auto why = check_full_coverage(node->table());
       !why.empty() && !node->table().shards.empty())
     return why;
-  Table& known = last_tables_[stepped];
-  if (known.shards != node->table().shards) {
-    if (const auto why = check_table_monotonic(known, node->table()); !why.empty()) return why;
-    known = node->table();
+  Table& last = last_tables_[stepped];
+  if (last.shards != node->table().shards) {
+    if (const auto why = check_table_monotonic(last, node->table()); !why.empty()) return why;
+    last = node->table();
   }
   const auto& ordered = node->last_order();
   if (ordered.rested && *ordered.rested < node->settings().rules.cool_down)

@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/partitioning/shards/placement.h"
 #include "mechanisms/partitioning/shards/shard_state.h"
 #include "mechanisms/serving/messages.h"
@@ -76,7 +76,7 @@ class PlacementDriver {
     Table table;
     clients::DurableCounter ids;
     using Writes = core::Types<ShardState, SaveRoute, clients::ReserveNumbers>;
-    void apply(const ShardState& all) { table = all.known; }
+    void apply(const ShardState& state) { table = state.known; }
     void apply(const SaveRoute& save_route) {
       if (table.merge_newer(save_route.shard)) ++table.version;
     }
@@ -120,7 +120,7 @@ class PlacementDriver {
   void start(Step& step);
   void on_settings(Step& step, const Settings& settings);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   void on_message(Step& step, core::NodeId from, const ShardReport& m);
   // Changes reported by a shard's owner.
   void on_message(Step& step, core::NodeId from, const Table& m);
@@ -168,7 +168,7 @@ class PlacementDriver {
 // Guarantee 1 of placement.h, and guarantee 1 above.
 class DriverInvariants {
  public:
-  std::string after(std::span<const PlacementDriver* const> all, std::size_t stepped);
+  std::string after(std::span<const PlacementDriver* const> nodes, std::size_t stepped);
 
  private:
   std::map<std::size_t, Table> last_tables_;

@@ -20,16 +20,16 @@ bool same_range(const Shard& a, const Shard& b) {
 
 // --- The owner's side.
 
-void ReadReplicas::on_writes(const OwnedShard& held, std::span<const Row> rows,
+void ReadReplicas::on_writes(const OwnedShard& owned, std::span<const Row> rows,
                              ReadReplicaOutput& out) {
-  const auto it = feeds_.find(held.shard.id);
+  const auto it = feeds_.find(owned.shard.id);
   if (it == feeds_.end()) return;
   ReplicationFeed& feed = it->second;
   for (const Row& row : rows) {
     feed.log.push_back(row);
     if (feed.log.size() - feed.gone > settings_.backlog) ++feed.gone;
   }
-  feed.sequence = held.sequence;
+  feed.sequence = owned.sequence;
   // Trim in batches, since erasing one row would shift all the others.
   if (2 * feed.gone > feed.log.size())
     feed.log.erase(feed.log.begin(),
@@ -51,45 +51,46 @@ void ReadReplicas::announce(const ReplicationFeed& feed, ReadReplicaOutput& out)
                                         .oldest = feed.oldest()}});
 }
 
-void ReadReplicas::reconcile(core::Time now, const ShardState& kept, ReadReplicaOutput& out) {
+void ReadReplicas::reconcile(core::Time now, const ShardState& state, ReadReplicaOutput& out) {
   std::erase_if(feeds_, [&](const auto& entry) {
-    const auto held = kept.held.find(entry.first);
-    return held == kept.held.end() || held->second.shard.replicas.empty();
+    const auto owned = state.held.find(entry.first);
+    return owned == state.held.end() || owned->second.shard.replicas.empty();
   });
-  for (const auto& [id, held] : kept.held) {
-    if (held.shard.replicas.empty()) continue;
+  for (const auto& [id, owned] : state.held) {
+    if (owned.shard.replicas.empty()) continue;
     if (feeds_.empty()) announce_at_ = now + settings_.announce;
     const auto [it, fresh] = feeds_.try_emplace(id);
     ReplicationFeed& feed = it->second;
-    if (!fresh && feed.shard.epoch == held.shard.epoch) continue;
+    if (!fresh && feed.shard.epoch == owned.shard.epoch) continue;
     // A different range means a different log.
-    if (!same_range(feed.shard, held.shard) || feed.sequence != held.sequence)
-      feed = {held.shard, held.sequence, {}, 0};
-    feed.shard = held.shard;
+    if (!same_range(feed.shard, owned.shard) || feed.sequence != owned.sequence)
+      feed = {owned.shard, owned.sequence, {}, 0};
+    feed.shard = owned.shard;
     announce(feed, out);
   }
   std::erase_if(copies_, [&](const auto& entry) {
     const Shard& shard = entry.second.shard;
-    return std::any_of(kept.known.shards.begin(), kept.known.shards.end(), [&](const Shard& known) {
-      if (known.epoch <= shard.epoch || intersection(known.range, shard.range).empty())
-        return false;
-      return !same_range(known, shard) || !has_copy(known, self_);
-    });
+    return std::any_of(
+        state.known.shards.begin(), state.known.shards.end(), [&](const Shard& candidate) {
+          if (candidate.epoch <= shard.epoch || intersection(candidate.range, shard.range).empty())
+            return false;
+          return !same_range(candidate, shard) || !has_copy(candidate, self_);
+        });
   });
 }
 
-void ReadReplicas::tick(core::Time now, const ShardState& kept, ReadReplicaOutput& out) {
+void ReadReplicas::tick(core::Time now, const ShardState& state, ReadReplicaOutput& out) {
   if (now < announce_at_) return;
   announce_at_ = now + settings_.announce;
-  reconcile(now, kept, out);
+  reconcile(now, state, out);
   for (const auto& [id, feed] : feeds_) announce(feed, out);
 }
 
-void ReadReplicas::on_message(core::NodeId from, const FetchCopy& ask, const ShardState& kept,
+void ReadReplicas::on_message(core::NodeId from, const FetchCopy& ask, const ShardState& state,
                               ReadReplicaOutput& out) {
   const auto it = feeds_.find(ask.shard);
-  const auto held = kept.held.find(ask.shard);
-  if (it == feeds_.end() || held == kept.held.end()) return;
+  const auto owned = state.held.find(ask.shard);
+  if (it == feeds_.end() || owned == state.held.end()) return;
   const ReplicationFeed& feed = it->second;
   if (feed.shard.epoch.version != ask.epoch.version || !has_copy(feed.shard, from)) return;
   if (ask.rows) {
@@ -101,10 +102,10 @@ void ReadReplicas::on_message(core::NodeId from, const FetchCopy& ask, const Sha
                   .next = {},
                   .last = false};
     const Range rest{ask.from, feed.shard.range.until};
-    part.rows = held->second.store.scan_bytes(rest, settings_.chunk_bytes);
+    part.rows = owned->second.store.scan_bytes(rest, settings_.chunk_bytes);
     // The last point followed by a zero byte is the next possible point.
     part.next = part.rows.empty() ? ask.from : part.rows.back().point + '\0';
-    part.last = held->second.store.scan({part.next, rest.until}, 1).empty();
+    part.last = owned->second.store.scan({part.next, rest.until}, 1).empty();
     return out.sends.push_back({from, std::move(part)});
   }
   CopyWrites writes{.shard = feed.shard,
@@ -178,10 +179,10 @@ void ReadReplicas::apply_writes(ReadReplica& copy, const CopyWrites& writes) con
 }
 
 void ReadReplicas::on_message(core::Time now, core::NodeId from, const CopyWrites& writes,
-                              const Table& known, core::Rng& rng, ReadReplicaOutput& out) {
+                              const Table& table, core::Rng& rng, ReadReplicaOutput& out) {
   const Shard& shard = writes.shard;
   if (shard.owner != from || !has_copy(shard, self_)) return;
-  for (const Shard& item : known.shards)
+  for (const Shard& item : table.shards)
     if (item.epoch > shard.epoch && !intersection(item.range, shard.range).empty()) return;
   const auto [it, fresh] = copies_.try_emplace(shard.id);
   ReadReplica& copy = it->second;
@@ -208,8 +209,8 @@ const ReadReplica* ReadReplicas::find(Epoch assumed, const std::string& point) c
   return nullptr;
 }
 
-const ReadReplica* ReadReplicas::serving(core::Time now, Epoch assumed,
-                                         const std::string& point) const {
+const ReadReplica* ReadReplicas::find_serving_replica(core::Time now, Epoch assumed,
+                                                      const std::string& point) const {
   const ReadReplica* copy = find(assumed, point);
   if (copy == nullptr) return nullptr;
   if (!copy->is_complete() && !settings_.flaws.serve_partial_copy) return nullptr;

@@ -145,29 +145,30 @@ class ReadReplicas {
 
   // --- The owner's side.
   // Records the latest write to a shard.
-  void on_write(const OwnedShard& held, const Row& row, ReadReplicaOutput& out) {
-    on_writes(held, {&row, 1}, out);
+  void on_write(const OwnedShard& owned, const Row& row, ReadReplicaOutput& out) {
+    on_writes(owned, {&row, 1}, out);
   }
   // The rows of a transaction.
-  void on_writes(const OwnedShard& held, std::span<const Row> rows, ReadReplicaOutput& out);
-  void on_message(core::NodeId from, const FetchCopy& ask, const ShardState& kept,
+  void on_writes(const OwnedShard& owned, std::span<const Row> rows, ReadReplicaOutput& out);
+  void on_message(core::NodeId from, const FetchCopy& ask, const ShardState& state,
                   ReadReplicaOutput& out);
   // Call when the node's state changes. Starts feeds for shards with replicas, stops feeds for
   // shards it no longer owns, and drops replicas whose range has changed or that are no longer
   // assigned here.
-  void reconcile(core::Time now, const ShardState& kept, ReadReplicaOutput& out);
+  void reconcile(core::Time now, const ShardState& state, ReadReplicaOutput& out);
   // Announces the owner's position. Call when next_deadline().
-  void tick(core::Time now, const ShardState& kept, ReadReplicaOutput& out);
+  void tick(core::Time now, const ShardState& state, ReadReplicaOutput& out);
   std::optional<core::Time> next_deadline() const {
     return feeds_.empty() ? std::nullopt : std::optional(announce_at_);
   }
 
   // --- The replica's side. `known` must already include the message's own entry.
   void on_message(core::Time now, core::NodeId from, const CopyRows& part, ReadReplicaOutput& out);
-  void on_message(core::Time now, core::NodeId from, const CopyWrites& writes, const Table& known,
+  void on_message(core::Time now, core::NodeId from, const CopyWrites& writes, const Table& table,
                   core::Rng& rng, ReadReplicaOutput& out);
   // The replica that can serve a read of this point; null if there is none.
-  const ReadReplica* serving(core::Time now, Epoch assumed, const std::string& point) const;
+  const ReadReplica* find_serving_replica(core::Time now, Epoch assumed,
+                                          const std::string& point) const;
   // Whether this node should have a replica, in which case a read that it cannot serve was sent
   // here on purpose.
   bool should_have_copy(Epoch assumed, const std::string& point) const {

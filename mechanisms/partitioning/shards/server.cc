@@ -86,7 +86,7 @@ Reply Server::perform(Step& step, const Request& request, StoreOutput& out) {
     count_load(step, request, point);
     if (!found.rows.empty()) cell = decode_cell(*found.rows.front().value);
   }
-  wanted_.count(request.key);
+  wanted_.record_access(request.key);
   if (serving::is_write(request.function)) return write(step, request, point, std::move(cell), out);
   Reply reply;
   reply.version = cell.version;
@@ -170,7 +170,7 @@ Reply Server::apply_write_request(Step& step, const Request& request,
 const ReadReplica* Server::read_replica_for(Step& step, const Request& request,
                                             const std::string& point) {
   if (serving::is_write(request.function) || request.epoch == Epoch{}) return nullptr;
-  const ReadReplica* copy = copies_.serving(step.now, request.epoch, point);
+  const ReadReplica* copy = copies_.find_serving_replica(step.now, request.epoch, point);
   if (copy == nullptr) {
     if (copies_.should_have_copy(request.epoch, point)) step.count(kReplicaRefused);
     return nullptr;
@@ -227,7 +227,8 @@ void Server::count_load(Step& step, const Request& request, const std::string& p
   // Reset the load of split halves and newly received shards.
   if (it->second.epoch != shard->epoch)
     it->second = {shard->epoch, LoadSample(settings_.load_window)};
-  it->second.sample.count(step.now, point, *step.rng, !serving::is_write(request.function));
+  it->second.sample.record_request(step.now, point, *step.rng,
+                                   !serving::is_write(request.function));
 }
 
 // --- Moves and the placement driver.
@@ -352,10 +353,10 @@ void Server::apply_output(Step& step, const ReadReplicaOutput& out) {
   arm_timer(step, TimerKind::copy, copies_.next_deadline(), copies_armed_);
 }
 
-void Server::finish_order(Step& step, std::string_view what, ShardId shard, const std::string& why,
-                          StoreOutput& out) {
+void Server::finish_order(Step& step, std::string_view action, ShardId shard,
+                          const std::string& why, StoreOutput& out) {
   if (!why.empty())
-    step.refuse("cannot " + std::string(what) + " shard " + std::to_string(shard) + ": " + why);
+    step.refuse("cannot " + std::string(action) + " shard " + std::to_string(shard) + ": " + why);
   apply_output(step, out);
   if (why.empty()) send_reports(step);
 }
@@ -369,8 +370,8 @@ void Server::apply_output(Step& step, StoreOutput& out) {
   };
   const auto feed = [&](ShardId shard, std::span<const Row> rows) {
     report_rows(rows);
-    if (const auto held = shard_state().held.find(shard); held != shard_state().held.end())
-      copies_.on_writes(held->second, rows, copies);
+    if (const auto owned = shard_state().held.find(shard); owned != shard_state().held.end())
+      copies_.on_writes(owned->second, rows, copies);
   };
   for (const DurableChange& change : out.changes) {
     if (const auto* item = std::get_if<SaveRow>(&change)) feed(item->shard, {&item->row, 1});
@@ -406,23 +407,23 @@ void Server::send_reports(Step& step) {
   // A node without shards still reports, to show that it is up and can take some.
   if (shard_state().held.empty())
     return step.send(placement_, Table{.order = order, .version = 0, .shards = {}});
-  for (const auto& [id, held] : shard_state().held) {
-    ShardReport shard_report{.shard = held.shard,
-                             .rows = held.store.size(),
-                             .bytes = held.store.bytes(),
+  for (const auto& [id, owned] : shard_state().held) {
+    ShardReport shard_report{.shard = owned.shard,
+                             .rows = owned.store.size(),
+                             .bytes = owned.store.bytes(),
                              .load = 0,
                              .reads = 0,
-                             .size_cut = held.store.median_point(order),
+                             .size_cut = owned.store.median_point(order),
                              .load_cut = ""};
     if (const auto load = loads_.find(id);
-        load != loads_.end() && load->second.epoch == held.shard.epoch) {
+        load != loads_.end() && load->second.epoch == owned.shard.epoch) {
       load->second.sample.roll_window(step.now);
       shard_report.load = load->second.sample.rate();
       shard_report.reads = load->second.sample.read_rate();
       shard_report.load_cut = load->second.sample.split_point(order);
       // Discard a cut outside the shard's current range; its sample is outdated.
-      if (shard_report.load_cut <= held.shard.range.from ||
-          !held.shard.range.contains(shard_report.load_cut))
+      if (shard_report.load_cut <= owned.shard.range.from ||
+          !owned.shard.range.contains(shard_report.load_cut))
         shard_report.load_cut.clear();
     }
     step.send(placement_, std::move(shard_report));
@@ -448,8 +449,8 @@ void Server::report_metrics(Step& step) {
   step.gauge(kShardsOwned, now.shards);
   step.gauge(kShardRows, static_cast<double>(now.rows));
   double bytes = 0;
-  for (const auto& [id, held] : shard_state().held)
-    bytes += static_cast<double>(held.store.bytes());
+  for (const auto& [id, owned] : shard_state().held)
+    bytes += static_cast<double>(owned.store.bytes());
   step.gauge(kShardBytes, bytes);
   step.gauge(kReplicasOwned, static_cast<double>(copies_.complete_count()));
   if (!copies_.all().empty())
@@ -479,10 +480,10 @@ Server::Insides Server::insides() const {
   shown.waiting = static_cast<std::uint32_t>(queue_.workers().waiting_count());
   shown.work = queue_.worker_stats();
   shown.owners = owners_;
-  for (const auto& [id, held] : shard_state().held) {
+  for (const auto& [id, owned] : shard_state().held) {
     ++shown.shards;
     shown.moving += shards_.is_moving(id) ? 1 : 0;
-    shown.rows += held.store.size();
+    shown.rows += owned.store.size();
   }
   return shown;
 }

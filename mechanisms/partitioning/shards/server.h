@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "mechanisms/partitioning/heavy_hitters.h"
-#include "mechanisms/partitioning/key_ownership.h"
 #include "mechanisms/partitioning/load_sample.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/partitioning/shards/cell.h"
 #include "mechanisms/partitioning/shards/read_replicas.h"
 #include "mechanisms/partitioning/shards/shard_store.h"
@@ -197,7 +197,7 @@ class Server {
                                       const std::string& point);
   serving::Reply make_refusal(Step& step, const AccessResult& answer) const;
   void count_load(Step& step, const serving::Request& request, const std::string& point);
-  void finish_order(Step& step, std::string_view what, ShardId shard, const std::string& why,
+  void finish_order(Step& step, std::string_view action, ShardId shard, const std::string& why,
                     StoreOutput& out);
   void apply_output(Step& step, StoreOutput& out);
   void apply_output(Step& step, const ReadReplicaOutput& out);

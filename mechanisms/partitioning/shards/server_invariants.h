@@ -24,7 +24,7 @@ class ServerInvariants {
  public:
   // `all` is in group order, with null for nodes that are down or in the middle of a durable write.
   // Returns the violation, or an empty string.
-  std::string after(std::span<const Server* const> all, std::size_t stepped);
+  std::string after(std::span<const Server* const> servers, std::size_t stepped);
 
  private:
   // A node's state when it was last observed.
@@ -37,11 +37,11 @@ class ServerInvariants {
     // Complete replicas, by shard and range version.
     std::map<std::pair<ShardId, std::uint64_t>, std::uint64_t> places;
   };
-  std::string check_owners(std::span<const Server* const> all) const;
+  std::string check_owners(std::span<const Server* const> servers) const;
   std::string check_replies(const Server& node, const LastState& before);
   std::string check_no_lost_writes(const Server& node, const Shard& shard) const;
-  std::string check_replicas(std::span<const Server* const> all, const Server& node,
-                             LastState& seen) const;
+  std::string check_replicas(std::span<const Server* const> servers, const Server& node,
+                             LastState& last) const;
 
   std::vector<LastState> last_states_;
   // By point: the version of the last acknowledged write.

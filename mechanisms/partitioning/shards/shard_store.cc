@@ -34,19 +34,19 @@ void ShardStore::bootstrap(const Table& first, StoreOutput& out) {
 // into the answer.
 const OwnedShard* ShardStore::find_serving_shard(Epoch assumed, const std::string& point,
                                                  AccessResult& answer, StoreOutput& out) const {
-  const ShardState& kept = durable_.kept;
-  const Shard* newest = kept.known.find(point);
-  const auto held = newest == nullptr ? kept.held.end() : kept.held.find(newest->id);
-  if (held != kept.held.end() && held->second.shard.range.contains(point) &&
-      (assumed == Epoch{} || assumed == held->second.shard.epoch))
-    return &held->second;
+  const ShardState& state = durable_.kept;
+  const Shard* newest = state.known.find(point);
+  const auto owned = newest == nullptr ? state.held.end() : state.held.find(newest->id);
+  if (owned != state.held.end() && owned->second.shard.range.contains(point) &&
+      (assumed == Epoch{} || assumed == owned->second.shard.epoch))
+    return &owned->second;
   if (settings_.flaws.serve_after_handover)
-    for (const auto& [id, given] : kept.given)
+    for (const auto& [id, given] : state.given)
       if (given.hand_over.attempt.epoch == assumed && given.hand_over.shard.range.contains(point))
         return &given.held;
   // Callers may learn of a handoff before the new owner does; redirecting them would send them in
   // circles.
-  const bool on_its_way = newest != nullptr && newest->owner == self_ && held == kept.held.end();
+  const bool on_its_way = newest != nullptr && newest->owner == self_ && owned == state.held.end();
   if (newest == nullptr || newest->epoch < assumed || on_its_way) {
     answer.outcome = AccessResult::Outcome::busy;
     return nullptr;
@@ -58,25 +58,25 @@ const OwnedShard* ShardStore::find_serving_shard(Epoch assumed, const std::strin
 
 AccessResult ShardStore::get(Epoch assumed, const std::string& point, StoreOutput& out) const {
   AccessResult answer;
-  const OwnedShard* held = find_serving_shard(assumed, point, answer, out);
-  if (held == nullptr) return answer;
-  if (const std::string* value = held->store.get(point)) answer.rows.push_back({point, *value});
+  const OwnedShard* owned = find_serving_shard(assumed, point, answer, out);
+  if (owned == nullptr) return answer;
+  if (const std::string* value = owned->store.get(point)) answer.rows.push_back({point, *value});
   return answer;
 }
 
 AccessResult ShardStore::scan(Epoch assumed, const Range& range, std::size_t limit,
                               StoreOutput& out) const {
   AccessResult answer;
-  if (const OwnedShard* held = find_serving_shard(assumed, range.from, answer, out))
-    answer.rows = held->store.scan(range, limit);
+  if (const OwnedShard* owned = find_serving_shard(assumed, range.from, answer, out))
+    answer.rows = owned->store.scan(range, limit);
   return answer;
 }
 
 AccessResult ShardStore::put_all(Epoch assumed, std::span<const Row> rows, StoreOutput& out) {
   AccessResult answer;
-  const OwnedShard* held = find_serving_shard(assumed, rows.front().point, answer, out);
-  if (held == nullptr) return answer;
-  const ShardId shard = held->shard.id;
+  const OwnedShard* owned = find_serving_shard(assumed, rows.front().point, answer, out);
+  if (owned == nullptr) return answer;
+  const ShardId shard = owned->shard.id;
   const auto move = outgoing_.find(shard);
   if (move != outgoing_.end() && move->second.closing) {
     answer.outcome = AccessResult::Outcome::busy;
@@ -95,34 +95,34 @@ AccessResult ShardStore::put_all(Epoch assumed, std::span<const Row> rows, Store
 std::uint64_t ShardStore::next_sequence(Epoch assumed, const std::string& point) const {
   AccessResult unused;
   StoreOutput nothing;
-  const OwnedShard* held = find_serving_shard(assumed, point, unused, nothing);
-  return held == nullptr ? 0 : held->sequence + 1;
+  const OwnedShard* owned = find_serving_shard(assumed, point, unused, nothing);
+  return owned == nullptr ? 0 : owned->sequence + 1;
 }
 
 std::string ShardStore::execute_order(const SplitShard& split, StoreOutput& out) {
-  const ShardState& kept = durable_.kept;
-  const auto held = kept.held.find(split.shard);
-  if (held == kept.held.end()) return "it is not on this node";
-  const Shard& shard = held->second.shard;
+  const ShardState& state = durable_.kept;
+  const auto owned = state.held.find(split.shard);
+  if (owned == state.held.end()) return "it is not on this node";
+  const Shard& shard = owned->second.shard;
   if (shard.epoch != split.epoch) return "its epoch does not match";
   if (is_moving(split.shard)) return "it is being moved";
   if (split.at <= shard.range.from || !shard.range.contains(split.at))
     return "it cannot be split there: one half would be empty";
-  if (align_split_point(kept.known.order, split.at) != split.at)
+  if (align_split_point(state.known.order, split.at) != split.at)
     return "it cannot be split there: keys of one slot must stay together";
-  if (split.fresh == split.shard || kept.held.find(split.fresh) != kept.held.end())
+  if (split.fresh == split.shard || state.held.find(split.fresh) != state.held.end())
     return "the id of the right half is taken";
   persist(split, out);
-  out.news.push_back(kept.held.at(split.shard).shard);
-  out.news.push_back(kept.held.at(split.fresh).shard);
+  out.news.push_back(state.held.at(split.shard).shard);
+  out.news.push_back(state.held.at(split.fresh).shard);
   out.samples.push_back({&kSplits, 1});
   return "";
 }
 
 std::string ShardStore::execute_order(const MergeShards& merge, StoreOutput& out) {
-  const ShardState& kept = durable_.kept;
-  const auto left = kept.held.find(merge.left), right = kept.held.find(merge.right);
-  if (left == kept.held.end() || right == kept.held.end()) return "both must be on this node";
+  const ShardState& state = durable_.kept;
+  const auto left = state.held.find(merge.left), right = state.held.find(merge.right);
+  if (left == state.held.end() || right == state.held.end()) return "both must be on this node";
   if (left->second.shard.epoch != merge.left_epoch ||
       right->second.shard.epoch != merge.right_epoch)
     return "an epoch does not match";
@@ -131,15 +131,15 @@ std::string ShardStore::execute_order(const MergeShards& merge, StoreOutput& out
       left->second.shard.range.until != right->second.shard.range.from)
     return "they are not neighbors";
   persist(merge, out);
-  out.news.push_back(kept.held.at(merge.left).shard);
+  out.news.push_back(state.held.at(merge.left).shard);
   out.samples.push_back({&kMerges, 1});
   return "";
 }
 
 std::string ShardStore::execute_order(const SetReadReplicas& copy, StoreOutput& out) {
-  const auto held = durable_.kept.held.find(copy.shard);
-  if (held == durable_.kept.held.end()) return "it is not on this node";
-  if (held->second.shard.epoch != copy.epoch) return "its epoch does not match";
+  const auto owned = durable_.kept.held.find(copy.shard);
+  if (owned == durable_.kept.held.end()) return "it is not on this node";
+  if (owned->second.shard.epoch != copy.epoch) return "its epoch does not match";
   if (is_moving(copy.shard)) return "it is being moved";
   std::vector<core::NodeId> nodes = copy.replicas;
   nodes.push_back(self_);

@@ -15,26 +15,26 @@ constexpr unsigned kNumberBits = 40;
 
 // The live values, latest stamp first, so that the order does not depend on which nodes responded.
 std::vector<Value> live_values(const Versions& versions) {
-  std::vector<Value> all;
+  std::vector<Value> values;
   for (const Value& value : versions.values())
-    if (!value.gone) all.push_back(value);
-  std::stable_sort(all.begin(), all.end(), [](const Value& a, const Value& b) {
+    if (!value.gone) values.push_back(value);
+  std::stable_sort(values.begin(), values.end(), [](const Value& a, const Value& b) {
     return std::tie(b.stamp, b.text) < std::tie(a.stamp, a.text);
   });
-  return all;
+  return values;
 }
 
-std::string join_words(const std::set<std::string>& words) {
-  std::string all;
-  for (const auto& word : words) all += (all.empty() ? "" : " ") + word;
-  return all;
+std::string join_words(const std::set<std::string>& elements) {
+  std::string text;
+  for (const auto& word : elements) text += (text.empty() ? "" : " ") + word;
+  return text;
 }
 
 std::set<std::string> union_of(const std::vector<Value>& values) {
-  std::set<std::string> words;
+  std::set<std::string> elements;
   for (const Value& value : values)
-    for (auto& word : core::split_words(value.text)) words.insert(std::move(word));
-  return words;
+    for (auto& word : core::split_words(value.text)) elements.insert(std::move(word));
+  return elements;
 }
 
 }  // namespace
@@ -55,11 +55,11 @@ clients::KvOperation ClientProtocol::draw(const Settings&, core::Step& step,
   }
   kv_operation.function = core::Function::put;
   kv_operation.value = source.value(life, settings.load.value_bytes);
-  const auto known = session.own.read.find(kv_operation.key);
-  if (settings.merge == SiblingMerge::set && known != session.own.read.end()) {
-    auto words = union_of(live_values(known->second));
-    words.insert(std::move(kv_operation.value));
-    kv_operation.value = join_words(words);
+  const auto last_read = session.own.read.find(kv_operation.key);
+  if (settings.merge == SiblingMerge::set && last_read != session.own.read.end()) {
+    auto elements = union_of(live_values(last_read->second));
+    elements.insert(std::move(kv_operation.value));
+    kv_operation.value = join_words(elements);
   }
   return kv_operation;
 }
@@ -96,9 +96,9 @@ Request ClientProtocol::request(const Session& session) const {
   request.n = settings.n;
   request.r = settings.r;
   request.w = settings.w;
-  if (const auto known = session.own.read.find(request.key);
-      known != session.own.read.end() && request.function != Function::get)
-    request.context = known->second.context();
+  if (const auto last_read = session.own.read.find(request.key);
+      last_read != session.own.read.end() && request.function != Function::get)
+    request.context = last_read->second.context();
   return request;
 }
 
@@ -132,18 +132,18 @@ clients::ReplyAction ClientProtocol::on_receive(core::Step& step, core::NodeId, 
 void ClientProtocol::on_answered(core::Step& step, Session& session) {
   const bool reads = session.wants.function == core::Function::get;
   step.timing(reads ? kReadLatency : kWriteLatency, core::to_ms(step.now - session.began));
-  SessionState& own = session.own;
-  const clocks::VectorClock seen = own.read[session.wants.key].context();
+  SessionState& state = session.own;
+  const clocks::VectorClock context = state.read[session.wants.key].context();
   if (!reads) {
-    own.probes = settings.probe;
-    own.written = seen;
-  } else if (own.probes) {
+    state.probes = settings.probe;
+    state.written = context;
+  } else if (state.probes) {
     step.count(kProbes);
-    const bool stale = !seen.covers(own.written);
+    const bool stale = !context.covers(state.written);
     if (stale) step.count(kStale);
     stale_ = stale_ << 1 | (stale ? 1 : 0);
     step.gauge(kStaleShare, std::popcount(stale_) * 100.0 / 64);
-    own.probes = false;
+    state.probes = false;
   }
 }
 

@@ -134,19 +134,19 @@ void Replica::create_version(Step& step, Operation& operation) {
   const Request& request = operation.request;
   const Versions* found = find(request.key);
   Versions versions = found ? *found : Versions{};
-  clocks::VectorClock seen = request.context;
+  clocks::VectorClock context = request.context;
   const core::NodeId name = writer_id();
   // Counters up to the floor may belong to writes of this key whose tombstones are gone. None of
   // them is live.
   const auto mine = versions.by_server.find(name);
   if (minted_.floor > 0 && (mine == versions.by_server.end() || mine->second.values.empty()))
-    seen.counts[name] = std::max(seen.of(name), minted_.floor);
-  Value value{request.value, request.function == Function::del, step.now, seen};
+    context.counts[name] = std::max(context.of(name), minted_.floor);
+  Value value{request.value, request.function == Function::del, step.now, context};
   const bool by_clock = settings_.conflicts == ConflictResolution::newest;
   if (by_clock || settings_.flaws.merge_by_clock)
     add_stamped_value(step.now, versions, std::move(value));
   else {
-    versions.write(name, seen, std::move(value));
+    versions.write(name, context, std::move(value));
     named_ = true;
   }
   if (is_coordinator_only(operation.preferred)) {
@@ -154,8 +154,8 @@ void Replica::create_version(Step& step, Operation& operation) {
     return;
   }
   merge_versions(step, request.key, versions);
-  const Versions* kept = find(request.key);
-  operation.versions = kept ? *kept : std::move(versions);
+  const Versions* stored = find(request.key);
+  operation.versions = stored ? *stored : std::move(versions);
 }
 
 // Last write wins: all writes are treated as coming from one server, with their stamps as counters.
@@ -227,10 +227,10 @@ void Replica::send_to_target(Step& step, std::uint64_t number, Operation& operat
 // All of this node's versions of a key, including hints.
 Versions Replica::local_versions(const std::string& key) const {
   const Versions* found = find(key);
-  Versions all = found ? *found : Versions{};
+  Versions versions = found ? *found : Versions{};
   for (const auto& [whose, hint] : hints_)
-    if (whose.second == key) all.sync(hint.versions);
-  return all;
+    if (whose.second == key) versions.sync(hint.versions);
+  return versions;
 }
 
 // A node that stores a key because a request used a larger N must not drop it as a surplus copy.
@@ -283,10 +283,10 @@ bool Replica::counts_toward_quorum(const Target& target) const {
 void Replica::check_quorum(Step& step, std::uint64_t number) {
   Operation& operation = open_.at(number);
   std::uint32_t counted = 0;
-  bool all = true;
+  bool all_replied = true;
   for (const auto& [node, target] : operation.targets) {
     counted += counts_toward_quorum(target) ? 1 : 0;
-    all = all && target.answered;
+    all_replied = all_replied && target.answered;
   }
   if (!operation.told && counted >= operation.needed + operation.taking_over) {
     Reply reply{.id = operation.request.id,
@@ -298,7 +298,7 @@ void Replica::check_quorum(Step& step, std::uint64_t number) {
       reply.versions = keep_one_writers_values(reply.versions);
     reply_to_client(step, number, operation, std::move(reply));
   }
-  if (all) finish(step, number);
+  if (all_replied) finish_operation(step, number);
 }
 
 void Replica::reply_to_client(Step& step, std::uint64_t number, Operation& operation, Reply reply) {
@@ -337,10 +337,10 @@ void Replica::time_out(Step& step, std::uint64_t number) {
     }
   operation.widened = true;
   if (waits) return step.set_timer(TimerKind::operation, number, settings_.timeout);
-  finish(step, number);
+  finish_operation(step, number);
 }
 
-void Replica::finish(Step& step, std::uint64_t number) {
+void Replica::finish_operation(Step& step, std::uint64_t number) {
   const auto it = open_.find(number);
   Operation& operation = it->second;
   if (!operation.told) {
@@ -364,14 +364,14 @@ void Replica::finish(Step& step, std::uint64_t number) {
 
 // Section 5, read repair: sends the merged versions to every node whose response lacked some.
 void Replica::read_repair(Step& step, const Operation& operation) {
-  Versions all;
-  for (const auto& [node, versions] : operation.answers) all.sync(versions);
+  Versions merged;
+  for (const auto& [node, versions] : operation.answers) merged.sync(versions);
   if (!step.rng->chance(settings_.read_repair)) return;
   for (const auto& [node, versions] : operation.answers) {
-    if (versions == all || operation.targets.at(node).owner != core::kNobody) continue;
+    if (versions == merged || operation.targets.at(node).owner != core::kNobody) continue;
     step.count(kReadRepairs);
-    if (node == id_) merge_versions(step, operation.request.key, all);
-    else step.send(node, Repair{.key = operation.request.key, .versions = all});
+    if (node == id_) merge_versions(step, operation.request.key, merged);
+    else step.send(node, Repair{.key = operation.request.key, .versions = merged});
   }
 }
 

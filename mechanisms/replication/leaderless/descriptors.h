@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kDynamoClient{
     .title = "Dynamo clients",
     .summary = "Clients of a leaderless cluster.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

@@ -98,16 +98,16 @@ MerkleTree* Replica::tree_of(partitioning::Position at) {
 }
 
 std::vector<RingKey> Replica::keys_in_arc(const partitioning::Arc& arc) const {
-  std::vector<RingKey> all;
+  std::vector<RingKey> keys;
   // Clockwise from just past `after`, wrapping around at the end of the ring.
   auto it = keys_.upper_bound({arc.after, std::string()});
   while (it != keys_.end() && it->first.first == arc.after) ++it;
   for (std::size_t met = 0; met < keys_.size(); ++met, ++it) {
     if (it == keys_.end()) it = keys_.begin();
     if (!arc.contains(it->first.first)) break;
-    all.push_back(it->first);
+    keys.push_back(it->first);
   }
-  return all;
+  return keys;
 }
 
 void Replica::start_anti_entropy(Step& step, core::NodeId peer) {

@@ -42,7 +42,7 @@ void Replica::ping_peer(Step& step, core::NodeId peer) {
   step.set_timer(TimerKind::probe, peer, settings_.timeout);
 }
 
-void Replica::probe(Step& step, core::NodeId peer) {
+void Replica::on_probe_timer(Step& step, core::NodeId peer) {
   if (watched_.count(peer) != 0) return suspect(step, peer);
   const auto it = suspicions_.find(peer);
   if (it == suspicions_.end()) return;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "mechanisms/core/picture.h"
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/replication/leaderless/durable.h"
 
 namespace leaderless {
@@ -35,10 +35,11 @@ struct Insides {
   std::uint32_t n{};  // Replicas per key.
   FIELDS(Insides, standing, keys, siblings, hints, open, suspected, newest, owners, n)
   friend core::Picture picture(const Insides& shown) {
-    core::Picture all;
-    all.keys = core::KeysSummary{shown.keys, shown.newest};
-    for (const auto node : shown.suspected) all.members.push_back({node, core::Belief::suspected});
-    return all;
+    core::Picture result;
+    result.keys = core::KeysSummary{shown.keys, shown.newest};
+    for (const auto node : shown.suspected)
+      result.members.push_back({node, core::Belief::suspected});
+    return result;
   }
   friend core::Ring ring(const Insides& shown) {
     std::vector<std::string> keys;

@@ -53,12 +53,12 @@ std::string name(const Replica& node) { return "node " + node.name_of(node.id())
 
 }  // namespace
 
-std::string Invariants::after(std::span<const Replica* const> all, std::size_t stepped) {
-  summaries_.resize(all.size());
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (i != stepped && !all[i]) summaries_[i].missed = true;
+std::string Invariants::after(std::span<const Replica* const> replicas, std::size_t stepped) {
+  summaries_.resize(replicas.size());
+  for (std::size_t i = 0; i < replicas.size(); ++i)
+    if (i != stepped && !replicas[i]) summaries_[i].missed = true;
   LastState& summary = summaries_[stepped];
-  const Replica* node = all[stepped];
+  const Replica* node = replicas[stepped];
   if (!node) {
     summary.up = false;
     return "";
@@ -70,9 +70,9 @@ std::string Invariants::after(std::span<const Replica* const> all, std::size_t s
   std::string broken;
   const auto changed_keys =
       changed ? diff_keys(summary.keys, node->keys()) : std::vector<KeyChange>();
-  if (summary.up) broken = check_dropped_keys(all, *node, changed_keys);
+  if (summary.up) broken = check_dropped_keys(replicas, *node, changed_keys);
   if (broken.empty()) broken = check_keys(*node, changed_keys);
-  if (broken.empty() && changed) broken = check_hints(all, stepped);
+  if (broken.empty() && changed) broken = check_hints(replicas, stepped);
   if (broken.empty()) broken = check_answer(*node, summary);
   apply_changes(summary.keys, changed_keys);
   if (changed && (!summary.hints.empty() || !node->hints().empty())) summary.hints = node->hints();
@@ -100,20 +100,20 @@ void Invariants::note_reads(const Replica& node, const LastState& before) {
 }
 
 std::vector<Invariants::KeyChange> Invariants::diff_keys(const Keys& before, const Keys& now) {
-  std::vector<KeyChange> all;
+  std::vector<KeyChange> changes;
   auto old = before.begin();
   for (const auto& [place, versions] : now) {
     while (old != before.end() && old->first < place) {
-      all.push_back({&old->first, &old->second, nullptr});
+      changes.push_back({&old->first, &old->second, nullptr});
       ++old;
     }
-    const bool known = old != before.end() && old->first == place;
-    if (!known || !(old->second == versions))
-      all.push_back({&place, known ? &old->second : nullptr, &versions});
-    if (known) ++old;
+    const bool existed = old != before.end() && old->first == place;
+    if (!existed || !(old->second == versions))
+      changes.push_back({&place, existed ? &old->second : nullptr, &versions});
+    if (existed) ++old;
   }
-  for (; old != before.end(); ++old) all.push_back({&old->first, &old->second, nullptr});
-  return all;
+  for (; old != before.end(); ++old) changes.push_back({&old->first, &old->second, nullptr});
+  return changes;
 }
 
 void Invariants::apply_changes(Keys& keys, const std::vector<KeyChange>& changes) {
@@ -143,11 +143,11 @@ std::string Invariants::check_keys(const Replica& node,
 
 bool Invariants::has_seen_versions(const Replica& node, const std::string& key,
                                    const Versions& versions) const {
-  clocks::VectorClock known;
+  clocks::VectorClock context;
   if (const auto it = facts_.given_up.find({node.id(), key}); it != facts_.given_up.end())
-    known = it->second;
-  if (const Versions* kept = node.find(key)) known.merge(kept->context());
-  return known.covers(versions.context());
+    context = it->second;
+  if (const Versions* stored = node.find(key)) context.merge(stored->context());
+  return context.covers(versions.context());
 }
 
 clocks::VectorClock Invariants::deleted_context(const std::string& key) const {
@@ -171,7 +171,8 @@ void Invariants::note_deletion(const std::string& key, const clocks::VectorClock
 
 // Guarantees 5 and 6, using the node's view of the ring. Nodes that cannot be inspected are
 // skipped.
-std::string Invariants::check_dropped_keys(std::span<const Replica* const> all, const Replica& node,
+std::string Invariants::check_dropped_keys(std::span<const Replica* const> replicas,
+                                           const Replica& node,
                                            const std::vector<KeyChange>& changes) {
   for (const KeyChange& change : changes) {
     if (change.now) continue;
@@ -182,10 +183,10 @@ std::string Invariants::check_dropped_keys(std::span<const Replica* const> all, 
     if (deletion) note_deletion(key, had);
     facts_.given_up[{node.id(), key}].merge(had);
     const auto owners = node.ring().preference_list(change.place->first, node.settings().n);
-    for (const Replica* other : all) {
+    for (const Replica* other : replicas) {
       if (!other || other == &node || !contains_node(owners, other->id())) continue;
-      const Versions* kept = other->find(key);
-      if (deletion && kept && has_deleted_value(*kept, had))
+      const Versions* stored = other->find(key);
+      if (deletion && stored && has_deleted_value(*stored, had))
         return "a deletion is forgotten only when nobody who keeps the key has anything older: " +
                name(node) + " forgot that " + key + " was deleted, and " + name(*other) +
                " still has a value";
@@ -198,9 +199,9 @@ std::string Invariants::check_dropped_keys(std::span<const Replica* const> all, 
 }
 
 // Guarantee 3. A hint may be dropped once its target has it, or once it has expired.
-std::string Invariants::check_hints(std::span<const Replica* const> all,
+std::string Invariants::check_hints(std::span<const Replica* const> replicas,
                                     std::size_t stepped) const {
-  const Replica& node = *all[stepped];
+  const Replica& node = *replicas[stepped];
   const LastState& before = summaries_[stepped];
   std::uint64_t gone = 0;
   std::string example;
@@ -210,14 +211,15 @@ std::string Invariants::check_hints(std::span<const Replica* const> all,
     const auto now = node.hints().find(whose);
     if (now != node.hints().end() && now->second.versions.context().covers(hint.versions.context()))
       continue;
-    const auto owner = std::find_if(all.begin(), all.end(), [&](const Replica* replica) {
+    const auto owner = std::find_if(replicas.begin(), replicas.end(), [&](const Replica* replica) {
       return replica && replica->id() == whose.first;
     });
-    if (owner == all.end()) continue;  // It may have had it before it went down.
+    if (owner == replicas.end()) continue;  // It may have had it before it went down.
     if (has_seen_versions(**owner, whose.second, hint.versions)) continue;
     // A node without the deleted value need not keep an expired tombstone.
-    const Versions* kept = (*owner)->find(whose.second);
-    if (is_deleted(hint.versions) && !(kept && has_deleted_value(*kept, hint.versions.context())))
+    const Versions* stored = (*owner)->find(whose.second);
+    if (is_deleted(hint.versions) &&
+        !(stored && has_deleted_value(*stored, hint.versions.context())))
       continue;
     ++gone;
     example = whose.second + " for " + node.name_of(whose.first);
@@ -250,9 +252,9 @@ std::string Invariants::check_answer(const Replica& node, const LastState& befor
     facts_.acknowledged[key][{answer.ring, answer.n, answer.needed}].merge(context);
     return "";
   }
-  for (const auto& [quorum, seen] : must_see) {
+  for (const auto& [quorum, required] : must_see) {
     const auto& [ring, n, w] = quorum;
-    if (ring != answer.ring || n != answer.n || answer.needed + w <= n || context.covers(seen))
+    if (ring != answer.ring || n != answer.n || answer.needed + w <= n || context.covers(required))
       continue;
     return "with R + W > N a read sees every acknowledged write: " + name(node) + " read " + key +
            " with R = " + std::to_string(answer.needed) +

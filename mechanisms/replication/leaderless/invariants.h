@@ -38,7 +38,7 @@ class Invariants {
   // `all` is in cluster order, with null for a node that is down or in the middle of a durable
   // write. Returns a description of the invariant that the step of `all[stepped]` violated, or an
   // empty string.
-  std::string after(std::span<const Replica* const> all, std::size_t stepped);
+  std::string after(std::span<const Replica* const> replicas, std::size_t stepped);
 
   const ClusterHistory& cluster_history() const { return facts_; }
 
@@ -64,8 +64,8 @@ class Invariants {
   static void apply_changes(Keys& keys, const std::vector<KeyChange>& changes);
   std::string check_keys(const Replica& node, const std::vector<KeyChange>& changes) const;
   std::string check_answer(const Replica& node, const LastState& before);
-  std::string check_hints(std::span<const Replica* const> all, std::size_t stepped) const;
-  std::string check_dropped_keys(std::span<const Replica* const> all, const Replica& node,
+  std::string check_hints(std::span<const Replica* const> replicas, std::size_t stepped) const;
+  std::string check_dropped_keys(std::span<const Replica* const> replicas, const Replica& node,
                                  const std::vector<KeyChange>& changes);
   void note_deletion(const std::string& key, const clocks::VectorClock& deleted);
   clocks::VectorClock deleted_context(const std::string& key) const;

@@ -63,12 +63,12 @@ std::string Replica::join_or_leave(Step& step, bool join) {
   return "";
 }
 
-void Replica::set_member_state(Step& step, MemberState standing) {
+void Replica::set_member_state(Step& step, MemberState state) {
   Member& mine = members_[id_];
-  mine.standing = standing;
+  mine.standing = state;
   ++mine.change;
   step.persist(SaveMember{mine});
-  step.log(names_.of(id_) + " is " + std::string(core::name_of(standing)));
+  step.log(names_.of(id_) + " is " + std::string(core::name_of(state)));
   rebuild_rings();
   // Nodes that miss this learn it by gossip.
   for (const core::NodeId peer : peers_) step.send(peer, membership_history());
@@ -79,10 +79,10 @@ void Replica::set_member_state(Step& step, MemberState standing) {
 
 // Only members that have ever changed: all nodes know the rest from the start.
 Members Replica::membership_history() const {
-  Members all;
+  Members history;
   for (const auto& [node, member] : members_)
-    if (member.change > 0) all.history.push_back(member);
-  return all;
+    if (member.change > 0) history.history.push_back(member);
+  return history;
 }
 
 // There is nothing to gossip until the first join or leave.
@@ -121,14 +121,15 @@ void Replica::on_message(Step& step, core::NodeId from, const Members& m) {
 
 // The current owners of the keys that this node is taking over.
 std::set<core::NodeId> Replica::transfer_sources() const {
-  std::set<core::NodeId> all;
+  std::set<core::NodeId> sources;
   // Every key range with the same old and new owners ends at a point of one of the two rings.
   for (const auto* ring : {&ring_, &next_})
     for (const auto& point : ring->points()) {
       if (!contains_node(next_.preference_list(point.at, settings_.n), id_)) continue;
-      for (const core::NodeId node : ring_.preference_list(point.at, settings_.n)) all.insert(node);
+      for (const core::NodeId node : ring_.preference_list(point.at, settings_.n))
+        sources.insert(node);
     }
-  return all;
+  return sources;
 }
 
 // The second step, once nothing is left to hand over.

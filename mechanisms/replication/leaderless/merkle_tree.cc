@@ -35,29 +35,29 @@ void MerkleTree::update_key(partitioning::Position at, Digest before, Digest aft
 
 Digest MerkleTree::digest(unsigned level, std::uint64_t index) const {
   const std::uint64_t leaves = nodes_at_level(levels_ - level), first = index * leaves;
-  Digest all = 0;
+  Digest combined = 0;
   for (auto it = leaves_.lower_bound(first); it != leaves_.end() && it->first - first < leaves;
        ++it)
-    all = core::fingerprint(core::fingerprint(all, it->first), it->second);
-  return all;
+    combined = core::fingerprint(core::fingerprint(combined, it->first), it->second);
+  return combined;
 }
 
 std::vector<std::uint64_t> MerkleTree::differing_nodes(
     unsigned level, const std::vector<NodeDigest>& theirs) const {
-  std::vector<std::uint64_t> all;
+  std::vector<std::uint64_t> result;
   for (const NodeDigest& part : theirs)
     if (part.index < nodes_at_level(level) && part.digest != digest(level, part.index))
-      all.push_back(part.index);
-  return all;
+      result.push_back(part.index);
+  return result;
 }
 
 std::vector<MerkleTree::NodeDigest> MerkleTree::children(
     unsigned level, const std::vector<std::uint64_t>& of) const {
-  std::vector<NodeDigest> all;
+  std::vector<NodeDigest> result;
   for (const std::uint64_t part : of)
     for (std::uint64_t child = part * kFanout; child < (part + 1) * kFanout; ++child)
-      all.push_back({child, digest(level + 1, child)});
-  return all;
+      result.push_back({child, digest(level + 1, child)});
+  return result;
 }
 
 }  // namespace leaderless

@@ -28,13 +28,13 @@ using Versions = clocks::DottedVersionSet<Value>;
 
 // Whether all values are tombstones.
 inline bool is_deleted(const Versions& versions) {
-  bool any = false, all = true;
+  bool any = false, all_deleted = true;
   for (const auto& [server, writes] : versions.by_server)
     for (const Value& value : writes.values) {
       any = true;
-      all = all && value.gone;
+      all_deleted = all_deleted && value.gone;
     }
-  return any && all;
+  return any && all_deleted;
 }
 
 // The number of values beyond the first.
@@ -73,6 +73,7 @@ struct Reply {
   Status status{};
   std::string why;
   Versions versions;  // Of a read.
+  static constexpr bool kReply = true;
   FIELDS(Reply, id, status, why, versions)
   core::TrafficClass traffic() const {
     return status != Status::ok ? core::TrafficClass::failed : core::TrafficClass::ordinary;

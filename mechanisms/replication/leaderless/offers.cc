@@ -59,16 +59,16 @@ TransferPlan Replica::transfer_plan(const RingKey& place, const Versions& versio
 std::vector<core::NodeId> Replica::unconfirmed_nodes(const RingKey& place,
                                                      const ConfirmedDigests& confirmed,
                                                      const TransferPlan& errand) const {
-  std::vector<core::NodeId> all;
-  if (errand.to.empty()) return all;
+  std::vector<core::NodeId> nodes;
+  if (errand.to.empty()) return nodes;
   const Digest digest = digest_of(place.second, keys_.at(place));
   for (const core::NodeId node : errand.to) {
-    const auto said = confirmed.find(node);
-    if (said == confirmed.end() ||
-        (errand.why != TransferPlan::Reason::hand_over && said->second != digest))
-      all.push_back(node);
+    const auto confirmation = confirmed.find(node);
+    if (confirmation == confirmed.end() ||
+        (errand.why != TransferPlan::Reason::hand_over && confirmation->second != digest))
+      nodes.push_back(node);
   }
-  return all;
+  return nodes;
 }
 
 // Returns true if there was nothing to wait for and the offer was removed.
@@ -81,7 +81,7 @@ bool Replica::try_finish_offer(Step& step, std::map<RingKey, ConfirmedDigests>::
   if (!unconfirmed_nodes(place, offer->second, errand).empty()) return false;
   offers_.erase(offer);
   if (errand.why == TransferPlan::Reason::give_up || errand.why == TransferPlan::Reason::collect)
-    drop(step, place, errand.why == TransferPlan::Reason::collect);
+    drop_key(step, place, errand.why == TransferPlan::Reason::collect);
   return true;
 }
 
@@ -176,7 +176,7 @@ void Replica::send_next_offer_batch(Step& step, core::NodeId peer) {
   if (batches_[peer].open == 0) finish_ready_offers(step);
 }
 
-void Replica::drop(Step& step, const RingKey& place, bool collected) {
+void Replica::drop_key(Step& step, const RingKey& place, bool collected) {
   const auto it = keys_.find(place);
   WriterIdentity minted = minted_;
   if (collected) {

@@ -60,7 +60,7 @@ void Replica::on_timer(Step& step, core::Timer<TimerKind> timer) {
     case TimerKind::operation:
       return time_out(step, timer.key);
     case TimerKind::probe:
-      return probe(step, static_cast<core::NodeId>(timer.key));
+      return on_probe_timer(step, static_cast<core::NodeId>(timer.key));
     case TimerKind::handoff:
       expire_hints(step);
       for (const core::NodeId peer : peers_)
@@ -81,12 +81,13 @@ void Replica::on_timer(Step& step, core::Timer<TimerKind> timer) {
   }
 }
 
-std::string Replica::on_admin_command(Step& step, std::string_view words) {
-  if (words == "join" || words == "leave") return join_or_leave(step, words == "join");
-  if (words != "repair" && words != "handoff")
+std::string Replica::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line == "join" || command_line == "leave")
+    return join_or_leave(step, command_line == "join");
+  if (command_line != "repair" && command_line != "handoff")
     return "expected one of: repair, handoff, join, leave";
   for (const core::NodeId peer : peers_)
-    if (words == "repair") start_anti_entropy(step, peer);
+    if (command_line == "repair") start_anti_entropy(step, peer);
     else deliver_hints(step, peer);
   return "";
 }

@@ -108,7 +108,7 @@ class Replica {
   void on_message(Step& step, core::NodeId from, const HandedOver& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const {
     return {member_state() == MemberState::in ? "replica" : core::name_of(member_state()), 0};
@@ -163,7 +163,7 @@ class Replica {
   void check_quorum(Step& step, std::uint64_t number);
   void reply_to_client(Step& step, std::uint64_t number, Operation& operation, Reply reply);
   void time_out(Step& step, std::uint64_t number);
-  void finish(Step& step, std::uint64_t number);
+  void finish_operation(Step& step, std::uint64_t number);
   void read_repair(Step& step, const Operation& operation);
   bool is_write(const Operation& operation) const {
     return operation.request.function != Function::get;
@@ -173,7 +173,7 @@ class Replica {
   void on_peer_contact(Step& step, core::NodeId peer);
   void suspect(Step& step, core::NodeId peer);
   void ping_peer(Step& step, core::NodeId peer);
-  void probe(Step& step, core::NodeId peer);
+  void on_probe_timer(Step& step, core::NodeId peer);
   void store_hint(Step& step, core::NodeId owner, const std::string& key, const Versions& versions);
   void deliver_hints(Step& step, core::NodeId owner);
   void expire_hints(Step& step);
@@ -182,7 +182,7 @@ class Replica {
   void rebuild_rings();
   std::size_t ring_member_count() const;
   std::string join_or_leave(Step& step, bool join);
-  void set_member_state(Step& step, MemberState standing);
+  void set_member_state(Step& step, MemberState state);
   Members membership_history() const;
   void schedule_gossip(Step& step);
   void gossip(Step& step);
@@ -201,7 +201,7 @@ class Replica {
   void send_next_offer_batch(Step& step, core::NodeId peer);
   void send_offers(Step& step, core::NodeId peer, RingKey from);
   void on_key_confirmed(Step& step, core::NodeId peer, const std::string& key, Digest digest);
-  void drop(Step& step, const RingKey& place, bool collected);
+  void drop_key(Step& step, const RingKey& place, bool collected);
   core::NodeId writer_id() const { return id_ | minted_.name << kNameBits; }
 
   // entropy.cc

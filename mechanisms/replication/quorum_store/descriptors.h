@@ -15,6 +15,7 @@ inline constexpr core::Descriptor kQuorumStore{
     .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
                    core::kNeedsMajority},
     .usual_role = "follower",
+    .workers = {.count = "workers", .time = "time"},
 };
 
 }  // namespace descriptors

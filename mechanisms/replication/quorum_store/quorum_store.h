@@ -33,7 +33,7 @@ class QuorumStore : public StoreFrontend {
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_part(Step& step, core::Parts<StoreCopy, "store">&, std::uint64_t) { drain_replies(step); }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const {
     return {1,
             local_copy().server().is_leader(),

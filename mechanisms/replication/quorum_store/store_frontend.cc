@@ -32,8 +32,8 @@ const Request* StoreFrontend::ready_request(Step& step, core::Timer<QueueTimer> 
   return nullptr;
 }
 
-consensus::Command StoreFrontend::begin(Step& step, Ticket ticket, consensus::RangeId range,
-                                        const StoreCopy& copy) {
+consensus::Command StoreFrontend::start_command(Step& step, Ticket ticket, consensus::RangeId range,
+                                                const StoreCopy& copy) {
   const Request& request = queue_.find(ticket)->request;
   consensus::Command command;
   command.session = request.operation;
@@ -63,8 +63,9 @@ const Request* StoreFrontend::request_of(const consensus::ClientReply& answer) c
   return it == pending_.end() ? nullptr : &queue_.find(it->second.tickets.front())->request;
 }
 
-void StoreFrontend::finish(Step& step, const StoreCopy& copy, const consensus::ClientReply& m,
-                           const std::optional<partitioning::Shard>& instead) {
+void StoreFrontend::finish_command(Step& step, const StoreCopy& copy,
+                                   const consensus::ClientReply& m,
+                                   const std::optional<partitioning::Shard>& instead) {
   const auto it = pending_.find(m.session);
   if (it == pending_.end()) return;
   const PendingCommand asked = std::move(it->second);
@@ -106,7 +107,7 @@ void StoreFrontend::redirect(Step& step, Ticket ticket, partitioning::Shard to) 
   queue_.answer(step, ticket, moved_reply(std::move(to)));
 }
 
-void StoreFrontend::abandon(Step& step, consensus::RangeId range) {
+void StoreFrontend::abandon_commands_of_range(Step& step, consensus::RangeId range) {
   for (auto it = pending_.begin(); it != pending_.end();) {
     const auto next = std::next(it);
     if (it->second.range == range) {

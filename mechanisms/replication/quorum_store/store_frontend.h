@@ -20,7 +20,7 @@
 
 #include "mechanisms/consensus/any_server.h"
 #include "mechanisms/consensus/store/server.h"
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/request_queue.h"
 
@@ -84,17 +84,17 @@ class StoreFrontend {
   // command of its own.
   const Request* ready_request(Step& step, core::Timer<QueueTimer> timer);
   // The command that the caller must now give to `copy`. The request waits for its answer.
-  consensus::Command begin(Step& step, Ticket ticket, consensus::RangeId range,
-                           const StoreCopy& copy);
+  consensus::Command start_command(Step& step, Ticket ticket, consensus::RangeId range,
+                                   const StoreCopy& copy);
   // Null if no request waits for this answer.
   const Request* request_of(const consensus::ClientReply& answer) const;
   // `instead`: where callers should go if this copy could not serve them.
-  void finish(Step& step, const StoreCopy& copy, const consensus::ClientReply& answer,
-              const std::optional<partitioning::Shard>& instead);
+  void finish_command(Step& step, const StoreCopy& copy, const consensus::ClientReply& answer,
+                      const std::optional<partitioning::Shard>& instead);
   void redirect(Step& step, Ticket ticket, partitioning::Shard to);
   // This node's copy of the range is gone, so the outcome of its pending requests will never be
   // reported.
-  void abandon(Step& step, consensus::RangeId range);
+  void abandon_commands_of_range(Step& step, consensus::RangeId range);
 
   RequestQueue queue_;
   partitioning::KeyOwnership leaders_;  // As of the last measurement.

@@ -16,22 +16,22 @@ void Replica::propose_maintenance(Step& step) {
   if (applied_ < log_.last() || commit_ < leading->begins) return;
   const bool verify = std::exchange(leading->verify, false);
   const auto repairs = std::exchange(leading->repairs, {});
-  const auto held = std::exchange(leading->held, {});
+  const auto deferred = std::exchange(leading->held, {});
   if (verify) step.log("logs checksums of " + std::to_string(store_.key_count()) + " keys");
   std::vector<Entry> entries;
   for (const std::uint32_t range : repairs)
     entries.push_back({epoch_, RepairEntry{range, store_.rows_in_range(range)}});
-  if (verify) entries.push_back({epoch_, ChecksumEntry{store_.sums(), by_hand_}});
+  if (verify) entries.push_back({epoch_, ChecksumEntry{store_.range_checksums(), by_hand_}});
   if (!repairs.empty()) step.count(kRepairs, static_cast<double>(repairs.size()));
   for (auto& entry : entries) propose(step, std::move(entry));
-  for (const auto& [from, request] : held) write(step, from, request);
+  for (const auto& [from, request] : deferred) handle_write(step, from, request);
 }
 
 void Replica::verify_checksums(Step& step, const ChecksumEntry& checksums) {
   if (is_primary()) return;
   ChecksumMismatch differs{.epoch = epoch_, .ranges = {}};
   for (std::uint32_t range = 0; range < kRanges; ++range)
-    if (checksums.sums[range] != store_.sums()[range]) differs.ranges.push_back(range);
+    if (checksums.sums[range] != store_.range_checksums()[range]) differs.ranges.push_back(range);
   step.gauge(kDrift, static_cast<double>(differs.ranges.size()));
   if (differs.ranges.empty()) {
     by_hand_ = by_hand_ && checksums.by_hand;

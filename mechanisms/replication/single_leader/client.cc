@@ -8,16 +8,16 @@ namespace single_leader {
 void ClientProtocol::begin(core::Step& step, ClientSession& session) const {
   if (session.process == 0)
     session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
-  SessionState& own = session.own;
-  ++own.serial;
-  if (session.wants.function != Function::get) ++own.writes;
-  session.operation = clients::make_operation_id(session.process, own.serial);
-  const bool pinned = settings.session == Session::sticky && own.written.index > 0 &&
-                      step.now - own.wrote_at < settings.pin;
-  own.anywhere = session.wants.function == Function::get &&
-                 settings.read_from != ReadPreference::primary && !pinned;
-  if (own.anywhere && settings.session == Session::sticky && own.home == core::kNobody)
-    own.home = random_replica(step);
+  SessionState& state = session.own;
+  ++state.serial;
+  if (session.wants.function != Function::get) ++state.writes;
+  session.operation = clients::make_operation_id(session.process, state.serial);
+  const bool pinned = settings.session == Session::sticky && state.written.index > 0 &&
+                      step.now - state.wrote_at < settings.pin;
+  state.anywhere = session.wants.function == Function::get &&
+                   settings.read_from != ReadPreference::primary && !pinned;
+  if (state.anywhere && settings.session == Session::sticky && state.home == core::kNobody)
+    state.home = random_replica(step);
 }
 
 core::NodeId ClientProtocol::target(core::Step& step, const ClientSession& session) const {
@@ -37,14 +37,15 @@ core::NodeId ClientProtocol::random_replica(core::Step& step) const {
 
 Request ClientProtocol::request(const ClientSession& session) const {
   const auto& o = session.wants;
-  const SessionState& own = session.own;
+  const SessionState& state = session.own;
   const bool reads = o.function == Function::get;
-  const Position token =
-      settings.session == Session::token && reads ? std::max(own.written, own.read) : Position{};
-  return {{session.process, own.serial, reads ? 0 : own.writes, o.function, o.key, o.value,
+  const Position token = settings.session == Session::token && reads
+                             ? std::max(state.written, state.read)
+                             : Position{};
+  return {{session.process, state.serial, reads ? 0 : state.writes, o.function, o.key, o.value,
            o.expected, o.also},
           token,
-          own.anywhere,
+          state.anywhere,
           0};
 }
 
@@ -63,10 +64,10 @@ clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, 
       if (m.primary != core::kNobody) primary_ = m.primary;
       session.own.told = m.at;
       const bool ok = m.result.status == Status::ok;
-      auto heard =
+      auto action =
           clients::ReplyAction::end(ok ? core::Outcome::ok : core::Outcome::failed, m.result.value);
-      heard.result.version = format_position(m.at);
-      return heard;
+      action.result.version = format_position(m.at);
+      return action;
     }
     case Status::expired:
       return clients::ReplyAction::end(core::Outcome::unknown);
@@ -81,32 +82,32 @@ clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, 
 
 void ClientProtocol::on_answered(core::Step& step, ClientSession& session) {
   ProtocolBase::on_answered(step, session);
-  SessionState& own = session.own;
-  highest_position_ = std::max(highest_position_, own.told);
-  if (session.wants.function == Function::get) return check_read(step, own);
+  SessionState& state = session.own;
+  highest_position_ = std::max(highest_position_, state.told);
+  if (session.wants.function == Function::get) return check_read(step, state);
   step.timing(kWriteLatency, core::to_ms(step.now - session.began));
-  own.written = std::max(own.written, own.told);
-  own.wrote_at = step.now;
+  state.written = std::max(state.written, state.told);
+  state.wrote_at = step.now;
 }
 
 // Counts violations of the session guarantees: missing its own last write, or reading older data
 // than before.
-void ClientProtocol::check_read(core::Step& step, SessionState& own) {
-  const bool missed = own.told < own.written, back = own.told < own.read;
+void ClientProtocol::check_read(core::Step& step, SessionState& state) {
+  const bool missed = state.told < state.written, back = state.told < state.read;
   if (missed) step.count(kOldReads);
   if (back) step.count(kBackwards);
   missed_ = missed_ << 1 | (missed ? 1 : 0);
   went_back_ = went_back_ << 1 | (back ? 1 : 0);
   step.gauge(kOldShare, std::popcount(missed_) * 100.0 / 64);
   step.gauge(kBackwardsShare, std::popcount(went_back_) * 100.0 / 64);
-  own.read = std::max(own.read, own.told);
+  state.read = std::max(state.read, state.told);
 }
 
-std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& words,
+std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& tokens,
                                                          clients::KvOperation& wants) const {
   std::uint64_t count = 0, bytes = 0;
-  if (words.size() != 3 || words[0] != "transaction" || !core::parse(words[1], count) ||
-      !core::parse(words[2], bytes))
+  if (tokens.size() != 3 || tokens[0] != "transaction" || !core::parse(tokens[1], count) ||
+      !core::parse(tokens[2], bytes))
     return std::nullopt;
   if (count < 1 || count > 10000 || bytes > 64 * 1024 || count * bytes > 16 * 1024 * 1024)
     return "a transaction must have 1 to 10000 keys of at most 64 KiB each, and at most 16 MiB in "

@@ -88,7 +88,7 @@ class ClientProtocol : public clients::ProtocolBase {
                                   ClientSession& session);
   bool can_retry(ClientSession& session);
   void on_answered(core::Step& step, ClientSession& session);
-  std::optional<std::string> parse_command(const std::vector<std::string>& words,
+  std::optional<std::string> parse_command(const std::vector<std::string>& tokens,
                                            clients::KvOperation& wants) const;
   Insides insides(const clients::OperationCounts& counts) const {
     return {counts.open, counts.answered, counts.unknown, primary_, highest_position_};

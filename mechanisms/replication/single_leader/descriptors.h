@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kReplicaClient{
     .title = "Replica clients",
     .summary = "Clients of a primary and its replicas.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 inline constexpr core::Descriptor kMonitor{

@@ -41,7 +41,7 @@ struct Durable {
   static constexpr std::tuple kParts{&Durable::swim};
 
   using Writes = core::Types<SaveEpoch, SaveEntries, SaveSnapshot>;
-  void apply(const SaveEpoch& heard) { epoch = heard; }
+  void apply(const SaveEpoch& record) { epoch = record; }
   void apply(const SaveEntries& save) {
     CHECK(save.first > snapshot.base && save.first <= snapshot.base + entries.size() + 1);
     entries.resize(save.first - snapshot.base - 1);

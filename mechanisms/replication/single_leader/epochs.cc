@@ -17,7 +17,7 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
   acknowledged_ = durable.acknowledged;
   snapshot_ = std::move(durable.snapshot);
   if (!snapshot_.store.empty()) {
-    log_.restart(snapshot_.base, snapshot_.base_bytes, snapshot_.history);
+    log_.reset_to_base(snapshot_.base, snapshot_.base_bytes, snapshot_.history);
     by_hand_ = snapshot_.by_hand;
   }
   for (auto& entry : durable.entries) log_.append(std::move(entry));
@@ -36,7 +36,7 @@ std::size_t Replica::position_in_group() const {
 
 // Where its epoch begins in its log.
 Index Replica::epoch_start_index() const {
-  for (const auto& start : log_.history())
+  for (const auto& start : log_.epoch_starts())
     if (start.epoch == epoch_) return start.first;
   return log_.last() + 1;
 }
@@ -244,9 +244,9 @@ void Replica::check_lease(Step& step) {
 }
 
 std::string Replica::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
-  const std::string verb = words.empty() ? "" : words[0];
-  if (verb == "promote" && words.size() == 1) {
+  const auto tokens = core::split_words(line);
+  const std::string verb = tokens.empty() ? "" : tokens[0];
+  if (verb == "promote" && tokens.size() == 1) {
     if (is_primary()) {
       step.log("is already the primary");
       return "";
@@ -256,19 +256,19 @@ std::string Replica::on_admin_command(Step& step, std::string_view line) {
     become_primary(step, epoch_, 1, led_);
     return "";
   }
-  if (verb == "verify" && words.size() == 1) {
+  if (verb == "verify" && tokens.size() == 1) {
     auto* leading = std::get_if<PrimaryState>(&role_);
     if (leading == nullptr) return "only the primary can log checksums";
     leading->verify = true;
     propose_maintenance(step);
     return "";
   }
-  if (verb == "change" && words.size() == 3) {
-    store_.edit_manually(words[1], words[2]);
-    step.report_stored(words[1], words[2]);
+  if (verb == "change" && tokens.size() == 3) {
+    store_.edit_manually(tokens[1], tokens[2]);
+    step.report_stored(tokens[1], tokens[2]);
     by_hand_ = true;
     save_snapshot(step, log_.base());
-    step.log("its copy of " + words[1] + " was changed by hand, bypassing the log");
+    step.log("its copy of " + tokens[1] + " was changed by hand, bypassing the log");
     return "";
   }
   return "expected promote, verify, or change K V";

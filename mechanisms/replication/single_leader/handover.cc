@@ -45,7 +45,8 @@ void Replica::abort_handover(Step& step) {
   const HandOver to = *std::exchange(leading->hand_over, {});
   step.log("takes writes again: " + names_.display_name(to.successor) +
            " has not caught up in time");
-  for (const auto& [from, request] : std::exchange(leading->held, {})) write(step, from, request);
+  for (const auto& [from, request] : std::exchange(leading->held, {}))
+    handle_write(step, from, request);
 }
 
 }  // namespace single_leader

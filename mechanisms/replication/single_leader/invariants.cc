@@ -115,27 +115,28 @@ std::string check_read_tokens(const Replica& node, const LastState& before) {
 }  // namespace
 
 // 4: an acknowledged write is on as many disks as the mode required at the time.
-std::string Invariants::check_copy_count(std::span<const Replica* const> all, std::size_t stepped,
-                                         const LastState& before) {
-  const Replica& node = *all[stepped];
+std::string Invariants::check_copy_count(std::span<const Replica* const> replicas,
+                                         std::size_t stepped, const LastState& before) {
+  const Replica& node = *replicas[stepped];
   const Index from = before.known ? before.answered : 0, last = node.last_acknowledged();
-  const LogFingerprints& own = prints_[stepped];
-  if (!node.is_primary() || last <= from || !own.anchored) return "";
+  const LogFingerprints& fingerprints = prints_[stepped];
+  if (!node.is_primary() || last <= from || !fingerprints.anchored) return "";
   facts_.acknowledged.resize(std::max<std::size_t>(facts_.acknowledged.size(), last + 1));
   for (Index i = from + 1; i <= last; ++i)
-    if (own.covers(i))
-      facts_.acknowledged[i] = {own.fingerprint_at(i), node.epoch(), node.required_copies(i)};
+    if (fingerprints.covers(i))
+      facts_.acknowledged[i] = {fingerprints.fingerprint_at(i), node.epoch(),
+                                node.required_copies(i)};
   // The disk contents are unknown for a node that is down or in the middle of a write.
   std::size_t lack = 0;
-  for (const Replica* other : all)
+  for (const Replica* other : replicas)
     lack += other != nullptr &&
             (other->log().last() < last || other->log().epoch(last) != node.log().epoch(last));
   const std::size_t promised = node.required_copies(last);
-  if (lack + promised <= all.size()) return "";
+  if (lack + promised <= replicas.size()) return "";
   return "Acknowledged is copied: " + name(node) + " told a client that " +
          format_position({node.log().epoch(last), last}) + " is done, which should be on " +
          std::to_string(promised) + " disks, and " + std::to_string(lack) + " of " +
-         std::to_string(all.size()) + " nodes do not have it";
+         std::to_string(replicas.size()) + " nodes do not have it";
 }
 
 // 5: a write acknowledged with c copies is in the log of a primary that was chosen from more than n
@@ -152,7 +153,7 @@ std::string Invariants::check_acknowledged_kept(const Replica& node, const LastS
     if (fact.copies == 0 || fact.epoch >= node.epoch()) continue;
     if (now.covers(i) && now.fingerprint_at(i) == fact.print) break;
     bool promised = true;
-    for (const auto& start : node.log().history())
+    for (const auto& start : node.log().epoch_starts())
       promised =
           promised && (start.epoch <= fact.epoch || facts_.ended[start.epoch] >= fact.epoch ||
                        fact.copies + facts_.consulted[start.epoch] > node.nodes());
@@ -168,13 +169,13 @@ std::string Invariants::check_acknowledged_kept(const Replica& node, const LastS
   return broken;
 }
 
-std::string Invariants::after(std::span<const Replica* const> all, std::size_t stepped) {
-  summaries_.resize(all.size());
-  prints_.resize(all.size());
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i] == nullptr) summaries_[i].known = false;
-  if (all[stepped] == nullptr) return "";
-  const Replica& node = *all[stepped];
+std::string Invariants::after(std::span<const Replica* const> replicas, std::size_t stepped) {
+  summaries_.resize(replicas.size());
+  prints_.resize(replicas.size());
+  for (std::size_t i = 0; i < replicas.size(); ++i)
+    if (replicas[i] == nullptr) summaries_[i].known = false;
+  if (replicas[stepped] == nullptr) return "";
+  const Replica& node = *replicas[stepped];
   const LastState before = summaries_[stepped];
   const LastState now{true,
                       node.is_primary(),
@@ -197,7 +198,7 @@ std::string Invariants::after(std::span<const Replica* const> all, std::size_t s
   if (broken.empty()) broken = check_primary_append_only(node, before, first_new);
   if (broken.empty()) broken = check_log_matching(facts_, node, prints, first_new);
   if (broken.empty()) broken = check_acknowledged_kept(node, before, prints);
-  if (broken.empty()) broken = check_copy_count(all, stepped, before);
+  if (broken.empty()) broken = check_copy_count(replicas, stepped, before);
   if (broken.empty()) broken = check_data_matching(facts_, node);
   if (broken.empty()) broken = check_read_tokens(node, before);
   summaries_[stepped] = now;

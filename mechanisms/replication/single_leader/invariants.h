@@ -61,12 +61,12 @@ class Invariants {
   // `all` is in group order, with null for a node that is down or in the middle of a durable write.
   // Returns a description of the invariant that the step of `all[stepped]` violated, or an empty
   // string. The cost is proportional to what changed.
-  std::string after(std::span<const Replica* const> all, std::size_t stepped);
+  std::string after(std::span<const Replica* const> replicas, std::size_t stepped);
 
   const ClusterHistory& cluster_history() const { return facts_; }
 
  private:
-  std::string check_copy_count(std::span<const Replica* const> all, std::size_t stepped,
+  std::string check_copy_count(std::span<const Replica* const> replicas, std::size_t stepped,
                                const LastState& before);
   std::string check_acknowledged_kept(const Replica& node, const LastState& before,
                                       const LogFingerprints& now);

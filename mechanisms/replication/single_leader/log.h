@@ -29,7 +29,7 @@ class Log {
       if (start.first <= i) found = start.epoch;
     return i == 0 ? 0 : found;
   }
-  const std::vector<EpochStart>& history() const { return history_; }
+  const std::vector<EpochStart>& epoch_starts() const { return history_; }
   // The total size of all entries up to this one, including discarded ones. `i` must be at or after
   // the base.
   std::uint64_t bytes(Index i) const {
@@ -79,7 +79,7 @@ class Log {
     base_ = base;
   }
   // Resets to a copy of another log whose entries up to `base` are discarded.
-  void restart(Index base, std::uint64_t bytes, std::vector<EpochStart> history) {
+  void reset_to_base(Index base, std::uint64_t bytes, std::vector<EpochStart> history) {
     *this = Log(base, bytes, std::move(history), version_ + 1);
   }
 
@@ -88,11 +88,11 @@ class Log {
   // Short descriptions of the last entries, displayed after every step.
   static constexpr Index kLines = 8;
   std::vector<std::string> format_tail() const {
-    std::vector<std::string> all;
-    all.reserve(kLines);
+    std::vector<std::string> lines;
+    lines.reserve(kLines);
     for (Index i = last() - std::min<Index>(kLines, entries_.size()); i < last(); ++i)
-      all.push_back(lines_[(i + 1) % kLines]);
-    return all;
+      lines.push_back(lines_[(i + 1) % kLines]);
+    return lines;
   }
 
   // Changes on every append or truncation, so that observers can cheaply skip unchanged logs.

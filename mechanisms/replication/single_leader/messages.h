@@ -29,6 +29,7 @@ struct AppendReply {
   bool rebuild{};
   Index applied{};
   core::Time at{};  // Echoed from the Append.
+  static constexpr bool kReply = true;
   FIELDS(AppendReply, epoch, success, match, history, rebuild, applied, at)
 };
 
@@ -51,6 +52,7 @@ struct SnapshotReply {
   std::uint64_t wanted{};  // Offset of the next byte.
   bool installed{};
   core::Time at{};
+  static constexpr bool kReply = true;
   FIELDS(SnapshotReply, epoch, index, wanted, installed, at)
 };
 
@@ -75,6 +77,7 @@ struct HealthReply {
   Position last;
   bool hears{};  // It has heard from the primary within the last few heartbeats.
   core::Time at{};
+  static constexpr bool kReply = true;
   FIELDS(HealthReply, epoch, primary, last, hears, at)
 };
 // Asks a node to reject all earlier epochs and to report the end of its log.
@@ -90,6 +93,7 @@ struct FenceReply {
   bool granted{};
   Position last;
   Epoch led{};  // The last epoch that it led, if its log is unchanged since; otherwise 0.
+  static constexpr bool kReply = true;
   FIELDS(FenceReply, epoch, granted, last, led)
 };
 struct Promote {
@@ -117,6 +121,7 @@ struct Reply {
   Result result;
   Position at;             // For a write, its log position. For a get, the last applied position.
   core::NodeId primary{};  // Where to send writes, if known.
+  static constexpr bool kReply = true;
   FIELDS(Reply, session, serial, result, at, primary)
   // A redirect to a known primary is no failure.
   core::TrafficClass traffic() const {

@@ -52,7 +52,7 @@ void Monitor::run_check_round(Step& step) {
   const bool asked = std::any_of(replica_status_.begin(), replica_status_.end(),
                                  [](const auto& s) { return s.second.ever; });
   const bool answered = primary_ != core::kNobody && replica_status_[primary_].answered;
-  for (auto& [node, seen] : replica_status_) seen.answered = false;
+  for (auto& [node, status] : replica_status_) status.answered = false;
   if (answered) {
     missed_ = 0;
     logged_deferral_ = false;
@@ -90,32 +90,33 @@ bool Monitor::primary_is_dead(core::Time now) const {
   if (missed_ < settings_.threshold) return false;
   // SWIM can only excuse silence. A node that answers the checks as a replica is alive, but must be
   // replaced all the same.
-  const auto seen = replica_status_.find(primary_);
-  const bool answers =
-      seen != replica_status_.end() && seen->second.ever && seen->second.heard >= first_missed_;
+  const auto status = replica_status_.find(primary_);
+  const bool answers = status != replica_status_.end() && status->second.ever &&
+                       status->second.heard >= first_missed_;
   return answers || !swim_.considers_alive(settings_.detection, primary_);
 }
 
 void Monitor::send_health_checks(Step& step) {
-  for (const auto& [node, seen] : replica_status_)
-    step.send(node, Health{.epoch = epoch_, .heard = seen.ever ? seen.their_time : core::kStart});
+  for (const auto& [node, status] : replica_status_)
+    step.send(node,
+              Health{.epoch = epoch_, .heard = status.ever ? status.their_time : core::kStart});
 }
 
 bool Monitor::replicas_reach_primary(core::Time now) const {
   return std::any_of(replica_status_.begin(), replica_status_.end(), [&](const auto& item) {
-    const ReplicaStatus& seen = item.second;
-    return item.first != primary_ && seen.ever && seen.hears_primary &&
-           now - seen.heard < 2 * settings_.interval;
+    const ReplicaStatus& status = item.second;
+    return item.first != primary_ && status.ever && status.hears_primary &&
+           now - status.heard < 2 * settings_.interval;
   });
 }
 
 void Monitor::on_message(Step& step, core::NodeId from, const HealthReply& m) {
   const auto it = replica_status_.find(from);
   if (it == replica_status_.end()) return;
-  ReplicaStatus& seen = it->second;
+  ReplicaStatus& status = it->second;
   // A late reply to an earlier check must not extend a lease or restore an old position.
-  if (seen.ever && m.at < seen.their_time) return;
-  seen = {m.last, step.now, m.at, true, m.hears, seen.answered};
+  if (status.ever && m.at < status.their_time) return;
+  status = {m.last, step.now, m.at, true, m.hears, status.answered};
   if (m.epoch > epoch_ && m.primary == from) {
     // It was promoted by someone else.
     failover_.reset();
@@ -127,7 +128,7 @@ void Monitor::on_message(Step& step, core::NodeId from, const HealthReply& m) {
   if (leads && primary_ != from) set_primary(step, m.epoch, from);
   if (from != primary_) return;
   if (leads) {
-    seen.answered = true;
+    status.answered = true;
     detector_.on_heartbeat(step.now);
     if (const auto began = std::exchange(awaited_, {}))
       step.timing(kFailoverTime, core::to_ms(step.now - *began));
@@ -205,18 +206,18 @@ void Monitor::maybe_promote(Step& step) {
   core::NodeId chosen = most_advanced_replica();
   if (settings_.flaws.promote_any) chosen = failover.order.front();
   const Position reaches = failover.granted.at(chosen);
-  std::string words = "promotes " + names_.display_name(chosen) + ", whose log reaches " +
-                      format_position(reaches) + ", in epoch " + std::to_string(epoch_);
+  std::string text = "promotes " + names_.display_name(chosen) + ", whose log reaches " +
+                     format_position(reaches) + ", in epoch " + std::to_string(epoch_);
   if (primary_ != core::kNobody && !old_granted) {
     const Position old = replica_status_[primary_].last;
     const Index lost = old.index > reaches.index ? old.index - reaches.index : 0;
-    words +=
+    text +=
         ". That of " + names_.display_name(primary_) + " had reached " + format_position(old) +
         " when it last answered" +
         (lost > 0 ? ": at least " + std::to_string(lost) + " entries are left behind with it" : "");
     step.gauge(kMayBeLost, static_cast<double>(lost));
   }
-  step.log(words);
+  step.log(text);
   if (chosen == failover.successor) step.count(kSwitchovers);
   awaited_ = failover.began;
   promote(step, chosen, static_cast<std::uint32_t>(failover.granted.size()), failover.ended);
@@ -292,11 +293,11 @@ void Monitor::on_step_down_reply(Step& step, core::NodeId from, const FenceReply
 }
 
 std::string Monitor::on_admin_command(Step& step, std::string_view line) {
-  const auto words = core::split_words(line);
-  const bool planned = words.size() == 2 && words[0] == "switchover";
+  const auto tokens = core::split_words(line);
+  const bool planned = tokens.size() == 2 && tokens[0] == "switchover";
   if (!planned && line != "failover") return "expected failover, or switchover NODE";
   if (failover_) return "a failover is in progress";
-  if (planned) return begin_switchover(step, words[1]);
+  if (planned) return begin_switchover(step, tokens[1]);
   begin_failover(step, "is told to replace the primary");
   return "";
 }
@@ -306,8 +307,8 @@ Monitor::Insides Monitor::insides() const {
   shown.epoch = epoch_;
   shown.primary = primary_;
   shown.missed = missed_;
-  for (const auto& [node, seen] : replica_status_)
-    if (seen.ever) shown.logs[node] = seen.last;
+  for (const auto& [node, status] : replica_status_)
+    if (status.ever) shown.logs[node] = status.last;
   if (failover_) shown.granted = failover_->order;
   shown.successor = failover_     ? failover_->successor
                     : switchover_ ? switchover_->to

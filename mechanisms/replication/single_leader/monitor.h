@@ -115,10 +115,10 @@ class Monitor {
     core::NodeId successor{};  // During a switchover: the next primary.
     FIELDS(Insides, epoch, primary, missed, logs, granted, successor)
     friend core::Picture picture(const Insides& shown) {
-      core::Picture all;
+      core::Picture result;
       if (shown.missed > 0 && shown.primary != core::kNobody)
-        all.members.push_back({shown.primary, core::Belief::suspected});
-      return all;
+        result.members.push_back({shown.primary, core::Belief::suspected});
+      return result;
     }
   };
   using Messages = core::Types<HealthReply, FenceReply>;
@@ -141,7 +141,7 @@ class Monitor {
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {failover_ ? "promoting" : "monitor", epoch_}; }
   friend bool operator==(const Monitor&, const Monitor&) = default;

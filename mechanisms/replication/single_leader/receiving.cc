@@ -41,21 +41,21 @@ void Replica::on_message(Step& step, core::NodeId from, const Append& m) {
   bool rebuild = false;
   if (fits) {
     Index i = m.prev.index;
-    std::size_t known = 0;
-    while (known < m.entries.size() && i < log_.last() &&
-           log_.epoch(i + 1) == m.entries[known].epoch) {
+    std::size_t duplicates = 0;
+    while (duplicates < m.entries.size() && i < log_.last() &&
+           log_.epoch(i + 1) == m.entries[duplicates].epoch) {
       ++i;
-      ++known;
+      ++duplicates;
     }
     // If its data and snapshot already include entries that the primary never had, it cannot roll
     // back.
-    rebuild =
-        known < m.entries.size() && i < log_.last() && (i < snapshot_.index || i < log_.base());
-    if (known < m.entries.size() && !rebuild) {
+    rebuild = duplicates < m.entries.size() && i < log_.last() &&
+              (i < snapshot_.index || i < log_.base());
+    if (duplicates < m.entries.size() && !rebuild) {
       discard_divergent(step, i + 1);
       SaveEntries save{
           .first = i + 1,
-          .entries = {m.entries.begin() + static_cast<std::ptrdiff_t>(known), m.entries.end()},
+          .entries = {m.entries.begin() + static_cast<std::ptrdiff_t>(duplicates), m.entries.end()},
           .acknowledged = acknowledged_};
       for (const auto& entry : save.entries) log_.append(entry);
       step.persist(std::move(save));
@@ -72,7 +72,7 @@ void Replica::on_message(Step& step, core::NodeId from, const Append& m) {
                     .at = m.at};
   if (!success) {
     reply.match = log_.last();
-    reply.history = log_.history();
+    reply.history = log_.epoch_starts();
   }
   step.send(from, std::move(reply));
   primary_last_ = m.last;
@@ -185,7 +185,7 @@ void Replica::install_snapshot(Step& step, const Snapshot& whole) {
   }
   acknowledged_ = 0;
   reset_apply_queue(step);
-  log_.restart(whole.index, whole.log_bytes, whole.history);
+  log_.reset_to_base(whole.index, whole.log_bytes, whole.history);
   clients::report_replaced(step, store_.data(), fresh.data());
   store_ = std::move(fresh);
   applied_ = whole.index;
@@ -245,7 +245,7 @@ void Replica::trim_log(Step& step) {
 }
 
 void Replica::save_snapshot(Step& step, Index base) {
-  std::vector<EpochStart> history = log_.history();
+  std::vector<EpochStart> history = log_.epoch_starts();
   std::erase_if(history, [&](const auto& start) { return start.first > base; });
   snapshot_ = {applied_, base, log_.bytes(base), std::move(history), core::encode(store_),
                by_hand_, false};

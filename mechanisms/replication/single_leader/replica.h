@@ -134,7 +134,7 @@ class Replica {
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {is_primary() ? "primary" : "replica", epoch_}; }
 
@@ -149,7 +149,7 @@ class Replica {
   const Log& log() const { return log_; }
   Index applied() const { return applied_; }
   Position applied_position() const { return {log_.epoch(applied_), applied_}; }
-  Index commit() const { return commit_; }
+  Index commit_index() const { return commit_; }
   Index acknowledged_index() const { return acknowledged_; }
   // The last entry that it acknowledged as primary, and how many disks an entry should be on.
   Index last_acknowledged() const { return answered_.empty() ? 0 : answered_.back().first; }
@@ -216,10 +216,10 @@ class Replica {
   void reset_apply_queue(Step& step);
 
   // serving.cc
-  void write(Step& step, core::NodeId from, const Request& m);
-  void read(Step& step, core::NodeId from, const Request& m);
+  void handle_write(Step& step, core::NodeId from, const Request& m);
+  void handle_read(Step& step, core::NodeId from, const Request& m);
   bool can_answer(const ParkedGet& get) const;
-  void answer(Step& step, const ParkedGet& get);
+  void serve_parked_read(Step& step, const ParkedGet& get);
   void answer_parked(Step& step);
   void reply(Step& step, const WaitingClient& client, Result result, Position at);
 

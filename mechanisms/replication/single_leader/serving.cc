@@ -25,18 +25,19 @@ void Replica::on_message(Step& step, core::NodeId from, const Request& m) {
     step.count(kRejected);
     return reply(step, who, {Status::no_lease, {}}, applied_position());
   }
-  get ? read(step, client, m) : write(step, client, m);
+  get ? handle_read(step, client, m) : handle_write(step, client, m);
 }
 
-void Replica::write(Step& step, core::NodeId from, const Request& m) {
+void Replica::handle_write(Step& step, core::NodeId from, const Request& m) {
   auto& leading = std::get<PrimaryState>(role_);
   if (leading.verify || !leading.repairs.empty() || leading.hand_over) {
     // Hold only one copy of a retried request.
-    const bool held = std::any_of(leading.held.begin(), leading.held.end(), [&](const auto& h) {
-      return h.second.command.session == m.command.session &&
-             h.second.command.serial == m.command.serial;
-    });
-    if (!held) leading.held.emplace_back(from, m);
+    const bool already_deferred =
+        std::any_of(leading.held.begin(), leading.held.end(), [&](const auto& h) {
+          return h.second.command.session == m.command.session &&
+                 h.second.command.serial == m.command.serial;
+        });
+    if (!already_deferred) leading.held.emplace_back(from, m);
     return;
   }
   // An earlier attempt is already waiting, and a retry does not speed it up.
@@ -50,12 +51,12 @@ void Replica::write(Step& step, core::NodeId from, const Request& m) {
   propose(step, {epoch_, m.command});
 }
 
-void Replica::read(Step& step, core::NodeId from, const Request& m) {
+void Replica::handle_read(Step& step, core::NodeId from, const Request& m) {
   ParkedGet get{
       {from, m.command.session, m.command.serial, step.now}, m.command.key, m.token, 0, 0};
   if (const auto* leading = std::get_if<PrimaryState>(&role_); leading != nullptr && !m.anywhere)
     get.floor = leading->read_floor;
-  if (can_answer(get)) return answer(step, get);
+  if (can_answer(get)) return serve_parked_read(step, get);
   step.count(kTokenWaits);
   if (!is_primary() && settings_.when_behind == StaleReadPolicy::forward &&
       primary_ != core::kNobody) {
@@ -78,7 +79,7 @@ bool Replica::can_answer(const ParkedGet& get) const {
   return get.token <= applied_position() || settings_.flaws.ignore_token;
 }
 
-void Replica::answer(Step& step, const ParkedGet& get) {
+void Replica::serve_parked_read(Step& step, const ParkedGet& get) {
   step.count(kReads);
   read_token_ = get.token;
   read_at_ = applied_position();
@@ -97,7 +98,7 @@ void Replica::answer_parked(Step& step) {
     step.cancel_timer(TimerKind::behind, get.number);
     if (is_primary() && get.floor > 0 && !has_valid_lease(step.now))
       reply(step, get.client, {Status::no_lease, {}}, applied_position());
-    else answer(step, get);
+    else serve_parked_read(step, get);
   }
 }
 
@@ -134,7 +135,7 @@ Insides Replica::insides() const {
   shown.keys = store_.key_count();
   shown.changed_by_hand = by_hand_;
   shown.entries = log_.format_tail();
-  const auto& epochs = log_.history();
+  const auto& epochs = log_.epoch_starts();
   shown.epochs.assign(
       epochs.end() - static_cast<std::ptrdiff_t>(std::min<std::size_t>(4, epochs.size())),
       epochs.end());

@@ -151,7 +151,7 @@ void Replica::send_chunk(Step& step, core::NodeId to, Progress& progress) {
   const auto begin = image.data.begin() + static_cast<std::ptrdiff_t>(progress.offset);
   const auto size =
       std::min<std::uint64_t>(settings_.snapshot_chunk, image.data.size() - progress.offset);
-  std::vector<EpochStart> history = log_.history();
+  std::vector<EpochStart> history = log_.epoch_starts();
   std::erase_if(history, [&](const auto& start) { return start.first > image.index; });
   step.send(to, Snapshot{.epoch = epoch_,
                          .index = image.index,

@@ -45,13 +45,13 @@ CachedReply Store::apply(Index index, const Entry& entry) {
 }
 
 CachedReply Store::apply_once(Index index, const Command& command) {
-  const auto* const known = sessions_.find(command.session);
+  const auto* const session = sessions_.find(command.session);
   // An unknown session was either evicted, or lost its first writes in a failover. This write may
   // have been applied before, so it must not be applied now.
-  if (known == nullptr && (command.write != 1 || sessions_.may_be_evicted(command.session)))
+  if (session == nullptr && (command.write != 1 || sessions_.may_be_evicted(command.session)))
     return {{Status::expired, {}}, index};
-  if (known != nullptr && command.write < known->serial) return {{Status::expired, {}}, index};
-  if (known != nullptr && command.write == known->serial) return known->reply;
+  if (session != nullptr && command.write < session->serial) return {{Status::expired, {}}, index};
+  if (session != nullptr && command.write == session->serial) return session->reply;
   done_ = core::fingerprint(core::fingerprint(done_, command.session), command.write);
   const CachedReply answer{execute(command), index};
   sessions_.record_reply(command.session, command.write, answer);
@@ -102,10 +102,10 @@ void Store::erase(const std::string& key) {
 }
 
 std::vector<std::pair<std::string, std::string>> Store::rows_in_range(std::uint32_t range) const {
-  std::vector<std::pair<std::string, std::string>> all;
+  std::vector<std::pair<std::string, std::string>> rows;
   for (const auto& [key, value] : data_)
-    if (range_of(key) == range) all.emplace_back(key, value);
-  return all;
+    if (range_of(key) == range) rows.emplace_back(key, value);
+  return rows;
 }
 
 void Store::replace_range(const RepairEntry& repair) {
@@ -115,9 +115,9 @@ void Store::replace_range(const RepairEntry& repair) {
 }
 
 std::uint64_t Store::digest() const {
-  std::uint64_t all = done_;
-  for (const auto sum : sums_) all = core::fingerprint(all, sum);
-  return all;
+  std::uint64_t hash = done_;
+  for (const auto sum : sums_) hash = core::fingerprint(hash, sum);
+  return hash;
 }
 
 }  // namespace single_leader

@@ -23,7 +23,7 @@ class Store {
   CachedReply apply(Index index, const Entry& entry);
   Result read(const std::string& key) const;
 
-  const RangeChecksums& sums() const { return sums_; }
+  const RangeChecksums& range_checksums() const { return sums_; }
   std::uint64_t digest() const;  // Covers all data and sessions.
   static std::uint32_t range_of(const std::string& key);
   std::vector<std::pair<std::string, std::string>> rows_in_range(std::uint32_t range) const;

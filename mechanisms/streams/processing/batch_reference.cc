@@ -57,7 +57,7 @@ std::string format_output(const OutputSummary& output) {
 
 std::string format_output(const WindowState& state) {
   std::uint64_t events = 0;
-  for (const auto& [window, contents] : state) events += contents.events();
+  for (const auto& [window, contents] : state) events += contents.event_count();
   return std::to_string(events) + " events in " + std::to_string(state.size()) + " open windows";
 }
 
@@ -65,7 +65,7 @@ std::string format_output(const WindowState& state) {
 
 std::string compare_with_batch_run(const Checkpoint& before, const Checkpoint& after) {
   const Query& query = after.query;
-  WindowState all = before.window_state_for(query), open;
+  WindowState expected = before.window_state_for(query), open;
   Millis watermark = ~Millis{0};
   for (std::size_t source = 0; source < after.snapshot.barriers.size(); ++source) {
     const SourcePosition from = before.snapshot.position(source);
@@ -73,11 +73,11 @@ std::string compare_with_batch_run(const Checkpoint& before, const Checkpoint& a
     if (barrier.position.offset < from.offset)
       return "a source's offset is behind that of the previous checkpoint";
     if (barrier.position.offset - from.offset > kMaxCompared) return "";
-    watermark = std::min(watermark, group_partition(all, query, source, from, barrier));
+    watermark = std::min(watermark, group_partition(expected, query, source, from, barrier));
   }
-  if (query.window == WindowType::session) all = merge_overlapping(all);
+  if (query.window == WindowType::session) expected = merge_overlapping(expected);
   OutputSummary output = before.output;
-  for (const auto& [window, contents] : all) {
+  for (const auto& [window, contents] : expected) {
     if (window.until > watermark) open[window] = contents;
     else if (const auto row = contents.result(window, query.join)) output.add(*row);
   }

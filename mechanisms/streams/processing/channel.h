@@ -16,23 +16,24 @@ template <class Batch>
 class Outbox {
  public:
   void push(Batch batch) {
-    load_ += batch.load();
+    load_ += batch.credit_cost();
     batches_.push_back(std::move(batch));
   }
   // Drops the batches that are numbered below `next`.
   void acknowledge(std::uint64_t next) {
     auto end = batches_.begin();
-    for (; first_ < next && end != batches_.end(); ++first_, ++end) load_ -= end->load();
+    for (; first_ < next && end != batches_.end(); ++first_, ++end) load_ -= end->credit_cost();
     batches_.erase(batches_.begin(), end);
   }
   // The oldest batches. The last of them may exceed the credit.
   std::vector<Batch> peek(std::size_t credit = SIZE_MAX) const {
     auto end = batches_.begin();
-    for (std::size_t used = 0; used < credit && end != batches_.end(); ++end) used += end->load();
+    for (std::size_t used = 0; used < credit && end != batches_.end(); ++end)
+      used += end->credit_cost();
     return {batches_.begin(), end};
   }
-  std::uint64_t first() const { return first_; }
-  std::size_t load() const { return load_; }
+  std::uint64_t first_sequence() const { return first_; }
+  std::size_t credit_cost() const { return load_; }
 
  private:
   std::vector<Batch> batches_;

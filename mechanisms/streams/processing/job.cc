@@ -13,20 +13,21 @@ Job::Job(const core::Roster& roster, const Settings& settings, Durable durable)
 void Job::start(Step& step) {
   if (workers_.empty()) return;
   polled_at_ = step.now;
-  restart(step, "the job was down");
+  start_new_attempt(step, "the job was down");
   step.set_timer(JobTimer::poll, settings_.poll);
 }
 
 void Job::on_settings(Step& step, const Settings& settings) {
   const Settings old = std::exchange(settings_, settings);
   if (old.query != settings.query || old.buffer != settings.buffer)
-    restart(step, "the job was changed");
+    start_new_attempt(step, "the job was changed");
   else if (old.checkpoint_every > 0s && settings.checkpoint_every == 0s)
-    restart(step, "checkpoints were switched off");
+    start_new_attempt(step, "checkpoints were switched off");
 }
 
 void Job::on_timer(Step& step, core::Timer<JobTimer>) {
-  if (const std::string reason = reason_to_restart(); !reason.empty()) restart(step, reason);
+  if (const std::string reason = reason_to_restart(); !reason.empty())
+    start_new_attempt(step, reason);
   since_trigger_ += std::max(settings_.poll, step.now - std::exchange(polled_at_, step.now));
   if (settings_.checkpoint_every > 0s && since_trigger_ >= settings_.checkpoint_every &&
       triggered_ == completed_) {
@@ -56,10 +57,10 @@ void Job::on_message(Step& step, core::NodeId from, const AttemptFailed& m) {
   if (m.epoch < data_.epoch || !worker->second.task) return;
   // After a wiped disk, skip the epoch that the worker is in.
   data_.epoch = m.epoch + (m.epoch > data_.epoch);
-  restart(step, names_.display_name(from) + " or one of its sources lost its state");
+  start_new_attempt(step, names_.display_name(from) + " or one of its sources lost its state");
 }
 
-void Job::restart(Step& step, const std::string& reason) {
+void Job::start_new_attempt(Step& step, const std::string& reason) {
   save(step, AttemptEpoch{data_.epoch + 1});
   tasks_ = 0;
   for (auto& [id, worker] : workers_) {
@@ -97,7 +98,8 @@ void Job::on_message(Step& step, core::NodeId from, const WindowResults& m) {
   WorkerState& worker = workers_[from];
   worker.silent = {};
   if (m.epoch != data_.epoch) return;
-  if (m.first > worker.receiver.next_sequence()) return restart(step, "the job lost its disk");
+  if (m.first > worker.receiver.next_sequence())
+    return start_new_attempt(step, "the job lost its disk");
   worker.deployed = true;
   for (const RowBatch& batch : worker.receiver.accept(m.first, m.batches)) {
     if (!batch.rows.empty()) receive_rows(step, worker, batch.rows);
@@ -159,8 +161,8 @@ core::RoleInfo Job::role_info() const {
 }
 
 // By induction: each checkpoint follows from the previous one, and the first from an empty state.
-std::string Job::Invariants::after(std::span<const Job* const> all, std::size_t) {
-  const Job* const job = all.front();
+std::string Job::Invariants::after(std::span<const Job* const> nodes, std::size_t) {
+  const Job* const job = nodes.front();
   if (job == nullptr || job->data_.checkpoint.number == previous_.number) return "";
   const Checkpoint& latest = job->data_.checkpoint;
   const Checkpoint before = std::exchange(previous_, latest);

@@ -88,7 +88,7 @@ class Job {
   };
   class Invariants {
    public:
-    std::string after(std::span<const Job* const> all, std::size_t stepped);
+    std::string after(std::span<const Job* const> nodes, std::size_t stepped);
 
    private:
     Checkpoint previous_;
@@ -120,7 +120,7 @@ class Job {
 
   bool alive(const WorkerState& worker) const { return worker.silent < settings_.timeout; }
   std::string reason_to_restart() const;
-  void restart(Step& step, const std::string& reason);
+  void start_new_attempt(Step& step, const std::string& reason);
   PollResults make_poll_request(const WorkerState& worker) const;
   void receive_rows(Step& step, const WorkerState& worker, const std::vector<ResultRow>& rows);
   void commit_if_complete(Step& step);

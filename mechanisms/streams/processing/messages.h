@@ -51,14 +51,14 @@ struct EventBatch {
   std::optional<Barrier> barrier{};
   std::vector<Event> events{};
   FIELDS(EventBatch, watermark, barrier, events)
-  std::size_t load() const { return std::max<std::size_t>(1, events.size()); }
+  std::size_t credit_cost() const { return std::max<std::size_t>(1, events.size()); }
 };
 
 struct RowBatch {
   std::vector<ResultRow> rows{};
   std::optional<Snapshot> snapshot{};  // The barrier, on its way from a worker to the sink.
   FIELDS(RowBatch, rows, snapshot)
-  std::size_t load() const { return rows.size(); }
+  std::size_t credit_cost() const { return rows.size(); }
 };
 
 struct FetchEvents {

@@ -76,11 +76,11 @@ struct Aggregate {
       sum[side] += other.sum[side];
     }
   }
-  std::uint64_t events() const { return count[0] + count[1]; }
+  std::uint64_t event_count() const { return count[0] + count[1]; }
   // An inner join pairs every event with each one of the other side. A pair's amount is the sum of
   // both.
   std::optional<ResultRow> result(const Window& window, bool join) const {
-    if (!join) return ResultRow{window, events(), sum[0] + sum[1]};
+    if (!join) return ResultRow{window, event_count(), sum[0] + sum[1]};
     if (count[0] == 0 || count[1] == 0) return std::nullopt;
     return ResultRow{window, count[0] * count[1], sum[0] * count[1] + sum[1] * count[0]};
   }

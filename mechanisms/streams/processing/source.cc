@@ -47,8 +47,9 @@ void Source::on_message(Step& step, core::NodeId from, const FetchEvents& m) {
     checkpoint_ = m.checkpoint;
     inject_barrier();
   }
-  step.send(from,
-            Events{.epoch = m.epoch, .first = outbox.first(), .batches = outbox.peek(m.credit)});
+  step.send(
+      from,
+      Events{.epoch = m.epoch, .first = outbox.first_sequence(), .batches = outbox.peek(m.credit)});
 }
 
 void Source::rewind(Step& step, const FetchEvents& m) {
@@ -69,7 +70,7 @@ void Source::rewind(Step& step, const FetchEvents& m) {
 // The next event may be for any worker, so one full buffer stops them all.
 bool Source::is_backpressured() const {
   return std::any_of(outboxes_.begin(), outboxes_.end(),
-                     [&](const auto& outbox) { return outbox.load() >= task_.buffer; });
+                     [&](const auto& outbox) { return outbox.credit_cost() >= task_.buffer; });
 }
 
 void Source::read_batch(Step& step) {

@@ -6,12 +6,13 @@ void Worker::on_message(Step& step, core::NodeId from, const PollResults& m) {
   if (m.task && !m.task->valid()) core::throw_malformed("an invalid task");
   if (m.epoch > epoch_ && m.deployed) failed_ = std::max(failed_, m.epoch);  // Its disk was wiped.
   if (m.epoch <= failed_) return step.send(from, AttemptFailed{failed_});
-  if (m.epoch > epoch_) deploy(step, m);
+  if (m.epoch > epoch_) start_task(step, m);
   outbox_.acknowledge(m.next);
-  if (!inputs_.empty()) process(step);
+  if (!inputs_.empty()) process_inputs(step);
   report_metrics(step);
-  step.send(from,
-            WindowResults{.epoch = epoch_, .first = outbox_.first(), .batches = outbox_.peek()});
+  step.send(
+      from,
+      WindowResults{.epoch = epoch_, .first = outbox_.first_sequence(), .batches = outbox_.peek()});
   for (std::size_t i = 0; i < inputs_.size(); ++i) {
     InputChannel& input = inputs_[i];
     const std::size_t credit = task_.buffer - std::min<std::size_t>(task_.buffer, input.load);
@@ -25,7 +26,7 @@ void Worker::on_message(Step& step, core::NodeId from, const PollResults& m) {
   }
 }
 
-void Worker::deploy(Step& step, const PollResults& m) {
+void Worker::start_task(Step& step, const PollResults& m) {
   step.persist(AttemptEpoch{m.epoch});
   epoch_ = m.epoch;
   failed_ = epoch_ - 1;
@@ -46,12 +47,12 @@ void Worker::on_message(Step&, core::NodeId from, const Events& m) {
   InputChannel& input = inputs_[source];
   for (const EventBatch& batch : input.receiver.accept(m.first, m.batches)) {
     input.queue.push_back(batch);
-    input.load += batch.load();
+    input.load += batch.credit_cost();
   }
 }
 
 // Does the work that its capacity allows for the time since the last poll.
-void Worker::process(Step& step) {
+void Worker::process_inputs(Step& step) {
   const auto elapsed =
       std::clamp<core::Duration>(step.now - std::exchange(processed_at_, step.now), 0s, 250ms);
   budget_ = std::min(budget_, 0.0) + core::to_ms(elapsed) * settings_.capacity / 1000;
@@ -63,7 +64,7 @@ void Worker::process(Step& step) {
     processed += static_cast<double>(batch.events.size());
     input.watermark = batch.watermark;
     if (batch.barrier) input.barrier = batch.barrier;
-    input.load -= batch.load();
+    input.load -= batch.credit_cost();
     input.queue.pop_front();
     if (barrier_count() == inputs_.size()) take_snapshot();
   }
@@ -102,7 +103,7 @@ void Worker::emit_closed_windows() {
   const Millis now = watermark();
   closed_.watermark = now * 1ms;
   for (const auto& [window, contents] : state_)
-    if (window.until <= now) add_window_to_picture(closed_, window, contents.events());
+    if (window.until <= now) add_window_to_picture(closed_, window, contents.event_count());
   if (auto rows = close_windows(state_, task_.query, now); !rows.empty())
     outbox_.push({std::move(rows)});
 }
@@ -118,7 +119,7 @@ void Worker::take_snapshot() {
 void Worker::report_metrics(Step& step) {
   shown_ = closed_;
   for (const auto& [window, contents] : state_)
-    add_window_to_picture(shown_, window, contents.events());
+    add_window_to_picture(shown_, window, contents.event_count());
   std::size_t buffered = 0;
   for (const InputChannel& input : inputs_) buffered += input.load;
   step.gauge(metrics::kBuffered, static_cast<double>(buffered));

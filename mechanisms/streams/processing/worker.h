@@ -81,8 +81,8 @@ class Worker {
     std::optional<Barrier> barrier{};  // Reached, and waiting for those of the other sources.
   };
 
-  void deploy(Step& step, const PollResults& m);
-  void process(Step& step);
+  void start_task(Step& step, const PollResults& m);
+  void process_inputs(Step& step);
   std::optional<std::size_t> next_input() const;
   std::size_t barrier_count() const;
   Millis watermark() const;

@@ -43,9 +43,9 @@ void Collector::on_timer(core::Step& step, core::Timer<TimerKind>) {
   step.gauge(metrics::kBiased, misses >= kMissesForBias);
 }
 
-std::string Collector::Invariants::after(std::span<const Collector* const> all,
+std::string Collector::Invariants::after(std::span<const Collector* const> nodes,
                                          std::size_t stepped) {
-  const Collector* const collector = all[stepped];
+  const Collector* const collector = nodes[stepped];
   if (collector == nullptr || !collector->estimate_ || !collector->tolerated_) return "";
   const Estimate& estimate = *collector->estimate_;
   if (std::abs(estimate.mean - estimate.truth) <= *collector->tolerated_) return "";

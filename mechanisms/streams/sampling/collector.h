@@ -27,7 +27,7 @@ class Collector {
     FIELDS(Insides, estimate)
   };
   struct Invariants {
-    static std::string after(std::span<const Collector* const> all, std::size_t stepped);
+    static std::string after(std::span<const Collector* const> nodes, std::size_t stepped);
   };
   static constexpr std::array kMetrics{&metrics::kMean, &metrics::kTruth, &metrics::kMargin,
                                        &metrics::kError, &metrics::kBiased};

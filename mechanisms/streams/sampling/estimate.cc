@@ -23,10 +23,10 @@ Moments moments_of(const std::vector<std::uint32_t>& sample, double population) 
 }
 
 Moments pooled_moments(std::span<const Stratum> strata, double population) {
-  std::vector<std::uint32_t> all;
+  std::vector<std::uint32_t> pooled;
   for (const Stratum& stratum : strata)
-    all.insert(all.end(), stratum.kept.begin(), stratum.kept.end());
-  return moments_of(all, population);
+    pooled.insert(pooled.end(), stratum.kept.begin(), stratum.kept.end());
+  return moments_of(pooled, population);
 }
 
 Moments weighted_moments(std::span<const Stratum> strata) {
@@ -34,10 +34,10 @@ Moments weighted_moments(std::span<const Stratum> strata) {
   for (const Stratum& stratum : strata) {
     if (stratum.kept.empty()) continue;
     const double weight = stratum.seen;
-    const Moments own = moments_of(stratum.kept, weight);
+    const Moments stratum_moments = moments_of(stratum.kept, weight);
     represented += weight;
-    total += weight * own.mean;
-    variance += weight * weight * own.variance_of_mean;
+    total += weight * stratum_moments.mean;
+    variance += weight * weight * stratum_moments.variance_of_mean;
   }
   return {total / represented, variance / represented / represented};
 }
@@ -45,30 +45,30 @@ Moments weighted_moments(std::span<const Stratum> strata) {
 }  // namespace
 
 std::optional<Estimate> estimate_mean(std::span<const Stratum> strata, bool weighted) {
-  std::uint64_t kept = 0, seen = 0, total = 0;
+  std::uint64_t kept_count = 0, seen_count = 0, total = 0;
   for (const Stratum& stratum : strata) {
-    kept += stratum.kept.size();
-    seen += stratum.seen;
+    kept_count += stratum.kept.size();
+    seen_count += stratum.seen;
     total += stratum.total;
   }
-  if (kept == 0) return std::nullopt;
-  const auto population = static_cast<double>(seen);
+  if (kept_count == 0) return std::nullopt;
+  const auto population = static_cast<double>(seen_count);
   const Moments moments = weighted ? weighted_moments(strata) : pooled_moments(strata, population);
   return Estimate{moments.mean, 1.96 * std::sqrt(moments.variance_of_mean),
-                  static_cast<double>(total) / population, kept, seen};
+                  static_cast<double>(total) / population, kept_count, seen_count};
 }
 
 double hoeffding_bound(std::span<const Stratum> strata) {
   constexpr double kExponent = 24;  // 2 exp(-24) < 1e-10
-  double seen = 0, squares = 0;
+  double seen_count = 0, squares = 0;
   for (const Stratum& stratum : strata) {
     if (stratum.seen == 0) continue;
     if (stratum.kept.empty()) return std::numeric_limits<double>::infinity();
     const double range = static_cast<double>(stratum.seen) * stratum.slowest;
-    seen += stratum.seen;
+    seen_count += stratum.seen;
     squares += range * range / static_cast<double>(stratum.kept.size());
   }
-  return std::sqrt(kExponent / 2 * squares) / std::max(1.0, seen);
+  return std::sqrt(kExponent / 2 * squares) / std::max(1.0, seen_count);
 }
 
 }  // namespace sampling

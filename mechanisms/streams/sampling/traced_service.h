@@ -48,12 +48,12 @@ class TracedService {
     // all requests.
     friend core::Picture picture(const Insides& shown) {
       if (shown.kept == 0 || shown.requests == 0) return {};
-      const auto kept = static_cast<double>(shown.kept),
-                 share = static_cast<double>(shown.slow_kept) / kept;
+      const auto kept_count = static_cast<double>(shown.kept),
+                 share = static_cast<double>(shown.slow_kept) / kept_count;
       const double truth = static_cast<double>(shown.slow) / static_cast<double>(shown.requests);
-      return {.estimate =
-                  core::ErrorBar{100 * share, 100 * 1.96 * std::sqrt(share * (1 - share) / kept),
-                                 100 * truth, "% slow"}};
+      return {.estimate = core::ErrorBar{100 * share,
+                                         100 * 1.96 * std::sqrt(share * (1 - share) / kept_count),
+                                         100 * truth, "% slow"}};
     }
   };
   static constexpr std::array kMetrics{&metrics::kTraces, &metrics::kSlowMissed};

@@ -17,9 +17,9 @@ constexpr std::size_t kMaxWaiting = 10000;
 constexpr std::size_t kLastLines = 8;
 
 std::uint64_t sum(const clocks::VectorClock& vector) {
-  std::uint64_t all = 0;
-  for (const auto& [author, count] : vector.counts) all += count;
-  return all;
+  std::uint64_t total = 0;
+  for (const auto& [author, count] : vector.counts) total += count;
+  return total;
 }
 
 // A timer key for a post, assuming fewer than 2^40 posts per board.
@@ -291,16 +291,16 @@ const Post* Board::last_question() const {
 std::string Board::on_admin_command(Step& step, std::string_view line) {
   const auto cut = std::min(line.find(' '), line.size());
   const std::string_view verb = line.substr(0, cut);
-  std::string words(line.substr(std::min(cut + 1, line.size())));
-  if ((verb != "ask" && verb != "answer") || words.empty())
+  std::string text(line.substr(std::min(cut + 1, line.size())));
+  if ((verb != "ask" && verb != "answer") || text.empty())
     return "expected one of: ask WORDS, answer WORDS";
   if (verb == "ask") {
-    write_post(step, {}, std::move(words));
+    write_post(step, {}, std::move(text));
     return "";
   }
   const Post* question = last_question();
   if (question == nullptr) return "no question has been shown here";
-  write_post(step, question->id, std::move(words));
+  write_post(step, question->id, std::move(text));
   return "";
 }
 

@@ -109,7 +109,7 @@ class Board {
   void on_message(Step& step, core::NodeId from, const PostCounts& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {waiting_.empty() ? "board" : "waiting", 0}; }
 
@@ -117,11 +117,11 @@ class Board {
   const Settings& settings() const { return settings_; }
   const std::map<PostId, Post>& posts() const { return posts_; }
   // In the order in which they were shown,
-  const std::vector<PostId>& shown() const { return shown_; }
+  const std::vector<PostId>& shown_post_ids() const { return shown_; }
   const std::vector<PostId>& sorted_posts() const { return order_; }  // and in sort order.
   const clocks::VectorClock& deleted_up_to() const { return deleted_; }
   std::uint64_t misplaced_count() const { return misplaced_; }
-  std::size_t waiting() const { return waiting_.size(); }
+  std::size_t waiting_count() const { return waiting_.size(); }
   friend bool operator==(const Board&, const Board&) = default;
 
  private:

@@ -39,29 +39,29 @@ struct DottedVersionSet {
 
   // The context that a reader passes back with its next write.
   VectorClock context() const {
-    VectorClock seen;
-    for (const auto& [server, writes] : by_server) seen.counts[server] = writes.count;
-    return seen;
+    VectorClock clock;
+    for (const auto& [server, writes] : by_server) clock.counts[server] = writes.count;
+    return clock;
   }
 
   // The siblings: a single value, unless there were concurrent writes.
   std::vector<Value> values() const {
-    std::vector<Value> all;
+    std::vector<Value> result;
     for (const auto& [server, writes] : by_server)
-      all.insert(all.end(), writes.values.begin(), writes.values.end());
-    return all;
+      result.insert(result.end(), writes.values.begin(), writes.values.end());
+    return result;
   }
 
   // Writes through `server` for a client whose context is `seen`. Replaces the values it had seen
   // and keeps the rest.
-  void write(core::NodeId server, const VectorClock& seen, Value value) {
-    discard(seen);
+  void write(core::NodeId server, const VectorClock& context, Value value) {
+    discard(context);
     // The context may cover more of this server's writes than are stored here (after data loss, or
     // learned from another replica). The new dot must not have been used anywhere.
     Writes& mine = by_server[server];
-    mine.count = std::max(mine.count, seen.of(server)) + 1;
+    mine.count = std::max(mine.count, context.of(server)) + 1;
     mine.values.insert(mine.values.begin(), std::move(value));
-    for (const auto& [other, count] : seen.counts)
+    for (const auto& [other, count] : context.counts)
       by_server[other].count = std::max(by_server[other].count, count);
   }
 
@@ -76,10 +76,10 @@ struct DottedVersionSet {
 
  private:
   // Removes the values whose writes `seen` covers.
-  void discard(const VectorClock& seen) {
+  void discard(const VectorClock& context) {
     for (auto& [server, writes] : by_server) {
-      const std::uint64_t known = seen.of(server);
-      const std::uint64_t unknown = writes.count > known ? writes.count - known : 0;
+      const std::uint64_t counter = context.of(server);
+      const std::uint64_t unknown = writes.count > counter ? writes.count - counter : 0;
       if (writes.values.size() > unknown) writes.values.resize(unknown);
     }
   }

@@ -74,10 +74,10 @@ core::Duration Client::error_growth(core::Duration passed) const {
   return scale_ppb(std::max(passed, core::Duration{}), ppb);
 }
 
-std::optional<core::Duration> Client::error_bound(core::Time own) const {
+std::optional<core::Duration> Client::error_bound(core::Time local_time) const {
   if (!bound_) return {};
-  return *bound_ + error_growth(own - updated_) +
-         std::chrono::abs(discipline_.remaining_offset(own));
+  return *bound_ + error_growth(local_time - updated_) +
+         std::chrono::abs(discipline_.remaining_offset(local_time));
 }
 
 bool Client::is_survivor(core::NodeId server) const {
@@ -92,7 +92,7 @@ void Client::select_servers(Step& step) {
     const Sample& sample = chosen_sample(server);
     const core::Duration age = step.now - sample.taken;
     candidates_.push_back({server.id, sample.offset + scale_ppb(age, discipline_.drift_ppb()),
-                           sample.distance() + error_growth(age)});
+                           sample.max_error() + error_growth(age)});
   }
   const bool agreed = !believed_.empty();
   const std::vector<Candidate> before = std::exchange(
@@ -105,16 +105,16 @@ void Client::select_servers(Step& step) {
     if (agreed) step.log("no majority of the servers agrees: lets its clock run free");
     return;
   }
-  const CombinedOffset all = combine_offsets(believed_);
-  offset_ = all.offset - discipline_.correction(step.now);
-  if (discipline_.update(step.now, all.offset, settings_)) {
+  const CombinedOffset combined = combine_offsets(believed_);
+  offset_ = combined.offset - discipline_.correction(step.now);
+  if (discipline_.update(step.now, combined.offset, settings_)) {
     ++steps_;
     step.count(kSteps);
     step.log("steps its clock by " +
              core::text(std::chrono::duration_cast<std::chrono::microseconds>(offset_)));
   }
   if (discipline_.learned_drift()) step.persist(SaveDrift{discipline_.drift_ppb()});
-  bound_ = all.bound;
+  bound_ = combined.bound;
   updated_ = step.now;
 }
 
@@ -163,16 +163,16 @@ Client::Insides Client::insides() const {
                 {},
                 {}};
   for (const ServerState& server : servers_) {
-    const bool heard = !server.filter.empty();
-    const Sample sample = heard ? chosen_sample(server) : Sample{};
+    const bool has_samples = !server.filter.empty();
+    const Sample sample = has_samples ? chosen_sample(server) : Sample{};
     shown.servers.push_back({names_.of(server.id),
-                             !heard                   ? "silent"
+                             !has_samples             ? "silent"
                              : is_survivor(server.id) ? "believed"
                                                       : "falseticker",
                              sample.offset, sample.delay});
     // A server does not count as silent before the first samples.
-    if (!heard && bound_) shown.doubted.push_back({server.id, core::Belief::dead});
-    if (heard && !believed_.empty() && !is_survivor(server.id))
+    if (!has_samples && bound_) shown.doubted.push_back({server.id, core::Belief::dead});
+    if (has_samples && !believed_.empty() && !is_survivor(server.id))
       shown.doubted.push_back({server.id, core::Belief::suspected});
   }
   return shown;

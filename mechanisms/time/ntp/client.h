@@ -97,9 +97,9 @@ class Client {
   core::RoleInfo role_info() const;
 
   // Its estimate of the true time when the local clock reads `own`,
-  core::Time adjusted_time(core::Time own) const { return discipline_.read(own); }
+  core::Time adjusted_time(core::Time local_time) const { return discipline_.read(local_time); }
   // and the maximum error. Nullopt: it is not synchronized.
-  std::optional<core::Duration> error_bound(core::Time own) const;
+  std::optional<core::Duration> error_bound(core::Time local_time) const;
 
   core::NodeId id() const { return id_; }
   // Relative to the local clock's reading: a clock that loses a tenth of true time loses a ninth of

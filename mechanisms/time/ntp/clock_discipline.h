@@ -26,18 +26,20 @@ class ClockDiscipline {
   explicit ClockDiscipline(std::int64_t drift_ppb) : drift_ppb_(drift_ppb) {}
 
   // The adjusted time when the local clock reads `own`.
-  core::Time read(core::Time own) const { return own + correction(own); }
-  core::Duration correction(core::Time own) const;
+  core::Time read(core::Time local_time) const { return local_time + correction(local_time); }
+  core::Duration correction(core::Time local_time) const;
   // The offset that remains to be slewed.
-  core::Duration remaining_offset(core::Time own) const { return left_ - slewed_offset(own); }
+  core::Duration remaining_offset(core::Time local_time) const {
+    return left_ - slewed_offset(local_time);
+  }
   // The rate of the drift correction: the negative of the local clock's drift.
   std::int64_t drift_ppb() const { return drift_ppb_; }
 
   // `offset` is the servers' time minus the local time. Returns whether the adjusted clock was
   // stepped.
-  bool update(core::Time own, core::Duration offset, const ClientSettings& settings);
+  bool update(core::Time local_time, core::Duration offset, const ClientSettings& settings);
   // The settings changed.
-  void reconfigure(core::Time own, const ClientSettings& settings);
+  void reconfigure(core::Time local_time, const ClientSettings& settings);
   // Whether the last update improved the drift estimate.
   bool learned_drift() const { return learned_; }
   friend bool operator==(const ClockDiscipline&, const ClockDiscipline&) = default;
@@ -49,9 +51,9 @@ class ClockDiscipline {
     friend bool operator==(const OffsetSample&, const OffsetSample&) = default;
   };
 
-  core::Duration slewed_offset(core::Time own) const;
-  void rebase(core::Time own, core::Duration goal);
-  void estimate_drift(core::Time own, core::Duration offset, const ClientSettings& settings);
+  core::Duration slewed_offset(core::Time local_time) const;
+  void rebase(core::Time local_time, core::Duration goal);
+  void estimate_drift(core::Time local_time, core::Duration offset, const ClientSettings& settings);
 
   core::Time since_{};  // The local time at which the correction was correction_,
   core::Duration correction_{};

@@ -34,11 +34,11 @@ std::optional<Sample> compute_sample(const Reply& reply, core::Time arrived,
   const auto there = checked_difference(reply.receive, reply.origin);
   const auto back = checked_difference(reply.transmit, arrived);
   const auto away = checked_difference(arrived, reply.origin);
-  const auto held = checked_difference(reply.transmit, reply.receive);
-  if (!there || !back || !away || !held || *away < core::Duration{}) return {};
+  const auto server_time = checked_difference(reply.transmit, reply.receive);
+  if (!there || !back || !away || !server_time || *away < core::Duration{}) return {};
   if (reply.root_dispersion < core::Duration{} || reply.root_dispersion > kMaxDispersion) return {};
   // Clocks of different rates, and servers that lie, can make the delay negative (section 8).
-  const core::Duration delay = std::max(*away - *held, core::Duration{});
+  const core::Duration delay = std::max(*away - *server_time, core::Duration{});
   // Add a nanosecond for each half that a division truncates.
   const core::Duration dispersion =
       reply.root_dispersion + scale_ppb(*away, max_drift_ppb) + core::Duration(2);

@@ -21,7 +21,7 @@ struct Sample {
   FIELDS(Sample, taken, offset, delay, dispersion)
 
   // The maximum distance of the true offset at T4 from `offset`, however asymmetric the delay was.
-  core::Duration distance() const { return delay / 2 + dispersion; }
+  core::Duration max_error() const { return delay / 2 + dispersion; }
 };
 
 // Computes a sample from the four timestamps; nullopt if they are impossible. `max_drift_ppb` is

@@ -7,17 +7,17 @@
 namespace ntp {
 
 std::string check_majority_agrees(const Client& client) {
-  const auto& all = client.candidates();
+  const auto& candidates = client.candidates();
   // The interval in which a majority could be right. select() looks for the largest agreement; this
   // only needs a majority.
   core::Duration low = core::Duration::max(), high = core::Duration::min();
-  for (const Candidate& candidate : all)
+  for (const Candidate& candidate : candidates)
     for (const core::Duration point : {candidate.low(), candidate.high()}) {
       const auto holds = [&](const Candidate& other) {
         return other.low() <= point && point <= other.high();
       };
-      if (2 * std::count_if(all.begin(), all.end(), holds) <=
-          static_cast<std::ptrdiff_t>(all.size()))
+      if (2 * std::count_if(candidates.begin(), candidates.end(), holds) <=
+          static_cast<std::ptrdiff_t>(candidates.size()))
         continue;
       low = std::min(low, point);
       high = std::max(high, point);
@@ -43,17 +43,18 @@ std::string check_best_sample(const Client& client) {
 }
 
 std::string check_clock_rate(const ClockReadings& before, const ClockReadings& after) {
-  const core::Duration own = after.own - before.own;
+  const core::Duration local_elapsed = after.own - before.own;
   // If the local clock was set back externally, the adjusted clock follows it.
-  if (!before.known || before.steps != after.steps || own < core::Duration{}) return "";
-  const core::Duration gained = (after.kept - before.kept) - own;
+  if (!before.known || before.steps != after.steps || local_elapsed < core::Duration{}) return "";
+  const core::Duration gained = (after.kept - before.kept) - local_elapsed;
   const core::Duration most =
-      scale_ppb(own, std::max(before.slew_ppb, after.slew_ppb) +
-                         std::max(std::abs(before.drift_ppb), std::abs(after.drift_ppb)));
+      scale_ppb(local_elapsed, std::max(before.slew_ppb, after.slew_ppb) +
+                                   std::max(std::abs(before.drift_ppb), std::abs(after.drift_ppb)));
   // Divisions round by a nanosecond each.
   if (std::chrono::abs(gained) <= most + core::Duration(4)) return "";
-  return "Slewing: in " + core::text(own) + " of local time the adjusted clock advanced " +
-         core::text(own + gained) + " without a step";
+  return "Slewing: in " + core::text(local_elapsed) +
+         " of local time the adjusted clock advanced " + core::text(local_elapsed + gained) +
+         " without a step";
 }
 
 namespace {
@@ -93,8 +94,8 @@ void AssumptionTracker::observe(const Client& client, const core::GroundTruth& t
     const auto server = std::find_if(client.servers().begin(), client.servers().end(),
                                      [&](const auto& s) { return s.id == candidate.server; });
     const auto& samples = lines_.at(candidate.server).samples;
-    const auto heard = samples.find(server->used);
-    exact += heard != samples.end() && heard->second.exact && heard->second.epoch == epoch_;
+    const auto it = samples.find(server->used);
+    exact += it != samples.end() && it->second.exact && it->second.epoch == epoch_;
   }
   sound_ = 2 * exact > client.candidates().size() &&
            std::abs(truth.drift_ppm(id_)) <= std::int64_t{client.settings().max_drift_ppm};
@@ -116,10 +117,11 @@ void AssumptionTracker::observe_server(const Client::ServerState& server,
   if (server.filter.empty()) line.samples.clear();
   if (!server.filter.empty() && line.samples.count(server.filter.newest().taken) == 0) {
     const Sample& sample = server.filter.newest();
-    const core::Duration said = server_dispersion(sample, max_drift_ppb_);
+    const core::Duration reported = server_dispersion(sample, max_drift_ppb_);
     // A request that was not observed being sent was sent since the client's last check.
     const ClockSample& before = line.asked ? line.before : line.last;
-    const bool exact = before.times_set == now.times_set && before.off <= said && now.off <= said;
+    const bool exact =
+        before.times_set == now.times_set && before.off <= reported && now.off <= reported;
     line.samples[sample.taken] = {exact, line.asked ? line.before_epoch : line.last_epoch};
     const core::Time oldest = server.filter.samples().front().taken;
     std::erase_if(line.samples, [&](const auto& entry) { return entry.first < oldest; });
@@ -134,30 +136,30 @@ void AssumptionTracker::observe_server(const Client::ServerState& server,
 }
 
 std::string check_error_bound(const Client& client, const core::GroundTruth& truth) {
-  const core::Time own = truth.clock(client.id());
-  const core::Duration off = std::chrono::abs(client.adjusted_time(own) - truth.now());
-  const auto bound = client.error_bound(own);
+  const core::Time local_time = truth.clock(client.id());
+  const core::Duration off = std::chrono::abs(client.adjusted_time(local_time) - truth.now());
+  const auto bound = client.error_bound(local_time);
   // Clocks and divisions round by a nanosecond each.
   if (!bound || off <= *bound + core::Duration(8)) return "";
   return "Error bound: the adjusted clock is " + core::text(off) +
          " from the true time, but claims to be off by " + core::text(*bound) + " at most";
 }
 
-std::string Invariants::after(std::span<const Client* const> all, std::size_t stepped,
+std::string Invariants::after(std::span<const Client* const> clients, std::size_t stepped,
                               const core::GroundTruth& truth) {
-  watched_.resize(all.size());
+  watched_.resize(clients.size());
   ClockReadings& before = watched_[stepped].reading;
   AssumptionTracker& premises = watched_[stepped].premises;
-  const Client* client = all[stepped];
+  const Client* client = clients[stepped];
   if (client == nullptr) {
     before = {};
     premises.on_client_down(truth);
     return "";
   }
-  const core::Time own = client->last_local_time();
+  const core::Time local_time = client->last_local_time();
   const ClockReadings now{true,
-                          own,
-                          client->adjusted_time(own),
+                          local_time,
+                          client->adjusted_time(local_time),
                           client->clock_step_count(),
                           std::int64_t{client->settings().slew_ppm} * 1000,
                           client->discipline().drift_ppb()};

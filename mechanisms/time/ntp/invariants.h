@@ -79,7 +79,7 @@ std::string check_error_bound(const Client& client, const core::GroundTruth& tru
 class Invariants {
  public:
   // `all` is in group order, with null for a client that is down.
-  std::string after(std::span<const Client* const> all, std::size_t stepped,
+  std::string after(std::span<const Client* const> clients, std::size_t stepped,
                     const core::GroundTruth& truth);
 
  private:

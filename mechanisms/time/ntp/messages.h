@@ -17,6 +17,7 @@ struct Reply {
   core::Time receive{};              // T2: when the request arrived, by the server's clock.
   core::Time transmit{};             // T3: when the reply left, by the server's clock.
   core::Duration root_dispersion{};  // The server's claimed maximum distance from the true time.
+  static constexpr bool kReply = true;
   FIELDS(Reply, origin, receive, transmit, root_dispersion)
 };
 }  // namespace ntp

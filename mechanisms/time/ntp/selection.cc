@@ -13,10 +13,10 @@ struct Intersection {
   core::Duration low = core::Duration::max(), high = core::Duration::min();
 };
 
-Intersection find_intersection(const std::vector<Candidate>& all, std::size_t wanted) {
+Intersection find_intersection(const std::vector<Candidate>& candidates, std::size_t wanted) {
   // The number of intervals that contain a point changes only at their ends.
   std::vector<core::Duration> ends;
-  for (const Candidate& candidate : all) {
+  for (const Candidate& candidate : candidates) {
     ends.push_back(candidate.low());
     ends.push_back(candidate.high());
   }
@@ -25,7 +25,9 @@ Intersection find_intersection(const std::vector<Candidate>& all, std::size_t wa
     const auto holds = [&](const Candidate& candidate) {
       return candidate.low() <= point && point <= candidate.high();
     };
-    if (static_cast<std::size_t>(std::count_if(all.begin(), all.end(), holds)) < wanted) continue;
+    if (static_cast<std::size_t>(std::count_if(candidates.begin(), candidates.end(), holds)) <
+        wanted)
+      continue;
     found.low = std::min(found.low, point);
     found.high = std::max(found.high, point);
   }
@@ -34,12 +36,12 @@ Intersection find_intersection(const std::vector<Candidate>& all, std::size_t wa
 
 }  // namespace
 
-std::vector<Candidate> select_survivors(const std::vector<Candidate>& all) {
+std::vector<Candidate> select_survivors(const std::vector<Candidate>& candidates) {
   // Assume as few falsetickers as possible, and always fewer than half.
-  for (std::size_t liars = 0; 2 * liars < all.size(); ++liars) {
-    const Intersection agreed = find_intersection(all, all.size() - liars);
+  for (std::size_t liars = 0; 2 * liars < candidates.size(); ++liars) {
+    const Intersection agreed = find_intersection(candidates, candidates.size() - liars);
     std::vector<Candidate> survivors;
-    for (const Candidate& candidate : all)
+    for (const Candidate& candidate : candidates)
       if (candidate.low() <= agreed.high && candidate.high() >= agreed.low)
         survivors.push_back(candidate);
     if (!survivors.empty()) return survivors;
@@ -57,11 +59,12 @@ CombinedOffset combine_offsets(const std::vector<Candidate>& survivors) {
     weights += weight;
     sum += weight * static_cast<double>((candidate.offset - base).count());
   }
-  CombinedOffset all{base + core::Duration(static_cast<core::Duration::rep>(sum / weights)), {}};
+  CombinedOffset combined{base + core::Duration(static_cast<core::Duration::rep>(sum / weights)),
+                          {}};
   for (const Candidate& candidate : survivors)
-    all.bound =
-        std::max(all.bound, std::chrono::abs(candidate.offset - all.offset) + candidate.distance);
-  return all;
+    combined.bound = std::max(
+        combined.bound, std::chrono::abs(candidate.offset - combined.offset) + candidate.distance);
+  return combined;
 }
 
 }  // namespace ntp

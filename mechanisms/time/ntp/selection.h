@@ -29,7 +29,7 @@ struct Candidate {
 
 // The survivors: those that share a point with as many others as possible, and at least with a
 // majority. Empty: there is no majority.
-std::vector<Candidate> select_survivors(const std::vector<Candidate>& all);
+std::vector<Candidate> select_survivors(const std::vector<Candidate>& candidates);
 
 struct CombinedOffset {
   core::Duration offset{};  // Their mean, weighted by accuracy (section 11.2.3).

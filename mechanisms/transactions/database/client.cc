@@ -22,16 +22,16 @@ std::string make_transfer(const ClientSettings& settings, clients::OperationGene
                       to = (from + 1 + rng.below(settings.accounts - 1)) % settings.accounts;
   const std::string amount = std::to_string(1 + rng.below(9)),
                     update(core::name_of(settings.update));
-  const std::string one = "a" + std::to_string(from + 1), other = "a" + std::to_string(to + 1);
+  const std::string account = "a" + std::to_string(from + 1), other = "a" + std::to_string(to + 1);
   const std::string reads =
-      settings.update == UpdateStyle::change ? "get " + one + " get " + other + " " : "";
-  return reads + update + " " + one + " -" + amount + " " + update + " " + other + " " + amount;
+      settings.update == UpdateStyle::change ? "get " + account + " get " + other + " " : "";
+  return reads + update + " " + account + " -" + amount + " " + update + " " + other + " " + amount;
 }
 
 std::string make_audit(const ClientSettings& settings) {
-  std::string all;
-  for (std::uint32_t i = 1; i <= settings.accounts; ++i) all += " get a" + std::to_string(i);
-  return all;
+  std::string text;
+  for (std::uint32_t i = 1; i <= settings.accounts; ++i) text += " get a" + std::to_string(i);
+  return text;
 }
 
 // A list is read as a whole, so sessions move on to new ones after some time.
@@ -41,15 +41,15 @@ std::string make_list_transaction(const ClientSettings& settings, core::Rng& rng
                                   clients::OperationGenerator& source, std::uint64_t serial,
                                   std::uint64_t life) {
   const std::uint64_t first = 1 + serial / kTransactionsWithAList * settings.load.keys;
-  std::string all;
+  std::string text;
   for (std::uint64_t left = 1 + rng.below(3); left > 0; --left) {
     const std::string key =
         "l" + std::to_string(first + pick_index(settings.load, settings.load.keys, source, rng));
-    all += rng.chance(settings.load.reads)
-               ? " list " + key
-               : " append " + key + " " + source.value(life, settings.load.value_bytes);
+    text += rng.chance(settings.load.reads)
+                ? " list " + key
+                : " append " + key + " " + source.value(life, settings.load.value_bytes);
   }
-  return all;
+  return text;
 }
 
 }  // namespace
@@ -138,19 +138,19 @@ clients::KvOperation ClientProtocol::draw(const Settings& now, core::Step& step,
                                           clients::OperationGenerator& source,
                                           const Session& session, std::uint64_t life) const {
   const double kind = step.rng->uniform01();
-  const std::string words =
+  const std::string text =
       kind < now.transfers ? make_transfer(now, source, *step.rng)
       : kind < now.transfers + now.audits
           ? make_audit(now)
           : make_list_transaction(now, *step.rng, source, session.own.serial, life);
-  return {core::Function::txn, "", words, ""};
+  return {core::Function::txn, "", text, ""};
 }
 
-std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& words,
+std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& tokens,
                                                          clients::KvOperation& into) const {
-  if (words.empty() || words[0] != "txn") return std::nullopt;
-  for (std::size_t i = 1; i < words.size(); ++i)
-    into.value += (i > 1 ? " " : "") + clients::quote_word(words[i]);
+  if (tokens.empty() || tokens[0] != "txn") return std::nullopt;
+  for (std::size_t i = 1; i < tokens.size(); ++i)
+    into.value += (i > 1 ? " " : "") + clients::quote_word(tokens[i]);
   into.function = core::Function::txn;
   return parse_accesses(into.value).empty() ? clients::format_expected_commands(kAdminCommands)
                                             : "";

@@ -97,7 +97,7 @@ class ClientProtocol : public clients::ProtocolBase {
   clients::KvOperation draw(const Settings& now, core::Step& step,
                             clients::OperationGenerator& source, const Session&,
                             std::uint64_t life) const;
-  std::optional<std::string> parse_command(const std::vector<std::string>& words,
+  std::optional<std::string> parse_command(const std::vector<std::string>& tokens,
                                            clients::KvOperation& into) const;
   bool supports(const clients::KvOperation& wants) const {
     return wants.function == core::Function::txn && !parse_accesses(wants.value).empty();

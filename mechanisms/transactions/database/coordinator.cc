@@ -34,10 +34,10 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
   transaction.session = m.session;
   transaction.serial = m.serial;
   transaction.accesses = m.accesses;
-  begin(step, std::move(transaction), core::Duration(0));
+  begin_transaction(step, std::move(transaction), core::Duration(0));
 }
 
-void Database::begin(Step& step, ActiveTransaction transaction, core::Duration after) {
+void Database::begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after) {
   const TransactionId id = new_id(step);
   if (transaction.age == 0) transaction.age = id;
   transaction.began = step.now + after;
@@ -47,7 +47,7 @@ void Database::begin(Step& step, ActiveTransaction transaction, core::Duration a
 }
 
 // Runs the next access, or finishes.
-void Database::advance(Step& step, TransactionId id) {
+void Database::run_next_access(Step& step, TransactionId id) {
   const auto it = running_.find(id);
   if (it == running_.end()) return;
   ActiveTransaction& t = it->second;
@@ -69,26 +69,26 @@ void Database::advance(Step& step, TransactionId id) {
 // Runs an application step. False if the transaction continues later, or not at all.
 bool Database::run_application_step(Step& step, TransactionId id) {
   ActiveTransaction& t = running_.at(id);
-  const Access own = t.accesses[t.seen.size()];
+  const Access access = t.accesses[t.seen.size()];
   core::Duration when{};
-  if (own.does == Op::require && !meets_requirement(t, own)) {
-    abort_transaction(step, id, "the application asked for at least " + own.value, false);
+  if (access.does == Op::require && !meets_requirement(t, access)) {
+    abort_transaction(step, id, "the application asked for at least " + access.value, false);
     return false;
   }
-  if (own.does == Op::rollback) {
+  if (access.does == Op::rollback) {
     abort_transaction(step, id, "the application has rolled back", false);
     return false;
   }
-  if (own.does == Op::as_of) {
+  if (access.does == Op::as_of) {
     abort_transaction(step, id, "as-of needs versions with timestamps: use the kind `spanner`",
                       false);
     return false;
   }
-  if (own.does == Op::at && core::parse(own.value, when) && step.now - t.began < when) {
+  if (access.does == Op::at && core::parse(access.value, when) && step.now - t.began < when) {
     step.set_timer(TimerKind::step, id, when - (step.now - t.began));
     return false;
   }
-  t.seen.push_back({own, false, "", 0, {}});
+  t.seen.push_back({access, false, "", 0, {}});
   return true;
 }
 
@@ -125,10 +125,10 @@ void Database::handle(Step& step, core::NodeId from, const AccessReply& m) {
   if (m.seen.violates_expectation())
     return abort_transaction(step, m.id, m.seen.access.key + " does not hold the expected value",
                              false);
-  AccessResult seen = m.seen;
+  AccessResult result = m.seen;
   if (const Access& asked = t.accesses[t.seen.size()]; asked.does == Op::change)
-    seen = {asked, true, m.seen.access.value, 0, {}};
-  t.seen.push_back(std::move(seen));
+    result = {asked, true, m.seen.access.value, 0, {}};
+  t.seen.push_back(std::move(result));
   const bool last = t.seen.size() == t.accesses.size();
   step.set_timer(TimerKind::step, m.id, last ? core::Duration(0) : settings_.pause);
   step.set_timer(TimerKind::patience, m.id, settings_.pause + settings_.attempt_timeout);
@@ -163,7 +163,7 @@ void Database::commit_locally(Step& step, TransactionId id) {
   const Writes writes = data_.writes(id);
   const std::int64_t change = branch->second.change;
   if (!writes.empty() && !settings_.flaws.unlogged_commits)
-    append_to_wal(step, SaveLocalCommit{.at = data_.last() + 1,
+    append_to_wal(step, SaveLocalCommit{.at = data_.last_commit_timestamp() + 1,
                                         .writes = writes,
                                         .writer = t.operation_id(),
                                         .change = change,
@@ -284,7 +284,7 @@ void Database::abort_transaction(Step& step, TransactionId id, const std::string
   t.places.clear();
   t.awaited.clear();
   t.voting = false;
-  begin(step, std::move(t), step.rng->between(core::Duration(0), settings_.pause * 4));
+  begin_transaction(step, std::move(t), step.rng->between(core::Duration(0), settings_.pause * 4));
 }
 
 void Database::reply_to_client(Step& step, const ActiveTransaction& t, TransactionReply reply) {

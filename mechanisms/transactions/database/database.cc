@@ -62,12 +62,13 @@ Database::Database(const core::Roster& roster, const Settings& settings, Durable
   promising_ = durable.promising;
   ended_ = durable.outcomes;
   // Only the other databases know the outcome of these.
-  for (const auto& [id, one] : promising_)
-    sessions_.record_reply(one.answered.session, one.answered.serial, std::nullopt);
+  for (const auto& [id, entry] : promising_)
+    sessions_.record_reply(entry.answered.session, entry.answered.serial, std::nullopt);
   for (const auto& [id, prepared] : durable.prepared) restore_prepared(prepared);
   for (const TransactionId id : durable.promised)
     if (const auto it = branches_.find(id); it != branches_.end()) it->second.promised = true;
-  if (replicates_decisions()) agreed_.put(0, {roster, settings.log, durable.decisions.take(0)});
+  if (replicates_decisions())
+    agreed_.add_recovered(0, {roster, settings.log, durable.decisions.take(0)});
 }
 
 void Database::start(Step& step) {
@@ -109,7 +110,7 @@ void Database::on_settings(Step& step, const Settings& settings) {
   // Money lost or created under read-committed stays that way. From now on the sum is preserved.
   if (preserves_total() && !kept_sum) {
     change_ = sum_ - first_sum_;
-    append_to_wal(step, AccountTotals{.change = change_, .last = data_.last()});
+    append_to_wal(step, AccountTotals{.change = change_, .last = data_.last_commit_timestamp()});
   }
   std::vector<TransactionId> running;
   for (const auto& [id, branch] : branches_) running.push_back(id);
@@ -128,7 +129,7 @@ void Database::on_timer(Step& step, core::Timer<TimerKind> timer) {
   outcomes_.clear();
   switch (timer.kind) {
     case TimerKind::step:
-      advance(step, timer.key);
+      run_next_access(step, timer.key);
       break;
     case TimerKind::patience:
       abort_transaction(step, timer.key, "it made no progress");
@@ -138,7 +139,7 @@ void Database::on_timer(Step& step, core::Timer<TimerKind> timer) {
         abort_branch(step, timer.key, "its coordinator was silent");
       break;
     case TimerKind::inquire:
-      inquire(step, timer.key);
+      ask_for_outcome(step, timer.key);
       break;
     case TimerKind::resend:
       if (const auto it = decided_.find(timer.key); it != decided_.end())
@@ -215,8 +216,8 @@ void Database::on_message(Step& step, core::NodeId from, const StateReply& m) {
 void Database::drain_local_messages(Step& step) {
   apply_decisions(step);
   while (!local_messages_.empty()) {
-    const auto told = std::exchange(local_messages_, {});
-    for (const core::Packed& packed : told)
+    const auto messages = std::exchange(local_messages_, {});
+    for (const core::Packed& packed : messages)
       Messages::find(packed.type(), [&]<class M>(std::type_identity<M>) {
         handle(step, roster_.self, *packed.as<M>());
       });
@@ -267,7 +268,11 @@ core::LogOverview make_snapshot_strip(const Mvcc& data) {
   constexpr Timestamp kCommits = 50;
   constexpr std::size_t kReaders = 3;
   core::LogOverview strip{
-      "snapshots", data.last() - std::min(data.last(), kCommits), data.last(), data.last(), {}};
+      "snapshots",
+      data.last_commit_timestamp() - std::min(data.last_commit_timestamp(), kCommits),
+      data.last_commit_timestamp(),
+      data.last_commit_timestamp(),
+      {}};
   for (const auto& [id, snapshot] : data.snapshots()) {
     strip.start = std::min(strip.start, snapshot);
     if (strip.cursors.size() < kReaders)

@@ -118,7 +118,7 @@ class Database {
   const core::Roster& roster() const { return roster_; }
   // Distributed transactions decided in the last step.
   const std::vector<Outcome>& last_step_outcomes() const { return outcomes_; }
-  Timestamp last() const { return data_.last(); }
+  Timestamp last_commit_timestamp() const { return data_.last_commit_timestamp(); }
   bool preserves_total() const { return settings_.isolation >= Isolation::snapshot; }
   std::int64_t accounts_sum() const { return sum_; }
   std::int64_t expected_sum() const { return first_sum_ + change_; }
@@ -185,8 +185,8 @@ class Database {
   void reserve_ids(Step& step, TransactionId beyond);
 
   // coordinator.cc
-  void begin(Step& step, ActiveTransaction transaction, core::Duration after);
-  void advance(Step& step, TransactionId id);
+  void begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after);
+  void run_next_access(Step& step, TransactionId id);
   Access next_access(const ActiveTransaction& transaction) const;
   bool run_application_step(Step& step, TransactionId id);
   bool meets_requirement(const ActiveTransaction& transaction, const Access& requirement) const;
@@ -245,7 +245,7 @@ class Database {
   void drop_branch(Step& step, TransactionId id);
   void install_writes(const Writes& writes, std::uint64_t writer, std::int64_t change);
   void finish_branch(Step& step, TransactionId id, bool commit);
-  void inquire(Step& step, TransactionId id);
+  void ask_for_outcome(Step& step, TransactionId id);
   bool is_account(const std::string& key) const;
   static std::string name_of(TransactionId id) { return LockTable::name_of(id); }
   TransactionInsides make_insides(TransactionId id, const ActiveTransaction& transaction) const;

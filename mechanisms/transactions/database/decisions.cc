@@ -38,8 +38,8 @@ void Database::propose(Step& step, const core::Packed& decision) {
 }
 
 void Database::handle(Step& step, core::NodeId from, const Propose& m) {
-  const bool known = Commands::find(m.decision.type(), []<class C>(std::type_identity<C>) {});
-  if (!known || from == roster_.self) return;
+  const bool handled = Commands::find(m.decision.type(), []<class C>(std::type_identity<C>) {});
+  if (!handled || from == roster_.self) return;
   consensus::AnyServer* const server = agreed_.find(0);
   // Not passed on again: two that take each other for the leader would never end.
   if (server != nullptr)

@@ -20,6 +20,7 @@ inline constexpr core::Descriptor kTransactionClient{
     .title = "Transaction clients",
     .summary = "Clients that run transactions: transfers between accounts, audits, lists.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

@@ -192,11 +192,11 @@ struct Durable {
                                 .participants = {core::NodeId(1)}});
       step.persist(SaveBranchOutcome{.id = id, .commit = commit, .at = 0});
     }
-    for (const auto& [id, one] : prepared) step.persist(one);
+    for (const auto& [id, record] : prepared) step.persist(record);
     for (const TransactionId id : promised) step.persist(SavePreCommitted{id});
-    for (const auto& [id, one] : promising) step.persist(one);
-    for (const auto& [id, one] : collecting) step.persist(one);
-    for (const auto& [id, one] : decided) step.persist(one);
+    for (const auto& [id, record] : promising) step.persist(record);
+    for (const auto& [id, record] : collecting) step.persist(record);
+    for (const auto& [id, record] : decided) step.persist(record);
     // Last, or an old decision would bring back a session that was forgotten since.
     step.persist(sessions);
   }

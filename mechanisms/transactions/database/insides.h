@@ -41,13 +41,13 @@ struct Insides {
          chains, snapshots)
 };
 inline core::Picture picture(const Insides& shown) {
-  core::Picture all{.workers = shown.work,
-                    .tree = shown.index,
-                    .locks = shown.locks,
-                    .waits = shown.waits,
-                    .strips = shown.snapshots};
-  if (!shown.chains.empty()) all.keys = core::KeysSummary{shown.index.keys, shown.chains};
-  return all;
+  core::Picture result{.workers = shown.work,
+                       .tree = shown.index,
+                       .locks = shown.locks,
+                       .waits = shown.waits,
+                       .strips = shown.snapshots};
+  if (!shown.chains.empty()) result.keys = core::KeysSummary{shown.index.keys, shown.chains};
+  return result;
 }
 
 }  // namespace transactions

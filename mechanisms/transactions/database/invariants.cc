@@ -2,15 +2,16 @@
 
 namespace transactions {
 
-std::string DatabaseInvariants::after(std::span<const Database* const> all, std::size_t stepped) {
-  committed_.resize(all.size());
-  const Database* const database = all[stepped];
+std::string DatabaseInvariants::after(std::span<const Database* const> nodes, std::size_t stepped) {
+  committed_.resize(nodes.size());
+  const Database* const database = nodes[stepped];
   if (database == nullptr) return "";
   const std::string name = database->roster().names.display_name(database->roster().self);
-  if (database->last() < committed_[stepped])
+  if (database->last_commit_timestamp() < committed_[stepped])
     return "Durability: " + name + " has forgotten commits " +
-           std::to_string(database->last() + 1) + " to " + std::to_string(committed_[stepped]);
-  committed_[stepped] = database->last();
+           std::to_string(database->last_commit_timestamp() + 1) + " to " +
+           std::to_string(committed_[stepped]);
+  committed_[stepped] = database->last_commit_timestamp();
   for (const auto& [id, commit] : database->last_step_outcomes())
     if (const auto [it, fresh] = outcomes_.emplace(id, commit); it->second != commit)
       return "Atomicity: " + name + " has " + (commit ? "committed" : "aborted") +

@@ -13,7 +13,7 @@ class DatabaseInvariants {
  public:
   // `all` is in group order, with null for a database that is down. Describes the invariant that
   // the step of `all[stepped]` violated, or returns an empty string.
-  std::string after(std::span<const Database* const> all, std::size_t stepped);
+  std::string after(std::span<const Database* const> nodes, std::size_t stepped);
 
  private:
   std::map<TransactionId, bool> outcomes_;  // For distributed transactions.

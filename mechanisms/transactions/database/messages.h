@@ -47,6 +47,7 @@ struct TransactionReply {
   std::vector<AccessResult> seen;
   std::string why;  // The reason for an abort.
   std::uint64_t life{};
+  static constexpr bool kReply = true;
   FIELDS(TransactionReply, session, serial, ending, seen, why, life)
   core::CallIds call() const { return {0, clients::make_operation_id(session, serial), true}; }
   core::TrafficClass traffic() const {
@@ -71,6 +72,7 @@ struct AccessReply {
   std::uint32_t place{};
   AccessResult seen;
   std::string refused;  // Why the transaction cannot continue; empty if it can.
+  static constexpr bool kReply = true;
   FIELDS(AccessReply, id, place, seen, refused)
 };
 
@@ -127,6 +129,7 @@ struct StateRequest {
 struct StateReply {
   TransactionId id{};
   ParticipantState standing{};
+  static constexpr bool kReply = true;
   FIELDS(StateReply, id, standing)
 };
 // To the leader of the replicated decision record. The first proposal wins: the coordinator's

@@ -88,17 +88,17 @@ void Database::try_access(Step& step, TransactionId id) {
   if (it == branches_.end() || !it->second.waiting) return;
   Branch& branch = it->second;
   if (!lock(id, branch, *branch.waiting)) return on_lock_wait(step, id);
-  const Access what = *std::exchange(branch.waiting, std::nullopt);
+  const Access access = *std::exchange(branch.waiting, std::nullopt);
   if (settings_.control == ConcurrencyControl::mvcc &&
-      settings_.write_conflicts == WriteConflictCheck::at_write && what.writes() &&
-      data_.has_write_conflict(id, what.key))
+      settings_.write_conflicts == WriteConflictCheck::at_write && access.writes() &&
+      data_.has_write_conflict(id, access.key))
     return abort_branch(step, id,
-                        "another transaction has changed " + what.key + " since this one began");
+                        "another transaction has changed " + access.key + " since this one began");
   ++branch.keys_locked;
   send_to(step, branch.coordinator,
           AccessReply{.id = id,
                       .place = branch.accesses - 1,
-                      .seen = perform_access(id, branch, what),
+                      .seen = perform_access(id, branch, access),
                       .refused = ""});
   if (!settings_.flaws.early_release) return;
   const auto served = locks_.release(id);
@@ -123,19 +123,19 @@ void Database::on_lock_wait(Step& step, TransactionId id) {
 }
 
 AccessResult Database::perform_access(TransactionId id, Branch& branch, const Access& access) {
-  AccessResult seen{access, false, "", 0, {}};
+  AccessResult result{access, false, "", 0, {}};
   const auto writer_of = [&](const Mvcc::ReadResult& found) {
     if (found.own) return branch.writer;
     return found.dirty == 0 ? found.writer : branches_.at(found.dirty).writer;
   };
   if (access.does == Op::scan) {
     for (const auto& [key, found] : data_.scan(id, access.key))
-      seen.rows.push_back({key, *found.value, writer_of(found)});
-    return seen;
+      result.rows.push_back({key, *found.value, writer_of(found)});
+    return result;
   }
   const bool reads = access.reads();
   const Mvcc::ReadResult found = reads ? data_.read(id, access.key) : data_.peek(id, access.key);
-  if (reads && found.value) seen = {access, true, *found.value, writer_of(found), {}};
+  if (reads && found.value) result = {access, true, *found.value, writer_of(found), {}};
   switch (access.does) {
     case Op::put:
       data_.write(id, access.key, {Change::Op::put, access.value});
@@ -155,12 +155,12 @@ AccessResult Database::perform_access(TransactionId id, Branch& branch, const Ac
     case Op::at:
     case Op::rollback:
     case Op::as_of:
-      return seen;
+      return result;
   }
   if (is_account(access.key))
     add_to(branch.change, difference(parse_balance(data_.peek(id, access.key).value.value_or("")),
                                      parse_balance(found.value.value_or(""))));
-  return seen;
+  return result;
 }
 
 void Database::handle(Step& step, core::NodeId from, const Prepare& m) {
@@ -201,7 +201,7 @@ void Database::handle(Step& step, core::NodeId from, const Decision& m) {
 
 // It must not decide alone, so it asks. If others can decide, it asks them to abort when the
 // coordinator is silent.
-void Database::inquire(Step& step, TransactionId id) {
+void Database::ask_for_outcome(Step& step, TransactionId id) {
   constexpr std::uint32_t kInVain = 3;
   const auto it = branches_.find(id);
   if (it == branches_.end() || !it->second.prepared) return;
@@ -216,7 +216,8 @@ void Database::inquire(Step& step, TransactionId id) {
 void Database::finish_branch(Step& step, TransactionId id, bool commit) {
   const Branch& branch = branches_.at(id);
   if (!branch.prepared) return;
-  append_to_wal(step, SaveBranchOutcome{.id = id, .commit = commit, .at = data_.last() + 1});
+  append_to_wal(
+      step, SaveBranchOutcome{.id = id, .commit = commit, .at = data_.last_commit_timestamp() + 1});
   outcomes_.push_back({id, commit});
   if (!branch.participants.empty()) Durable::record_outcome(ended_, id, commit);
   if (commit) {

@@ -53,10 +53,10 @@ void Database::handle(Step& step, core::NodeId from, const PreCommitted& m) {
 // They are asked in rounds, until what they have said in one allows a decision.
 void Database::run_termination_protocol(Step& step, TransactionId id) {
   Branch& branch = branches_.at(id);
-  const auto say = [&](ParticipantState standing) {
+  const auto say = [&](ParticipantState state) {
     return static_cast<std::size_t>(
         std::count_if(branch.standings.begin(), branch.standings.end(),
-                      [&](const auto& entry) { return entry.second == standing; }));
+                      [&](const auto& entry) { return entry.second == state; }));
   };
   if (say(ParticipantState::precommitted) > 0 &&
       branch.participant_state() == ParticipantState::prepared)
@@ -123,13 +123,13 @@ void Database::handle(Step& step, core::NodeId from, const StateRequest& m) {
   if (it == branches_.end() && ended_.size() == Durable::kRemembered &&
       m.id < ended_.begin()->first)
     return;
-  ParticipantState standing = ParticipantState::aborted;
-  if (it != branches_.end() && it->second.prepared) standing = it->second.participant_state();
+  ParticipantState state = ParticipantState::aborted;
+  if (it != branches_.end() && it->second.prepared) state = it->second.participant_state();
   else if (it != branches_.end())
     drop_branch(step, m.id);  // It has not voted, and will not vote yes any more.
   else if (const auto ended = ended_.find(m.id); ended != ended_.end() && ended->second)
-    standing = ParticipantState::committed;
-  step.send(from, StateReply{.id = m.id, .standing = standing});
+    state = ParticipantState::committed;
+  step.send(from, StateReply{.id = m.id, .standing = state});
 }
 
 void Database::handle(Step&, core::NodeId from, const StateReply& m) {

@@ -48,14 +48,15 @@ bool BPlusTree::contains(const std::string& key) const {
   return std::binary_search(keys.begin(), keys.end(), key);
 }
 
-std::vector<std::string> BPlusTree::range(const std::string& from, const std::string& until) const {
-  std::vector<std::string> all;
+std::vector<std::string> BPlusTree::keys_in_range(const std::string& from,
+                                                  const std::string& until) const {
+  std::vector<std::string> result;
   for (NodeIndex at = path_to(from).back().first; at != kNone; at = nodes_[at].next)
     for (const std::string& key : nodes_[at].keys) {
-      if (!until.empty() && key >= until) return all;
-      if (key >= from) all.push_back(key);
+      if (!until.empty() && key >= until) return result;
+      if (key >= from) result.push_back(key);
     }
-  return all;
+  return result;
 }
 
 bool BPlusTree::insert(const std::string& key) {
@@ -65,12 +66,12 @@ bool BPlusTree::insert(const std::string& key) {
   if (at != keys.end() && *at == key) return false;
   keys.insert(at, key);
   ++size_;
-  split(std::move(way));
+  split_overfull_nodes(std::move(way));
   return true;
 }
 
 // Split overfull nodes, from the leaf up.
-void BPlusTree::split(Path way) {
+void BPlusTree::split_overfull_nodes(Path way) {
   while (!way.empty() && nodes_[way.back().first].keys.size() > max_keys_) {
     const NodeIndex left = way.back().first;
     way.pop_back();
@@ -118,10 +119,10 @@ void BPlusTree::fix_underflow(Path way) {
     const std::size_t least = max_keys_ / 2;
     if (nodes_[children[child]].keys.size() >= least) return;
     if (child > 0 && nodes_[children[child - 1]].keys.size() > least)
-      return borrow(parent, child - 1, true);
+      return borrow_from_sibling(parent, child - 1, true);
     if (child + 1 < children.size() && nodes_[children[child + 1]].keys.size() > least)
-      return borrow(parent, child, false);
-    merge(parent, child > 0 ? child - 1 : child);
+      return borrow_from_sibling(parent, child, false);
+    merge_siblings(parent, child > 0 ? child - 1 : child);
   }
   if (nodes_[root_].is_leaf() || !nodes_[root_].keys.empty()) return;
   free_.push_back(root_);
@@ -129,7 +130,7 @@ void BPlusTree::fix_underflow(Path way) {
 }
 
 // Moves one key between two siblings; `left` is the first of them.
-void BPlusTree::borrow(NodeIndex parent, std::size_t left, bool from_left) {
+void BPlusTree::borrow_from_sibling(NodeIndex parent, std::size_t left, bool from_left) {
   std::string& between = nodes_[parent].keys[left];
   Node &a = nodes_[nodes_[parent].children[left]], &b = nodes_[nodes_[parent].children[left + 1]];
   if (from_left) {
@@ -152,7 +153,7 @@ void BPlusTree::borrow(NodeIndex parent, std::size_t left, bool from_left) {
 }
 
 // Merges two siblings.
-void BPlusTree::merge(NodeIndex parent, std::size_t left) {
+void BPlusTree::merge_siblings(NodeIndex parent, std::size_t left) {
   ++merges_;
   Node& above = nodes_[parent];
   const NodeIndex gone = above.children[left + 1];
@@ -170,10 +171,10 @@ void BPlusTree::merge(NodeIndex parent, std::size_t left) {
 std::size_t BPlusTree::height() const { return path_to("").size(); }
 
 std::vector<BPlusTree::Level> BPlusTree::levels(std::size_t widest) const {
-  std::vector<Level> all;
+  std::vector<Level> result;
   for (std::vector<NodeIndex> level{root_}; !level.empty();) {
     std::vector<NodeIndex> below;
-    Level& now = all.emplace_back();
+    Level& now = result.emplace_back();
     for (const NodeIndex place : level) {
       now.push_back(nodes_[place].keys);
       below.insert(below.end(), nodes_[place].children.begin(), nodes_[place].children.end());
@@ -181,11 +182,11 @@ std::vector<BPlusTree::Level> BPlusTree::levels(std::size_t widest) const {
     below.resize(std::min(below.size(), widest));
     level = std::move(below);
   }
-  return all;
+  return result;
 }
 
 std::string BPlusTree::check_structure() const {
-  const auto all = range("");
+  const auto all = keys_in_range("");
   if (all.size() != size_ || !std::is_sorted(all.begin(), all.end()))
     return "the leaves are not in order";
   return check_subtree(root_, nullptr, nullptr, height());

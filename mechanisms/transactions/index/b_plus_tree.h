@@ -22,7 +22,8 @@ class BPlusTree {
   bool erase(const std::string& key);   // False if it was absent.
   bool contains(const std::string& key) const;
   // The keys in [from, until). An empty `until` means no upper bound.
-  std::vector<std::string> range(const std::string& from, const std::string& until = {}) const;
+  std::vector<std::string> keys_in_range(const std::string& from,
+                                         const std::string& until = {}) const;
 
   std::size_t size() const { return size_; }
   std::size_t height() const;  // Nodes from the root to a leaf: the number read per lookup.
@@ -52,10 +53,10 @@ class BPlusTree {
   using Path = std::vector<std::pair<NodeIndex, std::size_t>>;
   Path path_to(const std::string& key) const;
   NodeIndex allocate_node(Node node);
-  void split(Path way);
+  void split_overfull_nodes(Path way);
   void fix_underflow(Path way);
-  void borrow(NodeIndex parent, std::size_t left, bool from_left);
-  void merge(NodeIndex parent, std::size_t left);
+  void borrow_from_sibling(NodeIndex parent, std::size_t left, bool from_left);
+  void merge_siblings(NodeIndex parent, std::size_t left);
   std::string check_subtree(NodeIndex place, const std::string* least, const std::string* greatest,
                             std::size_t depth) const;
 

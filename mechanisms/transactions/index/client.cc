@@ -53,10 +53,10 @@ clients::KvOperation ClientProtocol::draw(const Settings& now, core::Step& step,
           "v" + std::to_string(1 + step.rng->below(now.values)), ""};
 }
 
-std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& words,
+std::optional<std::string> ClientProtocol::parse_command(const std::vector<std::string>& tokens,
                                                          clients::KvOperation& into) const {
-  if (words.size() != 2 || words[0] != "find") return std::nullopt;
-  into = {Function::get, "", words[1], ""};
+  if (tokens.size() != 2 || tokens[0] != "find") return std::nullopt;
+  into = {Function::get, "", tokens[1], ""};
   return "";
 }
 

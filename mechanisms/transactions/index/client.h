@@ -62,7 +62,7 @@ class ClientProtocol : public clients::ProtocolBase {
   std::optional<core::Duration> follow_up_delay(const Session& session) const;
   clients::KvOperation draw(const Settings& now, core::Step& step, clients::OperationGenerator&,
                             const Session& session, std::uint64_t);
-  std::optional<std::string> parse_command(const std::vector<std::string>& words,
+  std::optional<std::string> parse_command(const std::vector<std::string>& tokens,
                                            clients::KvOperation& into) const;
   bool supports(const clients::KvOperation& wants) const;
   static bool is_recorded(const clients::KvOperation& wants) { return !is_find(wants); }

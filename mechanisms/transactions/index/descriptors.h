@@ -20,6 +20,7 @@ inline constexpr core::Descriptor kTableClient{
     .title = "Table clients",
     .summary = "Clients that write rows of a table and find them by value.",
     .purpose = core::NodeCategory::traffic,
+    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

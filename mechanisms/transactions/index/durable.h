@@ -53,14 +53,14 @@ struct Durable {
       sessions.record_reply(session, serial, true);
     version = update.version;
   }
-  void apply(const SaveSessions& all) { sessions = all.table; }
+  void apply(const SaveSessions& record) { sessions = record.table; }
   void apply(const SetEntry& set) { entries[set.entry] = set; }
   void apply(const SetEntryAck& acknowledged) { outbox.erase(acknowledged.entry); }
   void write_snapshot(core::Step& step) const {
-    SaveChanges all{
+    SaveChanges record{
         .rows = rows, .outbox = {}, .prepared = prepared, .sessions = {}, .version = version};
-    for (const auto& [entry, set] : outbox) all.outbox.push_back(set);
-    step.persist(all);
+    for (const auto& [entry, set] : outbox) record.outbox.push_back(set);
+    step.persist(record);
     step.persist(SaveSessions{sessions});
     for (const auto& [entry, set] : entries) step.persist(set);
   }

@@ -20,14 +20,14 @@ void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
       return step.send(from, reply);
     }
     case QueryType::put:
-      return put(step, from, m);
+      return handle_put(step, from, m);
     case QueryType::find:
       if (finds_.size() >= kMaxFinds) finds_.erase(finds_.begin());
-      return begin(step, finds_[m.operation_id()] = {from, m});
+      return start_find(step, finds_[m.operation_id()] = {from, m});
   }
 }
 
-void Shard::begin(Step& step, PendingFind& find) {
+void Shard::start_find(Step& step, PendingFind& find) {
   const Search asked{.operation = find.query.operation_id(), .value = find.query.value};
   find.blocked = false;
   if (!has_global_index()) {
@@ -52,7 +52,7 @@ void Shard::search(Step& step, core::NodeId from, const Search& asked, bool in_t
   SearchReply reply{.operation = asked.operation, .keys = {}};
   if (in_tree) {
     for (const std::string& text :
-         tree_.range(asked.value + '/', asked.value + static_cast<char>('/' + 1)))
+         tree_.keys_in_range(asked.value + '/', asked.value + static_cast<char>('/' + 1)))
       reply.keys.push_back(text.substr(asked.value.size() + 1));
   } else {
     for (const auto& [key, row] : data_.rows)
@@ -101,15 +101,15 @@ void Shard::rebuild_tree() {
   for (const std::string& key : tree_keys()) tree_.insert(key);
 }
 
-std::string Shard::on_admin_command(Step& step, std::string_view words) {
-  if (words != "damage" && words != "verify" && words != "reindex")
+std::string Shard::on_admin_command(Step& step, std::string_view command_line) {
+  if (command_line != "damage" && command_line != "verify" && command_line != "reindex")
     return "expected damage, verify or reindex";
   const auto keys = tree_keys();
-  if (words == "damage") {
+  if (command_line == "damage") {
     for (std::size_t i = 0; i < keys.size(); i += 2) tree_.erase(keys[i]);
     return "";
   }
-  if (words == "reindex") rebuild_tree();
+  if (command_line == "reindex") rebuild_tree();
   const auto missing = std::count_if(keys.begin(), keys.end(),
                                      [&](const std::string& key) { return !tree_.contains(key); });
   step.gauge(metrics::kCorrupt, static_cast<double>(missing));

@@ -41,6 +41,7 @@ struct QueryReply {
   std::vector<std::string> found{};
   // The write's session is forgotten, so it was not done now, but it may have been before.
   bool expired{};
+  static constexpr bool kReply = true;
   FIELDS(QueryReply, operation, found, expired)
   core::CallIds call() const { return {0, operation, true}; }
 };
@@ -54,6 +55,7 @@ struct Search {
 struct SearchReply {
   std::uint64_t operation{};
   std::vector<std::string> keys;
+  static constexpr bool kReply = true;
   FIELDS(SearchReply, operation, keys)
 };
 
@@ -80,6 +82,7 @@ struct SetEntry {
 struct SetEntryAck {
   Entry entry;
   std::uint64_t version{};
+  static constexpr bool kReply = true;
   FIELDS(SetEntryAck, entry, version)
 };
 

@@ -43,7 +43,7 @@ class Shard {
     friend core::Picture picture(const Insides& shown) { return {.tree = shown.index}; }
   };
   struct Invariants {
-    static std::string after(std::span<const Shard* const> all, std::size_t stepped);
+    static std::string after(std::span<const Shard* const> nodes, std::size_t stepped);
   };
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"damage", "Corrupt the index: its tree loses every other entry."},
@@ -62,7 +62,7 @@ class Shard {
   void on_message(Step& step, core::NodeId from, const SetEntryAck& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const {
     return {data_.rows.size(), tree_.size(), searches_.size(), tree_.picture()};
   }
@@ -84,7 +84,7 @@ class Shard {
 
   bool has_global_index() const { return settings_.index >= IndexType::global; }
 
-  void put(Step& step, core::NodeId client, const Query& query);
+  void handle_put(Step& step, core::NodeId client, const Query& query);
   void commit_if_locked(Step& step, const std::string& key);
   void commit(Step& step, const Query& query);
   void reconcile_global_index(Step& step, SaveChanges update);
@@ -92,7 +92,7 @@ class Shard {
   void send_outbox(Step& step);
   std::vector<Entry> affected_entries(const Query& write) const;
 
-  void begin(Step& step, PendingFind& find);
+  void start_find(Step& step, PendingFind& find);
   void search(Step& step, core::NodeId from, const Search& asked, bool in_tree);
   std::vector<std::string> tree_keys() const;
   void rebuild_tree();

@@ -33,7 +33,7 @@ void Shard::reconcile_global_index(Step& step, SaveChanges update) {
   send_outbox(step);
 }
 
-void Shard::put(Step& step, core::NodeId client, const Query& query) {
+void Shard::handle_put(Step& step, core::NodeId client, const Query& query) {
   if (data_.sessions.may_be_evicted(query.session))
     return step.send(client, QueryReply{.operation = query.operation_id(), .expired = true});
   if (query.serial <= data_.sessions.last_serial(query.session))
@@ -121,8 +121,8 @@ void Shard::send_outbox(Step& step) {
 
 void Shard::on_message(Step& step, core::NodeId from, const SetEntry& m) {
   step.send(from, SetEntryAck{.entry = m.entry, .version = m.version});
-  const auto known = data_.entries.find(m.entry);
-  if (known != data_.entries.end() && known->second.version >= m.version &&
+  const auto existing = data_.entries.find(m.entry);
+  if (existing != data_.entries.end() && existing->second.version >= m.version &&
       !settings_.flaws.ignore_versions)
     return;
   step.persist(m);
@@ -132,7 +132,7 @@ void Shard::on_message(Step& step, core::NodeId from, const SetEntry& m) {
   if (has_global_index() && m.state == EntryState::present) tree_.insert(m.entry.text());
   if (has_global_index() && m.state == EntryState::absent) tree_.erase(m.entry.text());
   for (auto& [operation, find] : finds_)
-    if (find.blocked && find.query.value == m.entry.value) begin(step, find);
+    if (find.blocked && find.query.value == m.entry.value) start_find(step, find);
 }
 
 void Shard::on_message(Step& step, core::NodeId, const SetEntryAck& m) {
@@ -145,13 +145,13 @@ void Shard::on_message(Step& step, core::NodeId, const SetEntryAck& m) {
   commit_if_locked(step, m.entry.key);
 }
 
-std::string Shard::Invariants::after(std::span<const Shard* const> all, std::size_t stepped) {
-  const Shard* const shard = all[stepped];
+std::string Shard::Invariants::after(std::span<const Shard* const> nodes, std::size_t stepped) {
+  const Shard* const shard = nodes[stepped];
   if (shard == nullptr) return "";
   const auto& peers = shard->roster_.peers;
   for (const Entry& entry : shard->changed_) {
-    const Shard* const table = all[shard_of(entry.key, peers) - peers.front()];
-    const Shard* const index = all[shard_of(entry.value, peers) - peers.front()];
+    const Shard* const table = nodes[shard_of(entry.key, peers) - peers.front()];
+    const Shard* const index = nodes[shard_of(entry.value, peers) - peers.front()];
     if (table == nullptr || index == nullptr) continue;
     const auto row = table->data_.rows.find(entry.key);
     const bool matches = row != table->data_.rows.end() && row->second.value == entry.value;

@@ -13,8 +13,8 @@ constexpr bool kTogether[4][4] = {{true, true, true, false},
                                   {false, false, false, false}};
 
 // Whether holding `held` covers everything that `wanted` permits.
-bool covers(LockMode held, LockMode wanted) {
-  return held == wanted || held == LockMode::write || (wanted == LockMode::intend_read);
+bool covers(LockMode granted, LockMode wanted) {
+  return granted == wanted || granted == LockMode::write || (wanted == LockMode::intend_read);
 }
 
 }  // namespace
@@ -26,8 +26,8 @@ bool LockTable::is_compatible(const std::vector<Request>& others, const Request&
   });
 }
 
-bool LockTable::lock(Id id, const std::string& what, LockMode mode) {
-  Queue& queue = queues_[what];
+bool LockTable::lock(Id id, const std::string& resource, LockMode mode) {
+  Queue& queue = queues_[resource];
   const auto its = [&](const Request& request) { return request.id == id; };
   const bool has_some = std::any_of(queue.held.begin(), queue.held.end(), its);
   if (std::any_of(queue.held.begin(), queue.held.end(), [&](const Request& request) {
@@ -41,7 +41,7 @@ bool LockTable::lock(Id id, const std::string& what, LockMode mode) {
   // An upgrade goes first: the others are waiting for this holder, so queueing behind them would
   // deadlock.
   queue.waiting.insert(has_some ? queue.waiting.begin() : queue.waiting.end(), {id, mode});
-  waits_at_[id] = what;
+  waits_at_[id] = resource;
   return false;
 }
 
@@ -79,12 +79,13 @@ std::vector<LockTable::Id> LockTable::waits_for(Id id) const {
   const Queue& queue = queues_.at(at->second);
   const auto place = std::find_if(queue.waiting.begin(), queue.waiting.end(),
                                   [&](const Request& request) { return request.id == id; });
-  std::set<Id> all;
-  for (const Request& held : queue.held)
-    if (!is_compatible({held}, *place)) all.insert(held.id);
+  std::set<Id> blockers;
+  for (const Request& holder : queue.held)
+    if (!is_compatible({holder}, *place)) blockers.insert(holder.id);
   if (fair_)
-    for (auto before = queue.waiting.begin(); before != place; ++before) all.insert(before->id);
-  return {all.begin(), all.end()};
+    for (auto before = queue.waiting.begin(); before != place; ++before)
+      blockers.insert(before->id);
+  return {blockers.begin(), blockers.end()};
 }
 
 std::vector<LockTable::Id> LockTable::find_cycle(Id id) const {
@@ -93,9 +94,9 @@ std::vector<LockTable::Id> LockTable::find_cycle(Id id) const {
   for (std::size_t i = 0; i < next.size(); ++i)
     for (const Id other : waits_for(next[i])) {
       if (other == id) {
-        std::vector<Id> all{id};
-        for (Id at = next[i]; at != id; at = came_from.at(at)) all.push_back(at);
-        return all;
+        std::vector<Id> path{id};
+        for (Id at = next[i]; at != id; at = came_from.at(at)) path.push_back(at);
+        return path;
       }
       if (came_from.emplace(other, next[i]).second) next.push_back(other);
     }
@@ -110,20 +111,21 @@ std::uint64_t LockTable::age(Id id) const {
 std::vector<LockTable::Id> LockTable::choose_victims(Id id, DeadlockPolicy way) const {
   const auto younger = [&](Id a, Id b) { return std::pair(age(a), a) > std::pair(age(b), b); };
   if (way == DeadlockPolicy::detect) {
-    const auto all = find_cycle(id);
-    if (all.empty()) return {};
-    return {*std::max_element(all.begin(), all.end(), [&](Id a, Id b) { return younger(b, a); })};
+    const auto cycle = find_cycle(id);
+    if (cycle.empty()) return {};
+    return {
+        *std::max_element(cycle.begin(), cycle.end(), [&](Id a, Id b) { return younger(b, a); })};
   }
   const auto at = waits_at_.find(id);
   if (way == DeadlockPolicy::ignore || at == waits_at_.end()) return {};
   // Check every waiter: a request that jumps the queue makes the others wait for it.
-  std::set<Id> all;
+  std::set<Id> victims;
   for (const Request& waiting : queues_.at(at->second).waiting)
     for (const Id other : waits_for(waiting.id)) {
-      if (way == DeadlockPolicy::wound_wait && younger(other, waiting.id)) all.insert(other);
-      if (way == DeadlockPolicy::wait_die && younger(waiting.id, other)) all.insert(waiting.id);
+      if (way == DeadlockPolicy::wound_wait && younger(other, waiting.id)) victims.insert(other);
+      if (way == DeadlockPolicy::wait_die && younger(waiting.id, other)) victims.insert(waiting.id);
     }
-  return {all.begin(), all.end()};
+  return {victims.begin(), victims.end()};
 }
 
 void LockTable::add_to_picture(std::vector<core::LockRow>& locks,

@@ -53,7 +53,7 @@ class LockTable {
   // Higher numbers are younger. A retry after an abort has a new id, but should keep its age.
   void begin(Id id, std::uint64_t age) { ages_[id] = age; }
   // False if it has to wait in the queue. A transaction waits for one lock at a time.
-  bool lock(Id id, const std::string& what, LockMode mode);
+  bool lock(Id id, const std::string& resource, LockMode mode);
   // Releases all its locks and leaves the queue. Returns the transactions whose requests are now
   // granted.
   std::vector<Id> release(Id id);

@@ -31,10 +31,10 @@ void Mvcc::begin(Id id) {
 }
 
 std::map<Mvcc::Id, Timestamp> Mvcc::snapshots() const {
-  std::map<Id, Timestamp> all;
+  std::map<Id, Timestamp> result;
   if (has_snapshots())
-    for (const auto& [id, t] : active_) all[id] = t.snapshot;
-  return all;
+    for (const auto& [id, t] : active_) result[id] = t.snapshot;
+  return result;
 }
 
 // Whether neither could have seen all that the other did.
@@ -66,8 +66,8 @@ Mvcc::ReadResult Mvcc::peek(Id id, const std::string& key) const {
   const Version* const version = store_.read(key, has_snapshots() ? t.snapshot : last_);
   ReadResult found;
   if (version != nullptr) found = {version->value, version->writer};
-  if (const auto own = t.changes.find(key); own != t.changes.end())
-    return {apply_changes(found.value, own->second), 0, true, 0};
+  if (const auto own_write = t.changes.find(key); own_write != t.changes.end())
+    return {apply_changes(found.value, own_write->second), 0, true, 0};
   if (isolation_ != Isolation::read_uncommitted) return found;
   for (const auto& [other_id, other] : active_)
     if (const auto dirty = other.changes.find(key); dirty != other.changes.end())
@@ -88,11 +88,11 @@ std::vector<std::pair<std::string, Mvcc::ReadResult>> Mvcc::scan(Id id, const st
     for (auto it = other.changes.lower_bound(prefix);
          it != other.changes.end() && it->first.starts_with(prefix); ++it)
       keys.insert(it->first);
-  std::vector<std::pair<std::string, ReadResult>> all;
+  std::vector<std::pair<std::string, ReadResult>> rows;
   for (const auto& key : keys)
-    if (ReadResult found = read(id, key); found.value) all.emplace_back(key, std::move(found));
+    if (ReadResult found = read(id, key); found.value) rows.emplace_back(key, std::move(found));
   if (isolation_ == Isolation::serializable) active_.at(id).scans.insert(prefix);
-  return all;
+  return rows;
 }
 
 Mvcc::ReadResult Mvcc::read(Id id, const std::string& key) {
@@ -100,8 +100,8 @@ Mvcc::ReadResult Mvcc::read(Id id, const std::string& key) {
   if (isolation_ != Isolation::serializable || found.own) return found;
   Transaction& t = active_.at(id);
   t.reads.insert(key);
-  for (auto* all : {&active_, &finished_})
-    for (auto& [other_id, other] : *all)
+  for (auto* transactions : {&active_, &finished_})
+    for (auto& [other_id, other] : *transactions)
       if (other_id != id && other.changes.count(key) > 0 && are_concurrent(t, other))
         add_rw_conflict(id, t, other_id, other);
   return found;
@@ -111,8 +111,8 @@ void Mvcc::write(Id id, const std::string& key, Change change) {
   Transaction& t = active_.at(id);
   t.changes[key].push_back(std::move(change));
   if (isolation_ != Isolation::serializable) return;
-  for (auto* all : {&active_, &finished_})
-    for (auto& [other_id, other] : *all)
+  for (auto* transactions : {&active_, &finished_})
+    for (auto& [other_id, other] : *transactions)
       if (other_id != id && other.has_read(key) && are_concurrent(t, other))
         add_rw_conflict(other_id, other, id, t);
 }
@@ -140,18 +140,18 @@ std::string Mvcc::conflict(Id id) const {
 }
 
 Mvcc::Writes Mvcc::writes(Id id) const {
-  Writes all;
+  Writes result;
   for (const auto& [key, changes] : active_.at(id).changes) {
     const Version* const newest = store_.newest(key);
     // With the flaw, it writes the value computed from its snapshot.
     const Version* const before = flaws_.last_writer_wins && has_snapshots()
                                       ? store_.read(key, active_.at(id).snapshot)
                                       : newest;
-    all[key] =
+    result[key] =
         apply_changes(before != nullptr ? std::optional(before->value) : std::nullopt, changes)
             .value_or("");
   }
-  return all;
+  return result;
 }
 
 void Mvcc::commit(Id id, std::uint64_t writer) {

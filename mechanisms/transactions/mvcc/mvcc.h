@@ -99,7 +99,7 @@ class Mvcc {
   void collect_garbage();
 
   const VersionStore& store() const { return store_; }
-  Timestamp last() const { return last_; }
+  Timestamp last_commit_timestamp() const { return last_; }
   // As of which commit each running transaction reads; none below snapshot isolation.
   std::map<Id, Timestamp> snapshots() const;
   std::size_t active_count() const { return active_.size(); }

@@ -35,7 +35,7 @@ void VersionStore::write(const std::string& key, Version version) {
 
 std::vector<core::KeyState> VersionStore::version_chains() const {
   constexpr std::size_t kShown = 3, kLetters = 8;
-  std::vector<core::KeyState> all;
+  std::vector<core::KeyState> chains;
   for (const std::string& key : recent_) {
     const std::vector<Version>& versions = keys_.at(key);
     std::string chain;
@@ -45,15 +45,15 @@ std::vector<core::KeyState> VersionStore::version_chains() const {
                core::abbreviate(versions[versions.size() - 1 - i].value, kLetters);
     if (shown < versions.size())
       chain += " \u2190 " + std::to_string(versions.size() - shown) + " more";
-    all.push_back({key, 0, {{chain, core::kNobody, versions.back().at}}});
+    chains.push_back({key, 0, {{chain, core::kNobody, versions.back().at}}});
   }
-  return all;
+  return chains;
 }
 
 std::vector<std::string> VersionStore::keys_with_prefix(const std::string& prefix) const {
   std::string behind = prefix;  // The smallest string past this prefix.
   if (!behind.empty()) ++behind.back();
-  return index_.range(prefix, behind);
+  return index_.keys_in_range(prefix, behind);
 }
 
 void VersionStore::collect_garbage(Timestamp oldest) {

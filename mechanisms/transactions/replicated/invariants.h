@@ -13,18 +13,18 @@ namespace replicated {
 template <class Node, class Request>
 class Invariants {
  public:
-  std::string after(std::span<const Server<Node, Request>* const> all, std::size_t stepped) {
-    last_states_.resize(all.size());
-    if (all[stepped] == nullptr) return "";
-    for (const RangeId number : all[stepped]->shards().numbers()) {
-      const Shard<Node>& shard = *all[stepped]->shards().find(number);
-      LastState& seen = last_states_[shard_index(number)];
+  std::string after(std::span<const Server<Node, Request>* const> nodes, std::size_t stepped) {
+    last_states_.resize(nodes.size());
+    if (nodes[stepped] == nullptr) return "";
+    for (const RangeId number : nodes[stepped]->shards().numbers()) {
+      const Shard<Node>& shard = *nodes[stepped]->shards().find(number);
+      LastState& last = last_states_[shard_index(number)];
       const LastState now{shard.term(), shard.step_count()};
       // A deposed leader may not know it yet, and still has an older state.
-      if (shard.node_if_synced() == nullptr || now.first < seen.first ||
-          std::exchange(seen, now) == now)
+      if (shard.node_if_synced() == nullptr || now.first < last.first ||
+          std::exchange(last, now) == now)
         continue;
-      const std::vector<const Node*> shards = running_shards(all);
+      const std::vector<const Node*> shards = running_shards(nodes);
       if (std::string broken = of_shards_.after(shards, shard_index(number)); !broken.empty())
         return broken;
     }
@@ -36,9 +36,10 @@ class Invariants {
   using LastState = std::pair<std::uint64_t, std::uint64_t>;
 
   // By shard; null if it is not running, or is waiting for its log.
-  std::vector<const Node*> running_shards(std::span<const Server<Node, Request>* const> all) const {
-    std::vector<const Node*> shards(all.size());
-    for (const auto* const node : all) {
+  std::vector<const Node*> running_shards(
+      std::span<const Server<Node, Request>* const> nodes) const {
+    std::vector<const Node*> shards(nodes.size());
+    for (const auto* const node : nodes) {
       if (node == nullptr) continue;
       for (const RangeId number : node->shards().numbers())
         if (const Shard<Node>& shard = *node->shards().find(number);

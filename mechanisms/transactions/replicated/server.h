@@ -51,9 +51,10 @@ inline constexpr std::array kShardCommands{
 template <class Node>
 constexpr auto admin_commands_of() {
   if constexpr (requires { Node::kAdminCommands; }) {
-    std::array<core::AdminCommand, Node::kAdminCommands.size() + kShardCommands.size()> all{};
-    std::ranges::copy(kShardCommands, std::ranges::copy(Node::kAdminCommands, all.begin()).out);
-    return all;
+    std::array<core::AdminCommand, Node::kAdminCommands.size() + kShardCommands.size()> commands{};
+    std::ranges::copy(kShardCommands,
+                      std::ranges::copy(Node::kAdminCommands, commands.begin()).out);
+    return commands;
   } else {
     return kShardCommands;
   }
@@ -101,15 +102,16 @@ class Server {
 
   Server(const core::Roster& roster, const Settings& settings, Durable durable)
       : roster_(roster), settings_(settings) {
-    ranges_.put(0, Ranges(roster, settings.range_settings(roster.peers.size()),
-                          settings.log_settings(), durable.ranges.take(0)));
+    ranges_.add_recovered(0, Ranges(roster, settings.range_settings(roster.peers.size()),
+                                    settings.log_settings(), durable.ranges.take(0)));
   }
   void start(Step& step) {
     ranges_.start(step);
     // In a new group, each node campaigns for its own shard at once.
-    const RangeId own = *shard_at(roster_.self, roster_.peers);
-    if (const ShardLog* const log = ranges().find(own); log != nullptr && log->server().term() == 0)
-      with_shard_log(step, own,
+    const RangeId own_shard = *shard_at(roster_.self, roster_.peers);
+    if (const ShardLog* const log = ranges().find(own_shard);
+        log != nullptr && log->server().term() == 0)
+      with_shard_log(step, own_shard,
                      [&](ShardLog& shard_log) { shard_log.on_admin_command(step, "campaign"); });
     process_changed_shards(step);
   }
@@ -129,7 +131,7 @@ class Server {
   }
   void on_timer(Step& step, core::Timer<TimerKind> timer) {
     if (timer.kind == TimerKind::revive) handing_over_.erase(timer.key);
-    else if (Shard<Node>* const shard = shards_.find(timer.key)) shard->resume();
+    else if (Shard<Node>* const shard = shards_.find(timer.key)) shard->mark_ready_if_synced();
     run_shard(step, timer.key);
   }
   void on_part(Step& step, Shards&, RangeId shard) { run_shard(step, shard); }
@@ -138,34 +140,37 @@ class Server {
   }
   void on_settings(Step& step, const Settings& settings) {
     settings_ = settings;
-    ranges_.with_part(step, 0, [&](Ranges& all) {
-      all.on_settings(step, settings.range_settings(roster_.peers.size()), settings.log_settings());
+    ranges_.with_part(step, 0, [&](Ranges& host) {
+      host.on_settings(step, settings.range_settings(roster_.peers.size()),
+                       settings.log_settings());
     });
     process_changed_shards(step);
     for_each_shard(step, [&](Node& node) { node.on_settings(step, settings.shard); });
   }
   // The mechanism's own commands go to every shard that runs here.
-  std::string on_admin_command(Step& step, std::string_view words) {
+  std::string on_admin_command(Step& step, std::string_view command_line) {
     std::string refused = "expected move SHARD FROM TO or transfer SHARD NODE";
-    const auto said = core::split_words(words);
-    if (words.starts_with("move ")) {
-      ranges_.with_part(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+    const auto tokens = core::split_words(command_line);
+    if (command_line.starts_with("move ")) {
+      ranges_.with_part(step, 0,
+                        [&](Ranges& host) { refused = host.on_admin_command(step, command_line); });
       process_changed_shards(step);
     } else if (RangeId shard = 0;
-               said.size() == 3 && said[0] == "transfer" && core::parse(said[1], shard)) {
-      if (ranges().find(shard) == nullptr) return "this node has no copy of shard " + said[1];
+               tokens.size() == 3 && tokens[0] == "transfer" && core::parse(tokens[1], shard)) {
+      if (ranges().find(shard) == nullptr) return "this node has no copy of shard " + tokens[1];
       with_shard_log(step, shard, [&](ShardLog& log) {
-        refused = log.on_admin_command(step, "transfer " + said[2]);
+        refused = log.on_admin_command(step, "transfer " + tokens[2]);
       });
       process_changed_shards(step);
     } else if constexpr (requires { Node::kAdminCommands; }) {
       refused = "this node leads no shard";
-      for_each_shard(step, [&](Node& node) { refused = node.on_admin_command(step, words); });
+      for_each_shard(step,
+                     [&](Node& node) { refused = node.on_admin_command(step, command_line); });
     }
     return refused;
   }
   Insides insides() const {
-    Insides shown{ranges().numbers().size(), {}};
+    Insides shown{ranges().range_ids().size(), {}};
     for (const RangeId shard : shards_.numbers()) {
       const consensus::AnyServer& log = ranges().find(shard)->server();
       shown.shards.push_back(
@@ -182,7 +187,7 @@ class Server {
   const Ranges& ranges() const { return *ranges_.find(0); }
   template <class Action>
   void with_shard_log(Step& step, RangeId shard, const Action& action) {
-    ranges_.with_part(step, 0, [&](Ranges& all) { all.with_replica(step, shard, action); });
+    ranges_.with_part(step, 0, [&](Ranges& host) { host.with_replica(step, shard, action); });
   }
   template <class Action>
   void for_each_shard(Step& step, const Action& action) {
@@ -202,9 +207,9 @@ class Server {
     const partitioning::Table& table = ranges().directory().table();
     const auto reported = std::find_if(table.shards.begin(), table.shards.end(),
                                        [&](const auto& item) { return item.id == shard; });
-    const auto own = ranges().leader_of(shard);
-    if (reported == table.shards.end()) return own ? own->owner : roster_.self;
-    return own && own->epoch >= reported->epoch ? own->owner : reported->owner;
+    const auto leader = ranges().leader_of(shard);
+    if (reported == table.shards.end()) return leader ? leader->owner : roster_.self;
+    return leader && leader->epoch >= reported->epoch ? leader->owner : reported->owner;
   }
 
   void process_changed_shards(Step& step) {
@@ -250,7 +255,7 @@ class Server {
   bool replicate_shard_output(Step& step, RangeId number) {
     bool taken = false;
     with_shard_log(step, number, [&](ShardLog& log) {
-      taken = log.sync(step, shards_.find(number)->begin_sync());
+      taken = log.replicate_or_confirm_leader(step, shards_.find(number)->begin_sync());
     });
     if (taken) return true;
     shards_.remove(step, number);
@@ -258,14 +263,14 @@ class Server {
     step.set_timer(TimerKind::revive, number, settings_.log_settings().raft.election_timeout.high);
     return false;
   }
-  void send(Step& step, RangeId from, const DeferredMessage& held) const {
-    if (held.to == core::kNobody)
+  void send(Step& step, RangeId from, const DeferredMessage& deferred) const {
+    if (deferred.to == core::kNobody)
       return step.refuse("drops a message to node 0, which only a forged log entry can name");
-    const auto shard = shard_at(held.to, roster_.peers);
-    if (!shard) return held.send(step);
-    Node::Messages::find(held.type, [&]<class M>(std::type_identity<M>) {
+    const auto shard = shard_at(deferred.to, roster_.peers);
+    if (!shard) return deferred.send(step);
+    Node::Messages::find(deferred.type, [&]<class M>(std::type_identity<M>) {
       step.send(leader_of(*shard), ShardEnvelope<M>{*shard, roster_.peers[shard_index(from)],
-                                                    core::decode<M>(held.bytes)});
+                                                    core::decode<M>(deferred.bytes)});
     });
   }
 

@@ -42,13 +42,13 @@ struct Settings {
     else return log;
   }
   consensus::RangeSettings range_settings(std::size_t shards) const {
-    consensus::RangeSettings all;
-    all.ranges = static_cast<std::uint32_t>(shards);
-    all.copies = copies;
-    all.rebalance_leaders = rebalance_leaders;
-    all.replace_after = replace_after;
-    all.rebalance = std::chrono::milliseconds(200);
-    return all;
+    consensus::RangeSettings result;
+    result.ranges = static_cast<std::uint32_t>(shards);
+    result.copies = copies;
+    result.rebalance_leaders = rebalance_leaders;
+    result.replace_after = replace_after;
+    result.rebalance = std::chrono::milliseconds(200);
+    return result;
   }
   std::string conflict() const {
     if constexpr (requires { shard.conflict_when_replicated(); })

@@ -68,7 +68,7 @@ class Shard {
     while (!inbox_.empty()) {
       const Input input = std::move(inbox_.front());
       inbox_.pop_front();
-      run_and_capture_output(step, [&](Node& node) { handle(step, node, input); });
+      run_and_capture_output(step, [&](Node& node) { apply_input(step, node, input); });
     }
   }
   // Lets the node act, and takes its writes and messages out of the step.
@@ -109,7 +109,7 @@ class Shard {
     phase_ = Phase::synced;
     return std::exchange(deferred_, {});
   }
-  void resume() {
+  void mark_ready_if_synced() {
     if (phase_ == Phase::synced) phase_ = Phase::ready;
   }
 
@@ -132,7 +132,7 @@ class Shard {
     std::uint64_t key = 0;
   };
 
-  static void handle(Step& step, Node& node, const Input& input) {
+  static void apply_input(Step& step, Node& node, const Input& input) {
     if (input.from == core::kNobody) {
       Timers::find_timer_kind(input.timer_kind, [&]<class TimerKind>(TimerKind kind) {
         node.on_timer(step, core::Timer<TimerKind>{kind, input.key});

@@ -11,7 +11,7 @@ using consensus::AnyServer;
 ShardLog::ShardLog(const core::Roster& roster, const Settings& settings, Durable durable,
                    consensus::Shape shape, const std::optional<raft::Configuration>& founders)
     : shape_(std::move(shape)) {
-  server_.put(0, AnyServer(roster, settings, durable.server.take(0), founders));
+  server_.add_recovered(0, AnyServer(roster, settings, durable.server.take(0), founders));
 }
 
 ShardLog::Durable ShardLog::durable_from_log(AnyServer::Durable log) {
@@ -29,15 +29,15 @@ void ShardLog::on_settings(Step& step, const Settings& settings) {
   server_.with_part(step, 0, [&](AnyServer& server) { server.on_settings(step, settings); });
 }
 
-std::string ShardLog::on_admin_command(Step& step, std::string_view words) {
+std::string ShardLog::on_admin_command(Step& step, std::string_view command_line) {
   std::string refused;
-  server_.with_part(step, 0,
-                    [&](AnyServer& server) { refused = server.on_admin_command(step, words); });
+  server_.with_part(
+      step, 0, [&](AnyServer& server) { refused = server.on_admin_command(step, command_line); });
   drain_notifications(step);
   return refused;
 }
 
-bool ShardLog::sync(Step& step, const std::optional<core::Packed>& record) {
+bool ShardLog::replicate_or_confirm_leader(Step& step, const std::optional<core::Packed>& record) {
   consensus::ProposeResult taken;
   server_.with_part(step, 0, [&](AnyServer& server) {
     taken = record ? server.propose(step, *record) : server.read(step, ++reads_);

@@ -36,14 +36,14 @@ class ShardLog {
     drain_notifications(step);
   }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const { return server().insides(); }
   core::RoleInfo role_info() const { return server().role_info(); }
 
   // Commits the record or, without one, confirms with a majority that this copy still leads. False
   // if it does not lead, or is handing over. One at a time: that keeps a shard's records in order
   // even with Multi-Paxos.
-  bool sync(Step& step, const std::optional<core::Packed>& record);
+  bool replicate_or_confirm_leader(Step& step, const std::optional<core::Packed>& record);
   bool is_syncing() const { return awaited_entry_ != 0 || awaited_read_ != 0; }
   // Whether it leads and has every record that will ever precede its own.
   bool is_caught_up_leader() const {
@@ -56,7 +56,7 @@ class ShardLog {
 
   // For Ranges. A shard decides for itself which keys it has, so its range never splits or merges.
   const consensus::Shape& shape() const { return shape_; }
-  void reshape(Step&, const core::Packed&) {}
+  void propose_range_change(Step&, const core::Packed&) {}
   std::vector<consensus::NewRange> take_new_ranges() { return {}; }
   core::Bytes state() const { return {}; }
   std::string median_point() const { return ""; }

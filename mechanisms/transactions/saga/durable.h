@@ -140,17 +140,17 @@ struct Durable {
     for (const auto& [lane, number] : over)
       step.persist(SaveSagaEnded{.id = 0, .ticket = {lane, number}});
     step.persist(SaveSessions{.table = answered, .ended = ended});
-    for (const auto& [id, all] : steps)
-      for (const auto& [place, one] : all) {
+    for (const auto& [id, saga_steps] : steps)
+      for (const auto& [place, record] : saga_steps) {
         step.persist(SaveStepDone{.id = id,
                                   .place = place,
-                                  .seen = one.seen,
-                                  .change = one.change,
-                                  .before = one.before});
-        if (one.undone) step.persist(SaveStepUndone{.id = id, .place = place});
+                                  .seen = record.seen,
+                                  .change = record.change,
+                                  .before = record.before});
+        if (record.undone) step.persist(SaveStepUndone{.id = id, .place = place});
       }
-    for (const auto& [id, one] : led) step.persist(one);
-    for (const auto& [key, one] : accounts) step.persist(one);
+    for (const auto& [id, record] : led) step.persist(record);
+    for (const auto& [key, record] : accounts) step.persist(record);
   }
 
  private:

@@ -10,17 +10,17 @@ std::string ServiceInvariants::check_event(const Service::SagaEvent& news,
                                            const std::string& name) {
   auto& steps = steps_[news.id];
   const std::string which = "step " + std::to_string(news.place + 1) + " of a saga";
-  const auto known = steps.find(news.place);
+  const auto it = steps.find(news.place);
   switch (news.what) {
     case EventType::done:
       if (news.change == 0) return "";  // There is nothing to undo.
-      if (known != steps.end())
+      if (it != steps.end())
         return name + " has done " + which +
-               (known->second == State::done ? " twice" : " after it was to be undone");
+               (it->second == State::done ? " twice" : " after it was to be undone");
       steps[news.place] = State::done;
       return "";
     case EventType::undone:
-      if (known != steps.end() && known->second == State::undone)
+      if (it != steps.end() && it->second == State::undone)
         return name + " has undone " + which + " twice";
       if (std::any_of(steps.begin(), steps.end(), [&](const auto& entry) {
             return entry.first > news.place && entry.second == State::done && news.change != 0;
@@ -47,32 +47,32 @@ std::string ServiceInvariants::check_event(const Service::SagaEvent& news,
 // reported because it crashed first.
 std::vector<Service::SagaEvent> ServiceInvariants::new_events(const Service& service,
                                                               std::size_t which) {
-  std::vector<Service::SagaEvent> all;
+  std::vector<Service::SagaEvent> events;
   const LastState before = std::exchange(last_states_[which], {service.start_count(), {}});
   for (const auto& [id, steps] : service.steps())
     for (const auto& [place, step] : steps) last_states_[which].undone[{id, place}] = step.undone;
   if (before.life != service.start_count())
     for (const auto& [id, steps] : service.steps())
       for (const auto& [place, step] : steps) {
-        const auto known = before.undone.find({id, place});
-        const bool fresh = known == before.undone.end();
-        if (fresh) all.push_back({EventType::done, 0, id, place, step.change});
-        if (step.undone && (fresh || !known->second))
-          all.push_back({EventType::undone, 0, id, place, step.change});
+        const auto it = before.undone.find({id, place});
+        const bool fresh = it == before.undone.end();
+        if (fresh) events.push_back({EventType::done, 0, id, place, step.change});
+        if (step.undone && (fresh || !it->second))
+          events.push_back({EventType::undone, 0, id, place, step.change});
       }
   for (const Service::SagaEvent& news : service.events())
     if (news.number > last_event_[which]) {
       last_event_[which] = news.number;
-      all.push_back(news);
+      events.push_back(news);
     }
-  return all;
+  return events;
 }
 
-std::string ServiceInvariants::after(std::span<const Service* const> all, std::size_t stepped) {
-  last_event_.resize(all.size());
-  changes_.resize(all.size());
-  last_states_.resize(all.size());
-  const Service* const service = all[stepped];
+std::string ServiceInvariants::after(std::span<const Service* const> nodes, std::size_t stepped) {
+  last_event_.resize(nodes.size());
+  changes_.resize(nodes.size());
+  last_states_.resize(nodes.size());
+  const Service* const service = nodes[stepped];
   if (service == nullptr) return "";
   const std::string name = service->roster().names.display_name(service->roster().self);
   for (const Service::SagaEvent& news : new_events(*service, stepped)) {

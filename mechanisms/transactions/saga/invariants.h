@@ -13,7 +13,7 @@ class ServiceInvariants {
  public:
   // `all` is in group order, with null for a service that is down. Describes the invariant that the
   // step of `all[stepped]` violated, or returns an empty string.
-  std::string after(std::span<const Service* const> all, std::size_t stepped);
+  std::string after(std::span<const Service* const> nodes, std::size_t stepped);
 
  private:
   struct LastState {

@@ -61,6 +61,7 @@ struct StepReply {
   StepStatus answer{};
   AccessResult seen;
   std::string why;
+  static constexpr bool kReply = true;
   FIELDS(StepReply, id, place, answer, seen, why)
 };
 struct Compensate {

@@ -18,9 +18,9 @@ Service::Service(const core::Roster& roster, const Settings& settings, Durable d
   always_locked_ = settings.semantic_locks && overdrawn_account().empty();
   // Locks were off before the restart: a saga has used money that may still be taken back.
   for (const auto& [id, steps] : state_.steps)
-    for (const auto& [place, one] : steps)
-      if (!settings.flaws.early_unlock && one.change != 0 && !one.undone &&
-          state_.accounts[one.seen.access.key].by != id)
+    for (const auto& [place, entry] : steps)
+      if (!settings.flaws.early_unlock && entry.change != 0 && !entry.undone &&
+          state_.accounts[entry.seen.access.key].by != id)
         always_locked_ = false;
 }
 
@@ -95,8 +95,8 @@ void Service::on_message(Step& step, core::NodeId from, const Close& m) {
 // Handles its messages to itself, and reports its state.
 void Service::drain_local_messages(Step& step) {
   while (!local_messages_.empty()) {
-    const auto told = std::exchange(local_messages_, {});
-    for (const core::Packed& packed : told)
+    const auto messages = std::exchange(local_messages_, {});
+    for (const core::Packed& packed : messages)
       Messages::find(packed.type(), [&]<class M>(std::type_identity<M>) {
         handle(step, roster_.self, *packed.as<M>());
       });
@@ -107,10 +107,10 @@ void Service::drain_local_messages(Step& step) {
   step.gauge(metrics::kAccounts, static_cast<double>(accounts_sum()));
 }
 
-void Service::record_event(SagaEvent::EventType what, SagaId id, std::uint32_t place,
+void Service::record_event(SagaEvent::EventType type, SagaId id, std::uint32_t place,
                            std::int64_t change) {
   constexpr std::size_t kKept = 1000;
-  notifications_.push_back({what, ++last_news_, id, place, change});
+  notifications_.push_back({type, ++last_news_, id, place, change});
   if (notifications_.size() > kKept) notifications_.pop_front();
 }
 
@@ -170,11 +170,11 @@ std::uint32_t Service::next_step_to_undo(const SagaProgress& p) const {
 }
 
 std::set<core::NodeId> Service::other_participants(const SagaProgress& p) const {
-  std::set<core::NodeId> all;
+  std::set<core::NodeId> participants;
   for (std::size_t i = 0; i < p.accesses.size(); ++i)
-    if (!p.accesses[i].is_application_step()) all.insert(service_for_step(p, i));
-  all.erase(roster_.self);
-  return all;
+    if (!p.accesses[i].is_application_step()) participants.insert(service_for_step(p, i));
+  participants.erase(roster_.self);
+  return participants;
 }
 
 // Takes the next step, or repeats an unanswered request.
@@ -199,12 +199,12 @@ void Service::advance_saga(Step& step, SagaId id) {
 void Service::run_next_step(Step& step, CoordinatedSaga& saga) {
   SagaProgress& p = saga.progress;
   while (p.seen.size() < p.accesses.size() && p.accesses[p.seen.size()].is_application_step()) {
-    const Access own = p.accesses[p.seen.size()];
-    if (own.does == Op::rollback)
+    const Access access = p.accesses[p.seen.size()];
+    if (access.does == Op::rollback)
       return begin_compensation(step, saga, "the application has rolled back");
-    if (!meets_requirement(p, own))
-      return begin_compensation(step, saga, "the application asked for at least " + own.value);
-    p.seen.push_back({own, false, "", 0, {}});
+    if (!meets_requirement(p, access))
+      return begin_compensation(step, saga, "the application asked for at least " + access.value);
+    p.seen.push_back({access, false, "", 0, {}});
   }
   const bool done = p.seen.size() == p.accesses.size();
   const core::NodeId to = done ? p.first : service_for_step(p, p.seen.size());
@@ -260,16 +260,16 @@ void Service::handle(Step& step, core::NodeId from, const HandOver& m) {
   const bool sound =
       p.seen.size() <= p.accesses.size() && p.tried <= p.accesses.size() && p.left <= p.tried;
   const auto it = state_.led.find(p.id);
-  const bool known = is_late_message(p.id, p.ticket) ||
-                     (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
+  const bool duplicate = is_late_message(p.id, p.ticket) ||
+                         (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
   // A lying node may name a service or client that does not exist. Sending there would crash this
   // node after every restart.
   const bool to_peer =
       std::find(roster_.peers.begin(), roster_.peers.end(), p.first) != roster_.peers.end();
   const bool asked_here = it != state_.led.end() && it->second.progress.client == p.client;
-  if (!sound || !to_peer || (p.first == roster_.self && !asked_here && !known)) return;
+  if (!sound || !to_peer || (p.first == roster_.self && !asked_here && !duplicate)) return;
   step.send(from, TakenOver{.id = p.id, .handovers = p.handovers});
-  if (known) return;
+  if (duplicate) return;
   save(step, CoordinatedSaga{.progress = p, .stage = CoordinationStage::leading});
   step.set_timer(TimerKind::patience, p.id, settings_.step_timeout);
   advance_saga(step, p.id);
@@ -367,14 +367,14 @@ std::string Service::name_of(SagaId id) const {
 
 core::Picture picture(const Insides& shown) {
   constexpr std::size_t kSagas = 3;
-  core::Picture all{.workers = shown.work};
+  core::Picture result{.workers = shown.work};
   for (const SagaInsides& saga : shown.leads)
-    if (all.strips.size() < kSagas)
-      all.strips.push_back(
+    if (result.strips.size() < kSagas)
+      result.strips.push_back(
           {(saga.turned_back.empty() ? "" : "undo ") + saga.name, 0, saga.done, saga.of, {}});
   for (const AccountInsides& account : shown.accounts)
-    if (!account.locked_by.empty()) all.locks.push_back({account.key, {account.locked_by}, {}});
-  return all;
+    if (!account.locked_by.empty()) result.locks.push_back({account.key, {account.locked_by}, {}});
+  return result;
 }
 
 Insides Service::insides() const {

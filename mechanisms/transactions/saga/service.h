@@ -120,7 +120,7 @@ class Service {
     step.persist(write);
     state_.apply(write);
   }
-  void record_event(SagaEvent::EventType what, SagaId id, std::uint32_t place = 0,
+  void record_event(SagaEvent::EventType type, SagaId id, std::uint32_t place = 0,
                     std::int64_t change = 0);
 
   // service.cc

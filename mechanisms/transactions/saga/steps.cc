@@ -61,8 +61,9 @@ bool Service::is_late_message(SagaId id, const LaneTicket& ticket) const {
 SagaId Service::locked_by(const std::string& key, SagaId but) const {
   if (!settings_.semantic_locks || settings_.flaws.early_unlock) return 0;
   for (const auto& [id, steps] : state_.steps)
-    for (const auto& [place, one] : steps)
-      if (id != but && one.change != 0 && !one.undone && one.seen.access.key == key) return id;
+    for (const auto& [place, entry] : steps)
+      if (id != but && entry.change != 0 && !entry.undone && entry.seen.access.key == key)
+        return id;
   return 0;
 }
 
@@ -73,13 +74,13 @@ void Service::handle(Step& step, core::NodeId from, const DoStep& m) {
     return;
   const auto steps = state_.steps.find(m.id);
   if (steps != state_.steps.end())
-    if (const auto known = steps->second.find(m.place); known != steps->second.end()) {
-      if (!known->second.undone)
+    if (const auto existing = steps->second.find(m.place); existing != steps->second.end()) {
+      if (!existing->second.undone)
         return send_to(step, from,
                        StepReply{.id = m.id,
                                  .place = m.place,
                                  .answer = StepStatus::done,
-                                 .seen = known->second.seen,
+                                 .seen = existing->second.seen,
                                  .why = ""});
       if (!settings_.flaws.late_steps) return;
     }
@@ -126,15 +127,15 @@ StepReply Service::do_step(Step& step, const DoStep& m) {
 // Idempotent: the step is undone once. A step that has not arrived yet must never run.
 void Service::handle(Step& step, core::NodeId from, const Compensate& m) {
   if (!is_late_message(m.id, m.ticket)) {
-    const StepState known = state_.steps[m.id][m.place];
-    if (!known.undone) {
+    const StepState existing = state_.steps[m.id][m.place];
+    if (!existing.undone) {
       save(step, SaveStepUndone{.id = m.id, .place = m.place});
-      record_event(SagaEvent::EventType::undone, m.id, m.place, known.change);
-    } else if (settings_.flaws.compensate_again && known.change != 0) {
-      StoredAccount account = state_.accounts[known.seen.access.key];
-      account.change -= known.change;
+      record_event(SagaEvent::EventType::undone, m.id, m.place, existing.change);
+    } else if (settings_.flaws.compensate_again && existing.change != 0) {
+      StoredAccount account = state_.accounts[existing.seen.access.key];
+      account.change -= existing.change;
       save(step, account);
-      record_event(SagaEvent::EventType::undone, m.id, m.place, known.change);
+      record_event(SagaEvent::EventType::undone, m.id, m.place, existing.change);
     }
   }
   send_to(step, from, Compensated{.id = m.id, .place = m.place});

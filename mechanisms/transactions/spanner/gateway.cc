@@ -21,9 +21,9 @@ Change change_of(const Access& access) {
 
 }  // namespace
 
-bool meets_requirement(const Access& requirement, const std::vector<AccessResult>& seen) {
+bool meets_requirement(const Access& requirement, const std::vector<AccessResult>& results) {
   std::int64_t sum = 0;
-  for (const AccessResult& access_result : seen)
+  for (const AccessResult& access_result : results)
     if (access_result.access.does == Op::get && access_result.there)
       __builtin_add_overflow(sum, parse_balance(access_result.value), &sum);
   return sum >= parse_balance(requirement.value);
@@ -65,10 +65,10 @@ void Spanner::handle(Step& step, core::NodeId from, const TransactionRequest& m)
   ActiveTransaction transaction;
   transaction.client = from;
   transaction.request = m;
-  begin(step, std::move(transaction), core::Duration{});
+  begin_transaction(step, std::move(transaction), core::Duration{});
 }
 
-void Spanner::begin(Step& step, ActiveTransaction t, core::Duration after) {
+void Spanner::begin_transaction(Step& step, ActiveTransaction t, core::Duration after) {
   const TransactionId id = new_id(step);
   if (t.age == 0) t.age = id;
   running_[id] = std::move(t);
@@ -78,11 +78,11 @@ void Spanner::begin(Step& step, ActiveTransaction t, core::Duration after) {
 void Spanner::advance_after(Step& step, TransactionId id, core::Duration pause) {
   step.set_timer(TimerKind::patience, id, pause + settings_.attempt_timeout);
   if (pause > core::Duration{}) step.set_timer(TimerKind::step, id, pause);
-  else advance(step, id);
+  else lock_next_key(step, id);
 }
 
 // Runs the next access, or finishes.
-void Spanner::advance(Step& step, TransactionId id) {
+void Spanner::lock_next_key(Step& step, TransactionId id) {
   const auto it = running_.find(id);
   if (it == running_.end() || it->second.phase != Phase::locking) return;
   ActiveTransaction& t = it->second;
@@ -91,7 +91,7 @@ void Spanner::advance(Step& step, TransactionId id) {
     if (!meets_requirement(accesses[t.seen.size()], t.seen)) return fail_transaction(step, id);
     t.seen.push_back({accesses[t.seen.size()], false, "", 0});
   }
-  if (t.seen.size() == accesses.size()) return prepare(step, id);
+  if (t.seen.size() == accesses.size()) return start_prepare_phase(step, id);
   const Access& next = accesses[t.seen.size()];
   send_to(step, leader_of(next.key),
           Lock{.id = id,
@@ -126,8 +126,9 @@ bool Spanner::apply_lock_result(ActiveTransaction& t, const Locked& m) {
   Writes& writes =
       t.branches.try_emplace(m.branch, BranchWrites{access.key, {}}).first->second.writes;
   const std::uint64_t writer = clients::make_operation_id(t.request.session, t.request.serial);
-  const auto own = writes.find(access.key);
-  const ReadResult now = own == writes.end() ? m.found : ReadResult{true, own->second, writer};
+  const auto own_write = writes.find(access.key);
+  const ReadResult now =
+      own_write == writes.end() ? m.found : ReadResult{true, own_write->second, writer};
   if (access.reads()) {
     t.seen.push_back({access, now.there, now.value, now.writer});
     return !t.seen.back().violates_expectation();
@@ -145,7 +146,7 @@ bool Spanner::apply_lock_result(ActiveTransaction& t, const Locked& m) {
 }
 
 // The first key written determines the coordinator, so a retry uses the same one.
-void Spanner::prepare(Step& step, TransactionId id) {
+void Spanner::start_prepare_phase(Step& step, TransactionId id) {
   ActiveTransaction& t = running_.at(id);
   const auto anchor =
       std::find_if(t.request.accesses.begin(), t.request.accesses.end(), [](const Access& access) {
@@ -207,7 +208,7 @@ void Spanner::handle(Step& step, core::NodeId, const Committed& m) {
   }
   running_.erase(it);
   step.cancel_timer(TimerKind::patience, m.id);
-  finish(step, m.id, t, m.outcome);
+  finish_transaction(step, m.id, t, m.outcome);
   if (m.earlier.serial == CachedReply::kExpired)
     return step.send(t.client, TransactionReply{.session = asked.session,
                                                 .serial = asked.serial,
@@ -227,7 +228,8 @@ void Spanner::handle(Step& step, core::NodeId, const Committed& m) {
 }
 
 // Tell the other ranges the decision. One that misses it will ask.
-void Spanner::finish(Step& step, TransactionId id, const ActiveTransaction& t, Outcome outcome) {
+void Spanner::finish_transaction(Step& step, TransactionId id, const ActiveTransaction& t,
+                                 Outcome outcome) {
   for (const auto& [branch, touched] : t.branches)
     if (branch != t.commit.branch || !outcome.commit)
       send_to(step, leader_of(touched.key),
@@ -242,7 +244,7 @@ void Spanner::finish(Step& step, TransactionId id, const ActiveTransaction& t, O
 // The client will be told that it failed. That must be recorded, because a duplicate request may
 // still be in flight.
 void Spanner::fail_transaction(Step& step, TransactionId old) {
-  finish(step, old, running_.at(old), {});
+  finish_transaction(step, old, running_.at(old), {});
   step.cancel_timer(TimerKind::patience, old);
   step.cancel_timer(TimerKind::step, old);
   // Use a new id: the coordinator may already have aborted the old one, and would record nothing
@@ -267,7 +269,7 @@ void Spanner::abort_attempt(Step& step, TransactionId id, const std::string& why
   step.count(metrics::kAborts);
   step.log("T" + std::to_string(id >> 10) + " aborts: " + why);
   if (t.attempts >= settings_.attempts) return fail_transaction(step, id);
-  finish(step, id, t, {});
+  finish_transaction(step, id, t, {});
   step.cancel_timer(TimerKind::patience, id);
   step.cancel_timer(TimerKind::step, id);
   ActiveTransaction again;
@@ -277,7 +279,8 @@ void Spanner::abort_attempt(Step& step, TransactionId id, const std::string& why
   again.attempts = t.attempts + 1;
   running_.erase(id);
   // It keeps its age, so it eventually becomes the oldest and wins.
-  begin(step, std::move(again), step.rng->between(core::Duration{}, settings_.pause * 4));
+  begin_transaction(step, std::move(again),
+                    step.rng->between(core::Duration{}, settings_.pause * 4));
 }
 
 void Spanner::on_transaction_timeout(Step& step, TransactionId id) {

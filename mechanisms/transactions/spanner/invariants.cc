@@ -12,9 +12,9 @@ struct ConsistentCut {
   Timestamp at = ~Timestamp{0};
 };
 
-ConsistentCut find_consistent_cut(std::span<const Spanner* const> all) {
+ConsistentCut find_consistent_cut(std::span<const Spanner* const> nodes) {
   std::map<std::string, std::pair<const TabletState*, Timestamp>> by_start;
-  for (const Spanner* const node : all) {
+  for (const Spanner* const node : nodes) {
     if (node == nullptr) continue;
     for (const auto& [range, complete] : node->resolved_timestamps()) {
       const TabletState& data = node->ranges().find(range)->data();
@@ -39,10 +39,10 @@ ConsistentCut find_consistent_cut(std::span<const Spanner* const> all) {
 
 }  // namespace
 
-std::string Invariants::check_sum(std::span<const Spanner* const> all) {
+std::string Invariants::check_sum(std::span<const Spanner* const> nodes) {
   constexpr std::size_t kSteps = 100;  // At least; with more to add up it is done less often.
   until_sum_ = kSteps;
-  const ConsistentCut cut = find_consistent_cut(all);
+  const ConsistentCut cut = find_consistent_cut(nodes);
   std::int64_t sum = 0, expected = 0;
   for (const TabletState* const data : cut.ranges) {
     if (cut.at < data->gc_horizon()) return "";
@@ -63,23 +63,23 @@ std::string Invariants::check_sum(std::span<const Spanner* const> all) {
          std::to_string(sum) + " and should be " + std::to_string(expected);
 }
 
-std::string Invariants::after(std::span<const Spanner* const> all, std::size_t stepped) {
-  decisions_checked_.resize(all.size());
-  const Spanner* const node = all[stepped];
+std::string Invariants::after(std::span<const Spanner* const> nodes, std::size_t stepped) {
+  decisions_checked_.resize(nodes.size());
+  const Spanner* const node = nodes[stepped];
   if (node == nullptr) {
     decisions_checked_[stepped].clear();
     return "";
   }
-  for (const RangeId range : node->ranges().numbers()) {
+  for (const RangeId range : node->ranges().range_ids()) {
     const TabletState& data = node->ranges().find(range)->data();
-    std::uint64_t& seen = decisions_checked_[stepped][range];
+    std::uint64_t& checked = decisions_checked_[stepped][range];
     // A snapshot resets the count.
-    seen = data.outcome_count() < seen ? 0 : seen;
-    for (seen = std::max(
-             seen, data.outcome_count() -
-                       std::min<std::uint64_t>(data.outcome_count(), TabletState::kRemembered));
-         seen < data.outcome_count(); ++seen) {
-      const auto& [id, commit] = data.recent_outcome(seen);
+    checked = data.outcome_count() < checked ? 0 : checked;
+    for (checked = std::max(
+             checked, data.outcome_count() -
+                          std::min<std::uint64_t>(data.outcome_count(), TabletState::kRemembered));
+         checked < data.outcome_count(); ++checked) {
+      const auto& [id, commit] = data.recent_outcome(checked);
       if (const auto [it, fresh] = outcomes_.emplace(id, commit); it->second != commit)
         return "Atomicity: range " + std::to_string(range) + " has " +
                (commit ? "committed" : "aborted") + " a transaction that another range has " +
@@ -87,7 +87,7 @@ std::string Invariants::after(std::span<const Spanner* const> all, std::size_t s
     }
   }
   while (outcomes_.size() > kWatched) outcomes_.erase(outcomes_.begin());
-  return until_sum_-- == 0 ? check_sum(all) : "";
+  return until_sum_-- == 0 ? check_sum(nodes) : "";
 }
 
 }  // namespace spanner

@@ -14,10 +14,10 @@ namespace spanner {
 // then have added. Transfers do not change it.
 class Invariants {
  public:
-  std::string after(std::span<const Spanner* const> all, std::size_t stepped);
+  std::string after(std::span<const Spanner* const> nodes, std::size_t stepped);
 
  private:
-  std::string check_sum(std::span<const Spanner* const> all);
+  std::string check_sum(std::span<const Spanner* const> nodes);
 
   std::size_t until_sum_ = 0;  // Steps until the accounts are added up again.
   static constexpr std::size_t kWatched = 20'000;

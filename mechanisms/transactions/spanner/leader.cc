@@ -58,8 +58,8 @@ void Spanner::renew_lease(Step& step, RangeId range) {
   if (!server.is_established_leader()) return;
   const TakeLease lease = find_tablet(range)->data().lease();
   const auto length = static_cast<Timestamp>(settings_.lease.count());
-  const bool own = lease.term == server.term();
-  if (own ? lease.until < time->latest + length / 2 : lease.until < time->earliest)
+  const bool own_lease = lease.term == server.term();
+  if (own_lease ? lease.until < time->latest + length / 2 : lease.until < time->earliest)
     propose(step, range, TakeLease{.term = server.term(), .until = time->latest + length});
 }
 
@@ -156,7 +156,7 @@ void Spanner::handle(Step& step, core::NodeId from, const Lock& m) {
        led->locks.choose_victims(m.id, transactions::DeadlockPolicy::wound_wait))
     if (const auto other = led->branches.find(victim);
         other != led->branches.end() && !other->second.voted)
-      abort(step, range, victim, "an older transaction wants its lock");
+      abort_branch(step, range, victim, "an older transaction wants its lock");
 }
 
 void Spanner::grant_lock(Step& step, RangeId range, TransactionId id) {
@@ -171,7 +171,7 @@ void Spanner::grant_lock(Step& step, RangeId range, TransactionId id) {
                  .branch = it->second.id});
 }
 
-void Spanner::abort(Step& step, RangeId range, TransactionId id, const std::string& why) {
+void Spanner::abort_branch(Step& step, RangeId range, TransactionId id, const std::string& why) {
   send_to(step, leads_.at(range).branches.at(id).gateway,
           Locked{.id = id, .number = 0, .found = {}, .refused = why, .branch = 0});
   release_locks(step, range, id);
@@ -216,8 +216,8 @@ void Spanner::handle(Step& step, core::NodeId from, const PrepareRequest& m) {
   led->open[m.id] = at;
   std::vector<std::string> reads;
   for (const auto& [key, queue] : led->locks.queues())
-    for (const auto& held : queue.held)
-      if (held.id == m.id && m.writes.count(key) == 0) reads.push_back(key);
+    for (const auto& holder : queue.held)
+      if (holder.id == m.id && m.writes.count(key) == 0) reads.push_back(key);
   propose(step, range,
           PrepareCommand{.id = m.id,
                          .at = at,

@@ -97,6 +97,7 @@ struct ReadReply {
   Timestamp at{};
   ReadResult found;
   Timestamp restart{};  // Retry the read at this timestamp; 0: this is the result.
+  static constexpr bool kReply = true;
   FIELDS(ReadReply, id, number, at, found, restart)
 };
 // The versions that this read needs have been collected.

@@ -17,7 +17,7 @@ void Spanner::drain_for_reshape(Step& step, RangeId range) {
     for (const auto& [id, branch] : led.branches)
       if (!branch.voted) running.push_back(id);
     for (const TransactionId id : running)
-      abort(step, range, id, "its range is about to split or merge");
+      abort_branch(step, range, id, "its range is about to split or merge");
   }
   if (!led.change) return;
   if (led.branches.empty() || settings_.flaws.no_drain) {
@@ -32,7 +32,7 @@ void Spanner::drain_for_reshape(Step& step, RangeId range) {
 
 void Spanner::count_load(Step& step, const std::string& key, bool reads) {
   if (settings_.split_load != 0 || settings_.merge_load != 0)
-    ranges_.find(0)->count(step, key, reads);
+    ranges_.find(0)->count_load(step, key, reads);
 }
 
 }  // namespace spanner

@@ -96,14 +96,14 @@ struct Settings {
       core::Setting{"attempts", "1", "1000", "",
                     "How often an aborted transaction is tried before its client is told."}};
   consensus::RangeSettings range_settings() const {
-    consensus::RangeSettings all;
-    all.ranges = ranges;
-    all.copies = copies;
-    all.split_load = split_load;
-    all.split_keys = split_keys;
-    all.merge_load = merge_load;
-    all.rebalance = std::chrono::milliseconds(200);
-    return all;
+    consensus::RangeSettings result;
+    result.ranges = ranges;
+    result.copies = copies;
+    result.split_load = split_load;
+    result.split_keys = split_keys;
+    result.merge_load = merge_load;
+    result.rebalance = std::chrono::milliseconds(200);
+    return result;
   }
   std::string conflict() const {
     return staleness >= retention

@@ -79,26 +79,29 @@ void Spanner::handle(Step& step, core::NodeId, const ReadReply& m) {
   const auto& accesses = reading.request.accesses;
   if (m.number >= accesses.size()) return;
   reading.found[m.number] = m.found;
-  std::vector<AccessResult> seen;
+  std::vector<AccessResult> results;
   for (std::uint32_t i = 0; i < accesses.size(); ++i) {
     const auto found = reading.found.find(i);
-    if (accesses[i].is_application_step()) seen.push_back({accesses[i], false, "", 0});
+    if (accesses[i].is_application_step()) results.push_back({accesses[i], false, "", 0});
     else if (found == reading.found.end()) return;
     else
-      seen.push_back({accesses[i], found->second.there, found->second.value, found->second.writer});
+      results.push_back(
+          {accesses[i], found->second.there, found->second.value, found->second.writer});
   }
   const TransactionRequest& asked = reading.request;
-  const bool met = std::all_of(seen.begin(), seen.end(), [&](const AccessResult& access_result) {
-    return access_result.access.does == Op::require ? meets_requirement(access_result.access, seen)
-                                                    : !access_result.violates_expectation();
-  });
+  const bool met =
+      std::all_of(results.begin(), results.end(), [&](const AccessResult& access_result) {
+        return access_result.access.does == Op::require
+                   ? meets_requirement(access_result.access, results)
+                   : !access_result.violates_expectation();
+      });
   if (met) step.count(metrics::kCommits);
   const auto ending =
       met ? transactions::TransactionStatus::committed : transactions::TransactionStatus::aborted;
   step.send(reading.client, TransactionReply{.session = asked.session,
                                              .serial = asked.serial,
                                              .ending = ending,
-                                             .seen = seen,
+                                             .seen = results,
                                              .why = met ? "" : "the application asked for more",
                                              .life = 0});
   step.cancel_timer(TimerKind::patience, m.id);
@@ -181,25 +184,25 @@ void Spanner::close_timestamps(Step& step) {
 }
 
 std::map<RangeId, Timestamp> Spanner::resolved_timestamps() const {
-  std::map<RangeId, Timestamp> all;
+  std::map<RangeId, Timestamp> timestamps;
   for (const auto& [range, led] : leads_) {
     if (led.resigned || find_tablet(range)->shape().frozen) continue;
     Timestamp at = std::min(led.last, find_tablet(range)->data().lease().until);
     for (const auto& [id, open] : led.open) at = std::min(at, open - 1);
-    all[range] = at;
+    timestamps[range] = at;
   }
-  return all;
+  return timestamps;
 }
 
 void Spanner::handle(Step& step, core::NodeId, const ClosedTimestamps& m) {
   for (const ClosedRange& closed_range : m.ranges) {
     const Tablet* const tablet = find_tablet(closed_range.range);
     if (tablet == nullptr) continue;
-    ClosedRange& known = closed_[closed_range.range];
+    ClosedRange& existing = closed_[closed_range.range];
     // Keep the pending timestamp instead of a newer one, or a copy that always lags slightly would
     // never advance.
-    if (known.at < closed_range.at && tablet->server().applied() >= known.index)
-      known = closed_range;
+    if (existing.at < closed_range.at && tablet->server().applied() >= existing.index)
+      existing = closed_range;
   }
   serve_reads(step);
 }

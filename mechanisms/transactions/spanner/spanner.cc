@@ -10,9 +10,10 @@ namespace spanner {
 
 Spanner::Spanner(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self), peers_(roster.peers), settings_(settings), reserved_(durable.reserved) {
-  ranges_.put(0, Ranges(roster, settings.range_settings(), settings.log, durable.ranges.take(0)));
+  ranges_.add_recovered(
+      0, Ranges(roster, settings.range_settings(), settings.log, durable.ranges.take(0)));
   if (!roster.servers().empty())
-    clock_.put(0, ntp::Client(roster, settings.ntp, durable.clock.take(0)));
+    clock_.add_recovered(0, ntp::Client(roster, settings.ntp, durable.clock.take(0)));
 }
 
 void Spanner::start(Step& step) {
@@ -25,8 +26,8 @@ void Spanner::start(Step& step) {
 
 void Spanner::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
-  ranges_.with_part(step, 0, [&](Ranges& all) {
-    all.on_settings(step, settings_.range_settings(), settings_.log);
+  ranges_.with_part(step, 0, [&](Ranges& host) {
+    host.on_settings(step, settings_.range_settings(), settings_.log);
   });
   if (clock_.find(0) != nullptr)
     clock_.with_part(step, 0,
@@ -34,9 +35,10 @@ void Spanner::on_settings(Step& step, const Settings& settings) {
   drain_local_work(step);
 }
 
-std::string Spanner::on_admin_command(Step& step, std::string_view words) {
+std::string Spanner::on_admin_command(Step& step, std::string_view command_line) {
   std::string refused;
-  ranges_.with_part(step, 0, [&](Ranges& all) { refused = all.on_admin_command(step, words); });
+  ranges_.with_part(step, 0,
+                    [&](Ranges& host) { refused = host.on_admin_command(step, command_line); });
   drain_local_work(step);
   return refused;
 }
@@ -54,7 +56,7 @@ void Spanner::on_timer(Step& step, core::Timer<TimerKind> timer) {
       serve_reads(step);
       break;
     case TimerKind::step:
-      advance(step, timer.key);
+      lock_next_key(step, timer.key);
       break;
     case TimerKind::patience:
       on_transaction_timeout(step, timer.key);
@@ -70,10 +72,10 @@ void Spanner::on_timer(Step& step, core::Timer<TimerKind> timer) {
 void Spanner::drain_local_work(Step& step) {
   for (;;) {
     const auto touched = ranges_.find(0)->take_changed_ranges();
-    const auto own = std::exchange(local_messages_, {});
-    if (touched.empty() && own.empty()) return;
+    const auto messages = std::exchange(local_messages_, {});
+    if (touched.empty() && messages.empty()) return;
     for (const RangeId range : touched) on_range_changed(step, range);
-    for (const core::Packed& packed : own)
+    for (const core::Packed& packed : messages)
       Messages::find(packed.type(),
                      [&]<class M>(std::type_identity<M>) { handle(step, id_, *packed.as<M>()); });
   }
@@ -103,15 +105,15 @@ RangeId Spanner::range_of(const std::string& key) const {
 
 core::NodeId Spanner::leader_of(const std::string& key) const {
   const RangeId range = range_of(key);
-  if (const auto known = ranges().leader_of(range)) return known->owner;
+  if (const auto leader = ranges().leader_of(range)) return leader->owner;
   const auto reported = ranges().directory().ranges().find(range);
   return reported == ranges().directory().ranges().end() ? core::kNobody : reported->second.leader;
 }
 
 bool Spanner::propose(Step& step, RangeId range, const core::Packed& command) {
   bool taken = false;
-  ranges_.with_part(step, 0, [&](Ranges& all) {
-    all.with_replica(step, range, [&](Tablet& tablet) { taken = tablet.propose(step, command); });
+  ranges_.with_part(step, 0, [&](Ranges& host) {
+    host.with_replica(step, range, [&](Tablet& tablet) { taken = tablet.propose(step, command); });
   });
   return taken;
 }
@@ -139,9 +141,9 @@ Spanner::Insides Spanner::insides() const {
   } else {
     shown.clock_error = settings_.clock_error;
   }
-  shown.ranges = ranges().numbers().size();
+  shown.ranges = ranges().range_ids().size();
   shown.led = ranges().led_ranges().size();
-  for (const RangeId range : ranges().numbers()) shown.keys += find_tablet(range)->key_count();
+  for (const RangeId range : ranges().range_ids()) shown.keys += find_tablet(range)->key_count();
   shown.running = running_.size() + reading_.size();
   for (const auto& [range, led] : leads_) {
     shown.prepared += led.open.size();

@@ -64,7 +64,7 @@ struct TrueTimeInterval {
 };
 
 // Whether the numbers that a transaction has read add up to what the application requires.
-bool meets_requirement(const Access& requirement, const std::vector<AccessResult>& seen);
+bool meets_requirement(const Access& requirement, const std::vector<AccessResult>& results);
 
 class Spanner {
  public:
@@ -133,7 +133,7 @@ class Spanner {
     drain_local_work(step);
   }
   void on_settings(Step& step, const Settings& settings);
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return ranges().role_info(); }
 
@@ -153,15 +153,16 @@ class Spanner {
   void handle(Step& step, core::NodeId from, const TryLater& m);
   void handle(Step& step, core::NodeId from, const Prepared& m);
   void handle(Step& step, core::NodeId from, const Committed& m);
-  void begin(Step& step, ActiveTransaction transaction, core::Duration after);
+  void begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after);
   void advance_after(Step& step, TransactionId id, core::Duration pause);
-  void advance(Step& step, TransactionId id);
+  void lock_next_key(Step& step, TransactionId id);
   bool apply_lock_result(ActiveTransaction& t, const Locked& m);
-  void prepare(Step& step, TransactionId id);
+  void start_prepare_phase(Step& step, TransactionId id);
   void request_commit(Step& step, TransactionId id);
   void fail_transaction(Step& step, TransactionId id);
   void abort_attempt(Step& step, TransactionId id, const std::string& why);
-  void finish(Step& step, TransactionId id, const ActiveTransaction& t, Outcome outcome);
+  void finish_transaction(Step& step, TransactionId id, const ActiveTransaction& t,
+                          Outcome outcome);
   void on_transaction_timeout(Step& step, TransactionId id);
 
   // --- Of leaders.
@@ -180,7 +181,7 @@ class Spanner {
   void renew_lease(Step& step, RangeId range);
   void resolve_stalled(Step& step, RangeId range);
   void grant_lock(Step& step, RangeId range, TransactionId id);
-  void abort(Step& step, RangeId range, TransactionId id, const std::string& why);
+  void abort_branch(Step& step, RangeId range, TransactionId id, const std::string& why);
   void release_locks(Step& step, RangeId range, TransactionId id);
   void commit_wait(Step& step, TransactionId id);
   Timestamp assign_timestamp(Step& step, RangeId range, Timestamp after);

@@ -4,10 +4,10 @@
 
 namespace spanner {
 
-std::string Tablet::on_admin_command(Step& step, std::string_view words) {
+std::string Tablet::on_admin_command(Step& step, std::string_view command_line) {
   std::string refused;
   server_.with_part(step, 0, [&](consensus::AnyServer& server) {
-    refused = server.on_admin_command(step, words);
+    refused = server.on_admin_command(step, command_line);
   });
   drain_notifications(step);
   return refused;
@@ -26,7 +26,7 @@ bool Tablet::propose(Step& step, const core::Packed& command) {
   return static_cast<bool>(taken);
 }
 
-void Tablet::reshape(Step& step, const core::Packed& change) {
+void Tablet::propose_range_change(Step& step, const core::Packed& change) {
   // An Absorb never waits: transactions that are prepared here may need a decision that the frozen
   // neighbor holds.
   if (change.as<consensus::Absorb>()) propose(step, change);
@@ -40,10 +40,10 @@ core::Bytes Tablet::snapshot() const {
 }
 
 void Tablet::restore(const core::Bytes& snapshot) {
-  const auto all = server().runs_raft() ? SequencedSnapshot{{}, snapshot}
-                                        : core::decode<SequencedSnapshot>(snapshot);
-  state_ = TabletState::from_snapshot(all.state);
-  last_applied_ = all.last;
+  const auto decoded = server().runs_raft() ? SequencedSnapshot{{}, snapshot}
+                                            : core::decode<SequencedSnapshot>(snapshot);
+  state_ = TabletState::from_snapshot(decoded.state);
+  last_applied_ = decoded.last;
 }
 
 // Unwraps a numbered command. False: it is to be skipped.

@@ -37,7 +37,8 @@ class Tablet {
   Tablet(const core::Roster& roster, const Settings& settings, Durable durable,
          consensus::Shape shape, const std::optional<raft::Configuration>& founders)
       : state_(std::move(shape)) {
-    server_.put(0, consensus::AnyServer(roster, settings, durable.server.take(0), founders));
+    server_.add_recovered(0,
+                          consensus::AnyServer(roster, settings, durable.server.take(0), founders));
   }
   static Durable durable_from_log(consensus::AnyServer::Durable log) {
     Durable durable;
@@ -55,7 +56,7 @@ class Tablet {
     server_.with_part(step, 0,
                       [&](consensus::AnyServer& server) { server.on_settings(step, settings); });
   }
-  std::string on_admin_command(Step& step, std::string_view words);
+  std::string on_admin_command(Step& step, std::string_view command_line);
   // False if this copy is not the leader.
   bool propose(Step& step, const core::Packed& command);
   // The decisions since the last call.
@@ -63,7 +64,7 @@ class Tablet {
 
   // A split or a freeze has to wait for open transactions, so it is only noted here: the leader
   // takes it (reshaping.cc).
-  void reshape(Step& step, const core::Packed& change);
+  void propose_range_change(Step& step, const core::Packed& change);
   std::optional<core::Packed> take_pending_reshape() {
     return std::exchange(wanted_, std::nullopt);
   }

@@ -99,8 +99,8 @@ void TabletState::apply(const CollectGarbage& command) {
 // either.
 TabletState TabletState::split_off(const std::string& at) {
   TabletState right(shape_.split(at));
-  const transactions::VersionStore all = std::exchange(versions_, {});
-  for (const auto& [key, versions] : all.keys())
+  const transactions::VersionStore old_versions = std::exchange(versions_, {});
+  for (const auto& [key, versions] : old_versions.keys())
     for (const auto& version : versions)
       (shape_.serves_key(key) ? versions_ : right.versions_).write(key, version);
   right.outcomes_ = outcomes_;

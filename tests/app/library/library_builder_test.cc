@@ -36,14 +36,14 @@ TEST_F(BackgroundBuilderTest, BuildsInOrderAtTheLowestPriority) {
   EXPECT_EQ(program::text_of(folder_ / "log"), "a\nb\nc\n");
   EXPECT_EQ(program::text_of(folder_ / "priority"), "19\n");
   EXPECT_EQ(builder_->built_count(), 3u);
-  EXPECT_EQ(builder_->request("a"), "");
+  EXPECT_EQ(builder_->prioritize("a"), "");
 }
 
 TEST_F(BackgroundBuilderTest, TheLatestRequestIsBuiltNext) {
   start(kWaitForGo, {"a", "b", "c", "d"});
   ASSERT_TRUE(reaches("a", State::building));
-  EXPECT_EQ(builder_->request("c"), "the `c` mechanisms are waiting to be built");
-  builder_->request("d");
+  EXPECT_EQ(builder_->prioritize("c"), "the `c` mechanisms are waiting to be built");
+  builder_->prioritize("d");
   folder_.file("go", "");
   ASSERT_TRUE(reaches("b", State::built));
   EXPECT_EQ(program::text_of(folder_ / "log"), "a\nd\nc\nb\n");
@@ -52,7 +52,7 @@ TEST_F(BackgroundBuilderTest, TheLatestRequestIsBuiltNext) {
 TEST_F(BackgroundBuilderTest, ReportsProgress) {
   start(std::string("echo '40 %  building, about 1:10 left' >&2\n") + kWaitForGo, {"a"});
   ASSERT_TRUE(eventually([&] { return builder_->status("a").percent == 40; }));
-  EXPECT_EQ(builder_->request("a"), "the `a` mechanisms are still being built (40 %)");
+  EXPECT_EQ(builder_->prioritize("a"), "the `a` mechanisms are still being built (40 %)");
 }
 
 TEST_F(BackgroundBuilderTest, KeepsTheErrorAndRetriesOnlyWhenAsked) {
@@ -62,7 +62,7 @@ TEST_F(BackgroundBuilderTest, KeepsTheErrorAndRetriesOnlyWhenAsked) {
       {"a", "b"});
   ASSERT_TRUE(reaches("b", State::built));
   EXPECT_EQ(builder_->status("a").error, "a.cc: error\nThe disk is full.");
-  EXPECT_EQ(builder_->request("a"), "the `a` mechanisms could not be built: The disk is full.");
+  EXPECT_EQ(builder_->prioritize("a"), "the `a` mechanisms could not be built: The disk is full.");
   folder_.file("go", "");
   builder_->retry("a");
   ASSERT_TRUE(reaches("a", State::built));

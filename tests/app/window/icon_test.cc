@@ -9,7 +9,7 @@ int opacity(const window::Picture& picture, int x, int y) {
 }
 
 TEST(Icon, IsASquareTileWithRoundCornersInTwoSizes) {
-  const auto sizes = window::icon();
+  const auto sizes = window::load_window_icons();
   ASSERT_EQ(sizes.size(), 2u);
   EXPECT_EQ(sizes[0].width, 48);
   EXPECT_EQ(sizes[1].width, 128);

@@ -90,7 +90,7 @@ TEST(InputQueue, WhatIsTypedWithinOneFrameIsTypedInOrder) {
   frame();
   const auto type = [&](int key, unsigned int character) {
     stage.input.key(key, true);
-    if (character != 0) stage.input.character(character);
+    if (character != 0) stage.input.push_character(character);
     stage.input.key(key, false);
   };
   type(kX, 'x');

@@ -103,7 +103,7 @@ TEST_F(ShellPlaces, AnExperimentKeepsOneFileAcrossStartsAndANewTitleMakesAnother
   start("Save as lab");
   EXPECT_EQ(own_labs(labs), 1u);
   // After a change it is still the same experiment, and manual edits to its file are not lost.
-  click("part:flood");
+  click("part:service");
   click("button:Save as lab");
   EXPECT_EQ(own_labs(labs), 1u);
   std::ofstream(labs + "/my-system.md", std::ios::app) << "\nA word of mine.\n";
@@ -121,7 +121,7 @@ TEST_F(ShellPlaces, OnlySaveWritesAPersonsFile) {
   ASSERT_TRUE(until([&] { return shell().player() != nullptr; }));
   want(OpenDialog{"edit"});
   click("template:Empty");
-  click("part:flood");
+  click("part:service");
   click("button:Apply");
   ASSERT_TRUE(until([&] { return view().lab.system.groups.size() == 1; }));
   EXPECT_EQ(library::content(file), saved);
@@ -134,15 +134,15 @@ TEST_F(ShellPlaces, OnlySaveWritesAPersonsFile) {
 
 TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
   want(OpenDialog{"new"});
-  click("part:flood");
+  click("part:service");
   click("template:Empty");
   click("part:kv-client");  // It has no servers.
   start_again();
   want(OpenDialog{"new"});
-  EXPECT_TRUE(sees("box:kv-client") && !sees("box:flood")) << all();
+  EXPECT_TRUE(sees("box:kv-client") && !sees("box:service")) << all();
   click("fold:other drafts");
   click("draft:My system");
-  EXPECT_TRUE(sees("box:flood") && !sees("box:kv-client")) << all();
+  EXPECT_TRUE(sees("box:service") && !sees("box:kv-client")) << all();
   EXPECT_EQ(own_labs(data("labs")), 0u);
 }
 

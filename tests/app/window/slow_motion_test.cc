@@ -72,14 +72,15 @@ TEST(SlowMotion, DoesNotComeTwiceWithinAFewSeconds) {
   run.event(30000, record::EventKind::note, 1);
   run.make();
   charts::TurningPoints moments;
-  moments.read(*run.line);
+  moments.catch_up(*run.line);
   SlowMotion motion;
   motion.allowed = true;
   std::vector<core::Time> began;
   for (core::Time at = core::kStart; at < ms(30000);) {
     if (const auto moment = motion.find_trigger(moments, at + SlowMotion::kBefore, 1, 0.01))
       began.push_back(*moment);
-    at += core::Duration(static_cast<std::int64_t>((motion.on() ? SlowMotion::kSpeed : 1) * 1e7));
+    at += core::Duration(
+        static_cast<std::int64_t>((motion.is_active() ? SlowMotion::kSpeed : 1) * 1e7));
   }
   EXPECT_EQ(began, (std::vector<core::Time>{ms(1000), ms(20000)}));
 }

@@ -151,10 +151,10 @@ TEST(SlowMotion, ACueComesOnceEvenRightAfterAnotherMoment) {
   motion.allowed = true;
   EXPECT_EQ(motion.consume_cue(cues, core::kStart + 899ms, 1), std::nullopt);
   EXPECT_EQ(motion.consume_cue(cues, core::kStart + 1010ms, 1), core::kStart + 900ms);
-  EXPECT_EQ(motion.text(core::kStart + 999ms), "1/20 speed \u00b7 soon");
-  EXPECT_EQ(motion.text(core::kStart + 1s), "1/20 speed \u00b7 now");
+  EXPECT_EQ(motion.status_text(core::kStart + 999ms), "1/20 speed \u00b7 soon");
+  EXPECT_EQ(motion.status_text(core::kStart + 1s), "1/20 speed \u00b7 now");
   motion.find_trigger(none, core::kStart + 1100ms, 1, 3);
-  EXPECT_FALSE(motion.on());
+  EXPECT_FALSE(motion.is_active());
   EXPECT_EQ(motion.consume_cue(cues, core::kStart + 1100ms, 1), std::nullopt);
   EXPECT_EQ(motion.consume_cue(cues, core::kStart + 2s, 25), std::nullopt) << "not at high speed";
   EXPECT_EQ(motion.consume_cue(cues, core::kStart + 2s, 1), core::kStart + 1900ms);

@@ -68,7 +68,7 @@ class Tester {
     frame();
   }
   void type(const std::string& words) {
-    for (const char c : words) stage_.input.character(static_cast<unsigned char>(c));
+    for (const char c : words) stage_.input.push_character(static_cast<unsigned char>(c));
     frame();
   }
   std::string all() const {

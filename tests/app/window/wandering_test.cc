@@ -90,8 +90,8 @@ class Wanderer {
   }
   void type() {
     for (std::uint64_t left = 1 + rng_.below(20); left > 0; --left)
-      tester().character(rng_.chance(0.9) ? static_cast<unsigned>(' ' + rng_.below(95))
-                                          : static_cast<unsigned>(rng_.below(0x11000)));
+      tester().push_character(rng_.chance(0.9) ? static_cast<unsigned>(' ' + rng_.below(95))
+                                               : static_cast<unsigned>(rng_.below(0x11000)));
   }
   void resize() {
     const float width = static_cast<float>(40 + rng_.below(2500));

@@ -38,7 +38,7 @@ class Whole {
     window().draw_until_stable();
   }
   void type(const std::string& words) {
-    for (const char c : words) window().stage().input.character(static_cast<unsigned char>(c));
+    for (const char c : words) window().stage().input.push_character(static_cast<unsigned char>(c));
     window().draw_until_stable();
   }
   void click(const std::string& name) {

@@ -126,7 +126,7 @@ OverloadCommand overload_of(Playing& playing, const std::string& node) {
   const RunView view = playing.view();
   const ClusterLayout places = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
   SettingsTracker settings;
-  const auto& now = settings.at(view);
+  const auto& now = settings.settings_at(view);
   for (const auto& info : view.run.header().nodes)
     if (info.name == node)
       return overload_command(view, places, {info.id}, now, settings.initial_values());

@@ -13,7 +13,7 @@ guide::AttemptResult play(const guide::Lab& lab, const guide::Challenge& challen
   guide::apply_settings(system, guide::settings_of(challenge, seed));
   world::SimulatedWorld world(system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   guide::RunOptions options;
   options.do_commands = act;
   return guide::run_challenge(challenge, seed, world, facts, options);

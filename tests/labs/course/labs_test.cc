@@ -39,8 +39,8 @@ Outcome walk(const guide::Lab& lab, std::uint64_t seed, bool do_commands = true,
   world::SimulatedWorld world(lab.system, seed);
   guide::RunStats facts(world.nodes());
   Roles roles;
-  world.listen(&facts);
-  world.listen(&roles);
+  world.add_listener(&facts);
+  world.add_listener(&roles);
   guide::RunOptions options;
   options.do_commands = do_commands;
   options.slice = slice;

@@ -44,7 +44,7 @@ double consistent(const Network& network, core::Duration before, int r, int w, d
   lab.system.judge = false;
   world::SimulatedWorld world(lab.system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   for (const std::string& command : network) world.apply(command);
   while (facts.counter_total("client_probe_reads_total") < reads) world.run_for(60s);
   return 1 - facts.counter_total("client_stale_reads_total") /

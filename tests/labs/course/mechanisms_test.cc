@@ -33,7 +33,7 @@ TEST(Templates, EachServesItsClientsUnmodified) {
     EXPECT_EQ(world::connection_error(system, catalog::kinds()), "") << item.title;
     world::SimulatedWorld world(system, 1);
     guide::RunStats facts(world.nodes());
-    world.listen(&facts);
+    world.add_listener(&facts);
     world.run_for(std::chrono::seconds(3));
     facts.begin_step();
     world.run_for(std::chrono::seconds(3));

@@ -41,7 +41,7 @@ struct Undrawn : record::Listener {
       return;
     world::SimulatedWorld world(system, 1);
     nodes = world.nodes();
-    world.listen(this);
+    world.add_listener(this);
     for (int i = 0; i < 60 && last_undrawn() != nullptr; ++i) {
       world.run_for(100ms);
       // The first node of each larger group crashes, so that the others have a node to suspect.
@@ -59,8 +59,7 @@ struct Undrawn : record::Listener {
 TEST(KindPictures, EveryKindDrawsItsInsides) {
   Undrawn undrawn;
   for (const auto* kind : catalog::kinds()) undrawn.kinds.insert(kind->name);
-  // These two only pass messages on, and keep nothing to draw.
-  undrawn.kinds.erase("flood");
+  // It only passes messages on, and keeps nothing to draw.
   undrawn.kinds.erase("log-relay");
   for (const auto& file : catalog::lab_files())
     undrawn.play(catalog::load_lab(std::string(file.name)).system);

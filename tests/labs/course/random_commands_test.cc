@@ -130,14 +130,14 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
   world::SimulatedWorld world(lab.system, lab.seed);
   guide::RunStats facts(world.nodes());
   FailedChecks failed;
-  world.listen(&facts);
-  world.listen(&failed);
+  world.add_listener(&facts);
+  world.add_listener(&failed);
   Typist typist(world, core::derive_seed(seed, lab.name));
   Typed typed;
   try {
     for (int i = 0; i < kCommands; ++i) {
-      const std::uint64_t enough = world.events() + kMaxEvents / kCommands;
-      world.run_until(world.now() + typist.pause(), [&] { return world.events() > enough; });
+      const std::uint64_t enough = world.event_count() + kMaxEvents / kCommands;
+      world.run_until(world.now() + typist.pause(), [&] { return world.event_count() > enough; });
       const std::string line = typist.command();
       try {
         world.apply(line);
@@ -155,7 +155,7 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
 TEST(RandomCommands, NodesThatLoseTheirDisksUseNoProcessOrOperationTwice) {
   world::SimulatedWorld world(catalog::load_lab("raft-log-replication").system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   for (int life = 0; life < 3; ++life) {
     world.run_for(std::chrono::seconds(1));
     world.apply("crash all");

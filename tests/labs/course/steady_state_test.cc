@@ -59,7 +59,7 @@ std::size_t size_of(const world::World& world, core::NodeId id) {
   const std::size_t before = bytes_allocated();
   const auto copy = world.node(id)->clone();
   std::size_t bytes = bytes_allocated() - std::min(before, bytes_allocated());
-  for (const core::Bytes& write : world.kind(id).compact(world.disk(id).writes()))
+  for (const core::Bytes& write : world.kind(id).compact_disk(world.disk(id).writes()))
     bytes += write.size();
   return bytes;
 }
@@ -96,11 +96,11 @@ std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& 
   constexpr std::uint64_t kSamples = 40;
   world::SimulatedWorld world(system, 1);
   Restarts restarts(system);
-  world.listen(&restarts);
+  world.add_listener(&restarts);
   std::map<std::string, std::array<std::size_t, 2>> peaks;
   for (std::uint64_t sample = 0; sample < kSamples; ++sample) {
     const core::Time end = world.now() + 1h;
-    const auto enough = [&] { return world.events() > (sample + 1) * events / kSamples; };
+    const auto enough = [&] { return world.event_count() > (sample + 1) * events / kSamples; };
     while (!world.run_until(end, [&] { return enough() || restarts.is_due(); }) && !enough())
       restarts.restart(world);
     std::map<std::string, std::size_t> sizes;
@@ -152,7 +152,6 @@ const std::vector<Trial> kTrials{
     {"rebalance-stops-the-world"},
     {"rebuilding-a-projection"},
     {"rumors-spread"},
-    {"rumors-spread", 400'000, "gossip", "flood"},
     {"saga-half-done", kFillsSessions},
     {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},
     {"lost-update", 4 * kFillsSessions, "database", "replicated-database"},

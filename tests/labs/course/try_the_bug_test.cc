@@ -21,7 +21,7 @@ std::string violation_in_step(guide::Lab lab, std::size_t place, const std::stri
   step.until.clear();
   world::SimulatedWorld world(lab.system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   return guide::run_lab(lab, world, facts, {}).violation;
 }
 

@@ -35,7 +35,7 @@ TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
   system.disk.files = false;
   EventCount polls(record::EventKind::send, "Poll");
   visits::Town town(system, 1ms);
-  town.world.listen(&polls);
+  town.world.add_listener(&polls);
   const std::uint16_t port = town.open("resp");
   auto writer = town.visitor(port);
   ASSERT_TRUE(visits::run_until_true(town, [&] {
@@ -71,7 +71,7 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   system.disk.files = false;
   EventCount dropped(record::EventKind::drop, "link full");
   world::LoopbackWorld world(system, 1);
-  world.listen(&dropped);
+  world.add_listener(&dropped);
   world.run_for(1ms);
   const auto send_megabytes = [&](int count) {
     for (int i = 0; i < count; ++i)
@@ -99,8 +99,8 @@ TEST(Backpressure, ASlowReceiverSlowsItsSenderAndLosesNothing) {
   EventCount dropped(record::EventKind::drop, "link full"),
       sent(record::EventKind::send, "ClientRequest");
   world::LoopbackWorld world(system, 1);
-  world.listen(&dropped);
-  world.listen(&sent);
+  world.add_listener(&dropped);
+  world.add_listener(&sent);
   world.run_for(1ms);
   world.apply("slow S1 5ms");
   for (int i = 0; i < 20; ++i)

@@ -21,7 +21,7 @@ struct ClusterClient : testing::Test {
   gateways::ClusterClient asker{world, 4};
   std::vector<OperationResult> told;
 
-  ClusterClient() { world.listen(&facts); }
+  ClusterClient() { world.add_listener(&facts); }
   ~ClusterClient() override { world.remove_listener(&facts); }
   void ask(Function what, const std::string& key, const std::string& value = "",
            const std::string& expected = "") {
@@ -60,7 +60,7 @@ TEST_F(ClusterClient, AnOperationRunsOnTheClientNodeAndIsRecorded) {
   EXPECT_EQ(check::format_operation(facts.history().operations()[1]).substr(0, 12),
             "get k -> \"v\"");
   EXPECT_EQ(asker.request_count(), 4u);
-  EXPECT_EQ(asker.open(), 0u);
+  EXPECT_EQ(asker.outstanding_count(), 0u);
 }
 
 TEST_F(ClusterClient, ThousandsOfOperationsQueueAndAllAreAnswered) {

@@ -69,7 +69,7 @@ struct Connections : testing::Test {
     return holds();
   }
   void fill(std::size_t i) {
-    room.asked[i].line->fill(room.asked[i].place, "+" + room.asked[i].word + "\r\n");
+    room.asked[i].line->set_reply(room.asked[i].place, "+" + room.asked[i].word + "\r\n");
   }
 };
 
@@ -141,7 +141,7 @@ TEST_F(Connections, AClientThatDoesNotReadIsCutOff) {
   Client client(world, gateway->port(), false);
   client.send("a b ");
   ASSERT_TRUE(comes([&] { return room.asked.size() == 2; }));
-  room.asked[0].line->fill(room.asked[0].place, std::string(20'000'000, 'x'));
+  room.asked[0].line->set_reply(room.asked[0].place, std::string(20'000'000, 'x'));
   EXPECT_TRUE(comes([&] { return gateway->clients() == 0; }));
   EXPECT_EQ(gateway->dropped_count(), 1u);
   fill(1);  // The client has left, so nothing happens.

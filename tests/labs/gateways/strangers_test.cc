@@ -176,7 +176,7 @@ TEST_P(Strangers, AClientThatRequestsMuchAndReadsNothingIsCutOff) {
 TEST_P(Strangers, ThreeThousandAtOnceAreServedAndTheClusterGoesOn) {
   open(10s);
   guide::RunStats facts(town.world.nodes());
-  town.world.listen(&facts);
+  town.world.add_listener(&facts);
   const auto role_changes = [&] {
     double sum = 0;
     if (const auto* all = facts.latest_values("consensus_leader_elections_total"))
@@ -208,7 +208,7 @@ TEST_P(Strangers, ThreeThousandAtOnceAreServedAndTheClusterGoesOn) {
 TEST_P(Strangers, EndlessLocalRequestsDoNotStarveTheCluster) {
   open(10s);
   guide::RunStats facts(town.world.nodes());
-  town.world.listen(&facts);
+  town.world.add_listener(&facts);
   std::string cheap;
   for (int i = 0; i < 200; ++i)
     cheap += GetParam().protocol == "memcached" ? "version\r\n"
@@ -247,7 +247,7 @@ TEST_P(NoReplies, AFloodOfNoreplyWritesRunsOneByOneWhileOthersAreServed) {
   for (int i = 0; i < 5000; ++i) flood += "incr n 1 noreply\r\n";
   EXPECT_TRUE(stranger.say(flood));
   for (int i = 0; i < 10; ++i) EXPECT_TRUE(is_served(regular));
-  EXPECT_LT(gateway->asker.open(), 10u) << "they wait in his socket, not with us";
+  EXPECT_LT(gateway->asker.outstanding_count(), 10u) << "they wait in his socket, not with us";
   EXPECT_EQ(stranger.ask("get n\r\n", "END\r\n"), "VALUE n 0 4\r\n5000\r\nEND\r\n");
 }
 

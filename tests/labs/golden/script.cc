@@ -107,7 +107,7 @@ world::SimulatedWorld& Script::world() {
   if (world_) return *world_;
   EXPECT_FALSE(system_.groups.empty()) << "begin with `group NAME KIND COUNT`";
   world_ = std::make_unique<world::SimulatedWorld>(system_, 1);
-  world_->listen(this);
+  world_->add_listener(this);
   return *world_;
 }
 

@@ -45,7 +45,7 @@ guide::AttemptResult play_it(const guide::Challenge& challenge, const guide::Lab
   guide::apply_settings(system, guide::settings_of(challenge, seed));
   world::SimulatedWorld world(system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   guide::RunOptions options;
   if (script == "nothing") options.do_commands = false;
   else if (!script.empty()) options.script = world::parse_script(script);

@@ -125,7 +125,7 @@ TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
       if (nodes > 30) continue;  // It would run, but slowly.
       world::SimulatedWorld world(lab.system, 1);
       guide::RunStats facts(world.nodes());
-      world.listen(&facts);
+      world.add_listener(&facts);
       guide::RunOptions options;
       options.watch = [&](const guide::RunStats& now) {
         return now.events < 10'000 && now.now() < core::Time(std::chrono::minutes(1));

@@ -155,7 +155,7 @@ Walked walk(const std::string& steps, guide::RunOptions options = {},
                       catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   const auto result = guide::run_lab(lab, world, facts, options);
   return {result, world.now()};
 }

@@ -83,7 +83,7 @@ TEST(SystemToml, EveryLabsSystemRoundTrips) {
               guide::format_system_toml(system_of(guide::format_system_toml(system_of(text)))));
     world::SimulatedWorld world(system_of(text), 1);  // The saved system loads and runs.
     world.run_for(50ms);
-    EXPECT_GT(world.events(), 0u);
+    EXPECT_GT(world.event_count(), 0u);
   }
 }
 
@@ -120,7 +120,7 @@ TEST(SystemToml, RandomSystemsRoundTrip) {
       if (!world::connection_error(system, catalog::kinds()).empty())
         system.groups.back().to.clear();
       if (!world::connection_error(system, catalog::kinds()).empty()) {
-        system.groups.back().kind = catalog::find_kind("flood");
+        system.groups.back().kind = catalog::find_kind("gossip");
         system.groups.back().settings.clear();
       }
       connected += !system.groups.back().to.empty();

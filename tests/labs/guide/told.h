@@ -25,7 +25,7 @@ struct Told {
   // Advances time to this moment.
   Told& at(core::Duration since_start) {
     now_ = time(since_start);
-    facts.at(now_);
+    facts.advance_time(now_);
     return *this;
   }
   Told& step() {
@@ -65,7 +65,7 @@ struct Told {
     return *this;
   }
 
-  guide::State judge(std::string_view condition) const {
+  guide::ConditionState judge(std::string_view condition) const {
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts);
   }
   bool holds(std::string_view condition) const { return judge(condition).holds; }

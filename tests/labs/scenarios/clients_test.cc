@@ -42,7 +42,7 @@ TEST(LoadShapes, SkewAndHotKeysWorkForEveryStore) {
     Scenario system({"servers " + store + " 3",
                      "clients " + client + " 1 >servers sessions=20 rate=200 keys=100 key_skew=2"});
     InvokedKeys invoked;
-    system.run("wait 1s").world.listen(&invoked);
+    system.run("wait 1s").world.add_listener(&invoked);
     system.run("wait 1s");
     EXPECT_GT(invoked.keys["k0"], 90);
     EXPECT_LT(invoked.keys["k7"], 10);

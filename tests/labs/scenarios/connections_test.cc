@@ -91,8 +91,8 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       world::SimulatedWorld world(system, 1);
       guide::RunStats facts(world.nodes());
       Deliveries delivered;
-      world.listen(&facts);
-      world.listen(&delivered);
+      world.add_listener(&facts);
+      world.add_listener(&delivered);
       const auto has_clients =
           std::any_of(system.groups.begin(), system.groups.end(),
                       [](const auto& group) { return group.kind->takes_operations; });

@@ -30,7 +30,7 @@ world::System system_of(std::initializer_list<std::string> groups) {
 template <class World>
 ScenarioIn<World>::ScenarioIn(std::initializer_list<std::string> groups, std::uint64_t seed)
     : world(system_of(groups), seed), facts(world.nodes()) {
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for({});
 }
 
@@ -50,7 +50,8 @@ testing::AssertionResult ScenarioIn<World>::shows(const std::string& conditions)
   std::istringstream all(conditions);
   std::string unmet;
   for (std::string item; std::getline(all >> std::ws, item, ';');)
-    if (const guide::State state = guide::evaluate(guide::parse_condition_line(item, 1), facts);
+    if (const guide::ConditionState state =
+            guide::evaluate(guide::parse_condition_line(item, 1), facts);
         !state.holds)
       unmet += item + " (now " + state.now + ") ";
   return unmet.empty() ? testing::AssertionSuccess()

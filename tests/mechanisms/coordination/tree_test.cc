@@ -118,16 +118,16 @@ TEST_F(CoordinationTree, HistoryCanBeReadUntilItIsCompacted) {
   status({ChangeType::set, "/a", "2"});
   status({ChangeType::remove, "/a"});
   status({ChangeType::create, "/a", "3"});
-  EXPECT_EQ(tree.at("/a", first - 1), std::nullopt);
-  EXPECT_EQ(tree.at("/a", first), "1");
-  EXPECT_EQ(tree.at("/a", first + 1), "2");
-  EXPECT_EQ(tree.at("/a", first + 2), std::nullopt);
-  EXPECT_EQ(tree.at("/a", index), "3");
+  EXPECT_EQ(tree.data_as_of("/a", first - 1), std::nullopt);
+  EXPECT_EQ(tree.data_as_of("/a", first), "1");
+  EXPECT_EQ(tree.data_as_of("/a", first + 1), "2");
+  EXPECT_EQ(tree.data_as_of("/a", first + 2), std::nullopt);
+  EXPECT_EQ(tree.data_as_of("/a", index), "3");
   const std::uint64_t used = tree.used_bytes();
   tree.compact(index);
   EXPECT_LT(tree.used_bytes(), used);
   EXPECT_EQ(tree.history_bytes(), 0u);
-  EXPECT_EQ(tree.at("/a", index), "3");
+  EXPECT_EQ(tree.data_as_of("/a", index), "3");
 }
 
 // As in etcd: the history fills the space, not the current data.

@@ -65,7 +65,7 @@ class Wing {
   };
   using Messages = core::Types<>;
   using Timers = core::Types<>;
-  explicit Wing(Durable found) { rooms_.put(1, Room(found.rooms.take(1))); }
+  explicit Wing(Durable found) { rooms_.add_recovered(1, Room(found.rooms.take(1))); }
   void start(Step& step) { rooms_.start(step); }
   void on_part(Step&, core::Parts<Room, "room">&, std::uint64_t) {}
   const Room& room() const { return *rooms_.find(1); }
@@ -92,8 +92,8 @@ class House {
   using Timers = core::Types<>;
 
   explicit House(Durable found) {
-    for (const auto room : found.open) rooms_.put(room, Room(found.rooms.take(room)));
-    wing_.put(0, Wing(found.wing.take(0)));
+    for (const auto room : found.open) rooms_.add_recovered(room, Room(found.rooms.take(room)));
+    wing_.add_recovered(0, Wing(found.wing.take(0)));
   }
   void start(Step& step) {
     rooms_.start(step);

@@ -18,7 +18,7 @@ class Group {
 
   const Parts& beat(std::uint32_t member) {
     Parts& has = members[member];
-    const auto told = groups.heartbeat(
+    const auto told = groups.on_heartbeat(
         now, core::NodeId(member), {0, "g", {has.begin(), has.end()}, false}, partitions, settings);
     return has = told.may_have;
   }
@@ -113,8 +113,8 @@ TEST(GroupCoordinator, NoPartitionIsEverAtTwoMembers) {
 TEST(GroupHeartbeats, OneThatWasOvertakenReleasesNothing) {
   GroupCoordinator groups;
   const core::NodeId member(1);
-  groups.heartbeat({}, member, {2, "g", {1}, false}, 1, {});
-  groups.heartbeat({}, member, {1, "g", {}, false}, 1, {});
+  groups.on_heartbeat({}, member, {2, "g", {1}, false}, 1, {});
+  groups.on_heartbeat({}, member, {1, "g", {}, false}, 1, {});
   EXPECT_TRUE(groups.owns_partition("g", member, 1));
 }
 

@@ -29,7 +29,7 @@ class World : public small_world::Group<Replica, ReplicaInvariants> {
   void tell_all() {
     for (const NodeId id : state.replicas)
       if (up(id) && !deaf.contains(id))
-        step(id, [&](Replica& replica, core::Step& s) { replica.assign(s, state); });
+        step(id, [&](Replica& replica, core::Step& s) { replica.apply_partition_state(s, state); });
   }
   // Advances time, granting the leader's requests to the controller.
   void run(core::Duration time) {
@@ -51,11 +51,11 @@ class World : public small_world::Group<Replica, ReplicaInvariants> {
                std::uint64_t sequence = 0) {
     const Produce m{++number, 1, acks, sequence == 0 ? 0u : 77u, sequence, messages, 0};
     step(NodeId(leader),
-         [&](Replica& replica, core::Step& s) { replica.produce(s, NodeId(9), m); });
+         [&](Replica& replica, core::Step& s) { replica.handle_produce(s, NodeId(9), m); });
   }
   void poll(std::uint32_t leader, Offset offset) {
     step(NodeId(leader), [&](Replica& replica, core::Step& s) {
-      replica.poll(s, NodeId(9), {++number, 1, offset, 1000});
+      replica.handle_poll(s, NodeId(9), {++number, 1, offset, 1000});
     });
   }
   std::vector<std::string> values(std::uint32_t id) {

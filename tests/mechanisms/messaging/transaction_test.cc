@@ -1,7 +1,7 @@
 // Fencing: whatever a replaced writer still sends, it cannot commit.
-#include "mechanisms/messaging/transactions/transaction.h"
-
 #include <gtest/gtest.h>
+
+#include "mechanisms/messaging/transactions/coordinator_state.h"
 
 namespace messaging {
 namespace {

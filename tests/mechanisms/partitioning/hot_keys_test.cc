@@ -41,7 +41,7 @@ TEST(HeavyHitters, OverestimatesByAtMostTheErrorAndTheErrorIsAtMostNByM) {
   for (const double skew : {0.0, 0.8, 1.2}) {
     Stream stream(10'000, skew, 7);
     HeavyHitters sketch(50);
-    for (int i = 0; i < 100'000; ++i) sketch.count(stream.next());
+    for (int i = 0; i < 100'000; ++i) sketch.record_access(stream.next());
     EXPECT_EQ(sketch.total(), 100'000u);
     const auto top = sketch.top(50);
     ASSERT_EQ(top.size(), 50u);
@@ -60,7 +60,7 @@ TEST(HeavyHitters, OverestimatesByAtMostTheErrorAndTheErrorIsAtMostNByM) {
 TEST(HeavyHitters, EveryKeyWithMoreThanNByMIsThere) {
   Stream stream(10'000, 1.0, 3);
   HeavyHitters sketch(100);
-  for (int i = 0; i < 200'000; ++i) sketch.count(stream.next());
+  for (int i = 0; i < 200'000; ++i) sketch.record_access(stream.next());
   std::set<std::string> there;
   for (const auto& hitter : sketch.top(100)) there.insert(hitter.key);
   int frequent = 0;
@@ -75,7 +75,7 @@ TEST(HeavyHitters, EveryKeyWithMoreThanNByMIsThere) {
 TEST(HeavyHitters, OnASkewedStreamTheTopKeysAreTheTrueOnesInTheirOrder) {
   Stream stream(10'000, 1.2, 11);
   HeavyHitters sketch(200);
-  for (int i = 0; i < 200'000; ++i) sketch.count(stream.next());
+  for (int i = 0; i < 200'000; ++i) sketch.record_access(stream.next());
   const auto top = sketch.top(5);
   for (std::size_t i = 0; i < 5; ++i) EXPECT_EQ(top[i].key, "k" + std::to_string(i));
   const auto sure = sketch.keys_above(0.05);
@@ -86,7 +86,7 @@ TEST(HeavyHitters, OnASkewedStreamTheTopKeysAreTheTrueOnesInTheirOrder) {
 
 TEST(HeavyHitters, TiesAreOrderedByKeyAndHalvingForgets) {
   HeavyHitters sketch(8);
-  for (const char* key : {"b", "a", "c", "a", "d", "a", "b"}) sketch.count(key);
+  for (const char* key : {"b", "a", "c", "a", "d", "a", "b"}) sketch.record_access(key);
   const auto top = sketch.top(8);
   ASSERT_EQ(top.size(), 4u);
   EXPECT_EQ(top[0].key + top[1].key + top[2].key + top[3].key, "abcd");
@@ -117,17 +117,17 @@ core::Time after_ms(int ms) { return core::kStart + milliseconds(ms); }
 
 TEST(ScatterGather, IsCompleteWhenEveryShardHasAnsweredAndItsRowsAreInOrder) {
   ScatterGather query(after_ms(0), {1, 2, 3}, {});
-  query.answer(after_ms(10), 3, {{"z", "1"}});
-  query.answer(after_ms(20), 1, {{"a", "1"}, {"b", "2"}});
-  query.answer(after_ms(21), 1, {{"c", "twice"}});
-  query.answer(after_ms(22), 9, {{"d", "not asked"}});
+  query.on_shard_reply(after_ms(10), 3, {{"z", "1"}});
+  query.on_shard_reply(after_ms(20), 1, {{"a", "1"}, {"b", "2"}});
+  query.on_shard_reply(after_ms(21), 1, {{"c", "twice"}});
+  query.on_shard_reply(after_ms(22), 9, {{"d", "not asked"}});
   EXPECT_EQ(query.state(), ScatterGather::State::waiting);
   EXPECT_EQ(query.missing_shards(), std::vector<ShardId>{2});
-  query.answer(after_ms(30), 2, {});
+  query.on_shard_reply(after_ms(30), 2, {});
   EXPECT_EQ(query.state(), ScatterGather::State::complete);
   EXPECT_EQ(query.elapsed(), milliseconds(30));
   EXPECT_EQ(query.rows(), (std::vector<Row>{{"a", "1"}, {"b", "2"}, {"z", "1"}}));
-  query.fail(after_ms(31), 2);
+  query.on_shard_failure(after_ms(31), 2);
   EXPECT_EQ(query.state(), ScatterGather::State::complete);
   EXPECT_EQ(ScatterGather(after_ms(0), {}, {}).state(), ScatterGather::State::complete)
       << "of no shards";
@@ -135,11 +135,11 @@ TEST(ScatterGather, IsCompleteWhenEveryShardHasAnsweredAndItsRowsAreInOrder) {
 
 TEST(ScatterGather, AtTheDeadlineItReturnsWhatItHasAndSaysWhatIsMissing) {
   ScatterGather query(after_ms(0), {1, 2, 3}, {});
-  query.answer(after_ms(10), 1, {{"a", "1"}});
-  query.fail(after_ms(11), 2);
-  query.tick(after_ms(499));
+  query.on_shard_reply(after_ms(10), 1, {{"a", "1"}});
+  query.on_shard_failure(after_ms(11), 2);
+  query.check_deadline(after_ms(499));
   EXPECT_EQ(query.state(), ScatterGather::State::waiting);
-  query.answer(after_ms(501), 3, {{"late", ""}});
+  query.on_shard_reply(after_ms(501), 3, {{"late", ""}});
   EXPECT_EQ(query.state(), ScatterGather::State::partial);
   EXPECT_EQ(query.missing_shards(), (std::vector<ShardId>{2, 3}));
   EXPECT_EQ(query.rows().size(), 1u);
@@ -148,11 +148,11 @@ TEST(ScatterGather, AtTheDeadlineItReturnsWhatItHasAndSaysWhatIsMissing) {
 TEST(ScatterGather, FailsAtTheDeadlineIfPartialResultsAreForbiddenOrThereAreNone) {
   ScatterGather whole(after_ms(0), {1, 2}, {milliseconds(100), 1, false}),
       nothing(after_ms(0), {1, 2}, {});
-  whole.answer(after_ms(10), 1, {});
-  whole.tick(after_ms(100));
+  whole.on_shard_reply(after_ms(10), 1, {});
+  whole.check_deadline(after_ms(100));
   EXPECT_EQ(whole.state(), ScatterGather::State::failed);
-  nothing.fail(after_ms(1), 1);
-  nothing.fail(after_ms(2), 2);
+  nothing.on_shard_failure(after_ms(1), 1);
+  nothing.on_shard_failure(after_ms(2), 2);
   EXPECT_EQ(nothing.state(), ScatterGather::State::failed)
       << "as soon as nobody is left to wait for";
   EXPECT_EQ(nothing.elapsed(), milliseconds(2));
@@ -160,7 +160,7 @@ TEST(ScatterGather, FailsAtTheDeadlineIfPartialResultsAreForbiddenOrThereAreNone
 
 TEST(ScatterGather, DoesNotWaitForMoreShardsThanItNeeds) {
   ScatterGather query(after_ms(0), {1, 2, 3, 4}, {milliseconds(100), 0.75, true});
-  for (const ShardId shard : {1u, 2u, 3u}) query.answer(after_ms(5), shard, {});
+  for (const ShardId shard : {1u, 2u, 3u}) query.on_shard_reply(after_ms(5), shard, {});
   EXPECT_EQ(query.state(), ScatterGather::State::partial);
   EXPECT_EQ(query.elapsed(), milliseconds(5));
   EXPECT_EQ(query.missing_shards(), std::vector<ShardId>{4});
@@ -183,12 +183,12 @@ TEST(ScatterGather, IsSlowAsOftenAsTheTailAtScaleSays) {
           late.push_back(shard);
           continue;
         }
-        all.answer(after_ms(10), shard, {});
-        most.answer(after_ms(10), shard, {});
+        all.on_shard_reply(after_ms(10), shard, {});
+        most.on_shard_reply(after_ms(10), shard, {});
       }
       for (const ShardId shard : late) {
-        all.answer(after_ms(1000), shard, {});
-        most.answer(after_ms(1000), shard, {});
+        all.on_shard_reply(after_ms(1000), shard, {});
+        most.on_shard_reply(after_ms(1000), shard, {});
       }
       ASSERT_NE(all.state(), ScatterGather::State::waiting);
       slow += all.elapsed() == milliseconds(1000);

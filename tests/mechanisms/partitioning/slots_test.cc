@@ -65,9 +65,9 @@ TEST(Slots, AMapBeginsEvenAndEverySlotHasAnOwner) {
     const SlotMap map(first_nodes(n));
     std::uint32_t sum = 0;
     for (core::NodeId node = 1; node <= n; ++node) {
-      EXPECT_GE(map.count(node), kSlots / n);
-      EXPECT_LE(map.count(node), kSlots / n + 1);
-      sum += map.count(node);
+      EXPECT_GE(map.slots_owned_by(node), kSlots / n);
+      EXPECT_LE(map.slots_owned_by(node), kSlots / n + 1);
+      sum += map.slots_owned_by(node);
     }
     EXPECT_EQ(sum, kSlots);
   }
@@ -80,12 +80,12 @@ TEST(Slots, RebalancingMovesTheMinimumWhenANodeJoinsOrLeaves) {
     EXPECT_EQ(map.rebalance(first_nodes(n + 1)), kSlots / (n + 1))
         << "all that the newcomer gets, and nothing else";
     EXPECT_EQ(map.rebalance(first_nodes(n + 1)), 0u) << "even already";
-    const std::uint32_t leaving = map.count(n + 1);
+    const std::uint32_t leaving = map.slots_owned_by(n + 1);
     EXPECT_EQ(map.rebalance(first_nodes(n)), leaving)
         << "all that the leaver had, and nothing else";
     for (core::NodeId node = 1; node <= n; ++node) {
-      EXPECT_GE(map.count(node), kSlots / n);
-      EXPECT_LE(map.count(node), kSlots / n + 1);
+      EXPECT_GE(map.slots_owned_by(node), kSlots / n);
+      EXPECT_LE(map.slots_owned_by(node), kSlots / n + 1);
     }
   }
 }
@@ -97,7 +97,7 @@ TEST(Slots, AnAssignedRangeHasItsNewOwnerAndTheNextSlotsDoNot) {
   EXPECT_EQ(map.owner(100), 2u);
   EXPECT_EQ(map.owner(199), 2u);
   EXPECT_EQ(map.owner(200), 1u);
-  EXPECT_EQ(map.count(1), kSlots / 2 - 100);
+  EXPECT_EQ(map.slots_owned_by(1), kSlots / 2 - 100);
 }
 
 // From n to n + 1 nodes. Modulo: a key stays only if h mod n = h mod (n + 1), which holds for 1 in

@@ -93,7 +93,7 @@ TEST(LoadSample, ReportsTheRateOfTheLastCompleteWindow) {
   core::Rng rng(1);
   LoadSample load;
   for (int i = 0; i < 5000; ++i)
-    load.count(core::kStart + std::chrono::milliseconds(2) * i, "k", rng);
+    load.record_request(core::kStart + std::chrono::milliseconds(2) * i, "k", rng);
   EXPECT_EQ(load.rate(), 0) << "the first window is not over";
   load.roll_window(second(10));
   EXPECT_EQ(load.rate(), 500);
@@ -108,9 +108,9 @@ TEST(LoadSample, CutsWhereTheLoadIsHalvedNotTheRows) {
   LoadSample load;
   // Half of the requests go to the last tenth of the keys.
   for (int i = 0; i < 20'000; ++i)
-    load.count(second(1),
-               std::to_string(1000 + (rng.chance(0.5) ? rng.below(900) : 900 + rng.below(100))),
-               rng);
+    load.record_request(
+        second(1), std::to_string(1000 + (rng.chance(0.5) ? rng.below(900) : 900 + rng.below(100))),
+        rng);
   load.roll_window(second(10));
   const int cut = std::stoi(load.split_point(KeyOrder::key));
   EXPECT_GT(cut, 1000 + 700);
@@ -123,8 +123,10 @@ TEST(LoadSample, OneHotKeyCannotBeHalved) {
   core::Rng rng(3);
   LoadSample hot, slot;
   for (int i = 0; i < 20'000; ++i) {
-    hot.count(second(1), rng.chance(0.9) ? "celebrity" : std::to_string(rng.below(1000)), rng);
-    slot.count(second(1), point_of(KeyOrder::slot, "{tag}" + std::to_string(rng.below(1000))), rng);
+    hot.record_request(second(1), rng.chance(0.9) ? "celebrity" : std::to_string(rng.below(1000)),
+                       rng);
+    slot.record_request(second(1),
+                        point_of(KeyOrder::slot, "{tag}" + std::to_string(rng.below(1000))), rng);
   }
   hot.roll_window(second(10));
   slot.roll_window(second(10));
@@ -138,7 +140,7 @@ TEST(LoadSample, EveryRequestIsAsLikelyInTheSampleAsAnyOther) {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     core::Rng rng(seed);
     LoadSample load;
-    for (int i = 0; i < 2000; ++i) load.count(second(1), i < 1000 ? "a" : "b", rng);
+    for (int i = 0; i < 2000; ++i) load.record_request(second(1), i < 1000 ? "a" : "b", rng);
     load.roll_window(second(10));
     early += load.rate({"a", "b"}) / load.rate();
   }

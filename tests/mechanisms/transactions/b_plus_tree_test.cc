@@ -37,7 +37,7 @@ TEST(BPlusTree, SplitsFullNodesAndGrowsAtTheRoot) {
   EXPECT_EQ(shown(tree), "[g] / [c e][i] / [a b][c d][e f][g h][i j]");
   EXPECT_EQ(tree.height(), 3u);
   EXPECT_FALSE(tree.insert("j"));
-  EXPECT_EQ(tree.range("d", "h"), (std::vector<std::string>{"d", "e", "f", "g"}));
+  EXPECT_EQ(tree.keys_in_range("d", "h"), (std::vector<std::string>{"d", "e", "f", "g"}));
 }
 
 TEST(BPlusTree, MatchesASetThroughAnyInsertsAndDeletes) {
@@ -55,7 +55,7 @@ TEST(BPlusTree, MatchesASetThroughAnyInsertsAndDeletes) {
         ASSERT_EQ(tree.check_structure(), "") << most << " after " << i << ": " << shown(tree);
       }
     }
-    EXPECT_EQ(tree.range(""), std::vector<std::string>(expected.begin(), expected.end()));
+    EXPECT_EQ(tree.keys_in_range(""), std::vector<std::string>(expected.begin(), expected.end()));
     for (const auto& key : std::set<std::string>(expected))
       EXPECT_TRUE(tree.contains(key) && tree.erase(key));
     EXPECT_EQ(shown(tree), "[]");

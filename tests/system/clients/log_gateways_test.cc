@@ -32,7 +32,7 @@ class LogGateways : public testing::Test {
     system.disk.files = false;
     return system;
   }
-  LogGateways() { town.world.listen(&metadata); }
+  LogGateways() { town.world.add_listener(&metadata); }
   // On a busy machine, leaders move and replicas fall behind by themselves. The last replica in
   // sync must not be the victim.
   void crash_leader_of(messaging::Partition partition) {

@@ -87,15 +87,16 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
   std::string origin = run.lab.text;
   for (const auto& setting : run.run.header().settings) origin += "\n" + setting;
   if (std::exchange(lab_of_run_, origin) != origin) {
-    const auto own = std::find_if(labs.begin(), labs.end(), [&](const guide::Lab& lab) {
+    const auto source_lab = std::find_if(labs.begin(), labs.end(), [&](const guide::Lab& lab) {
       return lab.text == run.lab.text && lab.name.find('/') != std::string::npos &&
              (lab.steps.empty() || lab.family == kOwnFamily);
     });
-    const std::string title = own != labs.end() ? run.lab.title : title_for_copy(run.lab.title);
+    const std::string title =
+        source_lab != labs.end() ? run.lab.title : title_for_copy(run.lab.title);
     begin(make_draft(run.lab, title, run.seed, *running_));
-    if (own != labs.end()) draft.saved = {own->name, own->text, title};
+    if (source_lab != labs.end()) draft.saved = {source_lab->name, source_lab->text, title};
     edits_ = {};
-    borrowed_ = own == labs.end();
+    borrowed_ = source_lab == labs.end();
   } else if (!setting_change_commands(draft.system, *running_).empty()) {
     copy_settings(*running_, draft.system);  // They were changed on the workbench.
   }
@@ -127,8 +128,8 @@ void SystemCanvas::draw_header(ActionQueue& actions) {
     right -= wide + px(8);
     ImGui::SetCursorPos({right, top});
   };
-  const auto place_words = [&](const std::string& words) {
-    place(text_size(words).x + ImGui::GetStyle().FramePadding.x * 2 + px(6));
+  const auto place_words = [&](const std::string& label) {
+    place(text_size(label).x + ImGui::GetStyle().FramePadding.x * 2 + px(6));
   };
   const float sign = ImGui::GetFrameHeight();
   place(sign);
@@ -136,12 +137,12 @@ void SystemCanvas::draw_header(ActionQueue& actions) {
                   running_ ? "Back to the run  Esc" : "Back to the labs. Your draft is kept.  Esc"))
     exit_editor(actions);
   const ButtonStyle run{.primary = true, .enabled = wrong_.empty() || (running_ && !restart_)};
-  const std::string words = !running_   ? "Run"
-                            : !restart_ ? "Back to the run"
-                            : replays_  ? "Apply"
-                                        : "Restart";
-  place_words(words);
-  if (button(words, run,
+  const std::string text = !running_   ? "Run"
+                           : !restart_ ? "Back to the run"
+                           : replays_  ? "Apply"
+                                       : "Restart";
+  place_words(text);
+  if (button(text, run,
              !running_   ? "Start it. This saves nothing over your files."
              : !restart_ ? ""
              : replays_  ? "Re-runs the changed system with your commands up to now, and goes on "
@@ -276,7 +277,7 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
 
 void SystemCanvas::draw_diagram(const RunView* run) {
   diagram_.draw(draft, troubles_, box_summaries(draft.system, estimate_),
-                capacity_.height(draft.system));
+                capacity_.required_height(draft.system));
   analyze_draft();  // Input may have changed the draft.
   if (draft.system.groups.empty()) return window::empty(wrong_);
   draw_status_line();
@@ -290,29 +291,28 @@ void SystemCanvas::draw_diagram(const RunView* run) {
 void SystemCanvas::draw_status_line() const {
   const ImVec2 least = region_min(), greatest = region_max();
   const float room = greatest.x - least.x - px(36);
-  std::string words =
-      "drag from a box's right edge to the box it should call \u00b7 scroll to zoom";
+  std::string text = "drag from a box's right edge to the box it should call \u00b7 scroll to zoom";
   Color ink = theme().faint;
   if (running_) {
-    words = "Running. Setting changes apply immediately.";
+    text = "Running. Setting changes apply immediately.";
     ink = theme().muted;
   }
   if (restart_) {
-    words = "Boxes, lines or links have changed. Restart to apply them.";
+    text = "Boxes, lines or links have changed. Restart to apply them.";
     ink = theme().warn;
   }
   if (restart_ && replays_)
-    words = "Boxes, lines or links have changed. Apply re-runs the system up to now.";
+    text = "Boxes, lines or links have changed. Apply re-runs the system up to now.";
   if (drops_steps_) {
-    words = "The lab's steps no longer fit this system. They will be left out of the copy.";
+    text = "The lab's steps no longer fit this system. They will be left out of the copy.";
     ink = theme().warn;
   }
   if (!wrong_.empty() && troubles_.empty()) {
-    words = wrong_;
+    text = wrong_;
     ink = theme().bad;
   }
   draw_text(*ImGui::GetWindowDrawList(), {least.x + px(18), least.y + px(10)},
-            ellipsize_to_width(words, room, ui().fonts.small), ink, ui().fonts.small);
+            ellipsize_to_width(text, room, ui().fonts.small), ink, ui().fonts.small);
 }
 
 void SystemCanvas::draw_diagnostic() {

@@ -41,7 +41,7 @@ std::string capacity_verdict(const world::System& system, const catalog::Capacit
   return "Up to " + format_per_second(estimate.holds) + ". Bottleneck: " + first;
 }
 
-float CapacityCard::height(const world::System& system) const {
+float CapacityCard::required_height(const world::System& system) const {
   const float whole = region_max().y - region_min().y;
   if (system.groups.empty() || whole < px(150)) return 0;
   const float rows = open_ ? px(kRow) * static_cast<float>(system.groups.size()) + px(16) : px(6);
@@ -50,7 +50,7 @@ float CapacityCard::height(const world::System& system) const {
 
 void CapacityCard::draw(const world::System& system, const catalog::Capacity& estimate,
                         const catalog::Capacity& measured) {
-  const float covered = height(system);
+  const float covered = required_height(system);
   if (covered <= 0) return;
   const ImVec2 least = region_min(), greatest = region_max();
   const float width = std::min(greatest.x - least.x - px(32), px(820));
@@ -81,9 +81,9 @@ void CapacityCard::draw(const world::System& system, const catalog::Capacity& es
 void CapacityCard::draw_rows(const world::System& system, const catalog::Capacity& estimate,
                              const catalog::Capacity& measured, float width) {
   const Fonts& f = ui().fonts;
-  const float words = px(168), now = measured.groups.empty() || width < px(420) ? 0 : px(176),
+  const float label_width = px(168), now = measured.groups.empty() || width < px(420) ? 0 : px(176),
               name = std::min(px(150), width * 0.28f);
-  const float bar = width - name - words - now - px(24);
+  const float bar = width - name - label_width - now - px(24);
   for (std::size_t i = 0; i < system.groups.size() && i < estimate.groups.size(); ++i) {
     const catalog::GroupLoad& load = estimate.groups[i];
     const world::Group& group = system.groups[i];
@@ -102,16 +102,17 @@ void CapacityCard::draw_rows(const world::System& system, const catalog::Capacit
       if (filled > 1) list.AddRectFilled({left, y - px(4)}, {left + filled, y + px(4)}, ink, px(2));
     }
     const float left = at.x + name + std::max(0.0f, bar) + px(12);
-    const std::string said = format_load(load, estimate.own_pace);
+    const std::string load_text = format_load(load, estimate.own_pace);
     const bool known = load.asks || load.capacity > 0;
     draw_text(list, {left, at.y + px(1)},
-              ellipsize_to_width(said, at.x + width - now - left, f.small),
+              ellipsize_to_width(load_text, at.x + width - now - left, f.small),
               known ? theme().muted : theme().faint, f.small);
     if (now <= 0 || measured.groups[i].offered < 0) continue;
     const catalog::GroupLoad& real = measured.groups[i];
-    const std::string seen = "measured " + format_per_second(real.offered) +
-                             (real.capacity > 0 ? " of " + format_per_second(real.capacity) : "");
-    draw_text(list, {at.x + width, at.y + px(1)}, ellipsize_to_width(seen, now, f.small),
+    const std::string measured_text =
+        "measured " + format_per_second(real.offered) +
+        (real.capacity > 0 ? " of " + format_per_second(real.capacity) : "");
+    draw_text(list, {at.x + width, at.y + px(1)}, ellipsize_to_width(measured_text, now, f.small),
               theme().text, f.small, 1);
   }
 }

@@ -14,7 +14,7 @@ class CapacityCard {
   void draw(const world::System& system, const catalog::Capacity& estimate,
             const catalog::Capacity& measured);
   // How much of the region it covers.
-  float height(const world::System& system) const;
+  float required_height(const world::System& system) const;
 
  private:
   void draw_rows(const world::System& system, const catalog::Capacity& estimate,

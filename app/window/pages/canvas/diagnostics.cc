@@ -48,14 +48,14 @@ Diagnostic connection_diagnostic(const world::System& system, std::size_t from, 
   return trouble;
 }
 
-bool sends_message(const world::Kind& kind, const world::Kind::Request& what) {
+bool sends_message(const world::Kind& kind, const world::Kind::Request& export_request) {
   return std::any_of(kind.requests.begin(), kind.requests.end(),
-                     [&](const auto& request) { return request.type == what.type; });
+                     [&](const auto& request) { return request.type == export_request.type; });
 }
 
-bool has_sender(const world::System& system, std::size_t to, const world::Kind::Request& what) {
+bool has_sender(const world::System& system, std::size_t to, const world::Kind::Request& request) {
   for (std::size_t from = 0; from < system.groups.size(); ++from)
-    if (is_connected(system, from, to) && sends_message(*system.groups[from].kind, what))
+    if (is_connected(system, from, to) && sends_message(*system.groups[from].kind, request))
       return true;
   return false;
 }

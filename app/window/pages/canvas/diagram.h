@@ -81,7 +81,7 @@ class Diagram {
   void paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,
                  const BoxSummary& fact) const;
   void paint_dragged_line(ImDrawList& list, const Draft& draft) const;
-  void paint_label(ImDrawList& list, ImVec2 at, std::string_view words, Color ink, ImFont* font,
+  void paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Color ink, ImFont* font,
                    float room, float align = 0) const;
   ImVec2 port_position(const Draft& draft, std::size_t which, bool out) const;
 

@@ -28,17 +28,17 @@ float distance_to_polyline(const std::vector<ImVec2>& line, ImVec2 at) {
   return nearest;
 }
 
-bool menu_row(const std::string& words, const std::string& note = "") {
+bool menu_row(const std::string& label, const std::string& note = "") {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = px(230, 26);
-  ImGui::PushID(words.c_str());
+  ImGui::PushID(label.c_str());
   const bool pressed = invisible_button("row", size);
   ImGui::PopID();
   ImDrawList& list = *ImGui::GetWindowDrawList();
   if (ImGui::IsItemHovered())
     list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, theme().hovered, px(4));
-  draw_text(list, {at.x + px(8), at.y + px(5)}, words, theme().text);
+  draw_text(list, {at.x + px(8), at.y + px(5)}, label, theme().text);
   draw_text(list, {at.x + size.x - px(8), at.y + px(7)}, note, theme().faint, ui().fonts.small, 1);
-  add_test_probe("menu:" + words, at, {at.x + size.x, at.y + size.y});
+  add_test_probe("menu:" + label, at, {at.x + size.x, at.y + size.y});
   if (pressed) ImGui::CloseCurrentPopup();
   return pressed;
 }
@@ -171,8 +171,10 @@ void Diagram::draw_connect_suggestions(Draft& draft) {
     bool any = false;
     for (const world::Kind* const offered : catalog::kinds()) {
       if (open_end_.box >= draft.spots.size()) break;
-      const world::Kind& own = *draft.system.groups[open_end_.box].kind;
-      if (!(open_end_.out ? can_connect(own, *offered) : can_connect(*offered, own))) continue;
+      const world::Kind& source_kind = *draft.system.groups[open_end_.box].kind;
+      if (!(open_end_.out ? can_connect(source_kind, *offered)
+                          : can_connect(*offered, source_kind)))
+        continue;
       any = true;
       if (!menu_row(std::string(offered->descriptor.title), open_end_.out ? "callee" : "caller"))
         continue;

@@ -59,10 +59,10 @@ void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
 }
 
 // Draws text that scales with the sheet, down to a readable minimum.
-void Diagram::paint_label(ImDrawList& list, ImVec2 at, std::string_view words, Color ink,
+void Diagram::paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Color ink,
                           ImFont* font, float room, float align) const {
   const float size = std::max(font->FontSize * zoom_, std::min(font->FontSize, px(kMinText)));
-  const std::string shown = ellipsize_to_width(words, room * font->FontSize / size, font);
+  const std::string shown = ellipsize_to_width(text, room * font->FontSize / size, font);
   const ImVec2 extent =
       font->CalcTextSizeA(size, FLT_MAX, 0, shown.data(), shown.data() + shown.size());
   at = {std::floor(at.x - extent.x * align), std::floor(at.y)};
@@ -116,13 +116,13 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
 // Paints the line being dragged and highlights compatible targets.
 void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
   const bool out = gesture_.on.what == HitTarget::Kind::out;
-  const std::size_t own = gesture_.on.box;
+  const std::size_t source_box = gesture_.on.box;
   const auto& groups = draft.system.groups;
   bool bad = false;
   for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (i == own) continue;
-    const bool fit = out ? can_connect(*groups[own].kind, *groups[i].kind)
-                         : can_connect(*groups[i].kind, *groups[own].kind);
+    if (i == source_box) continue;
+    const bool fit = out ? can_connect(*groups[source_box].kind, *groups[i].kind)
+                         : can_connect(*groups[i].kind, *groups[source_box].kind);
     const ImVec2 least = to_screen(draft.spots[i]),
                  greatest{least.x + kBoxSize.x * pixels_per_unit(),
                           least.y + kBoxSize.y * pixels_per_unit()};
@@ -130,7 +130,7 @@ void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
     else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * pixels_per_unit());
     if (under_.box == i && under_.what != HitTarget::Kind::line) bad = !fit;
   }
-  const ImVec2 mouse = ImGui::GetIO().MousePos, end = port_position(draft, own, out);
+  const ImVec2 mouse = ImGui::GetIO().MousePos, end = port_position(draft, source_box, out);
   paint_curve(list,
               out ? connection_curve(end, mouse, pixels_per_unit())
                   : connection_curve(mouse, end, pixels_per_unit()),

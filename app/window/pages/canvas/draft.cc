@@ -16,10 +16,10 @@
 namespace window {
 namespace {
 
-std::string to_single_line(std::string words) {
-  for (char& c : words)
+std::string to_single_line(std::string text) {
+  for (char& c : text)
     if (static_cast<unsigned char>(c) < ' ') c = ' ';
-  return std::string(strings::trim(words));
+  return std::string(strings::trim(text));
 }
 
 std::string unique_group_name(const world::System& system, const std::string& wanted) {
@@ -51,26 +51,26 @@ std::string system_block_text(const Draft& draft) {
 
 // The lines of the source's lab block that still hold, and those that the draft decides.
 std::string lab_block_text(const Draft& draft, const std::vector<std::string>& old, bool steps) {
-  std::string kept, nodes;
+  std::string other_lines, nodes;
   bool summary = false;
   for (const std::string& line : old) {
     const std::string key = to_single_line(line.substr(0, line.find('=')));
     if (key == "family" || key == "number" || key == "seed") continue;
     if (key == "summary" && line.find(kOwnSummary) != std::string::npos) continue;
-    kept += line + "\n";
+    other_lines += line + "\n";
     summary = summary || key == "summary";
   }
   if (!steps) {
-    kept.clear();
+    other_lines.clear();
     summary = false;
   }
   for (const auto& group : draft.system.groups)
     nodes += (nodes.empty() ? "" : ", ") + std::to_string(group.count) + " " + group.name;
   if (!summary)
-    kept += "summary = " + guide::toml_quoted(std::string(kOwnSummary) + nodes + ".") + "\n";
+    other_lines += "summary = " + guide::toml_quoted(std::string(kOwnSummary) + nodes + ".") + "\n";
   std::uint64_t seed = 1;
   core::parse(draft.seed, seed);
-  return "family = " + guide::toml_quoted(kOwnFamily) + "\n" + kept +
+  return "family = " + guide::toml_quoted(kOwnFamily) + "\n" + other_lines +
          "seed = " + std::to_string(seed) + "\n";
 }
 
@@ -172,8 +172,8 @@ void rename_group(Draft& draft, std::size_t which, const std::string& name) {
 }
 
 bool is_connected(const world::System& system, std::size_t from, std::size_t to) {
-  const auto& known = system.groups[from].to;
-  return std::find(known.begin(), known.end(), system.groups[to].name) != known.end();
+  const auto& targets = system.groups[from].to;
+  return std::find(targets.begin(), targets.end(), system.groups[to].name) != targets.end();
 }
 
 void connect(Draft& draft, std::size_t from, std::size_t to) {
@@ -195,8 +195,8 @@ std::vector<std::size_t> callees_of(const world::System& system, std::size_t fro
 
 const std::string* find_setting_override(const world::SettingValues& values,
                                          const std::string& name) {
-  for (const auto& [known, value] : values)
-    if (known == name) return &value;
+  for (const auto& [setting_name, value] : values)
+    if (setting_name == name) return &value;
   return nullptr;
 }
 

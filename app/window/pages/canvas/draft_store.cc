@@ -29,37 +29,38 @@ void for_each_property(auto& system, const auto& visit) {
 
 // Not a lab file, because the reader of labs refuses a system that cannot run.
 json to_json(const Draft& draft) {
-  json all{{"title", draft.title},           {"seed", draft.seed},
-           {"source", draft.source},         {"saved_as", draft.saved.path},
-           {"saved_text", draft.saved.text}, {"saved_title", draft.saved.title},
-           {"groups", json::array()},        {"link.distribution", draft.system.link.distribution}};
+  json document{
+      {"title", draft.title},           {"seed", draft.seed},
+      {"source", draft.source},         {"saved_as", draft.saved.path},
+      {"saved_text", draft.saved.text}, {"saved_title", draft.saved.title},
+      {"groups", json::array()},        {"link.distribution", draft.system.link.distribution}};
   for_each_property(draft.system, [&](const std::string& name, const auto& value) {
-    all[name] = core::text(value);
+    document[name] = core::text(value);
   });
   for (std::size_t i = 0; i < draft.system.groups.size(); ++i) {
     const world::Group& group = draft.system.groups[i];
-    all["groups"].push_back({{"name", group.name},
-                             {"kind", group.kind->name},
-                             {"count", group.count},
-                             {"to", group.to},
-                             {"settings", group.settings},
-                             {"x", draft.spots[i].x},
-                             {"y", draft.spots[i].y}});
+    document["groups"].push_back({{"name", group.name},
+                                  {"kind", group.kind->name},
+                                  {"count", group.count},
+                                  {"to", group.to},
+                                  {"settings", group.settings},
+                                  {"x", draft.spots[i].x},
+                                  {"y", draft.spots[i].y}});
   }
-  return all;
+  return document;
 }
 
-Draft from_json(const json& all) {
+Draft from_json(const json& document) {
   Draft draft;
-  draft.title = all.at("title");
-  draft.seed = all.at("seed");
-  draft.source = all.at("source");
-  draft.saved = {all.at("saved_as"), all.at("saved_text"), all.at("saved_title")};
-  draft.system.link.distribution = all.at("link.distribution");
+  draft.title = document.at("title");
+  draft.seed = document.at("seed");
+  draft.source = document.at("source");
+  draft.saved = {document.at("saved_as"), document.at("saved_text"), document.at("saved_title")};
+  draft.system.link.distribution = document.at("link.distribution");
   for_each_property(draft.system, [&](const std::string& name, auto& value) {
-    core::parse(all.at(name).get<std::string>(), value);
+    core::parse(document.at(name).get<std::string>(), value);
   });
-  for (const json& item : all.at("groups")) {
+  for (const json& item : document.at("groups")) {
     const world::Kind* const kind = catalog::find_kind(item.at("kind").get<std::string>());
     if (kind == nullptr) throw std::runtime_error("unknown kind");
     draft.system.groups.push_back(
@@ -81,11 +82,12 @@ void DraftStore::read_folder() {
       files.emplace(entry.last_write_time(ignored), entry.path());
   waiting_count_ = 0;
   kinds_of_latest_.clear();
-  auto next = all_.begin();  // The position after the drafts that are newer than this file.
+  auto next = drafts_.begin();  // The position after the drafts that are newer than this file.
   for (const auto& [changed, path] : files) {
     const std::string id = path.stem().string();
-    if (const auto known = std::ranges::find(all_, id, &Draft::id); known != all_.end()) {
-      next = std::max(next, known + 1);
+    if (const auto existing = std::ranges::find(drafts_, id, &Draft::id);
+        existing != drafts_.end()) {
+      next = std::max(next, existing + 1);
       continue;
     }
     try {
@@ -94,13 +96,13 @@ void DraftStore::read_folder() {
       for (const json& group : stored.at("groups"))
         kinds.push_back(group.at("kind").get<std::string>());
       if (!catalog::missing_families(kinds).empty()) {
-        if (waiting_count_ == 0 && next == all_.begin()) kinds_of_latest_ = kinds;
+        if (waiting_count_ == 0 && next == drafts_.begin()) kinds_of_latest_ = kinds;
         ++waiting_count_;
         continue;
       }
       Draft draft = from_json(stored);
       draft.id = id;
-      next = all_.insert(next, std::move(draft)) + 1;
+      next = drafts_.insert(next, std::move(draft)) + 1;
     } catch (const std::exception&) {}
   }
 }
@@ -110,16 +112,16 @@ std::string DraftStore::path_of(const Draft& draft, const char* ending) const {
 }
 
 void DraftStore::autosave(const Draft& draft) {
-  std::erase_if(all_, [&](const Draft& item) { return item.id == draft.id; });
-  all_.insert(all_.begin(), draft);
+  std::erase_if(drafts_, [&](const Draft& item) { return item.id == draft.id; });
+  drafts_.insert(drafts_.begin(), draft);
   kinds_of_latest_.clear();
   if (folder_.empty()) return;
   library::make_folder(folder_);
   library::write_file_atomically(
       path_of(draft, ".json"), to_json(draft).dump(1, ' ', false, json::error_handler_t::replace));
-  for (std::error_code ignored; all_.size() > kMax; all_.pop_back()) {
-    fs::remove(path_of(all_.back(), ".json"), ignored);
-    fs::remove_all(path_of(all_.back(), ""), ignored);
+  for (std::error_code ignored; drafts_.size() > kMax; drafts_.pop_back()) {
+    fs::remove(path_of(drafts_.back(), ".json"), ignored);
+    fs::remove_all(path_of(drafts_.back(), ""), ignored);
   }
 }
 

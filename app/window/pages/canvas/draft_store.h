@@ -23,7 +23,7 @@ class DraftStore {
   // The kinds of the most recent draft if it waits for a family; otherwise empty.
   const std::vector<std::string>& kinds_needed_by_latest_draft() const { return kinds_of_latest_; }
 
-  const std::vector<Draft>& all() const { return all_; }  // The most recently changed first.
+  const std::vector<Draft>& all() const { return drafts_; }  // The most recently changed first.
   // Replaces the draft with the same id, or adds it. Both throw if the file cannot be written.
   void autosave(const Draft& draft);
   // Writes a lab file for a run, and returns its path.
@@ -33,7 +33,7 @@ class DraftStore {
   std::string path_of(const Draft& draft, const char* ending) const;
 
   std::string folder_;
-  std::vector<Draft> all_;
+  std::vector<Draft> drafts_;
   std::size_t waiting_count_ = 0;
   std::vector<std::string> kinds_of_latest_;
 };

@@ -28,19 +28,19 @@ struct RecentMetrics {
   const world::Group& group;
   core::Time from = std::max(core::kStart, view.at - kOfLate);
 
-  std::vector<const timeline::MinMaxPyramid*> samples(std::string_view metric) const {
-    std::vector<const timeline::MinMaxPyramid*> all;
+  std::vector<const timeline::MinMaxPyramid*> series_of_group(std::string_view metric) const {
+    std::vector<const timeline::MinMaxPyramid*> pyramids;
     const record::NameId name = name_id(view.run, metric);
     for (const auto& node : view.run.header().nodes)
       if (const auto* const series =
               node.group == group.name ? view.line.find(node.id, name) : nullptr)
-        all.push_back(&series->samples);
-    return all;
+        pyramids.push_back(&series->samples);
+    return pyramids;
   }
   // Of a counter, per second and over all nodes; below 0: none has it.
   double rate(std::string_view metric) const {
     double sum = -1;
-    for (const auto* const counted : samples(metric)) {
+    for (const auto* const counted : series_of_group(metric)) {
       double now = 0, before = 0;
       if (view.at <= from || !counted->value_at(view.at, now)) continue;
       counted->value_at(from, before);
@@ -50,7 +50,7 @@ struct RecentMetrics {
   }
   // Over time and over all nodes. A gauge is recorded only when it changes.
   double mean(std::string_view gauge) const {
-    const auto all = samples(gauge);
+    const auto all = series_of_group(gauge);
     double area = 0;
     for (const auto* const item : all) {
       double value = 0;
@@ -89,7 +89,7 @@ catalog::GroupLoad measure_group_load(const RecentMetrics& recent) {
 world::System current_system(const RunView& view) {
   world::System system = initial_system(view);
   SettingsTracker tracker;
-  const auto& now = tracker.at(view);
+  const auto& now = tracker.settings_at(view);
   for (auto& group : system.groups) {
     const auto& nodes = view.run.header().nodes;
     const auto node = std::find_if(nodes.begin(), nodes.end(),

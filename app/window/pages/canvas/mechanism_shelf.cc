@@ -26,36 +26,37 @@ void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& tit
 
 std::optional<MechanismShelf::PickedItem> MechanismShelf::draw_item(const std::string& title,
                                                                     std::string_view help,
-                                                                    const PickedItem& what) {
+                                                                    const PickedItem& item) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size{ImGui::GetContentRegionAvail().x, px(27)};
-  const std::string name = what.kind != nullptr ? "part:" + what.kind->name
-                                                : (what.draft != nullptr ? "draft:" : "template:") +
+  const std::string name = item.kind != nullptr ? "part:" + item.kind->name
+                                                : (item.draft != nullptr ? "draft:" : "template:") +
                                                       title;  // Titles are not unique.
   ImGui::PushID(name.c_str());
   const bool pressed = invisible_button("item", size);
   ImGui::PopID();
-  const bool held = ImGui::IsItemActive(), left = ImGui::IsItemDeactivated();
+  const bool active = ImGui::IsItemActive(), left = ImGui::IsItemDeactivated();
   paint_item(*ImGui::GetWindowDrawList(), at, size, title,
-             held || ImGui::IsItemHovered() ? theme().hovered : theme().raised);
+             active || ImGui::IsItemHovered() ? theme().hovered : theme().raised);
   add_test_probe(name, at, {at.x + size.x, at.y + size.y});
-  if (!held) tooltip(help);
+  if (!active) tooltip(help);
   ImGui::SetCursorScreenPos({at.x, at.y + size.y + px(3)});
-  if (held && ImGui::IsMouseDragging(0, px(4))) dragged_ = true;
+  if (active && ImGui::IsMouseDragging(0, px(4))) dragged_ = true;
   const ImVec2 mouse = ImGui::GetIO().MousePos;
-  if (held && dragged_)
+  if (active && dragged_)
     paint_item(*ImGui::GetForegroundDrawList(), {mouse.x - size.x / 2, mouse.y - size.y / 2}, size,
                title, theme().pressed);
   if (left && std::exchange(dragged_, false))
-    return PickedItem{what.kind, what.start, mouse, what.draft};
-  return pressed ? std::optional(what) : std::nullopt;
+    return PickedItem{item.kind, item.start, mouse, item.draft};
+  return pressed ? std::optional(item) : std::nullopt;
 }
 
 std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector<Draft>& drafts,
                                                                const std::string& open,
                                                                std::string_view note) {
   std::optional<PickedItem> taken;
-  const auto offer = [&](const std::string& title, std::string_view help, const PickedItem& what) {
-    if (auto item = draw_item(title, help, what)) taken = item;
+  const auto offer = [&](const std::string& title, std::string_view help,
+                         const PickedItem& picked) {
+    if (auto item = draw_item(title, help, picked)) taken = item;
   };
   text_field("search mechanisms", search_, "Find a mechanism");
   if (search_.empty()) {

@@ -25,7 +25,7 @@ class MechanismShelf {
 
  private:
   std::optional<PickedItem> draw_item(const std::string& title, std::string_view help,
-                                      const PickedItem& what);
+                                      const PickedItem& item);
 
   std::string search_;
   bool dragged_ = false, drafts_shown_ = false;

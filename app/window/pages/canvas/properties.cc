@@ -18,12 +18,12 @@ std::string validate_setting(const void* who, std::string_view setting, std::str
   return static_cast<const world::Kind*>(who)->check_setting(setting, value);
 }
 
-void draw_checked_line(std::string_view words) {
+void draw_checked_line(std::string_view text) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   draw_icon(*ImGui::GetWindowDrawList(), Icon::check, {at.x + px(6), at.y + px(9)}, px(12),
             theme().good);
   ImGui::Indent(px(20));
-  paragraph(words, theme().text);
+  paragraph(text, theme().text);
   ImGui::Unindent(px(20));
 }
 
@@ -126,15 +126,15 @@ void PropertiesPanel::draw_settings(world::Group& group) {
     if (info.flaw && ++flaws > 0) continue;
     const bool first = core::setting_prefix(info.name).empty() && plain < kAtFirst;
     if (first) ++plain;
-    if (!first && !all_ && find_setting_override(group.settings, info.name) == nullptr) {
+    if (!first && !show_all_ && find_setting_override(group.settings, info.name) == nullptr) {
       ++more;
       continue;
     }
     draw_section_heading_if_new(info, part);
     draw_setting(group, info);
   }
-  if (more > 0 && flat_button(strings::format_count(more, "more setting"))) all_ = true;
-  if (all_ && flat_button("Fewer settings")) all_ = false;
+  if (more > 0 && flat_button(strings::format_count(more, "more setting"))) show_all_ = true;
+  if (show_all_ && flat_button("Fewer settings")) show_all_ = false;
   if (flaws == 0 || !collapsible_header("known bugs to switch on", flaws_, "", theme().warn))
     return;
   for (const auto& info : group.kind->settings)
@@ -143,14 +143,15 @@ void PropertiesPanel::draw_settings(world::Group& group) {
 
 // Suggests callees and callers. Clicking one adds and connects it.
 void PropertiesPanel::draw_suggested_peers(Draft& draft, Diagram& diagram) {
-  const world::Kind& own = *draft.system.groups[of_].kind;
+  const world::Kind& group_kind = *draft.system.groups[of_].kind;
   const std::size_t which = of_;
   section_heading("Goes with");
   const float right = ImGui::GetCursorPosX() + ImGui::GetContentRegionAvail().x;
   std::size_t shown = 0;
   for (const world::Kind* const offered : catalog::kinds()) {
-    const bool asks = can_connect(own, *offered), asked = !asks && can_connect(*offered, own);
-    if (offered == &own || (!asks && !asked) || shown == kMaxPartners) continue;
+    const bool asks = can_connect(group_kind, *offered),
+               asked = !asks && can_connect(*offered, group_kind);
+    if (offered == &group_kind || (!asks && !asked) || shown == kMaxPartners) continue;
     const float wide = text_size(std::string(offered->descriptor.title)).x +
                        ImGui::GetStyle().FramePadding.x * 2 + px(6);
     if (shown++ > 0) {

@@ -32,7 +32,7 @@ class PropertiesPanel {
   ActiveEdit holding_;
   std::size_t of_ = kNoGroup;  // The group being shown.
   std::string name_;           // As typed; may not be a valid name yet.
-  bool all_ = false, flaws_ = false, gateways_ = false;
+  bool show_all_ = false, flaws_ = false, gateways_ = false;
 };
 
 }  // namespace window

@@ -7,16 +7,16 @@ namespace window {
 namespace {
 
 // A name on the left and its value on the right.
-void draw_lock_row(const std::string& name, const std::string& words, Color color) {
+void draw_lock_row(const std::string& name, const std::string& text, Color color) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float width = ImGui::GetContentRegionAvail().x, left = px(84);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   draw_text(list, at, ellipsize_to_width(name, left - px(6), ui().fonts.mono), theme().muted,
             ui().fonts.mono);
-  draw_text(list, {at.x + left, at.y}, ellipsize_to_width(words, width - left, ui().fonts.mono),
+  draw_text(list, {at.x + left, at.y}, ellipsize_to_width(text, width - left, ui().fonts.mono),
             color, ui().fonts.mono);
   ImGui::Dummy({width, px(22)});
-  tooltip(name + ": " + words);
+  tooltip(name + ": " + text);
 }
 
 }  // namespace

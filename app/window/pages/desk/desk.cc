@@ -36,7 +36,7 @@ void TransactionDesk::rerun_if_changed() {
   desk::Script taken = script_;
   moment_ = std::min(moment_, taken.steps.size());
   taken.steps.resize(moment_);
-  std::string now = std::string(desk::kLevels[level_].name) + "\n" + text_of(taken);
+  std::string now = std::string(desk::kLevels[level_].name) + "\n" + format_script(taken);
   if (now == ran_) return;
   ran_ = std::move(now);
   result_ = {};
@@ -198,7 +198,7 @@ void TransactionDesk::draw_conclusion() {
     if (result_.transactions[i].state == State::aborted)
       paragraph(desk::transaction_name(i) + " was aborted: " + result_.transactions[i].why + ".",
                 theme().warn);
-  const bool all = moment_ == script_.steps.size();
+  const bool at_end = moment_ == script_.steps.size();
   for (const auto& graph : found_) {
     paragraph("Anomaly: " + graph.title, theme().bad, ui().fonts.strong);
     gap(6);
@@ -206,10 +206,11 @@ void TransactionDesk::draw_conclusion() {
     gap(10);
   }
   if (!found_.empty()) return;
-  if (all && anomaly_ && desk::anomaly_occurred(desk::anomalies()[*anomaly_], script_, result_)) {
+  if (at_end && anomaly_ &&
+      desk::anomaly_occurred(desk::anomalies()[*anomaly_], script_, result_)) {
     paragraph("Anomaly: " + std::string(desk::anomalies()[*anomaly_].title), theme().bad,
               ui().fonts.strong);
-  } else if (all && moment_ > 0) {
+  } else if (at_end && moment_ > 0) {
     paragraph("No anomaly: a serial order of the committed transactions explains all their reads.",
               theme().good);
   }

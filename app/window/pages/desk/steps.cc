@@ -44,12 +44,12 @@ void TransactionDesk::draw_transaction_names(const Grid& grid) {
               ui().fonts.strong);
     const bool known = i < result_.transactions.size();
     const State state = known ? result_.transactions[i].state : State::open;
-    const char* const words = state == State::committed ? "committed"
-                              : state == State::aborted ? "aborted"
-                                                        : "";
+    const char* const text = state == State::committed ? "committed"
+                             : state == State::aborted ? "aborted"
+                                                       : "";
     const Color color = state == State::committed ? theme().good : theme().warn;
-    draw_text(list, {at.x + px(34), at.y + px(5)}, words, color, ui().fonts.small);
-    add_test_probe(desk::transaction_name(i) + ":" + (*words == 0 ? "open" : words), at,
+    draw_text(list, {at.x + px(34), at.y + px(5)}, text, color, ui().fonts.small);
+    add_test_probe(desk::transaction_name(i) + ":" + (*text == 0 ? "open" : text), at,
                    {at.x + px(100), at.y + px(20)});
   }
   if (columns_ == desk::kMaxTransactions) return;
@@ -102,12 +102,12 @@ void TransactionDesk::draw_step(const Grid& grid, std::size_t i) {
   const float cross = px(22);
   ImGui::SetCursorScreenPos(at);
   const bool pressed = invisible_button("step", {size.x - cross, size.y});
-  const bool held = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
+  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
   add_test_probe("step:" + std::to_string(i + 1), at, {at.x + size.x - cross, at.y + size.y});
-  if (held && ImGui::IsMouseDragging(ImGuiMouseButton_Left, px(4))) dragged_ = i;
+  if (active && ImGui::IsMouseDragging(ImGuiMouseButton_Left, px(4))) dragged_ = i;
   if (dragged_ == i) {
     const ImVec2 by = ImGui::GetMouseDragDelta(ImGuiMouseButton_Left, 0);
-    if (!held) return move_step(grid, i);
+    if (!active) return move_step(grid, i);
     at = {at.x + by.x, at.y + by.y};
   } else if (pressed) {
     edited_ = i;
@@ -133,7 +133,7 @@ void TransactionDesk::draw_step(const Grid& grid, std::size_t i) {
   const bool open =
       taken && result_.transactions[step.who].state == desk::TransactionResult::State::open;
   const std::string outcome = taken ? format_outcome(step, result, open) : "";
-  const float words = text_size(step.words, ui().fonts.mono).x, room = size.x - px(20) - cross;
+  const float text_width = text_size(step.words, ui().fonts.mono).x, room = size.x - px(20) - cross;
   draw_text(list, {at.x + px(12), y}, ellipsize_to_width(step.words, room, ui().fonts.mono),
             dim ? theme().faint : theme().text, ui().fonts.mono);
   const Color ink = result.state == StepState::aborted ? theme().bad
@@ -141,9 +141,9 @@ void TransactionDesk::draw_step(const Grid& grid, std::size_t i) {
                     : dim                              ? theme().faint
                     : result.found.empty()             ? theme().muted
                                                        : theme().accent;
-  if (room - words > px(30))
+  if (room - text_width > px(30))
     draw_text(list, {end.x - cross - px(2), y},
-              ellipsize_to_width(outcome, room - words - px(14), ui().fonts.mono), ink,
+              ellipsize_to_width(outcome, room - text_width - px(14), ui().fonts.mono), ink,
               ui().fonts.mono, 1);
   if (!outcome.empty()) add_test_probe("outcome:" + std::to_string(i + 1) + ":" + outcome, at, end);
   ImGui::SetCursorScreenPos({at.x + size.x - cross, at.y});
@@ -154,7 +154,7 @@ void TransactionDesk::draw_step(const Grid& grid, std::size_t i) {
     draw_icon(list, Icon::close, {end.x - cross / 2, at.y + size.y / 2}, px(11),
               on_cross ? theme().bad : theme().faint);
   add_test_probe("remove:" + std::to_string(i + 1), {end.x - cross, at.y}, end);
-  if (hovered && !held)
+  if (hovered && !active)
     tooltip(outcome.empty() ? "Drag to reorder, click to edit" : step.words + ": " + outcome);
 }
 
@@ -214,9 +214,9 @@ void TransactionDesk::draw_step_input_fields(const Grid& grid) {
     if (script_.steps.size() == desk::kMaxSteps)
       refused_[i] = "A script can have at most " + std::to_string(desk::kMaxSteps) + " steps";
     if (!refused_[i].empty()) continue;
-    const bool all = moment_ == script_.steps.size();
+    const bool at_end = moment_ == script_.steps.size();
     script_.steps.push_back({i, std::exchange(added_[i], {})});
-    if (all) ++moment_;
+    if (at_end) ++moment_;
     anomaly_.reset();
   }
 }

@@ -8,11 +8,11 @@
 namespace window {
 namespace {
 
-bool matches_search(const guide::Lab& lab, const std::vector<std::string>& words) {
-  const std::string all =
+bool matches_search(const guide::Lab& lab, const std::vector<std::string>& terms) {
+  const std::string haystack =
       strings::to_lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
-  return std::all_of(words.begin(), words.end(), [&](const std::string& word) {
-    return all.find(strings::to_lower(word)) != std::string::npos;
+  return std::all_of(terms.begin(), terms.end(), [&](const std::string& word) {
+    return haystack.find(strings::to_lower(word)) != std::string::npos;
   });
 }
 
@@ -26,10 +26,10 @@ std::string duration_and_level_text(const guide::Lab& lab) {
 std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
                                const std::map<std::string, library::LabProgress>& progress,
                                const std::string& search) {
-  std::vector<std::string> words;
+  std::vector<std::string> terms;
   for (std::size_t i = 0; i < search.size();) {
     const std::size_t end = std::min(search.find(' ', i), search.size());
-    if (end > i) words.push_back(search.substr(i, end - i));
+    if (end > i) terms.push_back(search.substr(i, end - i));
     i = end + 1;
   }
   std::vector<LabCard> cards;
@@ -38,10 +38,11 @@ std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
     if (std::find(families.begin(), families.end(), lab.family) == families.end())
       families.push_back(lab.family);
   bool newcomer = true;
-  for (const auto& [name, one] : progress) newcomer = newcomer && one.steps_done == 0;
+  for (const auto& [name, lab_progress] : progress)
+    newcomer = newcomer && lab_progress.steps_done == 0;
   for (const auto& family : families)
     for (const auto& lab : labs) {
-      if (lab.family != family || !matches_search(lab, words)) continue;
+      if (lab.family != family || !matches_search(lab, terms)) continue;
       LabCard& card = cards.emplace_back();
       card.name = lab.name;
       card.title = lab.title;
@@ -52,12 +53,12 @@ std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
       card.first = newcomer && &lab == &labs.front();  // It is the first lab of the course.
       card.note = duration_and_level_text(lab);
       card.emblem = make_emblem(lab.system, faults_in_lab(lab));
-      const auto known = progress.find(lab.name);
-      if (known == progress.end()) continue;
-      card.done = std::min(known->second.steps_done, card.steps);
-      card.hints = known->second.hints;
+      const auto it = progress.find(lab.name);
+      if (it == progress.end()) continue;
+      card.done = std::min(it->second.steps_done, card.steps);
+      card.hints = it->second.hints;
       card.finished = card.steps > 0 && card.done == card.steps;
-      card.begun = !card.finished && (card.done > 0 || !known->second.answers.empty());
+      card.begun = !card.finished && (card.done > 0 || !it->second.answers.empty());
     }
   return cards;
 }

@@ -17,10 +17,10 @@ namespace {
 constexpr float kLane = 118, kTall = 42, kApart = 8, kMinWide = 150;
 
 MapLab::State lab_state(const guide::Lab& lab,
-                        const std::map<std::string, library::LabProgress>& all) {
-  const auto known = all.find(lab.name);
-  if (known != all.end()) {
-    const auto& progress = known->second;
+                        const std::map<std::string, library::LabProgress>& on_progress) {
+  const auto it = on_progress.find(lab.name);
+  if (it != on_progress.end()) {
+    const auto& progress = it->second;
     if (!lab.steps.empty() && progress.steps_done >= lab.steps.size()) return MapLab::State::done;
     if (progress.skipped) return MapLab::State::skipped;
     if (progress.steps_done > 0 || !progress.answers.empty()) return MapLab::State::begun;
@@ -118,22 +118,22 @@ std::string lab_tooltip(const LabMap& map, const MapLab& lab) {
 }
 
 bool lab_matches_search(const MapLab& lab, const std::string& search) {
-  const std::string all = strings::to_lower(lab.title + " " + lab.summary + " " + lab.name);
-  return all.find(strings::to_lower(search)) != std::string::npos;
+  const std::string haystack = strings::to_lower(lab.title + " " + lab.summary + " " + lab.name);
+  return haystack.find(strings::to_lower(search)) != std::string::npos;
 }
 
 }  // namespace
 
 std::vector<bool> LabMap::related_labs(std::size_t lab) const {
-  std::vector<bool> all(labs.size());
+  std::vector<bool> related(labs.size());
   const auto follow = [&](auto&& next) {
     std::vector<std::size_t> open{lab};
     while (!open.empty()) {
-      const std::size_t one = open.back();
+      const std::size_t current = open.back();
       open.pop_back();
-      all[one] = true;
+      related[current] = true;
       for (std::size_t i = 0; i < labs.size(); ++i)
-        if (!all[i] && next(one, i)) open.push_back(i);
+        if (!related[i] && next(current, i)) open.push_back(i);
     }
   };
   const auto builds = [&](std::size_t item, std::size_t on) {
@@ -141,10 +141,10 @@ std::vector<bool> LabMap::related_labs(std::size_t lab) const {
            labs[item].builds_on.end();
   };
   follow([&](std::size_t item, std::size_t i) { return builds(item, i); });
-  const std::vector<bool> before = std::exchange(all, std::vector<bool>(labs.size()));
+  const std::vector<bool> before = std::exchange(related, std::vector<bool>(labs.size()));
   follow([&](std::size_t item, std::size_t i) { return builds(i, item); });
-  for (std::size_t i = 0; i < labs.size(); ++i) all[i] = all[i] || before[i];
-  return all;
+  for (std::size_t i = 0; i < labs.size(); ++i) related[i] = related[i] || before[i];
+  return related;
 }
 
 LabMap course_map(const std::vector<guide::Lab>& labs,
@@ -170,9 +170,9 @@ LabMap course_map(const std::vector<guide::Lab>& labs,
     map.rows[map_lab.lane] = std::max(map.rows[map_lab.lane], map_lab.row + 1);
     map.columns = std::max(map.columns, map_lab.column + 1);
     map_lab.state = lab_state(lab, progress);
-    if (const auto known = progress.find(lab.name); known != progress.end()) {
-      map_lab.wrong = library::wrong_answers(lab, known->second).size();
-      if (map_lab.state == MapLab::State::begun) map_lab.step = known->second.steps_done;
+    if (const auto it = progress.find(lab.name); it != progress.end()) {
+      map_lab.wrong = library::wrong_answers(lab, it->second).size();
+      if (map_lab.state == MapLab::State::begun) map_lab.step = it->second.steps_done;
     }
     for (std::size_t other = 0; other < labs.size(); ++other)
       if (std::find(lab.builds_on.begin(), lab.builds_on.end(), labs[other].name) !=

@@ -30,17 +30,17 @@ std::string format_date_time(std::int64_t when) {
 // Wraps text into the given number of lines, ending with an ellipsis if necessary. Returns true if
 // it was truncated.
 bool draw_wrapped_text(ImDrawList& list, ImVec2 at, float width, std::size_t lines,
-                       std::string_view words, Color color, ImFont* font = ui().fonts.body) {
-  for (std::size_t line = 0; line < lines && !words.empty(); ++line) {
+                       std::string_view text, Color color, ImFont* font = ui().fonts.body) {
+  for (std::size_t line = 0; line < lines && !text.empty(); ++line) {
     std::size_t fits = 0;
-    while (fits < words.size()) {
-      const std::size_t next = std::min(words.find(' ', fits + 1), words.size());
-      if (fits > 0 && text_size(words.substr(0, next), font).x > width) break;
+    while (fits < text.size()) {
+      const std::size_t next = std::min(text.find(' ', fits + 1), text.size());
+      if (fits > 0 && text_size(text.substr(0, next), font).x > width) break;
       fits = next;
     }
-    std::string piece(words.substr(0, fits));
-    words.remove_prefix(std::min(words.size(), fits + 1));
-    const bool cut = line + 1 == lines && (!words.empty() || text_size(piece, font).x > width);
+    std::string piece(text.substr(0, fits));
+    text.remove_prefix(std::min(text.size(), fits + 1));
+    const bool cut = line + 1 == lines && (!text.empty() || text_size(piece, font).x > width);
     if (cut) {
       while (!piece.empty() && text_size(piece + "\u2026", font).x > width) piece.pop_back();
       piece += "\u2026";
@@ -53,7 +53,7 @@ bool draw_wrapped_text(ImDrawList& list, ImVec2 at, float width, std::size_t lin
 }
 
 // A framed line with one action button at the right. Returns true when it is pressed.
-bool draw_notice(const std::string& words, const std::string& action, const std::string& tip,
+bool draw_notice(const std::string& text, const std::string& action, const std::string& tip,
                  const CardStyle& how) {
   bool pressed = false;
   {
@@ -65,7 +65,7 @@ bool draw_notice(const std::string& words, const std::string& action, const std:
     pressed = button(action, {}, tip);
     const ImVec2 below = ImGui::GetCursorScreenPos();
     ImGui::SetCursorScreenPos({at.x, at.y + ImGui::GetStyle().FramePadding.y});
-    fitted_text(words, room - open - px(16), theme().text, ui().fonts.strong);
+    fitted_text(text, room - open - px(16), theme().text, ui().fonts.strong);
     ImGui::SetCursorScreenPos({at.x, below.y});
   }
   gap(16);
@@ -78,11 +78,11 @@ void draw_crash_notice(const std::string& report, ActionQueue& actions) {
   const float room =
       ImGui::GetContentRegionAvail().x - text_size(copy + away, ui().fonts.small).x - px(60);
   const ImVec2 at = ImGui::GetCursorPos();
-  const std::string words =
+  const std::string text =
       "Faultline crashed last time and saved a report. The recorded run can still be opened.";
-  fitted_text(words, room, theme().muted);
+  fitted_text(text, room, theme().muted);
   tooltip(report);
-  ImGui::SetCursorPos({at.x + std::min(room, text_size(words).x) + px(18), at.y});
+  ImGui::SetCursorPos({at.x + std::min(room, text_size(text).x) + px(18), at.y});
   if (flat_button(copy, report)) actions.enqueue(CopyText{report});
   ImGui::SameLine(0, px(14));
   if (flat_button(away, "Hides this message. The report is kept"))
@@ -184,7 +184,7 @@ void Gallery::draw_header(ActionQueue& actions) {
   const float width = ImGui::GetContentRegionAvail().x;
   const ImVec2 at = ImGui::GetCursorPos();
   text("Labs", theme().text, ui().fonts.title);
-  const char* const words = "Each lab is a real cluster for you to break.";
+  const char* const label = "Each lab is a real cluster for you to break.";
   ImGui::SetCursorPos({at.x + text_size("Labs", ui().fonts.title).x + px(18), at.y});
   segmented_control("labs as", {"Cards", "Map"}, view_);
   const float title =
@@ -194,9 +194,9 @@ void Gallery::draw_header(ActionQueue& actions) {
                                       : text_size("Transaction desk").x +
                                             ImGui::GetStyle().FramePadding.x * 2 + px(16);
   const float search = std::min(px(260), width - fresh - table - px(100));
-  if (title + text_size(words).x + px(30) < width - fresh - table - search) {
+  if (title + text_size(label).x + px(30) < width - fresh - table - search) {
     ImGui::SetCursorPos({at.x + title, at.y + px(7)});
-    text(words, theme().faint);
+    text(label, theme().faint);
   }
   ImGui::SetCursorPos({at.x + width - fresh - table - search - px(10), at.y});
   if (text_field("search labs", search_, "Find a lab", search)) focused_ = 0;

@@ -13,7 +13,7 @@ namespace {
 // A question comes back after work on other labs, so its choices are in a new order each time.
 std::uint64_t choice_shuffle_seed(const std::map<std::string, library::LabProgress>& progress) {
   std::int64_t last = 0;
-  for (const auto& [name, one] : progress) last = std::max(last, one.when);
+  for (const auto& [name, lab_progress] : progress) last = std::max(last, lab_progress.when);
   return static_cast<std::uint64_t>(last);
 }
 

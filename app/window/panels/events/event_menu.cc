@@ -11,34 +11,34 @@
 
 namespace window {
 
-bool menu_item(const std::string& words) {
+bool menu_item(const std::string& label) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
-  const ImVec2 size{std::max(px(190), text_size(words).x + px(20)),
+  const ImVec2 size{std::max(px(190), text_size(label).x + px(20)),
                     ui().fonts.body->FontSize + px(10)};
-  const std::string id = "##item" + words;
+  const std::string id = "##item" + label;
   const bool pressed = invisible_button(id.c_str(), size);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   if (ImGui::IsItemHovered())
     list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, theme().hovered, px(4));
-  draw_text(list, {at.x + px(10), at.y + px(5)}, words, theme().text);
-  add_test_probe("item:" + words, at, {at.x + size.x, at.y + size.y});
+  draw_text(list, {at.x + px(10), at.y + px(5)}, label, theme().text);
+  add_test_probe("item:" + label, at, {at.x + size.x, at.y + size.y});
   if (pressed) ImGui::CloseCurrentPopup();
   return pressed;
 }
 
-void draw_tooltip_with_heading(const std::string& words) {
+void draw_tooltip_with_heading(const std::string& label) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(11, 8));
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(8, 3));
   ImGui::BeginTooltip();
   std::size_t line = 0;
-  for (std::size_t from = 0; from <= words.size(); ++line) {
-    const std::size_t end = std::min(words.find('\n', from), words.size());
-    const std::string_view part = std::string_view(words).substr(from, end - from);
+  for (std::size_t from = 0; from <= label.size(); ++line) {
+    const std::size_t end = std::min(label.find('\n', from), label.size());
+    const std::string_view part = std::string_view(label).substr(from, end - from);
     text(part, line == 0 ? theme().text : theme().muted,
          line == 0 ? ui().fonts.strong : ui().fonts.mono);
     from = end + 1;
   }
-  add_test_probe("tip:" + words.substr(0, words.find('\n')), ImGui::GetWindowPos(),
+  add_test_probe("tip:" + label.substr(0, label.find('\n')), ImGui::GetWindowPos(),
                  ImGui::GetWindowPos());
   ImGui::EndTooltip();
   ImGui::PopStyleVar(2);
@@ -74,14 +74,14 @@ void draw_focus_items(const RunView& view, std::size_t row, Selection& selection
 void draw_event_menu(const RunView& view, std::size_t row, Selection& selection,
                      ActionQueue& actions) {
   const auto at = view.run.at(row);
-  const std::string said = sent_message_text(view.line, at.event, at.body);
+  const std::string message_text = sent_message_text(view.line, at.event, at.body);
   const auto also = [&](const std::string& filter) {
     selection.filter += (selection.filter.empty() ? "" : " ") + filter;
   };
   if (menu_item("Copy text"))
     actions.enqueue(CopyText{strings::format_exact_time(at.event.at) + "  " +
                              describe_event(view.line, at.event) +
-                             (said.empty() ? "" : "  " + said)});
+                             (message_text.empty() ? "" : "  " + message_text)});
   if (menu_item("Copy as CSV row"))
     actions.enqueue(CopyText{csv_header() + csv_line(view.line, row)});
   ImGui::Separator();

@@ -7,11 +7,11 @@
 namespace window {
 
 // Returns true when the item is chosen.
-bool menu_item(const std::string& words);
+bool menu_item(const std::string& label);
 // An event's tooltip: its sentence, time and fields.
 void draw_event_tooltip(const RunView& view, std::size_t row);
 // A multi-line tooltip whose first line is a heading.
-void draw_tooltip_with_heading(const std::string& words);
+void draw_tooltip_with_heading(const std::string& label);
 void draw_event_menu(const RunView& view, std::size_t row, Selection& selection,
                      ActionQueue& actions);
 

@@ -45,24 +45,24 @@ std::string format_seconds_cell(core::Time at) {
 }
 
 // Truncates text to the cell; the row's tooltip shows all of it.
-void draw_table_cell(ImDrawList& list, float x, float to, float y, std::string words, Color color,
+void draw_table_cell(ImDrawList& list, float x, float to, float y, std::string text, Color color,
                      ImFont* font) {
   if (to <= x) return;
   const float room = to - x;
-  if (words.size() > 400) words.resize(400);
-  for (char& c : words)
+  if (text.size() > 400) text.resize(400);
+  for (char& c : text)
     if (static_cast<unsigned char>(c) < 0x20) c = ' ';
-  const float width = text_size(words, font).x;
+  const float width = text_size(text, font).x;
   if (width > room) {
     // Counting characters is exact for monospace fonts and a good first guess for others.
-    words.resize(std::max<std::size_t>(
-        1, static_cast<std::size_t>(room / width * static_cast<float>(words.size()))));
-    while (!words.empty() && ((static_cast<unsigned char>(words.back()) & 0xc0u) == 0x80u ||
-                              text_size(words + "\u2026", font).x > room))
-      words.pop_back();
-    words += "\u2026";
+    text.resize(std::max<std::size_t>(
+        1, static_cast<std::size_t>(room / width * static_cast<float>(text.size()))));
+    while (!text.empty() && ((static_cast<unsigned char>(text.back()) & 0xc0u) == 0x80u ||
+                             text_size(text + "\u2026", font).x > room))
+      text.pop_back();
+    text += "\u2026";
   }
-  draw_text(list, {x, y}, words, color, font);
+  draw_text(list, {x, y}, text, color, font);
 }
 
 Color kind_color(record::EventKind kind) {
@@ -107,7 +107,7 @@ void EventsPanel::move_to_match(const RunView& view, Selection& selection, Actio
   update_search(view, selection);
   std::size_t from = selection.row;
   if (from == timeline::kNone && view.moment.rows > 0) from = view.moment.rows - 1;
-  const std::size_t row = forward ? search_->next(from) : search_->previous(from);
+  const std::size_t row = forward ? search_->next_match(from) : search_->previous_match(from);
   if (row == timeline::kNone)
     return actions.enqueue(ShowToast{forward ? "No more results." : "No earlier results."});
   selection.row = row;
@@ -143,17 +143,17 @@ void EventsPanel::draw_header(const RunView& view, Selection& selection, ActionQ
   ImGui::SameLine(0, px(10));
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 at = ImGui::GetCursorScreenPos();
-  std::string words = strings::format_integer(search_->size());
-  words += filter_.is_active() ? search_->size() == 1 ? " result" : " results" : " events";
+  std::string text = strings::format_integer(search_->size());
+  text += filter_.is_active() ? search_->size() == 1 ? " result" : " results" : " events";
   const float y = at.y + (ImGui::GetFrameHeight() - ui().fonts.small->FontSize) / 2;
   const float room = greatest.x - px(20) - at.x;
-  if (filter_.error) words = filter_.error->words;
-  draw_table_cell(list, at.x, at.x + room, y, words, filter_.error ? theme().bad : theme().muted,
+  if (filter_.error) text = filter_.error->words;
+  draw_table_cell(list, at.x, at.x + room, y, text, filter_.error ? theme().bad : theme().muted,
                   ui().fonts.small);
   add_test_probe("results:" + std::to_string(search_->size()), {at.x, y},
                  {at.x + room, y + px(12)});
   if (!done_) {
-    const float part = static_cast<float>(search_->read()) /
+    const float part = static_cast<float>(search_->rows_scanned()) /
                        static_cast<float>(std::max<std::size_t>(1, view.line.rows()));
     list.AddRectFilled({least.x, least.y + px(33)}, {least.x + width * part, least.y + px(35)},
                        theme().accent);
@@ -175,8 +175,8 @@ void EventsPanel::draw_table(const RunView& view, Selection& selection, ActionQu
                                                  {at.type, "type"},
                                                  {at.peer, "peer"},
                                                  {at.text, "says"}};
-  for (const auto& [x, words] : heads)
-    if (x < greatest.x - px(60)) draw_text(head, {x, head_y}, words, theme().faint, small);
+  for (const auto& [x, text] : heads)
+    if (x < greatest.x - px(60)) draw_text(head, {x, head_y}, text, theme().faint, small);
   head.AddLine({least.x, top - px(2)}, {greatest.x, top - px(2)}, theme().line);
 
   ImGui::SetCursorScreenPos({least.x, top});
@@ -197,7 +197,7 @@ void EventsPanel::draw_table(const RunView& view, Selection& selection, ActionQu
 void EventsPanel::follow_current_time(const RunView& view, double shown) {
   const bool moved = std::exchange(moment_, view.at) != view.at;
   if (!moved || view.playing || view.live || reveal_) return;
-  const auto at = static_cast<double>(search_->before(view.moment.rows));
+  const auto at = static_cast<double>(search_->matches_before(view.moment.rows));
   if (view.at == core::kStart) top_ = 0;
   else if (at < top_ + 1 || at > top_ + shown - 2) top_ = at - shown / 2;
   at_end_ = false;
@@ -208,7 +208,7 @@ void EventsPanel::handle_scroll(const RunView& view, const Selection& selection,
   const double last = std::max(0.0, static_cast<double>(search_->size()) - shown);
   follow_current_time(view, shown);
   if (reveal_ && (search_->is_match(selection.row) || done_)) {
-    const auto to = static_cast<double>(search_->before(selection.row));
+    const auto to = static_cast<double>(search_->matches_before(selection.row));
     if (to < top_ || to > top_ + shown - 2) top_ = to - shown / 2;
     reveal_ = false;
     at_end_ = false;
@@ -241,9 +241,10 @@ void EventsPanel::draw_scrollbar(double shown) {
   const float mouse = ImGui::GetIO().MousePos.y - from.y;
   float at = static_cast<float>(top_ / last * way);
   // Keep the grab offset; a click outside the thumb centers it there.
-  if (ImGui::IsItemActivated()) held_ = mouse >= at && mouse <= at + thumb ? mouse - at : thumb / 2;
+  if (ImGui::IsItemActivated())
+    grab_offset_ = mouse >= at && mouse <= at + thumb ? mouse - at : thumb / 2;
   if (ImGui::IsItemActive() && way > 0) {
-    top_ = std::clamp(static_cast<double>(mouse - held_) / way, 0.0, 1.0) * last;
+    top_ = std::clamp(static_cast<double>(mouse - grab_offset_) / way, 0.0, 1.0) * last;
     at_end_ = top_ >= last - 1;
     at = static_cast<float>(top_ / last * way);
   }
@@ -266,7 +267,7 @@ void EventsPanel::draw_rows(const RunView& view, Selection& selection, ActionQue
   for (std::size_t i = first; i < search_->size() && y < from.y + ImGui::GetWindowHeight();
        ++i, y += height) {
     ImGui::SetCursorScreenPos({from.x, y});
-    draw_row(view, search_->row(i), selection, actions);
+    draw_row(view, search_->row_of_match(i), selection, actions);
     hovered = hovered || ImGui::IsItemHovered();
   }
   if (!hovered && hovers_) selection.hovered_row = timeline::kNone;
@@ -326,12 +327,13 @@ void EventsPanel::draw_row(const RunView& view, std::size_t row, Selection& sele
   if (e.peer != core::kNobody)
     draw_table_cell(list, c.peer, std::min(right, c.text - px(6)), y - 1,
                     node_name(view.run, e.peer), tone(theme().muted), body);
-  std::string said = sent_message_text(view.line, e, at.body);
-  if (said.empty() && e.kind == record::EventKind::metric) said = core::text(e.value);
+  std::string message_text = sent_message_text(view.line, e, at.body);
+  if (message_text.empty() && e.kind == record::EventKind::metric)
+    message_text = core::text(e.value);
   // The type is shown in its own column.
-  if (!type.empty() && said.starts_with(type + "{") && said.ends_with('}'))
-    said = said.substr(type.size() + 1, said.size() - type.size() - 2);
-  draw_table_cell(list, c.text, right, y, said, tone(theme().muted), mono);
+  if (!type.empty() && message_text.starts_with(type + "{") && message_text.ends_with('}'))
+    message_text = message_text.substr(type.size() + 1, message_text.size() - type.size() - 2);
+  draw_table_cell(list, c.text, right, y, message_text, tone(theme().muted), mono);
   if (hovered && !ImGui::IsPopupOpen("event menu")) draw_event_tooltip(view, row);
   add_test_probe("row:" + std::to_string(row), p, {p.x + width, p.y + height});
 }
@@ -353,7 +355,7 @@ void EventsPanel::draw_minimap(const RunView& view, Selection& selection, float 
                                                  static_cast<double>(rows));
       const auto to = static_cast<std::size_t>(static_cast<double>((y + step - top) / height) *
                                                static_cast<double>(rows));
-      if (search_->before(to) > search_->before(from))
+      if (search_->matches_before(to) > search_->matches_before(from))
         list.AddRectFilled({x + px(1), y}, {x + width - px(1), y + step - 0.5f}, theme().accent);
     }
   }
@@ -369,7 +371,7 @@ void EventsPanel::draw_minimap(const RunView& view, Selection& selection, float 
     const auto row =
         static_cast<std::size_t>(static_cast<double>((ImGui::GetIO().MousePos.y - top) / height) *
                                  static_cast<double>(rows));
-    const std::size_t near = search_->next(row);
+    const std::size_t near = search_->next_match(row);
     if (near != timeline::kNone) {
       selection.row = near;
       reveal_ = true;
@@ -397,18 +399,18 @@ void EventsPanel::draw_menu(const RunView& view, Selection& selection, ActionQue
     ImGui::Separator();
     if (menu_item("Copy all " + strings::format_count(static_cast<double>(search_->size())) +
                   " results as CSV"))
-      copy_results(view, actions);
+      copy_matching_events(view, actions);
     ImGui::EndPopup();
   }
   ImGui::EndChild();
   ImGui::PopStyleVar();
 }
 
-void EventsPanel::copy_results(const RunView& view, ActionQueue& actions) const {
-  std::string all = csv_header();
+void EventsPanel::copy_matching_events(const RunView& view, ActionQueue& actions) const {
+  std::string csv = csv_header();
   const std::size_t count = std::min(search_->size(), kMaxCopied);
-  for (std::size_t i = 0; i < count; ++i) all += csv_line(view.line, search_->row(i));
-  actions.enqueue(CopyText{std::move(all)});
+  for (std::size_t i = 0; i < count; ++i) csv += csv_line(view.line, search_->row_of_match(i));
+  actions.enqueue(CopyText{std::move(csv)});
   if (count < search_->size())
     actions.enqueue(ShowToast{"The first " + strings::format_count(static_cast<double>(count)) +
                               " were copied. Export the run for all of them."});

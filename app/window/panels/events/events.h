@@ -17,7 +17,7 @@ struct EventsPanel {
   void select_previous_match(const RunView& view, Selection& selection, ActionQueue& actions) {
     move_to_match(view, selection, actions, false);
   }
-  void find() { filter_.focus = true; }  // Focuses the filter field.
+  void focus_filter() { filter_.focus = true; }  // Focuses the filter field.
   // The number of results so far.
   std::size_t match_count() const { return search_ ? search_->size() : 0; }
 
@@ -33,7 +33,7 @@ struct EventsPanel {
   void draw_row(const RunView& view, std::size_t row, Selection& selection, ActionQueue& actions);
   void draw_minimap(const RunView& view, Selection& selection, float x, float top, float bottom);
   void draw_menu(const RunView& view, Selection& selection, ActionQueue& actions);
-  void copy_results(const RunView& view, ActionQueue& actions) const;
+  void copy_matching_events(const RunView& view, ActionQueue& actions) const;
 
   FilterBox filter_;
   std::optional<timeline::FilterSearch> search_;
@@ -45,7 +45,7 @@ struct EventsPanel {
   core::Time moment_{};  // The previous frame's time; the list scrolls when it changes.
   bool hovers_ = false;
   double top_ = 0;  // The first visible result; the fraction is its hidden part. Exact at any size.
-  float held_ = 0;  // Where the scrollbar thumb was grabbed.
+  float grab_offset_ = 0;  // Where the scrollbar thumb was grabbed.
   std::size_t menu_row_ = timeline::kNone;
 };
 

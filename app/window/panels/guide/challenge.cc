@@ -18,10 +18,10 @@ using AttemptState = guide::AttemptStatus::State;
 
 const guide::Challenge* current_challenge(const RunView& view) {
   if (!view.status.attempt) return nullptr;
-  const auto one = std::find_if(
+  const auto it = std::find_if(
       view.lab.challenges.begin(), view.lab.challenges.end(),
       [&](const guide::Challenge& c) { return c.title == view.status.attempt->title; });
-  return one == view.lab.challenges.end() ? nullptr : &*one;
+  return it == view.lab.challenges.end() ? nullptr : &*it;
 }
 
 std::string describe_scoring_rule(const guide::Lab& lab, const guide::ScoringRule& score) {
@@ -47,13 +47,13 @@ void draw_budget(std::string_view name, const std::string& used, double part) {
 // The user's best score, or the number of attempts if the challenge was never won.
 std::string format_best_score(const guide::Challenge& challenge,
                               const library::LabProgress& progress) {
-  const auto known = progress.challenges.find(challenge.title);
-  if (known == progress.challenges.end() || known->second.tries == 0) return "";
-  const auto& kept = known->second;
-  if (!kept.won)
-    return std::to_string(kept.tries) + (kept.tries == 1 ? " try" : " tries") + ", not won yet";
-  if (kept.score != challenge.score.text) return "won";
-  return "your best: " + guide::score_text(challenge.score, kept.best);
+  const auto it = progress.challenges.find(challenge.title);
+  if (it == progress.challenges.end() || it->second.tries == 0) return "";
+  const auto& best = it->second;
+  if (!best.won)
+    return std::to_string(best.tries) + (best.tries == 1 ? " try" : " tries") + ", not won yet";
+  if (best.score != challenge.score.text) return "won";
+  return "your best: " + guide::score_text(challenge.score, best.best);
 }
 
 // Turns the rules of a challenge into sentences, such as "You may change the cache." for
@@ -127,17 +127,16 @@ void GuidePanel::draw_rules(const RunView& view, const guide::Challenge& challen
     draw_budget("Commands",
                 std::to_string(attempt.commands) + " of " + std::to_string(challenge.commands),
                 given / static_cast<double>(challenge.commands));
-  const auto line = [](const std::string& name, const std::string& words) {
-    if (!words.empty()) paragraph(name + words, theme().muted, ui().fonts.body);
+  const auto line = [](const std::string& name, const std::string& text) {
+    if (!text.empty()) paragraph(name + text, theme().muted, ui().fonts.body);
   };
   line("", describe_permissions(challenge.allowed, "You may ", "and"));
   line("", describe_permissions(challenge.forbidden, "You may not ", "or"));
   const std::string best = format_best_score(challenge, progress);
   line("Score: ",
        describe_scoring_rule(view.lab, challenge.score) + (best.empty() ? "" : " \u00b7 " + best));
-  const auto known = progress.challenges.find(challenge.title);
-  const bool failed =
-      known != progress.challenges.end() && !known->second.won && known->second.tries > 0;
+  const auto it = progress.challenges.find(challenge.title);
+  const bool failed = it != progress.challenges.end() && !it->second.won && it->second.tries > 0;
   if (!failed || challenge.hint.empty()) return;
   gap(6);
   const Card card;

@@ -62,35 +62,35 @@ bool is_boolean_metric(const core::Metric& metric) { return !metric.flag.empty()
 // The first clause of a metric's help: `requests waiting to be served`.
 std::string first_help_clause(const core::Metric& metric) {
   if (is_boolean_metric(metric)) return "whether " + std::string(metric.flag);
-  std::string words(metric.help);
+  std::string text(metric.help);
   for (const char* const end : {". ", ", ", ": ", "; ", " ("})
-    words.resize(std::min(words.size(), words.find(end)));
-  if (words.ends_with('.')) words.pop_back();
-  if (words.size() > 1 && !std::isupper(static_cast<unsigned char>(words[1])))
-    words[0] = strings::to_lower(words[0]);
-  return words.starts_with("from ") ? "time " + words : words;
+    text.resize(std::min(text.size(), text.find(end)));
+  if (text.ends_with('.')) text.pop_back();
+  if (text.size() > 1 && !std::isupper(static_cast<unsigned char>(text[1])))
+    text[0] = strings::to_lower(text[0]);
+  return text.starts_with("from ") ? "time " + text : text;
 }
 
 // A help speaks of `this server` or `it`. That becomes the node's name, or `a server` if `node` is
 // empty.
 std::string describe_measurement(const guide::Lab& lab, const Condition::Operand& o) {
   const core::Metric* const metric = find_operand_metric(lab, o);
-  std::string words = metric != nullptr ? first_help_clause(*metric) : "";
+  std::string label = metric != nullptr ? first_help_clause(*metric) : "";
   // Some helps refer to another metric or to a setting.
-  if (words.find(' ') == words.npos || words.find('`') != words.npos)
-    words = metric_display_name(o.what);
+  if (label.find(' ') == label.npos || label.find('`') != label.npos)
+    label = metric_display_name(o.what);
   const std::string node = describe_node(o.node);
   for (const std::string_view lead : {"that it ", "often it "})
-    if (const auto it = words.find(lead); it != words.npos && words.find(" this ") == words.npos)
-      words.replace(it + lead.size() - 3, 2, "this node");
-  for (std::size_t at = 0; (at = words.find(" this one")) != words.npos;)
-    words.replace(at, 9, " this node");
-  const std::size_t at = words.find(" this ");
-  if (at == words.npos) return node.empty() ? words : words + " at " + node;
-  if (node.empty()) return words.replace(at, 6, " a ");
-  const std::size_t end = std::min(words.find_first_of(" '", at + 6), words.size());
-  return words.replace(at + 1, end - at - 1,
-                       words.substr(at, end - at) == " this log" ? node + "'s log" : node);
+    if (const auto it = label.find(lead); it != label.npos && label.find(" this ") == label.npos)
+      label.replace(it + lead.size() - 3, 2, "this node");
+  for (std::size_t at = 0; (at = label.find(" this one")) != label.npos;)
+    label.replace(at, 9, " this node");
+  const std::size_t at = label.find(" this ");
+  if (at == label.npos) return node.empty() ? label : label + " at " + node;
+  if (node.empty()) return label.replace(at, 6, " a ");
+  const std::size_t end = std::min(label.find_first_of(" '", at + 6), label.size());
+  return label.replace(at + 1, end - at - 1,
+                       label.substr(at, end - at) == " this log" ? node + "'s log" : node);
 }
 
 // The name of a state, for a gauge that has them; otherwise empty.
@@ -161,13 +161,13 @@ std::string describe_count(const guide::Lab& lab, const Condition& c) {
   const Condition::Operand& o = c.left;
   const bool none = c.op == Op::eq && c.right.value == 0,
              some = c.op == Op::gt && c.right.value == 0;
-  const bool one = none || some || c.right.value == 1;
+  const bool singular = none || some || c.right.value == 1;
   const std::string much = none   ? "no"
                            : some ? "at least 1"
                                   : describe_bound(c.op, describe_value(lab, o, c.right.value));
-  const std::string are = one ? " is " : "s are ";
+  const std::string are = singular ? " is " : "s are ";
   if (o.term == Term::count)
-    return much + " node" + are + (one ? singular_role(lab, o.what) : plural_role(o.what));
+    return much + " node" + are + (singular ? singular_role(lab, o.what) : plural_role(o.what));
   if (o.term == Term::ops) return much + " operation" + are + describe_outcome(o.outcome);
   if (o.term == Term::sent) return much + " " + message_name(o.what) + are + "sent";
   if (o.term == Term::dropped)
@@ -191,22 +191,22 @@ std::string describe_comparison(const guide::Lab& lab, const Condition& c) {
          (c.op == Op::eq && value == "0 times" ? "never" : describe_bound(c.op, value));
 }
 
-std::string describe_guarantee(check::Promise promise, bool kept) {
+std::string describe_guarantee(check::Promise promise, bool holds) {
   using check::Promise;
-  if (promise == Promise::lossless) return kept ? "no message is skipped" : "a message is skipped";
+  if (promise == Promise::lossless) return holds ? "no message is skipped" : "a message is skipped";
   if (promise == Promise::duplicate_free)
-    return kept ? "no message is processed twice" : "a message is processed twice";
+    return holds ? "no message is processed twice" : "a message is processed twice";
   if (promise == Promise::ordered)
-    return kept ? "messages stay in order" : "messages get out of order";
+    return holds ? "messages stay in order" : "messages get out of order";
   if (promise == Promise::phantom_free)
-    return kept ? "only sent messages arrive" : "a message arrives that was not sent";
+    return holds ? "only sent messages arrive" : "a message arrives that was not sent";
   if (promise == Promise::caught_up)
-    return kept ? "every message is received in the end" : "a message is never received";
+    return holds ? "every message is received in the end" : "a message is never received";
   std::string name = core::text(promise);
   std::replace(name.begin(), name.end(), '-', ' ');
   if (name.ends_with("able") || name.ends_with("al") || promise == Promise::convergent)
-    return std::string("what the clients see is ") + (kept ? "" : "not ") + name;
-  return "the guarantee \"" + name + (kept ? "\" is kept" : "\" is broken");
+    return std::string("what the clients see is ") + (holds ? "" : "not ") + name;
+  return "the guarantee \"" + name + (holds ? "\" is kept" : "\" is broken");
 }
 
 }  // namespace
@@ -250,21 +250,21 @@ std::string describe_first_event(const guide::Lab& lab, const Condition::Operand
   if (o.term == Term::sent) return "first " + message_name(o.what) + " sent";
   if (o.term == Term::dropped) return "first message lost" + describe_drop_reason(o.what);
   if (o.term == Term::ops) return "first operation " + describe_outcome(o.outcome);
-  const std::string words = describe_measurement(lab, o);
-  if (words.starts_with("how often ")) return words.substr(10) + " for the first time";
-  return words.starts_with("times ") ? words.substr(6) + " for the first time" : "first " + words;
+  const std::string label = describe_measurement(lab, o);
+  if (label.starts_with("how often ")) return label.substr(10) + " for the first time";
+  return label.starts_with("times ") ? label.substr(6) + " for the first time" : "first " + label;
 }
 
 std::string metric_display_name(const std::string& metric) {
-  std::string words = metric;
+  std::string text = metric;
   for (const char* const unit : {"_total", "_ms", "_percent", "_bytes", "_seconds"})
-    if (words.ends_with(unit) && words.size() > std::string(unit).size()) {
-      words.resize(words.size() - std::string(unit).size());
+    if (text.ends_with(unit) && text.size() > std::string(unit).size()) {
+      text.resize(text.size() - std::string(unit).size());
       break;
     }
-  for (char& c : words)
+  for (char& c : text)
     if (c == '_') c = ' ';
-  return words;
+  return text;
 }
 
 std::string describe_condition(const guide::Lab& lab, const Condition& c) {
@@ -313,21 +313,21 @@ std::string describe_current_value(const guide::Lab& lab, const Condition& c,
   if (c.kind == Condition::Kind::heard || c.kind == Condition::Kind::read) return now;
   if (c.kind == Condition::Kind::violation) return now == "none" ? "none so far" : now;
   if (c.kind != Condition::Kind::compare) return "now " + now;
-  const std::vector<std::string> words = core::split_words(now);
+  const std::vector<std::string> text = core::split_words(now);
   double left = 0, right = 0;
-  if (words.empty() || !core::parse(words[0], left)) return now;
-  const bool both = words.size() == 3 && core::parse(words[2], right);
+  if (text.empty() || !core::parse(text[0], left)) return now;
+  const bool both = text.size() == 3 && core::parse(text[2], right);
   return "now " + describe_value(lab, c.left, left) +
          (both ? " against " + describe_value(lab, c.right, right) : "");
 }
 
 std::string describe_duration(core::Duration length) {
   if (length == core::Duration{}) return "0 ms";
-  std::string words = strings::format_duration(length);
-  if (words.find('.') == words.npos) return words;
-  const std::size_t blank = words.find(' '), last = words.find_last_not_of('0', blank - 1);
-  const std::size_t end = words[last] == '.' ? last : last + 1;
-  return words.erase(end, blank - end);
+  std::string text = strings::format_duration(length);
+  if (text.find('.') == text.npos) return text;
+  const std::size_t blank = text.find(' '), last = text.find_last_not_of('0', blank - 1);
+  const std::size_t end = text[last] == '.' ? last : last + 1;
+  return text.erase(end, blank - end);
 }
 
 }  // namespace window

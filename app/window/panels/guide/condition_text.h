@@ -13,7 +13,7 @@ namespace window {
 std::string describe_condition(const guide::Lab& lab, const guide::Condition& condition);
 // What a condition is about, without the outcome that it waits for: `how many nodes are leaders`.
 std::string describe_condition_topic(const guide::Lab& lab, const guide::Condition& condition);
-// A condition's current value (guide::State::now) with its unit: `now 12.5 ms`.
+// A condition's current value (guide::ConditionState::now) with its unit: `now 12.5 ms`.
 std::string describe_current_value(const guide::Lab& lab, const guide::Condition& condition,
                                    const std::string& now);
 // The measured quantity, as the subject of a sentence.

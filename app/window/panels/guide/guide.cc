@@ -19,7 +19,7 @@ namespace {
 void draw_phase_bars(const GuidePage& page) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float space = px(6), wide = (ImGui::GetContentRegionAvail().x - 3 * space) / 4;
-  const float tall = px(3), words = ui().fonts.small->FontSize;
+  const float tall = px(3), text_height = ui().fonts.small->FontSize;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   for (std::size_t i = 0; i < names(GuidePhase{}).size(); ++i) {
     const auto moment = static_cast<GuidePhase>(i);
@@ -38,9 +38,9 @@ void draw_phase_bars(const GuidePage& page) {
               ui().fonts.small);
     if (present)
       add_test_probe("moment:" + std::string(names(GuidePhase{})[i]), {x, at.y},
-                     {x + wide, at.y + px(7) + words});
+                     {x + wide, at.y + px(7) + text_height});
   }
-  ImGui::Dummy({0, px(7) + words + px(8)});
+  ImGui::Dummy({0, px(7) + text_height + px(8)});
 }
 
 // Every question with its answer and the user's prediction, under a link back to its step.
@@ -186,12 +186,12 @@ void GuidePanel::pause_for_prediction(const GuidePage& page, bool entered, const
                                       const library::LabProgress& progress, ActionQueue& actions) {
   if (!page.veiled) return;
   if (entered && view.playing && page.commands.empty()) {
-    held_ = true;
+    paused_for_prediction_ = true;
     actions.enqueue(Play{false});
   }
-  if (view.playing || (!held_ && view.end > core::kStart)) return;
+  if (view.playing || (!paused_for_prediction_ && view.end > core::kStart)) return;
   if (!build_guide_page(view.lab, view.status.guide, view.status.live, progress, memory_).veiled) {
-    held_ = false;
+    paused_for_prediction_ = false;
     actions.enqueue(Play{true});
   }
 }
@@ -213,7 +213,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
   if (entered) {
     last_step_ = view.status.guide.step;
     memory_.reading.reset();
-    commands_shown_ = task_again_ = held_ = memory_.goals_asked = false;
+    commands_shown_ = task_again_ = paused_for_prediction_ = memory_.goals_asked = false;
     picked_.reset();
     best_.reset();  // It described the run before a step restart.
   }
@@ -429,8 +429,8 @@ void GuidePanel::draw_step_milestones(const GuidePage& page, const RunView& view
       section_heading("In your run");
     }
     const bool command = moment.kind == session::StepMilestone::Kind::command;
-    const std::string words = command ? moment.command
-                                      : strings::capitalize(describe_milestone(view.lab, moment)),
+    const std::string text = command ? moment.command
+                                     : strings::capitalize(describe_milestone(view.lab, moment)),
                       time = strings::format_time(moment.at);
     ImFont *const font = command ? ui().fonts.small_mono : ui().fonts.small, *const mono =
                                                                                  ui().fonts
@@ -438,16 +438,16 @@ void GuidePanel::draw_step_milestones(const GuidePage& page, const RunView& view
     const ImVec2 at = ImGui::GetCursorScreenPos();
     const float width = ImGui::GetContentRegionAvail().x,
                 wrap = std::max(px(40), width - text_size(time, mono).x - px(10));
-    const float tall = font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, words.c_str()).y + px(2);
+    const float tall = font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, text.c_str()).y + px(2);
     ImGui::PushID(id++);
     const bool pressed = invisible_button("step moment", {width, tall}),
                hovered = ImGui::IsItemHovered();
     ImGui::PopID();
     ImDrawList& list = *ImGui::GetWindowDrawList();
-    list.AddText(font, font->FontSize, at, hovered ? theme().text : theme().accent, words.c_str(),
+    list.AddText(font, font->FontSize, at, hovered ? theme().text : theme().accent, text.c_str(),
                  nullptr, wrap);
     window::draw_text(list, {at.x + width, at.y}, time, theme().muted, mono, 1);
-    add_test_probe("happened:" + words, at, {at.x + width, at.y + tall});
+    add_test_probe("happened:" + text, at, {at.x + width, at.y + tall});
     if (hovered) ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
     tooltip("Go back to this moment");
     if (!pressed) continue;
@@ -471,14 +471,14 @@ void GuidePanel::draw_solution_comparison(const RunView& view) {
   gap(10);
   section_heading("Your run in numbers");
   const float width = ImGui::GetContentRegionAvail().x, other = width * 0.78f;
-  const auto row = [&](const std::string& name, const std::string& own, const std::string& best,
+  const auto row = [&](const std::string& name, const std::string& yours, const std::string& best,
                        Color color, ImFont* font) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     ImDrawList& list = *ImGui::GetWindowDrawList();
-    window::draw_text(list, {at.x + other, at.y}, own, color, font, 1);
+    window::draw_text(list, {at.x + other, at.y}, yours, color, font, 1);
     window::draw_text(list, {at.x + width, at.y}, best, theme().muted, font, 1);
-    fitted_text(name, other - text_size(own, font).x - px(12), theme().muted, ui().fonts.body);
-    add_test_probe("number:" + name + ":" + own + ":" + best, at,
+    fitted_text(name, other - text_size(yours, font).x - px(12), theme().muted, ui().fonts.body);
+    add_test_probe("number:" + name + ":" + yours + ":" + best, at,
                    {at.x + width, at.y + font->FontSize});
   };
   row("", "you", "the lab", theme().muted, ui().fonts.small);
@@ -495,8 +495,8 @@ void GuidePanel::draw_lab_summary(const GuidePage& page, const RunView& view,
     const ImVec2 center = indent_for_icon();
     draw_status_icon(*ImGui::GetWindowDrawList(), center, StatusIcon::check);
     paragraph("Lab complete", theme().text, ui().fonts.strong);
-    const auto line = [](const std::string& words) {
-      paragraph(words, theme().text, ui().fonts.body);
+    const auto line = [](const std::string& text) {
+      paragraph(text, theme().text, ui().fonts.body);
     };
     line(std::to_string(e.steps) + " of " + std::to_string(page.pips.size()) + " steps");
     line(e.hints == 0 ? "no hint used"

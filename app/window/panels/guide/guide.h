@@ -73,7 +73,7 @@ struct GuidePanel {
   bool commands_shown_ = false;
   float text_below_ = 0;  // How far the step's text reached below its room in the previous frame.
   bool read_on_ = false;  // Scroll towards its end in this frame.
-  bool held_ = false;     // The run was paused for this step's prediction.
+  bool paused_for_prediction_ = false;    // The run was paused for this step's prediction.
   bool task_again_ = false;               // Show the task again during the watch phase.
   std::optional<std::size_t> last_step_;  // The active step in the previous frame.
   // Resets scrolling when the phase changes.

@@ -66,13 +66,13 @@ GuidePage::Goal goal_row(const guide::Lab& lab, const guide::Condition& conditio
                : line->holds ? GuidePage::Goal::State::holding
                              : GuidePage::Goal::State::waits;
   if (line->needed <= core::Duration{}) return goal;
-  const core::Duration held = std::min(line->held, line->needed);
-  goal.part = static_cast<double>(held.count()) / static_cast<double>(line->needed.count());
+  const core::Duration held_for = std::min(line->held, line->needed);
+  goal.part = static_cast<double>(held_for.count()) / static_cast<double>(line->needed.count());
   if (goal.state == GuidePage::Goal::State::done)
     goal.held = "held for " + describe_duration(line->needed);
   else if (goal.state == GuidePage::Goal::State::holding)
-    goal.held =
-        "holding for " + strings::format_duration(held) + " of " + describe_duration(line->needed);
+    goal.held = "holding for " + strings::format_duration(held_for) + " of " +
+                describe_duration(line->needed);
   else goal.held = "must hold for " + describe_duration(line->needed);
   return goal;
 }
@@ -83,9 +83,9 @@ std::string command_as_written(const guide::Lab& lab, const world::ScriptLine& c
   std::string_view rest = lab.text;
   for (int line = 1; line < command.line && !rest.empty(); ++line)
     rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1);
-  const std::string words(rest.substr(0, rest.find('\n')));
+  const std::string text(rest.substr(0, rest.find('\n')));
   try {
-    if (world::parse_command(words) == command.command) return words;
+    if (world::parse_command(text) == command.command) return text;
   } catch (const world::BadCommand&) {
     // The line starts with a time, or the lab's text is unavailable.
   }
@@ -94,12 +94,12 @@ std::string command_as_written(const guide::Lab& lab, const world::ScriptLine& c
 
 // The explanation of a wrong choice may name a real bug: `set raft.flaw.forget_vote=on`.
 std::string find_flaw_command(const guide::LabStep& step) {
-  std::string all = step.explain;
+  std::string text = step.explain;
   for (const auto& ask : step.asks)
-    for (const auto& choice : ask.choices) all += "\n" + choice.explanation;
-  for (std::size_t at = all.find("`set "); at != std::string::npos;
-       at = all.find("`set ", at + 1)) {
-    const std::string command = all.substr(at + 1, all.find('`', at + 1) - at - 1);
+    for (const auto& choice : ask.choices) text += "\n" + choice.explanation;
+  for (std::size_t at = text.find("`set "); at != std::string::npos;
+       at = text.find("`set ", at + 1)) {
+    const std::string command = text.substr(at + 1, text.find('`', at + 1) - at - 1);
     if (command.find(".flaw.") != std::string::npos && command.ends_with("=on")) return command;
   }
   return {};

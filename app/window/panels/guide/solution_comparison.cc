@@ -12,18 +12,18 @@
 namespace window {
 namespace {
 
-const guide::Figure* find_statistic(const std::vector<guide::Figure>& all,
+const guide::Figure* find_statistic(const std::vector<guide::Figure>& figures,
                                     const std::string& name) {
-  const auto it = std::find_if(all.begin(), all.end(),
+  const auto it = std::find_if(figures.begin(), figures.end(),
                                [&](const guide::Figure& figure) { return figure.name == name; });
-  return it == all.end() ? nullptr : &*it;
+  return it == figures.end() ? nullptr : &*it;
 }
 
 std::vector<guide::Figure> all_statistics(const guide::RunStats& facts) {
-  std::vector<guide::Figure> all = guide::figures_of(facts);
+  std::vector<guide::Figure> figures = guide::figures_of(facts);
   const std::vector<guide::Figure> gauges = guide::final_gauge_figures(facts);
-  all.insert(all.end(), gauges.begin(), gauges.end());
-  return all;
+  figures.insert(figures.end(), gauges.begin(), gauges.end());
+  return figures;
 }
 
 std::string statistic_value_text(const guide::Figure& figure) {
@@ -32,21 +32,21 @@ std::string statistic_value_text(const guide::Figure& figure) {
 }
 
 std::string statistic_label(const std::string& name) {
-  std::string words = metric_display_name(guide::metric_of(name));
-  if (name.ends_with(" p99")) words += ", slowest 1 %";
-  if (name.ends_with(" p50")) words += ", median";
-  return strings::capitalize(words);
+  std::string text = metric_display_name(guide::metric_of(name));
+  if (name.ends_with(" p99")) text += ", slowest 1 %";
+  if (name.ends_with(" p50")) text += ", median";
+  return strings::capitalize(text);
 }
 
 }  // namespace
 
 std::vector<ComparedStatistic> compare_with_solution(const guide::Lab& lab, std::uint64_t seed,
-                                                     const record::Recording& own,
+                                                     const record::Recording& attempt,
                                                      core::Time done_at, std::size_t commands,
                                                      const library::Task& task) {
   world::SimulatedWorld world(lab.system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   guide::RunOptions options;
   options.watch = [&](const guide::RunStats&) { return !task.cancelled(); };
   const guide::LabResult result = guide::run_lab(lab, world, facts, options);
@@ -57,24 +57,25 @@ std::vector<ComparedStatistic> compare_with_solution(const guide::Lab& lab, std:
   numbers.push_back({"Time", strings::format_duration(done_at.time_since_epoch()),
                      strings::format_duration(result.steps.back().ended.time_since_epoch())});
   numbers.push_back({"Commands", std::to_string(commands), std::to_string(own_commands)});
-  guide::RunStats told(own.header().nodes);
-  for (record::NameId id = 1; id < own.names(); ++id) told.on_name(id, own.name(id));
+  guide::RunStats stats(attempt.header().nodes);
+  for (record::NameId id = 1; id < attempt.names(); ++id) stats.on_name(id, attempt.name(id));
   // Anything after the last step, while the user was still reading, is not part of the lab.
-  own.visit(0, own.first_at_or_after(done_at + core::Duration(1)),
-            [&](const record::Event& event, core::BytesView body) {
-              task.throw_if_cancelled();
-              told.on_event(event, body);
-            });
-  const auto mine = all_statistics(told), best = all_statistics(facts);
+  attempt.visit(0, attempt.first_at_or_after(done_at + core::Duration(1)),
+                [&](const record::Event& event, core::BytesView body) {
+                  task.throw_if_cancelled();
+                  stats.on_event(event, body);
+                });
+  const auto mine = all_statistics(stats), best = all_statistics(facts);
   std::vector<std::string> names = guide::figures_in_conditions(lab);
   names.emplace_back("operations ok a second");
   names.emplace_back("messages sent");
   for (const auto& name : names) {
-    const auto* const one = find_statistic(mine, name);
+    const auto* const figure = find_statistic(mine, name);
     const auto* const other = find_statistic(best, name);
-    if (one == nullptr || other == nullptr || (one->value == 0 && other->value == 0)) continue;
+    if (figure == nullptr || other == nullptr || (figure->value == 0 && other->value == 0))
+      continue;
     numbers.push_back(
-        {statistic_label(name), statistic_value_text(*one), statistic_value_text(*other)});
+        {statistic_label(name), statistic_value_text(*figure), statistic_value_text(*other)});
     break;
   }
   return numbers;

@@ -16,7 +16,7 @@ struct ComparedStatistic {
 // `commands`: the user's commands. Empty if the solution does not pass. Throws if the run is
 // damaged or the lab cannot be run.
 std::vector<ComparedStatistic> compare_with_solution(const guide::Lab& lab, std::uint64_t seed,
-                                                     const record::Recording& own,
+                                                     const record::Recording& attempt,
                                                      core::Time done_at, std::size_t commands,
                                                      const library::Task& task);
 

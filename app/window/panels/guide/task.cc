@@ -29,11 +29,11 @@ void same_line_if_it_fits(std::string_view link) {
 }
 
 // A quiet button on the line of the previous button.
-bool inline_link(std::string_view words, std::string_view tip) {
+bool inline_link(std::string_view label, std::string_view tip) {
   const float lower = (ImGui::GetItemRectSize().y - ui().fonts.small->FontSize - px(6)) / 2;
   ImGui::SameLine(0, px(12));
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() + std::floor(lower));
-  return flat_button(words, tip);
+  return flat_button(label, tip);
 }
 
 }  // namespace
@@ -135,7 +135,7 @@ void GuidePanel::draw_question(const GuidePage& page, const GuidePage::Question&
     memory_.answers[question] = GuideAnswers::kSkipped;
     picked_.reset();
   }
-  if (view.end == core::kStart || held_)
+  if (view.end == core::kStart || paused_for_prediction_)
     paragraph("The cluster waits for your prediction.", theme().muted, ui().fonts.small);
   ImGui::PopID();
 }
@@ -166,8 +166,8 @@ void GuidePanel::draw_goals(const std::vector<GuidePage::Goal>& goals, std::stri
     ImGui::Indent(px(26));
     const bool hidden = topics_only && !done;
     const float wrap = ImGui::GetContentRegionAvail().x, y = ImGui::GetCursorPosY();
-    const auto height = [&](const std::string& words) {
-      return ImGui::CalcTextSize(words.c_str(), nullptr, false, wrap).y;
+    const auto height = [&](const std::string& text) {
+      return ImGui::CalcTextSize(text.c_str(), nullptr, false, wrap).y;
     };
     const float tall = std::max(height(goal.words), topics_only ? height(goal.topic) : 0);
     paragraph(hidden ? goal.topic : goal.words, done || holding ? theme().text : theme().muted);

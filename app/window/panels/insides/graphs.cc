@@ -14,37 +14,35 @@
 namespace window {
 namespace {
 
-float label_width(const std::string& words) {
-  return text_size(words, ui().fonts.small).x + px(12);
-}
+float label_width(const std::string& text) { return text_size(text, ui().fonts.small).x + px(12); }
 
-void draw_tag(ImVec2 at, const std::string& words, Color ink, bool filled) {
+void draw_tag(ImVec2 at, const std::string& label, Color ink, bool filled) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const ImVec2 end{at.x + label_width(words), at.y + px(22)};
+  const ImVec2 end{at.x + label_width(label), at.y + px(22)};
   list.AddRectFilled(at, end, theme().ground, px(4));
   if (filled) list.AddRectFilled(at, end, faded(ink, 0.22f), px(4));
   list.AddRect(at, end, ink, px(4), 0, px(1.2f));
-  draw_text(list, {at.x + px(6), at.y + px(4)}, words, theme().text, ui().fonts.small);
-  add_test_probe("picture:tag:" + words, at, end);
+  draw_text(list, {at.x + px(6), at.y + px(4)}, label, theme().text, ui().fonts.small);
+  add_test_probe("picture:tag:" + label, at, end);
 }
 
 // The labels of as many nodes as fit side by side.
 std::vector<std::string> labels_that_fit(const std::vector<core::Tree::Node>& level, float room) {
   std::vector<std::string> labels;
   for (const core::Tree::Node& node : level) {
-    std::string words = strings::join(node, "  ");
-    if (labels.empty()) words = ellipsize_to_width(words, room - px(20), ui().fonts.small);
-    room -= label_width(words) + px(6);
+    std::string text = strings::join(node, "  ");
+    if (labels.empty()) text = ellipsize_to_width(text, room - px(20), ui().fonts.small);
+    room -= label_width(text) + px(6);
     if (room < 0) break;
-    labels.push_back(std::move(words));
+    labels.push_back(std::move(text));
   }
   return labels;
 }
 
 bool closes_cycle(const std::vector<core::WaitEdge>& waits, const core::WaitEdge& edge) {
   std::set<std::string> reached{edge.blocker};
-  for (std::size_t known = 0; known < reached.size();) {
-    known = reached.size();
+  for (std::size_t visited = 0; visited < reached.size();) {
+    visited = reached.size();
     for (const core::WaitEdge& wait : waits)
       if (reached.contains(wait.waiter)) reached.insert(wait.blocker);
   }
@@ -116,14 +114,14 @@ void draw_locks(const std::vector<core::LockRow>& locks) {
     const std::size_t count = lock.held.size() + lock.waiting.size();
     for (std::size_t i = 0; i < count; ++i) {
       const bool holds = i < lock.held.size();
-      const std::string& words = holds ? lock.held[i] : lock.waiting[i - lock.held.size()];
-      if (at.x + label_width(words) + px(26) > right) {
+      const std::string& text = holds ? lock.held[i] : lock.waiting[i - lock.held.size()];
+      if (at.x + label_width(text) + px(26) > right) {
         draw_text(list, {at.x, at.y + px(4)}, "+" + std::to_string(count - i), t.muted,
                   ui().fonts.small);
         break;
       }
-      draw_tag(at, words, holds ? t.accent : t.warn, holds);
-      at.x += label_width(words) + px(4);
+      draw_tag(at, text, holds ? t.accent : t.warn, holds);
+      at.x += label_width(text) + px(4);
     }
   }
 }

@@ -12,24 +12,25 @@
 namespace window {
 namespace {
 
-std::string format_x_of_y(std::uint64_t some, std::uint64_t all) {
-  return std::to_string(some) + " of " + std::to_string(all);
+std::string format_x_of_y(std::uint64_t some, std::uint64_t total) {
+  return std::to_string(some) + " of " + std::to_string(total);
 }
 
 // `limit`: the fraction that should not be exceeded; 0: warn when the bar is nearly full.
-void draw_bar(const std::string& label, std::uint64_t some, std::uint64_t all,
-              const std::string& words, float limit = 0) {
+void draw_bar(const std::string& label, std::uint64_t some, std::uint64_t total,
+              const std::string& text, float limit = 0) {
   const Theme& t = theme();
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const ImVec2 at = reserve_area(22);
   ImFont* const mono = ui().fonts.mono;
-  const float width = ImGui::GetContentRegionAvail().x, number = text_size(words, mono).x + px(10);
+  const float width = ImGui::GetContentRegionAvail().x, number = text_size(text, mono).x + px(10);
   const float from = at.x + std::max(px(96), text_size(label).x + px(10)),
               to = at.x + width - std::max(px(96), number);
-  const float part =
-                  all == 0 ? 0 : std::min(1.0f, static_cast<float>(some) / static_cast<float>(all)),
+  const float part = total == 0
+                         ? 0
+                         : std::min(1.0f, static_cast<float>(some) / static_cast<float>(total)),
               y = at.y + px(7);
-  const bool bad = all > 0 && part >= (limit > 0 ? limit : 0.9f);
+  const bool bad = total > 0 && part >= (limit > 0 ? limit : 0.9f);
   draw_text(list, at, label, t.muted);
   if (to > from) {
     list.AddRectFilled({from, y}, {to, y + px(8)}, faded(t.strong_line, 0.3f), px(3));
@@ -41,8 +42,8 @@ void draw_bar(const std::string& label, std::uint64_t some, std::uint64_t all,
       list.AddLine({mark, y - px(3)}, {mark, y + px(11)}, t.text, px(1.6f));
     }
   }
-  draw_text(list, {at.x + width, at.y}, words, bad ? t.bad : t.text, mono, 1);
-  add_test_probe("picture:" + label + ":" + words, at, {at.x + width, at.y + px(20)});
+  draw_text(list, {at.x + width, at.y}, text, bad ? t.bad : t.text, mono, 1);
+  add_test_probe("picture:" + label + ":" + text, at, {at.x + width, at.y + px(20)});
 }
 
 void draw_workers(const core::WorkerStats& work, const std::string& whose) {
@@ -95,14 +96,14 @@ void draw_clock_skew(const NodeInsides& node, const std::string& whose) {
   list.AddLine({middle, y - px(6)}, {middle, y + px(6)}, t.muted, px(1));
   list.AddRectFilled({hand - band, y - px(7)}, {hand + band, y + px(7)}, faded(ink, 0.3f), px(3));
   list.AddLine({hand, y - px(10)}, {hand, y + px(10)}, ink, px(2));
-  std::string words = whose + strings::format_duration(core::Duration(std::abs(true_off.count()))) +
-                      (off < 0 ? " behind" : " ahead") + ", corrected by " +
-                      strings::format_duration(clock.correction);
+  std::string text = whose + strings::format_duration(core::Duration(std::abs(true_off.count()))) +
+                     (off < 0 ? " behind" : " ahead") + ", corrected by " +
+                     strings::format_duration(clock.correction);
   if (clock.error != core::Duration{})
-    words += ", estimated error at most " + strings::format_duration(clock.error);
-  draw_text(list, {at.x, at.y + px(28)}, ellipsize_to_width(words, width, ui().fonts.small),
+    text += ", estimated error at most " + strings::format_duration(clock.error);
+  draw_text(list, {at.x, at.y + px(28)}, ellipsize_to_width(text, width, ui().fonts.small),
             wrong ? t.warn : t.muted, ui().fonts.small);
-  add_test_probe("picture:clock:" + words, at, {at.x + width, at.y + px(44)});
+  add_test_probe("picture:clock:" + text, at, {at.x + width, at.y + px(44)});
 }
 
 void draw_error_bar(const core::ErrorBar& bar) {
@@ -148,11 +149,11 @@ ImVec2 reserve_area(float tall) {
   return at;
 }
 
-void draw_caption_line(std::string_view words, Color color) {
+void draw_caption_line(std::string_view text, Color color) {
   ImGui::PushTextWrapPos(0);
-  paragraph(words, color);
+  paragraph(text, color);
   ImGui::PopTextWrapPos();
-  add_test_probe("picture:" + std::string(words), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  add_test_probe("picture:" + std::string(text), ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
 }
 
 std::string draw_insides(const RunView& view, const std::vector<NodeInsides>& nodes) {

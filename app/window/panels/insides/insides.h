@@ -60,6 +60,6 @@ void paint_time_windows(ImDrawList& list, const core::TimeWindows& windows, ImVe
 
 // Reserves space in the region and returns its top left corner.
 ImVec2 reserve_area(float tall);
-void draw_caption_line(std::string_view words, Color color);
+void draw_caption_line(std::string_view text, Color color);
 
 }  // namespace window

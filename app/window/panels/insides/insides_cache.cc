@@ -14,14 +14,14 @@ core::KeysSummary key_values_from_log(const core::LogTail& log) {
   core::KeysSummary keys;
   const std::uint64_t before = log.last - std::min<std::uint64_t>(log.last, log.texts.size());
   for (std::size_t i = 0; i < log.texts.size(); ++i) {
-    const std::string& words = log.texts[i];
+    const std::string& text = log.texts[i];
     const std::uint64_t number = before + i + 1;
-    const std::size_t end = words.find_first_of("=+");
+    const std::size_t end = text.find_first_of("=+");
     if (number > log.commit || end == std::string::npos) continue;
-    std::string key = words.substr(0, end), value = words.substr(end + 1);
+    std::string key = text.substr(0, end), value = text.substr(end + 1);
     std::erase_if(keys.newest,
                   [&](const core::KeyState& key_state) { return key_state.key == key; });
-    if (words[end] == '=' && !value.ends_with('?'))
+    if (text[end] == '=' && !value.ends_with('?'))
       keys.newest.push_back({std::move(key), number, {{std::move(value), core::kNobody, number}}});
   }
   keys.count = keys.newest.size();
@@ -30,34 +30,35 @@ core::KeysSummary key_values_from_log(const core::LogTail& log) {
 
 }  // namespace
 
-InsidesCache::CacheEntry& InsidesCache::at(const RunView& view, const record::NodeInfo& info) {
+InsidesCache::CacheEntry& InsidesCache::entry_for(const RunView& view,
+                                                  const record::NodeInfo& info) {
   if (line_ != view.line.unique_id()) {
-    all_.clear();
+    entries_.clear();
     rings_.clear();
     parts_.clear();
     line_ = view.line.unique_id();
   }
-  CacheEntry& known = all_[info.id];
+  CacheEntry& entry = entries_[info.id];
   const std::size_t row = info.id - 1 < view.moment.nodes.size()
                               ? view.moment.nodes[info.id - 1].spell.shown
                               : timeline::kNone;
-  if (known.row == row) return known;
-  known = {row, {}, {}};
+  if (entry.row == row) return entry;
+  entry = {row, {}, {}};
   const auto* const kind = catalog::find_kind(info.kind);
   if (kind != nullptr && row < view.run.size())
-    known.picture = kind->picture(view.run.at(row).body, large_);
-  if (large_ && known.picture.log && !known.picture.keys)
-    known.picture.keys = key_values_from_log(*known.picture.log);
-  return known;
+    entry.picture = kind->picture(view.run.at(row).body, large_);
+  if (large_ && entry.picture.log && !entry.picture.keys)
+    entry.picture.keys = key_values_from_log(*entry.picture.log);
+  return entry;
 }
 
 const core::Picture& InsidesCache::picture(const RunView& view, const record::NodeInfo& info) {
-  return at(view, info).picture;
+  return entry_for(view, info).picture;
 }
 
 const std::vector<core::KeySpaceShare>& InsidesCache::ring_shares(const RunView& view,
                                                                   const record::NodeInfo& info) {
-  const std::size_t row = at(view, info).row;
+  const std::size_t row = entry_for(view, info).row;
   CachedRing& ring = rings_[info.id];
   const bool moving = std::exchange(ring.asked, view.at) != view.at || view.playing;
   const bool recent = ring.row != timeline::kNone &&
@@ -73,18 +74,18 @@ const std::vector<core::KeySpaceShare>& InsidesCache::ring_shares(const RunView&
 
 const std::vector<PartInsides>& InsidesCache::parts(const RunView& view,
                                                     const record::NodeInfo& info) {
-  at(view, info);  // Forgets what belongs to another run.
-  CachedParts& known = parts_[info.id];
-  std::vector<std::size_t> rows = view.line.parts(info.id, view.moment.rows);
+  entry_for(view, info);  // Forgets what belongs to another run.
+  CachedParts& entry = parts_[info.id];
+  std::vector<std::size_t> rows = view.line.part_state_rows(info.id, view.moment.rows);
   const auto* const kind = catalog::find_kind(info.kind);
-  if (kind == nullptr || rows == known.rows) return known.all;
-  known = {std::move(rows), {}};
-  for (const std::size_t row : known.rows) {
+  if (kind == nullptr || rows == entry.rows) return entry.all;
+  entry = {std::move(rows), {}};
+  for (const std::size_t row : entry.rows) {
     const auto shown = view.run.at(row);
     const std::string name = view.run.name(shown.event.type);  // `range 7 / leader`
     const std::size_t end = name.rfind(core::kInside);
     if (end == std::string::npos) continue;
-    PartInsides& part = known.all.emplace_back();
+    PartInsides& part = entry.all.emplace_back();
     part.name = name.substr(0, end);
     part.role = name.substr(end + core::kInside.size());
     part.leads = std::ranges::count(kind->leading_roles, part.role) > 0;
@@ -92,14 +93,14 @@ const std::vector<PartInsides>& InsidesCache::parts(const RunView& view,
     if (part.picture.log && !part.picture.keys)
       part.picture.keys = key_values_from_log(*part.picture.log);
   }
-  std::sort(known.all.begin(), known.all.end(), [](const PartInsides& a, const PartInsides& b) {
+  std::sort(entry.all.begin(), entry.all.end(), [](const PartInsides& a, const PartInsides& b) {
     return a.name.size() != b.name.size() ? a.name.size() < b.name.size() : a.name < b.name;
   });
-  return known.all;
+  return entry.all;
 }
 
 const std::string& InsidesCache::text(const RunView& view, const record::NodeInfo& info) {
-  CacheEntry& known = at(view, info);
+  CacheEntry& known = entry_for(view, info);
   const auto* const kind = catalog::find_kind(info.kind);
   if (known.text.empty() && kind != nullptr && known.row < view.run.size())
     known.text =

@@ -45,11 +45,11 @@ class InsidesCache {
     core::Picture picture;
     std::string text;  // Empty until requested.
   };
-  CacheEntry& at(const RunView& view, const record::NodeInfo& info);
+  CacheEntry& entry_for(const RunView& view, const record::NodeInfo& info);
 
   bool large_;
   std::uint64_t line_ = 0;
-  std::map<core::NodeId, CacheEntry> all_;
+  std::map<core::NodeId, CacheEntry> entries_;
   std::map<core::NodeId, CachedRing> rings_;
   std::map<core::NodeId, CachedParts> parts_;
 };

@@ -16,10 +16,10 @@ constexpr std::uint64_t kColumns = 8;
 
 // The position of this index among the last entries; kColumns if it is not among them.
 std::size_t entry_offset(const core::LogTail& log, std::uint64_t index) {
-  const std::uint64_t known = std::max(log.epochs.size(), log.texts.size());
-  return index > log.last || index + known <= log.last
+  const std::uint64_t length = std::max(log.epochs.size(), log.texts.size());
+  return index > log.last || index + length <= log.last
              ? kColumns
-             : static_cast<std::size_t>(index + known - log.last - 1);
+             : static_cast<std::size_t>(index + length - log.last - 1);
 }
 
 std::uint64_t epoch_at(const core::LogTail& log, std::size_t place) {
@@ -33,9 +33,10 @@ std::string entry_text_at(const core::LogTail& log, std::size_t place) {
 std::uint64_t first_divergence(const core::LogTail& a, const core::LogTail& b) {
   const std::uint64_t last = std::min(a.last, b.last);
   for (std::uint64_t i = last < kColumns ? 1 : last - kColumns + 1; i <= last; ++i) {
-    const std::size_t one = entry_offset(a, i), other = entry_offset(b, i);
-    if (one == kColumns || other == kColumns) continue;
-    if (epoch_at(a, one) != epoch_at(b, other) || entry_text_at(a, one) != entry_text_at(b, other))
+    const std::size_t first = entry_offset(a, i), other = entry_offset(b, i);
+    if (first == kColumns || other == kColumns) continue;
+    if (epoch_at(a, first) != epoch_at(b, other) ||
+        entry_text_at(a, first) != entry_text_at(b, other))
       return i;
   }
   return 0;
@@ -68,13 +69,12 @@ void draw_log_row(const NodeInsides& node, std::uint64_t top, std::uint64_t part
         greatest{least.x + wide, at.y + px(26)};
     if (committed && !differs) list.AddRectFilled(least, greatest, faded(ink, 0.35f), px(4));
     list.AddRect(least, greatest, ink, px(4), 0, px(differs ? 2.0f : 1.2f));
-    std::string words = entry_text_at(log, place);
+    std::string text = entry_text_at(log, place);
     // If the value does not fit, the key is more informative than a number.
-    if (text_size(words, small).x > wide - px(4))
-      words = words.substr(0, words.find_first_of("=+"));
-    if (words.empty()) words = std::to_string(i);
+    if (text_size(text, small).x > wide - px(4)) text = text.substr(0, text.find_first_of("=+"));
+    if (text.empty()) text = std::to_string(i);
     draw_text(list, {(least.x + greatest.x) / 2, least.y + px(5)},
-              ellipsize_to_width(words, wide - px(2), small), differs ? t.warn : t.text, small,
+              ellipsize_to_width(text, wide - px(2), small), differs ? t.warn : t.text, small,
               0.5f);
     add_test_probe("picture:entry:" + node.name + ":" + std::to_string(i) +
                        (differs     ? ":differs"
@@ -86,10 +86,10 @@ void draw_log_row(const NodeInsides& node, std::uint64_t top, std::uint64_t part
 
 // Explains how the difference will be resolved, as far as the two logs show.
 void draw_log_difference(const NodeInsides& a, const NodeInsides& b, std::uint64_t parted) {
-  const core::LogTail &one = *a.picture.log, &other = *b.picture.log;
+  const core::LogTail &first_log = *a.picture.log, &other = *b.picture.log;
   if (parted > 0) {
-    const bool a_loses =
-        epoch_at(one, entry_offset(one, parted)) < epoch_at(other, entry_offset(other, parted));
+    const bool a_loses = epoch_at(first_log, entry_offset(first_log, parted)) <
+                         epoch_at(other, entry_offset(other, parted));
     const NodeInsides &loser = a_loses ? a : b, &winner = a_loses ? b : a;
     const std::uint64_t count = loser.picture.log->last + 1 - parted;
     return draw_caption_line(
@@ -99,17 +99,18 @@ void draw_log_difference(const NodeInsides& a, const NodeInsides& b, std::uint64
             : a.name + " and " + b.name + " differ from entry " + std::to_string(parted) + " on",
         theme().warn);
   }
-  if (one.last == other.last) return draw_caption_line("Both logs are the same.", theme().muted);
-  const NodeInsides &shorter = one.last < other.last ? a : b,
-                    &longer = one.last < other.last ? b : a;
+  if (first_log.last == other.last)
+    return draw_caption_line("Both logs are the same.", theme().muted);
+  const NodeInsides &shorter = first_log.last < other.last ? a : b,
+                    &longer = first_log.last < other.last ? b : a;
   const std::uint64_t lacks = longer.picture.log->last - shorter.picture.log->last;
   const std::uint64_t open =
       shorter.picture.log->last - std::min(shorter.picture.log->last, shorter.picture.log->commit);
-  std::string words = shorter.name + " is missing the last " +
-                      (lacks == 1 ? "entry" : strings::format_integer(lacks) + " entries");
+  std::string text = shorter.name + " is missing the last " +
+                     (lacks == 1 ? "entry" : strings::format_integer(lacks) + " entries");
   if (open > 0 && longer.leads)
-    words += "; " + std::to_string(open) + " of its own were never committed";
-  draw_caption_line(words, lacks >= kColumns ? theme().warn : theme().muted);
+    text += "; " + std::to_string(open) + " of its own were never committed";
+  draw_caption_line(text, lacks >= kColumns ? theme().warn : theme().muted);
 }
 
 // --- Keys.
@@ -126,10 +127,10 @@ void draw_value(ImDrawList& list, const RunView& view, const core::KeyValue& val
   const std::string by = (value.by != core::kNobody ? node_name(view.run, value.by) + ":" : "v") +
                          std::to_string(value.number);
   const float label = text_size(by, small).x, room = width - px(14);
-  const std::string words = ellipsize_to_width(value.text, room - label - px(8), small);
-  const bool both = text_size(words, small).x + label + px(8) <= room && words.size() > 3;
+  const std::string text = ellipsize_to_width(value.text, room - label - px(8), small);
+  const bool both = text_size(text, small).x + label + px(8) <= room && text.size() > 3;
   draw_text(list, {at.x + px(7), at.y + px(5)},
-            both ? words : ellipsize_to_width(value.text, room, small), t.text, small);
+            both ? text : ellipsize_to_width(value.text, room, small), t.text, small);
   if (both) draw_text(list, {greatest.x - px(7), at.y + px(5)}, by, t.muted, small, 1);
 }
 
@@ -319,9 +320,9 @@ void draw_hash_ring(const RunView& view, const NodeInsides& node) {
                    {x + px(116), y + px(16)});
     y += px(18);
   }
-  std::size_t said = 0;
+  std::size_t labels_drawn = 0;
   for (const auto& key : ring.keys) {
-    if (++said > 3) break;
+    if (++labels_drawn > 3) break;
     std::string owners;
     for (const auto owner : key.owners)
       owners += (owners.empty() ? "" : ", ") + node_name(view.run, owner);

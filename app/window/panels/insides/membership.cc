@@ -27,15 +27,15 @@ void draw_breaker(const RunView& view, const core::BreakerView& breaker_view,
   if (breaker_view.state == State::half_open)
     for (const float x : {0.0f, 11.0f, 22.0f})
       list.AddLine(point(20 + x, 16 - x / 4), point(27 + x, 14 - x / 4), ink, px(2.4f));
-  const std::string words = whose + "breaker for " + node_name(view.run, breaker_view.to) +
-                            (breaker_view.all ? " and the others" : "") +
-                            (breaker_view.state == State::closed ? ": closed"
-                             : breaker_view.state == State::open ? ": open"
-                                                                 : ": half open");
+  const std::string text = whose + "breaker for " + node_name(view.run, breaker_view.to) +
+                           (breaker_view.all ? " and the others" : "") +
+                           (breaker_view.state == State::closed ? ": closed"
+                            : breaker_view.state == State::open ? ": open"
+                                                                : ": half open");
   const float width = ImGui::GetContentRegionAvail().x;
-  draw_text(list, point(96, 7), ellipsize_to_width(words, width - px(96)),
+  draw_text(list, point(96, 7), ellipsize_to_width(text, width - px(96)),
             breaker_view.state == State::closed ? t.muted : t.warn);
-  add_test_probe("picture:switch:" + words, at, {at.x + width, at.y + px(24)});
+  add_test_probe("picture:switch:" + text, at, {at.x + width, at.y + px(24)});
 }
 
 core::Belief member_status(const MemberView& row, core::NodeId about) {
@@ -64,7 +64,7 @@ void draw_suspicions(const RunView& view, const std::vector<MemberView>& rows,
     core::NodeId about;
     std::size_t dead = 0, suspected = 0;
   };
-  std::vector<Doubts> all;
+  std::vector<Doubts> suspicions;
   for (const auto about : columns) {
     Doubts doubts{about};
     for (const MemberView& row : rows) {
@@ -72,20 +72,20 @@ void draw_suspicions(const RunView& view, const std::vector<MemberView>& rows,
       doubts.dead += belief == core::Belief::dead;
       doubts.suspected += belief == core::Belief::suspected;
     }
-    if (doubts.dead + doubts.suspected > 0) all.push_back(doubts);
+    if (doubts.dead + doubts.suspected > 0) suspicions.push_back(doubts);
   }
-  std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
+  std::stable_sort(suspicions.begin(), suspicions.end(), [](const auto& a, const auto& b) {
     return a.dead + a.suspected > b.dead + b.suspected;
   });
-  all.resize(std::min<std::size_t>(all.size(), 3));
-  for (const auto& [about, dead, suspected] : all) {
-    std::string words = node_name(view.run, about) + ": ";
+  suspicions.resize(std::min<std::size_t>(suspicions.size(), 3));
+  for (const auto& [about, dead, suspected] : suspicions) {
+    std::string text = node_name(view.run, about) + ": ";
     if (dead > 0)
-      words += std::to_string(dead) + (dead == 1 ? " says dead" : " say dead") +
-               (suspected > 0 ? ", " : "");
+      text += std::to_string(dead) + (dead == 1 ? " says dead" : " say dead") +
+              (suspected > 0 ? ", " : "");
     if (suspected > 0)
-      words += std::to_string(suspected) + (suspected == 1 ? " suspects it" : " suspect it");
-    draw_caption_line(words, dead > 0 ? theme().bad : theme().warn);
+      text += std::to_string(suspected) + (suspected == 1 ? " suspects it" : " suspect it");
+    draw_caption_line(text, dead > 0 ? theme().bad : theme().warn);
   }
 }
 

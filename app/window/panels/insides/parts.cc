@@ -24,9 +24,10 @@ const PartInsides* find_part(const NodeParts& node, const std::string& name) {
 // number.
 std::string common_name_prefix(const std::vector<PartInsides>& parts) {
   const std::string word = parts.front().name.substr(0, parts.front().name.find(' '));
-  const bool all = std::all_of(parts.begin(), parts.end(),
-                               [&](const auto& part) { return part.name.starts_with(word + " "); });
-  return all && parts.size() > kFewTiles ? word : "";
+  const bool shared = std::all_of(parts.begin(), parts.end(), [&](const auto& part) {
+    return part.name.starts_with(word + " ");
+  });
+  return shared && parts.size() > kFewTiles ? word : "";
 }
 
 // The last entries, colored by epoch as in the large picture. Those that are not committed are

@@ -22,8 +22,8 @@ const TextTree* matching_child(const TextTree* tree, const TextTree& like, std::
 // irrelevant.
 std::string members_text(const TextTree& tree) {
   if (tree.shape != TextTree::Shape::structure) return tree.value;
-  const std::string all = tree.value.substr(tree.type.size());
-  return all.size() >= 2 ? all.substr(1, all.size() - 2) : all;
+  const std::string text = tree.value.substr(tree.type.size());
+  return text.size() >= 2 ? text.substr(1, text.size() - 2) : text;
 }
 
 std::string entry_count_text(const TextTree& tree) {

@@ -91,12 +91,12 @@ void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue
   else
     chip(role.empty() ? "up" : role,
          is_leader_role(info.kind, role) ? theme().accent : theme().muted);
-  std::string words = info.kind + ", in group " + info.group;
+  std::string label = info.kind + ", in group " + info.group;
   if (now.spell.epoch > 0)
-    words += " \u00b7 " + epoch_noun(info.kind) + " " + core::text(now.spell.epoch);
-  words += " \u00b7 for " +
+    label += " \u00b7 " + epoch_noun(info.kind) + " " + core::text(now.spell.epoch);
+  label += " \u00b7 for " +
            strings::format_duration(std::max(core::Duration{}, view.at - now.spell.since));
-  fitted_text(words, ImGui::GetContentRegionAvail().x, theme().muted);
+  fitted_text(label, ImGui::GetContentRegionAvail().x, theme().muted);
   add_test_probe("inspected:" + info.name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   if (now.spell.up) {
     gap(8);
@@ -150,17 +150,17 @@ void Inspector::draw_node_faults(const RunView& view, const timeline::NodeSnapsh
   for (const auto& ring : std::span(now.rings).first(std::min(kMax, now.rings.size()))) {
     const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x;
     const core::Duration rest = std::max(core::Duration{}, ring.due - view.at),
-                         all = std::max(core::Duration(1), ring.due - ring.set);
+                         total = std::max(core::Duration(1), ring.due - ring.set);
     const std::string name =
         view.run.name(ring.timer) + (ring.key != 0 ? " " + std::to_string(ring.key) : "");
     fitted_text(name, px(110), theme().muted);
     ImGui::SameLine(left + px(118), 0);
     const float y = ImGui::GetCursorPosY();
     ImGui::SetCursorPosY(y + px(6));
-    progress_bar(static_cast<double>(rest.count()) / static_cast<double>(all.count()),
+    progress_bar(static_cast<double>(rest.count()) / static_cast<double>(total.count()),
                  std::max(px(20), width - px(118) - px(80)));
     tooltip("Fires at " + strings::format_exact_time(ring.due) + ", set for " +
-            strings::format_duration(all));
+            strings::format_duration(total));
     ImGui::SameLine(0, px(8));
     ImGui::SetCursorPosY(y);
     text(strings::format_duration(rest), theme().text, ui().fonts.mono);
@@ -213,8 +213,8 @@ void Inspector::draw_state_fields(const RunView& view, const timeline::NodeSnaps
                   forth ? "Next change, at " + strings::format_time(view.run.at(after_).event.at)
                         : "No later change recorded"))
     actions.enqueue(Seek{view.run.at(after_).event.at});
-  const std::string words = "since " + strings::format_exact_time(since);
-  text(words, theme().faint, ui().fonts.small);
+  const std::string label = "since " + strings::format_exact_time(since);
+  text(label, theme().faint, ui().fonts.small);
   gap(6);
   draw_fields(field_rows(tree_, before_ == timeline::kNone ? nullptr : &tree_before_, unfolded_),
               selection, actions);
@@ -222,7 +222,7 @@ void Inspector::draw_state_fields(const RunView& view, const timeline::NodeSnaps
 
 // Lists a node's parts with their names, roles and state.
 void Inspector::draw_part_fields(const RunView& view, Selection& selection, ActionQueue& actions) {
-  const auto rows = view.line.parts(selection.node, view.moment.rows);
+  const auto rows = view.line.part_state_rows(selection.node, view.moment.rows);
   if (rows.empty()) return;
   if (rows != parts_) {
     parts_ = rows;
@@ -320,13 +320,13 @@ void Inspector::draw_field(const FieldRow& row, float names, Selection&, ActionQ
                  {at.x + width, at.y + height});
 }
 
-void Inspector::draw_event_line(const RunView& view, std::string_view what, std::size_t row,
+void Inspector::draw_event_line(const RunView& view, std::string_view label, std::size_t row,
                                 Selection& selection, ActionQueue& actions) {
   if (row >= view.line.rows()) return;
   const auto at = view.run.at(row);
   const float width = ImGui::GetContentRegionAvail().x, height = ui().fonts.body->FontSize + px(6);
   const ImVec2 p = ImGui::GetCursorScreenPos();
-  const std::string id = "##event" + std::to_string(row) + std::string(what);
+  const std::string id = "##event" + std::to_string(row) + std::string(label);
   if (invisible_button(id.c_str(), {width, height})) selection.row = row;
   const bool hovered = ImGui::IsItemHovered();
   if (hovered && ImGui::IsMouseDoubleClicked(0)) actions.enqueue(Seek{at.event.at});
@@ -334,19 +334,19 @@ void Inspector::draw_event_line(const RunView& view, std::string_view what, std:
   ImDrawList& list = *ImGui::GetWindowDrawList();
   if (hovered)
     list.AddRectFilled({p.x - px(4), p.y}, {p.x + width, p.y + height}, theme().raised, px(3));
-  std::string words = describe_event(view.line, at.event);
+  std::string text = describe_event(view.line, at.event);
   const bool spoken = at.event.kind == record::EventKind::note ||
                       at.event.kind == record::EventKind::refuse ||
                       at.event.kind == record::EventKind::crash;
-  if (spoken) words = std::string(at.body.begin(), at.body.end());
+  if (spoken) text = std::string(at.body.begin(), at.body.end());
   const float names = px(96);
-  draw_text(list, {p.x, p.y + px(3)}, what, theme().muted);
+  draw_text(list, {p.x, p.y + px(3)}, label, theme().muted);
   draw_text(list, {p.x + names, p.y + px(3)},
-            ellipsize_to_width(words, width - names, ui().fonts.body),
+            ellipsize_to_width(text, width - names, ui().fonts.body),
             at.event.kind == record::EventKind::drop || at.event.kind == record::EventKind::crash
                 ? theme().bad
                 : theme().accent);
-  add_test_probe("line:" + std::string(what) + " " + std::to_string(row), p,
+  add_test_probe("line:" + std::string(label) + " " + std::to_string(row), p,
                  {p.x + width, p.y + height});
 }
 

@@ -38,7 +38,7 @@ struct Inspector {
                            Selection& selection, ActionQueue& actions);
   void draw_fields(const std::vector<FieldRow>& rows, Selection& selection, ActionQueue& actions);
   void draw_field(const FieldRow& row, float names, Selection& selection, ActionQueue& actions);
-  void draw_event_line(const RunView& view, std::string_view what, std::size_t row,
+  void draw_event_line(const RunView& view, std::string_view label, std::size_t row,
                        Selection& selection, ActionQueue& actions);
 
   std::set<std::string> unfolded_;  // Paths of expanded fields.

@@ -22,7 +22,7 @@ void PlotsPanel::handle_input(FrameContext& frame, const char* id, const Area& a
                    ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight);
   const bool hovered = ImGui::IsItemHovered(), active = ImGui::IsItemActive();
   over_area_ = over_area_ || hovered || (active && drag_ != Drag::none);
-  const core::Time under = frame.time.at(io.MousePos.x);
+  const core::Time under = frame.time.time_at(io.MousePos.x);
   if (ImGui::IsItemActivated() && ImGui::IsMouseClicked(0)) {
     drag_ = io.KeyCtrl ? Drag::range : Drag::press;
     pressed_x_ = io.MousePos.x;
@@ -34,9 +34,9 @@ void PlotsPanel::handle_input(FrameContext& frame, const char* id, const Area& a
       drag_ = Drag::moment;
   }
   if (hovered && ImGui::IsMouseDoubleClicked(0)) {
-    const TimeRange all = full_range(frame.view.end);
-    selection.from = all.from;
-    selection.to = all.to;
+    const TimeRange whole_run = full_range(frame.view.end);
+    selection.from = whole_run.from;
+    selection.to = whole_run.to;
     selection.follow = false;
     drag_ = Drag::none;
     swallow_ = true;
@@ -81,7 +81,8 @@ void PlotsPanel::handle_wheel(FrameContext& frame) {
       !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows))
     return;
   if (over_area_)
-    scroll_ += handle_time_wheel(frame.view, frame.selection, frame.time.at(io.MousePos.x), true);
+    scroll_ +=
+        handle_time_wheel(frame.view, frame.selection, frame.time.time_at(io.MousePos.x), true);
   else scroll_ -= io.MouseWheel * px(48);
 }
 

@@ -14,7 +14,7 @@ namespace window {
 namespace {
 
 // A clickable list row. Names may contain anything, so they are not used as ImGui labels.
-bool draw_menu_row(const std::string& name, const std::string& words, const std::string& more,
+bool draw_menu_row(const std::string& name, const std::string& label, const std::string& more,
                    float width, bool on = false, bool enabled = true) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float height = px(26);
@@ -29,7 +29,7 @@ bool draw_menu_row(const std::string& name, const std::string& words, const std:
   const float y = at.y + (height - ui().fonts.body->FontSize) / 2;
   if (on) draw_icon(list, Icon::check, {at.x + px(12), at.y + height / 2}, px(12), theme().accent);
   list.PushClipRect(at, {at.x + width, at.y + height}, true);
-  draw_text(list, {at.x + px(24), y}, words, enabled ? theme().text : theme().faint);
+  draw_text(list, {at.x + px(24), y}, label, enabled ? theme().text : theme().faint);
   if (!more.empty())
     draw_text(list, {at.x + width - px(8), y + px(1)}, more, theme().faint, ui().fonts.small, 1);
   list.PopClipRect();
@@ -143,24 +143,24 @@ void PlotsPanel::draw_menu(FrameContext& frame) {
     const MetricInfo* const info = metric ? find_metric(metrics_, plot_state.spec.name) : nullptr;
     const float width = px(250);
     bool done = false;
-    const auto item = [&](const std::string& words, bool on = false, bool enabled = true) {
-      const bool pressed = draw_menu_row(words, words, "", width, on, enabled);
+    const auto item = [&](const std::string& text, bool on = false, bool enabled = true) {
+      const bool pressed = draw_menu_row(text, text, "", width, on, enabled);
       done = done || pressed;
       return pressed;
     };
     if (metric && item("Copy values at " + strings::format_time(menu_at_))) {
-      std::string all =
+      std::string text =
           plot_state.folded.title +
           (plot_state.folded.unit.empty() ? "" : " (" + plot_state.folded.unit + ")") + " at " +
           strings::format_time(menu_at_) + "\n";
       for (const PlotLine& line : plot_state.folded.lines) {
         const PlotSource& source = frame.sources[std::min(line.source, frame.sources.size() - 1)];
-        all += (line.source > 0 ? source.name + " " : "") + line.name + "\t" +
-               value_text_at(plot_state.folded, line, source,
-                             columns_.metric_id(*source.line, plot_state.spec.name), menu_at_) +
-               "\n";
+        text += (line.source > 0 ? source.name + " " : "") + line.name + "\t" +
+                value_text_at(plot_state.folded, line, source,
+                              columns_.metric_id(*source.line, plot_state.spec.name), menu_at_) +
+                "\n";
       }
-      frame.actions.enqueue(CopyText{all});
+      frame.actions.enqueue(CopyText{text});
     }
     if (metric && item("Copy visible data as CSV"))
       frame.actions.enqueue(

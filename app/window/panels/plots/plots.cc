@@ -35,7 +35,7 @@ std::vector<std::string> PlotsPanel::plot_spec_lines() const {
   return lines;
 }
 
-void PlotsPanel::add(const std::string& metric) {
+void PlotsPanel::add_plot(const std::string& metric) {
   PlotSpec spec;
   spec.name = metric;
   const bool there = std::any_of(plots.begin(), plots.end(), [&](const PlotState& plot_state) {
@@ -106,7 +106,7 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
   if (view.line.rows() == 0)
     return empty("Nothing has happened yet. Press Play to see the metrics of this run.");
   follow_playhead(view, selection);
-  faults_.read(view.line);
+  faults_.catch_up(view.line);
   FrameContext frame = begin_frame(view, selection, actions);
   over_area_ = false;
   draw_header(frame);
@@ -120,7 +120,7 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
   draw_add_menu(frame);
   draw_menu(frame);
   hovers_ = over_area_;
-  if (hovers_) hovered_ = frame.time.at(ImGui::GetIO().MousePos.x);
+  if (hovers_) hovered_ = frame.time.time_at(ImGui::GetIO().MousePos.x);
   columns_.end_frame();
 }
 
@@ -131,18 +131,18 @@ void PlotsPanel::draw_header(FrameContext& frame) {
   Selection& selection = frame.selection;
   const float frame_height = ImGui::GetFrameHeight();
   const float y = std::floor(least.y + (px(kPlotHead) - frame_height) / 2 + px(2));
-  const auto width = [&](std::string_view words) {
-    return text_size(words).x + ImGui::GetStyle().FramePadding.x * 2 + px(6);
+  const auto width = [&](std::string_view label) {
+    return text_size(label).x + ImGui::GetStyle().FramePadding.x * 2 + px(6);
   };
   const float add = width("+ plot"), fit = width("Fit"), follow = width("Follow"), between = px(4);
   const float buttons = greatest.x - px(kRightEdge) - add - fit - follow - 2 * between;
   const auto length = strings::format_duration(frame.time.shown.length());
-  const std::string words =
+  const std::string text =
       selection.range
           ? strings::format_duration(selection.range->second - selection.range->first) + " marked"
           : length + " shown";
-  if (least.x + px(18) + text_size(words).x < buttons - px(6))
-    draw_text(list, {least.x + px(18), y + (frame_height - ImGui::GetFontSize()) / 2}, words,
+  if (least.x + px(18) + text_size(text).x < buttons - px(6))
+    draw_text(list, {least.x + px(18), y + (frame_height - ImGui::GetFontSize()) / 2}, text,
               selection.range ? theme().accent : theme().muted);
   ImGui::SetCursorScreenPos({std::floor(buttons), y});
   ButtonStyle look;
@@ -153,9 +153,9 @@ void PlotsPanel::draw_header(FrameContext& frame) {
   }
   ImGui::SameLine(0, between);
   if (button("Fit", {}, "Show the whole run  Double-click a plot")) {
-    const TimeRange all = full_range(frame.view.end);
-    selection.from = all.from;
-    selection.to = all.to;
+    const TimeRange whole_run = full_range(frame.view.end);
+    selection.from = whole_run.from;
+    selection.to = whole_run.to;
     selection.follow = false;
   }
   ImGui::SameLine(0, between);
@@ -187,7 +187,7 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
   }
   const ImVec2 mouse = ImGui::GetIO().MousePos;
   const bool hovered = ImGui::IsItemHovered();
-  bool said = false;
+  bool tooltip_shown = false;
   for (const MarkGlyph& glyph : frame.marks) {
     const ImVec2 center{std::floor(glyph.x) + 0.5f, middle};
     paint_event_marker(list, glyph.kind, center, px(4));
@@ -197,23 +197,23 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
                                                                            : "violation";
     add_test_probe("mark:" + kind, {center.x - px(5), middle - px(5)},
                    {center.x + px(5), middle + px(5)});
-    if (hovered && !said && std::abs(mouse.x - center.x) < px(5)) {
+    if (hovered && !tooltip_shown && std::abs(mouse.x - center.x) < px(5)) {
       tooltip(glyph_text(frame.view.line, glyph));
-      said = true;
+      tooltip_shown = true;
     }
   }
   for (const FaultBand& band : frame.bands) {
     const float left = std::max(lane.left, frame.time.x(band.from)),
                 right = std::min(lane.right, frame.time.x(std::min(band.to, frame.view.end)));
     add_test_probe("band:" + band.text, {left, middle - px(3)}, {right, middle + px(3)});
-    if (hovered && !said && mouse.x >= left && mouse.x < right) {
+    if (hovered && !tooltip_shown && mouse.x >= left && mouse.x < right) {
       tooltip(band_text(band, frame.view.end) + wall_time_tooltip(frame.view.run, band.from));
-      said = true;
+      tooltip_shown = true;
     }
   }
-  if (hovered && !said && frame.time.at(mouse.x) <= frame.view.end)
-    tooltip(strings::format_exact_time(frame.time.at(mouse.x)) +
-            wall_time_tooltip(frame.view.run, frame.time.at(mouse.x)));
+  if (hovered && !tooltip_shown && frame.time.time_at(mouse.x) <= frame.view.end)
+    tooltip(strings::format_exact_time(frame.time.time_at(mouse.x)) +
+            wall_time_tooltip(frame.view.run, frame.time.time_at(mouse.x)));
   if (frame.selection.range) {
     const auto [from, to] = *frame.selection.range;
     const float left = std::max(lane.left, frame.time.x(from)),
@@ -244,10 +244,10 @@ void PlotsPanel::draw_list(FrameContext& frame) {
   for (std::size_t i = 0; i < plots.size(); ++i) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     // Skip plots that are scrolled out of view.
-    const bool seen =
+    const bool visible =
         plots[i].height == 0 || ImGui::IsRectVisible(at, {greatest.x, at.y + plots[i].height});
     ImGui::PushID(static_cast<int>(i));
-    if (seen) draw_plot(frame, i);
+    if (visible) draw_plot(frame, i);
     ImGui::SetCursorScreenPos(at);
     ImGui::Dummy({1, std::max(0.0f, plots[i].height - ImGui::GetStyle().ItemSpacing.y)});
     ImGui::PopID();
@@ -278,10 +278,10 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
   }
   const float top = area.top - px(kLane) - px(1), left = area.left - px(40),
               right = area.right + px(10);
-  const auto pill = [&](float x, const std::string& words, Color back, Color front) {
+  const auto pill = [&](float x, const std::string& text, Color back, Color front) {
     // It is drawn in the lane above.
     list.PushClipRect({left, top}, {right + px(4), area.bottom}, false);
-    const Area box = paint_pill(list, x, top, left, right, words, back, front);
+    const Area box = paint_pill(list, x, top, left, right, text, back, front);
     list.PopClipRect();
     return box;
   };

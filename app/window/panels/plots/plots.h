@@ -23,7 +23,7 @@ struct PlotsPanel {
   // while the lab's defaults apply.
   std::vector<std::string> plot_spec_lines() const;
   void set_plot_spec_lines(const std::vector<std::string>& lines);
-  void add(const std::string& metric);  // Appends the plot if it is new, and scrolls to it.
+  void add_plot(const std::string& metric);  // Appends the plot if it is new, and scrolls to it.
 
   // Everything below is UI state only.
   struct PlotState {

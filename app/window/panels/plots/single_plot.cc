@@ -112,11 +112,11 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
                                .log = plot_state.spec.log,
                                .hues = hues});
   if (std::isnan(folded.least)) {
-    const std::string words = info == nullptr
-                                  ? "This run has no metric " + plot_state.spec.name + "."
-                              : plot_state.hidden.empty() ? "no samples in this time span"
-                                                          : "all lines are hidden";
-    draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, words,
+    const std::string text = info == nullptr
+                                 ? "This run has no metric " + plot_state.spec.name + "."
+                             : plot_state.hidden.empty() ? "no samples in this time span"
+                                                         : "all lines are hidden";
+    draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, text,
               theme().faint, ui().fonts.small, 0.5f);
   }
   draw_legend(frame, plot_state);
@@ -294,10 +294,10 @@ void PlotsPanel::draw_role_strips(FrameContext& frame, std::size_t i, float top,
   float y = plot_state.area.top;
   std::vector<std::vector<RoleRow>> others;
   for (std::size_t s = 1; s < frame.sources.size(); ++s) {
-    TimeAxis own = frame.time;
-    own.shown = {frame.time.shown.from - frame.sources[s].shift,
-                 frame.time.shown.to - frame.sources[s].shift};
-    others.push_back(fold(*frame.sources[s].line, own, frame.sources[s].line->end()));
+    TimeAxis axis = frame.time;
+    axis.shown = {frame.time.shown.from - frame.sources[s].shift,
+                  frame.time.shown.to - frame.sources[s].shift};
+    others.push_back(fold(*frame.sources[s].line, axis, frame.sources[s].line->end()));
   }
   for (const RoleRow& line : rows) {
     draw_text(list, {plot_state.whole.left + px(18), y + (row - ui().fonts.small->FontSize) / 2},

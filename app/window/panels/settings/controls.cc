@@ -126,10 +126,10 @@ std::optional<std::string> slider_control(const ControlRow& row, const SettingIn
       static_cast<float>(a.fraction_of(knobs == 2 ? low : setting_to_number(info, value))),
       static_cast<float>(a.fraction_of(high))};
   const float before[2] = {parts[0], parts[1]};
-  const bool held =
+  const bool active =
       slider_track(row.label, parts, knobs, row.tip + (a.logarithmic ? kEqualFactors : ""));
   const bool moved = parts[0] != before[0] || (knobs == 2 && parts[1] != before[1]);
-  if (held && moved) {
+  if (active && moved) {
     holding.key = how.key;
     holding.typing = false;
     // The other end keeps its exact value.
@@ -140,7 +140,7 @@ std::optional<std::string> slider_control(const ControlRow& row, const SettingIn
                         : format_setting_range(
                               info, low, std::max(low, a.value_at(static_cast<double>(parts[1]))));
   }
-  if (held || !mine) return std::nullopt;
+  if (active || !mine) return std::nullopt;
   const std::string chosen = holding.value;
   holding = {};
   return chosen != how.value ? std::optional(chosen) : std::nullopt;
@@ -192,12 +192,12 @@ std::string validate_node_count(const void*, std::string_view, std::string_view 
 }  // namespace
 
 void draw_section_heading_if_new(const SettingInfo& info, std::string& part) {
-  const std::string words = setting_section_label(info.name);
-  if (words == part) return;
-  part = words;
-  if (words.empty()) return;
+  const std::string text = setting_section_label(info.name);
+  if (text == part) return;
+  part = text;
+  if (text.empty()) return;
   gap(6);
-  muted_text(words);
+  muted_text(text);
 }
 
 std::optional<std::string> setting_control(const SettingInfo& info, const ControlOptions& how,

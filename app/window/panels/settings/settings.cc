@@ -70,19 +70,19 @@ std::vector<SettingsPanel::TargetGroup> SettingsPanel::target_groups(
     const RunView& view, const Selection& selection) const {
   std::vector<TargetGroup> parts;
   for (const auto& info : view.run.header().nodes) {
-    const bool one = selection.node != core::kNobody && only_node_;
-    if (one && info.id != selection.node) continue;
-    const std::string name = one ? info.name : info.group;
+    const bool single_node = selection.node != core::kNobody && only_node_;
+    if (single_node && info.id != selection.node) continue;
+    const std::string name = single_node ? info.name : info.group;
     auto it = std::find_if(parts.begin(), parts.end(),
                            [&](const TargetGroup& p) { return p.name == name; });
     if (it == parts.end()) {
       const world::Kind* const kind = catalog::find_kind(info.kind);
       if (kind == nullptr) continue;
-      it = parts.insert(parts.end(), TargetGroup{name, kind, {}, one ? info.kind : ""});
+      it = parts.insert(parts.end(), TargetGroup{name, kind, {}, single_node ? info.kind : ""});
     }
     it->nodes.push_back(info.id);
-    if (!one && !view.status.attempt) ++it->count;
-    if (!one)
+    if (!single_node && !view.status.attempt) ++it->count;
+    if (!single_node)
       it->who = it->who.empty() ? info.name
                                 : it->who.substr(0, it->who.find("\u2013")) + "\u2013" + info.name;
   }
@@ -92,7 +92,7 @@ std::vector<SettingsPanel::TargetGroup> SettingsPanel::target_groups(
 void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
   section_heading("Settings");
   if (view.run.header().nodes.empty()) return muted_text("This run has no nodes.");
-  const auto& values = tracker_.at(view);
+  const auto& values = tracker_.settings_at(view);
   auto parts = target_groups(view, selection);
   // Every setting is looked up for every node in every frame, so let one node represent all nodes
   // with the same settings.
@@ -133,13 +133,13 @@ void SettingsPanel::draw_group_settings(const RunView& view, const TargetGroup& 
                                         ActionQueue& actions) {
   std::vector<const SettingInfo*> shown;
   std::size_t hidden = 0, plain = 0, changed = 0;
-  const bool all = !search_.empty() || all_shown_[part.name];
+  const bool show_all = !search_.empty() || all_shown_[part.name];
   for (const auto& info : part.kind->settings) {
     if (info.flaw || !matches_search(info)) continue;
     // Settings made by the lab are worth showing, but do not count as changed.
     const GroupSettingValue now = group_value(info, values, part.nodes);
     changed += now.mixed || now.value != lab_value(part, info) ? 1 : 0;
-    if (all || plain < kAtFirst || now.changed || lab_value(part, info) != info.initial)
+    if (show_all || plain < kAtFirst || now.changed || lab_value(part, info) != info.initial)
       shown.push_back(&info);
     else ++hidden;
     ++plain;
@@ -165,10 +165,10 @@ void SettingsPanel::draw_group_settings(const RunView& view, const TargetGroup& 
     draw_section_heading_if_new(*info, head);
     draw_setting(part, *info, values, actions);
   }
-  if (search_.empty() && plain > kAtFirst && (hidden > 0 || all)) {
-    const std::string words = all ? "Fewer" : std::to_string(hidden) + " more";
+  if (search_.empty() && plain > kAtFirst && (hidden > 0 || show_all)) {
+    const std::string text = show_all ? "Fewer" : std::to_string(hidden) + " more";
     ImGui::PushID(part.name.c_str());
-    if (flat_button(words, "Settings of " + part.name)) all_shown_[part.name] = !all;
+    if (flat_button(text, "Settings of " + part.name)) all_shown_[part.name] = !show_all;
     ImGui::PopID();
   }
   ImGui::Unindent(px(16));
@@ -199,13 +199,13 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
   const auto readable = [](const std::string& length) {
     return display_value(duration_setting_info("", ""), length);
   };
-  const auto slider_of = [&](const char* label, const char* verb, const std::string& own,
+  const auto slider_of = [&](const char* label, const char* verb, const std::string& default_value,
                              const std::string& added, auto refuse_it, const std::string& tip) {
     const SettingInfo info = duration_setting_info(verb, "2s");
     const ControlOptions how{label, added, link.mixed, added != none, refuse_it, nullptr};
-    if (const auto chosen =
-            amount_control(label, info, how, holding_,
-                           readable(own) + (added != none ? " + " + readable(added) : ""), tip)) {
+    if (const auto chosen = amount_control(
+            label, info, how, holding_,
+            readable(default_value) + (added != none ? " + " + readable(added) : ""), tip)) {
       core::Duration length{};
       const bool off =
           *chosen == "off" || (core::parse(*chosen, length) && length == core::Duration{});
@@ -213,10 +213,10 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
     }
   };
   const world::LinkConfig& shape = view.lab.system.link;
-  const std::string own = world::delay_text(shape.delay, shape.distribution);
-  slider_of("added delay", "delay", own, world::delay_text(link.delay, link.distribution),
+  const std::string default_delay = world::delay_text(shape.delay, shape.distribution);
+  slider_of("added delay", "delay", default_delay, world::delay_text(link.delay, link.distribution),
             validate_delay,
-            "Added to every message's base delay of " + own +
+            "Added to every message's base delay of " + default_delay +
                 ".\nClick the value to type a distribution, such as pareto(1ms,2.5), to draw each "
                 "message's delay from.");
   slider_of("added jitter", "jitter", core::text(shape.jitter), core::text(link.jitter),
@@ -227,12 +227,12 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
   if (const ClientLoad load = total_client_load(view, values); load.known) {
     const SettingInfo info = load_setting_info();
     const std::string value = core::text(load.off ? 0.0 : load.rate);
-    const std::string words = load.off        ? "off"
-                              : load.own_pace ? "own pace"
-                                              : display_value(info, value);
+    const std::string text = load.off        ? "off"
+                             : load.own_pace ? "own pace"
+                                             : display_value(info, value);
     const ControlOptions how{"load", value, false, false, validate_rate, nullptr};
     if (const auto chosen = amount_control(
-            "load", info, how, holding_, words,
+            "load", info, how, holding_, text,
             "Total operations per second across all clients. `own pace`: each session starts its "
             "next operation when the previous one ends."))
       actions.issue_command("load " + (*chosen == "0" ? "off" : *chosen));
@@ -243,18 +243,18 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
 void SettingsPanel::draw_flaw_toggles(const std::vector<TargetGroup>& parts,
                                       const std::vector<NodeSettings>& values,
                                       ActionQueue& actions) {
-  std::size_t all = 0, on = 0;
+  std::size_t total = 0, on = 0;
   for (const auto& part : parts)
     for (const auto& info : part.kind->settings)
       if (info.flaw && matches_search(info)) {
-        ++all;
+        ++total;
         on += group_value(info, values, part.nodes).changed ? 1 : 0;
       }
-  if (all == 0) return;
+  if (total == 0) return;
   gap(4);
   bool open = flaws_open_ || !search_.empty();
   collapsible_header("known bugs to switch on", open,
-                     on > 0 ? std::to_string(on) + " on" : std::to_string(all),
+                     on > 0 ? std::to_string(on) + " on" : std::to_string(total),
                      on > 0 ? theme().warn : 0);
   if (search_.empty()) flaws_open_ = open;
   if (!open) return;

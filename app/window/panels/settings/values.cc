@@ -182,25 +182,25 @@ std::string singular(std::string noun) {
 
 std::string setting_label(std::string_view name) {
   const auto dot = name.rfind('.');
-  std::string words(dot == std::string_view::npos ? name : name.substr(dot + 1));
-  std::replace(words.begin(), words.end(), '_', ' ');
-  return words;
+  std::string text(dot == std::string_view::npos ? name : name.substr(dot + 1));
+  std::replace(text.begin(), text.end(), '_', ' ');
+  return text;
 }
 
-bool matches_setting_search(std::string_view all, std::string_view part) {
+bool matches_setting_search(std::string_view haystack, std::string_view part) {
   const auto low = [](char c) { return c == '_' ? ' ' : strings::to_lower(c); };
-  return std::search(all.begin(), all.end(), part.begin(), part.end(),
-                     [&](char a, char b) { return low(a) == low(b); }) != all.end();
+  return std::search(haystack.begin(), haystack.end(), part.begin(), part.end(),
+                     [&](char a, char b) { return low(a) == low(b); }) != haystack.end();
 }
 
 std::string setting_section_label(std::string_view name) {
-  std::string words;
-  if (name.starts_with("flaw.")) return words;
+  std::string text;
+  if (name.starts_with("flaw.")) return text;
   for (const char c : core::setting_prefix(name)) {
-    if (c == '.') words += " \u00b7 ";
-    else words += c == '_' ? ' ' : c;
+    if (c == '.') text += " \u00b7 ";
+    else text += c == '_' ? ' ' : c;
   }
-  return words;
+  return text;
 }
 
 namespace {
@@ -234,10 +234,6 @@ void apply_setting(NodeSettings& values, const world::Kind& kind, std::string_vi
       values[info.name] = canonical_value(info, value);
 }
 
-bool is_load_generator(const world::Kind& kind) {
-  return kind.check_setting("rate", "1").empty() && kind.check_setting("active", "on").empty();
-}
-
 }  // namespace
 
 world::System initial_system(const RunView& view) {
@@ -268,7 +264,7 @@ void SettingsTracker::begin(const RunView& view) {
   first_ = values_;
 }
 
-const std::vector<NodeSettings>& SettingsTracker::at(const RunView& view) {
+const std::vector<NodeSettings>& SettingsTracker::settings_at(const RunView& view) {
   const auto& changes = view.line.setting_change_rows();
   const auto count = static_cast<std::size_t>(
       std::lower_bound(changes.begin(), changes.end(), view.moment.rows) - changes.begin());
@@ -287,21 +283,21 @@ const std::vector<NodeSettings>& SettingsTracker::at(const RunView& view) {
 
 GroupSettingValue group_value(const SettingInfo& info, const std::vector<NodeSettings>& values,
                               const std::vector<core::NodeId>& nodes) {
-  GroupSettingValue all;
+  GroupSettingValue result;
   bool first = true;
   for (const auto id : nodes) {
     const auto it = values[id - 1].find(info.name);
     if (it == values[id - 1].end()) continue;
-    if (first) all.value = it->second;
-    all.mixed = all.mixed || all.value != it->second;
+    if (first) result.value = it->second;
+    result.mixed = result.mixed || result.value != it->second;
     first = false;
   }
-  all.changed = all.mixed || all.value != canonical_value(info, info.initial);
-  return all;
+  result.changed = result.mixed || result.value != canonical_value(info, info.initial);
+  return result;
 }
 
 LinkDelaySetting link_delay_setting(const RunView& view) {
-  LinkDelaySetting all;
+  LinkDelaySetting result;
   const std::size_t nodes = view.run.header().nodes.size(),
                     pairs = nodes < 2 ? 0 : nodes * (nodes - 1);
   bool first = true;
@@ -311,16 +307,16 @@ LinkDelaySetting link_delay_setting(const RunView& view) {
     if (its.delay == core::Duration{} && its.jitter == core::Duration{} && its.distribution.empty())
       continue;
     ++found;
-    if (!first && (all.delay != its.delay || all.jitter != its.jitter ||
-                   all.distribution != its.distribution))
-      all.mixed = true;
-    all.distribution = its.distribution;
-    all.delay = std::max(all.delay, link.faults.delay);
-    all.jitter = std::max(all.jitter, link.faults.jitter);
+    if (!first && (result.delay != its.delay || result.jitter != its.jitter ||
+                   result.distribution != its.distribution))
+      result.mixed = true;
+    result.distribution = its.distribution;
+    result.delay = std::max(result.delay, link.faults.delay);
+    result.jitter = std::max(result.jitter, link.faults.jitter);
     first = false;
   }
-  all.mixed = all.mixed || (found != 0 && found != pairs);
-  return all;
+  result.mixed = result.mixed || (found != 0 && found != pairs);
+  return result;
 }
 
 ClientLoad total_client_load(const RunView& view, const std::vector<NodeSettings>& values) {
@@ -328,10 +324,11 @@ ClientLoad total_client_load(const RunView& view, const std::vector<NodeSettings
   bool any = false;
   for (const auto& info : view.run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(info.kind);
-    if (kind == nullptr || !is_load_generator(*kind)) continue;
+    if (kind == nullptr || !kind->descriptor.generates_load()) continue;
     load.known = true;
     const NodeSettings& its = values[info.id - 1];
-    const auto active = its.find("active"), rate = its.find("rate");
+    const core::LoadSettings& named = kind->descriptor.load;
+    const auto active = its.find(named.active), rate = its.find(named.rate);
     if (active == its.end() || active->second != "true") continue;
     any = true;
     double share = 0;

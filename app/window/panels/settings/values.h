@@ -39,7 +39,7 @@ std::string setting_label(std::string_view name);
 std::string setting_section_label(std::string_view name);
 
 // Substring search for settings: case-insensitive, and a space matches `_`.
-bool matches_setting_search(std::string_view all, std::string_view part);
+bool matches_setting_search(std::string_view haystack, std::string_view part);
 
 // The run's system at its start: the lab's, with the settings that the run was started with.
 world::System initial_system(const RunView& view);
@@ -50,7 +50,7 @@ using NodeSettings = std::map<std::string, std::string, std::less<>>;
 class SettingsTracker {
  public:
   // Indexed by node ID - 1: every setting that the node's kind declares.
-  const std::vector<NodeSettings>& at(const RunView& view);
+  const std::vector<NodeSettings>& settings_at(const RunView& view);
   // The same at the start of the run, as set by the lab.
   const std::vector<NodeSettings>& initial_values() const { return first_; }
 

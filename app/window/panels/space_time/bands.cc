@@ -70,20 +70,20 @@ class BandPainter {
     for (std::size_t begin = 0, end = 0; begin < slices_.size(); begin = end) {
       const auto same = look_of(begin);
       for (++end; end < slices_.size() && look_of(end) == same;) ++end;
-      const auto [tone, settled, all] = same;
+      const auto [tone, settled, total] = same;
       const float x0 = left_of(begin), x1 = right_of(end - 1),
                   strength = tone == StateIndicator::Severity::usual ? 0.22f : 0.4f;
       if (settled > 0)
         list_.AddRectFilled({x0, bottom_ - settled}, {x1, bottom_},
                             faded(severity_color(tone), strength));
-      if (all > settled)
-        list_.AddRectFilled({x0, bottom_ - all}, {x1, bottom_ - settled},
+      if (total > settled)
+        list_.AddRectFilled({x0, bottom_ - total}, {x1, bottom_ - settled},
                             faded(theme().warn, 0.16f));
     }
   }
 
   // Names each state where it begins, if it lasts long enough. The usual state is named only once.
-  void label(LabelPlacer& space) const {
+  void paint_state_labels(LabelPlacer& space) const {
     ImFont* const font = ui().fonts.small;
     bool named = false;
     for (std::size_t begin = 0, end = 0; begin < slices_.size(); begin = end) {
@@ -156,7 +156,7 @@ void paint_insides_bands(ImDrawList& list, const SpaceTimePaintInput& picture) {
 
 void label_insides_bands(ImDrawList& list, const SpaceTimePaintInput& picture, LabelPlacer& space) {
   for (const Lane& lane : picture.lanes.all)
-    if (has_visible_band(lane, picture)) BandPainter(list, picture, lane).label(space);
+    if (has_visible_band(lane, picture)) BandPainter(list, picture, lane).paint_state_labels(space);
 }
 
 }  // namespace window

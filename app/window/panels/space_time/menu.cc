@@ -28,9 +28,9 @@ void SpaceTimePanel::draw_menu(const RunView& view, Selection& selection, Action
       if (menu_item("Fork at " + strings::format_time(menu_at_)))
         actions.enqueue(Fork{std::min(menu_at_, view.end)});
       if (menu_item("See the whole run")) {
-        const TimeRange all = full_range(view.end);
-        selection.from = all.from;
-        selection.to = all.to;
+        const TimeRange whole_run = full_range(view.end);
+        selection.from = whole_run.from;
+        selection.to = whole_run.to;
         selection.follow = false;
       }
     }

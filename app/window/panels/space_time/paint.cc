@@ -121,14 +121,14 @@ class SpaceTimePainter {
                           px(2));
     }
     ImFont* const font = ui().fonts.small;
-    const std::string words = strings::format_count(static_cast<double>(count.all));
+    const std::string text = strings::format_count(static_cast<double>(count.all));
     const float room = greatest.x - least.x - px(6), tall = greatest.y - least.y;
-    if (tall >= font->FontSize && text_size(words, font).x <= room)
+    if (tall >= font->FontSize && text_size(text, font).x <= room)
       draw_text(list_,
-                {(least.x + greatest.x) / 2, (least.y + greatest.y - font->FontSize) / 2 - 1},
-                words, faded(theme().text, part), font, 0.5f);
+                {(least.x + greatest.x) / 2, (least.y + greatest.y - font->FontSize) / 2 - 1}, text,
+                faded(theme().text, part), font, 0.5f);
     add_test_probe(
-        "traffic:" + lane.name + ":" + words +
+        "traffic:" + lane.name + ":" + text +
             (count.failed > 0 ? ", " + strings::format_integer(count.failed) + " failed" : ""),
         least, greatest);
   }
@@ -202,17 +202,17 @@ class SpaceTimePainter {
     const float moment =
         safe_clamp(p_.time.x(p_.view.at), p_.time.left + pill, p_.time.right - pill);
     float free_from = p_.time.left;
-    for (const auto& [glyph, words] : marks) {
+    for (const auto& [glyph, text] : marks) {
       const Color color =
           glyph.kind == timeline::Mark::Kind::violation ? theme().bad : theme().warn;
       const float x = std::floor(glyph.x) + 0.5f;
       add_test_probe("mark:" + glyph_text(line_, glyph, 1), {x - px(4), p_.label_y},
                      {x + px(4), p_.bottom});
-      const float width = text_size(words, ui().fonts.small).x;
+      const float width = text_size(text, ui().fonts.small).x;
       const float at = std::max(p_.time.left, std::min(x - px(2), p_.time.right - width));
       const bool meets_pill = at < moment + pill && at + width > moment - pill;
       if (at < free_from || width > (p_.time.right - p_.time.left) / 3 || meets_pill) continue;
-      draw_text(list_, {at, p_.label_y}, words, color, ui().fonts.small);
+      draw_text(list_, {at, p_.label_y}, text, color, ui().fonts.small);
       free_from = at + width + px(12);
     }
   }
@@ -225,29 +225,29 @@ class SpaceTimePainter {
     for (const float x : {x0, x1})
       list_.AddLine({x, p_.top}, {x, p_.bottom}, theme().accent, px(1));
     const std::size_t rows = line_.first_row_after(to) - line_.first_row_after(from);
-    const std::string words = strings::format_duration(to - from) + " \u00b7 " +
-                              strings::format_count(static_cast<double>(rows)) + " events";
-    const float half = text_size(words, ui().fonts.small).x / 2 + px(8);
+    const std::string text = strings::format_duration(to - from) + " \u00b7 " +
+                             strings::format_count(static_cast<double>(rows)) + " events";
+    const float half = text_size(text, ui().fonts.small).x / 2 + px(8);
     if (x1 - x0 < half) return;
     const float middle = (x0 + x1) / 2;
     list_.AddRectFilled({middle - half, p_.bottom - px(22)}, {middle + half, p_.bottom - px(4)},
                         theme().raised, px(4));
-    draw_text(list_, {middle, p_.bottom - px(20)}, words, theme().text, ui().fonts.small, 0.5f);
+    draw_text(list_, {middle, p_.bottom - px(20)}, text, theme().text, ui().fonts.small, 0.5f);
   }
 
   void paint_playhead() {
     const float x = p_.time.x(p_.view.at);
     if (x < p_.time.left || x > p_.time.right) return;
     list_.AddLine({x, p_.label_y + px(10)}, {x, p_.bottom}, theme().text, px(1.5f));
-    const std::string words = strings::format_time(p_.view.at);
+    const std::string text = strings::format_time(p_.view.at);
     ImFont* const font = ui().fonts.small_mono;
-    const ImVec2 size = text_size(words, font);
+    const ImVec2 size = text_size(text, font);
     const float left =
         safe_clamp(x - size.x / 2 - px(7), p_.time.left, p_.time.right - size.x - px(14));
     const ImVec2 least{std::floor(left), p_.label_y - px(2)},
         greatest{std::floor(left + size.x + px(14)), p_.label_y + size.y + px(3)};
     list_.AddRectFilled(least, greatest, theme().text, px(3));
-    draw_text(list_, {least.x + px(7), p_.label_y}, words, theme().ground, font);
+    draw_text(list_, {least.x + px(7), p_.label_y}, text, theme().ground, font);
     add_test_probe("moment", least, greatest);
   }
 

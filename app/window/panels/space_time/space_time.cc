@@ -40,7 +40,7 @@ void SpaceTimePanel::draw(const RunView& view, Selection& selection, ActionQueue
   if (nodes.empty() || view.line.rows() == 0)
     return empty("Nothing has happened yet. Press Play to see each message as an arrow.");
   filter_.update(view, selection.filter);
-  faults_.read(view.line);
+  faults_.catch_up(view.line);
   // Their names determine the width.
   if (lanes_.of_node.size() != nodes.size()) lanes_ = make_lanes(nodes, folded_, 0, 1, 1, 1);
   const PanelLayout at = compute_layout();
@@ -56,9 +56,9 @@ void SpaceTimePanel::draw(const RunView& view, Selection& selection, ActionQueue
 
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.PushClipRect({at.least.x, at.label_y - px(6)}, at.greatest, true);
-  const bool all = !only_ && shapes_.detail < 1;
+  const bool show_all = !only_ && shapes_.detail < 1;
   const auto* const traffic =
-      all ? &traffic_.slices(view.line, time_.shown, time_.duration_of(px(40))) : nullptr;
+      show_all ? &traffic_.slices(view.line, time_.shown, time_.duration_of(px(40))) : nullptr;
   const auto& insides =
       insides_.slices(view.line, time_.shown, time_.duration_of(px(kInsidesSlice)));
   paint_space_time(
@@ -121,11 +121,10 @@ void SpaceTimePanel::draw_header(const RunView& view, Selection& selection, cons
     left = ImGui::GetItemRectMax().x + px(14);
   }
   if (shapes_.detail <= 0) {
-    const std::string words =
-        strings::format_count(static_cast<double>(shapes_.events)) +
-        " events. The boxes count messages; red: failed. Ctrl+wheel zooms in.";
-    if (text_size(words, ui().fonts.small).x < right - left)
-      draw_text(*ImGui::GetWindowDrawList(), {left, y}, words, theme().muted, ui().fonts.small);
+    const std::string text = strings::format_count(static_cast<double>(shapes_.events)) +
+                             " events. The boxes count messages; red: failed. Ctrl+wheel zooms in.";
+    if (text_size(text, ui().fonts.small).x < right - left)
+      draw_text(*ImGui::GetWindowDrawList(), {left, y}, text, theme().muted, ui().fonts.small);
     return;
   }
   draw_legend(view, left, right, y);
@@ -252,7 +251,7 @@ void SpaceTimePanel::handle_wheel(const RunView& view, Selection& selection,
   moved.from = time_.shown.from;
   moved.to = time_.shown.to;
   moved.follow = false;
-  scroll_ += handle_time_wheel(view, moved, time_.at(io.MousePos.x), lanes_.height > room);
+  scroll_ += handle_time_wheel(view, moved, time_.time_at(io.MousePos.x), lanes_.height > room);
   scroll_ = std::clamp(scroll_, 0.0f, std::max(0.0f, lanes_.height - room));
   if (const TimeRange next{moved.from, moved.to}; next != time_.shown)
     set_time_range(selection, next);
@@ -274,16 +273,17 @@ void SpaceTimePanel::on_drag(const RunView& view, Selection& selection, ActionQu
   if (!moved_) return;
   if (hold_ == DragMode::range) {
     const core::Time now =
-        std::clamp(time_.at(io.MousePos.x), core::kStart, std::max(core::kStart, view.end));
+        std::clamp(time_.time_at(io.MousePos.x), core::kStart, std::max(core::kStart, view.end));
     const core::Time was = std::clamp(drag_start_, core::kStart, std::max(core::kStart, view.end));
     selection.range = std::minmax(was, now);
   } else if (hold_ == DragMode::moment) {
     const core::Time to =
-        std::clamp(time_.at(io.MousePos.x), core::kStart, std::max(core::kStart, view.end));
+        std::clamp(time_.time_at(io.MousePos.x), core::kStart, std::max(core::kStart, view.end));
     if (to != view.at) actions.enqueue(Seek{to});
   } else if (hold_ == DragMode::pan) {
     // Keep the pressed point under the mouse.
-    set_time_range(selection, panned(time_.shown, drag_start_ - time_.at(io.MousePos.x), view.end));
+    set_time_range(selection,
+                   panned(time_.shown, drag_start_ - time_.time_at(io.MousePos.x), view.end));
     scroll_ -= io.MouseDelta.y;
   }
 }
@@ -294,7 +294,7 @@ void SpaceTimePanel::on_click(const RunView& view, Selection& selection, ActionQ
     return;
   }
   selection.row = timeline::kNone;
-  actions.enqueue(Seek{std::clamp(time_.at(ImGui::GetIO().MousePos.x), core::kStart,
+  actions.enqueue(Seek{std::clamp(time_.time_at(ImGui::GetIO().MousePos.x), core::kStart,
                                   std::max(core::kStart, view.end))});
 }
 
@@ -306,7 +306,7 @@ void SpaceTimePanel::handle_mouse(const RunView& view, Selection& selection, Act
                        ImGuiButtonFlags_MouseButtonRight);
   add_test_probe("ground", {at.names, at.top}, {at.greatest.x - px(20), at.bottom});
   const ImGuiIO& io = ImGui::GetIO();
-  const bool over = ImGui::IsItemHovered(), held = ImGui::IsItemActive();
+  const bool over = ImGui::IsItemHovered(), active = ImGui::IsItemActive();
   if (over) handle_wheel(view, selection, at);
   if (ImGui::IsItemActivated()) {
     // The current time's line and its label.
@@ -316,9 +316,9 @@ void SpaceTimePanel::handle_mouse(const RunView& view, Selection& selection, Act
             : on_moment && io.MouseDown[0] ? DragMode::moment
                                            : DragMode::pan;
     moved_ = false;
-    drag_start_ = time_.at(io.MousePos.x);
+    drag_start_ = time_.time_at(io.MousePos.x);
   }
-  if (held && !io.MouseDown[1]) on_drag(view, selection, actions);
+  if (active && !io.MouseDown[1]) on_drag(view, selection, actions);
   hovered_ = over && hold_ == DragMode::nothing
                  ? hit_test(shapes_, io.MousePos.x, io.MousePos.y, px(kReach))
                  : hovered_;
@@ -329,7 +329,7 @@ void SpaceTimePanel::handle_mouse(const RunView& view, Selection& selection, Act
     if (!moved_ && over && io.MouseReleased[0] && !was_range) on_click(view, selection, actions);
     if (!moved_ && over && io.MouseReleased[1]) {
       menu_row_ = hit_test(shapes_, io.MousePos.x, io.MousePos.y, px(kReach));
-      menu_at_ = time_.at(io.MousePos.x);
+      menu_at_ = time_.time_at(io.MousePos.x);
       menu_node_ = core::kNobody;
       for (const Lane& lane : lanes_.all)
         if (std::abs(io.MousePos.y - lane.y) < lane.height / 2) menu_node_ = lane.nodes.front();

@@ -33,7 +33,7 @@ struct SpaceTimePanel {
   bool is_too_dense(const RunView& view, const TimeRange& stretch, float width) const;
   std::optional<core::Time> center_time(const RunView& view, const Selection& selection);
   float draw_range_chips(const RunView& view, Selection& selection, float x, float y, float right);
-  bool draw_chip(const std::string& words, const std::string& tip, float& x, float y,
+  bool draw_chip(const std::string& label, const std::string& tip, float& x, float y,
                  float right) const;
 
   PanelLayout compute_layout() const;

@@ -37,7 +37,7 @@ void SpaceTimePanel::follow_subject(const RunView& view, Selection& selection) {
     zoom_ = selection.only->what == requests::Focus::Kind::request ? ZoomMode::close
                                                                    : ZoomMode::automatic;
   }
-  only_->read();
+  only_->scan_more_rows();
 }
 
 bool SpaceTimePanel::is_too_dense(const RunView& view, const TimeRange& stretch,
@@ -62,8 +62,8 @@ std::optional<core::Time> SpaceTimePanel::center_time(const RunView& view,
     close_text_ = "the selected event";
     return view.run.at(selection.row).event.at;
   }
-  decisive_.read(view.line);
-  const TurningPoint* const last = decisive_.last(view.at);
+  decisive_.catch_up(view.line);
+  const TurningPoint* const last = decisive_.latest_at(view.at);
   const bool news =
       !view.playing || !view.slowed.empty() || (last != nullptr && view.at - last->at < kNews);
   if (!news) return std::nullopt;
@@ -116,16 +116,16 @@ TimeRange SpaceTimePanel::choose_time_range(const RunView& view, Selection& sele
 }
 
 // A label in a rounded frame with a cross. Returns true when clicked.
-bool SpaceTimePanel::draw_chip(const std::string& words, const std::string& tip, float& x, float y,
+bool SpaceTimePanel::draw_chip(const std::string& label, const std::string& tip, float& x, float y,
                                float right) const {
   const float icon = px(11), height = ImGui::GetFrameHeight() - px(4);
   ImFont* const font = ui().fonts.small;
   const std::string fits = ellipsize_to_width(
-      words, std::max(px(40), std::min(px(300), right - x - px(30) - icon)), font);
+      label, std::max(px(40), std::min(px(300), right - x - px(30) - icon)), font);
   const ImVec2 least{x, std::floor(y + px(2))},
       greatest{x + text_size(fits, font).x + icon + px(26), least.y + height};
   ImGui::SetCursorScreenPos(least);
-  const std::string id = "##chip" + words;
+  const std::string id = "##chip" + label;
   const bool pressed = invisible_button(id.c_str(), {greatest.x - least.x, height});
   const bool hovered = ImGui::IsItemHovered();
   tooltip(tip);
@@ -135,7 +135,7 @@ bool SpaceTimePanel::draw_chip(const std::string& words, const std::string& tip,
             theme().text, font);
   draw_icon(list, Icon::close, {greatest.x - px(9) - icon / 2, least.y + height / 2}, icon,
             hovered ? theme().text : theme().muted);
-  add_test_probe("chip:" + words, least, greatest);
+  add_test_probe("chip:" + label, least, greatest);
   x = greatest.x + px(10);
   return pressed;
 }
@@ -147,25 +147,25 @@ float SpaceTimePanel::draw_range_chips(const RunView& view, Selection& selection
   if (only_) {
     using What = requests::Focus::Kind;
     const requests::Focus& subject = only_->focus();
-    const std::string words = (subject.what == What::request ? "only the request "
-                               : subject.what == What::key   ? "only the key "
-                                                             : "only ") +
-                              subject.name;
-    if (draw_chip(words, "Show everything again", x, y, right)) {
+    const std::string text = (subject.what == What::request ? "only the request "
+                              : subject.what == What::key   ? "only the key "
+                                                            : "only ") +
+                             subject.name;
+    if (draw_chip(text, "Show everything again", x, y, right)) {
       selection.only.reset();
       zoom_ = ZoomMode::automatic;
     }
   }
   was_close_ = !close_text_.empty();
   if (was_close_) {
-    std::string words = "close-up: " + close_text_;
+    std::string text = "close-up: " + close_text_;
     // The stage shows a later moment.
     if (view.at > time_.shown.to)
-      words +=
+      text +=
           " \u00b7 " +
           strings::format_duration(view.at - (close_moment_ ? close_moment_->at : time_.shown.to)) +
           " ago";
-    if (draw_chip(words, "Show the same time span as the plots", x, y, right))
+    if (draw_chip(text, "Show the same time span as the plots", x, y, right))
       zoom_ = ZoomMode::shared;
   } else if (is_too_dense(view, time_.shown, time_.right - time_.left)) {
     ImGui::SetCursorScreenPos({x, y});

@@ -15,12 +15,12 @@ namespace {
 
 std::string event_tooltip_text(const timeline::Timeline& line, const SpaceTimeShapes& shapes,
                                const timeline::CausalCone& cone, std::uint32_t row) {
-  std::string words = event_details(line, row);
+  std::string text = event_details(line, row);
   for (const std::string& more :
        {outcome_text(line, shapes, row),
         causal_order_text(cone, line.recording().at(row).event.node, row)})
-    if (!more.empty()) words += "\n" + more;
-  return words;
+    if (!more.empty()) text += "\n" + more;
+  return text;
 }
 
 // The role of a lane's node at that time.
@@ -56,17 +56,17 @@ std::string SpaceTimePanel::tooltip_at(const RunView& view, ImVec2 mouse,
   if (on_moment)
     return "Current time\n" + strings::format_exact_time(view.at) +
            wall_time_tooltip(view.run, view.at);
-  const core::Time then = time_.at(mouse.x);
+  const core::Time then = time_.time_at(mouse.x);
   if (mouse.y > at.bottom || then < core::kStart || then > view.end) return "";
   for (const Lane& lane : lanes_.all)
     if (!lane.folded && std::abs(mouse.y - lane.y) < px(5))
-      if (const std::string words = role_tooltip_text(view, lane, time_, then); !words.empty())
-        return words;
-  std::string words;
+      if (const std::string text = role_tooltip_text(view, lane, time_, then); !text.empty())
+        return text;
+  std::string text;
   for (const FaultBand& band : faults_.bands(view.line, time_, view.end))
     if (band.node == core::kNobody && then >= band.from && then < band.to && mouse.y > at.top)
-      words += (words.empty() ? "" : "\n") + band_text(band, view.end);
-  return words;
+      text += (text.empty() ? "" : "\n") + band_text(band, view.end);
+  return text;
 }
 
 void SpaceTimePanel::draw_tooltip(const RunView& view, const PanelLayout& at,
@@ -74,13 +74,14 @@ void SpaceTimePanel::draw_tooltip(const RunView& view, const PanelLayout& at,
   if (hold_ != DragMode::nothing || ImGui::IsPopupOpen("space-time menu")) return;
   const ImVec2 mouse = ImGui::GetIO().MousePos;
   if (!ImGui::IsWindowHovered() || mouse.x < at.names || mouse.y < at.label_y - px(6)) return;
-  std::string words = tooltip_at(view, mouse, at);
+  std::string text = tooltip_at(view, mouse, at);
   for (const Lane& lane : lanes_.all)
     if (hovered_ == kNoRow && mouse.y < lane.y - px(5) && mouse.y > lane.y - band_height(lane))
-      if (const std::string state = insides_tooltip_text(view, lane, insides, time_.at(mouse.x));
+      if (const std::string state =
+              insides_tooltip_text(view, lane, insides, time_.time_at(mouse.x));
           !state.empty())
-        words += (words.empty() ? "" : "\n") + state;
-  if (!words.empty()) draw_tooltip_with_heading(words);
+        text += (text.empty() ? "" : "\n") + state;
+  if (!text.empty()) draw_tooltip_with_heading(text);
 }
 
 }  // namespace window

@@ -18,31 +18,32 @@ using Figure = DrawnBadge::IconKind;
 DrawnBadge hash_ring_badge(core::NodeId node, const std::vector<core::KeySpaceShare>& shares) {
   DrawnBadge badge{Figure::ring, "", false, {}};
   std::set<core::NodeId> owners;
-  float from = 0, own = 0;
+  float from = 0, owned_share = 0;
   for (const core::KeySpaceShare& share : shares) {
     const float until = static_cast<float>(share.until) / core::KeySpaceShare::kWhole;
     if (share.owner == node) {
       badge.spans.emplace_back(from, until);
-      own += until - from;
+      owned_share += until - from;
     }
     owners.insert(share.owner);
     from = until;
   }
-  badge.words = own > 0 ? "owns " + strings::format_percent(own, 0)
-                        : strings::format_count(owners.size(), "owner");
+  badge.words = owned_share > 0 ? "owns " + strings::format_percent(owned_share, 0)
+                                : strings::format_count(owners.size(), "owner");
   return badge;
 }
 
 // Of the upstream with the largest share of failures. Nothing while all calls succeed, and nothing
 // of a client's totals, which would go on warning of a fault that is long over.
-void add_recent_failures_badge(const std::vector<core::BreakerCallStats>& all,
+void add_recent_failures_badge(const std::vector<core::BreakerCallStats>& breakers,
                                std::vector<DrawnBadge>& badges) {
   const auto share = [](const core::BreakerCallStats& stats) {
     return static_cast<float>(stats.failed) / static_cast<float>(std::max(1u, stats.calls));
   };
-  const auto worst = std::max_element(
-      all.begin(), all.end(), [&](const auto& a, const auto& b) { return share(a) < share(b); });
-  if (worst == all.end() || worst->failed == 0 || worst->to == core::kNobody) return;
+  const auto worst =
+      std::max_element(breakers.begin(), breakers.end(),
+                       [&](const auto& a, const auto& b) { return share(a) < share(b); });
+  if (worst == breakers.end() || worst->failed == 0 || worst->to == core::kNobody) return;
   badges.push_back({Figure::results,
                     strings::format_percent(share(*worst), 0) + " failed",
                     share(*worst) >= 0.1f,

@@ -17,9 +17,9 @@ constexpr std::size_t kMaxLines = 500;  // Maximum idle links drawn.
 }  // namespace
 
 std::string describe_link_faults(const world::LinkFaults& f) {
-  std::string all;
-  const auto say = [&](const std::string& words) {
-    all += (all.empty() ? "" : " \u00b7 ") + words;
+  std::string text;
+  const auto say = [&](const std::string& label) {
+    text += (text.empty() ? "" : " \u00b7 ") + label;
   };
   // Build text only for active faults: most links are only cut, and there may be thousands.
   if (f.clogged) say("clogged");
@@ -31,7 +31,7 @@ std::string describe_link_faults(const world::LinkFaults& f) {
   if (f.reorder > 0) say("reorder " + strings::format_percent(f.reorder));
   if (f.corrupt > 0) say("corrupt " + strings::format_percent(f.corrupt));
   if (f.bandwidth > 0) say(strings::format_bytes(static_cast<double>(f.bandwidth)) + "/s");
-  return all;
+  return text;
 }
 
 void add_links(const RunView& view, const Selection& selection, const ClusterLayout& places,
@@ -61,11 +61,11 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
     }
     return both;
   };
-  std::size_t all = 0;
+  std::size_t total = 0;
   for (const auto& group : places.groups)
     if (!group.clients && !group.collapsed)
-      all += group.nodes.size() * (group.nodes.size() - 1) / 2;
-  const bool quiet = all > kMaxLines;
+      total += group.nodes.size() * (group.nodes.size() - 1) / 2;
+  const bool quiet = total > kMaxLines;
   std::set<std::pair<std::size_t, std::size_t>> asked;  // Client links with recent traffic.
   if (std::any_of(places.groups.begin(), places.groups.end(),
                   [](const GroupLayout& g) { return g.clients; }))
@@ -95,8 +95,9 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
       if (well && !selected && !of_selected && quiet && asked.count({i, j}) == 0) continue;
       if (!places.linked(a, b)) continue;
       // Large groups of callers rarely talk to each other, and their links would form a grey mesh.
-      const GroupLayout& own = places.groups[a.group];
-      if (well && !selected && a.group == b.group && !own.to.empty() && own.nodes.size() > kFew)
+      const GroupLayout& group_layout = places.groups[a.group];
+      if (well && !selected && a.group == b.group && !group_layout.to.empty() &&
+          group_layout.nodes.size() > kFew)
         continue;
       DrawnLink link{x,
                      y,
@@ -124,9 +125,9 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
         link.faulty = !link.words.empty();
         // Arrows in labels follow the screen direction, not the node order.
         if (forth != hither && link.b.x < link.a.x) {
-          const std::string one = forth.empty() ? "" : "\u2190 " + forth,
+          const std::string forward_text = forth.empty() ? "" : "\u2190 " + forth,
                             two = hither.empty() ? "" : "\u2192 " + hither;
-          link.words = one + (one.empty() || two.empty() ? "" : "  ") + two;
+          link.words = forward_text + (forward_text.empty() || two.empty() ? "" : "  ") + two;
         }
       }
       out.links.push_back(std::move(link));
@@ -159,11 +160,11 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
   }
   for (const auto& group : places.groups) {
     if (group.clients) continue;
-    const std::string words = group.nodes.size() == 1     ? singular(group.name)
-                              : group.name.ends_with('s') ? group.name
-                                                          : group.name + " nodes";
+    const std::string text = group.nodes.size() == 1     ? singular(group.name)
+                             : group.name.ends_with('s') ? group.name
+                                                         : group.name + " nodes";
     out.title +=
-        (out.title.empty() ? "" : " \u00b7 ") + std::to_string(group.nodes.size()) + " " + words;
+        (out.title.empty() ? "" : " \u00b7 ") + std::to_string(group.nodes.size()) + " " + text;
     if (group.kind != singular(group.name)) out.title += " (" + group.kind + ")";
   }
 }

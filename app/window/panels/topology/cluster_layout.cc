@@ -20,22 +20,22 @@ constexpr std::size_t kManyClients = 6;
 // A clock client or a monitor also calls other nodes, but is drawn as an ordinary node because its
 // state matters. For a load generator, throughput matters.
 bool issues_operations(const std::string& kind) {
-  const world::Kind* const known = catalog::find_kind(kind);
-  return known == nullptr || std::any_of(known->metrics.begin(), known->metrics.end(),
-                                         [](const auto* m) { return m->unit == "operations"; });
+  const world::Kind* const kind_info = catalog::find_kind(kind);
+  return kind_info == nullptr || std::any_of(kind_info->metrics.begin(), kind_info->metrics.end(),
+                                             [](const auto* m) { return m->unit == "operations"; });
 }
 
 // A group that takes requests meant for workers, but neither serves nor forwards them, refers its
 // callers to the workers.
 bool redirects_callers(const GroupLayout& caller, const GroupLayout& middle,
-                       const std::vector<GroupLayout>& all) {
+                       const std::vector<GroupLayout>& groups) {
   const world::Kind *const from = catalog::find_kind(caller.kind), *const via = catalog::find_kind(
                                                                        middle.kind);
   if (from == nullptr || via == nullptr || via->works || from->requests.empty() ||
-      middle.to.empty() || !all[middle.to[0]].cards)
+      middle.to.empty() || !groups[middle.to[0]].cards)
     return false;
   const core::TypeId request = from->requests[0].type;
-  const world::Kind* const worker = catalog::find_kind(all[middle.to[0]].kind);
+  const world::Kind* const worker = catalog::find_kind(groups[middle.to[0]].kind);
   if (worker == nullptr) return false;
   const auto& understood = worker->understands;
   return std::count(understood.begin(), understood.end(), request) > 0 &&
@@ -43,53 +43,53 @@ bool redirects_callers(const GroupLayout& caller, const GroupLayout& middle,
 }
 
 // Such a group is placed next to its callers, off the request path.
-void move_directories_off_path(std::vector<GroupLayout>& all) {
-  for (GroupLayout& group : all)
+void move_directories_off_path(std::vector<GroupLayout>& groups) {
+  for (GroupLayout& group : groups)
     for (std::size_t& to : group.to)
-      if (redirects_callers(group, all[to], all)) {
-        all[to].cards = all[to].nodes.size() <= kMaxCards;
-        group.asks.push_back(std::exchange(to, all[to].to[0]));
+      if (redirects_callers(group, groups[to], groups)) {
+        groups[to].cards = groups[to].nodes.size() <= kMaxCards;
+        group.asks.push_back(std::exchange(to, groups[to].to[0]));
       }
 }
 
 std::vector<GroupLayout> collect_groups(const std::vector<record::NodeInfo>& nodes,
                                         const std::vector<world::Group>& groups) {
-  std::vector<GroupLayout> all;
+  std::vector<GroupLayout> layouts;
   const auto find = [&](const std::string& name) {
     std::size_t i = 0;
-    while (i < all.size() && all[i].name != name) ++i;
+    while (i < layouts.size() && layouts[i].name != name) ++i;
     return i;
   };
   for (const auto& node : nodes) {
     const std::size_t i = find(node.group);
-    if (i == all.size()) {
-      all.emplace_back().name = node.group;
-      all.back().kind = node.kind;
+    if (i == layouts.size()) {
+      layouts.emplace_back().name = node.group;
+      layouts.back().kind = node.kind;
     }
-    all[i].nodes.push_back(node.id);
+    layouts[i].nodes.push_back(node.id);
   }
-  std::vector<bool> known(all.size(), false);
+  std::vector<bool> placed(layouts.size(), false);
   for (const auto& group : groups) {
     const std::size_t from = find(group.name);
-    if (from == all.size()) continue;
+    if (from == layouts.size()) continue;
     for (const auto& name : group.to)
-      if (const std::size_t to = find(name); to != all.size() && to != from) {
-        all[from].to.push_back(to);
-        known[to] = true;
+      if (const std::size_t to = find(name); to != layouts.size() && to != from) {
+        layouts[from].to.push_back(to);
+        placed[to] = true;
       }
   }
-  for (std::size_t i = 0; i < all.size(); ++i)
-    all[i].clients = !all[i].to.empty() && !known[i] && issues_operations(all[i].kind);
-  for (GroupLayout& group : all) {
+  for (std::size_t i = 0; i < layouts.size(); ++i)
+    layouts[i].clients = !layouts[i].to.empty() && !placed[i] && issues_operations(layouts[i].kind);
+  for (GroupLayout& group : layouts) {
     const world::Kind* const kind = catalog::find_kind(group.kind);
     group.cards = kind != nullptr && kind->works && group.nodes.size() <= kMaxCards;
   }
-  move_directories_off_path(all);
-  for (GroupLayout& group : all)
+  move_directories_off_path(layouts);
+  for (GroupLayout& group : layouts)
     if (group.clients && group.nodes.size() <= kCardsInColumn)
       group.cards = std::any_of(group.to.begin(), group.to.end(),
-                                [&](std::size_t to) { return all[to].cards; });
-  return all;
+                                [&](std::size_t to) { return layouts[to].cards; });
+  return layouts;
 }
 
 // A group's distance from the groups without upstreams, which are rightmost.
@@ -220,7 +220,7 @@ bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {
 bool ClusterLayout::linked(core::NodeId a, core::NodeId b) const {
   if (a == b || a == core::kNobody || b == core::kNobody || std::max(a, b) > site_of.size())
     return false;
-  const NodeSite &at = of(a), &other = of(b);
+  const NodeSite &at = site_for(a), &other = site_for(b);
   if (&at == &other) return !groups[at.group].clients;
   return linked(at, other);
 }

@@ -48,8 +48,8 @@ struct ClusterLayout {
   std::vector<NodeSite> sites;
   std::vector<std::size_t> site_of;  // Indexed by node ID - 1.
 
-  const NodeSite& of(core::NodeId node) const { return sites[site_of[node - 1]]; }
-  const GroupLayout& group_of(core::NodeId node) const { return groups[of(node).group]; }
+  const NodeSite& site_for(core::NodeId node) const { return sites[site_of[node - 1]]; }
+  const GroupLayout& group_of(core::NodeId node) const { return groups[site_for(node).group]; }
   // True if two nodes can talk: they are in the same non-client group, or in connected groups.
   bool linked(core::NodeId a, core::NodeId b) const;
   bool linked(const NodeSite& a, const NodeSite& b) const;

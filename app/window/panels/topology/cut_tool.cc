@@ -88,10 +88,9 @@ void paint_label(ImDrawList& list, const DrawnCut& cut, bool hovered, bool heali
 }
 
 // Framed, and kept inside the window.
-void paint_note(ImDrawList& list, Point at, std::string_view words, Color color,
-                const Box& window) {
+void paint_note(ImDrawList& list, Point at, std::string_view text, Color color, const Box& window) {
   ImFont* const font = ui().fonts.mono;
-  const ImVec2 size = text_size(words, font);
+  const ImVec2 size = text_size(text, font);
   Box box{at, {at.x + size.x + px(20), at.y + size.y + px(10)}};
   const Point back{std::max(0.0f, box.greatest.x - window.greatest.x + px(8)),
                    std::max(0.0f, box.greatest.y - window.greatest.y + px(8))};
@@ -99,7 +98,7 @@ void paint_note(ImDrawList& list, Point at, std::string_view words, Color color,
   box.greatest = box.greatest - back;
   list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), theme().raised, px(6));
   list.AddRect(to_imvec(box.least), to_imvec(box.greatest), color, px(6), 0, px(1));
-  draw_text(list, {box.least.x + px(10), box.least.y + px(5)}, words, theme().text, font);
+  draw_text(list, {box.least.x + px(10), box.least.y + px(5)}, text, theme().text, font);
 }
 
 }  // namespace
@@ -139,7 +138,7 @@ std::vector<Box> CutTool::place_labels(const Drawing& drawing) {
     if ((drawn.quiet && hover_.cut != i) || cuts_[i].a.empty() || cuts_[i].b.empty()) continue;
     const Point half{(text_size(drawn.words, ui().fonts.small).x + px(kHealWide + 15)) / 2, px(12)};
     // A cut within a collapsed group has no curve.
-    const std::vector<Point> node{lens_->camera.to_screen(places_->of(cuts_[i].a[0]).at)};
+    const std::vector<Point> node{lens_->camera.to_screen(places_->site_for(cuts_[i].a[0]).at)};
     const Point ring = lens_->camera.to_screen(places_->group_of(cuts_[i].b[0]).center);
     drawn.label = place_label(drawn.curve.empty() ? node : drawn.curve, half, ring, taken, *lens_);
     drawn.heal = {{drawn.label.greatest.x - px(kHealWide), drawn.label.least.y},
@@ -173,15 +172,15 @@ bool CutTool::handle_mouse(bool free, HitResult under, TopologyMenu& menu, Actio
     if (!menu.is_open()) hover_ = free ? find(mouse, under) : Hover{};
     return free && on_press(under, menu, actions);
   }
-  const bool held = ImGui::GetIO().MouseDown[0], cancelled = key_down(kEscape);
-  drag_.moved = drag_.moved || (held && distance(mouse, drag_.pressed) >= px(kClickSlack));
+  const bool mouse_down = ImGui::GetIO().MouseDown[0], cancelled = key_down(kEscape);
+  drag_.moved = drag_.moved || (mouse_down && distance(mouse, drag_.pressed) >= px(kClickSlack));
   // A click on the background is the panel's.
   const bool mine = drag_.moved || drag_.what == Drag::Kind::cut || drag_.what == Drag::Kind::heal;
   if (drag_.what == Drag::Kind::line &&
       distance(lens_->camera.to_screen(drag_.line.back()), mouse) >= px(kLineStep))
     drag_.line.push_back(lens_->camera.to_plane(mouse));
-  if (!held && !cancelled) on_release(menu, actions);
-  if (!held || cancelled) drag_ = {};
+  if (!mouse_down && !cancelled) on_release(menu, actions);
+  if (!mouse_down || cancelled) drag_ = {};
   return mine;
 }
 
@@ -211,12 +210,12 @@ void CutTool::on_release(TopologyMenu& menu, ActionQueue& actions) {
     return actions.issue_command(heal_command(*nodes_, drag_.cut));
   if (!drag_.moved && drag_.what == Drag::Kind::cut) menu.open_for_cut(drag_.cut);
   if (!drag_.moved) return;
-  std::vector<std::string> all = pending_drag_commands();
-  if (all.empty()) return;
+  std::vector<std::string> commands = pending_drag_commands();
+  if (commands.empty()) return;
   done_.clear();
   done_at_ = ui().clock;
-  for (const auto& command : all) done_ += (done_.empty() ? "" : "  ") + command;
-  actions.issue_command(std::move(all));
+  for (const auto& command : commands) done_ += (done_.empty() ? "" : "  ") + command;
+  actions.issue_command(std::move(commands));
 }
 
 Point CutTool::drag_offset() const {
@@ -224,9 +223,9 @@ Point CutTool::drag_offset() const {
 }
 
 std::vector<Point> CutTool::drawn_line() const {
-  std::vector<Point> all = drag_.line;
-  all.push_back(lens_->camera.to_plane(mouse_position()));
-  return all;
+  std::vector<Point> points = drag_.line;
+  points.push_back(lens_->camera.to_plane(mouse_position()));
+  return points;
 }
 
 std::vector<std::string> CutTool::pending_drag_commands() const {
@@ -245,18 +244,18 @@ std::vector<std::string> CutTool::move_cut_commands() const {
   auto crossed = crossed_links(*places_, cut_curve(*places_, was, drag_offset()));
   std::set<std::size_t> groups;
   for (const auto* side : {&was.a, &was.b})
-    for (const auto id : *side) groups.insert(places_->of(id).group);
+    for (const auto id : *side) groups.insert(places_->site_for(id).group);
   std::erase_if(crossed, [&](const auto& pair) {
-    return groups.count(places_->of(pair.first).group) == 0 ||
-           groups.count(places_->of(pair.second).group) == 0;
+    return groups.count(places_->site_for(pair.first).group) == 0 ||
+           groups.count(places_->site_for(pair.second).group) == 0;
   });
-  std::vector<std::string> all = cut_commands(*nodes_, *places_, crossed);
+  std::vector<std::string> commands = cut_commands(*nodes_, *places_, crossed);
   // Moved, but still across the same links: nothing changes.
   const std::string same = "partition " + format_node_list(*nodes_, std::min(was.a, was.b)) +
                            " | " + format_node_list(*nodes_, std::max(was.a, was.b));
-  if (all.size() == 1 && all[0] == same) return {};
-  all.insert(all.begin(), heal_command(*nodes_, was));
-  return all;
+  if (commands.size() == 1 && commands[0] == same) return {};
+  commands.insert(commands.begin(), heal_command(*nodes_, was));
+  return commands;
 }
 
 std::string CutTool::tooltip_text() const {
@@ -298,30 +297,31 @@ void CutTool::paint_preview(ImDrawList& list) const {
   const Theme& t = theme();
   const Camera& camera = lens_->camera;
   const Point mouse = mouse_position();
-  std::string words = "to other links";
+  std::string text = "to other links";
   if (drag_.what == Drag::Kind::line) {
     std::vector<Point> drawn = drawn_line();
     for (const auto& [a, b] : links_to_cut(*places_, crossed_links(*places_, drawn))) {
-      const Segment link = link_segment(places_->of(a), places_->of(b), *lens_);
+      const Segment link = link_segment(places_->site_for(a), places_->site_for(b), *lens_);
       paint_dashed(list, link.begin, link.end, t.bad, px(1.6f));
     }
     for (Point& p : drawn) p = camera.to_screen(p);
     paint_curve(list, drawn, 13, 0.16f);
-    words = "draw across links to cut them";
+    text = "draw across links to cut them";
   }
   if (drag_.what == Drag::Kind::band) {
     const Box band = box_around(drag_.pressed, mouse);
     list.AddRectFilled(to_imvec(band.least), to_imvec(band.greatest), faded(t.bad, 0.1f), px(6));
     list.AddRect(to_imvec(band.least), to_imvec(band.greatest), t.bad, px(6), 0, px(1.5f));
-    words = "enclose nodes to isolate";
+    text = "enclose nodes to isolate";
   }
-  const auto all = pending_drag_commands();
-  if (!all.empty()) words.clear();
-  for (const auto& command : all)
-    words += (words.empty() ? "" : "\n") + ellipsize_to_width(command, px(420), ui().fonts.mono);
-  if (all.size() > 6) words = std::to_string(all.size()) + " commands: " + all.front() + " ...";
-  add_test_probe("preview:" + words, to_imvec(mouse), to_imvec(mouse));
-  paint_note(list, mouse + Point{px(16), px(16)}, words, all.empty() ? t.strong_line : t.bad,
+  const auto commands = pending_drag_commands();
+  if (!commands.empty()) text.clear();
+  for (const auto& command : commands)
+    text += (text.empty() ? "" : "\n") + ellipsize_to_width(command, px(420), ui().fonts.mono);
+  if (commands.size() > 6)
+    text = std::to_string(commands.size()) + " commands: " + commands.front() + " ...";
+  add_test_probe("preview:" + text, to_imvec(mouse), to_imvec(mouse));
+  paint_note(list, mouse + Point{px(16), px(16)}, text, commands.empty() ? t.strong_line : t.bad,
              lens_->window);
 }
 
@@ -331,13 +331,13 @@ void CutTool::paint_undo_prompt(ImDrawList& list) {
   if (ui().clock - done_at_ > kOffered) return done_.clear();
   const Fonts& f = ui().fonts;
   const Box& window = lens_->window;
-  const std::string words = ellipsize_to_width(done_, window.width() * 0.5f, f.mono);
-  const float said = text_size(words, f.mono).x, undo = text_size("Undo", f.strong).x;
-  const Point half{(said + undo + px(42)) / 2, px(15)},
+  const std::string text = ellipsize_to_width(done_, window.width() * 0.5f, f.mono);
+  const float text_width = text_size(text, f.mono).x, undo = text_size("Undo", f.strong).x;
+  const Point half{(text_width + undo + px(42)) / 2, px(15)},
       middle{window.center().x, window.greatest.y - px(58)};
   const Box box{middle - half, middle + half};
   paint_pill(list, box, theme().raised, theme().strong_line);
-  draw_text(list, {box.least.x + px(14), middle.y - px(8)}, words, theme().muted, f.mono);
+  draw_text(list, {box.least.x + px(14), middle.y - px(8)}, text, theme().muted, f.mono);
   undo_ = {{box.greatest.x - undo - px(24), box.least.y}, box.greatest};
   draw_text(list, {undo_.least.x + px(8), middle.y - px(8)}, "Undo", theme().accent, f.strong);
   add_test_probe("undo:" + done_, to_imvec(undo_.least), to_imvec(undo_.greatest));

@@ -26,18 +26,18 @@ class NodePairSet {
     if (is_.empty()) is_.resize(nodes_ * nodes_);
     if (!is_[bit_index(pair)]) {
       is_[bit_index(pair)] = true;
-      all_.push_back(pair);
+      pairs_.push_back(pair);
     }
   }
   bool has(core::NodeId a, core::NodeId b) const {
-    return !all_.empty() && is_[bit_index(ordered_pair(a, b))];
+    return !pairs_.empty() && is_[bit_index(ordered_pair(a, b))];
   }
   void erase(core::NodeId a, core::NodeId b) {
-    if (!all_.empty()) is_[bit_index(ordered_pair(a, b))] = false;
+    if (!pairs_.empty()) is_[bit_index(ordered_pair(a, b))] = false;
   }
   std::vector<NodePair> remaining() const {  // In order.
     std::vector<NodePair> some;
-    for (const NodePair& pair : all_)
+    for (const NodePair& pair : pairs_)
       if (is_[bit_index(pair)]) some.push_back(pair);
     std::sort(some.begin(), some.end());
     return some;
@@ -47,7 +47,7 @@ class NodePairSet {
   std::size_t bit_index(NodePair pair) const { return (pair.first - 1) * nodes_ + pair.second - 1; }
   std::size_t nodes_;
   std::vector<bool> is_;
-  std::vector<NodePair> all_;
+  std::vector<NodePair> pairs_;
 };
 
 bool contains_id(const Ids& ids, core::NodeId id) {
@@ -91,13 +91,15 @@ std::vector<Ids> connected_components(const Ids& nodes, const NodePairSet& cut) 
 // For each node outside a group, the group's nodes that it is cut from.
 std::map<core::NodeId, Ids> external_cuts(const ClusterLayout& places, std::size_t group,
                                           const NodePairSet& cut) {
-  std::map<core::NodeId, Ids> all;
+  std::map<core::NodeId, Ids> cuts;
   for (const auto& [a, b] : cut.remaining()) {
-    if (places.of(a).group == group && places.of(b).group != group) all[b].push_back(a);
-    if (places.of(b).group == group && places.of(a).group != group) all[a].push_back(b);
+    if (places.site_for(a).group == group && places.site_for(b).group != group)
+      cuts[b].push_back(a);
+    if (places.site_for(b).group == group && places.site_for(a).group != group)
+      cuts[a].push_back(b);
   }
-  for (auto& [node, ids] : all) std::sort(ids.begin(), ids.end());
-  return all;
+  for (auto& [node, ids] : cuts) std::sort(ids.begin(), ids.end());
+  return cuts;
 }
 
 void erase_between(const Ids& a, const Ids& b, NodePairSet& pairs) {
@@ -125,9 +127,9 @@ void assign_outside_nodes(const ClusterLayout& places, std::size_t group, Ids& a
 std::map<Ids, Ids> bundle_cuts(const ClusterLayout& places, const NodePairSet& left) {
   std::map<core::NodeId, Ids> from;
   for (const auto& [a, b] : left.remaining()) {
-    if (places.of(a).group == places.of(b).group) continue;
+    if (places.site_for(a).group == places.site_for(b).group) continue;
     const auto& to = places.group_of(a).to;
-    const bool knows = std::find(to.begin(), to.end(), places.of(b).group) != to.end();
+    const bool knows = std::find(to.begin(), to.end(), places.site_for(b).group) != to.end();
     from[knows ? a : b].push_back(knows ? b : a);
   }
   std::map<Ids, Ids> by_other_end;
@@ -142,18 +144,18 @@ std::map<Ids, Ids> bundle_cuts(const ClusterLayout& places, const NodePairSet& l
 
 std::string format_node_list(const Nodes& nodes, Ids ids) {
   std::sort(ids.begin(), ids.end());
-  std::string all;
+  std::string text;
   for (std::size_t i = 0; i < ids.size();) {
     std::size_t end = i + 1;
     while (end < ids.size() && ids[end] == ids[end - 1] + 1 &&
            nodes[ids[end] - 1].group == nodes[ids[i] - 1].group)
       ++end;
     if (end - i < kLongRun) end = i + 1;
-    all += (all.empty() ? "" : " ") + node_name_for_command(nodes[ids[i] - 1]);
-    if (end > i + 1) all += ".." + node_name_for_command(nodes[ids[end - 1] - 1]);
+    text += (text.empty() ? "" : " ") + node_name_for_command(nodes[ids[i] - 1]);
+    if (end > i + 1) text += ".." + node_name_for_command(nodes[ids[end - 1] - 1]);
     i = end;
   }
-  return all;
+  return text;
 }
 
 std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vector<Point>& line) {
@@ -209,7 +211,7 @@ std::vector<std::string> cut_commands(const Nodes& nodes, const ClusterLayout& p
     commands.push_back("partition " + format_node_list(nodes, from) + " | " +
                        format_node_list(nodes, to));
   for (const auto& [a, b] : left.remaining())
-    if (places.of(a).group == places.of(b).group)
+    if (places.site_for(a).group == places.site_for(b).group)
       commands.push_back("partition " + format_node_list(nodes, {a}) + " | " +
                          format_node_list(nodes, {b}));
   return commands;
@@ -228,10 +230,10 @@ std::vector<std::string> isolate_box_commands(const Nodes& nodes, const ClusterL
   // The rest: the other nodes of every group with a node inside or, if only clients are inside, all
   // their upstreams.
   std::set<std::size_t> families;
-  for (const auto id : inside) families.insert(places.of(id).group);
+  for (const auto id : inside) families.insert(places.site_for(id).group);
   Ids rest;
   for (const auto& node : nodes)
-    if (!contains_id(inside, node.id) && families.count(places.of(node.id).group) != 0)
+    if (!contains_id(inside, node.id) && families.count(places.site_for(node.id).group) != 0)
       rest.push_back(node.id);
   if (rest.empty())
     for (const std::size_t group : families)
@@ -287,7 +289,7 @@ std::vector<Cut> active_cuts(const ClusterLayout& places,
   }
   for (const auto& [to, from] : bundle_cuts(places, left)) add(from, to, false);
   for (const auto& [a, b] : left.remaining())
-    if (places.of(a).group == places.of(b).group) add({a}, {b}, false);
+    if (places.site_for(a).group == places.site_for(b).group) add({a}, {b}, false);
   return cuts;
 }
 
@@ -305,7 +307,7 @@ namespace {
 
 Point centroid(const ClusterLayout& places, const Ids& ids) {
   Point sum;
-  for (const auto id : ids) sum = sum + places.of(id).at;
+  for (const auto id : ids) sum = sum + places.site_for(id).at;
   return ids.empty() ? sum : sum * (1 / static_cast<float>(ids.size()));
 }
 
@@ -329,12 +331,12 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
   const Point way = normalized(centroid(places, b) - centroid(places, a)), along{-way.y, way.x};
   const auto dot = [](Point p, Point q) { return p.x * q.x + p.y * q.y; };
   float near = -1e30f, far = 1e30f, low = 1e30f, high = -1e30f;
-  for (const auto id : a) near = std::max(near, dot(places.of(id).at, way));
-  for (const auto id : b) far = std::min(far, dot(places.of(id).at, way));
+  for (const auto id : a) near = std::max(near, dot(places.site_for(id).at, way));
+  for (const auto id : b) far = std::min(far, dot(places.site_for(id).at, way));
   if (near + kNodeRadius > far) return {};
   for (const auto* side : {&a, &b})
     for (const auto id : *side) {
-      const float at = dot(places.of(id).at, along);
+      const float at = dot(places.site_for(id).at, along);
       low = std::min(low, at);
       high = std::max(high, at);
     }
@@ -353,22 +355,22 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
 std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point moved) {
   if (cut.a.empty() || cut.b.empty()) return {};
   if (!cut.sides && cut.a.size() == 1 && cut.b.size() == 1) {
-    const Point a = places.of(cut.a[0]).at, b = places.of(cut.b[0]).at;
+    const Point a = places.site_for(cut.a[0]).at, b = places.site_for(cut.b[0]).at;
     const Point middle = (a + b) * 0.5f + moved, across = right_normal(a, b) * 20;
     return {middle - across, middle + across};
   }
   const Ids a = nodes_on_ring(places, cut.a), b = nodes_on_ring(places, cut.b);
   const Point around = centroid(places, a);
   float rho = 0, nearest = 1e30f;
-  for (const auto id : a) rho = std::max(rho, distance(around, places.of(id).at));
-  for (const auto id : b) nearest = std::min(nearest, distance(around, places.of(id).at));
+  for (const auto id : a) rho = std::max(rho, distance(around, places.site_for(id).at));
+  for (const auto id : b) nearest = std::min(nearest, distance(around, places.site_for(id).at));
   if (nearest < rho + kNodeRadius * 1.5f) return dividing_line(places, a, b, moved);
-  const float base = places.of(a[0]).box ? kAroundOne * 1.5f : kAroundOne;
+  const float base = places.site_for(a[0]).box ? kAroundOne * 1.5f : kAroundOne;
   const float radius = std::min((rho + nearest) / 2, rho + base);
   const float way = angle_of(centroid(places, b) - around);
   float low = 0, high = 0;
   for (const auto id : b) {
-    const float off = normalize_angle(angle_of(places.of(id).at - around) - way);
+    const float off = normalize_angle(angle_of(places.site_for(id).at - around) - way);
     low = std::min(low, off);
     high = std::max(high, off);
   }

@@ -50,13 +50,13 @@ Box place_beside(const DrawnNode& node, Point half, const Drawing& drawing,
   return best;
 }
 
-void paint_callout(ImDrawList& list, const std::string& words, const DrawnNode& node,
+void paint_callout(ImDrawList& list, const std::string& text, const DrawnNode& node,
                    const Drawing& drawing, const LabelLayout& layout) {
   const Theme& t = theme();
   const ImFont* const font = ui().fonts.strong;
   const float wrap = std::min(px(210), layout.window.width() / 2);
   const Point padding{px(10), px(6)},
-      half = to_point(font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, words.c_str())) * 0.5f +
+      half = to_point(font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, text.c_str())) * 0.5f +
              padding;
   const Box box = place_beside(node, half, drawing, layout);
   const Point ring = node_half_size(node) + Point{px(7), px(7)},
@@ -71,8 +71,8 @@ void paint_callout(ImDrawList& list, const std::string& words, const DrawnNode& 
   list.AddRect(to_imvec(box.least), to_imvec(box.greatest), t.warn, px(7));
   list.AddText(font, font->FontSize,
                {std::floor(box.least.x + padding.x), std::floor(box.least.y + padding.y)}, t.text,
-               words.c_str(), nullptr, wrap);
-  add_test_probe("moment at " + node.name + ":" + words, to_imvec(box.least),
+               text.c_str(), nullptr, wrap);
+  add_test_probe("moment at " + node.name + ":" + text, to_imvec(box.least),
                  to_imvec(box.greatest));
 }
 

@@ -88,14 +88,14 @@ void Topology::on_press(int button) {
   }
 }
 
-bool Topology::still_exists(HitResult what) const {
+bool Topology::still_exists(HitResult hit) const {
   using What = HitResult::Kind;
   const auto sizes = {
       std::pair{What::node, drawing_.nodes.size()}, {What::dot, drawing_.dots.size()},
       {What::lost, drawing_.crosses.size()},        {What::link, drawing_.links.size()},
       {What::flow, drawing_.flows.size()},          {What::legend, layout_.legend.size()}};
   for (const auto& [kind, size] : sizes)
-    if (kind == what.what) return what.index < size;
+    if (kind == hit.what) return hit.index < size;
   return true;
 }
 
@@ -151,7 +151,7 @@ void Topology::click_node(std::size_t site, bool add, Selection& selection) {
   if (!add) {
     picked_.clear();
     selection.node = node;
-    if (!inside_.empty()) open_insides({node});
+    if (!insides_nodes_.empty()) open_insides({node});
     return;
   }
   if (selection.node != core::kNobody) picked_.insert(selection.node);
@@ -163,7 +163,7 @@ void Topology::click_node(std::size_t site, bool add, Selection& selection) {
     selection.node = node;
   }
   if (picked_.size() == 2) open_insides({picked_.begin(), picked_.end()});
-  else if (!inside_.empty()) open_insides({selection.node});
+  else if (!insides_nodes_.empty()) open_insides({selection.node});
 }
 
 void Topology::open_menu(Selection& selection) {

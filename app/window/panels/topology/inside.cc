@@ -12,33 +12,37 @@ namespace window {
 
 void Topology::open_insides(Ids nodes) {
   nodes.resize(std::min<std::size_t>(nodes.size(), 2));
-  inside_ = std::move(nodes);
+  insides_nodes_ = std::move(nodes);
 }
 
 // Picks the side that hides the fewest of the shown nodes, and then the fewest other nodes.
 Box Topology::insides_popup_bounds() const {
   const Box& window = lens_.window;
-  const float width = std::min(px(inside_.size() > 1 ? 540 : 430), window.width() - px(24));
+  const float width = std::min(px(insides_nodes_.size() > 1 ? 540 : 430), window.width() - px(24));
   const float top = window.least.y + px(44),
               tall = std::min(inside_tall_, window.greatest.y - top - px(12));
   const auto at = [&](float x) { return Box{{x, top}, {x + width, top + std::max(tall, px(60))}}; };
   const auto hides = [&](const Box& box) {
-    std::size_t all = 0;
+    std::size_t covered = 0;
     for (const auto& node : drawing_.nodes) {
       const Point half = node.box ? node.half : Point{node.radius, node.radius};
       if (!overlap(box, {node.at - half, node.at + half})) continue;
-      all += std::find(inside_.begin(), inside_.end(), node.node) != inside_.end() ? 100 : 1;
+      covered +=
+          std::find(insides_nodes_.begin(), insides_nodes_.end(), node.node) != insides_nodes_.end()
+              ? 100
+              : 1;
     }
-    return all;
+    return covered;
   };
   const Box left = at(window.least.x + px(12)), right = at(window.greatest.x - px(12) - width);
   return hides(left) < hides(right) ? left : right;
 }
 
 void Topology::draw_insides_popup(const RunView& view, Selection& selection, ActionQueue& actions) {
-  std::erase_if(inside_, [&](core::NodeId id) { return view.run.node(id) == nullptr; });
-  if (inside_.empty()) return;
-  if (!gesture_in_progress() && !menu_.is_open() && key_pressed(kEscape)) return inside_.clear();
+  std::erase_if(insides_nodes_, [&](core::NodeId id) { return view.run.node(id) == nullptr; });
+  if (insides_nodes_.empty()) return;
+  if (!gesture_in_progress() && !menu_.is_open() && key_pressed(kEscape))
+    return insides_nodes_.clear();
   const Box box = insides_popup_bounds();
   const ImVec2 before = ImGui::GetCursorScreenPos();
   ImGui::SetCursorScreenPos(to_imvec(box.least));
@@ -51,7 +55,7 @@ void Topology::draw_insides_popup(const RunView& view, Selection& selection, Act
   if (ImGui::BeginChild("inside", {box.width(), box.height()}, true,
                         ImGuiWindowFlags_AlwaysUseWindowPadding)) {
     draw_insides_header(view);
-    if (!inside_.empty()) draw_insides_body(view, selection, actions);
+    if (!insides_nodes_.empty()) draw_insides_body(view, selection, actions);
     inside_tall_ = ImGui::GetCursorPosY() + ImGui::GetScrollY() + px(10);
   }
   ImGui::EndChild();
@@ -64,18 +68,19 @@ void Topology::draw_insides_header(const RunView& view) {
   const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x,
               y = ImGui::GetCursorPosY();
   std::string names;
-  for (const auto id : inside_) names += (names.empty() ? "" : " and ") + view.run.node(id)->name;
+  for (const auto id : insides_nodes_)
+    names += (names.empty() ? "" : " and ") + view.run.node(id)->name;
   text(names, theme().text, ui().fonts.title);
   add_test_probe("inside:" + names, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   ImGui::SameLine(0, px(10));
   ImGui::SetCursorPosY(y + px(7));
-  const auto& first = view.moment.nodes[inside_[0] - 1].spell;
+  const auto& first = view.moment.nodes[insides_nodes_[0] - 1].spell;
   const std::string role = first.up ? view.run.name(first.role) : "down";
-  text((inside_.size() == 1 && !role.empty() ? role + ", " : "") + "at " +
+  text((insides_nodes_.size() == 1 && !role.empty() ? role + ", " : "") + "at " +
            strings::format_time(view.at),
        theme().muted, ui().fonts.small);
   ImGui::SetCursorPos({left + width - px(24), y});
-  if (icon_button(Icon::close, "Close the picture")) inside_.clear();
+  if (icon_button(Icon::close, "Close the picture")) insides_nodes_.clear();
   ImGui::SetCursorPosY(y + px(34));
 }
 
@@ -83,10 +88,13 @@ void Topology::draw_insides_header(const RunView& view) {
 void Topology::draw_group_membership(const RunView& view) {
   std::vector<MemberView> rows;
   for (const auto& info : view.run.header().nodes) {
-    if (info.group != view.run.node(inside_[0])->group) continue;
+    if (info.group != view.run.node(insides_nodes_[0])->group) continue;
     const bool up = view.moment.nodes[info.id - 1].spell.up;
     rows.push_back(
-        {info.id, up, std::find(inside_.begin(), inside_.end(), info.id) != inside_.end(), {}});
+        {info.id,
+         up,
+         std::find(insides_nodes_.begin(), insides_nodes_.end(), info.id) != insides_nodes_.end(),
+         {}});
     if (up) rows.back().doubts = small_.picture(view, info).members;
   }
   draw_membership_matrix(view, rows);
@@ -96,7 +104,7 @@ void Topology::draw_insides_body(const RunView& view, Selection& selection, Acti
   std::vector<NodeInsides> nodes;
   std::vector<NodeParts> parts;
   bool any = false;
-  for (const auto id : inside_) {
+  for (const auto id : insides_nodes_) {
     const auto& info = *view.run.node(id);
     const auto& moment = view.moment.nodes[id - 1];
     NodeInsides& node = nodes.emplace_back();
@@ -118,7 +126,7 @@ void Topology::draw_insides_body(const RunView& view, Selection& selection, Acti
   draw_group_membership(view);
   if (nodes.size() == 2) return;
   // Anything without a picture is shown as text.
-  const auto& info = *view.run.node(inside_[0]);
+  const auto& info = *view.run.node(insides_nodes_[0]);
   gap(4);
   for (const auto& [name, value] : parse_state_fields(large_.text(view, info)))
     if (value.find_first_of("{[") == std::string::npos && value.size() < 40) {

@@ -51,13 +51,13 @@ float space_beside(const Drawing& drawing, const Box& window, const DrawnNode& n
 constexpr int kCovered = 10;
 
 int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& layout,
-                    const DrawnNode& own) {
+                    const DrawnNode& owner) {
   int bad = 0;
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i) {
     const auto& node = drawing.nodes[i];
     const Box sides = side_labels_box(node, layout.rooms[i]);
     if (sides.width() > 0 && overlap(box, sides)) bad += kCovered;
-    if (&node == &own) continue;
+    if (&node == &owner) continue;
     const Point half = node.box ? node.half : Point{node.radius, node.radius};
     if (overlap(box, {node.at - half, node.at + half})) bad += kCovered;
   }
@@ -76,9 +76,9 @@ int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& l
 // A title goes above its node, or below it in the lower half of a ring. If that spot is taken, it
 // shifts sideways or to the other end.
 Box place_title(const Drawing& drawing, const LabelLayout& layout, const DrawnNode& node) {
-  const std::string words = node_headline(node);
-  if (words.empty() || node.detail == 0 || node.box) return {};
-  const ImVec2 size = text_size(words, node.trouble.empty() ? ui().fonts.small : ui().fonts.strong);
+  const std::string text = node_headline(node);
+  if (text.empty() || node.detail == 0 || node.box) return {};
+  const ImVec2 size = text_size(text, node.trouble.empty() ? ui().fonts.small : ui().fonts.strong);
   const float rings =
       node.radius + px(6) + (node.detail == 2 ? px(4) * static_cast<float>(node.rings.size()) : 0);
   const float above = node.at.y - rings - size.y, below = node.at.y + rings;
@@ -140,13 +140,14 @@ LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> 
     std::size_t end = i;
     std::vector<float> widths;
     for (; end < layout.legend.size(); ++end) {
-      const float one = px(27) + text_size(end < drawing.legend.size() ? drawing.legend[end].name
-                                                                       : std::string("dropped"),
-                                           font)
-                                     .x;
-      if (end > i && left + width + one > right) break;
-      widths.push_back(one);
-      width += one;
+      const float item_width =
+          px(27) +
+          text_size(end < drawing.legend.size() ? drawing.legend[end].name : std::string("dropped"),
+                    font)
+              .x;
+      if (end > i && left + width + item_width > right) break;
+      widths.push_back(item_width);
+      width += item_width;
     }
     float x = std::max(left, right - width);
     const float head = y > window.least.y + px(20) ? header_height(window, ui().scale) - px(24)
@@ -154,9 +155,9 @@ LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> 
                                                    : px(40);
     // No room; rely on tooltips.
     if (left + widths[0] > right || y + tall > window.least.y + head) break;
-    for (const float one : widths) {
-      layout.legend[i++] = {{x, y}, {x + one - px(4), y + tall}};
-      x += one;
+    for (const float item_width : widths) {
+      layout.legend[i++] = {{x, y}, {x + item_width - px(4), y + tall}};
+      x += item_width;
     }
     y += tall;
   }

@@ -6,7 +6,7 @@
 
 namespace window {
 
-void NameCache::read(const record::Recording& run, std::size_t rows) {
+void NameCache::catch_up(const record::Recording& run, std::size_t rows) {
   for (std::size_t id = names_.size(); id < run.names(); ++id) {
     NameEntry& name = names_.emplace_back();
     name.text = run.name(static_cast<record::NameId>(id));

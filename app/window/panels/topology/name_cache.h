@@ -19,7 +19,7 @@ class NameCache {
  public:
   // Reads all names so far, and which message types were sent up to this row. Each call scans a
   // bounded number of rows.
-  void read(const record::Recording& run, std::size_t rows);
+  void catch_up(const record::Recording& run, std::size_t rows);
   const NameEntry& at(record::NameId id) const {
     return id < names_.size() ? names_[id] : names_[0];
   }

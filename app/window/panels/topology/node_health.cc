@@ -96,12 +96,12 @@ std::string client_summary(const RunView& view, const NameCache& names, const Id
       ++timed;
     }
   }
-  std::string words = count != nullptr ? strings::format_count(std::round(rate)) + "/s" : "";
+  std::string text = count != nullptr ? strings::format_count(std::round(rate)) + "/s" : "";
   if (timed > 0 && time->unit == "ms")
-    words += (words.empty() ? "" : " \u00b7 ") +
-             strings::format_duration(
-                 Duration(static_cast<std::int64_t>(latency / static_cast<double>(timed) * 1e6)));
-  return words;
+    text += (text.empty() ? "" : " \u00b7 ") +
+            strings::format_duration(
+                Duration(static_cast<std::int64_t>(latency / static_cast<double>(timed) * 1e6)));
+  return text;
 }
 
 std::vector<DrawnMetricBar> metric_bars(const RunView& view, const NameCache& names,

@@ -26,18 +26,19 @@ constexpr std::array<std::string_view, 13> kTelling{
     "received", "size", "used",    "keys", "hits",   "version"};
 
 void add_number_labels(const NameValuePairs& fields, std::string_view epoch_word,
-                       NodeLabel& words) {
-  std::size_t said = 0;
+                       NodeLabel& label) {
+  std::size_t lines_added = 0;
   for (const auto wanted : kTelling) {
     std::uint64_t v = 0;
-    if (said == 2 || !find_number_field(fields, wanted, v)) continue;
-    words.said += (said++ > 0 ? " \u00b7 " : "") + std::string(wanted) + " " + std::to_string(v);
+    if (lines_added == 2 || !find_number_field(fields, wanted, v)) continue;
+    label.said +=
+        (lines_added++ > 0 ? " \u00b7 " : "") + std::string(wanted) + " " + std::to_string(v);
   }
   for (const auto& [name, value] : fields) {
     std::uint64_t v = 0;
-    if (said > 0 || name == epoch_word || !parse_unsigned(value, v)) continue;
-    words.said = name + " " + value;
-    ++said;
+    if (lines_added > 0 || name == epoch_word || !parse_unsigned(value, v)) continue;
+    label.said = name + " " + value;
+    ++lines_added;
   }
 }
 
@@ -75,13 +76,13 @@ std::vector<std::pair<std::string, std::string>> parse_state_fields(std::string_
 }
 
 NodeLabel make_node_label(std::string_view shown, std::string_view epoch_word) {
-  NodeLabel words;
+  NodeLabel label;
   const NameValuePairs fields = parse_state_fields(shown);
   for (const auto& [name, value] : fields) {
-    words.lines.push_back(name + " " + value);
+    label.lines.push_back(name + " " + value);
   }
-  add_number_labels(fields, epoch_word, words);
-  return words;
+  add_number_labels(fields, epoch_word, label);
+  return label;
 }
 
 }  // namespace window

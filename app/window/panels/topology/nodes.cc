@@ -145,17 +145,17 @@ struct NodeBuilder {
     facts.resize(places.groups.size());
     doubted.resize(view.moment.nodes.size());
     seen.reserve(view.moment.nodes.size());
-    const std::size_t told =
+    const std::size_t detail_count =
         lens.tip_for < places.sites.size() ? places.sites[lens.tip_for].node : core::kNobody;
     for (const auto& info : view.run.header().nodes) {
       const auto& spell = view.moment.nodes[info.id - 1].spell;
       const std::string& role = names.at(spell.role).text;
       const bool looked_at = detail == 2 || places.sites.size() <= kFew ||
-                             places.of(info.id).card || info.id == told ||
+                             places.site_for(info.id).card || info.id == detail_count ||
                              is_leader_role(info.kind, role);
       seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
-      GroupSummary& group = facts[places.of(info.id).group];
+      GroupSummary& group = facts[places.site_for(info.id).group];
       group.epoch = std::max(group.epoch, spell.epoch);
       if (picture.log) group.last = std::max(group.last, picture.log->last);
       if (!spell.up) continue;
@@ -169,10 +169,10 @@ struct NodeBuilder {
         if (peer.node - 1 < doubted.size()) doubted[peer.node - 1].push_back(info.id);
     }
     // An isolated node suspects everyone, so only the most suspected nodes count.
-    const std::vector<Ids> all = doubted;
+    const std::vector<Ids> suspects = doubted;
     for (auto& doubters : doubted) {
       const std::size_t count = doubters.size();
-      std::erase_if(doubters, [&](core::NodeId id) { return all[id - 1].size() > count; });
+      std::erase_if(doubters, [&](core::NodeId id) { return suspects[id - 1].size() > count; });
     }
   }
 
@@ -231,12 +231,13 @@ struct NodeBuilder {
       node.badges.back().words += " \u00b7 " + std::exchange(node.words, "");
     const bool drawn = !node.squares.empty() || picture.keys || picture.clock ||
                        !node.strips.empty() || node.windows || !node.badges.empty();
-    const bool told = lens.tip_for < places.sites.size() && &places.sites[lens.tip_for] == &site;
-    const NodeLabel words = told || (!drawn && !site.box && node.detail == 2)
+    const bool has_tooltip =
+        lens.tip_for < places.sites.size() && &places.sites[lens.tip_for] == &site;
+    const NodeLabel label = has_tooltip || (!drawn && !site.box && node.detail == 2)
                                 ? make_node_label(insides_cache().text(view, info),
                                                   own_kind != nullptr ? own_kind->epoch_word : "")
                                 : NodeLabel{};
-    if (!drawn && !site.box) node.words = words.said;
+    if (!drawn && !site.box) node.words = label.said;
     if (!node.squares.empty() && group.last >= picture.log->last + kSquares)
       node.words =
           strings::format_count(static_cast<double>(group.last - picture.log->last)) + " behind";
@@ -250,7 +251,7 @@ struct NodeBuilder {
       if (trouble.mild) mild.insert(site.node);
       else if (!trouble.words.empty()) worse.insert(site.group);
     }
-    if (told) set_tooltip(info, role, words, node);
+    if (has_tooltip) set_tooltip(info, role, label, node);
     if (site.card) {
       node.kin = places.groups[site.group].clients ? info.group : singular(info.group);
       if (spell.up) node.workers = picture.workers;
@@ -265,7 +266,7 @@ struct NodeBuilder {
       node.second = client_summary(view, names, {site.node}, *kind);
   }
 
-  void set_tooltip(const record::NodeInfo& info, const std::string& role, const NodeLabel& words,
+  void set_tooltip(const record::NodeInfo& info, const std::string& role, const NodeLabel& label,
                    DrawnNode& node) const {
     node.tip.push_back(info.name + " \u00b7 " + info.kind +
                        (role.empty() ? "" : " \u00b7 " + role) +
@@ -273,7 +274,7 @@ struct NodeBuilder {
     node.tip.push_back("at " + strings::format_time(view.at) + ", since " +
                        strings::format_time(view.moment.nodes[info.id - 1].spell.since));
     // Tables would cover the neighbors; the inspector shows them.
-    for (const auto& line : words.lines)
+    for (const auto& line : label.lines)
       if (line.find_first_of("{\"") == std::string::npos && !line.ends_with("[]"))
         node.tip.push_back(line);
     if (!node.trouble.empty()) node.tip.push_back(node.trouble);

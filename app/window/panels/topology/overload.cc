@@ -25,7 +25,7 @@ OfferedLoad offered_load(const RunView& view, const ClusterLayout& places, core:
     if (flow.to != node || flow.from < 1 || flow.from > places.site_of.size()) continue;
     const auto& knows = places.group_of(flow.from).to;
     const bool request =
-        std::find(knows.begin(), knows.end(), places.of(node).group) != knows.end();
+        std::find(knows.begin(), knows.end(), places.site_for(node).group) != knows.end();
     asked.messages += static_cast<double>(flow.sent) / seconds;
     if (request) asked.requests += static_cast<double>(flow.sent) / seconds;
   }
@@ -56,23 +56,25 @@ OverloadCommand overload_command(const RunView& view, const ClusterLayout& place
   bool slow = false;
   std::string usual, present;
   const auto* const kind = catalog::find_kind(view.run.header().nodes[nodes.front() - 1].kind);
-  const bool works = kind != nullptr && kind->works && now[nodes.front() - 1].count("time") > 0;
+  const auto named = kind != nullptr ? kind->descriptor.workers : core::WorkerSettings{};
+  const bool works = now[nodes.front() - 1].count(named.time) > 0;
   for (const core::NodeId node : nodes) {
     const OfferedLoad asked = offered_load(view, places, node);
     double workers = 1;
-    if (works) core::parse(value_of(now[node - 1], "workers"), workers);
+    if (works) core::parse(value_of(now[node - 1], named.count), workers);
     const double rate = works ? asked.requests : asked.messages;
     if (rate >= 1) slowest = std::max(slowest, kTooMuch * workers / rate);
     slow = slow || view.moment.nodes[node - 1].around.slow != core::Duration{};
-    usual = value_of(first[node - 1], "time");
-    present = value_of(now[node - 1], "time");
+    usual = value_of(first[node - 1], named.time);
+    present = value_of(now[node - 1], named.time);
   }
+  const std::string set_time = "set " + them + " " + std::string(named.time) + "=";
   OverloadCommand command;
-  if (works && present != usual) command.relax = "set " + them + " time=" + usual;
+  if (works && present != usual) command.relax = set_time + usual;
   if (!works && slow) command.relax = "slow " + them + " off";
   if (slowest > 0)
-    command.give = works ? "set " + them + " time=" + seconds_text(slowest)
-                         : "slow " + them + " " + seconds_text(slowest);
+    command.give =
+        works ? set_time + seconds_text(slowest) : "slow " + them + " " + seconds_text(slowest);
   return command;
 }
 

@@ -17,10 +17,10 @@ using core::Time;
 constexpr std::size_t kMaxNamed = 3;
 
 // A problem shared by several nodes is listed once, with its earliest start time.
-void add_status_item(std::vector<StatusItem>& all, StatusItem status_item) {
-  const auto same = std::find_if(all.begin(), all.end(),
+void add_status_item(std::vector<StatusItem>& items, StatusItem status_item) {
+  const auto same = std::find_if(items.begin(), items.end(),
                                  [&](const StatusItem& w) { return w.what == status_item.what; });
-  if (same == all.end()) return all.push_back(std::move(status_item));
+  if (same == items.end()) return items.push_back(std::move(status_item));
   same->since = std::min(same->since, status_item.since);
   if (same->who == status_item.who) return;
   same->nodes += status_item.nodes;
@@ -29,11 +29,11 @@ void add_status_item(std::vector<StatusItem>& all, StatusItem status_item) {
 }
 
 void add_node_problems(const RunView& view, const NameCache& names, InsidesCache& insides,
-                       const Drawing& drawing, std::vector<StatusItem>& all) {
+                       const Drawing& drawing, std::vector<StatusItem>& items) {
   for (const auto& info : view.run.header().nodes) {
     const auto& spell = view.moment.nodes[info.id - 1].spell;
-    if (!spell.up) add_status_item(all, {info.name, "down", spell.since, true});
-    else if (spell.paused) add_status_item(all, {info.name, "paused", spell.since, true});
+    if (!spell.up) add_status_item(items, {info.name, "down", spell.since, true});
+    else if (spell.paused) add_status_item(items, {info.name, "paused", spell.since, true});
   }
   std::vector<std::pair<std::string, NodeProblem>> troubles;
   std::map<std::string, std::size_t> having;
@@ -50,14 +50,14 @@ void add_node_problems(const RunView& view, const NameCache& names, InsidesCache
   // A problem on only one node includes its amount.
   for (const auto& [name, trouble] : troubles) {
     const bool alone = having[trouble.kind] == 1 && trouble.words.find(trouble.kind) != 0;
-    add_status_item(all,
+    add_status_item(items,
                     {name, alone ? trouble.words : trouble.kind, trouble.since, trouble.grave});
   }
 }
 
 // `S1 breaker open`: anything with states that is not in its normal state.
 void add_abnormal_states(const RunView& view, const NameCache& names,
-                         std::vector<StatusItem>& all) {
+                         std::vector<StatusItem>& items) {
   for (const auto& info : view.run.header().nodes) {
     const auto* const kind = catalog::find_kind(info.kind);
     if (kind == nullptr || !view.moment.nodes[info.id - 1].spell.up) continue;
@@ -68,20 +68,20 @@ void add_abnormal_states(const RunView& view, const NameCache& names,
       if (series == nullptr || !series->samples.value_at(view.at, state) || !(state >= 1)) continue;
       // A run file may hold any value.
       const auto number = static_cast<std::size_t>(std::min(state, 255.0));
-      add_status_item(all, {info.name, charts::state_text(*metric, number),
-                            charts::alert_start_time(series->samples, *metric, view.at), false});
+      add_status_item(items, {info.name, charts::state_text(*metric, number),
+                              charts::alert_start_time(series->samples, *metric, view.at), false});
     }
   }
 }
 
 void add_cut_problems(const RunView& view, const ClusterLayout& places,
-                      const std::vector<Cut>& cuts, std::vector<StatusItem>& all) {
+                      const std::vector<Cut>& cuts, std::vector<StatusItem>& items) {
   const auto& nodes = view.run.header().nodes;
   for (const Cut& cut : cuts) {
     const bool one_way = cut.a_to_b != cut.b_to_a;
     if (!cut.sides) {
       const char* const between = !one_way ? "\u2013" : cut.a_to_b ? " \u2192 " : " \u2190 ";
-      add_status_item(all,
+      add_status_item(items,
                       {format_node_list(nodes, cut.a) + between + format_node_list(nodes, cut.b),
                        one_way ? "cut one way" : "cut", cut.since, true, 2});
       continue;
@@ -92,13 +92,14 @@ void add_cut_problems(const RunView& view, const ClusterLayout& places,
     };
     if (cut.a.empty() || cut.b.empty()) continue;
     const Ids& smaller = weight(cut.b) < weight(cut.a) ? cut.b : cut.a;
-    add_status_item(all, {format_node_list(nodes, smaller), one_way ? "cut off one way" : "cut off",
-                          cut.since, true, smaller.size()});
+    add_status_item(items,
+                    {format_node_list(nodes, smaller), one_way ? "cut off one way" : "cut off",
+                     cut.since, true, smaller.size()});
   }
 }
 
 // A slow network card is one problem, however many links it affects.
-void add_link_problems(const RunView& view, std::vector<StatusItem>& all) {
+void add_link_problems(const RunView& view, std::vector<StatusItem>& items) {
   struct Faulty {
     std::map<core::NodeId, std::size_t> ends{};
     std::size_t links = 0;
@@ -106,23 +107,24 @@ void add_link_problems(const RunView& view, std::vector<StatusItem>& all) {
   };
   std::map<std::string, Faulty> faulty;
   for (const auto& link : view.moment.links) {
-    const std::string words = describe_link_faults(link.faults);
-    if (words.empty()) continue;
-    Faulty& one = faulty[words];
-    ++one.ends[link.from];
-    ++one.ends[link.to];
-    ++one.links;
-    one.since = std::min(one.since, link.since);
+    const std::string description = describe_link_faults(link.faults);
+    if (description.empty()) continue;
+    Faulty& entry = faulty[description];
+    ++entry.ends[link.from];
+    ++entry.ends[link.to];
+    ++entry.links;
+    entry.since = std::min(entry.since, link.since);
   }
-  for (const auto& [words, one] : faulty) {
+  for (const auto& [description, entry] : faulty) {
     const auto most =
-        std::max_element(one.ends.begin(), one.ends.end(),
+        std::max_element(entry.ends.begin(), entry.ends.end(),
                          [](const auto& a, const auto& b) { return a.second < b.second; });
-    const bool one_node = one.links > 2 && most->second == one.links;
+    const bool one_node = entry.links > 2 && most->second == entry.links;
     const auto* const info = view.run.node(most->first);
     add_status_item(
-        all, {one_node && info != nullptr ? info->name : strings::format_count(one.links, "link"),
-              words, one.since, false});
+        items,
+        {one_node && info != nullptr ? info->name : strings::format_count(entry.links, "link"),
+         description, entry.since, false});
   }
 }
 
@@ -144,7 +146,7 @@ Time last_leader_time(const RunView& view, const NameCache& names, const GroupLa
 }
 
 void add_leader_problems(const RunView& view, const ClusterLayout& places, const NameCache& names,
-                         const Drawing& drawing, std::vector<StatusItem>& all) {
+                         const Drawing& drawing, std::vector<StatusItem>& items) {
   for (const GroupLayout& group : places.groups) {
     Time newest{};
     bool led = false;
@@ -158,11 +160,11 @@ void add_leader_problems(const RunView& view, const ClusterLayout& places, const
       for (const DrawnNode& node : drawing.nodes)
         if (places.groups[node.group].name == group.name &&
             node.look == DrawnNode::Appearance::stale)
-          add_status_item(all, {node.name, node.title, newest, false});
+          add_status_item(items, {node.name, node.title, newest, false});
       continue;
     }
     if (const Time since = last_leader_time(view, names, group); since > core::kStart)
-      add_status_item(all, {"", "no leader", since, true});
+      add_status_item(items, {"", "no leader", since, true});
   }
 }
 
@@ -171,17 +173,17 @@ void add_leader_problems(const RunView& view, const ClusterLayout& places, const
 std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
                                           const NameCache& names, InsidesCache& insides,
                                           const Drawing& drawing, const std::vector<Cut>& cuts) {
-  std::vector<StatusItem> all;
-  add_cut_problems(view, places, cuts, all);
-  add_link_problems(view, all);
-  add_node_problems(view, names, insides, drawing, all);
-  add_abnormal_states(view, names, all);
-  add_leader_problems(view, places, names, drawing, all);
+  std::vector<StatusItem> items;
+  add_cut_problems(view, places, cuts, items);
+  add_link_problems(view, items);
+  add_node_problems(view, names, insides, drawing, items);
+  add_abnormal_states(view, names, items);
+  add_leader_problems(view, places, names, drawing, items);
   // Among problems that began together, injected faults come first.
-  std::stable_sort(all.begin(), all.end(), [](const StatusItem& a, const StatusItem& b) {
+  std::stable_sort(items.begin(), items.end(), [](const StatusItem& a, const StatusItem& b) {
     return a.grave != b.grave ? a.grave : a.since < b.since;
   });
-  return all;
+  return items;
 }
 
 }  // namespace window

@@ -18,7 +18,7 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   const auto& nodes = view.run.header().nodes;
   if (nodes.empty()) return empty("This run has no nodes.");
   if (view.moment.nodes.size() != nodes.size()) return empty("Reading the run\u2026");
-  names_.read(view.run, view.moment.rows);
+  names_.catch_up(view.run, view.moment.rows);
   update_positions(view);
   update_viewport(view);
   lens_.barriers = cuts_.update(view, places_, lens_);
@@ -99,7 +99,7 @@ void Topology::paint_hint() const {
   if (lens_.window.height() < px(kHintFrom)) return;
   ImFont* const font = ui().fonts.small;
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const std::string words =
+  const std::string text =
       drawing_.nodes.size() != places_.site_of.size()
           ? "double-click opens a group \u00b7 draw across links to cut \u00b7 right-click for "
             "faults"
@@ -107,16 +107,16 @@ void Topology::paint_hint() const {
   const Point at{lens_.window.greatest.x - px(18), lens_.window.greatest.y - px(28)};
   const float room = lens_.window.width() - px(36);
   constexpr std::size_t kCrowd = 25;  // Names and states then need that space too.
-  const Box place{{at.x - text_size(words, font).x, at.y - px(3)}, lens_.window.greatest};
+  const Box place{{at.x - text_size(text, font).x, at.y - px(3)}, lens_.window.greatest};
   const bool covered =
       std::any_of(layout_.titles.begin(), layout_.titles.end(),
                   [&](const Box& title) { return title.width() > 0 && overlap(title, place); });
   if (drawing_.nodes.size() < kCrowd && !covered)
-    draw_text(list, to_imvec(at), ellipsize_to_width(words, room, font), theme().faint, font, 1);
+    draw_text(list, to_imvec(at), ellipsize_to_width(text, room, font), theme().faint, font, 1);
   if (drawing_.in_flight == 0) return;
   const std::string count = strings::format_count(drawing_.in_flight, "message") + " in flight" +
                             (lens_.flow > 0.5f ? " \u00b7 shown as flow" : "");
-  if (text_size(words, font).x + text_size(count, font).x + px(24) > room) return;
+  if (text_size(text, font).x + text_size(count, font).x + px(24) > room) return;
   draw_text(list, {lens_.window.least.x + px(20), at.y}, count, theme().faint, font);
 }
 
@@ -131,23 +131,23 @@ std::string name_of(const RunView& view, core::NodeId id) {
 
 std::string message_tooltip(const RunView& view, std::size_t send_row) {
   const auto row = view.run.at(send_row);
-  std::string words = view.run.name(row.event.type) + "  " + name_of(view, row.event.node) +
-                      " \u2192 " + name_of(view, row.event.peer) + "\nsent at " +
-                      strings::format_time(row.event.at) + ", " +
-                      strings::format_duration(view.at - row.event.at) + " ago";
+  std::string text = view.run.name(row.event.type) + "  " + name_of(view, row.event.node) +
+                     " \u2192 " + name_of(view, row.event.peer) + "\nsent at " +
+                     strings::format_time(row.event.at) + ", " +
+                     strings::format_duration(view.at - row.event.at) + " ago";
   const std::size_t end = view.line.delivery_or_drop_row(send_row);
   if (end < view.run.size()) {
     const auto ended = view.run.at(end).event;
-    words += ended.kind == record::EventKind::drop
-                 ? ", dropped: " + view.run.name(ended.type)
-                 : ", arrives after " + strings::format_duration(ended.at - row.event.at);
+    text += ended.kind == record::EventKind::drop
+                ? ", dropped: " + view.run.name(ended.type)
+                : ", arrives after " + strings::format_duration(ended.at - row.event.at);
   }
-  words += wall_time_tooltip(view.run, row.event.at);
+  text += wall_time_tooltip(view.run, row.event.at);
   constexpr std::size_t kMaxBodyBytes = 700;
   if (!row.body.empty())
-    words += "\n" + strings::truncate(catalog::body_text(view.run, row.event, row.body),
-                                      kMaxBodyBytes, "\u2026\nclick: full text in the inspector");
-  return words;
+    text += "\n" + strings::truncate(catalog::body_text(view.run, row.event, row.body),
+                                     kMaxBodyBytes, "\u2026\nclick: full text in the inspector");
+  return text;
 }
 
 }  // namespace
@@ -155,12 +155,12 @@ std::string message_tooltip(const RunView& view, std::size_t send_row) {
 std::string Topology::hover_tooltip(const RunView& view) const {
   using What = HitResult::Kind;
   const std::size_t i = under_.index;
-  std::string words;
+  std::string text;
   switch (under_.what) {
     case What::ground:
       return cuts_.tooltip_text();
     case What::node:
-      for (const auto& line : drawing_.nodes[i].tip) words += (words.empty() ? "" : "\n") + line;
+      for (const auto& line : drawing_.nodes[i].tip) text += (text.empty() ? "" : "\n") + line;
       break;
     case What::dot:
       return message_tooltip(view, drawing_.dots[i].row);
@@ -174,29 +174,29 @@ std::string Topology::hover_tooltip(const RunView& view) const {
     }
     case What::link: {
       const auto& link = drawing_.links[i];
-      words = name_of(view, link.from) + " \u2194 " + name_of(view, link.to) +
-              (link.cut_there && link.cut_back ? ": cut" : "");
+      text = name_of(view, link.from) + " \u2194 " + name_of(view, link.to) +
+             (link.cut_there && link.cut_back ? ": cut" : "");
       if (link.cut_there != link.cut_back)
-        words += ": cut from " + name_of(view, link.cut_there ? link.from : link.to) + " to " +
-                 name_of(view, link.cut_there ? link.to : link.from);
-      if (link.faulty) words += "\n" + link.words;
-      return words + "\nat " + strings::format_time(view.at);
+        text += ": cut from " + name_of(view, link.cut_there ? link.from : link.to) + " to " +
+                name_of(view, link.cut_there ? link.to : link.from);
+      if (link.faulty) text += "\n" + link.words;
+      return text + "\nat " + strings::format_time(view.at);
     }
     case What::flow: {
       const auto& flow = drawing_.flows[i];
-      words = name_of(view, flow.from) + " \u2192 " + name_of(view, flow.to) + ": " +
-              strings::format_count(flow.rate) + " messages/s, mostly " + view.run.name(flow.most);
+      text = name_of(view, flow.from) + " \u2192 " + name_of(view, flow.to) + ": " +
+             strings::format_count(flow.rate) + " messages/s, mostly " + view.run.name(flow.most);
       if (flow.again > 0)
-        words += "\nretries: " + strings::format_count(std::round(flow.again)) + "/s";
+        text += "\nretries: " + strings::format_count(std::round(flow.again)) + "/s";
       if (flow.failed > 0)
-        words += "\nfailed: " + strings::format_count(std::round(flow.failed)) + "/s";
+        text += "\nfailed: " + strings::format_count(std::round(flow.failed)) + "/s";
       if (flow.lost > 0)
-        words +=
+        text +=
             std::string(flow.both ? "\nfailed: " : "\nlost: ") + strings::format_count(flow.lost) +
             "/s, " +
             strings::format_count(std::round(1000 * flow.lost / std::max(flow.rate, 1e-9)) / 10) +
             " %";
-      return words + "\nin the half second before " + strings::format_time(view.at);
+      return text + "\nin the half second before " + strings::format_time(view.at);
     }
     case What::legend:
       return i < drawing_.legend.size()
@@ -204,7 +204,7 @@ std::string Topology::hover_tooltip(const RunView& view) const {
                        drawing_.legend[i].name
                  : "Lost messages, and where they were dropped";
   }
-  return words;
+  return text;
 }
 
 void Topology::publish_hover(const RunView& view, Selection& selection) {
@@ -222,15 +222,15 @@ void Topology::publish_hover(const RunView& view, Selection& selection) {
   published_row_ = row;
   if (gesture_in_progress() || menu_.is_open() || (veiled && under_.what == HitResult::Kind::flow))
     return;
-  const std::string all = hover_tooltip(view);
-  if (all.empty()) return;
+  const std::string full_text = hover_tooltip(view);
+  if (full_text.empty()) return;
   // A message may hold a whole log.
-  const std::string words = truncate_for_tooltip(all);
-  add_test_probe("tooltip:" + words, to_imvec(lens_.window.least), to_imvec(lens_.window.least));
+  const std::string text = truncate_for_tooltip(full_text);
+  add_test_probe("tooltip:" + text, to_imvec(lens_.window.least), to_imvec(lens_.window.least));
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(10, 7));
   ImGui::BeginTooltip();
   ImGui::PushTextWrapPos(px(420));
-  ImGui::TextUnformatted(words.data(), words.data() + words.size());
+  ImGui::TextUnformatted(text.data(), text.data() + text.size());
   ImGui::PopTextWrapPos();
   ImGui::EndTooltip();
   ImGui::PopStyleVar();

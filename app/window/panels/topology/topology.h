@@ -53,7 +53,7 @@ class Topology {
   void handle_mouse(bool hovered, Selection& selection);
   void on_press(int button);
   void on_drag();
-  bool still_exists(HitResult what) const;  // Whether it is still in the drawing.
+  bool still_exists(HitResult hit) const;  // Whether it is still in the drawing.
   void on_click(Selection& selection);
   void click_node(std::size_t site, bool add, Selection& selection);
   void open_menu(Selection& selection);
@@ -78,7 +78,7 @@ class Topology {
   std::set<std::string> hidden_;   // Message kinds.
   std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.
   InsidesCache small_, large_{true};
-  Ids inside_;              // The zero, one or two nodes whose insides are shown.
+  Ids insides_nodes_;       // The zero, one or two nodes whose insides are shown.
   std::string part_;        // The part of them that is shown large.
   float inside_tall_ = 60;  // From the previous frame.
   Viewport lens_;

@@ -77,7 +77,7 @@ void TopologyMenu::begin(Target about) {
   wanted_ = true;
   direction_ = 0;
   drafts_.clear();
-  words_.clear();
+  input_text_.clear();
 }
 void TopologyMenu::open_for_background() { begin(Target::ground); }
 void TopologyMenu::open_for_nodes(Ids nodes) {
@@ -125,16 +125,16 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
   return asked;
 }
 
-void TopologyMenu::draw_amount_slider(const SliderSpec& what, double present,
+void TopologyMenu::draw_amount_slider(const SliderSpec& spec, double present,
                                       ActionQueue& actions) {
   using Unit = SliderSpec::Unit;
-  const auto draft = drafts_.find(what.label);
+  const auto draft = drafts_.find(spec.label);
   double value = draft != drafts_.end() ? draft->second : present;
   const auto text = [&](double v) -> std::string {
     const std::string sign =
-        (what.unit == Unit::signed_ms || what.unit == Unit::signed_percent) && v > 0 ? "+" : "";
-    if (what.can_be_off && v == 0) return "off";
-    switch (what.unit) {
+        (spec.unit == Unit::signed_ms || spec.unit == Unit::signed_percent) && v > 0 ? "+" : "";
+    if (spec.can_be_off && v == 0) return "off";
+    switch (spec.unit) {
       case Unit::ms:
       case Unit::signed_ms:
         return sign + core::text(from_millis(v));
@@ -148,35 +148,35 @@ void TopologyMenu::draw_amount_slider(const SliderSpec& what, double present,
     }
     return {};
   };
-  ImGui::PushID(what.label.c_str());
-  const float off_width = what.can_be_off ? px(52) : 0;
+  ImGui::PushID(spec.label.c_str());
+  const float off_width = spec.can_be_off ? px(52) : 0;
   bool released = false;
   if (ImGui::BeginTable("amount", 2)) {
     ImGui::TableSetupColumn("slider", ImGuiTableColumnFlags_WidthStretch);
     ImGui::TableSetupColumn("off", ImGuiTableColumnFlags_WidthFixed, off_width);
     ImGui::TableNextColumn();
-    const std::string shown = value == 0 && !what.at_zero.empty()
-                                  ? what.at_zero
-                                  : join_with_space(what.before, text(round_to_nice_number(value)));
-    if (slider(what.label, value, what.least, what.greatest, shown, what.least > 0, released,
-               join_with_space(what.before, "...") + "\n" + command_help(what.before)))
-      drafts_[what.label] = round_to_nice_number(value);
+    const std::string shown = value == 0 && !spec.at_zero.empty()
+                                  ? spec.at_zero
+                                  : join_with_space(spec.before, text(round_to_nice_number(value)));
+    if (slider(spec.label, value, spec.least, spec.greatest, shown, spec.least > 0, released,
+               join_with_space(spec.before, "...") + "\n" + command_help(spec.before)))
+      drafts_[spec.label] = round_to_nice_number(value);
     ImGui::TableNextColumn();
     ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(2));
     ButtonStyle off;
-    off.enabled = present != 0 || value != 0 || !what.at_zero.empty();
+    off.enabled = present != 0 || value != 0 || !spec.at_zero.empty();
     off.width = px(48);
-    if (what.can_be_off && button("off", off, join_with_space(what.before, "off"))) {
-      actions.issue_command(join_with_space(what.before, "off"));
-      drafts_[what.label] = 0;
+    if (spec.can_be_off && button("off", off, join_with_space(spec.before, "off"))) {
+      actions.issue_command(join_with_space(spec.before, "off"));
+      drafts_[spec.label] = 0;
     }
-    if (what.can_be_off)
-      add_test_probe("off:" + what.label, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+    if (spec.can_be_off)
+      add_test_probe("off:" + spec.label, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
     ImGui::EndTable();
   }
   ImGui::PopID();
   if (released)
-    actions.issue_command(join_with_space(what.before, text(round_to_nice_number(value))));
+    actions.issue_command(join_with_space(spec.before, text(round_to_nice_number(value))));
 }
 
 void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
@@ -189,7 +189,7 @@ void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
   issue_command_row("Stop composites", "stop", actions);
   issue_command_row("Heal all", "heal", actions);
   gap(6);
-  if (const ClientLoad load = total_client_load(view, settings_.at(view)); load.known) {
+  if (const ClientLoad load = total_client_load(view, settings_.settings_at(view)); load.known) {
     draw_amount_slider({"Load", "load", 1, 5000, SliderSpec::Unit::rate, true,
                         load.own_pace && !load.off ? "own pace" : ""},
                        load.off ? 0 : load.rate, actions);
@@ -202,15 +202,16 @@ void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
     ImGui::CloseCurrentPopup();
   }
   gap(4);
-  text_field("mark", words_, "Note for this moment", ImGui::GetContentRegionAvail().x - px(76));
+  text_field("mark", input_text_, "Note for this moment",
+             ImGui::GetContentRegionAvail().x - px(76));
   const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
   ImGui::SameLine();
   ButtonStyle how;
-  how.enabled = !words_.empty();
+  how.enabled = !input_text_.empty();
   how.width = px(68);
   if ((button("Mark", how, "mark TEXT\nLeaves a note in the recording.") || entered) &&
-      !words_.empty()) {
-    actions.issue_command("mark " + words_);
+      !input_text_.empty()) {
+    actions.issue_command("mark " + input_text_);
     ImGui::CloseCurrentPopup();
   }
 }
@@ -298,24 +299,24 @@ void TopologyMenu::draw_lifecycle_items(const RunView& view, const ClusterLayout
   // `rest` means the other nodes in their groups, so some must exist. A lone client is cut from its
   // servers instead.
   bool rest = false;
-  Ids known;
+  Ids members;
   for (const auto id : nodes_) {
     const GroupLayout& group = places.group_of(id);
     for (const auto other : group.nodes)
       rest = rest ||
              (!group.clients && std::find(nodes_.begin(), nodes_.end(), other) == nodes_.end());
     for (const std::size_t to : group.to)
-      known.insert(known.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
+      members.insert(members.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
   }
-  const std::string others = rest ? "rest" : format_node_list(view.run.header().nodes, known);
+  const std::string others = rest ? "rest" : format_node_list(view.run.header().nodes, members);
   issue_command_row(
-      "Isolate", rest || known.empty() ? "isolate " + them : "partition " + them + " | " + others,
+      "Isolate", rest || members.empty() ? "isolate " + them : "partition " + them + " | " + others,
       actions, !others.empty());
   issue_command_row("Heal", others.empty() ? "heal" : "heal " + them + " | " + others, actions);
   issue_command_row("Flap", "flap " + them + " | " + others + " every 500ms for 5s", actions,
                     !others.empty());
   if (!places.group_of(nodes_.front()).clients) {
-    const auto& settings = settings_.at(view);
+    const auto& settings = settings_.settings_at(view);
     const OverloadCommand overload =
         overload_command(view, places, nodes_, settings, settings_.initial_values());
     if (!overload.relax.empty()) issue_command_row("End the overload", overload.relax, actions);
@@ -386,27 +387,28 @@ void TopologyMenu::draw_admin_command_items(const RunView& view, const ClusterLa
       continue;
     }
     // The remaining arguments are typed in the field below; a node can be picked.
-    if (command_row(form, tell + " " + form)) words_ = verb + " ";
+    if (command_row(form, tell + " " + form)) input_text_ = verb + " ";
     tooltip(admin_command.help);
   }
   gap(6);
-  text_field("request", words_, "an administrative command",
+  text_field("request", input_text_, "an administrative command",
              ImGui::GetContentRegionAvail().x - px(64));
   const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
   ImGui::SameLine();
   ButtonStyle how;
-  how.enabled = words_.find_first_not_of(' ') != std::string::npos;
+  how.enabled = input_text_.find_first_not_of(' ') != std::string::npos;
   how.width = px(56);
-  if ((button("Send", how, tell + " " + words_) || entered) && how.enabled) {
-    actions.issue_command(tell + " " + words_.substr(0, words_.find_last_not_of(' ') + 1));
+  if ((button("Send", how, tell + " " + input_text_) || entered) && how.enabled) {
+    actions.issue_command(tell + " " +
+                          input_text_.substr(0, input_text_.find_last_not_of(' ') + 1));
     ImGui::CloseCurrentPopup();
   }
   const Ids& peers = places.group_of(nodes_.front()).nodes;
-  if (words_.empty() || peers.size() < 2 || peers.size() > 9) return;
+  if (input_text_.empty() || peers.size() < 2 || peers.size() > 9) return;
   gap(6);
   for (const auto id : peers) {
     if (button(format_node_list(nodes, {id})))
-      words_ += (words_.back() == ' ' ? "" : " ") + format_node_list(nodes, {id});
+      input_text_ += (input_text_.back() == ' ' ? "" : " ") + format_node_list(nodes, {id});
     ImGui::SameLine(0, px(4));
   }
   ImGui::NewLine();
@@ -468,11 +470,11 @@ void TopologyMenu::draw_delay_distribution_items(const std::string& delay, const
   muted_text("Random delay for each message");
   for (const std::string example : {"exponential(5ms)", "pareto(1ms,2.5)", "lognormal(5ms,0.8)",
                                     "quantiles(50%:1ms,99%:8ms,100%:40ms)"}) {
-    if (button(example.substr(0, example.find('(')))) words_ = example;
+    if (button(example.substr(0, example.find('(')))) input_text_ = example;
     ImGui::SameLine(0, px(4));
   }
   ImGui::NewLine();
-  text_field("distribution", words_, now.empty() ? "a distribution" : now,
+  text_field("distribution", input_text_, now.empty() ? "a distribution" : now,
              ImGui::GetContentRegionAvail().x - px(64));
   const bool entered = ImGui::IsItemDeactivatedAfterEdit() && key_pressed(kEnter);
   tooltip(command_help("delay"));
@@ -480,16 +482,16 @@ void TopologyMenu::draw_delay_distribution_items(const std::string& delay, const
   core::Duration fixed{};
   std::string distribution;
   const std::string why =
-      words_.empty() ? "" : world::parse_link_delay(words_, fixed, distribution);
+      input_text_.empty() ? "" : world::parse_link_delay(input_text_, fixed, distribution);
   ButtonStyle how;
-  how.enabled = !words_.empty() && why.empty();
+  how.enabled = !input_text_.empty() && why.empty();
   how.width = px(56);
-  const bool pressed = button("Set", how, join_with_space(delay, words_));
+  const bool pressed = button("Set", how, join_with_space(delay, input_text_));
   if (!why.empty()) paragraph(why, theme().bad);
   if ((!pressed && !entered) || !how.enabled) return;
   actions.issue_command(join_with_space(delay, world::delay_text(fixed, distribution)));
   drafts_.erase("Delay");
-  words_.clear();
+  input_text_.clear();
 }
 
 void TopologyMenu::draw_existing_cut_items(const RunView& view, ActionQueue& actions) {

@@ -54,7 +54,7 @@ class TopologyMenu {
     bool can_be_off = true;
     std::string at_zero{};  // The label for 0, if not `off`.
   };
-  void draw_amount_slider(const SliderSpec& what, double present, ActionQueue& actions);
+  void draw_amount_slider(const SliderSpec& spec, double present, ActionQueue& actions);
 
   Target about_ = Target::ground;
   Ids nodes_, to_;
@@ -63,7 +63,7 @@ class TopologyMenu {
   std::size_t tab_ = 0, direction_ = 0;
   // Values of sliders moved since the menu opened, by label.
   std::map<std::string, double> drafts_;
-  std::string words_;  // The text field's content.
+  std::string input_text_;  // The text field's content.
   SettingsTracker settings_;
 };
 

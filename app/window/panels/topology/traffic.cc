@@ -186,7 +186,7 @@ struct LostMessage {
 
 // Recent drops, newest first, one per link and reason.
 std::vector<LostMessage> recent_losses(const RunView& view) {
-  std::map<std::tuple<core::NodeId, core::NodeId, record::NameId>, LostMessage> all;
+  std::map<std::tuple<core::NodeId, core::NodeId, record::NameId>, LostMessage> losses;
   const Time since = view.at - fade_duration(view);
   const std::size_t stop = view.moment.rows > kMaxRowsBack ? view.moment.rows - kMaxRowsBack : 0;
   std::size_t drops = 0;
@@ -204,7 +204,7 @@ std::vector<LostMessage> recent_losses(const RunView& view) {
     if (send == timeline::kNone) continue;
     const auto sent = view.run.at(send).event;
     if (!is_valid_node_id(view, sent.node) || !is_valid_node_id(view, sent.peer)) continue;
-    LostMessage& lost = all[{sent.node, sent.peer, chunk->type[i]}];
+    LostMessage& lost = losses[{sent.node, sent.peer, chunk->type[i]}];
     if (lost.count++ > 0) continue;
     lost.row = row;
     lost.from = sent.node;
@@ -215,7 +215,7 @@ std::vector<LostMessage> recent_losses(const RunView& view) {
     lost.at_start = chunk->node[i] == sent.node;
   }
   std::vector<LostMessage> list;
-  for (const auto& [key, lost] : all) list.push_back(lost);
+  for (const auto& [key, lost] : losses) list.push_back(lost);
   return list;
 }
 
@@ -265,16 +265,17 @@ void add_request_flows(const RunView& view, const ClusterLayout& places, const V
   const double window = std::max(seconds(view.at - from), 1e-3);
   const auto asks = [&](core::NodeId a, core::NodeId b) {
     const auto& to = places.group_of(a).to;
-    return std::find(to.begin(), to.end(), places.of(b).group) != to.end();
+    return std::find(to.begin(), to.end(), places.site_for(b).group) != to.end();
   };
-  std::map<std::pair<core::NodeId, core::NodeId>, DrawnFlow> all;
+  std::map<std::pair<core::NodeId, core::NodeId>, DrawnFlow> flows;
   for (const auto& item : view.line.traffic_between(from, view.at + Duration(1))) {
     if (!is_valid_node_id(view, item.from) || !is_valid_node_id(view, item.to) ||
-        !places.of(item.from).card || !places.of(item.to).card)
+        !places.site_for(item.from).card || !places.site_for(item.to).card)
       continue;
     const bool request = asks(item.from, item.to);
     if (!request && !asks(item.to, item.from)) continue;
-    DrawnFlow& flow = all[request ? std::pair{item.from, item.to} : std::pair{item.to, item.from}];
+    DrawnFlow& flow =
+        flows[request ? std::pair{item.from, item.to} : std::pair{item.to, item.from}];
     flow.lost += static_cast<double>(item.failed + item.lost) / window;
     if (request) {
       flow.most = item.most;
@@ -282,8 +283,9 @@ void add_request_flows(const RunView& view, const ClusterLayout& places, const V
       flow.again += static_cast<double>(item.again) / window;
     }
   }
-  for (auto& [ends, flow] : all) {
-    const Segment line = link_segment(places.of(ends.first), places.of(ends.second), lens);
+  for (auto& [ends, flow] : flows) {
+    const Segment line =
+        link_segment(places.site_for(ends.first), places.site_for(ends.second), lens);
     flow.from = ends.first;
     flow.to = ends.second;
     flow.both = true;
@@ -314,7 +316,7 @@ void add_flows(const RunView& view, const ClusterLayout& places, const Viewport&
   for (const auto& item : view.line.traffic_between(from, view.at + Duration(1))) {
     if (!is_valid_node_id(view, item.from) || !is_valid_node_id(view, item.to)) continue;
     // Handled by add_request_flows.
-    if (places.of(item.from).card && places.of(item.to).card) continue;
+    if (places.site_for(item.from).card && places.site_for(item.to).card) continue;
     DrawnFlow flow;
     flow.from = item.from;
     flow.to = item.to;
@@ -361,20 +363,20 @@ bool should_draw_flows(const RunView& view, const ClusterLayout& places, const V
   const double frames =
       playback_speed(view) > 0 ? typical_delay_ns(view) / 1e9 / playback_speed(view) * kFrames : 0;
   if (view.playing && frames < 2) return true;
-  const std::size_t all = view.line.in_flight_count(view.at);
-  if (all <= kMaxMessages) return false;
-  if (all > kMaxDots) return true;
+  const std::size_t total = view.line.in_flight_count(view.at);
+  if (total <= kMaxMessages) return false;
+  if (total > kMaxDots) return true;
   // If all nodes are visible, so are all messages.
   if (std::all_of(places.sites.begin(), places.sites.end(), [&](const NodeSite& site) {
         return lens.window.contains(lens.camera.to_screen(site.at));
       }))
     return true;
-  std::size_t seen = 0;
+  std::size_t count = 0;
   for (const auto& flight : view.line.in_flight_at(view.at)) {
     if (!is_valid_node_id(view, flight.from) || !is_valid_node_id(view, flight.to)) continue;
-    const Point a = lens.camera.to_screen(places.of(flight.from).at),
-                b = lens.camera.to_screen(places.of(flight.to).at);
-    if (overlap(box_around(a, b), lens.window) && ++seen > kMaxMessages) return true;
+    const Point a = lens.camera.to_screen(places.site_for(flight.from).at),
+                b = lens.camera.to_screen(places.site_for(flight.to).at);
+    if (overlap(box_around(a, b), lens.window) && ++count > kMaxMessages) return true;
   }
   return false;
 }
@@ -388,7 +390,7 @@ void add_request_path(const Selection& selection, const ClusterLayout& places, c
                                    [ends = std::pair{from, to}](const DrawnFlow& flow) {
                                      return flow.both && std::pair{flow.from, flow.to} == ends;
                                    });
-    const NodeSite &a = places.of(from), &b = places.of(to);
+    const NodeSite &a = places.site_for(from), &b = places.site_for(to);
     if (path != out.flows.end()) path->marked = true;
     if (path != out.flows.end() || &a == &b) continue;
     const Segment line = link_segment(a, b, lens);

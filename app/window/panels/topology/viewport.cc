@@ -73,10 +73,10 @@ float header_height(const Box& window, float scale, bool crowd) {
 }
 
 Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale) {
-  const Box all = places.bounds();
+  const Box bounds = places.bounds();
   bool boxes_left = false;
   for (const NodeSite& site : places.sites)
-    boxes_left = boxes_left || (site.box && site.at.x < all.least.x + kNodeRadius + 1);
+    boxes_left = boxes_left || (site.box && site.at.x < bounds.least.x + kNodeRadius + 1);
   const bool crowd = places.sites.size() > 30;
   // Labels surround the nodes at any zoom: title and legend above, hints below, squares at the
   // sides.
@@ -100,9 +100,9 @@ Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale
   const float width = std::max(60.0f, window.width() - left - right),
               height = std::max(60.0f, window.height() - top - bottom);
   Camera camera;
-  camera.zoom = std::min({width / all.width(), height / all.height(), 1.25f * scale});
+  camera.zoom = std::min({width / bounds.width(), height / bounds.height(), 1.25f * scale});
   const Point middle{window.least.x + left + width / 2, window.least.y + top + height / 2};
-  camera.at = middle - all.center() * camera.zoom;
+  camera.at = middle - bounds.center() * camera.zoom;
   return camera;
 }
 

@@ -10,28 +10,28 @@
 namespace window {
 
 void BusyBanner::draw(const Player* player) {
-  std::string words;
+  std::string text;
   double part = 0;
   std::optional<UiAction> cancel;
   if (player) {
     const RunView view = player->view();
     if (view.status.rebuilding < 1) {
-      words = "Re-running the simulation";
+      text = "Re-running the simulation";
       part = view.status.rebuilding;
       if (view.branches.size() > 1) cancel = CloseBranch{view.branch};
       else if (view.can_redo) cancel = Redo{};
       else cancel = RestartLab{};
     } else if (view.indexed < 0.98 && !view.status.live) {
-      words = "Reading the run";
+      text = "Reading the run";
       part = view.indexed;
     }
   }
-  if (const auto work = context_.library.job_status(); words.empty() && work) {
-    words = work->words;
+  if (const auto work = context_.library.job_status(); text.empty() && work) {
+    text = work->words;
     part = work->part;
   }
-  if (words.empty()) idle_at_ = ui().clock;
-  if (words.empty() || ui().clock - idle_at_ < 0.3) return;
+  if (text.empty()) idle_at_ = ui().clock;
+  if (text.empty() || ui().clock - idle_at_ < 0.3) return;
   const float width = px(340), height = px(40);
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
   ImGui::SetNextWindowPos({std::floor((screen.x - width) / 2), px(kTopBarHeight + 12)});
@@ -43,7 +43,7 @@ void BusyBanner::draw(const Player* player) {
                    ImGuiWindowFlags_NoSavedSettings | ImGuiWindowFlags_NoNav);
   ImGui::PopStyleColor();
   ImGui::PopStyleVar();
-  muted_text(words + "  " + strings::format_percent(part, 0));
+  muted_text(text + "  " + strings::format_percent(part, 0));
   ImGui::SetCursorPos(px(14, 28));
   progress_bar(part, width - px(28 + 44), theme().accent);
   ImGui::SetCursorPos({width - px(44), px(6)});

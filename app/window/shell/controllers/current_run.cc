@@ -17,9 +17,9 @@ constexpr double kSaveViewSeconds = 2;
 void CurrentRun::open(std::unique_ptr<session::Session> session, const std::string& loaded_path) {
   player_.reset();
   workbench.clear_state();
-  if (const auto kept = context_.preferences.plots.find(session->config().lab.name);
-      kept != context_.preferences.plots.end())
-    workbench.plots.set_plot_spec_lines(kept->second);
+  if (const auto saved = context_.preferences.plots.find(session->config().lab.name);
+      saved != context_.preferences.plots.end())
+    workbench.plots.set_plot_spec_lines(saved->second);
   selection = {};
   player_ = std::make_unique<Player>(
       std::move(session), context_.closer,
@@ -160,7 +160,7 @@ void CurrentRun::save_plot_layout() {
   const std::string& lab = player_->view().lab.name;
   const auto layout = workbench.plots.plot_spec_lines();
   if (layout.empty()) return void(context_.preferences.plots.erase(lab));
-  if (auto& kept = context_.preferences.plots[lab]; kept != layout) kept = layout;
+  if (auto& saved = context_.preferences.plots[lab]; saved != layout) saved = layout;
 }
 
 void CurrentRun::update_path() {

@@ -56,7 +56,7 @@ void FamilyBuilds::start() {
   if (context_.platform.build_command.empty()) return;
   builder_ = std::make_unique<library::BackgroundBuilder>(
       context_.platform.build_command, library::unbuilt_libraries(), context_.platform.wake);
-  catalog::set_builder([this](const std::string& name) { return builder_->request(name); });
+  catalog::set_builder([this](const std::string& name) { return builder_->prioritize(name); });
 }
 
 // A file that cannot be read needs none: opening it reports what is wrong.
@@ -91,7 +91,7 @@ bool FamilyBuilds::delay_until_built(const WindowAction& action) {
   const std::vector<std::string> families = catalog::missing_families(kinds);
   if (builder_ && !families.empty()) {
     for (auto family = families.rbegin(); family != families.rend(); ++family)
-      builder_->request(*family);
+      builder_->prioritize(*family);
     delayed_ = DelayedAction{action, families};
     return true;
   }

@@ -17,11 +17,11 @@ void LabList::reload() {
   for (const auto& file : catalog::lab_files()) add_lab(std::string(file.name));
   if (data_folder_.empty()) return;
   std::error_code none;
-  std::vector<std::string> own;
+  std::vector<std::string> user_labs;
   for (const auto& entry : std::filesystem::directory_iterator(data_folder_ + "/labs", none))
-    if (entry.path().extension() == ".md") own.push_back(entry.path().string());
-  std::sort(own.begin(), own.end());
-  for (const auto& path : own) try {
+    if (entry.path().extension() == ".md") user_labs.push_back(entry.path().string());
+  std::sort(user_labs.begin(), user_labs.end());
+  for (const auto& path : user_labs) try {
       add_lab(path);
       labs_.back().name = path;
     } catch (const guide::BadLab&) {}

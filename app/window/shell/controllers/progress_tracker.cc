@@ -15,11 +15,11 @@ void ProgressTracker::record_steps(const RunView& view) {
   const auto& done_at = view.status.guide.done_at;
   const auto done = static_cast<std::size_t>(
       std::find(done_at.begin(), done_at.end(), std::nullopt) - done_at.begin());
-  const library::LabProgress& kept = for_lab(view.lab.name);
-  if (view.lab.steps.empty() || (done <= kept.steps_done && kept.steps == view.lab.steps.size()))
+  const library::LabProgress& saved = for_lab(view.lab.name);
+  if (view.lab.steps.empty() || (done <= saved.steps_done && saved.steps == view.lab.steps.size()))
     return;
-  library::LabProgress progress = kept;
-  progress.steps_done = std::max(done, kept.steps_done);
+  library::LabProgress progress = saved;
+  progress.steps_done = std::max(done, saved.steps_done);
   progress.steps = view.lab.steps.size();
   library_.save_progress(view.lab.name, progress);
 }
@@ -29,24 +29,24 @@ void ProgressTracker::record_attempt(const RunView& view) {
   const auto& attempt = view.status.attempt;
   if (!attempt || attempt->state == guide::AttemptStatus::State::open)
     return void(attempt_ended_.reset());
-  const auto one =
+  const auto it =
       std::find_if(view.lab.challenges.begin(), view.lab.challenges.end(),
                    [&](const guide::Challenge& c) { return c.title == attempt->title; });
-  if (attempt_ended_ == attempt->ended || one == view.lab.challenges.end()) return;
+  if (attempt_ended_ == attempt->ended || it == view.lab.challenges.end()) return;
   attempt_ended_ = attempt->ended;
   library::LabProgress progress = for_lab(view.lab.name);
   progress.steps = view.lab.steps.size();
-  library::ChallengeProgress& kept = progress.challenges[attempt->title];
-  ++kept.tries;
+  library::ChallengeProgress& saved = progress.challenges[attempt->title];
+  ++saved.tries;
   const bool won = attempt->state == guide::AttemptStatus::State::won;
   // A score under different rules, from an older version of the lab, is not comparable.
   if (won && attempt->score &&
-      (!kept.won || kept.score != one->score.text ||
-       one->score.beats(*attempt->score, kept.best))) {
-    kept.best = *attempt->score;
-    kept.score = one->score.text;
+      (!saved.won || saved.score != it->score.text ||
+       it->score.beats(*attempt->score, saved.best))) {
+    saved.best = *attempt->score;
+    saved.score = it->score.text;
   }
-  kept.won = kept.won || won;
+  saved.won = saved.won || won;
   library_.save_progress(view.lab.name, progress);
 }
 

@@ -17,21 +17,21 @@ void RerunJob::start_shrink() {
   const auto work = [this, run = run_.player()->session().shared_recording(), path,
                      program =
                          context_.platform.program](library::Task& task) -> std::function<void()> {
-    const compare::Progress told = task.progress_callback();
+    const compare::Progress progress = task.progress_callback();
     replay::Recipe recipe = replay::recipe_of(*run);
     recipe.header.program = program;
-    const auto broken = compare::find_violation(recipe, {}, told);
+    const auto broken = compare::find_violation(recipe, {}, progress);
     if (!broken) throw replay::NotReproducible("no violation occurs when this version replays it");
-    const compare::ShrinkResult shrunk = compare::shrink(recipe, *broken, told);
-    const auto made = replay::record_recipe(shrunk.recipe, path, told).recording;
-    const std::string words = std::to_string(shrunk.recipe.commands.size()) + " of " +
-                              std::to_string(shrunk.given) + " commands are enough to break " +
-                              compare::name_of(shrunk.broken) + ". This run has only those.";
-    return [this, path, made, words] {
+    const compare::ShrinkResult shrunk = compare::shrink(recipe, *broken, progress);
+    const auto made = replay::record_recipe(shrunk.recipe, path, progress).recording;
+    const std::string text = std::to_string(shrunk.recipe.commands.size()) + " of " +
+                             std::to_string(shrunk.given) + " commands are enough to break " +
+                             compare::name_of(shrunk.broken) + ". This run has only those.";
+    return [this, path, made, text] {
       context_.library.close_run(path);
       context_.library.rescan_runs();
       launcher_.open_session(std::make_unique<session::Session>(made), path);
-      context_.actions.enqueue(ShowToast{words});
+      context_.actions.enqueue(ShowToast{text});
     };
   };
   job_ = Job{.title = "Finding the commands that cause the violation",
@@ -41,28 +41,30 @@ void RerunJob::start_shrink() {
 }
 
 // The changed run is a new run. Both are then compared from where they diverge.
-void RerunJob::start_what_if(const compare::WhatIf& what) {
+void RerunJob::start_what_if(const compare::WhatIf& what_if) {
   if (!run_.player() || job_) return;
   const std::string path = context_.library.new_run_path(run_.player()->view().lab.name),
                     title = run_.player()->view().lab.title;
   const auto work =
-      [this, what, path, title,
+      [this, what_if, path, title,
        base = library::Comparison::RunSource{run_.path(), title,
                                              run_.player()->session().shared_recording()},
        program = context_.platform.program](library::Task& task) -> std::function<void()> {
-    const compare::Progress told = task.progress_callback();
-    compare::ChangedRecipe other = compare::apply_what_if(replay::recipe_of(*base.recording), what);
+    const compare::Progress progress = task.progress_callback();
+    compare::ChangedRecipe other =
+        compare::apply_what_if(replay::recipe_of(*base.recording), what_if);
     other.recipe.header.program = program;
     const auto made =
-        replay::record_recipe(other.recipe, path, [&](double part) { told(0.8 * part); });
+        replay::record_recipe(other.recipe, path, [&](double part) { progress(0.8 * part); });
     const auto parting = compare::find_divergence(*base.recording, *made.recording,
-                                                  [&](double part) { told(0.8 + 0.2 * part); });
+                                                  [&](double part) { progress(0.8 + 0.2 * part); });
     compare::require_same_prefix(parting, other, base.recording->header().program);
-    return [this, base, path, made, words = other.words, title] {
+    return [this, base, path, made, description = other.words, title] {
       context_.library.close_run(path);
-      if (!path.empty()) context_.library.rename(path, title + ", " + words);
+      if (!path.empty()) context_.library.rename(path, title + ", " + description);
       context_.library.rescan_runs();
-      pages_.show_comparison({base, {path, words, made.recording}}, ComparePage::Align::parting);
+      pages_.show_comparison({base, {path, description, made.recording}},
+                             ComparePage::Align::parting);
       if (!made.refused.empty())
         context_.actions.enqueue(ShowToast{"In the other run " + made.refused.front(), true});
     };

@@ -17,7 +17,7 @@ class RerunJob {
       : context_(context), run_(run), pages_(pages), launcher_(launcher) {}
 
   void start_shrink();
-  void start_what_if(const compare::WhatIf& what);
+  void start_what_if(const compare::WhatIf& what_if);
   bool busy() const { return job_.has_value(); }
   void cancel() { job_.reset(); }  // Waits for the job's thread.
   void poll();

@@ -36,12 +36,12 @@ void RunLauncher::start_lab(const OpenLab& open) {
 void RunLauncher::start_challenge(const guide::Lab& lab, std::size_t which) {
   if (which >= lab.challenges.size()) return;
   const guide::Challenge& challenge = lab.challenges[which];
-  const auto& kept = progress_.for_lab(lab.name).challenges;
-  const auto known = kept.find(challenge.title);
+  const auto& challenges = progress_.for_lab(lab.name).challenges;
+  const auto it = challenges.find(challenge.title);
   session::SessionConfig origin;
   origin.lab = lab;
   origin.seed =
-      lab.seed + (challenge.bugs.empty() || known == kept.end() ? 0 : known->second.tries);
+      lab.seed + (challenge.bugs.empty() || it == challenges.end() ? 0 : it->second.tries);
   origin.settings = guide::settings_of(challenge, origin.seed);
   origin.challenge = which;
   start_run(std::move(origin));

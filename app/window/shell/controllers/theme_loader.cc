@@ -7,7 +7,7 @@
 
 namespace window {
 
-const Theme& ThemeLoader::current() {
+const Theme& ThemeLoader::load_current_theme() {
   if (context_.preferences.theme == theme_name_) return *theme_;
   try {
     if (is_theme_path(context_.preferences.theme)) {

@@ -12,7 +12,7 @@ class ThemeLoader {
  public:
   explicit ThemeLoader(const ShellContext& context) : context_(context) {}
   // If the preferred theme is unusable, keeps the previous one and reports why.
-  const Theme& current();
+  const Theme& load_current_theme();
 
  private:
   const ShellContext context_;

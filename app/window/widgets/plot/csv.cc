@@ -6,8 +6,8 @@
 
 namespace window {
 
-std::string csv_cell(const std::string& words) {
-  std::string out = words;
+std::string csv_cell(const std::string& text) {
+  std::string out = text;
   if (!out.empty() && std::string_view("=+-@\t\r").find(out[0]) != std::string_view::npos)
     out.insert(0, 1, '\'');
   if (out.find_first_of(",\"\n\r") == std::string::npos) return out;

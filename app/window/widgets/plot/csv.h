@@ -13,6 +13,6 @@ namespace window {
 std::string plot_to_csv(const PlotData& plot, const std::vector<PlotSource>& sources,
                         const std::vector<std::string>& hidden);
 // Quotes a cell per RFC 4180 and keeps spreadsheets from treating it as a formula.
-std::string csv_cell(const std::string& words);
+std::string csv_cell(const std::string& text);
 
 }  // namespace window

@@ -35,13 +35,13 @@ void paint_event_marker(ImDrawList& list, Mark::Kind kind, ImVec2 c, float r) {
 }
 
 Area paint_pill(ImDrawList& list, float x, float top, float left, float right,
-                const std::string& words, Color back, Color front) {
+                const std::string& label, Color back, Color front) {
   ImFont* const font = ui().fonts.small_mono;
-  const ImVec2 size = text_size(words, font);
+  const ImVec2 size = text_size(label, font);
   const float width = size.x + px(12), height = size.y + px(2);
   const float from = std::floor(std::clamp(x - width / 2, left, std::max(left, right - width)));
   list.AddRectFilled({from, top}, {from + width, top + height}, back, px(3));
-  draw_text(list, {from + px(6), top + px(1)}, words, front, font);
+  draw_text(list, {from + px(6), top + px(1)}, label, front, font);
   return {from, top, from + width, top + height};
 }
 

@@ -16,6 +16,6 @@ Color series_color(std::size_t look);
 void paint_event_marker(ImDrawList& list, timeline::Mark::Kind kind, ImVec2 center, float radius);
 // A time label in a rounded box, centered on x and kept within the edges.
 Area paint_pill(ImDrawList& list, float x, float top, float left, float right,
-                const std::string& words, Color back, Color front);
+                const std::string& label, Color back, Color front);
 
 }  // namespace window

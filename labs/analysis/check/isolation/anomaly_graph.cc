@@ -22,12 +22,13 @@ std::string format_value(const check::Edn& value) {
 std::vector<std::string> steps_on_keys(const check::Operation& o,
                                        const std::set<std::string>& keys) {
   constexpr std::size_t kLetters = 34;
-  std::vector<std::string> all;
-  const bool known = o.outcome == core::Outcome::ok && o.result;
-  check::EdnReader in(known ? *o.result : o.value, o.line);
+  std::vector<std::string> steps;
+  const bool has_result = o.outcome == core::Outcome::ok && o.result;
+  check::EdnReader in(has_result ? *o.result : o.value, o.line);
   for (const check::Edn& step : in.read_value().items) {
     if (is_scan(step)) {
-      if (known) all.push_back(core::abbreviate("scanned " + step.items[1].text + "*", kLetters));
+      if (has_result)
+        steps.push_back(core::abbreviate("scanned " + step.items[1].text + "*", kLetters));
       continue;
     }
     if (step.items.size() != 3 ||
@@ -35,13 +36,13 @@ std::vector<std::string> steps_on_keys(const check::Operation& o,
       continue;
     Access::Op does{};
     const bool reads = parse_access_op(step.items[0].text, does) && does == Access::Op::read;
-    if (reads && !known) continue;
+    if (reads && !has_result) continue;
     const std::string value = format_value(step.items[2]);
-    all.push_back(core::abbreviate(
+    steps.push_back(core::abbreviate(
         (reads ? "read " : "wrote ") + step.items[1].text + (value.empty() ? "" : " = ") + value,
         kLetters));
   }
-  return all;
+  return steps;
 }
 
 std::string edge_label(DependencyKind order, std::string key) {
@@ -70,8 +71,9 @@ AnomalyGraph build_anomaly_graph(const check::History& history, const IsolationR
   for (const Dependency& d : anomaly.cycle)
     if (d.order != DependencyKind::realtime) keys.insert(report.keys[d.key]);
   const auto place = [&](std::uint32_t transaction) {
-    const auto& all = anomaly.transactions;
-    return static_cast<std::size_t>(std::find(all.begin(), all.end(), transaction) - all.begin());
+    const auto& transactions = anomaly.transactions;
+    return static_cast<std::size_t>(
+        std::find(transactions.begin(), transactions.end(), transaction) - transactions.begin());
   };
   for (const std::uint32_t t : anomaly.transactions) {
     const std::size_t operation = report.operations[t];

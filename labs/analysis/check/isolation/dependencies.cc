@@ -26,17 +26,19 @@ struct LocalKeyState {
 
 class DependencyInference {
  public:
-  explicit DependencyInference(const Observations& all)
-      : all_(all), orders_(all.keys().size()), versions_(all.keys().size()) {}
+  explicit DependencyInference(const Observations& observations)
+      : observations_(observations),
+        orders_(observations.keys().size()),
+        versions_(observations.keys().size()) {}
 
   Dependencies run() {
     find_initial_values();
     infer_committed();
     infer_version_orders();
-    for (std::uint32_t i = 0; i < all_.transactions().size(); ++i)
-      if (all_.transactions()[i].committed()) check_transaction(i);
-    for (std::uint32_t key = 0; key < all_.keys().size(); ++key)
-      all_.keys()[key].is_list ? add_list_edges(key) : add_register_edges(key);
+    for (std::uint32_t i = 0; i < observations_.transactions().size(); ++i)
+      if (observations_.transactions()[i].committed()) check_transaction(i);
+    for (std::uint32_t key = 0; key < observations_.keys().size(); ++key)
+      observations_.keys()[key].is_list ? add_list_edges(key) : add_register_edges(key);
     return std::move(found_);
   }
 
@@ -44,33 +46,35 @@ class DependencyInference {
   // A history of registers does not give initial values. The first value that was never written is
   // taken to be one.
   void find_initial_values() {
-    initial_.assign(all_.keys().size(), kInitial);
-    std::vector<bool> known(all_.keys().size());
-    for (const Transaction& t : all_.transactions())
+    initial_.assign(observations_.keys().size(), kInitial);
+    std::vector<bool> has_initial(observations_.keys().size());
+    for (const Transaction& t : observations_.transactions())
       for (const Access& a : t.accesses) {
-        if (a.does != Op::read || known[a.key] || all_.keys()[a.key].is_list) continue;
-        if (!a.values.empty() && all_.write_infos()[a.values[0]].writer != kNobody) continue;
-        known[a.key] = true;
+        if (a.does != Op::read || has_initial[a.key] || observations_.keys()[a.key].is_list)
+          continue;
+        if (!a.values.empty() && observations_.write_infos()[a.values[0]].writer != kNobody)
+          continue;
+        has_initial[a.key] = true;
         if (!a.values.empty()) initial_[a.key] = a.values[0];
       }
   }
 
   // A transaction whose outcome is unknown has committed if another has read one of its writes.
   void infer_committed() {
-    for (const Transaction& t : all_.transactions()) took_effect_.push_back(t.committed());
-    for (const Transaction& t : all_.transactions())
+    for (const Transaction& t : observations_.transactions()) took_effect_.push_back(t.committed());
+    for (const Transaction& t : observations_.transactions())
       for (const Access& a : t.accesses) {
         if (a.does != Op::read) continue;
         for (const Value value : a.values)
-          if (writer_of(value) != kNobody && !all_.write_infos()[value].twice)
+          if (writer_of(value) != kNobody && !observations_.write_infos()[value].twice)
             took_effect_[writer_of(value)] = true;
       }
   }
 
   bool is_aborted(Value value) const {
-    const auto& written = all_.write_infos()[value];
+    const auto& written = observations_.write_infos()[value];
     return written.writer != kNobody && !written.twice &&
-           all_.transactions()[written.writer].failed();
+           observations_.transactions()[written.writer].failed();
   }
 
   // A dirty read may show elements that are rolled back later. They have no place in the order.
@@ -81,15 +85,15 @@ class DependencyInference {
 
   // The longest read of each list, followed by appends that were never read.
   void infer_version_orders() {
-    for (const Transaction& t : all_.transactions())
+    for (const Transaction& t : observations_.transactions())
       for (const Access& a : t.accesses) {
-        if (a.does != Op::read || !all_.keys()[a.key].is_list ||
+        if (a.does != Op::read || !observations_.keys()[a.key].is_list ||
             a.values.size() <= orders_[a.key].size())
           continue;
         if (auto list = without_aborted(a.values); list.size() > orders_[a.key].size())
           orders_[a.key] = std::move(list);
       }
-    place_.assign(all_.write_infos().size(), kNobody);
+    place_.assign(observations_.write_infos().size(), kNobody);
     for (const auto& order : orders_)
       for (std::uint32_t i = 0; i < order.size(); ++i)
         place_[order[i]] = std::min(place_[order[i]], i);
@@ -97,7 +101,7 @@ class DependencyInference {
 
   void check_transaction(std::uint32_t reader) {
     std::map<std::uint32_t, LocalKeyState> views;  // By key.
-    for (const Access& a : all_.transactions()[reader].accesses) {
+    for (const Access& a : observations_.transactions()[reader].accesses) {
       LocalKeyState& view = views[a.key];
       if (a.does == Op::read) {
         check_read(reader, a, view);
@@ -110,15 +114,15 @@ class DependencyInference {
   }
 
   void check_read(std::uint32_t reader, const Access& read, LocalKeyState& view) {
-    const bool list = all_.keys()[read.key].is_list;
+    const bool list = observations_.keys()[read.key].is_list;
     check_values_committed(reader, read);
     std::vector<Value> values = list ? without_aborted(read.values) : read.values;
     if (list) check_list_order(reader, read, values);
 
     // What is left without the transaction's own writes is a version that others have made.
-    const auto [own, rest] =
+    const auto [own_writes, rest] =
         std::mismatch(view.writes.rbegin(), view.writes.rend(), values.rbegin(), values.rend());
-    if (own != view.writes.rend())
+    if (own_writes != view.writes.rend())
       return report_anomaly(Phenomenon::internal, {reader}, "did not find its own write in", read);
     if (!list && !view.writes.empty()) return;
     values.erase(rest.base(), values.end());
@@ -127,17 +131,17 @@ class DependencyInference {
     view.external = values;
 
     const auto is_own = [&](Value value) {
-      return writer_of(value) == reader && !all_.write_infos()[value].twice;
+      return writer_of(value) == reader && !observations_.write_infos()[value].twice;
     };
     if (std::ranges::any_of(values, is_own))
       return report_anomaly(Phenomenon::future_read, {reader}, "read its own later write of", read);
-    const Value seen =
+    const Value observed =
         values.empty() || values.back() == initial_[read.key] ? kInitial : values.back();
-    if (seen != kInitial && all_.write_infos()[seen].twice) return;
-    if (writer_of(seen) != kNobody && !all_.write_infos()[seen].last)
-      report_anomaly(Phenomenon::intermediate_read, {reader, writer_of(seen)}, "read", read);
+    if (observed != kInitial && observations_.write_infos()[observed].twice) return;
+    if (writer_of(observed) != kNobody && !observations_.write_infos()[observed].last)
+      report_anomaly(Phenomenon::intermediate_read, {reader, writer_of(observed)}, "read", read);
 
-    VersionAccesses& version = versions_[read.key][seen];
+    VersionAccesses& version = versions_[read.key][observed];
     if (version.readers.empty() || version.readers.back() != reader) {
       version.readers.push_back(reader);
       if (read.by_scan) version.scanners.insert(reader);
@@ -148,7 +152,7 @@ class DependencyInference {
 
   void check_values_committed(std::uint32_t reader, const Access& read) {
     for (const Value value : read.values) {
-      const std::uint32_t by = all_.write_infos()[value].writer;
+      const std::uint32_t by = observations_.write_infos()[value].writer;
       if (by == kNobody && value != initial_[read.key])
         report_anomaly(Phenomenon::unwritten_read, {reader}, "read", read);
       if (is_aborted(value)) report_anomaly(Phenomenon::aborted_read, {reader, by}, "read", read);
@@ -159,7 +163,7 @@ class DependencyInference {
   // in which it appended them.
   void check_list_order(std::uint32_t reader, const Access& read, const std::vector<Value>& list) {
     for (std::uint32_t i = 0; i < list.size(); ++i) {
-      const Value previous = all_.write_infos()[list[i]].previous;
+      const Value previous = observations_.write_infos()[list[i]].previous;
       if (place_[list[i]] == i && (previous == kInitial || place_[previous] < i)) continue;
       if (std::ranges::count(list, list[i]) > 1)
         return report_anomaly(Phenomenon::duplicate_elements, {reader}, "read", read);
@@ -170,10 +174,11 @@ class DependencyInference {
   void report_anomaly(Phenomenon phenomenon, std::vector<std::uint32_t> transactions,
                       const char* verb, const Access& read) {
     if (std::ranges::count(found_.anomalies, phenomenon, &Anomaly::phenomenon) > 0) return;
-    found_.anomalies.push_back({phenomenon,
-                                std::move(transactions),
-                                {},
-                                verb + (" " + check::quote_for_error(all_.keys()[read.key].name))});
+    found_.anomalies.push_back(
+        {phenomenon,
+         std::move(transactions),
+         {},
+         verb + (" " + check::quote_for_error(observations_.keys()[read.key].name))});
   }
 
   void add_dependency(std::uint32_t from, std::uint32_t to, DependencyKind order, std::uint32_t key,
@@ -183,8 +188,8 @@ class DependencyInference {
   }
   std::uint32_t writer_of(Value value) const {
     if (value == kInitial) return kNobody;
-    const auto& written = all_.write_infos()[value];
-    return written.writer == kNobody || all_.transactions()[written.writer].failed()
+    const auto& written = observations_.write_infos()[value];
+    return written.writer == kNobody || observations_.transactions()[written.writer].failed()
                ? kNobody
                : written.writer;
   }
@@ -193,7 +198,7 @@ class DependencyInference {
     const auto& order = orders_[key];
     // Definite appends that appear in no read came after all those that do.
     std::vector<std::uint32_t> unread;
-    for (const auto& [text, value] : all_.keys()[key].values)
+    for (const auto& [text, value] : observations_.keys()[key].values)
       if (place_[value] == kNobody && writer_of(value) != kNobody && took_effect_[writer_of(value)])
         unread.push_back(writer_of(value));
     std::sort(unread.begin(), unread.end());
@@ -203,13 +208,13 @@ class DependencyInference {
     if (!order.empty())
       for (const std::uint32_t later : unread)
         add_dependency(writer_of(order.back()), later, DependencyKind::ww, key);
-    for (const auto& [seen, version] : versions_[key]) {
+    for (const auto& [observed, version] : versions_[key]) {
       check_lost_update(version, key);
       // Reads disagree on the order: that was reported.
-      if (seen != kInitial && place_[seen] == kNobody) continue;
-      const std::size_t next = seen == kInitial ? 0 : place_[seen] + std::size_t{1};
+      if (observed != kInitial && place_[observed] == kNobody) continue;
+      const std::size_t next = observed == kInitial ? 0 : place_[observed] + std::size_t{1};
       for (const std::uint32_t reader : version.readers) {
-        add_dependency(writer_of(seen), reader, DependencyKind::wr, key);
+        add_dependency(writer_of(observed), reader, DependencyKind::wr, key);
         const bool phantom = version.scanners.contains(reader);
         if (next < order.size())
           add_dependency(reader, writer_of(order[next]), DependencyKind::rw, key, phantom);
@@ -221,11 +226,11 @@ class DependencyInference {
   }
 
   void add_register_edges(std::uint32_t key) {
-    for (auto& [seen, version] : versions_[key]) {
+    for (auto& [observed, version] : versions_[key]) {
       check_lost_update(version, key);
-      if (seen == kInitial) version.followers = writers_after_initial_value(key);
+      if (observed == kInitial) version.followers = writers_after_initial_value(key);
       for (const std::uint32_t reader : version.readers) {
-        add_dependency(writer_of(seen), reader, DependencyKind::wr, key);
+        add_dependency(writer_of(observed), reader, DependencyKind::wr, key);
         if (found_.edges.size() < kMaxEdges)
           for (const std::uint32_t follower : version.followers)
             add_dependency(reader, follower, DependencyKind::rw, key,
@@ -238,13 +243,14 @@ class DependencyInference {
   // other writers.
   std::vector<std::uint32_t> writers_after_initial_value(std::uint32_t key) const {
     std::vector<std::uint32_t> first = versions_[key].at(kInitial).followers;
-    for (const auto& [text, value] : all_.keys()[key].values) {
-      const std::uint32_t one = writer_of(value);
-      if (one == kNobody || all_.write_infos()[value].twice || !took_effect_[one]) continue;
-      const auto& accesses = all_.transactions()[one].accesses;
+    for (const auto& [text, value] : observations_.keys()[key].values) {
+      const std::uint32_t writer = writer_of(value);
+      if (writer == kNobody || observations_.write_infos()[value].twice || !took_effect_[writer])
+        continue;
+      const auto& accesses = observations_.transactions()[writer].accesses;
       const auto access = std::find_if(accesses.begin(), accesses.end(),
                                        [&](const Access& a) { return a.key == key; });
-      if (access->does != Op::read) first.push_back(one);
+      if (access->does != Op::read) first.push_back(writer);
     }
     std::sort(first.begin(), first.end());
     first.erase(std::unique(first.begin(), first.end()), first.end());
@@ -264,7 +270,7 @@ class DependencyInference {
 
   // About 300 MB. Beyond it, cycles may be missed, but none is invented.
   static constexpr std::size_t kMaxEdges = 20'000'000;
-  const Observations& all_;
+  const Observations& observations_;
   Dependencies found_;
   std::vector<bool> took_effect_;           // By transaction.
   std::vector<Value> initial_;              // By key.

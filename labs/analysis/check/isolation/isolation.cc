@@ -44,13 +44,14 @@ Phenomenon realtime_phenomenon(const Cycle& cycle) {
   return has_phantom(cycle) ? Phenomenon::realtime_phantom_skew : Phenomenon::realtime_write_skew;
 }
 
-void find_cycles(const Observations& seen, const DependencyGraph& graph, IsolationReport& report) {
+void find_cycles(const Observations& observations, const DependencyGraph& graph,
+                 IsolationReport& report) {
   CycleFinder cycles(graph);
   add_anomaly(report, Phenomenon::dirty_write, cycles.find_with_edge(DependencyKind::ww, kWrites));
   add_anomaly(report, Phenomenon::circular_flow, cycles.find_with_edge(DependencyKind::wr, kReads));
-  auto [one, more] = cycles.find_nonadjacent_rw();
-  const bool no_snapshot = !one.empty() || !more.empty();
-  add_anomaly(report, Phenomenon::read_skew, std::move(one));
+  auto [first_cycle, more] = cycles.find_nonadjacent_rw();
+  const bool no_snapshot = !first_cycle.empty() || !more.empty();
+  add_anomaly(report, Phenomenon::read_skew, std::move(first_cycle));
   add_anomaly(report, Phenomenon::long_fork, std::move(more));
   // A cycle that visits a transaction twice is two cycles, which were found earlier. So was a lost
   // update.
@@ -68,7 +69,7 @@ void find_cycles(const Observations& seen, const DependencyGraph& graph, Isolati
                 skew);
 
   std::vector<std::uint64_t> calls, ends;
-  for (const Transaction& t : seen.transactions()) {
+  for (const Transaction& t : observations.transactions()) {
     calls.push_back(t.call);
     ends.push_back(t.committed() ? t.end : check::Operation::kNever);
   }
@@ -111,34 +112,35 @@ std::string format_steps(const check::Operation& o) {
 }
 
 std::string escape_dot(const std::string& text) {
-  std::string all;
+  std::string out;
   for (const char c : text)
-    all += c == '"' || c == '\\' ? std::string("\\") + c : std::string(1, c);
-  return all;
+    out += c == '"' || c == '\\' ? std::string("\\") + c : std::string(1, c);
+  return out;
 }
 
 }  // namespace
 
 IsolationReport check_isolation(const check::History& history) {
-  const Observations seen(history);
-  Dependencies found = infer_dependencies(seen);
+  const Observations observations(history);
+  Dependencies found = infer_dependencies(observations);
   IsolationReport report;
   report.anomalies = std::move(found.anomalies);
-  for (const Transaction& t : seen.transactions()) report.operations.push_back(t.operation);
-  for (const auto& key : seen.keys()) report.keys.push_back(check::quote_for_error(key.name));
-  for (const auto& key : seen.keys())
+  for (const Transaction& t : observations.transactions()) report.operations.push_back(t.operation);
+  for (const auto& key : observations.keys())
+    report.keys.push_back(check::quote_for_error(key.name));
+  for (const auto& key : observations.keys())
     for (const auto& [text, value] : key.values)
-      if (seen.write_infos()[value].twice && report.unclear.empty())
+      if (observations.write_infos()[value].twice && report.unclear.empty())
         report.unclear = "several transactions wrote the same value to " +
                          check::quote_for_error(key.name) +
                          ", so it is unclear which of them a read saw";
-  if (seen.scans_omitted() && report.unclear.empty())
+  if (observations.scans_omitted() && report.unclear.empty())
     report.unclear = "the scans cover too many keys to check all of them";
-  if (std::ranges::none_of(seen.transactions(), &Transaction::committed))
+  if (std::ranges::none_of(observations.transactions(), &Transaction::committed))
     report.unclear = "no transaction committed, so there is nothing to check";
-  const DependencyGraph graph(static_cast<std::uint32_t>(seen.transactions().size()),
+  const DependencyGraph graph(static_cast<std::uint32_t>(observations.transactions().size()),
                               std::move(found.edges));
-  find_cycles(seen, graph, report);
+  find_cycles(observations, graph, report);
   std::stable_sort(report.anomalies.begin(), report.anomalies.end(),
                    [](const Anomaly& a, const Anomaly& b) { return a.phenomenon < b.phenomenon; });
   return report;
@@ -162,26 +164,26 @@ const Anomaly* worst_violation(const IsolationReport& report, Promise level) {
 
 std::string format_anomaly(const check::History& history, const IsolationReport& report,
                            const Anomaly& anomaly) {
-  std::string all(core::name_of(anomaly.phenomenon));
+  std::string text(core::name_of(anomaly.phenomenon));
   for (std::size_t i = 0; i < anomaly.cycle.size(); ++i) {
     const Dependency& d = anomaly.cycle[i];
     const std::string key = d.order == DependencyKind::realtime ? "" : report.keys[d.key];
-    all += (i == 0 ? ": " : ", ") + format_dependency(d, transaction_label(anomaly, d.from),
-                                                      transaction_label(anomaly, d.to), key);
+    text += (i == 0 ? ": " : ", ") + format_dependency(d, transaction_label(anomaly, d.from),
+                                                       transaction_label(anomaly, d.to), key);
   }
   if (anomaly.cycle.empty()) {
-    all += ": T1 " + anomaly.why;
-    if (anomaly.transactions.size() > 1) all += ", which T2 had written";
+    text += ": T1 " + anomaly.why;
+    if (anomaly.transactions.size() > 1) text += ", which T2 had written";
   }
   for (std::size_t i = 0; i < anomaly.transactions.size(); ++i) {
     const check::Operation& o = history.operations()[report.operations[anomaly.transactions[i]]];
-    all += (i == 0 ? ". " : ", ") + transaction_name(i) + " is " + format_steps(o) +
-           " by process " + std::to_string(o.process);
+    text += (i == 0 ? ". " : ", ") + transaction_name(i) + " is " + format_steps(o) +
+            " by process " + std::to_string(o.process);
     if (o.outcome != core::Outcome::ok)
-      all += o.outcome == core::Outcome::failed ? " (failed)" : " (unknown)";
-    if (o.line > 0) all += " (line " + std::to_string(o.line) + ")";
+      text += o.outcome == core::Outcome::failed ? " (failed)" : " (unknown)";
+    if (o.line > 0) text += " (line " + std::to_string(o.line) + ")";
   }
-  return all;
+  return text;
 }
 
 check::Verdict verdict_for_level(const check::History& history, const IsolationReport& report,
@@ -208,27 +210,27 @@ check::Verdict verdict_for_level(const check::History& history, const IsolationR
 }
 
 std::string to_graphviz(const check::History& history, const IsolationReport& report) {
-  std::string all = "digraph anomalies {\n  node [shape=box, fontname=\"Inter\"];\n";
+  std::string dot = "digraph anomalies {\n  node [shape=box, fontname=\"Inter\"];\n";
   for (std::size_t i = 0; i < report.anomalies.size(); ++i) {
     const Anomaly& anomaly = report.anomalies[i];
     const std::string before = "a" + std::to_string(i) + "_";
-    all += "  subgraph cluster_" + std::to_string(i) + " {\n    label=\"" +
+    dot += "  subgraph cluster_" + std::to_string(i) + " {\n    label=\"" +
            std::string(core::name_of(anomaly.phenomenon)) + "\";\n";
     for (const std::uint32_t t : anomaly.transactions) {
       const check::Operation& o = history.operations()[report.operations[t]];
-      all += "    " + before + std::to_string(t) + " [label=\"" + transaction_label(anomaly, t) +
+      dot += "    " + before + std::to_string(t) + " [label=\"" + transaction_label(anomaly, t) +
              ": " + escape_dot(format_steps(o)) + "\"];\n";
     }
     for (const Dependency& d : anomaly.cycle) {
       constexpr std::string_view kWords[] = {"ww ", "wr ", "rw ", "ended before"};
       const std::string key = d.order == DependencyKind::realtime ? "" : report.keys[d.key];
-      all += "    " + before + std::to_string(d.from) + " -> " + before + std::to_string(d.to) +
+      dot += "    " + before + std::to_string(d.from) + " -> " + before + std::to_string(d.to) +
              " [label=\"" + std::string(kWords[static_cast<std::size_t>(d.order)]) +
              escape_dot(key) + "\"];\n";
     }
-    all += "  }\n";
+    dot += "  }\n";
   }
-  return all + "}\n";
+  return dot + "}\n";
 }
 
 }  // namespace isolation

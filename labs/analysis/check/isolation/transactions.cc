@@ -57,8 +57,8 @@ void validate_step_syntax(const Edn& transaction, std::uint64_t line) {
 }
 
 Observations::Observations(const check::History& history) {
-  const auto& all = history.operations();
-  for (std::size_t i = 0; i < all.size(); ++i) add(all[i], i);
+  const auto& operations = history.operations();
+  for (std::size_t i = 0; i < operations.size(); ++i) add(operations[i], i);
   if (!scans_.empty()) add_absent_reads();
 }
 

@@ -49,9 +49,9 @@ struct PolledMessage {
 // The history by partition, message by message.
 struct MessageIndex {
   explicit MessageIndex(const History& whole) : history(whole) {
-    const auto& all = whole.operations();
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      const Operation& o = all[i];
+    const auto& operations = whole.operations();
+    for (std::size_t i = 0; i < operations.size(); ++i) {
+      const Operation& o = operations[i];
       if (o.function == core::Function::send) {
         auto offset = o.outcome == core::Outcome::ok ? parse_offset(o.version) : std::nullopt;
         for_each_word(o.value, [&](std::string_view value) {
@@ -95,11 +95,11 @@ MessageFinding make_broken_finding(std::vector<std::size_t> operations, std::str
 
 // A group reads a partition in offset order, so it will never get a message that it has skipped. A
 // message without an offset counts as skipped once a later one from its producer has been polled.
-MessageFinding check_lossless(const MessageIndex& all) {
+MessageFinding check_lossless(const MessageIndex& index) {
   MessageFinding found;
-  for (const auto& [reader, polls] : all.polled) {
+  for (const auto& [reader, polls] : index.polled) {
     const auto& [group, partition] = reader;
-    if (all.operation_at(polls.front().operation).expected == "unordered") {
+    if (index.operation_at(polls.front().operation).expected == "unordered") {
       found = {Answer::unknown,
                {},
                "jobs finish in any order, so a gap proves no loss: check caught-up instead"};
@@ -112,12 +112,12 @@ MessageFinding check_lossless(const MessageIndex& all) {
       if (polled_message.offset < first->offset) first = &polled_message;
       if (polled_message.offset > last->offset) last = &polled_message;
     }
-    const auto sent = all.sent.find(partition);
-    if (sent == all.sent.end()) continue;
+    const auto sent = index.sent.find(partition);
+    if (sent == index.sent.end()) continue;
     // Per process, a polled message; scanned from the last one backwards.
     std::map<std::uint64_t, const PolledMessage*> later;
     for (auto item = sent->second.rbegin(); item != sent->second.rend(); ++item) {
-      const Operation& o = all.operation_at(item->operation);
+      const Operation& o = index.operation_at(item->operation);
       if (const auto it = got.find(item->value); it != got.end()) {
         later[o.process] = it->second;
         continue;
@@ -142,14 +142,14 @@ MessageFinding check_lossless(const MessageIndex& all) {
   return found;
 }
 
-MessageFinding check_no_duplicates(const MessageIndex& all) {
-  for (const auto& [reader, polls] : all.polled) {
+MessageFinding check_no_duplicates(const MessageIndex& index) {
+  for (const auto& [reader, polls] : index.polled) {
     std::map<std::string_view, const PolledMessage*> got;
     for (const PolledMessage& polled_message : polls) {
       const auto [before, fresh] = got.emplace(polled_message.value, &polled_message);
       if (fresh) continue;
       const bool same = before->second->offset == polled_message.offset;
-      if (same && all.operation_at(before->second->operation).expected == "transactional") {
+      if (same && index.operation_at(before->second->operation).expected == "transactional") {
         before->second = &polled_message;
         continue;
       }
@@ -166,12 +166,12 @@ MessageFinding check_no_duplicates(const MessageIndex& all) {
 }
 
 // Each offset holds one message, for all readers and for all time.
-MessageFinding check_consistent_offsets(const MessageIndex& all) {
-  std::map<std::pair<Partition, Offset>, std::pair<std::string_view, std::size_t>> known;
+MessageFinding check_consistent_offsets(const MessageIndex& index) {
+  std::map<std::pair<Partition, Offset>, std::pair<std::string_view, std::size_t>> first_seen;
   const auto other = [&](const Partition& partition, Offset offset, const std::string& value,
                          std::size_t operation) {
-    const auto [it, fresh] =
-        known.emplace(std::pair(partition, offset), std::pair(std::string_view(value), operation));
+    const auto [it, fresh] = first_seen.emplace(std::pair(partition, offset),
+                                                std::pair(std::string_view(value), operation));
     if (fresh || it->second.first == value) return MessageFinding{};
     return make_broken_finding({it->second.second, operation},
                                "inconsistent-offsets: in " + format_position(partition, offset) +
@@ -179,11 +179,11 @@ MessageFinding check_consistent_offsets(const MessageIndex& all) {
                                    ", and then " + core::text(value));
   };
   MessageFinding found;
-  for (const auto& [partition, sent] : all.sent)
+  for (const auto& [partition, sent] : index.sent)
     for (const SentMessage& sent_message : sent)
       if (found.answer == Answer::kept && sent_message.offset)
         found = other(partition, *sent_message.offset, sent_message.value, sent_message.operation);
-  for (const auto& [reader, polls] : all.polled)
+  for (const auto& [reader, polls] : index.polled)
     for (const PolledMessage& polled_message : polls)
       if (found.answer == Answer::kept)
         found = other(reader.second, polled_message.offset, polled_message.value,
@@ -193,14 +193,14 @@ MessageFinding check_consistent_offsets(const MessageIndex& all) {
 
 // A process's sends, and its polls, follow log order.
 template <class Lists>
-MessageFinding check_monotonic(const MessageIndex& all, const Lists& lists, const std::string& name,
-                               const std::string& verb) {
+MessageFinding check_monotonic(const MessageIndex& index, const Lists& lists,
+                               const std::string& name, const std::string& verb) {
   for (const auto& [key, list] : lists) {
     std::map<std::uint64_t, std::pair<Offset, std::size_t>> last;  // Per process.
     for (const auto& item : list) {
       const std::optional<Offset> offset = item.offset;
       if (!offset) continue;
-      const Operation& o = all.operation_at(item.operation);
+      const Operation& o = index.operation_at(item.operation);
       const auto [before, fresh] = last.emplace(o.process, std::pair(*offset, item.operation));
       if (!fresh && before->second.first >= *offset)
         return make_broken_finding({before->second.second, item.operation},
@@ -213,26 +213,26 @@ MessageFinding check_monotonic(const MessageIndex& all, const Lists& lists, cons
   return {};
 }
 
-MessageFinding check_ordered(const MessageIndex& all) {
-  MessageFinding found = check_consistent_offsets(all);
+MessageFinding check_ordered(const MessageIndex& index) {
+  MessageFinding found = check_consistent_offsets(index);
   if (found.answer == Answer::kept)
-    found = check_monotonic(all, all.polled, "nonmonotonic-poll", "polled");
+    found = check_monotonic(index, index.polled, "nonmonotonic-poll", "polled");
   if (found.answer == Answer::kept)
-    found = check_monotonic(all, all.sent, "nonmonotonic-send", "sent to");
+    found = check_monotonic(index, index.sent, "nonmonotonic-send", "sent to");
   return found;
 }
 
-MessageFinding check_no_phantoms(const MessageIndex& all) {
-  for (const auto& [reader, polls] : all.polled) {
-    std::map<std::string_view, const SentMessage*> known;
-    if (const auto sent = all.sent.find(reader.second); sent != all.sent.end())
+MessageFinding check_no_phantoms(const MessageIndex& index) {
+  for (const auto& [reader, polls] : index.polled) {
+    std::map<std::string_view, const SentMessage*> sent_by_value;
+    if (const auto sent = index.sent.find(reader.second); sent != index.sent.end())
       for (const SentMessage& sent_message : sent->second)
-        if (const auto [it, fresh] = known.emplace(sent_message.value, &sent_message);
+        if (const auto [it, fresh] = sent_by_value.emplace(sent_message.value, &sent_message);
             !fresh && sent_message.outcome != core::Outcome::failed)
           it->second = &sent_message;
     for (const PolledMessage& polled_message : polls) {
-      const auto it = known.find(polled_message.value);
-      if (it == known.end())
+      const auto it = sent_by_value.find(polled_message.value);
+      if (it == sent_by_value.end())
         return make_broken_finding({polled_message.operation},
                                    "phantom: " + format_group(reader.first) + " got " +
                                        core::text(polled_message.value) + " from " +
@@ -249,8 +249,8 @@ MessageFinding check_no_phantoms(const MessageIndex& all) {
   return {};
 }
 
-MessageFinding check_caught_up(const MessageIndex& all) {
-  const auto quiet = all.history.quiescent_since();
+MessageFinding check_caught_up(const MessageIndex& index) {
+  const auto quiet = index.history.quiescent_since();
   if (!quiet)
     return {
         Answer::unknown,
@@ -261,16 +261,16 @@ MessageFinding check_caught_up(const MessageIndex& all) {
   };
   std::map<std::string, std::set<Group>> groups;  // By topic.
   std::set<Group> subscribers;
-  for (const auto& [reader, polls] : all.polled) {
+  for (const auto& [reader, polls] : index.polled) {
     groups[topic_of(reader.second)].insert(reader.first);
-    if (all.operation_at(polls.front().operation).expected == "subscription")
+    if (index.operation_at(polls.front().operation).expected == "subscription")
       subscribers.insert(reader.first);
   }
-  for (const auto& [partition, sent] : all.sent)
+  for (const auto& [partition, sent] : index.sent)
     for (const Group& group : groups[topic_of(partition)]) {
       std::set<std::string_view> got;
       std::optional<Offset> first;
-      if (const auto polls = all.polled.find({group, partition}); polls != all.polled.end()) {
+      if (const auto polls = index.polled.find({group, partition}); polls != index.polled.end()) {
         first = polls->second.front().offset;
         for (const PolledMessage& polled_message : polls->second) got.insert(polled_message.value);
       }
@@ -279,11 +279,11 @@ MessageFinding check_caught_up(const MessageIndex& all) {
       };
       for (const SentMessage& sent_message : sent)
         if (sent_message.outcome == core::Outcome::ok &&
-            all.operation_at(sent_message.operation).end <= *quiet &&
+            index.operation_at(sent_message.operation).end <= *quiet &&
             !got.contains(sent_message.value) && owed(sent_message))
           return make_broken_finding(
               {sent_message.operation},
-              "unseen: " + process_name(all.operation_at(sent_message.operation)) + " sent " +
+              "unseen: " + process_name(index.operation_at(sent_message.operation)) + " sent " +
                   core::text(sent_message.value) + " to " + partition + ", and " +
                   format_group(group) + " still has not received it");
     }
@@ -293,8 +293,8 @@ MessageFinding check_caught_up(const MessageIndex& all) {
 }  // namespace
 
 bool has_messages(const History& history) {
-  const auto& all = history.operations();
-  return !all.empty() && core::is_message_function(all.front().function);
+  const auto& operations = history.operations();
+  return !operations.empty() && core::is_message_function(operations.front().function);
 }
 
 MessageFinding check_messages(const History& history, Promise promise) {
@@ -303,19 +303,19 @@ MessageFinding check_messages(const History& history, Promise promise) {
             {},
             "this is a history of messages: check lossless, duplicate-free, ordered, phantom-free "
             "or caught-up"};
-  const MessageIndex all(history);
-  if (all.polled.empty()) return {Answer::unknown, {}, "no message has been polled yet"};
+  const MessageIndex index(history);
+  if (index.polled.empty()) return {Answer::unknown, {}, "no message has been polled yet"};
   switch (promise) {
     case Promise::lossless:
-      return check_lossless(all);
+      return check_lossless(index);
     case Promise::duplicate_free:
-      return check_no_duplicates(all);
+      return check_no_duplicates(index);
     case Promise::ordered:
-      return check_ordered(all);
+      return check_ordered(index);
     case Promise::phantom_free:
-      return check_no_phantoms(all);
+      return check_no_phantoms(index);
     default:
-      return check_caught_up(all);
+      return check_caught_up(index);
   }
 }
 

@@ -70,15 +70,15 @@ void MessageReader::end(std::uint64_t line, std::uint64_t process, core::Outcome
   for (const Edn& step : value.items) {
     if (begins_with(step, "send")) {
       if (step.items.size() != 3) throw_bad_line(line, "expected [:send PARTITION MESSAGE]");
-      const Edn& what = step.items[2];
-      const bool placed = is_list(what);
-      if (placed && what.items.size() != 2)
+      const Edn& payload = step.items[2];
+      const bool placed = is_list(payload);
+      if (placed && payload.items.size() != 2)
         throw_bad_line(line, "expected [:send PARTITION [OFFSET MESSAGE]]");
       const std::string offset =
-          placed && what.items[0].kind == Edn::Kind::number ? what.items[0].text : "";
+          placed && payload.items[0].kind == Edn::Kind::number ? payload.items[0].text : "";
       add_operation(line, process,
                     {0, 0, core::Function::send, scalar_text(step.items[1], line),
-                     scalar_text(placed ? what.items[1] : what, line), ""},
+                     scalar_text(placed ? payload.items[1] : payload, line), ""},
                     {0, outcome, {}, {}, offset});
     } else if (begins_with(step, "poll")) {
       if (step.items.size() == 1 || outcome != core::Outcome::ok) continue;
@@ -86,16 +86,16 @@ void MessageReader::end(std::uint64_t line, std::uint64_t process, core::Outcome
       if (polled.kind != Edn::Kind::map)
         throw_bad_line(line, "expected [:poll {PARTITION [[OFFSET MESSAGE] ..]}]");
       for (std::size_t i = 0; i + 1 < polled.items.size(); i += 2) {
-        std::string all;
+        std::string text;
         for (const Edn& message : polled.items[i + 1].items) {
           if (!is_list(message) || message.items.size() != 2)
             throw_bad_line(line, "expected [OFFSET MESSAGE]");
-          all += (all.empty() ? "" : " ") + scalar_text(message.items[0], line) + "=" +
-                 scalar_text(message.items[1], line);
+          text += (text.empty() ? "" : " ") + scalar_text(message.items[0], line) + "=" +
+                  scalar_text(message.items[1], line);
         }
         add_operation(line, process,
                       {0, 0, core::Function::poll, scalar_text(polled.items[i], line), group, mode},
-                      {0, outcome, all, {}, ""});
+                      {0, outcome, text, {}, ""});
       }
     } else {
       throw_bad_line(line, "expected :send or :poll");
@@ -104,10 +104,11 @@ void MessageReader::end(std::uint64_t line, std::uint64_t process, core::Outcome
 }
 
 void MessageReader::add_operation(std::uint64_t line, std::uint64_t process,
-                                  const core::Invocation& asked, const core::Completion& told) {
+                                  const core::Invocation& asked,
+                                  const core::Completion& completion) {
   if (last_id_ == kMaxMessages) throw_bad_line(line, "more than 2,000,000 operations");
   core::Invocation begin = asked;
-  core::Completion end = told;
+  core::Completion end = completion;
   begin.id = end.id = ++last_id_;
   const std::uint64_t session = std::min(sessions_[process], kMaxSessions - 1);
   begin.process = process + (session << 32);

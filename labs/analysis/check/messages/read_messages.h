@@ -37,7 +37,7 @@ class MessageReader {
   void end(std::uint64_t line, std::uint64_t process, core::Outcome outcome, const Edn& value,
            const std::string& group = "", const std::string& mode = "");
   void add_operation(std::uint64_t line, std::uint64_t process, const core::Invocation& asked,
-                     const core::Completion& told);
+                     const core::Completion& completion);
 
   History& history_;
   std::map<std::uint64_t, OpenOperation> open_;  // By process.

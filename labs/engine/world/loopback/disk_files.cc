@@ -51,8 +51,8 @@ struct File {
   ~File() {
     if (descriptor >= 0) ::close(descriptor);
   }
-  std::string errno_message(const char* what) const {
-    return std::string(what) + ": " + std::strerror(errno);
+  std::string errno_message(const char* action) const {
+    return std::string(action) + ": " + std::strerror(errno);
   }
 
   std::string open() {
@@ -152,12 +152,12 @@ DiskFiles::DiskFiles(asio::io_context& home, std::string folder)
     throw OsError("the folder " + folder_ +
                   " holds the disks of another run: remove it, or record elsewhere");
   if (!temporary_) ::chmod(folder_.c_str(), 0700);
-  inside_.reset(new Impl{home, {}, {}});
+  impl_.reset(new Impl{home, {}, {}});
 }
 
 DiskFiles::~DiskFiles() {
-  inside_->pool.join();
-  inside_.reset();
+  impl_->pool.join();
+  impl_.reset();
   std::error_code ignored;
   if (temporary_) std::filesystem::remove_all(folder_, ignored);
 }
@@ -180,8 +180,8 @@ auto& get_or_create_node(Nodes& nodes, Pool& pool, core::NodeId id, const std::s
 
 void DiskFiles::append(core::NodeId id, const std::vector<core::Bytes>& writes, bool synced,
                        std::function<void(std::string)> done) {
-  auto& node = get_or_create_node(inside_->nodes, inside_->pool, id, path(id));
-  asio::post(node.strand, [&node, &home = inside_->home, bytes = encode_records(writes), synced,
+  auto& node = get_or_create_node(impl_->nodes, impl_->pool, id, path(id));
+  asio::post(node.strand, [&node, &home = impl_->home, bytes = encode_records(writes), synced,
                            done = std::move(done)]() mutable {
     std::string failed = node.file.append(bytes, synced);
     asio::post(home, [done = std::move(done), failed = std::move(failed)] { done(failed); });
@@ -189,14 +189,14 @@ void DiskFiles::append(core::NodeId id, const std::vector<core::Bytes>& writes, 
 }
 
 void DiskFiles::replace(core::NodeId id, const std::vector<core::Bytes>& writes) {
-  auto& node = get_or_create_node(inside_->nodes, inside_->pool, id, path(id));
+  auto& node = get_or_create_node(impl_->nodes, impl_->pool, id, path(id));
   asio::post(node.strand, [&node, bytes = encode_records(writes)] {
     node.file.failure = node.file.replace(bytes);
   });
 }
 
 void DiskFiles::write_torn(core::NodeId id, const std::vector<core::Bytes>& writes) {
-  auto& node = get_or_create_node(inside_->nodes, inside_->pool, id, path(id));
+  auto& node = get_or_create_node(impl_->nodes, impl_->pool, id, path(id));
   core::Bytes bytes = encode_records(writes);
   bytes.resize(bytes.size() / 2);
   asio::post(node.strand, [&node, bytes = std::move(bytes)] {
@@ -205,7 +205,7 @@ void DiskFiles::write_torn(core::NodeId id, const std::vector<core::Bytes>& writ
 }
 
 std::vector<core::Bytes> DiskFiles::read(core::NodeId id) {
-  auto& node = get_or_create_node(inside_->nodes, inside_->pool, id, path(id));
+  auto& node = get_or_create_node(impl_->nodes, impl_->pool, id, path(id));
   auto found = std::make_shared<std::packaged_task<std::vector<core::Bytes>()>>(
       [&node] { return node.file.read(); });
   asio::post(node.strand, [found] { (*found)(); });

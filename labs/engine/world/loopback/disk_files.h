@@ -39,7 +39,7 @@ class DiskFiles {
   struct Impl;
   bool temporary_;
   std::string folder_;
-  std::unique_ptr<Impl> inside_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace world

@@ -18,7 +18,7 @@ struct LoopbackWorld::HostIo : Sockets::Receiver {
   HostIo(LoopbackWorld& world, std::size_t nodes) : owner(world), sockets(io, *this, nodes) {}
 
   void on_frame(core::NodeId from, core::NodeId to, const Sockets::Frame& frame) override {
-    owner.tick();
+    owner.advance_to_wall_clock();
     const std::uint32_t index = owner.new_packet();
     Packet& packet = owner.packet_at(index);
     packet.from = from;
@@ -33,10 +33,11 @@ struct LoopbackWorld::HostIo : Sockets::Receiver {
   }
   void on_lost(core::NodeId from, core::NodeId to, std::uint64_t send, std::size_t bytes,
                Sockets::LossReason why) override {
-    owner.tick();
-    owner.links().queues().leave(from, to, bytes);
+    owner.advance_to_wall_clock();
+    owner.links().queues().dequeue(from, to, bytes);
     // Later than everything its sender has done so far.
-    owner.emit_drop(to, from, owner.name(why == Sockets::LossReason::down ? "down" : "reset"), send,
+    owner.emit_drop(to, from,
+                    owner.intern_name(why == Sockets::LossReason::down ? "down" : "reset"), send,
                     owner.lamport_time(from));
   }
 
@@ -74,7 +75,7 @@ LoopbackWorld::~LoopbackWorld() {
   machine_->disks.reset();
 }
 
-void LoopbackWorld::tick() {
+void LoopbackWorld::advance_to_wall_clock() {
   if (!machine_->running) return;
   const core::Time is(
       std::chrono::duration_cast<core::Duration>(WallClock::now() - machine_->began));
@@ -94,7 +95,7 @@ void LoopbackWorld::run_until(core::Time end) {
   for (;;) {
     // Run only what is due at one instant. Anything it triggers waits for the next turn, so that
     // the sockets get theirs.
-    tick();
+    advance_to_wall_clock();
     const core::Time due = std::min(now_, end);
     while (!queue().empty() && queue().top().at <= due) dispatch_next();
     m.sockets.flush();
@@ -135,8 +136,8 @@ void LoopbackWorld::sync(core::NodeId node, core::Duration takes) {
         // The node has crashed (a restart will find whatever is in the file),
         // or the world is ending.
         if (!m->running || slot(node).life != life) return;
-        tick();
-        if (!failed.empty() || takes == core::Duration{}) return finish(node, failed);
+        advance_to_wall_clock();
+        if (!failed.empty() || takes == core::Duration{}) return finish_batch(node, failed);
         World::sync(node, takes);
       });
 }
@@ -171,9 +172,9 @@ void LoopbackWorld::on_crash(core::NodeId node, std::string_view why) {
 void LoopbackWorld::on_reset(core::NodeId a, core::NodeId b) { machine_->sockets.reset(a, b); }
 
 asio::io_context& LoopbackWorld::event_loop() { return machine_->io; }
-std::uint64_t LoopbackWorld::submit_operation(core::NodeId node, clients::KvOperation what) {
-  tick();
-  return World::submit_operation(node, std::move(what));
+std::uint64_t LoopbackWorld::submit_operation(core::NodeId node, clients::KvOperation operation) {
+  advance_to_wall_clock();
+  return World::submit_operation(node, std::move(operation));
 }
 
 std::uint16_t LoopbackWorld::port(core::NodeId node) const { return machine_->sockets.port(node); }

@@ -30,7 +30,7 @@ class LoopbackWorld final : public World {
   // inside run_until().
   asio::io_context& event_loop();
   // World::ask at the current time, for handlers on the loop.
-  std::uint64_t submit_operation(core::NodeId node, clients::KvOperation what);
+  std::uint64_t submit_operation(core::NodeId node, clients::KvOperation operation);
 
   // For tests.
   std::uint16_t port(core::NodeId node) const;
@@ -47,7 +47,7 @@ class LoopbackWorld final : public World {
   void on_disk_replaced(core::NodeId node) override;
   void on_crash(core::NodeId node, std::string_view why) override;
   void on_reset(core::NodeId a, core::NodeId b) override;
-  void tick();
+  void advance_to_wall_clock();
 
   std::unique_ptr<HostIo> machine_;
 };

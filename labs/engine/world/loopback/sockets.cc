@@ -155,8 +155,8 @@ struct Sockets::Impl {
   std::uint64_t connections = 0, strangers = 0;
   bool closing = false;
 
-  Impl(asio::io_context& loop, Receiver& told, std::size_t n)
-      : io(loop), receiver(told), count(n), nodes(n), table(n * n) {
+  Impl(asio::io_context& loop, Receiver& listener, std::size_t n)
+      : io(loop), receiver(listener), count(n), nodes(n), table(n * n) {
     raise_fd_limit(n);
     if (::getrandom(secret.data(), sizeof secret, 0) != sizeof secret)
       throw OsError("cannot get random bytes from the operating system");
@@ -185,22 +185,22 @@ struct Sockets::Impl {
   }
 
   ConnectionPtr get_or_connect(core::NodeId from, core::NodeId to) {
-    ConnectionPtr& known = connection_between(from, to);
-    if (known) return known;
-    known = std::make_shared<Connection>(io, from, to, ++connections);
-    all[known->id] = known;
-    Endpoint& end = known->ends[0];
-    append(end.out, Handshake{Handshake{}.magic, secret, known->id});
+    ConnectionPtr& existing = connection_between(from, to);
+    if (existing) return existing;
+    existing = std::make_shared<Connection>(io, from, to, ++connections);
+    all[existing->id] = existing;
+    Endpoint& end = existing->ends[0];
+    append(end.out, Handshake{Handshake{}.magic, secret, existing->id});
     asio::error_code error;
     end.socket.open(tcp::v4(), error);
     if (error) throw OsError("cannot open a socket: " + error.message());
     const tcp::endpoint there(asio::ip::address_v4::loopback(), nodes[to - 1].port);
-    end.socket.async_connect(there, [this, connection = known](const asio::error_code& failed) {
+    end.socket.async_connect(there, [this, connection = existing](const asio::error_code& failed) {
       if (closing || connection->over) return;
       if (failed) return break_connection(connection, LossReason::down);
       begin(connection, 0);
     });
-    return known;
+    return existing;
   }
 
   // The end's socket can be used from now on.
@@ -211,7 +211,7 @@ struct Sockets::Impl {
     end.socket.non_blocking(true, ignored);
     end.up = true;
     write(connection, side);
-    if (!connection->over) listen(connection, side);
+    if (!connection->over) wait_until_readable(connection, side);
   }
 
   void flush() {
@@ -251,7 +251,7 @@ struct Sockets::Impl {
 
   // --- Receiving.
 
-  void listen(const ConnectionPtr& connection, std::size_t side) {
+  void wait_until_readable(const ConnectionPtr& connection, std::size_t side) {
     connection->ends[side].socket.async_wait(
         tcp::socket::wait_read, [this, connection, side](const asio::error_code& failed) {
           if (!closing && !failed) read(connection, side);
@@ -272,7 +272,7 @@ struct Sockets::Impl {
       if (got < room.size()) break;
     }
     if (end.in.begin == end.in.end && end.in.bytes.size() > kKept) end.in = {};
-    if (!connection->over && end.up) listen(connection, side);
+    if (!connection->over && end.up) wait_until_readable(connection, side);
   }
 
   // Delivers all complete frames.
@@ -280,13 +280,13 @@ struct Sockets::Impl {
     Endpoint& end = connection->ends[side];
     Endpoint& sender = connection->ends[1 - side];
     while (!connection->over && end.up) {  // The node may crash while handling a frame.
-      const core::BytesView seen = end.in.view();
+      const core::BytesView received = end.in.view();
       FrameHeader head;
-      if (seen.size() < sizeof head) return;
-      std::memcpy(&head, seen.data(), sizeof head);
+      if (received.size() < sizeof head) return;
+      std::memcpy(&head, received.data(), sizeof head);
       if (head.length > kMaxMessage) return break_connection(connection, LossReason::reset);
-      if (seen.size() - sizeof head < head.length) return;
-      const core::BytesView message = seen.subspan(sizeof head, head.length);
+      if (received.size() - sizeof head < head.length) return;
+      const core::BytesView message = received.subspan(sizeof head, head.length);
       end.in.begin += sizeof head + head.length;
       if (sender.on_the_way.empty() || sender.on_the_way.front().id != head.send)
         return break_connection(connection, LossReason::reset);
@@ -299,7 +299,7 @@ struct Sockets::Impl {
 
   // --- Accepting connections.
 
-  void open(core::NodeId node) {
+  void start_listening(core::NodeId node) {
     Node& here = nodes[node - 1];
     asio::error_code error;
     auto acceptor = std::make_unique<tcp::acceptor>(io);
@@ -362,17 +362,17 @@ struct Sockets::Impl {
     const std::size_t got = guest->socket.read_some(guest->in.writable_space(), error);
     if (error && error != asio::error::would_block) return reject_connection(guest);
     guest->in.end += got;
-    const core::BytesView seen = guest->in.view();
+    const core::BytesView received = guest->in.view();
     Handshake greeting;
-    if (seen.size() < sizeof greeting) return await_handshake(guest);
-    std::memcpy(&greeting, seen.data(), sizeof greeting);
-    const auto known = all.find(greeting.connection);
+    if (received.size() < sizeof greeting) return await_handshake(guest);
+    std::memcpy(&greeting, received.data(), sizeof greeting);
+    const auto it = all.find(greeting.connection);
     const bool invited =
         constant_time_equal(greeting.secret, secret) && greeting.magic == Handshake{}.magic;
-    if (!invited || known == all.end() || known->second->nodes[1] != guest->host ||
-        known->second->ends[1].up)
+    if (!invited || it == all.end() || it->second->nodes[1] != guest->host ||
+        it->second->ends[1].up)
       return reject_connection(guest);
-    const ConnectionPtr connection = known->second;
+    const ConnectionPtr connection = it->second;
     guest->patience.cancel();
     std::erase(nodes[guest->host - 1].guests, guest);
     Endpoint& end = connection->ends[1];
@@ -455,10 +455,10 @@ struct Sockets::Impl {
 };
 
 Sockets::Sockets(asio::io_context& io, Receiver& receiver, std::size_t nodes)
-    : inside_(std::make_unique<Impl>(io, receiver, nodes)) {}
+    : impl_(std::make_unique<Impl>(io, receiver, nodes)) {}
 
 Sockets::~Sockets() {
-  Impl& in = *inside_;
+  Impl& in = *impl_;
   in.closing = true;
   for (auto& [id, connection] : in.all)
     for (auto& end : connection->ends) Impl::abort_socket(end.socket);
@@ -474,14 +474,14 @@ Sockets::~Sockets() {
   in.io.poll();
 }
 
-void Sockets::open(core::NodeId node) { inside_->open(node); }
-void Sockets::close(core::NodeId node) { inside_->close(node); }
-void Sockets::reset(core::NodeId a, core::NodeId b) { inside_->reset(a, b); }
+void Sockets::open(core::NodeId node) { impl_->start_listening(node); }
+void Sockets::close(core::NodeId node) { impl_->close(node); }
+void Sockets::reset(core::NodeId a, core::NodeId b) { impl_->reset(a, b); }
 void Sockets::send(core::NodeId from, core::NodeId to, const Frame& frame, bool damaged) {
-  inside_->send(from, to, frame, damaged);
+  impl_->send(from, to, frame, damaged);
 }
-void Sockets::flush() { inside_->flush(); }
-std::uint16_t Sockets::port(core::NodeId node) const { return inside_->nodes[node - 1].port; }
-std::uint64_t Sockets::rejected_connections() const { return inside_->strangers; }
+void Sockets::flush() { impl_->flush(); }
+std::uint16_t Sockets::port(core::NodeId node) const { return impl_->nodes[node - 1].port; }
+std::uint64_t Sockets::rejected_connections() const { return impl_->strangers; }
 
 }  // namespace world

@@ -52,7 +52,7 @@ class Sockets {
 
  private:
   struct Impl;
-  std::unique_ptr<Impl> inside_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace world

@@ -215,7 +215,7 @@ void build_cache_aside(CacheScenarioBuilder& c, const std::vector<std::string>& 
 
 void build_multi_level(CacheScenarioBuilder& c, const std::vector<std::string>& flaws) {
   const bool shards = c.rng.chance(0.3), edges = c.rng.chance(0.7),
-             own = !edges || c.rng.chance(0.5);
+             local_cache = !edges || c.rng.chance(0.5);
   world::Group shared =
       c.make_cache_group("caches", pick_random<std::size_t>(c.rng, {1, 2}), "aside", {1, 5, 20});
   enable_flaws(shared, flaws);
@@ -255,7 +255,7 @@ void build_multi_level(CacheScenarioBuilder& c, const std::vector<std::string>& 
     c.add_isolation_faults("edges");
   }
   c.add_users("readers", edges ? "edges" : "services", c.rng.chance(0.5), c.pace * 40);
-  if (own) {
+  if (local_cache) {
     auto& readers = c.draw.system.groups.back();
     readers.settings.emplace_back("own.on", "on");
     c.oldest += c.configure_reads(readers, "own.", {1, 5, 20}) + scale_duration(c.pace, kFetch);

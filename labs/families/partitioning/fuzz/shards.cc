@@ -92,8 +92,8 @@ void add_read_replicas(check::Scenario& draw, core::Duration pace, core::Rng& mo
 // A copy's flaw shows only where there are copies.
 bool has_read_replica_flaw(const std::vector<std::string>& flaws) {
   return std::any_of(flaws.begin(), flaws.end(), [](const std::string& flaw) {
-    constexpr auto& all = sharding::ReadReplicaFlaws::kDeclared;
-    return std::any_of(all.begin(), all.end(),
+    constexpr auto& declared = sharding::ReadReplicaFlaws::kDeclared;
+    return std::any_of(declared.begin(), declared.end(),
                        [&](const core::Setting& setting) { return setting.name == flaw; });
   });
 }

@@ -19,8 +19,8 @@ using Values = world::SettingValues;
 
 template <class CandidateSet>
 std::string random_enum_name(core::Rng& rng) {
-  const auto all = names(CandidateSet{});
-  return std::string(all[rng.below(all.size())]);
+  const auto choices = names(CandidateSet{});
+  return std::string(choices[rng.below(choices.size())]);
 }
 
 // Configures a node's outgoing calls. `part`: the settings' prefix, such as `store.`. `patient`:

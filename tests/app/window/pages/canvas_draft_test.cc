@@ -164,7 +164,7 @@ TEST(CanvasDraft, ExplainsWhatIsWrong) {
   EXPECT_EQ(validation_error(Draft{}),
             "Drag a mechanism onto the canvas, or start from a template.");
   draft = shop();
-  draft.title = "A\n```system\n[[group]]\nkind = \"flood\"\n```";
+  draft.title = "A\n```system\n[[group]]\nkind = \"gossip\"\n```";
   EXPECT_EQ(read(draft).system.groups.size(), 5u) << "a title cannot break out of its line";
 }
 

@@ -17,7 +17,7 @@ struct Sitting {
     window_desk.open();
     tester.frame(12);  // The table is filled in row by row.
   }
-  std::string steps() const { return text_of(window_desk.script()); }
+  std::string steps() const { return format_script(window_desk.script()); }
   TransactionDesk window_desk;
   HeadlessUi stage;
   Tester tester;

@@ -70,8 +70,8 @@ class Hands {
     for (const core::NodeId id : nodes) {
       const record::NodeInfo& node = twin_.nodes()[id - 1];
       const auto& settings = twin_.kind(id).settings;
-      const auto info =
-          std::ranges::find(settings, set.of(node.kind, node.group), &core::SettingInfo::name);
+      const auto info = std::ranges::find(settings, set.setting_name_for(node.kind, node.group),
+                                          &core::SettingInfo::name);
       const bool whole_group = std::ranges::includes(nodes, select({node.group}));
       if (info == settings.end() || (whole_group && !groups.insert(node.group).second)) continue;
       if (twin_.setting(id, info->name) != set.value) change(*info, set.value, node, whole_group);

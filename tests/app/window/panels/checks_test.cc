@@ -60,9 +60,9 @@ class Clients {
 CheckResult judged(const Scene& scene, std::size_t last,
                    check::Promise promise = check::Promise::linearizable) {
   OperationLog log;
-  EXPECT_TRUE(log.read(scene.run, scene.run.size(), scene.run.size()));
+  EXPECT_TRUE(log.read_recording(scene.run, scene.run.size(), scene.run.size()));
   const std::atomic<bool> stop{false};
-  return check_guarantee(log.copy(), last, promise, stop);
+  return check_guarantee(log.take_snapshot(), last, promise, stop);
 }
 
 struct Looking {
@@ -147,8 +147,8 @@ TEST(ChecksPanel, AnExcerptBeginsWhereTheValueOfAKeyIsCertain) {
   clients.put("k", "a");
   for (int i = 0; i < 20; ++i) clients.get("k", "a");
   OperationLog log;
-  log.read(scene.run, scene.run.size(), scene.run.size());
-  const HistoryExcerpt excerpt = make_excerpt(log.copy(), 3, check::Promise::linearizable);
+  log.read_recording(scene.run, scene.run.size(), scene.run.size());
+  const HistoryExcerpt excerpt = make_excerpt(log.take_snapshot(), 3, check::Promise::linearizable);
   EXPECT_EQ(excerpt.operations, 3u);
   EXPECT_EQ(excerpt.left_out, 18u);
   // Without the earlier operations, the reads of `a` could not be explained.
@@ -209,9 +209,9 @@ TEST(ChecksPanel, TheLogReadsInPiecesAndItsCopyDoesNotGrow) {
   Clients clients(scene);
   for (int i = 0; i < 1500; ++i) clients.put("k", std::to_string(i));
   OperationLog log;
-  EXPECT_FALSE(log.read(scene.run, scene.run.size(), 1000));
-  const auto copy = log.copy();
-  while (!log.read(scene.run, scene.run.size(), 1000)) {}
+  EXPECT_FALSE(log.read_recording(scene.run, scene.run.size(), 1000));
+  const auto copy = log.take_snapshot();
+  while (!log.read_recording(scene.run, scene.run.size(), 1000)) {}
   std::size_t copied = 0;
   for (const auto& block : copy.blocks) copied += block->size();
   EXPECT_EQ(copied, 1000u);
@@ -227,9 +227,9 @@ TEST(ChecksPanel, AnAbandonedSearchStops) {
                   std::string(1, static_cast<char>('a' + i % 26)));
   for (int i = 0; i < 30; ++i) clients.get("k", std::string(static_cast<std::size_t>(i + 1), 'a'));
   OperationLog log;
-  log.read(scene.run, scene.run.size(), scene.run.size());
+  log.read_recording(scene.run, scene.run.size(), scene.run.size());
   const auto began = std::chrono::steady_clock::now();
-  start_checks(log.copy(), 0, {check::Promise::linearizable}).reset();
+  start_checks(log.take_snapshot(), 0, {check::Promise::linearizable}).reset();
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20));
 }
 

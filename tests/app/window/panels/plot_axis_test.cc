@@ -12,7 +12,7 @@ TEST(PlotAxis, TheTimeUnderTheCursorStaysOnItsPixelThroughAnyNumberOfZooms) {
   TimeAxis axis{{ms(2000), ms(12000)}, 40, 440};
   for (const float x : {40.0f, 113.0f, 300.5f, 439.0f})
     for (const double factor : {0.8, 1.25, 0.5, 0.8, 0.8, 1.25}) {
-      const core::Time under = axis.at(x);
+      const core::Time under = axis.time_at(x);
       axis.shown = zoomed(axis.shown, under, factor, ms(60'000));
       EXPECT_NEAR(axis.x(under), x, 1.0f);
     }

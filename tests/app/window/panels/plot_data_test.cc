@@ -336,7 +336,7 @@ TEST(PlotStates, AHundredThousandChangesDrawNoMoreBarsThanPixels) {
 TEST(PlotFaults, APartitionLastsUntilAllIsHealedAndACrashUntilTheRestart) {
   Folding f(PlotRun::usual());
   FaultTracker faults;
-  faults.read(*f.run.line);
+  faults.catch_up(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(9999));
   ASSERT_EQ(bands.size(), 2u);
   EXPECT_EQ(bands[0].what, FaultBand::Kind::cut);
@@ -359,7 +359,7 @@ TEST(PlotFaults, EachCutLastsUntilItsOwnLinksAreHealed) {
       .event(8000, record::EventKind::note, 1);
   Folding f(std::move(run));
   FaultTracker faults;
-  faults.read(*f.run.line);
+  faults.catch_up(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(8000));
   ASSERT_EQ(bands.size(), 2u);
   EXPECT_EQ(bands[0].to, ms(3000)) << "the other cut must not extend it";
@@ -374,7 +374,7 @@ TEST(PlotFaults, ALinkFaultEndsWhenItIsSwitchedOff) {
       .event(8000, record::EventKind::note, 1);
   Folding f(std::move(run));
   FaultTracker faults;
-  faults.read(*f.run.line);
+  faults.catch_up(*f.run.line);
   const auto bands = faults.bands(*f.run.line, {{ms(0), ms(10'000)}, 0, 400}, ms(8000));
   ASSERT_EQ(bands.size(), 2u);
   EXPECT_EQ(bands[0].to, ms(3000));
@@ -464,7 +464,7 @@ TEST(PlotRoles, TheLeaderIsReportedByTheMechanismNotGuessed) {
   EXPECT_TRUE(is_leader_role("raft", "leader"));
   EXPECT_FALSE(is_leader_role("raft", "candidate"));
   EXPECT_FALSE(is_leader_role("raft", ""));
-  EXPECT_FALSE(is_leader_role("flood", "leader")) << "nobody leads there";
+  EXPECT_FALSE(is_leader_role("gossip", "leader")) << "nobody leads there";
   EXPECT_FALSE(is_leader_role("of another program", "leader"));
 }
 

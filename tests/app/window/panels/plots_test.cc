@@ -30,7 +30,7 @@ struct PlotsOnStage : testing::Test {
   }
   core::Time time_at(const std::string& plot, float x) {
     const TestProbe* const area = stage.find("area:" + plot);
-    return TimeAxis{{selection.from, selection.to}, area->least.x, area->greatest.x}.at(x);
+    return TimeAxis{{selection.from, selection.to}, area->least.x, area->greatest.x}.time_at(x);
   }
   template <class W>
   std::vector<W> wanted() {

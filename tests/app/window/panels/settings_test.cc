@@ -145,7 +145,7 @@ TEST(SettingsPanel, CurrentValuesIncludeChangesUpToTheMoment) {
   SettingsTracker fold;
   const auto value = [&](milliseconds at, core::NodeId node, const char* name) {
     scene.at = core::kStart + at;
-    return fold.at(scene.view())[node - 1].find(name)->second;
+    return fold.settings_at(scene.view())[node - 1].find(name)->second;
   };
   EXPECT_EQ(value(milliseconds(50), 1, "heartbeat"), "70ms");
   EXPECT_EQ(value(milliseconds(150), 1, "heartbeat"), "20ms");
@@ -164,7 +164,7 @@ TEST(SettingsPanel, InvalidChangesDoNotCauseAFailure) {
   scene.setting(milliseconds(200), 9, "heartbeat", "20ms");
   scene.setting(milliseconds(300), 1, "heartbeat", "\xff\xfe");
   SettingsTracker fold;
-  EXPECT_EQ(fold.at(scene.view())[0].find("heartbeat")->second, "70ms");
+  EXPECT_EQ(fold.settings_at(scene.view())[0].find("heartbeat")->second, "70ms");
 }
 
 TEST(SettingsPanel, ADragIsOneCommandAndIsGivenOnRelease) {

@@ -565,7 +565,7 @@ TEST_F(SpaceTimeInput, ShowTooltipsForRolesFaultsOperationsAndTheMoment) {
   EXPECT_FALSE(role.empty());
   show(1500, 1700);
   ASSERT_FALSE(panel.shapes().operations.empty());
-  const Operation operation = panel.shapes().operations[panel.shapes().operations.size() / 2];
+  const OperationBar operation = panel.shapes().operations[panel.shapes().operations.size() / 2];
   for (float x = operation.x0 + 1; x < operation.x1; x += 2) {
     tester.move({x, operation.y});
     tester.frame(2);

@@ -63,11 +63,11 @@ TEST(TopologyLayout, FiveServersAreARingThatBeginsOnTop) {
   const auto places = placed(cluster(5));
   ASSERT_EQ(places.sites.size(), 5u);
   const Point middle = places.groups[0].center;
-  EXPECT_NEAR(places.of(1).at.x, middle.x, 0.01);
-  EXPECT_LT(places.of(1).at.y, middle.y - 100);
+  EXPECT_NEAR(places.site_for(1).at.x, middle.x, 0.01);
+  EXPECT_LT(places.site_for(1).at.y, middle.y - 100);
   for (const NodeSite& site : places.sites)
     EXPECT_NEAR(distance(site.at, middle), places.groups[0].radius, 0.01);
-  EXPECT_GT(places.of(2).at.x, middle.x) << "clockwise, as one reads a clock";
+  EXPECT_GT(places.site_for(2).at.x, middle.x) << "clockwise, as one reads a clock";
 }
 
 TEST(TopologyLayout, NoTwoNodesTouchWhateverTheirNumber) {
@@ -83,9 +83,10 @@ TEST(TopologyLayout, NoTwoNodesTouchWhateverTheirNumber) {
 
 TEST(TopologyLayout, ClientsAreBoxesLeftOfTheirServers) {
   const auto places = placed(cluster(5, 1));
-  EXPECT_TRUE(places.of(6).box);
-  EXPECT_FALSE(places.of(1).box);
-  for (core::NodeId id = 1; id <= 5; ++id) EXPECT_LT(places.of(6).at.x, places.of(id).at.x);
+  EXPECT_TRUE(places.site_for(6).box);
+  EXPECT_FALSE(places.site_for(1).box);
+  for (core::NodeId id = 1; id <= 5; ++id)
+    EXPECT_LT(places.site_for(6).at.x, places.site_for(id).at.x);
   EXPECT_TRUE(places.linked(6, 1));
   EXPECT_FALSE(placed(cluster(5, 2)).linked(6, 7)) << "clients do not talk to each other";
 }
@@ -94,18 +95,19 @@ TEST(TopologyLayout, ACallerThatIssuesNoOperationsIsDrawnLikeAServer) {
   Nodes nodes = cluster(3, 1);
   nodes[3].kind = "ntp-client";
   const auto clock = placed(nodes);
-  EXPECT_FALSE(clock.of(4).box) << "what counts of it is its state";
-  for (core::NodeId id = 1; id <= 3; ++id) EXPECT_LT(clock.of(4).at.x, clock.of(id).at.x);
+  EXPECT_FALSE(clock.site_for(4).box) << "what counts of it is its state";
+  for (core::NodeId id = 1; id <= 3; ++id)
+    EXPECT_LT(clock.site_for(4).at.x, clock.site_for(id).at.x);
   EXPECT_TRUE(clock.linked(4, 1));
   nodes[3].kind = "replica-client";
-  EXPECT_TRUE(placed(nodes).of(4).box);
+  EXPECT_TRUE(placed(nodes).site_for(4).box);
 }
 
 TEST(TopologyLayout, ACrowdIsOneGlyphPerGroupUntilItIsOpened) {
   const auto nodes = cluster(130, 1);
   const auto folded = placed(nodes);
   EXPECT_EQ(folded.sites.size(), 2u);
-  EXPECT_EQ(&folded.of(1), &folded.of(130));
+  EXPECT_EQ(&folded.site_for(1), &folded.site_for(130));
   const auto open = placed(nodes, {"servers"});
   EXPECT_EQ(open.sites.size(), 131u);
 }
@@ -116,7 +118,7 @@ TEST(TopologyCuts, ALineThatSeparatesAGroupIsAPartition) {
   // S2 and S3 lie at the right, S1 in the middle, S4 and S5 at the left.
   EXPECT_EQ(cut_by(nodes, places, upright(places.groups[0].center.x + 40)),
             Words{"partition S1 S4 S5 | S2 S3"});
-  EXPECT_EQ(cut_by(nodes, places, level(places.of(2).at.y + 60)),
+  EXPECT_EQ(cut_by(nodes, places, level(places.site_for(2).at.y + 60)),
             Words{"partition S1 S2 S5 | S3 S4"});
 }
 
@@ -125,11 +127,11 @@ TEST(TopologyCuts, ALineThroughARingLeavesTheLinksOfClientsBehindItAlone) {
   const auto places = placed(nodes);
   // Beside S5, which lies between the client and the ring: the client's links to all others are
   // crossed, too.
-  const auto line = upright((places.of(5).at.x + places.groups[0].center.x) / 2 - 40);
+  const auto line = upright((places.site_for(5).at.x + places.groups[0].center.x) / 2 - 40);
   EXPECT_GT(crossed_links(places, line).size(), 4u);
   EXPECT_EQ(cut_commands(nodes, places, links_to_cut(places, crossed_links(places, line))),
             Words{"partition S1 S2 S3 S4 | S5"});
-  const auto beside = upright(places.of(6).at.x + 90);
+  const auto beside = upright(places.site_for(6).at.x + 90);
   EXPECT_EQ(cut_commands(nodes, places, links_to_cut(places, crossed_links(places, beside))),
             Words{"partition C1 | S1 S2 S3 S4 S5"});
 }
@@ -137,7 +139,7 @@ TEST(TopologyCuts, ALineThroughARingLeavesTheLinksOfClientsBehindItAlone) {
 TEST(TopologyCuts, ALineThatSeparatesNoNodesCutsSingleLinks) {
   const auto nodes = cluster(5);
   const auto places = placed(nodes);
-  const Point middle = (places.of(3).at + places.of(4).at) * 0.5f;
+  const Point middle = (places.site_for(3).at + places.site_for(4).at) * 0.5f;
   EXPECT_EQ(cut_by(nodes, places, {middle - Point{0, 15}, middle + Point{0, 15}}),
             Words{"partition S3 | S4"});
 }
@@ -154,13 +156,13 @@ TEST(TopologyCuts, ClientsStayConnectedUnlessTheLineCrossesTheirLinks) {
   const auto nodes = cluster(5, 1);
   const auto places = placed(nodes);
   // Around S1 alone, on the ring's side only, so the client's links are not crossed.
-  const Point s1 = places.of(1).at;
+  const Point s1 = places.site_for(1).at;
   std::vector<Point> inner;
   for (int i = 0; i <= 20; ++i)
     inner.push_back(s1 + unit_vector(0.3f + 2.45f * static_cast<float>(i) / 20) * 70);
   EXPECT_EQ(cut_by(nodes, places, inner), Words{"partition S1 | S2 S3 S4 S5"});
   // Just in front of the client: crosses only its links.
-  const Point client = places.of(6).at;
+  const Point client = places.site_for(6).at;
   EXPECT_EQ(cut_by(nodes, places, {client + Point{60, -400}, client + Point{60, 900}}),
             Words{"partition C1 | S1 S2 S3 S4 S5"});
   // Between two sides, crossing the client's links to the far side, so the client is on the near
@@ -205,7 +207,7 @@ TEST(TopologyCuts, ABandSplitsThoseInsideFromTheRest) {
   const Box band{{places.groups[0].center.x + 20, -900}, {places.groups[0].center.x + 900, 900}};
   EXPECT_EQ(isolate_box_commands(nodes, places, band), Words{"partition S2 S3 | S1 S4 S5"});
   EXPECT_TRUE(isolate_box_commands(nodes, places, {{9000, 0}, {9001, 1}}).empty());
-  const Point c = places.of(6).at;
+  const Point c = places.site_for(6).at;
   EXPECT_EQ(isolate_box_commands(nodes, places, {c - Point{9, 9}, c + Point{9, 9}}),
             Words{"partition C1 | S1 S2 S3 S4 S5"});
 }
@@ -293,7 +295,7 @@ TEST(TopologyCuts, ACutMovedToAnotherNodeCutsThatNode) {
   std::vector<timeline::LinkState> links;
   cut_sides(links, {3}, {1, 2, 4, 5});
   const auto cuts = active_cuts(places, links);
-  const auto curve = cut_curve(places, cuts.at(0), places.of(4).at - places.of(3).at);
+  const auto curve = cut_curve(places, cuts.at(0), places.site_for(4).at - places.site_for(3).at);
   EXPECT_EQ(cut_by(nodes, places, curve), Words{"partition S1 S2 S3 S5 | S4"});
 }
 

@@ -299,7 +299,7 @@ TEST(TopologyInsides, LinesBetweenCirclesShowRetriesAndFailures) {
   const auto flows = [&] {
     Viewport lens{at.panel.camera(), {{0, 0}, {1000, 700}}, 1, 1, nullptr, nullptr};
     NameCache names;
-    names.read(at.playing.view().run, at.playing.view().run.size());
+    names.catch_up(at.playing.view().run, at.playing.view().run.size());
     Drawing drawing;
     build_drawing(at.playing.view(), {}, at.panel.cluster_layout(), names, lens, drawing);
     Tester painting(at.stage, [&] {

@@ -25,7 +25,7 @@ double served(world::System system, double rate) {
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   facts.limit_retention();
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(10s);
   facts.begin_step();
   world.run_for(10s);
@@ -143,7 +143,7 @@ TEST(Capacity, OfAStoreWithoutWorkersIsLimitedByItsClientsSessions) {
     world::SimulatedWorld world(system, 1);
     guide::RunStats facts(world.nodes());
     facts.limit_retention();
-    world.listen(&facts);
+    world.add_listener(&facts);
     world.run_for(1s);
     facts.begin_step();
     world.run_for(1s);
@@ -159,7 +159,7 @@ TEST(Capacity, PredictsTheHitRateOfACache) {
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   facts.limit_retention();
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(600s);  // Keys that were never written cannot be cached.
   facts.begin_step();
   world.run_for(100s);

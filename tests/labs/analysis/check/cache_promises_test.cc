@@ -77,7 +77,7 @@ settings = { rate = 100, deadline = "2s", keys = { count = 3 }, mix = { reads = 
 struct CacheRun {
   CacheRun(const std::string& system, std::uint64_t seed)
       : world(guide::parse_system_toml(system, cache_kinds()), seed), facts(world.nodes()) {
-    world.listen(&facts);
+    world.add_listener(&facts);
   }
   CacheRun& passes(core::Duration time) {
     world.run_for(time);
@@ -88,7 +88,7 @@ struct CacheRun {
     return *this;
   }
   bool holds(const std::string& condition) {
-    facts.at(world.now());
+    facts.advance_time(world.now());
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
   }
   world::SimulatedWorld world;

@@ -295,7 +295,7 @@ TEST_P(AgainstAllOrders, TheVerdictAndTheShortestPrefixAgree) {
     const History history = random_history(GetParam(), rng);
     const auto verdict = check::check_linearizable(history, GetParam());
     ASSERT_NE(verdict.answer, Answer::unknown);
-    const bool expected = prefix_fits(GetParam(), history, history.events());
+    const bool expected = prefix_fits(GetParam(), history, history.event_count());
     ASSERT_EQ(verdict.answer == Answer::kept, expected) << "round " << round;
     ++(expected ? yes : no);
     if (expected) continue;

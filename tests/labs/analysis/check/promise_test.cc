@@ -250,7 +250,7 @@ TEST(Promises, BeyondTheLimitsTheAnswerIsUnknownAndSaysWhy) {
   std::string text;
   for (int i = 0; i < 200; ++i) text += std::to_string(i) + " w k" + std::to_string(i) + " v; ";
   const History many = told::history(text + "1 r k0 -; 1 r k0 v");
-  check::Limits limits;
+  check::SearchLimits limits;
   limits.bytes = 1000;
   const auto memory = check::check_promise(many, kCausal, Model::kv, limits);
   EXPECT_EQ(memory.answer, Answer::unknown);
@@ -264,7 +264,7 @@ TEST(Promises, BeyondTheLimitsTheAnswerIsUnknownAndSaysWhy) {
 }
 
 TEST(Promises, ASearchStopsPromptly) {
-  check::Limits limits;
+  check::SearchLimits limits;
   limits.time = std::chrono::milliseconds(300);
   const auto began = std::chrono::steady_clock::now();
   const auto verdict = check::check_promise(hard(), kSeq, Model::kv, limits);

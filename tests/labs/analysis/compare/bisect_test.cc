@@ -16,9 +16,9 @@ namespace {
 guide::RunStats facts_at_the_end(const replay::Recipe& recipe) {
   replay::RecipeRunner making(recipe);
   guide::RunStats facts(making.world().nodes());
-  making.world().listen(&facts);
+  making.world().add_listener(&facts);
   making.advance_to(recipe.end, [] { return false; });
-  facts.at(making.world().now());
+  facts.advance_time(making.world().now());
   return facts;
 }
 
@@ -133,7 +133,7 @@ TEST(RankResult, ARunsRankMatchesASimpleLoop) {
                    [&](const FigureRank& figure_rank) { return figure_rank.name == name; });
   ASSERT_NE(standing, all.figures.end());
   EXPECT_EQ(standing->value, own);
-  EXPECT_DOUBLE_EQ(standing->place(), (below + equal / 2) / 19);
+  EXPECT_DOUBLE_EQ(standing->fraction_below(), (below + equal / 2) / 19);
   EXPECT_EQ(all.with_refusals, 0u);
 }
 

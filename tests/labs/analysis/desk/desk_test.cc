@@ -172,7 +172,7 @@ TEST(Desk, AnInvalidScriptIsRejectedWithWhatWasExpected) {
   EXPECT_EQ(refused("T1 at 5s"), refused("T1 at 5s"));
   EXPECT_NE(refused("T1 at 5s"), "accepted");
   for (const Anomaly& anomaly : anomalies())
-    EXPECT_EQ(text_of(parse_script(anomaly.script)), anomaly.script);
+    EXPECT_EQ(format_script(parse_script(anomaly.script)), anomaly.script);
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ guide::LabResult run_lab_text(const std::string& text) {
   const guide::Lab lab = lab_of(text);
   world::SimulatedWorld world(lab.system, lab.seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   return guide::run_lab(lab, world, facts, {});
 }
 

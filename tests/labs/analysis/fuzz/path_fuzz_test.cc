@@ -46,7 +46,7 @@ TEST(PathFuzz, NothingIsLeftInFlightAfterTheLoadStops) {
     const check::FuzzPlan plan = check::make_plan(path(), seed, {});
     world::SimulatedWorld world(plan.draw.system, plan.seed);
     UnderWay under_way;
-    world.listen(&under_way);
+    world.add_listener(&under_way);
     for (const auto& [at, command] : plan.script) {
       world.run_until(core::kStart + at);
       apply_if_possible(world, command);

@@ -28,7 +28,7 @@ struct FollowedKey : testing::Test {
     record::RunHeader header;
     header.nodes = world->nodes();
     run = std::make_unique<record::Recording>(header);
-    world->listen(run.get());
+    world->add_listener(run.get());
     world->run_for(1s);
   }
   void tell(const std::string& command, core::Duration then = 300ms) {
@@ -37,7 +37,7 @@ struct FollowedKey : testing::Test {
   }
   requests::KeyHistory followed(const std::string& key) {
     requests::KeyHistory history(key);
-    while (!history.read(*run, run->size(), 500)) {}
+    while (!history.scan_more_rows(*run, run->size(), 500)) {}
     return history;
   }
   static std::vector<std::string> values(const std::vector<requests::ReplicaValue>& copy) {

@@ -44,12 +44,12 @@ struct Followed : testing::Test {
     record::RunHeader header;
     header.nodes = world->nodes();
     run = std::make_unique<record::Recording>(header);
-    world->listen(run.get());
+    world->add_listener(run.get());
     for (const auto& command : commands) world->apply(command);
     world->run_for(length);
     line = std::make_unique<timeline::Timeline>(*run);
     while (!line->catch_up(1s)) {}
-    while (!all.read(*run, run->size(), 1000)) {}
+    while (!all.scan_more_rows(*run, run->size(), 1000)) {}
   }
   core::NodeId node(const std::string& name) const {
     for (const auto& info : run->header().nodes)
@@ -222,7 +222,7 @@ TEST_F(Followed, ARequestCanBeShownAloneAndFoundFromEachOfItsMessages) {
   const requests::Request& request = all.all().at(3);
   const auto subject = requests::focus_on_request(*line, request.row);
   requests::FocusRows rows(*line, subject);
-  while (!rows.read(500)) {}
+  while (!rows.scan_more_rows(500)) {}
   const auto trace = requests::trace_request(*line, request);
   std::size_t sends = 0;
   for (const std::uint32_t row : rows.rows()) {
@@ -237,7 +237,7 @@ TEST_F(Followed, ARequestCanBeShownAloneAndFoundFromEachOfItsMessages) {
   const auto key = requests::key_focus(*line, subject);
   ASSERT_TRUE(key);
   requests::FocusRows of_key(*line, *key);
-  while (!of_key.read()) {}
+  while (!of_key.scan_more_rows()) {}
   EXPECT_TRUE(std::includes(of_key.rows().begin(), of_key.rows().end(), rows.rows().begin(),
                             rows.rows().end()));
   EXPECT_LT(of_key.rows().size(), run->size() / 4);
@@ -264,12 +264,12 @@ TEST_F(Followed, OtherClientsAreFollowedLikewise) {
     record::RunHeader header;
     header.nodes = one.nodes();
     record::Recording recording(header);
-    one.listen(&recording);
+    one.add_listener(&recording);
     one.run_for(2s);
     timeline::Timeline known(recording);
     while (!known.catch_up(1s)) {}
     requests::RequestIndex found;
-    found.read(recording, recording.size(), recording.size());
+    found.scan_more_rows(recording, recording.size(), recording.size());
     ASSERT_GT(found.all().size(), 3u) << servers;
     std::size_t followed = 0;
     for (const auto& request : found.all())
@@ -370,7 +370,7 @@ TEST_F(Relayed, ReplicasAreFollowedOverRealSocketsToo) {
   };
   for (int i = 0; i < 600 && std::none_of(all.all().begin(), all.all().end(), succeeded); ++i) {
     world->run_for(100ms);
-    while (!all.read(*run, run->size())) {}
+    while (!all.scan_more_rows(*run, run->size())) {}
   }
   while (!line->catch_up(1s)) {}
   const auto request = std::find_if(all.all().begin(), all.all().end(), succeeded);
@@ -447,7 +447,7 @@ TEST_F(Relayed, ARecordIsFollowedToTheReplicasOfItsPartitionAndToItsConsumer) {
   });
   for (const auto& trace : found) EXPECT_EQ(sentences[trace.request.row], trace.sentence);
   requests::FocusRows rows(*line, requests::focus_on_request(*line, found.at(0).request.row));
-  while (!rows.read()) {}
+  while (!rows.scan_more_rows()) {}
   for (const Hop& hop : found[0].hops)
     EXPECT_TRUE(std::binary_search(rows.rows().begin(), rows.rows().end(), hop.row));
 }
@@ -487,7 +487,7 @@ TEST_F(Followed, ACacheSaysWhetherItHadTheKeyAndAFillIsNoRetry) {
       world->run_for(200ms);
     }
     while (!line->catch_up(1s)) {}
-    all.read(*run, run->size());
+    all.scan_more_rows(*run, run->size());
     std::vector<std::string> notes;
     for (std::size_t i = 1; i < all.all().size(); ++i)
       for (const Hop& hop : requests::trace_request(*line, all.all()[i]).hops)

@@ -195,13 +195,13 @@ TEST_F(SweepFolder, EachLineMatchesASingleRun) {
     guide::apply_settings(lab.system, sweep.grid.settings_of(sweep.grid.cell_of(run)));
     world::SimulatedWorld world(lab.system, sweep.grid.seed_of(run));
     guide::RunStats facts(world.nodes());
-    world.listen(&facts);
+    world.add_listener(&facts);
     const guide::LabResult result = guide::run_lab(lab, world, facts, {});
     EXPECT_EQ(outcome.passed(), result.passed()) << line;
     EXPECT_EQ(outcome.length, world.now() - core::kStart) << line;
     std::map<std::string, double> figures;
     for (const auto& figure : outcome.figures) figures[figure.name] = figure.value;
-    EXPECT_EQ(figures["events"], static_cast<double>(world.events()));
+    EXPECT_EQ(figures["events"], static_cast<double>(world.event_count()));
     EXPECT_EQ(figures["consensus_elections_started_total"],
               facts.counter_increase("consensus_elections_started_total"))
         << line;

@@ -38,7 +38,7 @@ std::string recorded(const std::string& path, const std::string& lab_name, std::
   header.nodes = world.nodes();
   Recording recording(header);
   record::RunStore store(recording, path);
-  world.listen(&recording);
+  world.add_listener(&recording);
   world.run_until(core::kStart + length);
   world.apply("crash 1");
   world.run_until(core::kStart + length + 1s);
@@ -60,7 +60,7 @@ Divergence parting_after(const std::string& path, const std::string& sql) {
 
 std::string first_row(const std::string& path, const std::string& where) {
   return std::to_string(record::Database(path, record::Database::Mode::read)
-                            .number(("SELECT min(row) FROM event WHERE " + where).c_str()));
+                            .query_integer(("SELECT min(row) FROM event WHERE " + where).c_str()));
 }
 
 class EveryLab : public testing::TestWithParam<std::string> {};

@@ -9,6 +9,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_file.h"
+#include "tests/bench/flood_node.h"
 #include "tests/labs/engine/session/sessions.h"
 #include "tests/support/sanitized.h"
 
@@ -24,7 +25,7 @@ std::uint64_t digest_without_session(const SessionConfig& origin,
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording recording(header);
-  world.listen(&recording);
+  world.add_listener(&recording);
   for (const auto& item : given) {
     world.run_until(item.at);
     world.apply(item.command);
@@ -262,7 +263,7 @@ TEST(Session, ReportsItsSpeedAndWhetherItIsPaused) {
 
 TEST(Session, AWorldWhoseTimeIsStuckFailsAndStopsForGood) {
   SessionConfig from;
-  from.lab.system.groups.push_back({"nodes", catalog::find_kind("flood"), 5, {}, {}});
+  from.lab.system.groups.push_back({"nodes", flood::kind(), 5, {}, {}});
   Session session(from);
   session.run_until(at(10s));
   Status status = settled(session);

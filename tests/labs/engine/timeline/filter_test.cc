@@ -205,16 +205,16 @@ TEST(FilterSearch, FindsTheSameRowsInManySmallStepsAsAtOnce) {
   std::vector<std::size_t> expected, found;
   for (std::size_t row = 0; row < recording->size(); ++row)
     if (filter.matches(row, recording->at(row).event, {})) expected.push_back(row);
-  for (std::size_t i = 0; i < search.size(); ++i) found.push_back(search.row(i));
+  for (std::size_t i = 0; i < search.size(); ++i) found.push_back(search.row_of_match(i));
   ASSERT_FALSE(expected.empty());
   EXPECT_EQ(found, expected);
-  EXPECT_EQ(search.next(kNone), expected.front());
-  EXPECT_EQ(search.previous(kNone), expected.back());
-  EXPECT_EQ(search.next(expected[4]), expected[5]);
-  EXPECT_EQ(search.previous(expected[4]), expected[3]);
-  EXPECT_EQ(search.next(expected.back()), kNone);
-  EXPECT_EQ(search.previous(expected.front()), kNone);
-  EXPECT_EQ(search.before(expected[4]), 4u);
+  EXPECT_EQ(search.next_match(kNone), expected.front());
+  EXPECT_EQ(search.previous_match(kNone), expected.back());
+  EXPECT_EQ(search.next_match(expected[4]), expected[5]);
+  EXPECT_EQ(search.previous_match(expected[4]), expected[3]);
+  EXPECT_EQ(search.next_match(expected.back()), kNone);
+  EXPECT_EQ(search.previous_match(expected.front()), kNone);
+  EXPECT_EQ(search.matches_before(expected[4]), 4u);
   EXPECT_TRUE(search.is_match(expected[4]));
 }
 
@@ -224,8 +224,8 @@ TEST(FilterSearch, WithoutAFilterEveryRowIsAResultAndNothingIsKept) {
   search.begin({});
   EXPECT_TRUE(search.advance(recording->size(), std::chrono::microseconds(0)));
   EXPECT_EQ(search.size(), recording->size());
-  EXPECT_EQ(search.row(17), 17u);
-  EXPECT_EQ(search.next(17), 18u);
+  EXPECT_EQ(search.row_of_match(17), 17u);
+  EXPECT_EQ(search.next_match(17), 18u);
 }
 
 TEST(FilterSearch, FiltersAMillionEventsInThreeTenthsOfASecondWhenItNeedsNoBodies) {

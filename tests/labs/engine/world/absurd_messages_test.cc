@@ -114,7 +114,7 @@ class ForgingWorld final : public world::World, record::Listener {
  public:
   ForgingWorld(const world::System& system, std::uint64_t seed, Campaign& campaign)
       : World(system, seed), campaign_(campaign) {
-    listen(this);
+    add_listener(this);
   }
 
   void run_until(core::Time end) override {
@@ -201,7 +201,7 @@ class ForgingWorld final : public world::World, record::Listener {
         part.empty() ? type : type.substr(type.rfind(core::kInside) + core::kInside.size());
     Packet packet{.to = to,
                   .used = true,
-                  .type = label(name(part), kind(to).message_id(type), plain),
+                  .type = intern_type_label(intern_name(part), kind(to).message_id(type), plain),
                   .bytes = {}};
     while (!well_formed(kind(to), type, packet.bytes) && packet.bytes.size() < 200)
       packet.bytes.push_back(0);
@@ -231,7 +231,7 @@ class ForgingWorld final : public world::World, record::Listener {
   void branch(const Begin& begin) {
     const long memory = peak_memory_mib();
     ForgingWorld copy(*this);
-    copy.listen(&copy);
+    copy.add_listener(&copy);
     copy.is_branch_ = true;
     copy.share_ = campaign_.rng.chance(0.25) ? 0.05 : 0.8;
     try {
@@ -245,7 +245,7 @@ class ForgingWorld final : public world::World, record::Listener {
     } catch (const std::exception& error) {
       copy.fail(std::string("exception: ") + error.what());
     }
-    if (copy.events() - events() > kEventsInABranch) copy.fail("a flood of events");
+    if (copy.event_count() - event_count() > kEventsInABranch) copy.fail("a flood of events");
     if (peak_memory_mib() - memory > 100) copy.fail("a huge allocation");
   }
 
@@ -293,9 +293,11 @@ void attack_lab(guide::Lab lab, Campaign& campaign) {
   lab.system.judge = lab.system.judge && long_run();
   ForgingWorld world(lab.system, lab.seed, campaign);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   guide::RunOptions options;
-  options.watch = [&](const guide::RunStats&) { return long_run() || world.events() < 30'000; };
+  options.watch = [&](const guide::RunStats&) {
+    return long_run() || world.event_count() < 30'000;
+  };
   guide::run_lab(lab, world, facts, options);
   world.attack_with_invented_messages();
 }
@@ -326,7 +328,6 @@ guide::Lab lab_without_guide(const std::string& groups) {
 // Systems with the kinds and parts that no lab has, and the labs.
 std::vector<guide::Lab> scenarios() {
   std::vector<guide::Lab> all{
-      lab_without_guide("{kind = 'flood', count = 3}"),
       lab_without_guide("{kind = 'service'}, {kind = 'service-client', to = ['service']}"),
       lab_without_guide("{kind = 'elector', count = 3, settings = {detector = 'swim'}}"),
       lab_without_guide("{kind = 'service', count = 2}, {kind = 'registry', to = ['service'], "
@@ -416,7 +417,7 @@ TEST(AbsurdAddresses, AMessageToAnUnknownNodeIsDroppedAndRecorded) {
       {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"only_server", "9"}}}};
   world::SimulatedWorld world(system, 1);
   tally::Log log;
-  world.listen(&log);
+  world.add_listener(&log);
   world.run_for(10ms);
   EXPECT_EQ(log.count(EventKind::crash), 0u);
   ASSERT_NE(log.last(EventKind::refuse), nullptr);

@@ -39,7 +39,7 @@ class Node {
   static constexpr std::string_view kLeadingRole = "leader";
 
   Node(const core::Roster& roster, const Settings& settings, Durable durable) {
-    order_.put(0, {roster, settings, durable.order.take(0)});
+    order_.add_recovered(0, {roster, settings, durable.order.take(0)});
   }
   void start(core::Step& step) {
     order_.start(step);
@@ -193,7 +193,7 @@ no violation
   const guide::Lab lab = guide::read_lab("one-word", text, catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   EXPECT_TRUE(guide::run_lab(lab, world, facts, {}).passed());
 }
 INSTANTIATE_TEST_SUITE_P(Each, InALab, testing::Values("raft", "paxos"),

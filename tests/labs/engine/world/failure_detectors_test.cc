@@ -44,7 +44,7 @@ struct Group {
   Verdicts verdicts;
   Group(std::size_t count, const world::SettingValues& settings, std::uint64_t seed = 1)
       : world(system(count, settings), seed) {
-    world.listen(&verdicts);
+    world.add_listener(&verdicts);
   }
   static world::System system(std::size_t count, const world::SettingValues& settings) {
     world::System made;

@@ -27,7 +27,7 @@ struct Faults : testing::TestWithParam<Where> {
     system.groups.push_back({"servers", &tally::tally_kind(), 5, {}, {}});
     if (GetParam() == Where::simulated) world = std::make_unique<world::SimulatedWorld>(system, 1);
     else world = std::make_unique<world::LoopbackWorld>(system, 1);
-    world->listen(&log);
+    world->add_listener(&log);
     world->run_for(30ms);  // Let the connections open.
   }
 
@@ -78,7 +78,7 @@ struct Faults : testing::TestWithParam<Where> {
 };
 
 TEST_P(Faults, JitterDelaysByARandomTimeAndKeepsTheOrder) {
-  const auto since = world->events();
+  const auto since = world->event_count();
   world->apply("jitter 1 -> 2 60ms");
   world->run_for(400ms);
   const auto late = travels(2, since);
@@ -125,7 +125,7 @@ TEST_P(Faults, AClogHoldsAllMessagesAndUncloggingReleasesThem) {
 
 TEST_P(Faults, ASlowNodeTakesItsTimeForEachStep) {
   world->apply("slow 2 40ms");
-  const auto since = world->events();
+  const auto since = world->event_count();
   world->run_for(300ms);
   // From the arrival of a number to its count on the disk.
   core::Time arrived{}, counted{};
@@ -187,7 +187,7 @@ TEST_P(Faults, AOneWayPartitionCutsOneDirection) {
 }
 
 TEST_P(Faults, ASlowDiskDelaysEachWriteUntilItIsHealed) {
-  const auto since = world->events();
+  const auto since = world->event_count();
   world->apply("disk 2 slow 40ms");
   world->run_for(300ms);
   std::set<core::Time> syncs;
@@ -338,7 +338,7 @@ TEST(ManualDelivery, OneMessageArrivesAnotherIsLostAndATimerGoesOff) {
   system.groups.push_back({"servers", &tally::tally_kind(), 3, {}, {}});
   world::SimulatedWorld world(system, 1);
   Log log;
-  world.listen(&log);
+  world.add_listener(&log);
   world.apply("clog 1 -> 2 3");
   world.run_for(1s);
   const auto delivered = [&](core::NodeId node) {

@@ -30,7 +30,7 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
                     {{"active", "off"}, {"give_up", "1h"}}}};
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   const auto write = [&](const std::string& client) {
     world.apply("send " + client + " " + store.write);
     world.run_for(30ms);

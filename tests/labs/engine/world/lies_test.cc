@@ -26,7 +26,7 @@ struct Lies : testing::Test {
     system.link.delay = 1ms;
     return system;
   }
-  Lies() { world.listen(&log); }
+  Lies() { world.add_listener(&log); }
 
   std::size_t sent(core::NodeId from, core::NodeId to) const {
     std::size_t count = 0;
@@ -119,7 +119,7 @@ TEST_F(Lies, AReplayedMessageWasSentBefore) {
 TEST_F(Lies, ARunWithLiarsIsTheSameEachTime) {
   tally::Log again;
   world::SimulatedWorld twin(raft(3), 1);
-  twin.listen(&again);
+  twin.add_listener(&again);
   for (world::SimulatedWorld* item : {&world, &twin})
     for (const char* how : {"equivocate", "forge", "replay", "silent", "off"}) {
       item->apply(std::string("lie 2 ") + how);

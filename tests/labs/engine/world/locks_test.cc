@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 struct Workers {
   Workers(std::size_t count, const world::SettingValues& settings)
       : world(system(count, settings), 1), facts(world.nodes()) {
-    world.listen(&facts);
+    world.add_listener(&facts);
     world.run_for(2s);
   }
   static world::System system(std::size_t count, const world::SettingValues& settings) {

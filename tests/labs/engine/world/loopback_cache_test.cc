@@ -60,7 +60,7 @@ struct Seen {
 Seen seen(const std::string& on_write) {
   world::LoopbackWorld world(cached_path(on_write), 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < 200; ++i)
     world.run_for(10ms);
   const double before = total(facts, "service_cache_misses_total");

@@ -33,7 +33,7 @@ TEST(LoopbackPath, UsersAreServedThroughAProxyEvenWhenAServerIsLost) {
   using namespace std::chrono_literals;
   world::LoopbackWorld world(path(), 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   world.run_for(2s);
   EXPECT_GT(sum_of(facts, "user_answers_total"), 200);
   EXPECT_EQ(sum_of(facts, "upstream_healthy"), 3);

@@ -20,7 +20,7 @@ struct LoopbackPort : testing::Test {
   tally::Log log;
   asio::io_context io;
   LoopbackPort() {
-    world.listen(&log);
+    world.add_listener(&log);
     world.run_for(20ms);
   }
 

@@ -36,7 +36,7 @@ world::System five(bool files) {
 struct Loopback : testing::Test {
   world::LoopbackWorld world{five(true), 1};
   Log log;
-  Loopback() { world.listen(&log); }
+  Loopback() { world.add_listener(&log); }
 
   std::uint64_t total(core::NodeId node) const {
     return world.node(node) ? tally::total(*world.node(node)) : 0;
@@ -97,7 +97,7 @@ TEST_F(Loopback, EventsAreOfTheSameKindsAsInTheSimulation) {
   };
   Log simulated;
   world::SimulatedWorld other(five(true), 1);
-  other.listen(&simulated);
+  other.add_listener(&simulated);
   story(world);
   story(other);
   EXPECT_EQ(kinds(log), kinds(simulated));
@@ -378,8 +378,8 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
   world::LoopbackWorld world(system, 7);
   Log log;
   guide::RunStats facts(world.nodes());
-  world.listen(&log);
-  world.listen(&facts);
+  world.add_listener(&log);
+  world.add_listener(&facts);
   world.run_for(1s);
   for (const char* command : {"crash leader", "loss all 20%", "partition 1 2 | 3 4 5 reset", "heal",
                               "restart all", "isolate leader", "skew 2 +100ms", "heal",
@@ -424,8 +424,8 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
   world::LoopbackWorld world(system, 7);
   Log log;
   guide::RunStats facts(world.nodes());
-  world.listen(&log);
-  world.listen(&facts);
+  world.add_listener(&log);
+  world.add_listener(&facts);
   const auto holds = [&](const char* condition) {
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
   };
@@ -469,7 +469,7 @@ TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {
        {{"sessions", "4"}, {"think", "5ms"}, {"keys", "100"}, {"reads", "0.4"}}});
   world::LoopbackWorld world(system, 7);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   const auto comes = [&](const char* condition) {
     const auto read = guide::parse_condition_line(condition, 1);
     for (int i = 0; i < 1000 && !guide::evaluate(read, facts).holds; ++i) world.run_for(10ms);

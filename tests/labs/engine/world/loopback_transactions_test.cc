@@ -38,7 +38,7 @@ TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
                                      {{"values", "1"}, {"keys", "100000"}});
   world::LoopbackWorld world(system, 1);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   const auto holds = [&](const char* condition) {
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
   };

@@ -51,7 +51,8 @@ class Node {
                                              core::AdminCommand{"close N", ""}};
 
   Node(const core::Roster& roster, const Settings&, Durable found) : roster_(roster) {
-    for (const auto hall : found.open) halls_.put(hall, {roster, {}, found.halls.take(hall)});
+    for (const auto hall : found.open)
+      halls_.add_recovered(hall, {roster, {}, found.halls.take(hall)});
   }
   void start(core::Step& step) { halls_.start(step); }
   void on_part(core::Step&, core::Parts<tally::Node, "hall">&, std::uint64_t) {}
@@ -92,7 +93,7 @@ struct PartsInAWorld : testing::Test {
     return system;
   }
   PartsInAWorld() {
-    world.listen(&log);
+    world.add_listener(&log);
     world.run_for(1ms);
     for (const char* hall : {"1", "2"})
       for (const char* node : {"1", "2", "3"})

@@ -14,7 +14,7 @@ struct Path {
   explicit Path(std::uint64_t seed, const world::SettingValues& of_stores = {},
                 const char* kind = "quorum-store")
       : world(system(of_stores, kind), seed), facts(world.nodes()) {
-    world.listen(&facts);
+    world.add_listener(&facts);
   }
   static world::System system(const world::SettingValues& of_stores, const char* kind) {
     world::System all;

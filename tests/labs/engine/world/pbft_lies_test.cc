@@ -35,7 +35,7 @@ Outcome with_liars(std::size_t replicas, const std::vector<std::string>& lies,
   for (const auto& lie : lies) world.apply(lie);
   world.run_for(1s);
   tally::Log log;
-  world.listen(&log);
+  world.add_listener(&log);
   world.run_for(1s);
   return {world.has_violation(), log.count(EventKind::complete, "ok")};
 }

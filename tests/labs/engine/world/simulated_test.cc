@@ -17,7 +17,7 @@ using tally::tally_kind;
 struct Simulated : testing::Test {
   world::SimulatedWorld world{five_nodes(), 1};
   Log log;
-  Simulated() { world.listen(&log); }
+  Simulated() { world.add_listener(&log); }
 
   std::uint64_t total(core::NodeId node) const {
     core::Bytes shown;
@@ -260,14 +260,14 @@ TEST_F(Simulated, SelectorsFindNodesByNumberNameGroupRoleAndRest) {
 
 TEST_F(Simulated, ACommandThatCannotBeDoneLeavesNoTrace) {
   world.run_for(1ms);
-  const auto before = world.events();
+  const auto before = world.event_count();
   EXPECT_NE(error("restart 2"), "");
   EXPECT_NE(error("resume 2"), "");
   EXPECT_NE(error("crash nobody"), "");
   EXPECT_NE(error("set perjod=1ms").find("did you mean `period`"), std::string::npos);
   EXPECT_NE(error("set period=1h").find("between 1ms and 10s"), std::string::npos);
   EXPECT_NE(error("wait 5ms"), "");
-  EXPECT_EQ(world.events(), before);
+  EXPECT_EQ(world.event_count(), before);
 }
 
 TEST_F(Simulated, SettingsChangeAtRunTimeAndOutliveACrash) {
@@ -440,11 +440,11 @@ TEST(Determinism, TheSameInputsGiveTheSameEvents) {
   Log first, second, other;
   for (Log* log : {&first, &second}) {
     world::SimulatedWorld world(five_nodes(), 42);
-    world.listen(log);
+    world.add_listener(log);
     run_many_faults(world, 0, kAll);
   }
   world::SimulatedWorld world(five_nodes(), 43);
-  world.listen(&other);
+  world.add_listener(&other);
   run_many_faults(world, 0, kAll);
   EXPECT_TRUE(first == second);
   EXPECT_FALSE(first == other) << "another seed is another run";
@@ -457,13 +457,13 @@ TEST(Determinism, AForkedCopyAndAReExecutionAgree) {
     run_many_faults(original, 0, cut);
     world::SimulatedWorld fork = original;
     Log of_original, of_fork;
-    original.listen(&of_original);
-    fork.listen(&of_fork);
+    original.add_listener(&of_original);
+    fork.add_listener(&of_fork);
     // The fork runs first, and must not affect the original.
     run_many_faults(fork, cut, kAll);
     run_many_faults(original, cut, kAll);
     EXPECT_TRUE(of_original == of_fork) << cut;
-    EXPECT_EQ(original.events(), fork.events());
+    EXPECT_EQ(original.event_count(), fork.event_count());
   }
 }
 
@@ -471,8 +471,8 @@ TEST(Determinism, ReseedingAtTheStartGivesTheRunOfThatSeed) {
   Log drawn, of_seed;
   world::SimulatedWorld one(five_nodes(), 41), other(five_nodes(), 42);
   one.reseed(42);
-  one.listen(&drawn);
-  other.listen(&of_seed);
+  one.add_listener(&drawn);
+  other.add_listener(&of_seed);
   run_many_faults(one, 0, kAll);
   run_many_faults(other, 0, kAll);
   EXPECT_TRUE(drawn == of_seed);
@@ -483,10 +483,10 @@ TEST(Determinism, ReseedingLaterDivergesFromThere) {
   run_many_faults(original, 0, 8);
   world::SimulatedWorld same = original, fork = original, another = original;
   Log of_same, of_fork, of_another, of_original;
-  original.listen(&of_original);
-  same.listen(&of_same);
-  fork.listen(&of_fork);
-  another.listen(&of_another);
+  original.add_listener(&of_original);
+  same.add_listener(&of_same);
+  fork.add_listener(&of_fork);
+  another.add_listener(&of_another);
   same.reseed(7);
   fork.reseed(7);
   another.reseed(8);
@@ -500,14 +500,14 @@ TEST(Determinism, ReseedingLaterDivergesFromThere) {
 TEST(Determinism, AListenerChangesNothing) {
   Log first, second;
   world::SimulatedWorld heard(five_nodes(), 42), unheard(five_nodes(), 42);
-  heard.listen(&first);
-  heard.listen(&second);
+  heard.add_listener(&first);
+  heard.add_listener(&second);
   run_many_faults(heard, 0, kAll);
   run_many_faults(unheard, 0, kAll);
-  EXPECT_EQ(heard.events(), unheard.events());
+  EXPECT_EQ(heard.event_count(), unheard.event_count());
   Log after_heard, after_unheard;
-  heard.listen(&after_heard);
-  unheard.listen(&after_unheard);
+  heard.add_listener(&after_heard);
+  unheard.add_listener(&after_unheard);
   heard.run_for(1s);
   unheard.run_for(1s);
   EXPECT_TRUE(after_heard == after_unheard);
@@ -522,8 +522,8 @@ TEST(Determinism, AnExtraNodeDoesNotDisturbTheOthers) {
   five.link.jitter = 3ms;
   world::SimulatedWorld small(five, 9), large(six, 9);
   Log of_small, of_large;
-  small.listen(&of_small);
-  large.listen(&of_large);
+  small.add_listener(&of_small);
+  large.add_listener(&of_large);
   small.run_for(500ms);
   large.run_for(500ms);
   std::vector<std::pair<core::Time, core::NodeId>> a, b;

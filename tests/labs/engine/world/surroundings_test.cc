@@ -21,7 +21,7 @@ struct Surroundings : testing::Test {
   world::SimulatedWorld world{tally::five_nodes(), 1};
   tally::Log log;
   Surroundings() {
-    world.listen(&log);
+    world.add_listener(&log);
     world.run_for(5ms);
   }
 
@@ -154,7 +154,7 @@ TEST_F(Surroundings, AnOutlineKeepsLinksAndSurroundingsAndNoTimers) {
     record::RunHeader header;
     header.level = level;
     record::Recording recording(header);
-    fork.listen(&recording);
+    fork.add_listener(&recording);
     fork.apply("skew 2 +180ms");
     fork.apply("delay 1 -> 2 20ms");
     fork.run_for(20ms);

@@ -49,7 +49,8 @@ struct Log : record::Listener {
 };
 
 inline const world::Kind& tally_kind() {
-  static const world::KindOf<tally::Node> kind({.name = "tally"});
+  static const world::KindOf<tally::Node> kind(
+      {.name = "tally", .load = {.active = "active", .rate = "rate"}});
   return kind;
 }
 

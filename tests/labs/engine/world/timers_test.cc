@@ -73,7 +73,7 @@ struct Timers : testing::Test {
   }
   world::SimulatedWorld world{one(), 1};
   tally::Log log;
-  Timers() { world.listen(&log); }
+  Timers() { world.add_listener(&log); }
 
   // When timers fired, in milliseconds, with their keys.
   std::vector<std::pair<int, int>> rung() const {
@@ -187,7 +187,7 @@ TEST_F(Timers, FireInAForkAsInItsOriginal) {
   tell("set 1 10ms");
   world::SimulatedWorld fork(world);
   tally::Log other;
-  fork.listen(&other);
+  fork.add_listener(&other);
   const std::size_t before = log.lines.size();
   world.run_for(50ms);
   fork.run_for(50ms);

@@ -283,8 +283,9 @@ TEST_F(Resp, ALabClientAndTheGatewaySeeEachOthersWrites) {
       [&](const gateways::OperationResult& a) { brief = a.value.value_or(""); });
   cluster.gateway->asker.submit({core::Function::put, "his", "1.2.3", ""},
                                 [](const gateways::OperationResult&) {});
-  ASSERT_TRUE(cluster.comes(
-      [&] { return !mine.empty() && !brief.empty() && cluster.gateway->asker.open() == 0; }));
+  ASSERT_TRUE(cluster.comes([&] {
+    return !mine.empty() && !brief.empty() && cluster.gateway->asker.outstanding_count() == 0;
+  }));
   EXPECT_EQ(mine, "hello");
   EXPECT_EQ(brief,
             "\x01"
@@ -342,7 +343,7 @@ TEST(RespFaults, ARequestPendingInAClientNodeCrashHasAnUnknownOutcome) {
 TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
   Cluster cluster(raft_of_three({{"give_up", "2s"}}), 4);
   guide::RunStats facts(cluster.world.nodes());
-  cluster.world.listen(&facts);
+  cluster.world.add_listener(&facts);
   std::vector<std::unique_ptr<Client>> clients;
   for (int i = 0; i < 8; ++i)
     clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));

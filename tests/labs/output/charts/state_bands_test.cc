@@ -37,7 +37,7 @@ TEST(StateBands, FollowAQueueAsItFillsAtAnyZoomAndReadEachSliceOnce) {
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording run(header);
-  world.listen(&run);
+  world.add_listener(&run);
   world.run_for(2s);
   world.apply("crash S1");
   world.run_for(2s);

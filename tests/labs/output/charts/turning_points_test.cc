@@ -40,7 +40,7 @@ struct Told : testing::Test {
   }
   void read() {
     while (!line.catch_up(10ms)) {}
-    moments.read(line);
+    moments.catch_up(line);
   }
   std::vector<std::string> texts() {
     read();
@@ -77,10 +77,11 @@ TEST_F(Told, AnElectionItsWinnerAndTwoLeadersAtOnce) {
   tell(910ms, Kind::show, 2, "leader", 2);
   EXPECT_EQ(texts(), (Texts{"election in term 1", "S1 leads in term 1", "election in term 2",
                             "S2 and S1 both lead"}));
-  EXPECT_EQ(moments.last(core::kStart + 500ms)->text, "S1 leads in term 1");
-  EXPECT_EQ(moments.last(core::kStart + 50ms), nullptr);
-  EXPECT_EQ(moments.next(core::kStart + 110ms, core::kStart + 2s)->at, core::kStart + 900ms);
-  EXPECT_EQ(moments.next(core::kStart + 110ms, core::kStart + 800ms), nullptr);
+  EXPECT_EQ(moments.latest_at(core::kStart + 500ms)->text, "S1 leads in term 1");
+  EXPECT_EQ(moments.latest_at(core::kStart + 50ms), nullptr);
+  EXPECT_EQ(moments.next_between(core::kStart + 110ms, core::kStart + 2s)->at,
+            core::kStart + 900ms);
+  EXPECT_EQ(moments.next_between(core::kStart + 110ms, core::kStart + 800ms), nullptr);
 }
 
 struct ToldOfRanges : Told {
@@ -91,7 +92,7 @@ TEST_F(ToldOfRanges, LeadersOfDifferentRangesAreNoSplitBrain) {
   tell(100ms, Kind::show, 1, "leader", 0);
   tell(110ms, Kind::show, 2, "leader", 0);
   EXPECT_EQ(texts(), (Texts{"S1 leads a range", "S2 leads a range"}));
-  EXPECT_EQ(moments.next(core::kStart, core::kStart + 1s), nullptr);
+  EXPECT_EQ(moments.next_between(core::kStart, core::kStart + 1s), nullptr);
 }
 
 TEST_F(Told, ABreakerOpeningIsDecisiveButTheOnsetOfTroubleIsNot) {
@@ -103,7 +104,7 @@ TEST_F(Told, ABreakerOpeningIsDecisiveButTheOnsetOfTroubleIsNot) {
   tell(9s, Kind::metric, 4, "upstream_timeouts_total", 3);
   EXPECT_EQ(texts(), (Texts{"P1 timeouts", "P1: breaker open", "P1 timeouts"}))
       << "what goes on has begun once";
-  EXPECT_EQ(moments.next(core::kStart, core::kStart + 10s)->text, "P1: breaker open");
+  EXPECT_EQ(moments.next_between(core::kStart, core::kStart + 10s)->text, "P1: breaker open");
 }
 
 TEST_F(Told, RepeatedLeaderHandoversAreDecisiveOnce) {
@@ -111,7 +112,7 @@ TEST_F(Told, RepeatedLeaderHandoversAreDecisiveOnce) {
   tell(150ms, Kind::show, 1, "follower", 0);
   tell(151ms, Kind::show, 2, "leader", 2);
   EXPECT_EQ(texts().size(), 2u);
-  EXPECT_EQ(moments.next(core::kStart + 100ms, core::kStart + 1s), nullptr);
+  EXPECT_EQ(moments.next_between(core::kStart + 100ms, core::kStart + 1s), nullptr);
 }
 
 TEST_F(Told, ABrokenPromiseIsDecisive) {

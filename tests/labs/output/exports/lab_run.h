@@ -14,7 +14,7 @@ inline std::unique_ptr<record::Recording> lab_run(
   const guide::Lab lab = catalog::load_lab(name);
   world::SimulatedWorld world(lab.system, seed);
   guide::RunStats facts(world.nodes());
-  world.listen(&facts);
+  world.add_listener(&facts);
   record::RunHeader header;
   header.program = "faultline";
   header.lab = name;
@@ -24,7 +24,7 @@ inline std::unique_ptr<record::Recording> lab_run(
   header.level = level;
   header.nodes = world.nodes();
   auto recording = std::make_unique<record::Recording>(header);
-  world.listen(recording.get());
+  world.add_listener(recording.get());
   guide::run_lab(lab, world, facts, {});
   return recording;
 }

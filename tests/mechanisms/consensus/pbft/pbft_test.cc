@@ -92,12 +92,12 @@ TEST(Pbft, CheckpointsShortenTheLogAndCatchUpAnAbsentReplica) {
     all.ask(1, i, std::to_string(i));
     all.run_for(10ms);
   }
-  EXPECT_EQ(all.node(1).stable(), 40u);
+  EXPECT_EQ(all.node(1).stable_checkpoint(), 40u);
   all.restart(4);
   all.ask(1, 46, "end");
   all.run_for(500ms);
   EXPECT_EQ(all.value(4), "end");
-  EXPECT_EQ(all.node(4).stable(), 40u);
+  EXPECT_EQ(all.node(4).stable_checkpoint(), 40u);
   EXPECT_GT(all.sampled(4, pbft::kSnapshotsInstalled), 0);
   EXPECT_EQ(all.broken(), "");
 }

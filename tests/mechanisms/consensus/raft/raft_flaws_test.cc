@@ -104,7 +104,7 @@ Ending figure_8(const Settings& settings) {
     c.deliver(3, 1);
   }
   EXPECT_EQ(terms_of(c[3].log()), (std::vector<Term>{1, 2}));
-  const Index committed = c[1].commit();
+  const Index committed = c[1].commit_index();
   c.drop_all();
   c.crash(1);
   c.restart(5);

@@ -332,7 +332,7 @@ TEST(RaftInvariants, ARestartMayLowerTheCommitIndexToAKnownSafeValue) {
   EXPECT_EQ(watch.see(before), "");
   watch.down(1);
   const Made after(1, disk_of(1, {{1, "a"}, {1, "b"}}));
-  ASSERT_EQ(after.server().commit(), 0u);
+  ASSERT_EQ(after.server().commit_index(), 0u);
   EXPECT_EQ(watch.see(after), "");
 }
 

@@ -33,11 +33,11 @@ TEST(Paper_6, JointEntriesNeedAMajorityOfTheOldMembersAndOneOfTheNew) {
     const Index joint = c[1].log().last();
     for (const core::NodeId id : silent) c.isolate(id);
     c.beat(1, 4);
-    EXPECT_LT(c[1].commit(), joint) << "four of six have it: " << c[6].log().last();
+    EXPECT_LT(c[1].commit_index(), joint) << "four of six have it: " << c[6].log().last();
     EXPECT_EQ(c[6].log().last(), joint);
     c.heal();
     beat(c, 1, 3);
-    EXPECT_GT(c[1].commit(), joint);
+    EXPECT_GT(c[1].commit_index(), joint);
     EXPECT_EQ(c.broken(), "");
   }
 }
@@ -48,7 +48,7 @@ TEST(Paper_6, OneOfEachSideMayBeMissing) {
   c.isolate(4);
   beat(c, 1, 4);
   EXPECT_EQ(c[5].log().config(), (Configuration{{4, 5, 6}, {}}));
-  EXPECT_EQ(c[1].commit(), c[1].log().last());
+  EXPECT_EQ(c[1].commit_index(), c[1].log().last());
 }
 
 TEST(Paper_6, AnElectionDuringAChangeNeedsBothMajorities) {
@@ -77,7 +77,7 @@ TEST(Paper_6, AServerUsesTheLatestConfigurationInItsLogCommittedOrNot) {
   const Configuration three{{1, 2, 3}, {}};
   c.send(2, 1, appending(1, 0, 0, {{1, three}}));
   c.deliver(2, 1);
-  ASSERT_EQ(c[1].commit(), 0u);
+  ASSERT_EQ(c[1].commit_index(), 0u);
   EXPECT_EQ(c[1].log().config(), three);
   c.drop_all();
   c.fire(1, TimerKind::election);
@@ -97,7 +97,7 @@ TEST(Paper_6, AnOverwrittenConfigurationNoLongerCounts) {
 TEST(Paper_6, TheNewConfigurationIsAppendedOnceTheJointOneIsCommitted) {
   Cluster c = in_joint();
   const Index joint = c[1].log().last();
-  while (c[1].commit() < joint) {
+  while (c[1].commit_index() < joint) {
     ASSERT_EQ(c[1].log().config_index(), joint);
     if (!c.deliver_one()) c.fire(1, TimerKind::heartbeat);
   }
@@ -115,7 +115,7 @@ TEST(Paper_6, ALeaderThatIsNotInTheNewConfigurationStepsDownWhenThatIsCommitted)
   }
   EXPECT_TRUE(led_without_being_a_member);
   EXPECT_FALSE(c[1].is_leader());
-  EXPECT_EQ(c[1].commit(), last);
+  EXPECT_EQ(c[1].commit_index(), last);
   EXPECT_EQ(c[1].role_info().role, "outsider");
 }
 
@@ -130,10 +130,10 @@ TEST(Paper_6, ALeaderThatIsNotInTheNewConfigurationDoesNotCountItself) {
   c.isolate(6);
   c.beat(1, 3);
   ASSERT_EQ(c[4].log().last(), last);
-  EXPECT_LT(c[1].commit(), last) << "1 and 4 are two, but only 4 is a member";
+  EXPECT_LT(c[1].commit_index(), last) << "1 and 4 are two, but only 4 is a member";
   c.heal();
   beat(c, 1, 2);
-  EXPECT_EQ(c[1].commit(), last);
+  EXPECT_EQ(c[1].commit_index(), last);
 }
 
 TEST(Paper_6, NewServersCatchUpBeforeTheyVote) {
@@ -229,7 +229,7 @@ TEST(Paper_6, TheNextLeaderFinishesAChange) {
   c.elect(2);
   EXPECT_TRUE(c.noted(2, "leads in term 2"));
   beat(c, 2, 4);
-  EXPECT_EQ(c[2].commit(), c[2].log().last());
+  EXPECT_EQ(c[2].commit_index(), c[2].log().last());
   for (const core::NodeId id : {4u, 5u, 6u})
     EXPECT_EQ(c[id].log().config(), (Configuration{{4, 5, 6}, {}}));
   EXPECT_FALSE(c[2].is_leader());

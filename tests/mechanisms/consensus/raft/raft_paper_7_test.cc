@@ -69,7 +69,7 @@ TEST(Paper_7, ASnapshotIsDurableAndARestartBeginsWithIt) {
   c.crash(1);
   c.restart(1);
   EXPECT_EQ(c[1].log().base(), base);
-  EXPECT_EQ(c[1].commit(), base);
+  EXPECT_EQ(c[1].commit_index(), base);
   EXPECT_EQ(c[1].applied(), base);
   EXPECT_EQ(c.store(1).digest(), digest);
   EXPECT_EQ(c.value(1, "x"), "4");
@@ -218,7 +218,7 @@ TEST(Paper_7, ASnapshotOfADifferentHistoryDiscardsTheWholeLog) {
   EXPECT_EQ(s.c[1].log().base_term(), 3u);
   EXPECT_EQ(s.c[1].log().last(), 5u);
   EXPECT_TRUE(s.c.disk(1).entries.empty());
-  EXPECT_EQ(s.c[1].commit(), 5u);
+  EXPECT_EQ(s.c[1].commit_index(), 5u);
 }
 
 TEST(Paper_7, ASnapshotOfAPrefixKeepsTheEntriesAfterIt) {
@@ -235,10 +235,10 @@ TEST(Paper_7, AnAlreadyCommittedSnapshotIsIgnored) {
     Chunks s;
     s.c.send(2, 1, appending(4, 0, 0, std::vector<Entry>(6, Entry{3, Noop{}}), commit));
     s.c.deliver(2, 1);
-    ASSERT_EQ(s.c[1].commit(), commit);
+    ASSERT_EQ(s.c[1].commit_index(), commit);
     EXPECT_TRUE(s.deliver(s.whole).installed) << "so that the leader goes on behind it";
     EXPECT_EQ(s.c[1].log().base(), 0u);
-    EXPECT_EQ(s.c[1].commit(), commit);
+    EXPECT_EQ(s.c[1].commit_index(), commit);
     EXPECT_EQ(s.c.value(1, "x"), "none");
     EXPECT_TRUE(s.c.wrote(1).empty());
   }

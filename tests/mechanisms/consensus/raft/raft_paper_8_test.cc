@@ -63,7 +63,7 @@ TEST(Paper_8, ALeaderCommitsANoOpAtTheStartOfItsTerm) {
   ASSERT_EQ(c[1].log().last(), 1u);
   EXPECT_TRUE(std::holds_alternative<Noop>(c[1].log().at(1).payload));
   EXPECT_EQ(c[1].log().term(1), c[1].term());
-  EXPECT_EQ(c[1].commit(), 1u);
+  EXPECT_EQ(c[1].commit_index(), 1u);
 }
 
 TEST(Paper_8, ALeaderAnswersNoReadBeforeItHasCommittedInItsTerm) {
@@ -88,7 +88,7 @@ TEST(Paper_8, ALeaderAnswersNoReadBeforeItHasCommittedInItsTerm) {
     c.deliver(2, 3);
     c.deliver(3, 2);
     c.deliver(2, kClient);
-    ASSERT_LT(c[2].commit(), c[2].log().last());
+    ASSERT_LT(c[2].commit_index(), c[2].log().last());
     EXPECT_FALSE(c.answer(1, serial))
         << "a majority has answered, and still it does not know what is committed";
     // The round is over, and still nothing is committed.

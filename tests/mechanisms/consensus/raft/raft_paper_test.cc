@@ -258,15 +258,15 @@ TEST(Paper_5_3, ALeaderAppendsACommandAndSendsItToAllInParallel) {
 TEST(Paper_5_3, AnEntryIsCommittedAndAnsweredOnceAMajorityHasItAndNotBefore) {
   Cluster c(5);
   ASSERT_TRUE(c.elect(1));
-  const Index before = c[1].commit();
+  const Index before = c[1].commit_index();
   const auto serial = c.begin(1, Function::put, "x", "1");
   c.deliver(1, 2);
   c.deliver(2, 1);
-  EXPECT_EQ(c[1].commit(), before);
+  EXPECT_EQ(c[1].commit_index(), before);
   EXPECT_FALSE(c.answer(1, serial));
   c.deliver(1, 3);
   c.deliver(3, 1);
-  EXPECT_EQ(c[1].commit(), before + 1);
+  EXPECT_EQ(c[1].commit_index(), before + 1);
   EXPECT_EQ(c.value(1, "x"), "1");
   c.deliver(1, kClient);
   EXPECT_TRUE(c.done(serial));
@@ -313,10 +313,10 @@ TEST(Paper_5_3, CommittingAnEntryCommitsAllBeforeItIncludingThoseOfEarlierLeader
   c.deliver(1, 2);
   c.drop_all();
   ASSERT_EQ(c[2].log().last(), 2u);
-  ASSERT_EQ(c[1].commit(), 1u);
+  ASSERT_EQ(c[1].commit_index(), 1u);
   c.crash(1);
   ASSERT_TRUE(c.elect(2));
-  EXPECT_GE(c[2].commit(), 3u);
+  EXPECT_GE(c[2].commit_index(), 3u);
   EXPECT_EQ(c.value(2, "x"), "lost");
   EXPECT_EQ(c.broken(), "");
 }
@@ -357,7 +357,7 @@ TEST(Paper_5_3, AFollowerCommitsOnlyUpToWhereTheMessageShowsThatTheLogsAgree) {
   c.replace_disk(1, disk_with_log(3, {1, 2, 2}));
   c.send(2, 1, entries_of(4, 1, 1, {}, 3));
   c.deliver(2, 1);
-  EXPECT_EQ(c[1].commit(), 1u);
+  EXPECT_EQ(c[1].commit_index(), 1u);
 }
 
 TEST(Paper_5_3, ALateShortMessageTruncatesNothing) {
@@ -389,7 +389,7 @@ TEST(Paper_5_3, AllScenariosOfFigure7EndWithTheLeadersLog) {
     c.beat(1, 3);
     for (const core::NodeId id : {1u, 2u, 3u}) {
       EXPECT_EQ(terms_of(c[id].log()), (std::vector<Term>{1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8}));
-      EXPECT_EQ(c[id].commit(), 11u);
+      EXPECT_EQ(c[id].commit_index(), 11u);
     }
     EXPECT_EQ(c.broken(), "");
   }
@@ -467,10 +467,10 @@ TEST(Paper_5_4_2, EntriesOfEarlierTermsAreNotCommittedByCountingReplicas) {
   // A majority holds the entries of terms 1 and 2, but not yet the leader's own from term 3.
   c.send(2, 1, AppendReply{3, true, 2, 0, 0, 1});
   c.deliver(2, 1);
-  EXPECT_EQ(c[1].commit(), 0u);
+  EXPECT_EQ(c[1].commit_index(), 0u);
   c.send(2, 1, AppendReply{3, true, 3, 0, 0, 1});
   c.deliver(2, 1);
-  EXPECT_EQ(c[1].commit(), 3u);
+  EXPECT_EQ(c[1].commit_index(), 3u);
 }
 
 // --- 5.5 Follower and candidate crashes
@@ -482,7 +482,7 @@ TEST(Paper_5_5, ARepeatedAppendEntriesDoesNoHarm) {
   c.send(2, 1, entries_of(1, 0, 0, {1, 1}, 1));
   c.deliver(2, 1);
   EXPECT_EQ(c[1].log().last(), 2u);
-  EXPECT_EQ(c[1].commit(), 1u);
+  EXPECT_EQ(c[1].commit_index(), 1u);
   EXPECT_TRUE(c.wrote(1).empty());
   const auto replies = c.sent<AppendReply>(1, 2);
   ASSERT_EQ(replies.size(), 2u);
@@ -545,7 +545,7 @@ TEST(Paper_Figure_2, ARestartFindsTermVoteAndLog) {
   EXPECT_EQ(c[1].term(), 5u);
   EXPECT_EQ(c[1].voted_for(), 3u);
   EXPECT_EQ(terms_of(c[1].log()), (std::vector<Term>{1, 2, 4}));
-  EXPECT_EQ(c[1].commit(), 0u);
+  EXPECT_EQ(c[1].commit_index(), 0u);
 }
 
 // --- 5.6 Timing and availability

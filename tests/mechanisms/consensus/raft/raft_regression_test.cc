@@ -62,11 +62,11 @@ TEST(RaftRegression, AServerThatItsOwnLogHasRemovedMayCampaignUntilThatIsCommitt
   c.heal();
   c.restart(2);
   ASSERT_EQ(c[2].log().config().voters, (std::vector<core::NodeId>{1, 3}));
-  ASSERT_EQ(c[2].commit(), 0u) << "a crash sets it back";
+  ASSERT_EQ(c[2].commit_index(), 0u) << "a crash sets it back";
   c.elect(2);
   EXPECT_TRUE(c.noted(2, "leads in term 2"));
   EXPECT_TRUE(c.noted(2, "it is no longer a member")) << "it leads until its removal is committed";
-  EXPECT_EQ(c[2].commit(), c[2].log().last());
+  EXPECT_EQ(c[2].commit_index(), c[2].log().last());
   EXPECT_EQ(c[2].role_info().role, "outsider");
   EXPECT_EQ(c.tell(2, "campaign"), "it is not a member of the cluster");
   EXPECT_EQ(c.broken(), "");

@@ -17,7 +17,7 @@ TEST(RaftReview, ANewLeaderFinishesAJointChangeThatItKnewToBeCommittedBeforeItLe
   c.send(1, 2, AppendEntries{1, 1, 1, 1, 0, {}});
   c.deliver(1, 2);
   c.drop_all();
-  ASSERT_EQ(c[2].commit(), 1u);
+  ASSERT_EQ(c[2].commit_index(), 1u);
   c.crash(1);
   ASSERT_TRUE(c.elect(2));
   c.beat(2, 3);
@@ -127,10 +127,10 @@ TEST(RaftReview, ReplacingACommittedEntryIsRejectedAndTheServerSurvives) {
   Cluster c(3);
   ASSERT_TRUE(c.elect(1));
   ASSERT_TRUE(c.done(c.put(1, "x", "1")));
-  const Index committed = c[1].commit();
+  const Index committed = c[1].commit_index();
   c.send(3, 1, appending(9, 0, 0, {{9, Noop{}}, {9, Noop{}}}));
   c.deliver(3, 1);
-  EXPECT_EQ(c[1].commit(), committed);
+  EXPECT_EQ(c[1].commit_index(), committed);
   EXPECT_EQ(c.value(1, "x"), "1");
   EXPECT_TRUE(c.noted(1, "it is committed"));
   EXPECT_EQ(c.disk(1).term, c[1].term()) << "what it knows is on its disk";

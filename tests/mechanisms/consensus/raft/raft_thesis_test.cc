@@ -215,7 +215,7 @@ TEST(Thesis_4_2_2, AServerThatWasRemovedDoesNotTakeOver) {
   c.send(1, 3, AppendEntries{1, 1, 1, 2, 0, {{1, Configuration{{1, 2}, {}}}}});
   c.send(1, 3, TimeoutNow{1});  // It comes late.
   c.deliver(1, 3);
-  ASSERT_EQ(c[3].commit(), 2u);
+  ASSERT_EQ(c[3].commit_index(), 2u);
   EXPECT_EQ(c[3].role_info().role, "outsider");
   EXPECT_EQ(c[3].term(), 1u);
 }
@@ -231,11 +231,11 @@ TEST(Thesis_4_2_2, ALeaderThatRemovesItselfLeadsUntilThatIsCommitted) {
   c.deliver(1, 3);
   c.deliver(3, 1);
   EXPECT_FALSE(c[1].is_leader());
-  EXPECT_EQ(c[1].commit(), 2u);
+  EXPECT_EQ(c[1].commit_index(), 2u);
   c.drop_all();
   ASSERT_TRUE(c.elect(2));
   c.beat(2);
-  EXPECT_EQ(c[3].commit(), c[3].log().last());
+  EXPECT_EQ(c[3].commit_index(), c[3].log().last());
 }
 
 // --- 9.6 Pre-vote

@@ -28,8 +28,8 @@ consensus::Store full_store() {
 TEST(RangeShape, ASplitGivesEachKeyToOneHalfAndAMergeBringsThemTogetherAgain) {
   consensus::Store left = full_store();
   consensus::Store right = left.split_off({7, left.median_point()});
-  EXPECT_EQ(left.keys() + right.keys(), 40u);
-  EXPECT_NEAR(static_cast<double>(left.keys()), 20, 1);
+  EXPECT_EQ(left.key_count() + right.key_count(), 40u);
+  EXPECT_NEAR(static_cast<double>(left.key_count()), 20, 1);
   for (int i = 0; i < 40; ++i)
     EXPECT_NE(left.read(key(i)).status == Status::ok, right.read(key(i)).status == Status::ok) << i;
   right.freeze();

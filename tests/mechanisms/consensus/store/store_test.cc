@@ -46,10 +46,10 @@ TEST(ConsensusStore, ImplementsItsOperations) {
   EXPECT_EQ(s.apply(1, 6, Function::cas, "k", "c", "ab"), (Result{Status::ok, {}}));
   EXPECT_EQ(s.value(), "c");
   EXPECT_EQ(s.apply(1, 7, Function::cas, "other", "c", ""), (Result{Status::absent, {}}));
-  EXPECT_EQ(s.store.keys(), 1u);
+  EXPECT_EQ(s.store.key_count(), 1u);
   EXPECT_EQ(s.apply(1, 8, Function::del), (Result{Status::ok, {}}));
   EXPECT_EQ(s.apply(1, 9, Function::del), (Result{Status::absent, {}}));
-  EXPECT_EQ(s.store.keys(), 0u);
+  EXPECT_EQ(s.store.key_count(), 0u);
   EXPECT_EQ(s.store.applied_count(), 9u);
 }
 

@@ -22,7 +22,7 @@ struct Line {
       std::vector<NodeId> neighbors;
       if (i > 0) neighbors.push_back(NodeId(i));
       if (i + 1 < n) neighbors.push_back(NodeId(i + 2));
-      nodes.back().connect(neighbors);
+      nodes.back().set_neighbors(neighbors);
     }
   }
   Broadcast& at(std::size_t id) { return nodes[id - 1]; }
@@ -71,7 +71,7 @@ TEST(Broadcast, AValueTravelsTheWholeLineAndIsSentToNoNodeTwice) {
 
 TEST(Broadcast, AnUnacknowledgedParcelIsResentWithItsNumberAndALateAckCounts) {
   Broadcast one(7, kRetry);
-  one.connect({NodeId(2)});
+  one.set_neighbors({NodeId(2)});
   one.add_value("x");
   EXPECT_EQ(one.next_deadline(), Time{});
   const auto first = one.take_due_batches(Time(1ms));
@@ -113,9 +113,9 @@ TEST(Broadcast, AllNodesConvergeDespiteLossAndAfterAPartition) {
 
 TEST(Broadcast, ANewNeighborIsToldEverythingAndAFormerOneNothingMore) {
   Broadcast one(1);
-  one.connect({NodeId(2)});
+  one.set_neighbors({NodeId(2)});
   one.add_value("x");
-  one.connect({NodeId(3)});
+  one.set_neighbors({NodeId(3)});
   const auto parcels = one.take_due_batches(Time(1ms));
   ASSERT_EQ(parcels.size(), 1u);
   EXPECT_EQ(parcels[0].to, NodeId(3));
@@ -124,7 +124,7 @@ TEST(Broadcast, ANewNeighborIsToldEverythingAndAFormerOneNothingMore) {
 
 TEST(Broadcast, ALargeBacklogIsSplitIntoSeveralParcels) {
   Broadcast one(1);
-  one.connect({NodeId(2)});
+  one.set_neighbors({NodeId(2)});
   for (int i = 0; i < 10; ++i) one.add_value(std::to_string(i) + std::string(100'000, 'x'));
   std::size_t told = 0;
   for (Time now{}; one.next_deadline() != Time::max(); now += 1ms)

@@ -164,7 +164,7 @@ struct CopyOfAll : testing::Test {
   Table table = partitioning::range_table({}, {1, 2, 3}, 1);
   Readers world{copy_rules(), table};
   const ReadReplica* serving(core::NodeId id = 2, Epoch epoch = {1, 1}) {
-    return world.copy(id).serving(world.now, epoch, "a");
+    return world.copy(id).find_serving_replica(world.now, epoch, "a");
   }
 };
 

@@ -177,9 +177,9 @@ TEST(SingleLeaderGuards, RespectsTheLimitsOnEntriesPerMessageAndMessagesInFlight
 TEST(SingleLeaderGuards, AReplyForEntriesLostInATornWriteAcknowledgesNothing) {
   Alone one(disk_of({1, true}, {1, 1}), with_mode(ReplicationMode::semi_sync), 1);
   one.hear(2, AppendReply{1, true, 9, {}, false, 9, core::kStart + 10s});
-  EXPECT_EQ(one.node.commit(), 0u) << "its log ends at 2";
+  EXPECT_EQ(one.node.commit_index(), 0u) << "its log ends at 2";
   one.hear(2, AppendReply{1, true, 2, {}, false, 2, core::kStart + 10s});
-  EXPECT_EQ(one.node.commit(), 2u);
+  EXPECT_EQ(one.node.commit_index(), 2u);
 }
 
 // --- Becoming primary.

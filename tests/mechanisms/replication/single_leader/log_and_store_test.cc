@@ -41,9 +41,9 @@ TEST(ReplicationLog, KnowsTheEpochOfEveryEntryIncludingDiscardedOnes) {
 TEST(ReplicationLog, FindsTheLastEntryThatTwoLogsShare) {
   const auto common = [](const std::vector<Epoch>& a, const std::vector<Epoch>& b) {
     const Log log = log_of(a), other = log_of(b);
-    EXPECT_EQ(log.last_common_index(other.history(), other.last()),
-              other.last_common_index(log.history(), log.last()));
-    return log.last_common_index(other.history(), other.last());
+    EXPECT_EQ(log.last_common_index(other.epoch_starts(), other.last()),
+              other.last_common_index(log.epoch_starts(), log.last()));
+    return log.last_common_index(other.epoch_starts(), other.last());
   };
   EXPECT_EQ(common({1, 1, 1}, {1, 1, 1}), 3u);
   EXPECT_EQ(common({1, 1, 1}, {1}), 1u);
@@ -67,7 +67,7 @@ TEST(ReplicationLog, CountsBytesIncludingDiscardedEntries) {
 TEST(ReplicationLog, ForgetsTheBeginningOfAnEpochThatItTruncates) {
   Log log = log_of({1, 1, 4, 4});
   log.truncate(3);
-  EXPECT_EQ(log.history().size(), 1u);
+  EXPECT_EQ(log.epoch_starts().size(), 1u);
   log.append(put(8, "k", "v"));
   EXPECT_EQ(log.epoch(3), 8u);
 }
@@ -78,18 +78,18 @@ TEST(ReplicatedStore, TheSameWritesGiveTheSameSumsInAnyKeyOrder) {
   a.apply(2, put(1, "y", "2", 1, 6));
   b.apply(1, put(1, "y", "2", 1, 6));
   b.apply(2, put(1, "x", "1", 1, 5));
-  EXPECT_EQ(a.sums(), b.sums());
+  EXPECT_EQ(a.range_checksums(), b.range_checksums());
   EXPECT_NE(a.digest(), b.digest()) << "but what was done in which order differs";
 }
 
 TEST(ReplicatedStore, ChangingAndChangingBackGivesTheSameSums) {
   Store store;
   store.apply(1, put(1, "x", "1"));
-  const RangeChecksums before = store.sums();
+  const RangeChecksums before = store.range_checksums();
   store.apply(2, put(1, "x", "2"));
-  EXPECT_NE(store.sums(), before);
+  EXPECT_NE(store.range_checksums(), before);
   store.apply(3, put(1, "x", "1"));
-  EXPECT_EQ(store.sums(), before);
+  EXPECT_EQ(store.range_checksums(), before);
 }
 
 TEST(ReplicatedStore, ARepairReplacesARangeAndNothingElse) {
@@ -98,10 +98,10 @@ TEST(ReplicatedStore, ARepairReplacesARangeAndNothingElse) {
   const std::uint32_t range = Store::range_of("k7");
   const auto all = store.rows_in_range(range);
   ASSERT_GT(all.size(), 1u);
-  const RangeChecksums before = store.sums();
+  const RangeChecksums before = store.range_checksums();
   store.edit_manually("k7", "other");
   store.apply(51, {1, RepairEntry{range, all}});
-  EXPECT_EQ(store.sums(), before);
+  EXPECT_EQ(store.range_checksums(), before);
   EXPECT_EQ(store.key_count(), 50u);
 }
 
@@ -125,7 +125,7 @@ TEST(ReplicatedStore, CompareAndSwapDeleteAppendAndCreateWork) {
   EXPECT_EQ(run(Function::create, "b", ""), Status::mismatch);
   EXPECT_EQ(store.read("k").value, "a");
   EXPECT_EQ(run(Function::del, "", ""), Status::ok);
-  EXPECT_EQ(store.sums(), RangeChecksums{});
+  EXPECT_EQ(store.range_checksums(), RangeChecksums{});
 }
 
 TEST(ReplicatedStore, ASessionWithAnUnknownStartIsRejected) {

@@ -249,10 +249,10 @@ TEST(SingleLeader, EarlierEpochsEntriesCommitOnlyWithTheFirstEntryOfTheCurrentEp
   group.cut_one_way(2, 3);
   group.send(3, 2, AppendReply{epoch, true, 2, {}, false, 2, {}});
   group.run_for(5ms);
-  EXPECT_EQ(group[2].commit(), 0u) << "node 3 has entry 2, which is of epoch 1";
+  EXPECT_EQ(group[2].commit_index(), 0u) << "node 3 has entry 2, which is of epoch 1";
   group.send(3, 2, AppendReply{epoch, true, 3, {}, false, 3, {}});
   group.run_for(5ms);
-  EXPECT_EQ(group[2].commit(), 3u);
+  EXPECT_EQ(group[2].commit_index(), 3u);
 }
 
 // --- Lag.

@@ -101,7 +101,7 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     const auto any = [&] { return static_cast<core::NodeId>(1 + rng.below(count)); };
     for (int i = 0; i < 60; ++i) {
       b.run_for(rng.between(10ms, 500ms));
-      for (const core::NodeId id : b.ids) waited += b.up(id) ? b[id].waiting() : 0;
+      for (const core::NodeId id : b.ids) waited += b.up(id) ? b[id].waiting_count() : 0;
       const core::NodeId node = any();
       switch (rng.below(5)) {
         case 0:
@@ -134,7 +134,7 @@ TEST(BoardInvariants, HoldUnderAllFaultsAndAllBoardsAreEqualInTheEnd) {
     for (const core::NodeId id : b.ids) {
       ASSERT_EQ(b[id].posts(), b[1].posts()) << "seed " << seed;
       ASSERT_EQ(b[id].sorted_posts(), b[1].sorted_posts()) << "seed " << seed;
-      ASSERT_EQ(b[id].waiting(), 0u);
+      ASSERT_EQ(b[id].waiting_count(), 0u);
     }
   }
   EXPECT_GT(waited, 100u);

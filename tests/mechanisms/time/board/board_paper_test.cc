@@ -33,7 +33,7 @@ struct Talk {
   }
   void look(core::NodeId id) {
     std::set<PostId> seen;
-    for (const PostId& post : b[id].shown()) {
+    for (const PostId& post : b[id].shown_post_ids()) {
       if (post.author == id && had_seen.count(post) == 0) had_seen[post] = seen;
       seen.insert(post);
     }
@@ -88,7 +88,8 @@ TEST(BoardPaper, LamportAllBoardsHaveTheSameOrder) {
   EXPECT_GT(talk.b[1].sorted_posts().size(), 100u);
   for (const core::NodeId id : talk.b.ids)
     EXPECT_EQ(talk.b[id].sorted_posts(), talk.b[1].sorted_posts());
-  EXPECT_NE(talk.b[1].shown(), talk.b[2].shown()) << "they were not shown in the same order";
+  EXPECT_NE(talk.b[1].shown_post_ids(), talk.b[2].shown_post_ids())
+      << "they were not shown in the same order";
 }
 
 // Fidge 1988; Mattern 1989, theorem 10: a stamp is smaller if and only if its event happened
@@ -138,7 +139,7 @@ TEST(BoardPaper, Cbcast5_1AnAnswerThatOvertakesItsQuestionWaitsForIt) {
   b.run_for(100ms);
   b.tell(2, "answer a");
   b.run_for(500ms);
-  EXPECT_EQ(b[3].waiting(), 1u);
+  EXPECT_EQ(b[3].waiting_count(), 1u);
   EXPECT_EQ(b[3].role_info().role, "waiting");
   EXPECT_TRUE(b.texts(3).empty());
   b.run_for(3s);

@@ -48,7 +48,7 @@ TEST(Board, APostWithoutAnAuthorIsIgnored) {
   b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
   post.id = {1, 0};
   b.step(2, [&](Board& node, Board::Step& step) { node.on_message(step, 1, post); });
-  EXPECT_EQ(b[2].posts().size() + b[2].waiting(), 0u);
+  EXPECT_EQ(b[2].posts().size() + b[2].waiting_count(), 0u);
 }
 
 TEST(Board, ARestartFindsItsPostsAndKeepsCounting) {

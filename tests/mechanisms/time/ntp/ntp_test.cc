@@ -19,7 +19,7 @@ TEST(NtpMeasure, OffsetAndDelayComeFromFourTimestamps) {
   EXPECT_EQ(s->offset, 100ms);
   EXPECT_EQ(s->delay, 6ms);
   EXPECT_EQ(s->dispersion, 1ms + 4us + 2ns) << "the server's, and 8 ms at 500 ppm";
-  EXPECT_EQ(s->distance(), 3ms + 1ms + 4us + 2ns);
+  EXPECT_EQ(s->max_error(), 3ms + 1ms + 4us + 2ns);
 }
 
 TEST(NtpMeasure, ImpossibleTimestampsGiveNoSample) {

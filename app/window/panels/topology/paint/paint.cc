@@ -82,13 +82,13 @@ Box link_label_position(const DrawnLink& link, float part) {
 void paint_link_labels(ImDrawList& list, const Drawing& drawing) {
   constexpr std::size_t kMaxWords = 24;
   std::vector<Box> taken;
-  std::vector<std::string_view> said;
+  std::vector<std::string_view> labels;
   const auto say = [&](const DrawnLink& link, const Box& box) {
     paint_pill(list, box, theme().sunken, faded(theme().warn, 0.5f));
     draw_text(list, {box.center().x, box.least.y + px(2)}, link.words, theme().warn,
               ui().fonts.small, 0.5f);
     taken.push_back(box);
-    said.push_back(link.words);
+    labels.push_back(link.words);
   };
   const auto covers = [&](const Box& box) {
     return std::any_of(taken.begin(), taken.end(),
@@ -100,8 +100,8 @@ void paint_link_labels(ImDrawList& list, const Drawing& drawing) {
   };
   constexpr std::array kParts{0.42f, 0.25f, 0.6f, 0.8f};
   for (const auto& link : drawing.links) {
-    if (!link.faulty || (!link.selected && said.size() >= kMaxWords)) continue;
-    const bool first = std::find(said.begin(), said.end(), link.words) == said.end();
+    if (!link.faulty || (!link.selected && labels.size() >= kMaxWords)) continue;
+    const bool first = std::find(labels.begin(), labels.end(), link.words) == labels.end();
     for (std::size_t i = 0; i < (first ? kParts.size() : 1); ++i)
       if (const Box box = link_label_position(link, kParts[i]); link.selected || !covers(box)) {
         say(link, box);
@@ -315,7 +315,7 @@ void paint_legend(ImDrawList& list, const Drawing& drawing, const LabelLayout& l
     const bool hidden = !last && drawing.legend[i].hidden,
                hovered = under == HitResult{HitResult::Kind::legend, i};
     const Point mark{box.least.x + px(6), box.center().y};
-    const std::string& words = last ? "dropped" : drawing.legend[i].name;
+    const std::string& text = last ? "dropped" : drawing.legend[i].name;
     const Color ink = hidden ? theme().faint : hovered ? theme().text : theme().muted;
     if (last) {
       paint_cross(list, mark, px(3.4f), theme().bad, px(1.8f));
@@ -325,11 +325,11 @@ void paint_legend(ImDrawList& list, const Drawing& drawing, const LabelLayout& l
                         hidden ? faded(theme().faint, 0.5f) : color_of(style, theme()), hidden);
     }
     const float y = box.center().y - text_size("M", font).y / 2;
-    draw_text(list, {box.least.x + px(15), y}, words, ink, font);
+    draw_text(list, {box.least.x + px(15), y}, text, ink, font);
     if (hidden)
       list.AddLine({box.least.x + px(15), box.center().y + px(1)},
                    {box.greatest.x - px(4), box.center().y + px(1)}, ink, px(1));
-    add_test_probe("legend:" + words, to_imvec(box.least), to_imvec(box.greatest));
+    add_test_probe("legend:" + text, to_imvec(box.least), to_imvec(box.greatest));
   }
 }
 

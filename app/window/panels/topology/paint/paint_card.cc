@@ -29,8 +29,8 @@ class CardWriter {
     return y_ + tall_ * static_cast<float>(lines) <= bottom_ + px(1);
   }
 
-  void add_text(std::string_view words, Color color, ImFont* font) {
-    draw_text(list_, {left_, y_}, ellipsize_to_width(std::string(words), width(), font), color,
+  void add_text(std::string_view text, Color color, ImFont* font) {
+    draw_text(list_, {left_, y_}, ellipsize_to_width(std::string(text), width(), font), color,
               font);
     y_ += tall_;
   }
@@ -50,12 +50,12 @@ class CardWriter {
     }
     y_ += tall_;
   }
-  void add_bar(std::string_view label, float part, std::string_view words, bool bad) {
+  void add_bar(std::string_view label, float part, std::string_view text, bool bad) {
     ImFont* const small = ui().fonts.small;
     ImFont* const mono = ui().fonts.small_mono;
-    const float name = text_size(label, small).x + px(7), number = text_size(words, mono).x + px(7);
+    const float name = text_size(label, small).x + px(7), number = text_size(text, mono).x + px(7);
     draw_text(list_, {left_, y_}, label, theme().muted, small);
-    draw_text(list_, {right_ - number + px(7), y_}, words, bad ? theme().bad : theme().text, mono);
+    draw_text(list_, {right_ - number + px(7), y_}, text, bad ? theme().bad : theme().text, mono);
     const float from = left_ + name, to = right_ - number;
     if (to - from > px(10)) {
       const float top = y_ + px(4), low = y_ + px(10);
@@ -75,8 +75,8 @@ class CardWriter {
     paint_badge(list_, node, badge, {left_, y_}, width());
     y_ += tall_;
   }
-  static float fraction_of(std::uint32_t some, std::uint32_t all) {
-    return all == 0 ? 0 : static_cast<float>(some) / static_cast<float>(all);
+  static float fraction_of(std::uint32_t some, std::uint32_t total) {
+    return total == 0 ? 0 : static_cast<float>(some) / static_cast<float>(total);
   }
 
  private:
@@ -86,14 +86,14 @@ class CardWriter {
 };
 
 // Splits the text into two lines if it does not fit on one.
-std::vector<std::string> split_in_two_lines(const std::string& words, float width, ImFont* font) {
-  if (words.empty()) return {};
-  if (text_size(words, font).x <= width) return {words};
-  std::size_t cut = words.rfind(' ');
-  while (cut != std::string::npos && cut > 0 && text_size(words.substr(0, cut), font).x > width)
-    cut = words.rfind(' ', cut - 1);
-  if (cut == std::string::npos || cut == 0) return {words};
-  return {words.substr(0, cut), words.substr(cut + 1)};
+std::vector<std::string> split_in_two_lines(const std::string& text, float width, ImFont* font) {
+  if (text.empty()) return {};
+  if (text_size(text, font).x <= width) return {text};
+  std::size_t cut = text.rfind(' ');
+  while (cut != std::string::npos && cut > 0 && text_size(text.substr(0, cut), font).x > width)
+    cut = text.rfind(' ', cut - 1);
+  if (cut == std::string::npos || cut == 0) return {text};
+  return {text.substr(0, cut), text.substr(cut + 1)};
 }
 
 Color border_color(const DrawnNode& node) {
@@ -143,8 +143,8 @@ void paint_content(CardWriter& lines, const DrawnNode& node) {
                   node.workers->queued * 2 > node.workers->room);
   for (const auto& bar : node.bars)
     if (lines.has_room(1 + wrong)) lines.add_bar(bar.label, bar.part, bar.words, bar.bad);
-  for (const auto& words : trouble)
-    if (lines.has_room()) lines.add_text(words, problem_color(node), f.small);
+  for (const auto& problem : trouble)
+    if (lines.has_room()) lines.add_text(problem, problem_color(node), f.small);
   if (!node.words.empty() && lines.has_room()) lines.add_text(node.words, t.muted, f.small);
   if (!node.keys.empty() && lines.has_room(2)) lines.add_keys(node);
   for (const DrawnBadge& badge : node.badges)
@@ -190,9 +190,9 @@ void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered) {
 // Three parallel strands: successes, retries and failures.
 void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered) {
   const Theme& t = theme();
-  const double all = std::max(flow.rate, 1e-9);
+  const double total_rate = std::max(flow.rate, 1e-9);
   const auto strand = [&](double part) {
-    return part <= 0 ? 0 : std::max(px(1.6f), flow.width * static_cast<float>(part / all));
+    return part <= 0 ? 0 : std::max(px(1.6f), flow.width * static_cast<float>(part / total_rate));
   };
   const float well = strand(flow.rate - flow.again - flow.lost), again = strand(flow.again),
               failed = strand(flow.lost);
@@ -259,12 +259,12 @@ void paint_hop(ImDrawList& list, const DrawnRequestHop& hop) {
 
 void paint_request_flow_legend(ImDrawList& list, ImVec2 right) {
   ImFont* const font = ui().fonts.small;
-  const auto entry = [&](std::string_view words, const auto& sample) {
-    const float length = px(24), width = text_size(words, font).x;
+  const auto entry = [&](std::string_view text, const auto& sample) {
+    const float length = px(24), width = text_size(text, font).x;
     const Point end{right.x, right.y + px(7)}, begin{right.x - length, end.y};
     sample(begin, end);
-    draw_text(list, {begin.x - px(6) - width, right.y}, words, theme().muted, font);
-    add_test_probe("legend:" + std::string(words), {begin.x - px(6) - width, right.y},
+    draw_text(list, {begin.x - px(6) - width, right.y}, text, theme().muted, font);
+    add_test_probe("legend:" + std::string(text), {begin.x - px(6) - width, right.y},
                    {right.x, right.y + px(14)});
     right.x = begin.x - px(22) - width;
   };

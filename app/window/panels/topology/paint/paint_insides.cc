@@ -10,8 +10,8 @@
 namespace window {
 namespace {
 
-float width_of_tile(const std::string& words) {
-  return text_size(words, ui().fonts.small).x + px(10);
+float width_of_tile(const std::string& text) {
+  return text_size(text, ui().fonts.small).x + px(10);
 }
 
 // The texts of the tiles that fit. The first of each kind explains itself: `k13: 5 versions`, then
@@ -22,14 +22,14 @@ std::vector<std::string> tile_texts(const DrawnNode& node, float room) {
   for (std::size_t i = 0; i < node.keys.size(); ++i) {
     const DrawnKey& key = node.keys[i];
     const bool first = i == 0 || node.keys[i - 1].state != key.state;
-    std::string words = key.name;
+    std::string text = key.name;
     if (key.state == State::siblings)
-      words += ": " + std::to_string(key.values) + (first ? " versions" : "");
-    if (key.state == State::older && first) words += ": stale";
-    if (i == 0 && width_of_tile(words) > room) words = key.name;
-    if (width_of_tile(words) > room) break;
-    room -= width_of_tile(words) + px(4);
-    texts.push_back(std::move(words));
+      text += ": " + std::to_string(key.values) + (first ? " versions" : "");
+    if (key.state == State::older && first) text += ": stale";
+    if (i == 0 && width_of_tile(text) > room) text = key.name;
+    if (width_of_tile(text) > room) break;
+    room -= width_of_tile(text) + px(4);
+    texts.push_back(std::move(text));
   }
   return texts;
 }
@@ -45,8 +45,8 @@ std::string node_headline(const DrawnNode& node) {
 
 float key_tiles_width(const DrawnNode& node, float room) {
   float width = 0;
-  for (const std::string& words : tile_texts(node, room))
-    width += (width > 0 ? px(4) : 0) + width_of_tile(words);
+  for (const std::string& text : tile_texts(node, room))
+    width += (width > 0 ? px(4) : 0) + width_of_tile(text);
   return width;
 }
 
@@ -106,11 +106,11 @@ void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at) {
 void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
   const Theme& t = theme();
   ImFont* const font = ui().fonts.small;
-  const std::string words = drawn_limiter.gate.a_second
-                                ? "\u2264 " + strings::format_count(drawn_limiter.gate.room) + "/s"
-                                : std::to_string(drawn_limiter.gate.inside) + " of " +
-                                      std::to_string(drawn_limiter.gate.room);
-  const Point half{text_size(words, font).x / 2 + px(7), px(9)};
+  const std::string text = drawn_limiter.gate.a_second
+                               ? "\u2264 " + strings::format_count(drawn_limiter.gate.room) + "/s"
+                               : std::to_string(drawn_limiter.gate.inside) + " of " +
+                                     std::to_string(drawn_limiter.gate.room);
+  const Point half{text_size(text, font).x / 2 + px(7), px(9)};
   const ImVec2 least = to_imvec(drawn_limiter.at - half),
                greatest = to_imvec(drawn_limiter.at + half);
   const Color edge = drawn_limiter.full() ? t.bad : t.strong_line;
@@ -120,7 +120,7 @@ void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
   list.AddRect(least, greatest, faded(edge, 0.5f), px(3), 0, px(1));
   for (const float x : {least.x, greatest.x})
     list.AddLine({x, least.y - px(2)}, {x, greatest.y + px(2)}, edge, px(2.4f));
-  draw_text(list, {drawn_limiter.at.x, drawn_limiter.at.y - px(7)}, words,
+  draw_text(list, {drawn_limiter.at.x, drawn_limiter.at.y - px(7)}, text,
             drawn_limiter.full() ? t.bad : t.text, font, 0.5f);
   const std::string name = drawn_limiter.gate.a_second              ? "rate limit"
                            : drawn_limiter.gate.to == core::kNobody ? "limit"
@@ -129,7 +129,7 @@ void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
               above{drawn_limiter.at.x - size.x / 2, least.y - size.y - px(3)};
   list.AddRectFilled(to_imvec(above), to_imvec(above + size), faded(t.sunken, 0.8f), px(3));
   draw_text(list, to_imvec(above), name, drawn_limiter.full() ? t.bad : t.muted, font);
-  add_test_probe("gate:" + std::to_string(drawn_limiter.of) + ":" + name + " " + words +
+  add_test_probe("gate:" + std::to_string(drawn_limiter.of) + ":" + name + " " + text +
                      (drawn_limiter.full() ? ":full" : ""),
                  least, greatest);
 }

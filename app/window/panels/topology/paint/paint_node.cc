@@ -143,12 +143,12 @@ void paint_log_squares(ImDrawList& list, const DrawnNode& node, Point at) {
 }
 
 // Splits "commit 862 · applied 862" into two lines if it does not fit on one.
-std::vector<std::string> lines_that_fit(const std::string& words, float room, ImFont* font) {
+std::vector<std::string> lines_that_fit(const std::string& text, float room, ImFont* font) {
   constexpr std::string_view kBetween = " \u00b7 ";
-  const std::size_t at = text_size(words, font).x > room ? words.find(kBetween) : std::string::npos;
-  if (at == std::string::npos) return {ellipsize_to_width(words, room, font)};
-  return {ellipsize_to_width(words.substr(0, at), room, font),
-          ellipsize_to_width(words.substr(at + kBetween.size()), room, font)};
+  const std::size_t at = text_size(text, font).x > room ? text.find(kBetween) : std::string::npos;
+  if (at == std::string::npos) return {ellipsize_to_width(text, room, font)};
+  return {ellipsize_to_width(text.substr(0, at), room, font),
+          ellipsize_to_width(text.substr(at + kBetween.size()), room, font)};
 }
 
 // Paints its logs with readers, and its windows. Returns their height.
@@ -247,8 +247,8 @@ void paint_side_labels(ImDrawList& list, const DrawnNode& node, float top, float
   }
   if (node.said.empty() || node.said_strength <= 0) return;
   if (room < px(40) || y > list.GetClipRectMax().y - px(42)) return;  // The stage's hint is there.
-  const std::string said = ellipsize_to_width(node.said, room, f.small);
-  draw_text(list, {x, y}, said,
+  const std::string caption = ellipsize_to_width(node.said, room, f.small);
+  draw_text(list, {x, y}, caption,
             faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)), f.small,
             align);
   add_test_probe("said:" + node.name + ":" + node.said, {node.outer_left ? x - room : x, y},

@@ -29,15 +29,15 @@ float status_item_width(const StatusItem& status_item) {
 // The first items, as many as fit.
 std::vector<const StatusItem*> count_fitting_items(const std::vector<StatusItem>& wrong,
                                                    float room) {
-  std::vector<const StatusItem*> said;
+  std::vector<const StatusItem*> visible;
   float width = -px(kBetween);
   for (const StatusItem& status_item : wrong) {
-    said.push_back(&status_item);
+    visible.push_back(&status_item);
     width += status_item_width(status_item) + px(kBetween);
   }
-  for (; said.size() > 1 && width > room; said.pop_back())
-    width -= status_item_width(*said.back()) + px(kBetween);
-  return said;
+  for (; visible.size() > 1 && width > room; visible.pop_back())
+    width -= status_item_width(*visible.back()) + px(kBetween);
+  return visible;
 }
 
 // `+ 2 more`; hovering over it lists them.
@@ -47,11 +47,11 @@ void paint_overflow_count(ImDrawList& list, std::span<const StatusItem> rest, Im
   draw_text(list, at, label, theme().muted, ui().fonts.small);
   add_test_probe("more wrong", at, end);
   if (!ImGui::IsMouseHoveringRect(at, end)) return;
-  std::string all;
+  std::string text;
   for (const StatusItem& status_item : rest)
-    all += (all.empty() ? "" : "\n") + status_item_text(status_item) + " " +
-           status_item_time(status_item);
-  tooltip(all);  // The last item is the stage.
+    text += (text.empty() ? "" : "\n") + status_item_text(status_item) + " " +
+            status_item_time(status_item);
+  tooltip(text);  // The last item is the stage.
 }
 
 }  // namespace
@@ -69,18 +69,18 @@ void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, c
   const Box place = status_line_box(window);
   if (wrong.empty() || place.width() <= 0) return;
   const float more = wrong.size() > 1 ? text_size("+ 9 more", f.small).x + px(kBetween) : 0;
-  const auto said = count_fitting_items(wrong, place.width() - more);
+  const auto visible = count_fitting_items(wrong, place.width() - more);
   float x = place.least.x;
-  for (const StatusItem* const status_item : said) {
+  for (const StatusItem* const status_item : visible) {
     const Color ink = status_item->grave ? t.bad : t.warn;
     const float from = x;
     list.AddCircleFilled({x + px(4), place.center().y}, px(4), ink, 12);
     x += px(kDot);
-    const std::string words = ellipsize_to_width(status_item_text(*status_item),
-                                                 place.greatest.x - x, f.strong),
+    const std::string text = ellipsize_to_width(status_item_text(*status_item),
+                                                place.greatest.x - x, f.strong),
                       when = status_item_time(*status_item);
-    draw_text(list, {x, place.least.y}, words, ink, f.strong);
-    x += text_size(words, f.strong).x + px(kTimeGap);
+    draw_text(list, {x, place.least.y}, text, ink, f.strong);
+    x += text_size(text, f.strong).x + px(kTimeGap);
     if (x + text_size(when, f.small).x > place.greatest.x) break;
     draw_text(list, {x, place.least.y + small_text_baseline_offset()}, when, t.muted, f.small);
     x += text_size(when, f.small).x;
@@ -88,8 +88,8 @@ void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, c
                    {x, place.greatest.y});
     x += px(kBetween);
   }
-  if (said.size() < wrong.size())
-    paint_overflow_count(list, std::span(wrong).subspan(said.size()),
+  if (visible.size() < wrong.size())
+    paint_overflow_count(list, std::span(wrong).subspan(visible.size()),
                          {x, place.least.y + small_text_baseline_offset()});
 }
 

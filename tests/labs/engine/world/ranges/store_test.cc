@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 struct RangedStore {
   explicit RangedStore(std::uint64_t seed, world::SettingValues more = {}, std::size_t nodes = 4)
       : world(system(std::move(more), nodes), seed), facts(world.nodes()) {
-    world.listen(&facts);
+    world.add_listener(&facts);
   }
   static world::System system(world::SettingValues more, std::size_t nodes) {
     world::System all;
@@ -101,7 +101,7 @@ TEST(RangedStore, ALostNodeLosesNoWriteAndNoMoreTimeThanAnElection) {
     RangedStore store(5);
     store.world.run_for(2s);
     LongestOperation watch;
-    store.world.listen(&watch);
+    store.world.add_listener(&watch);
     store.world.apply(node);
     store.facts.begin_step();
     store.world.run_for(1s);

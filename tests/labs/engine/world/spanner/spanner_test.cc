@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 struct Databases {
   explicit Databases(std::uint64_t seed, world::SettingValues more = {})
       : world(system(std::move(more)), seed), facts(world.nodes()) {
-    world.listen(&facts);
+    world.add_listener(&facts);
     // Skews the clocks by their full declared uncertainty.
     world.apply("skew S1 +8ms");
     world.apply("skew S2 -8ms");

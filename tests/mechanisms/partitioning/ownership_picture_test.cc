@@ -1,6 +1,6 @@
 // Key ownership as nodes display it: the picture must agree with the ring and the table that they
 // use.
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 
 #include <gtest/gtest.h>
 

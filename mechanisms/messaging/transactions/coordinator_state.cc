@@ -1,4 +1,4 @@
-#include "mechanisms/messaging/transactions/transaction.h"
+#include "mechanisms/messaging/transactions/coordinator_state.h"
 
 #include <sstream>
 
@@ -38,12 +38,12 @@ std::string Transaction::to_record() const {
 }
 
 std::optional<Transaction> Transaction::from_record(const std::string& value) {
-  std::istringstream words(value);
+  std::istringstream tokens(value);
   std::string first;
   Transaction read;
-  if (!(words >> first >> read.epoch >> read.session) || !core::parse(first, read.phase))
+  if (!(tokens >> first >> read.epoch >> read.session) || !core::parse(first, read.phase))
     return std::nullopt;
-  for (Partition output = 0; words >> output;) read.outputs.push_back(output);
+  for (Partition output = 0; tokens >> output;) read.outputs.push_back(output);
   return read;
 }
 

@@ -1,4 +1,4 @@
-#include "mechanisms/partitioning/key_ownership.h"
+#include "mechanisms/partitioning/ownership_picture.h"
 
 #include "mechanisms/partitioning/ring.h"
 #include "mechanisms/partitioning/slots.h"
@@ -29,7 +29,7 @@ std::uint32_t ring_fraction(KeyOrder order, const std::string& point) {
   return ring_fraction(letters == 0 ? 0 : number << (64 - 4 * letters));
 }
 
-void add(std::vector<KeySpaceShare>& shares, core::NodeId owner, std::uint32_t until) {
+void append_share(std::vector<KeySpaceShare>& shares, core::NodeId owner, std::uint32_t until) {
   if (!shares.empty() && shares.back().owner == owner) shares.back().until = until;
   else shares.push_back({owner, until});
 }
@@ -54,7 +54,7 @@ KeyOwnership ownership_of(const Table& table) {
         : table.order == KeyOrder::key
             ? static_cast<std::uint32_t>((i + 1) * KeySpaceShare::kWhole / table.shards.size())
             : ring_fraction(table.order, shard.range.until);
-    add(owners.shares, shard.owner, until);
+    append_share(owners.shares, shard.owner, until);
   }
   return owners;
 }
@@ -69,9 +69,10 @@ core::Ring make_ring_picture(const KeyOwnership& owners, std::size_t copies,
   Ring ring(owners.points);
   for (const auto node : owners.nodes)
     if (!ring.has(node)) ring.join(node);
-  for (const auto& point : ring.points()) add(drawn.shares, point.node, ring_fraction(point.at));
+  for (const auto& point : ring.points())
+    append_share(drawn.shares, point.node, ring_fraction(point.at));
   // After the last point, the ring wraps around to the first.
-  add(drawn.shares, ring.points().front().node, KeySpaceShare::kWhole);
+  append_share(drawn.shares, ring.points().front().node, KeySpaceShare::kWhole);
   for (const auto& key : keys) {
     const Position at = position_of(key);
     drawn.keys.push_back({key, ring_fraction(at), ring.preference_list(at, copies)});

@@ -50,16 +50,16 @@ std::map<std::string, MetricSeries> collect_series(ExportContext& e) {
     else series.push_back({ms, event.value});
   });
   std::map<std::string, MetricSeries> sorted;
-  for (auto& [id, one] : by_id)
+  for (auto& [id, entry] : by_id)
     // The node's own metric has the total.
-    if (!core::is_part_name(e.run.name(id))) sorted.emplace(one.family.name, std::move(one));
+    if (!core::is_part_name(e.run.name(id))) sorted.emplace(entry.family.name, std::move(entry));
   return sorted;
 }
 
 std::map<core::NodeId, MetricsWriter::Labels> labels_by_node(const record::Recording& run) {
-  std::map<core::NodeId, MetricsWriter::Labels> all;
-  for (const auto& node : run.header().nodes) all[node.id] = MetricsWriter::format_labels(node);
-  return all;
+  std::map<core::NodeId, MetricsWriter::Labels> labels;
+  for (const auto& node : run.header().nodes) labels[node.id] = MetricsWriter::format_labels(node);
+  return labels;
 }
 
 // Writes the cumulative histogram whenever it changes, but at most once per `pause`. 0: only at the

@@ -1,12 +1,13 @@
-// Flood: a node that receives a message sends one to a random peer. This is the smallest node kind:
-// read it to see what a kind needs (mechanisms/core/step.h), and use it to benchmark a world, since
-// it adds almost no cost of its own.
+// Flood: a node that receives a message sends one to a random peer. It adds almost no cost of its
+// own, so benchmarks use it to measure a world. It is in no family: pass kind() to a group.
 //
 // Guarantee: the number of messages in flight is constant as long as none is lost.
 #pragma once
 #include <array>
 #include <string>
 
+#include "labs/engine/world/kind_of.h"
+#include "mechanisms/core/descriptor.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
 
@@ -74,5 +75,16 @@ class Node {
   Settings settings_;
   std::uint64_t received_ = 0;
 };
+
+inline const world::Kind* kind() {
+  static const world::KindOf<Node> only(core::Descriptor{
+      .name = "flood",
+      .title = "Random messages",
+      .summary = "Forwards every message to a random peer.",
+      .purpose = core::NodeCategory::traffic,
+      .nodes = 3,
+  });
+  return &only;
+}
 
 }  // namespace flood
