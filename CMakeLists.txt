@@ -169,7 +169,12 @@ target_precompile_headers(engine PRIVATE <algorithm> <functional> <map> <memory>
 # The whole program except main(), so that the tests can call it.
 file(GLOB_RECURSE APP_SOURCES CONFIGURE_DEPENDS app/*.cc)
 list(FILTER APP_SOURCES EXCLUDE REGEX "/app/main\\.cc$")
-add_library(app STATIC ${APP_SOURCES} ${CMAKE_BINARY_DIR}/fonts.S)
+# What does not draw a run has no loop over its events or nodes, and compiles in three quarters of the time with -Og.
+set(PAGE_SOURCES ${APP_SOURCES})
+list(FILTER PAGE_SOURCES INCLUDE REGEX "/app/(cli|library|window/(shell|pages))/")
+list(REMOVE_ITEM APP_SOURCES ${PAGE_SOURCES})
+add_library(pages OBJECT ${PAGE_SOURCES})
+add_library(app STATIC ${APP_SOURCES} $<TARGET_OBJECTS:pages> ${CMAKE_BINARY_DIR}/fonts.S)
 target_compile_definitions(app PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
 # determinism/compare.sh compiles this code but never runs it.
 target_compile_options(app PRIVATE ${COLD} $<$<CONFIG:None>:-O0>)
@@ -179,7 +184,11 @@ target_include_directories(app SYSTEM PUBLIC ${IMGUI_INCLUDE_DIRS})
 target_precompile_headers(app PRIVATE <algorithm> <functional> <map> <memory> <string> <thread> <vector> <imgui.h>
                           <app/window/shell/view.h>)
 target_link_libraries(app PUBLIC engine nlohmann_json::nlohmann_json PkgConfig::IMGUI Freetype::Freetype glfw GL)
-foreach(target hot engine app)
+target_compile_definitions(pages PRIVATE $<TARGET_PROPERTY:app,COMPILE_DEFINITIONS>)
+target_include_directories(pages SYSTEM PRIVATE ${IMGUI_INCLUDE_DIRS} ${FREETYPE_INCLUDE_DIRS})
+target_compile_options(pages PRIVATE $<TARGET_PROPERTY:app,COMPILE_OPTIONS> $<$<CONFIG:Release>:-Og>)
+target_precompile_headers(pages PRIVATE $<TARGET_PROPERTY:app,PRECOMPILE_HEADERS>)
+foreach(target hot engine pages app)
   unite(${target})
 endforeach()
 

@@ -87,7 +87,7 @@ struct DeskArguments {
 int run_desk(const DeskArguments& arguments);
 
 struct FuzzArguments {
-  std::string mechanism, seeds = "1..100", save = "found", lie = "off";
+  std::string mechanism, seeds = "1..100", save = "found", lie = "off", promise;
   std::vector<std::string> flaws;
   bool list_flaws = false;
 };

@@ -1,4 +1,4 @@
-// `faultline fuzz MECHANISM`: exit 1 when a seed fails. A failure is shrunk to a short script,
+// `faultline fuzz MECHANISM`, or `SYSTEM`: exit 1 when a seed fails. A failure is shrunk to a short script,
 // printed, and saved.
 #include "labs/analysis/fuzz/fuzz.h"
 
@@ -16,8 +16,10 @@
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
 #include "app/version.h"
+#include "labs/analysis/fuzz/system_target.h"
 #include "labs/engine/catalog/fuzz_targets.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
@@ -95,6 +97,7 @@ void report_failure(const check::FuzzPlan& plan, const check::FuzzResult& run,
             << "\n";
   std::cout << "again: faultline fuzz " << a.mechanism << " --seeds " << plan.seed;
   for (const auto& flaw : a.flaws) std::cout << " --flaw " << flaw;
+  if (!a.promise.empty()) std::cout << " --promise " << a.promise;
   if (a.lie != "off") std::cout << " --lie " << a.lie;
   std::cout << "\n" << std::endl;
   if (run.failure == Failure::not_deterministic) return;
@@ -174,10 +177,41 @@ FuzzTotals fuzz_seed_range(const check::FuzzTarget& target, std::uint64_t first,
   }
 }
 
+bool names_a_system(const std::string& name) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(name, ignored) ||
+         std::ranges::count(catalog::templates(), name, &catalog::Template::name) > 0;
+}
+
+// Also prints what the system guarantees.
+check::FuzzTarget load_system_target(const FuzzArguments& a) {
+  world::System system = catalog::load_lab(a.mechanism).system;
+  const auto more =
+      a.promise.empty() ? std::vector<check::Promise>() : check::promises_kept_by(a.promise);
+  std::vector<std::vector<std::string>> rows;
+  for (const core::Guarantee& guarantee : check::user_guarantees(system))
+    rows.push_back({guarantee.endpoint,
+                    (guarantee.holds ? "" : "not ") + core::text(guarantee.property),
+                    guarantee.reason});
+  if (!rows.empty()) std::cout << escape_text(format_headerless_table(rows)) << "\n";
+  return check::make_system_target(a.mechanism, std::move(system), more);
+}
+
 }  // namespace
 
 int run_fuzzer(const FuzzArguments& a) {
   const check::FuzzTarget* target = catalog::find_fuzz_target(a.mechanism);
+  if (target != nullptr && !a.promise.empty())
+    return report_error(kUsage,
+                        "--promise is for a system; `" + a.mechanism + "` has promises of its own");
+  std::optional<check::FuzzTarget> system;
+  if (target == nullptr && names_a_system(a.mechanism)) try {
+      target = &system.emplace(load_system_target(a));
+    } catch (const guide::BadLab& bad) {
+      return report_error(kUsage, bad.what());
+    } catch (const check::UnknownPromise& unknown) {
+      return report_error(kUsage, unknown.what());
+    }
   if (target == nullptr) {
     const std::vector<std::string> valid_names = catalog::fuzz_target_names();
     const std::string near = core::closest_match(a.mechanism, valid_names);

@@ -17,6 +17,7 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
+#include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/record/run_store.h"
@@ -196,6 +197,19 @@ void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
   }
 }
 
+void print_request_health(const requests::RequestHealth& health, bool is_undisturbed) {
+  std::vector<std::vector<std::string>> rows{{"endpoint", "served", "failed", "why"}};
+  for (const auto& [name, endpoint] : health.endpoints())
+    rows.push_back({escape_line(name), strings::format_integer(endpoint.served),
+                    strings::format_integer(endpoint.failed), escape_line(endpoint.main_reason())});
+  if (rows.size() > 1 + health.endpoints().count(std::string(core::kStoreRequests)))
+    std::cout << "\n" << format_table(rows);
+  constexpr double kWorthSaying = 0.05;
+  if (const std::string diagnosis = health.diagnosis(kWorthSaying);
+      is_undisturbed && !diagnosis.empty())
+    std::cout << "\nWith no fault injected, " << escape_line(diagnosis) << ".\n";
+}
+
 void print_gateway_stats(const gateways::Gateways& gateways) {
   for (const auto& status : gateways.status())
     std::cout << "gateway " << status.protocol << ": " << strings::format_integer(status.asked)
@@ -280,6 +294,8 @@ int execute_lab(const RunArguments& given) {
   guide::RunStats facts(world.nodes());
   if (!a.gateways.empty()) facts.limit_retention();
   world.add_listener(&facts);
+  requests::RequestHealth health;
+  world.add_listener(&health);
   std::uint64_t memory = 0;
   core::parse(a.memory, memory);
   record::Recording recording(make_run_header(a, lab, world, seed), memory);
@@ -316,6 +332,7 @@ int execute_lab(const RunArguments& given) {
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";
   std::cout << "\n" << format_summary(facts, world.event_count());
+  print_request_health(health, facts.commands == 0);
   if (gateways) print_gateway_stats(*gateways);
   print_verdict(a, result, recording.header());
   if (store)

@@ -245,13 +245,17 @@ void add_misc_commands(CLI::App& app, CommandLine& w) {
   auto* fuzz = add_subcommand(
       app, "fuzz", "Search a mechanism for bugs across seeds and faults. Exit 1: a bug was found.",
       "faultline fuzz raft --seeds 1..1000 --flaw no_sessions");
-  fuzz->add_option("mechanism", w.fuzz.mechanism, "The mechanism to fuzz, such as raft")
+  fuzz->add_option("mechanism", w.fuzz.mechanism,
+                   "A mechanism such as raft, a template such as shop, or the file of a system")
       ->type_name("")
       ->required();
   fuzz->add_option("--seeds", w.fuzz.seeds, "A range of seeds, or a single seed")
       ->type_name("A..B");
   make_repeatable(fuzz->add_option("--flaw", w.fuzz.flaws, "Enable a known bug (repeatable)"))
       ->type_name("FLAW");
+  fuzz->add_option("--promise", w.fuzz.promise,
+                   "For a system: also search for a run that breaks this, such as linearizable")
+      ->type_name("NAME");
   fuzz->add_option("--lie", w.fuzz.lie, "Make one node lie: silent, equivocate, forge or replay")
       ->type_name("HOW");
   fuzz->add_option("--save", w.fuzz.save,

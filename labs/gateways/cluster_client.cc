@@ -120,9 +120,10 @@ void ClusterClient::on_event(const record::Event& event, core::BytesView body) {
   if (event.node != node_) return;
   if (event.kind == record::EventKind::complete) {
     auto done = core::decode<core::Completion>(body);
-    OperationResult answer{done.outcome, std::move(done.value), std::move(done.siblings), ""};
-    if (done.outcome == core::Outcome::failed)
-      answer.why = std::exchange(answer.value, {}).value_or("");
+    OperationResult answer{done.outcome, std::move(done.value), std::move(done.siblings),
+                           std::move(done.reason)};
+    if (done.outcome == core::Outcome::failed && answer.value)
+      answer.why = *std::exchange(answer.value, {});
     if (beginning_) early_.emplace_back(event.ref, std::move(answer));
     else end(event.ref, std::move(answer));
   } else if (event.kind == record::EventKind::crash) {

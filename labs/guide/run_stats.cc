@@ -92,6 +92,7 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::timer:
     case EventKind::persist:
     case EventKind::fact:
+    case EventKind::child:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:

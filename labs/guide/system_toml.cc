@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/wiring.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/endpoint/handler.h"
 
 namespace guide {
 namespace {
@@ -96,21 +98,49 @@ void parse_gateway_limits(const toml::table& table, int first_line, world::Gatew
   }
 }
 
+// A setting in the file. It can be checked only when its group is connected.
+struct Assignment {
+  std::string group, setting, value;
+  const toml::node* at = nullptr;
+};
+using Assignments = std::vector<Assignment>;
+
+// A handler is written as the list of its steps.
+std::string setting_text(const toml::node& node, int first_line, const std::string& name) {
+  if (!node.is_array() || !name.starts_with(handlers::kSettingPrefix))
+    return scalar_text(node, first_line, name);
+  std::vector<std::string> steps;
+  for (const auto& step : *node.as_array()) steps.push_back(scalar_text(step, first_line, name));
+  return strings::join(steps, "; ");
+}
+
 // `flaw = { forget_vote = true }` and `flaw.forget_vote = true` are equivalent, and likewise for a
 // part's settings.
-void parse_group_settings(const toml::table& table, int first_line, const std::string& before,
-                          world::Group& group) {
+void collect_settings(const toml::table& table, int first_line, const std::string& group,
+                      const std::string& before, Assignments& assignments) {
   for (const auto& [key, node] : table) {
     const std::string name = before + std::string(key.str());
-    if (const auto* nested = node.as_table(); nested != nullptr) {
-      parse_group_settings(*nested, first_line, name + ".", group);
-      continue;
-    }
-    const std::string text = scalar_text(node, first_line, name);
-    if (const auto why = group.kind->check_setting(name, text); !why.empty())
-      fail_at(node, first_line, why);
-    group.settings.emplace_back(name, text);
+    if (const auto* nested = node.as_table(); nested != nullptr)
+      collect_settings(*nested, first_line, group, name + ".", assignments);
+    else assignments.push_back({group, name, setting_text(node, first_line, name), &node});
   }
+}
+
+const toml::table* find_table(const toml::table& parent, const std::string& key, int first_line,
+                              const char* example) {
+  const auto* node = parent.get(key);
+  if (node != nullptr && !node->is_table())
+    fail_at(*node, first_line, "`" + key + "` takes a table, such as " + example);
+  return node == nullptr ? nullptr : node->as_table();
+}
+
+std::size_t parse_count(const toml::table& table, const std::string& key, int first_line) {
+  const auto* node = table.get(key);
+  if (node == nullptr) return 1;
+  const auto n = node->value<std::int64_t>();
+  if (!n || *n < 1 || *n > std::int64_t{kMaxNodes})
+    fail_at(*node, first_line, key + " takes a number from 1 to " + std::to_string(kMaxNodes));
+  return static_cast<std::size_t>(*n);
 }
 
 // A name that commands can use: no spaces, quotes or `|`.
@@ -120,8 +150,10 @@ bool is_valid_name(const std::string& name) {
   });
 }
 
-world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds) {
-  reject_unknown_keys(table, first_line, {"name", "kind", "count", "to", "settings"}, "[[group]]");
+world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
+                              Assignments& assignments) {
+  reject_unknown_keys(table, first_line,
+                      {"name", "kind", "count", "shards", "to", "settings", "on"}, "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
   if (kind == nullptr) fail_at(table, first_line, "a [[group]] needs a `kind`");
@@ -137,27 +169,86 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
   group.name = name != nullptr ? scalar_text(*name, first_line, "name") : kind_name;
   if (group.name.empty() || group.name.size() > 40 || !is_valid_name(group.name))
     fail_at(name != nullptr ? *name : table, first_line, "a group's name must be one short word");
-  if (const auto* count = table.get("count")) {
-    const auto n = count->value<std::int64_t>();
-    if (!n || *n < 1 || *n > std::int64_t{kMaxNodes})
-      fail_at(*count, first_line, "count takes a number from 1 to " + std::to_string(kMaxNodes));
-    group.count = static_cast<std::size_t>(*n);
-  }
+  group.shards = parse_count(table, "shards", first_line);
+  group.count = parse_count(table, "count", first_line) * group.shards;
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
     if (list == nullptr)
       fail_at(*to, first_line, "`to` takes a list of groups, such as [\"servers\"]");
     for (const auto& item : *list) group.to.push_back(scalar_text(item, first_line, "to"));
   }
-  const auto* settings = table.get("settings");
-  if (settings != nullptr) {
-    if (!settings->is_table())
-      fail_at(*settings, first_line, "`settings` takes a table, such as { heartbeat = \"50ms\" }");
-    parse_group_settings(*settings->as_table(), first_line, "", group);
-  }
-  if (const auto why = group.kind->conflict(group.settings, group.count); !why.empty())
-    fail_at(settings != nullptr ? *settings : table, first_line, why);
+  if (const auto* settings = find_table(table, "settings", first_line, "{ heartbeat = \"50ms\" }"))
+    collect_settings(*settings, first_line, group.name, "", assignments);
+  if (const auto* steps = find_table(table, "on", first_line, "on.checkout = [\"work 3ms\"]"))
+    collect_settings(*steps, first_line, group.name, std::string(handlers::kSettingPrefix),
+                     assignments);
   return group;
+}
+
+world::Group* find_group(world::System& system, const std::string& name) {
+  const auto found = std::ranges::find(system.groups, name, &world::Group::name);
+  return found == system.groups.end() ? nullptr : &*found;
+}
+
+void parse_connection(const toml::table& table, int first_line, world::System& system,
+                      Assignments& assignments) {
+  reject_unknown_keys(table, first_line, {"from", "to", "settings"}, "[[connection]]");
+  const auto group_at = [&](const std::string& key) -> world::Group& {
+    const auto* node = table.get(key);
+    if (node == nullptr) fail_at(table, first_line, "a [[connection]] needs a `" + key + "`");
+    const std::string name = scalar_text(*node, first_line, key);
+    world::Group* const group = find_group(system, name);
+    if (group == nullptr) fail_at(*node, first_line, "`" + name + "` is not a group");
+    return *group;
+  };
+  world::Group &from = group_at("from"), &to = group_at("to");
+  if (std::ranges::count(from.to, to.name) == 0) from.to.push_back(to.name);
+  const auto* settings = find_table(table, "settings", first_line, "{ timeout = \"300ms\" }");
+  if (settings == nullptr) return;
+  // A subscriber is the one that makes the calls.
+  const bool subscribes = world::is_subscription(from, to);
+  collect_settings(*settings, first_line, (subscribes ? to : from).name,
+                   world::connection_prefix((subscribes ? from : to).name), assignments);
+}
+
+void parse_connections(const toml::table& root, int first_line, world::System& system,
+                       Assignments& assignments) {
+  const auto* connections = root.get("connection");
+  if (connections == nullptr) return;
+  if (!connections->is_array_of_tables())
+    fail_at(*connections, first_line, "a connection must begin with [[connection]]");
+  for (const auto& node : *connections->as_array())
+    parse_connection(*node.as_table(), first_line, system, assignments);
+}
+
+// `tables`: of the groups that the file lists, which come first in the system.
+void check_settings(const world::System& system, const Assignments& assignments,
+                    const toml::array& tables, int first_line) {
+  for (const Assignment& assignment : assignments)
+    if (const auto why = system.find(assignment.group)
+                             ->kind->check_setting(assignment.setting, assignment.value);
+        !why.empty())
+      fail_at(*assignment.at, first_line, why);
+  for (std::size_t i = 0; i < tables.size(); ++i) {
+    const world::Group& group = system.groups[i];
+    const auto* settings = tables[i].as_table()->get("settings");
+    if (const auto why = group.kind->unconnected().conflict(group.settings, group.shard_size());
+        !why.empty())
+      fail_at(settings != nullptr ? *settings : tables[i], first_line, why);
+  }
+}
+
+std::vector<const world::Kind*> available_kinds(const KindResolver& kinds) {
+  if (kinds.loaded) return kinds.loaded();
+  std::vector<const world::Kind*> found;
+  for (const auto& name : kinds.names()) found.push_back(kinds.find(name));
+  return found;
+}
+
+std::size_t count_nodes(const world::System& system) {
+  std::size_t nodes = 0;
+  for (const auto& group : system.groups) nodes += group.count;
+  return nodes;
 }
 
 const toml::table* find_section(const toml::table& root, const char* name, int first_line) {
@@ -172,7 +263,7 @@ const toml::table* find_section(const toml::table& root, const char* name, int f
 
 world::System parse_system_toml(std::string_view text, const KindResolver& kinds, int first_line) {
   const toml::table root = parse_toml(text, first_line, "system");
-  reject_unknown_keys(root, first_line, {"link", "disk", "gateway", "group", "check"},
+  reject_unknown_keys(root, first_line, {"link", "disk", "gateway", "group", "connection", "check"},
                       "the system block");
   world::System system;
   if (const auto* link = find_section(root, "link", first_line))
@@ -187,31 +278,31 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
   if (groups == nullptr || !groups->is_array() || groups->as_array()->empty())
     throw BadLab("line " + std::to_string(first_line) +
                  ": the system block needs at least one [[group]]");
-  std::size_t nodes = 0;
+  Assignments assignments;
   for (const auto& node : *groups->as_array()) {
     if (!node.is_table()) fail_at(node, first_line, "a group must begin with [[group]]");
-    system.groups.push_back(parse_node_group(*node.as_table(), first_line, kinds));
-    nodes += system.groups.back().count;
+    system.groups.push_back(parse_node_group(*node.as_table(), first_line, kinds, assignments));
     for (std::size_t i = 0; i + 1 < system.groups.size(); ++i)
       if (system.groups[i].name == system.groups.back().name)
         fail_at(node, first_line, "two groups are called `" + system.groups.back().name + "`");
   }
-  if (nodes > kMaxNodes)
-    fail_at(*groups, first_line, "a lab has at most " + std::to_string(kMaxNodes) + " nodes");
+  const std::string too_many = "a lab has at most " + std::to_string(kMaxNodes) + " nodes";
+  if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
   for (std::size_t i = 0; i < system.groups.size(); ++i)
     for (const auto& to : system.groups[i].to)
-      if (std::none_of(system.groups.begin(), system.groups.end(),
-                       [&](const auto& g) { return g.name == to; }))
+      if (system.find(to) == nullptr)
         fail_at(*groups->as_array()->get(i), first_line,
                 "group `" + system.groups[i].name + "` is connected to `" + to +
                     "`, which is not a group");
-  std::vector<const world::Kind*> available_kinds;
-  if (kinds.loaded) {
-    available_kinds = kinds.loaded();
-  } else {
-    for (const auto& name : kinds.names()) available_kinds.push_back(kinds.find(name));
-  }
-  if (const std::string why = world::connection_error(system, available_kinds); !why.empty())
+  parse_connections(root, first_line, system, assignments);
+  for (const Assignment& assignment : assignments)
+    find_group(system, assignment.group)
+        ->settings.emplace_back(assignment.setting, assignment.value);
+  world::add_implied_parts(system, kinds.find);
+  if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
+  world::connect_groups(system);
+  check_settings(system, assignments, *groups->as_array(), first_line);
+  if (const std::string why = world::connection_error(system, available_kinds(kinds)); !why.empty())
     fail_at(*groups, first_line, why);
   return system;
 }
@@ -227,6 +318,81 @@ std::vector<std::string> read_kind_names(std::string_view text, int first_line) 
   }
   return names;
 }
+
+namespace {
+
+// A companion comes back by itself.
+bool is_implied(const world::Group& group) {
+  return !group.owner.empty() && group.settings.empty();
+}
+
+std::string format_list(const std::vector<std::string>& items) {
+  std::vector<std::string> quoted;
+  for (const std::string& item : items) quoted.push_back(toml_quoted(item));
+  return "[" + strings::join(quoted, ", ") + "]";
+}
+
+// Those whose names pass the filter, without their first `skip` characters; empty if none does.
+template <class Filter>
+std::string format_settings(const world::SettingValues& settings, std::size_t skip,
+                            const Filter& filter) {
+  std::vector<std::string> entries;
+  for (const auto& [name, value] : settings)
+    if (filter(name)) entries.push_back(name.substr(skip) + " = " + toml_quoted(value));
+  return entries.empty() ? "" : "settings = { " + strings::join(entries, ", ") + " }\n";
+}
+
+std::string format_handler_line(const std::string& name, const std::string& text) {
+  std::vector<std::string> steps;
+  handlers::Handler handler;
+  if (handlers::parse_handler(text, handler).empty()) {
+    for (const auto& step : handler) steps.push_back(handlers::format_step(step));
+  } else {
+    steps.push_back(text);
+  }
+  const bool bare = handlers::parse_trigger(name) && name.find('.') == name.npos;
+  return std::string(handlers::kSettingPrefix) + (bare ? name : toml_quoted(name)) + " = " +
+         format_list(steps) + "\n";
+}
+
+std::string format_group(const world::System& system, const world::Group& group) {
+  std::string out = "[[group]]\nname = " + toml_quoted(group.name) +
+                    "\nkind = " + toml_quoted(group.kind->name) +
+                    "\ncount = " + std::to_string(group.shard_size()) + "\n";
+  if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
+  std::vector<std::string> to = group.to;
+  std::erase_if(to, [&](const std::string& name) {
+    const world::Group* const other = system.find(name);
+    return other != nullptr && is_implied(*other);
+  });
+  if (!to.empty()) out += "to = " + format_list(to) + "\n";
+  out += format_settings(group.settings, 0, [](const std::string& name) {
+    return !name.starts_with(handlers::kSettingPrefix) &&
+           !name.starts_with(world::kConnectionSettings);
+  });
+  for (const auto& [name, value] : group.settings)
+    if (name.starts_with(handlers::kSettingPrefix))
+      out += format_handler_line(name.substr(handlers::kSettingPrefix.size()), value);
+  return out;
+}
+
+// Empty if it has no settings: `to` says the rest.
+std::string format_connection(const world::System& system, const world::Group& from,
+                              const std::string& to) {
+  const world::Group* const other = system.find(to);
+  const bool subscribes = other != nullptr && world::is_subscription(from, *other);
+  // The two lines between a topic and a service share one connection.
+  if (subscribes && std::ranges::count(other->to, from.name) > 0) return "";
+  const std::string prefix = world::connection_prefix(subscribes ? from.name : to);
+  const std::string settings =
+      format_settings((subscribes ? *other : from).settings, prefix.size(),
+                      [&](const std::string& name) { return name.starts_with(prefix); });
+  if (settings.empty()) return "";
+  return "[[connection]]\nfrom = " + toml_quoted(from.name) + "\nto = " + toml_quoted(to) + "\n" +
+         settings;
+}
+
+}  // namespace
 
 std::string format_system_toml(const world::System& system) {
   std::string out;
@@ -247,24 +413,10 @@ std::string format_system_toml(const world::System& system) {
     if (const auto value = core::get_setting(system.gateway, limit.name); value != limit.initial)
       limits += limit.name + " = " + toml_quoted(value) + "\n";
   if (!limits.empty()) out += "[gateway]\n" + limits;
-  for (const auto& group : system.groups) {
-    out += "[[group]]\nname = " + toml_quoted(group.name) +
-           "\nkind = " + toml_quoted(group.kind->name) +
-           "\ncount = " + std::to_string(group.count) + "\n";
-    if (!group.to.empty()) {
-      out += "to = [";
-      for (std::size_t i = 0; i < group.to.size(); ++i)
-        out += (i > 0 ? ", " : "") + toml_quoted(group.to[i]);
-      out += "]\n";
-    }
-    if (!group.settings.empty()) {
-      out += "settings = { ";
-      for (std::size_t i = 0; i < group.settings.size(); ++i)
-        out += (i > 0 ? ", " : "") + group.settings[i].first + " = " +
-               toml_quoted(group.settings[i].second);
-      out += " }\n";
-    }
-  }
+  for (const auto& group : system.groups)
+    if (!is_implied(group)) out += format_group(system, group);
+  for (const auto& from : system.groups)
+    for (const auto& to : from.to) out += format_connection(system, from, to);
   return out;
 }
 
@@ -303,7 +455,7 @@ void apply_setting(world::System& system, std::string_view assignment) {
     if (!core::parse(value, system.disk.files)) refuse("expected true or false");
     return;
   }
-  if (family == "gateway") {
+  if (family == "gateway" && system.find(family) == nullptr) {  // A proxy may have that name.
     if (const auto why = core::set_setting(system.gateway, setting, value); !why.empty())
       refuse(why);
     return;
@@ -336,12 +488,16 @@ void apply_setting(world::System& system, std::string_view assignment) {
 
 void apply_settings(world::System& system, const std::vector<std::string>& assignments) {
   for (const auto& assignment : assignments) apply_setting(system, assignment);
-  std::size_t nodes = 0;
-  for (const auto& group : system.groups) nodes += group.count;
-  if (nodes > kMaxNodes) throw BadLab("a lab has at most " + std::to_string(kMaxNodes) + " nodes");
-  for (const auto& group : system.groups)
-    if (const auto why = group.kind->conflict(group.settings, group.count); !why.empty())
+  if (count_nodes(system) > kMaxNodes)
+    throw BadLab("a lab has at most " + std::to_string(kMaxNodes) + " nodes");
+  world::add_implied_parts(system, [](std::string_view) { return nullptr; });
+  world::connect_groups(system);
+  for (const auto& group : system.groups) {
+    if (group.count % group.shards != 0)
+      throw BadLab("`" + group.name + "` needs the same number of nodes in each of its shards");
+    if (const auto why = group.kind->conflict(group.settings, group.shard_size()); !why.empty())
       throw BadLab("the settings of `" + group.name + "` conflict: " + why);
+  }
 }
 
 }  // namespace guide

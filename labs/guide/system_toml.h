@@ -17,6 +17,17 @@
 //   to = ["other group"]
 //   settings = { election_timeout = "150ms..300ms", pre_vote = true }
 //
+//   [[group]]
+//   name = "orders"
+//   kind = "service"
+//   on.checkout = ["work 3ms", "payment.charge", "db.put order:{id}"]
+//
+//   [[connection]]
+//   from = "orders"
+//   to = "payment"
+//   settings = { timeout = "300ms", retry.attempts = 2 }
+//
+// With `shards = 4`, a store is four independent groups of `count` nodes each.
 // `delay` may also be a distribution, sampled for each message: delay = "pareto(1ms,2.5)"
 // (delay_distribution.h).
 #pragma once

@@ -16,6 +16,11 @@ inline constexpr core::Descriptor kCoordination{
     .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout",
                    core::kNeedsMajority},
     .usual_role = "follower",
+    .provides = {core::Interface::store, core::Interface::lock},
+    .operations = core::kAtomicOperations |
+                  core::Operations{core::Function::acquire, core::Function::release},
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 inline constexpr core::Descriptor kCoordinationClient{

@@ -76,6 +76,8 @@ class SessionClient {
   core::NodeId server() const { return server_; }
   const SessionSettings& settings() const { return settings_; }
   void set(const SessionSettings& settings) { settings_ = settings; }
+  // Leaves the session's timeout as the service has granted it.
+  void set_reply_timeout(core::Duration timeout) { settings_.timeout = timeout; }
   // It has read data newer than a watch event that it has not received.
   const std::string& watch_order_violation() const { return early_data_; }
   friend bool operator==(const SessionClient&, const SessionClient&) = default;

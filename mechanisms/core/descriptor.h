@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "mechanisms/core/offer.h"
+
 namespace core {
 
 // The part of a system that a kind belongs to.
@@ -41,6 +43,14 @@ struct ShardingRole {
   std::string_view order_setting{};  // Of the driver: the one that says how keys are ordered.
 };
 
+// A group of another kind that comes with this one, unless the system already has it.
+struct Companion {
+  std::string_view kind{};
+  bool is_called = false;  // Otherwise the companion calls the group.
+  // The group works without it, so it comes only when the group is used through an interface.
+  bool optional = false;
+};
+
 struct Descriptor {
   std::string_view name;        // In lab files and commands: `raft`.
   std::string_view title{};     // `Raft cluster`
@@ -56,6 +66,14 @@ struct Descriptor {
   LoadSettings load{};
   WorkerSettings workers{};
   ShardingRole sharding{};
+
+  Interfaces provides{};
+  Interfaces uses{};  // What it can be connected to.
+  Operations operations{};
+  Properties properties{};  // With default settings, in a group of the usual size.
+  // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
+  std::string_view connection_defaults{};
+  Companion companion{};
 
   constexpr bool generates_load() const { return !load.rate.empty(); }
 };

@@ -74,6 +74,9 @@ struct Effects {
     std::uint64_t index = 0;           // Of the log entry; 0: none.
     std::uint32_t begin = 0, end = 0;  // A KeyFact.
   };
+  struct ChildOperation {
+    std::uint64_t parent = 0, child = 0;
+  };
 
   Bytes bytes;
   std::vector<Send> sends;
@@ -82,6 +85,7 @@ struct Effects {
   std::vector<LogLine> notes;
   std::vector<Sample> samples;
   std::vector<KeyFactRecord> facts;
+  std::vector<ChildOperation> children;
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
@@ -112,7 +116,7 @@ struct Effects {
   }
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
-           operations.empty() && facts.empty() && parts.empty();
+           operations.empty() && facts.empty() && children.empty() && parts.empty();
   }
   // Keeps the allocated memory.
   void clear() {
@@ -123,6 +127,7 @@ struct Effects {
     notes.clear();
     samples.clear();
     facts.clear();
+    children.clear();
     operations.clear();
     parts.clear();
   }

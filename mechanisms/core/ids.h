@@ -80,28 +80,4 @@ class NodeNames {
   std::shared_ptr<const std::vector<std::string>> names_;
 };
 
-// A node's place in its world, passed to its constructor along with its settings.
-struct Roster {
-  // The nodes of another group that this node's group is connected `to`.
-  struct Upstream {
-    std::string group;
-    std::vector<NodeId> nodes;
-    // Any of them takes any request, and passes it on to the node that has the data.
-    bool forwards = false;
-  };
-  NodeId self = kNobody;
-  std::vector<NodeId> peers;       // Its own group in order, including itself.
-  std::vector<Upstream> upstream;  // In the order of the lab file.
-  NodeNames names{};               // For all nodes in the world.
-
-  // The nodes of all upstream groups, for a client with just one group of servers.
-  std::vector<NodeId> servers() const {
-    std::vector<NodeId> ids;
-    for (const auto& group : upstream)
-      ids.insert(ids.end(), group.nodes.begin(), group.nodes.end());
-    return ids;
-  }
-  bool upstream_forwards() const { return !upstream.empty() && upstream.front().forwards; }
-};
-
 }  // namespace core

@@ -26,18 +26,18 @@ enum class Function : std::uint8_t {
   // Logs and queues.
   send,
   poll,
-  // Registers and locks, in Jepsen's histories. No mechanism invokes these; they select the
-  // checker's model.
+  // Registers and locks. In Jepsen's histories, they select the checker's model.
   read,
   write,
   acquire,
   release,
   scan,  // Of a range of keys. Only in calls between nodes.
+  call,  // Of a service's endpoint, by name. In a history, the value is that name.
 };
 constexpr auto names(Function) {
-  return std::array<std::string_view, 16>{"get",   "put",     "append",  "cas",  "delete", "create",
+  return std::array<std::string_view, 17>{"get",   "put",     "append",  "cas",  "delete", "create",
                                           "add",   "insert",  "txn",     "send", "poll",   "read",
-                                          "write", "acquire", "release", "scan"};
+                                          "write", "acquire", "release", "scan", "call"};
 }
 
 // The functions of a key-value store come first, so that they can index tables of this size.
@@ -85,7 +85,9 @@ struct Completion {
   // The value's position in the system's own order: "3.17" is epoch 3, position 17; empty if not
   // reported. Higher numbers are later.
   std::string version{};
-  FIELDS(Completion, id, outcome, value, siblings, version)
+  // If the request was not served: where and why, such as "`payment` does not answer in time".
+  std::string reason{};
+  FIELDS(Completion, id, outcome, value, siblings, version, reason)
 };
 
 // Identifies a message's operation and the call between two nodes that it begins or ends. Messages

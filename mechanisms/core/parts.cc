@@ -19,7 +19,7 @@ PartPath split_part_path(std::string_view word, std::string_view path) {
   at.inside = end == path.npos ? std::string_view() : path.substr(end + kInside.size());
   const std::size_t space = name.rfind(' ');
   at.word = name.substr(0, space);
-  if (space == name.npos) return at;
+  if (space == name.npos || at.word != word) return at;
   const std::string_view number = name.substr(space + 1);
   const auto [rest, error] =
       std::from_chars(number.data(), number.data() + number.size(), at.number);

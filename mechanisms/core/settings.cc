@@ -11,6 +11,14 @@ const void* value_pointer(const SettingLocation& place, const void* settings) {
   return static_cast<const char*>(settings) + place.offset;
 }
 
+bool is_table(const SettingLocation& place) { return place.type->entry != nullptr; }
+
+// `checkout` for the setting `on.checkout` of the table `on`; empty if it is not in that table.
+std::string entry_name(const SettingLocation& place, std::string_view setting) {
+  if (!is_table(place) || !setting.starts_with(place.name + ".")) return "";
+  return std::string(setting.substr(place.name.size() + 1));
+}
+
 SettingInfo make_setting_info(const SettingLocation& place, const void* settings) {
   const Setting& declared = *place.declared;
   SettingInfo info;
@@ -20,7 +28,8 @@ SettingInfo make_setting_info(const SettingLocation& place, const void* settings
   info.high = declared.high;
   info.unit = declared.unit;
   info.help = declared.help;
-  info.initial = place.type->text(value_pointer(place, settings));
+  info.table = is_table(place);
+  if (!info.table) info.initial = place.type->text(value_pointer(place, settings));
   info.choices = place.type->choices();
   info.flaw = place.flaw;
   return info;
@@ -89,7 +98,7 @@ std::vector<SettingInfo> describe(const std::vector<SettingLocation>& places,
                                   const void* settings) {
   std::vector<SettingInfo> infos;
   for (const SettingLocation& place : places) {
-    CHECK(place.type->in_range(value_pointer(place, settings), *place.declared));
+    CHECK(is_table(place) || place.type->in_range(value_pointer(place, settings), *place.declared));
     const bool listed = std::any_of(
         infos.begin(), infos.end(),
         [&](const SettingInfo& setting_info) { return setting_info.name == place.name; });
@@ -104,20 +113,27 @@ std::string set(const std::vector<SettingLocation>& places, void* settings, std:
                 std::string_view value) {
   std::string error = "no such setting";
   for (const SettingLocation& place : places) {
-    if (place.name != wanted) continue;
-    if (place.type->assign(static_cast<char*>(settings) + place.offset, value, *place.declared))
-      error.clear();
+    const std::string entry = entry_name(place, wanted);
+    if (is_table(place) ? entry.empty() : place.name != wanted) continue;
+    void* target = static_cast<char*>(settings) + place.offset;
+    if (is_table(place)) target = place.type->entry(target, entry);
+    if (place.type->assign(target, value, *place.declared)) error.clear();
     else
-      error = place.name + " takes " + describe_expected(make_setting_info(place, settings)) +
-              ", not `" + std::string(value) + "`";
+      error = std::string(wanted) + " takes " +
+              describe_expected(make_setting_info(place, settings)) + ", not `" +
+              std::string(value) + "`";
   }
   return error;
 }
 
 std::string get(const std::vector<SettingLocation>& places, const void* settings,
                 std::string_view wanted) {
-  for (const SettingLocation& place : places)
-    if (place.name == wanted) return place.type->text(value_pointer(place, settings));
+  for (const SettingLocation& place : places) {
+    const void* value = value_pointer(place, settings);
+    if (is_table(place)) value = place.type->find_entry(value, entry_name(place, wanted));
+    else if (place.name != wanted) continue;
+    if (value != nullptr) return place.type->text(value);
+  }
   return "";
 }
 

@@ -25,10 +25,13 @@
 // If a part declares `static constexpr bool kFlattenSettings = true;`, its settings appear without
 // a prefix, as the whole's own.
 //
+// A member of type SettingTable<T> holds settings whose names the user chooses: `on.checkout`.
+//
 // describe_settings() rejects a member without a declaration, or a declaration without a member,
 // when the kind is listed.
 #pragma once
 #include <cstddef>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -48,6 +51,9 @@ struct Setting {
   std::string_view help;  // One line.
 };
 
+template <class T>
+using SettingTable = std::map<std::string, T>;
+
 // A declaration plus the information derived from its type, as hosts display it.
 struct SettingInfo {
   enum class Type { toggle, count, real, duration, span, choice, text };
@@ -57,6 +63,7 @@ struct SettingInfo {
   std::string initial;               // The default, as text.
   std::vector<std::string> choices;  // For Type::choice.
   bool flaw = false;                 // A known bug to switch on, not a tuning knob.
+  bool table = false;                // It stands for any setting `name.ENTRY`.
 };
 
 // The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level
@@ -76,6 +83,9 @@ struct ValueType {
   // Returns false and leaves the value unchanged if the text is invalid or out of range.
   bool (*assign)(void* value, std::string_view text, const Setting&);
   std::vector<std::string> (*choices)();
+  // Only for a table, whose entries the members above work on. The first adds a missing entry.
+  void* (*entry)(void* table, const std::string& name) = nullptr;
+  const void* (*find_entry)(const void* table, const std::string& name) = nullptr;
 };
 
 // A setting's location within its settings struct. There are about 750 settings in 18 node kinds,
@@ -151,6 +161,22 @@ inline constexpr ValueType kValueType{setting_type<T>(), text_of<T>,
                                         return in_range(*static_cast<const T*>(v), declared);
                                       },
                                       parse_and_assign<T>, enum_choices<T>};
+
+template <class T>
+constexpr ValueType table_type() {
+  ValueType type = kValueType<T>;
+  type.entry = [](void* table, const std::string& name) -> void* {
+    return &(*static_cast<SettingTable<T>*>(table))[name];
+  };
+  type.find_entry = [](const void* table, const std::string& name) -> const void* {
+    const auto& entries = *static_cast<const SettingTable<T>*>(table);
+    const auto found = entries.find(name);
+    return found == entries.end() ? nullptr : &found->second;
+  };
+  return type;
+}
+template <class T>
+inline constexpr ValueType kValueType<SettingTable<T>> = table_type<T>();
 
 // Rejects a member that is not declared.
 void add_location(std::vector<SettingLocation>& locations, const std::string& before,

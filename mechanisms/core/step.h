@@ -35,6 +35,10 @@
 //       What it sends upstream. Only kinds that handle all of these can be its upstreams.
 //   using LaterRequests = core::Types<..>;
 //       Replaces Requests for all upstream groups but the first.
+//   using ConnectionSettings = ..;
+//   void on_connection_setting(Step&, std::size_t connection, name, value);
+//       It calls through interfaces, so each connection has settings of its own, and any kind with
+//       a client library (interfaces/call.h) can be its upstream. See also contract.h.
 //   static constexpr bool kUpstreamIsOptional = true;
 //       It also works when it is connected to nothing.
 //   using StartupMessages = core::Types<..>;
@@ -68,6 +72,7 @@
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/rng.h"
+#include "mechanisms/core/roster.h"
 #include "mechanisms/core/time.h"
 #include "mechanisms/core/types.h"
 
@@ -146,6 +151,10 @@ struct Step : Effects {
   // its index.
   void report_proposed(std::string_view key, std::string_view value, std::uint64_t index) {
     record_key_fact(true, key, value, index);
+  }
+  // The messages of the operation `child` belong to the trace of `parent`.
+  void report_child_operation(std::uint64_t parent, std::uint64_t child) {
+    children.push_back({.parent = parent, .child = child});
   }
   void invoke(const Invocation& operation) {
     record_operation(false, operation.id, name_of(operation.function), operation);

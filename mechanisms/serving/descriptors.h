@@ -13,6 +13,8 @@ inline constexpr core::Descriptor kUsers{
     .purpose = core::NodeCategory::traffic,
     .common = true,
     .load = {.active = "active", .rate = "rate"},
+    .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
+             core::Interface::membership},
 };
 
 inline constexpr core::Descriptor kProxy{
@@ -24,17 +26,23 @@ inline constexpr core::Descriptor kProxy{
     .common = true,
     .guarantees = {"Every request is answered exactly once"},
     .workers = {.count = "workers", .time = "time"},
+    .provides = {core::Interface::endpoint},
+    .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
+             core::Interface::membership},
 };
 
 inline constexpr core::Descriptor kService{
     .name = "service",
     .title = "Service",
-    .summary = "A service with workers and a queue, backed by a cache and a store.",
+    .summary = "Runs handlers that call other services, stores, caches, topics and locks.",
     .purpose = core::NodeCategory::compute,
     .common = true,
     .nodes = 2,
     .guarantees = {"Every request is answered exactly once"},
     .workers = {.count = "workers", .time = "time"},
+    .provides = {core::Interface::store, core::Interface::endpoint},
+    .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
+             core::Interface::lock, core::Interface::membership},
 };
 
 inline constexpr core::Descriptor kServiceClient{

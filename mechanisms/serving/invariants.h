@@ -68,8 +68,7 @@ class UpstreamInvariants {
   std::size_t steps_ = 0;
 };
 
-// For nodes that expose requests(), upstreams() and connections(), returning null for parts they
-// lack.
+// For nodes that expose request_queue(), which may be null, upstreams() and connections().
 template <class Node>
 class PathInvariants {
  public:
@@ -83,16 +82,19 @@ class PathInvariants {
     }
     std::string why;
     if (node->request_queue() != nullptr) why = before.requests.after(*node->request_queue());
-    const auto upstreams = node->upstreams();
-    for (std::size_t i = 0; i < upstreams.size() && why.empty(); ++i)
-      if (upstreams[i] != nullptr) why = before.upstreams[i].after(*upstreams[i], *node);
+    std::size_t index = 0;
+    for (const UpstreamClient& upstream : node->upstreams()) {
+      if (index == before.upstreams.size()) before.upstreams.emplace_back();
+      if (why.empty()) why = before.upstreams[index].after(upstream, *node);
+      ++index;
+    }
     return why;
   }
 
  private:
   struct NodeCheckers {
     QueueInvariants requests;
-    std::array<UpstreamInvariants, 2> upstreams;
+    std::vector<UpstreamInvariants> upstreams;
   };
   std::vector<NodeCheckers> before_;
 };

@@ -16,18 +16,8 @@ namespace serving {
 
 using core::Step;
 
-// The store functions of core::Function, and scans. operations.h applies them.
-enum class Function : std::uint8_t { get, put, append, del, scan, cas, create, add, insert, txn };
-constexpr auto names(Function) {
-  return std::array<std::string_view, 10>{"get", "put",    "append", "delete", "scan",
-                                          "cas", "create", "add",    "insert", "txn"};
-}
-constexpr core::Function to_core_function(Function function) {
-  using enum core::Function;
-  return std::array{
-      get, put, append, del, scan, cas, create, add, insert, txn}[static_cast<std::size_t>(
-      function)];
-}
+using core::Function;  // operations.h applies those of a store.
+
 // Whether it may write.
 constexpr bool is_write(Function f) { return f != Function::get && f != Function::scan; }
 
@@ -51,13 +41,17 @@ struct Request {
   std::uint64_t lease{};
   partitioning::Range within{};  // For one shard of a multi-shard scan: only these points.
   std::string expected{};        // For a cas.
+  std::string endpoint{};        // For a call; for a `send`, the topic.
+  // The user's operation, if a handler made this request on its behalf and `operation` is its own.
+  std::uint64_t trace{};
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
-         attempt, version, epoch, lease, within, expected)
+         attempt, version, epoch, lease, within, expected, endpoint, trace)
+  std::uint64_t trace_id() const { return trace != 0 ? trace : operation; }
   core::TrafficClass traffic() const {
     return attempt > 0 ? core::TrafficClass::again : core::TrafficClass::ordinary;
   }
   core::CallIds call() const {
-    return {.operation = operation, .number = id, .function = to_core_function(function)};
+    return {.operation = trace_id(), .number = id, .function = function};
   }
 };
 
@@ -75,11 +69,12 @@ enum class Status : std::uint8_t {
   // No effect: a cas or a txn found another value, a create found one, or an add found no number.
   mismatch,
   unsupported,  // Not done, and a retry will not help. `value` says why.
+  aborted,      // Not done: it conflicted with another transaction. A retry may succeed.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 12>{"ok",    "absent",      "overloaded", "limited",
-                                          "late",  "unavailable", "failed",     "timed_out",
-                                          "moved", "conflict",    "mismatch",   "unsupported"};
+  return std::array<std::string_view, 13>{
+      "ok",        "absent", "overloaded", "limited",  "late",        "unavailable", "failed",
+      "timed_out", "moved",  "conflict",   "mismatch", "unsupported", "aborted"};
 }
 constexpr bool is_answered(Status s) {
   return s == Status::ok || s == Status::absent || s == Status::mismatch;
@@ -98,14 +93,24 @@ struct Reply {
   std::vector<partitioning::Shard> newer;
   // From a cache: fetch the value and fill it using this lease. 0: not needed.
   std::uint64_t lease{};
+  std::vector<std::string> siblings{};  // Further values of a get, from concurrent writes.
+  std::string reason{};                 // Where and why it failed, if that was behind the sender.
   static constexpr bool kReply = true;
-  FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease)
+  FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease,
+         siblings, reason)
   core::TrafficClass traffic() const {
     return is_answered(status) || status == Status::moved ? core::TrafficClass::ordinary
                                                           : core::TrafficClass::failed;
   }
   core::CallIds call() const { return {0, id, true}; }
 };
+
+inline Reply make_reply(Status status, std::string reason = "") {
+  Reply reply;
+  reply.status = status;
+  reply.reason = std::move(reason);
+  return reply;
+}
 
 // An active health check and its reply, which reports the percentage of busy workers.
 struct Probe {

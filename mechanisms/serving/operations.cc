@@ -7,12 +7,6 @@
 namespace serving {
 namespace {
 
-// By core::Function.
-constexpr std::array kFunctions{Function::get, Function::put,    Function::append,
-                                Function::cas, Function::del,    Function::create,
-                                Function::add, Function::insert, Function::txn};
-static_assert(kFunctions.size() == core::kStoreFunctionCount);
-
 bool returns_new_value(Function function) {
   return function == Function::append || function == Function::add || function == Function::insert;
 }
@@ -47,7 +41,8 @@ bool is_valid_request(const clients::KvOperation& operation) {
 
 Request to_request(const clients::KvOperation& operation) {
   Request request;
-  request.function = kFunctions[static_cast<std::size_t>(operation.function)];
+  request.function = operation.function;
+  request.endpoint = operation.endpoint;
   request.key = operation.key;
   request.value = operation.value;
   request.expected = operation.expected;
@@ -61,27 +56,53 @@ core::Outcome to_outcome(Status status) {
   return status == Status::timed_out ? core::Outcome::unknown : core::Outcome::failed;
 }
 
-// To the checkers, a failure without a reason means that the operation's condition did not hold.
-core::Completion to_completion(core::Function function, const Reply& reply) {
-  using core::Function, core::Outcome;
+// To the checkers, a failure without a value means that the operation's condition did not hold.
+core::Completion to_completion(Function function, const Reply& reply) {
+  using core::Outcome;
   const bool conditional =
       function == Function::del || function == Function::cas || function == Function::create;
-  const bool returns =
-      function == Function::get || function == Function::add || function == Function::txn;
+  const bool returns = function == Function::get || function == Function::add ||
+                       function == Function::txn || function == Function::call;
   if (reply.status == Status::ok)
-    return {0, Outcome::ok, returns ? std::optional(reply.value) : std::nullopt};
-  if (is_answered(reply.status))
-    return {0, conditional || reply.status == Status::mismatch ? Outcome::failed : Outcome::ok};
-  if (reply.status == Status::timed_out || function == Function::del) return {0, Outcome::unknown};
-  if (reply.status == Status::unsupported) return {0, Outcome::failed, reply.value};
-  return {0, Outcome::failed,
-          conditional ? std::optional(std::string(core::name_of(reply.status))) : std::nullopt};
+    return {.outcome = Outcome::ok,
+            .value = returns ? std::optional(reply.value) : std::nullopt,
+            .siblings = reply.siblings};
+  if (is_answered(reply.status)) {
+    const bool refused =
+        conditional || (reply.status == Status::mismatch && function != Function::call);
+    return {.outcome = refused ? Outcome::failed : Outcome::ok};
+  }
+  core::Completion failure{.outcome = Outcome::failed, .reason = reply.reason};
+  if (reply.status == Status::timed_out || function == Function::del)
+    failure.outcome = Outcome::unknown;
+  else if (reply.status == Status::unsupported) failure.value = reply.value;
+  else if (conditional) failure.value = core::name_of(reply.status);
+  return failure;
 }
 
-core::Function kv_function(Function function) {
-  const auto it = std::find(kFunctions.begin(), kFunctions.end(), function);
-  return it == kFunctions.end() ? core::Function::get
-                                : static_cast<core::Function>(it - kFunctions.begin());
+interfaces::Call to_library_call(const Request& request, core::Duration timeout) {
+  return {.id = request.id,
+          .trace = request.trace_id(),
+          .user = request.user,
+          .function = request.function,
+          .key = request.key,
+          .value = request.value,
+          .expected = request.expected,
+          .topic = request.endpoint,
+          .timeout = timeout};
+}
+
+Reply to_reply(const interfaces::CallResult& result) {
+  constexpr std::array kStatuses{Status::ok,       Status::absent,      Status::mismatch,
+                                 Status::aborted,  Status::unavailable, Status::unsupported,
+                                 Status::timed_out};
+  static_assert(kStatuses.size() == names(interfaces::CallStatus{}).size());
+  Reply reply = make_reply(kStatuses[static_cast<std::size_t>(result.status)]);
+  reply.id = result.id;
+  reply.value = reply.status == Status::unsupported ? result.reason : result.value;
+  reply.version = result.version;
+  reply.siblings = result.siblings;
+  return reply;
 }
 
 std::vector<std::string> keys_of(const Request& request) {
@@ -93,7 +114,7 @@ std::vector<std::string> keys_of(const Request& request) {
 std::vector<std::string> written_keys(const Request& request) {
   if (request.function == Function::txn)
     return clients::keys_of(clients::parse_accesses(request.value), true);
-  if (!is_write(request.function)) return {};
+  if (!is_write(request.function) || !core::is_store_function(request.function)) return {};
   return {request.key};
 }
 
@@ -116,7 +137,7 @@ WriteResult compute_writes(const Request& request,
   };
   PendingWrites data{find, {}};
   const Result result = clients::perform<Result>(
-      data, Command{kv_function(request.function), request.key, request.value, request.expected});
+      data, Command{request.function, request.key, request.value, request.expected});
   // A delete counts as a write even if it finds nothing, so that its version orders it among the
   // others.
   if (request.function == Function::del) data.erase(request.key);

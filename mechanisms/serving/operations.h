@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/interfaces/call.h"
 #include "mechanisms/interfaces/store/kv_operation.h"
 #include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/serving/messages.h"
@@ -22,10 +23,12 @@ Request to_request(const clients::KvOperation& operation);
 core::Outcome to_outcome(Status status);
 // What the history says about it.
 core::Completion to_completion(core::Function function, const Reply& reply);
+// For a callee with a client library.
+interfaces::Call to_library_call(const Request& request, core::Duration timeout);
+Reply to_reply(const interfaces::CallResult& result);
 
 // --- For stores.
 
-core::Function kv_function(Function function);  // A scan counts as a get.
 // The keys that it reads or writes, and those that it may write.
 std::vector<std::string> keys_of(const Request& request);
 std::vector<std::string> written_keys(const Request& request);

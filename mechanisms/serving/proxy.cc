@@ -1,42 +1,45 @@
 #include "mechanisms/serving/proxy.h"
 
 #include "mechanisms/core/check.h"
+#include "mechanisms/serving/operations.h"
 
 namespace serving {
+
+core::Contract ProxySettings::contract(const core::GroupContext& group) const {
+  core::Contract result = routing.forwarding_contract(group);
+  offer_interchangeable_nodes(result.offer, group);
+  const auto& connections = group.connections;
+  const bool inspects = (connections.size() > 1 && !routing.one_pool) ||
+                        (!connections.empty() && !connections[0].libraries.empty());
+  if (result.error.empty() && layer == BalancingLayer::connections && inspects)
+    result.error =
+        "with layer = connections it cannot read requests, so it needs one pool of services or "
+        "caches";
+  return result;
+}
 
 Proxy::Proxy(const core::Roster& roster, const Settings& settings, Durable)
     : names_(roster.names),
       settings_(settings),
       queue_(settings.requests),
-      upstream_(0, kUpstream, roster.servers(), upstream_settings(settings)) {
-  for (const auto id : upstream_.targets())
-    backend_states_.push_back({id, true, false, upstream_.pool().is_drained(id)});
-}
-
-// A proxy that sees only connections cannot repeat a request.
-UpstreamClient::Settings Proxy::upstream_settings(const Settings& settings) {
-  UpstreamClient::Settings calls = settings.call;
-  if (settings.layer == BalancingLayer::connections) {
-    calls.retry.attempts = 1;
-    calls.hedge.on = false;
-  }
-  return calls;
+      upstreams_(roster, {.one_pool = settings.routing.one_pool, .flaws = settings.routing.flaws}) {
+  for (const UpstreamClient& upstream : upstreams_)
+    for (const auto id : upstream.targets())
+      backend_states_[id].drained = upstream.pool().is_drained(id);
 }
 
 void Proxy::start(Step& step) {
   queue_.start(step);
-  upstream_.start(step);
+  upstreams_.start(step);
 }
 
 void Proxy::on_settings(Step& step, const Settings& settings) {
   const bool other_layer = settings.layer != settings_.layer;
   settings_ = settings;
   queue_.set(step, settings_.requests);
-  upstream_.set(step, upstream_settings(settings_));
+  upstreams_.set_flaws(step, settings_.routing.flaws);
   if (other_layer)
-    for (const auto id : upstream_.targets())
-      for (std::size_t left = connections_.close_all(id); left > 0; --left)
-        upstream_.close_connection(step.now, id);
+    for (const auto& [id, state] : backend_states_) close_connections_to(step, id);
   drain_upstream_results(step);
 }
 
@@ -44,28 +47,17 @@ void Proxy::on_message(Step& step, core::NodeId from, const Request& m) {
   queue_.on_request(step, from, m);
 }
 
-void Proxy::on_message(Step& step, core::NodeId from, const Reply& m) {
-  upstream_.on_reply(step, from, m);
-  drain_upstream_results(step);
-}
-
 void Proxy::on_message(Step& step, core::NodeId from, const Probe& m) {
-  queue_.on_probe(step, from, m, upstream_.reachable(step.now));
-}
-
-void Proxy::on_message(Step& step, core::NodeId from, const ProbeReply& m) {
-  upstream_.on_probe_reply(step, from, m);
-  log_backend_changes(step);
+  // One endpoint that is down must not take the others with it.
+  bool any_reachable = false;
+  for (UpstreamClient& upstream : upstreams_)
+    any_reachable = upstream.reachable(step.now) || any_reachable;
+  queue_.on_probe(step, from, m, any_reachable);
 }
 
 void Proxy::on_message(Step& step, core::NodeId from, const Instances& m) {
-  upstream_.on_instances(step, from, m);
-  for (std::size_t left = connections_.close_all(from); left > 0; --left)
-    upstream_.close_connection(step.now, from);
-  const auto& targets = upstream_.targets();
-  backend_states_.resize(targets.size());
-  for (std::size_t i = 0; i < targets.size(); ++i)
-    if (backend_states_[i].id != targets[i]) backend_states_[i] = {targets[i]};
+  upstreams_.on_message(step, from, m);
+  close_connections_to(step, from);
 }
 
 void Proxy::on_timer(Step& step, core::Timer<QueueTimer> timer) {
@@ -84,7 +76,7 @@ void Proxy::on_timer(Step& step, core::Timer<QueueTimer> timer) {
 }
 
 void Proxy::on_timer(Step& step, UpstreamClient::Timer timer) {
-  upstream_.on_timer(step, timer);
+  upstreams_.on_timer(step, timer);
   drain_upstream_results(step);
 }
 
@@ -92,11 +84,16 @@ void Proxy::on_timer(Step& step, UpstreamClient::Timer timer) {
 void Proxy::forward_request(Step& step, Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
   const RequestQueue::OpenRequest open_request = *queue_.find(ticket);
+  const auto connection = settings_.routing.connection_for(request_name(open_request.request),
+                                                           upstreams_.connections());
+  if (!connection)
+    return queue_.answer(step, ticket, unsupported_reply("no connection serves this request"));
+  UpstreamClient& upstream = upstreams_[*connection];
   const core::NodeId over = settings_.layer == BalancingLayer::connections
                                 ? backend_for_connection(step, open_request)
                                 : core::kNobody;
-  upstream_.call(step, ticket, open_request.request, open_request.until, over);
-  if (upstream_.pool().balancer().eligible_count() == 0) step.count(balancing::kNoneHealthy);
+  upstream.call(step, ticket, open_request.request, open_request.until, over);
+  if (upstream.pool().balancer().eligible_count() == 0) step.count(balancing::kNoneHealthy);
   queue_.release_worker(step, ticket);
 }
 
@@ -105,7 +102,7 @@ core::NodeId Proxy::backend_for_connection(Step& step,
   expire_connections(step);
   const balancing::ConnectionTable::Key key{open_request.from, open_request.request.connection};
   if (const auto backend = connections_.find(key)) return *backend;
-  const core::NodeId backend = upstream_.open_connection(step, open_request.request);
+  const core::NodeId backend = upstreams_[0].open_connection(step, open_request.request);
   if (backend == core::kNobody) return backend;
   connections_.open(step.now, key, backend);
   step.count(kConnectionsTotal);
@@ -115,82 +112,94 @@ core::NodeId Proxy::backend_for_connection(Step& step,
 void Proxy::expire_connections(Step& step) {
   if (settings_.connection_lifetime <= core::Duration{}) return;
   for (const auto backend : connections_.expire(step.now, settings_.connection_lifetime))
-    upstream_.close_connection(step.now, backend);
+    upstreams_[0].close_connection(step.now, backend);
 }
 
 void Proxy::drain_upstream_results(Step& step) {
-  while (auto result = upstream_.take_result()) {
+  while (auto result = upstreams_.take_result()) {
     const RequestQueue::OpenRequest* const open_request = queue_.find(result->tag);
     CHECK(open_request != nullptr);
     // On a timeout the client closes the connection and opens another. It may already lead to a
     // different backend.
     if (result->reply.status == Status::timed_out &&
         connections_.close({open_request->from, open_request->request.connection}, result->from))
-      upstream_.close_connection(step.now, result->from);
+      upstreams_[0].close_connection(step.now, result->from);
     queue_.answer(step, result->tag, std::move(result->reply));
   }
   log_backend_changes(step);
+}
+
+void Proxy::close_connections_to(Step& step, core::NodeId backend) {
+  for (std::size_t left = connections_.close_all(backend); left > 0; --left)
+    upstreams_[0].close_connection(step.now, backend);
 }
 
 // --- Display state and logging.
 
 void Proxy::report_metrics(Step& step) {
   queue_.report_metrics(step);
-  upstream_.advance(step);
+  for (UpstreamClient& upstream : upstreams_) upstream.advance(step);
   expire_connections(step);
-  const balancing::Pool& pool = upstream_.pool();
-  std::uint32_t fit = 0;
-  for (const auto id : upstream_.targets()) fit += pool.is_available(id);
-  step.gauge(balancing::kPanic, pool.in_panic_mode());
-  step.gauge(balancing::kEjected, static_cast<double>(pool.outlier_detector().ejected_count()));
-  step.gauge(balancing::kActiveRequests, static_cast<double>(upstream_.open_count()));
+  shown_ = {.waiting = static_cast<std::uint32_t>(queue_.workers().waiting_count()),
+            .open = static_cast<std::uint32_t>(queue_.open_count()),
+            .connections = static_cast<std::uint32_t>(connections_.size()),
+            .work = queue_.worker_stats(),
+            .breakers = {},
+            .unfit = {},
+            .calls = {}};
+  bool panics = false;
+  std::size_t ejected = 0, active = 0;
+  for (const UpstreamClient& upstream : upstreams_) {
+    const balancing::Pool& pool = upstream.pool();
+    panics = panics || pool.in_panic_mode();
+    ejected += pool.outlier_detector().ejected_count();
+    active += upstream.open_count();
+    for (const auto id : upstream.targets()) {
+      if (pool.is_available(id)) ++shown_.fit;
+      else
+        shown_.unfit.push_back({id, pool.is_up(id) ? core::Belief::suspected : core::Belief::dead});
+    }
+  }
+  step.gauge(balancing::kPanic, panics);
+  step.gauge(balancing::kEjected, static_cast<double>(ejected));
+  step.gauge(balancing::kActiveRequests, static_cast<double>(active));
   if (settings_.layer == BalancingLayer::connections)
     step.gauge(kConnections, static_cast<double>(connections_.size()));
-  shown_ = {static_cast<std::uint32_t>(queue_.workers().waiting_count()),
-            static_cast<std::uint32_t>(queue_.open_count()),
-            fit,
-            static_cast<std::uint32_t>(connections_.size()),
-            queue_.worker_stats(),
-            {},
-            {},
-            {}};
   queue_.add_limits_to_picture(shown_.calls.gates);
-  upstream_.add_to_insides(step.now, shown_.breakers, shown_.calls);
-  for (const auto id : upstream_.targets())
-    if (!pool.is_available(id))
-      shown_.unfit.push_back({id, pool.is_up(id) ? core::Belief::suspected : core::Belief::dead});
+  upstreams_.add_to_insides(step.now, shown_.breakers, shown_.calls);
 }
 
 // Logs backends that went down, came up, were ejected, were restored or finished draining.
 void Proxy::log_backend_changes(Step& step) {
-  const balancing::Pool& pool = upstream_.pool();
-  if (pool.outlier_detector().total_ejections() > ejections_)
-    step.count(balancing::kEjections,
-               static_cast<double>(pool.outlier_detector().total_ejections() - ejections_));
-  ejections_ = pool.outlier_detector().total_ejections();
-  for (BackendState& seen : backend_states_) {
-    const BackendState now{seen.id, pool.is_up(seen.id),
-                           pool.outlier_detector().is_ejected(seen.id), pool.is_drained(seen.id)};
-    if (now == seen) continue;
-    const std::string who = names_.display_name(seen.id);
-    if (now.up != seen.up) {
-      step.count(balancing::kHealthChanges);
-      step.log(who + (now.up ? " is up again" : " is down: it missed its health checks"));
-      if (!now.up)
-        for (std::size_t left = connections_.close_all(seen.id); left > 0; --left)
-          upstream_.close_connection(step.now, seen.id);
-    }
-    if (now.ejected != seen.ejected)
-      step.log(who + (now.ejected ? " is ejected: too many of its requests failed"
-                                  : " may come back: its ejection is over"));
-    if (now.drained && !seen.drained) step.log(who + " is drained: it has no requests left");
-    seen = now;
+  std::uint64_t ejections = 0;
+  for (const UpstreamClient& upstream : upstreams_)
+    ejections += upstream.pool().outlier_detector().total_ejections();
+  if (ejections > ejections_)
+    step.count(balancing::kEjections, static_cast<double>(ejections - ejections_));
+  ejections_ = ejections;
+  for (const UpstreamClient& upstream : upstreams_)
+    for (const auto id : upstream.targets()) log_backend_change(step, upstream.pool(), id);
+}
+
+void Proxy::log_backend_change(Step& step, const balancing::Pool& pool, core::NodeId backend) {
+  const BackendState now{pool.is_up(backend), pool.outlier_detector().is_ejected(backend),
+                         pool.is_drained(backend)};
+  const BackendState before = std::exchange(backend_states_[backend], now);
+  if (now == before) return;
+  const std::string who = names_.display_name(backend);
+  if (now.up != before.up) {
+    step.count(balancing::kHealthChanges);
+    step.log(who + (now.up ? " is up again" : " is down: it missed its health checks"));
+    if (!now.up) close_connections_to(step, backend);
   }
+  if (now.ejected != before.ejected)
+    step.log(who + (now.ejected ? " is ejected: too many of its requests failed"
+                                : " may come back: its ejection is over"));
+  if (now.drained && !before.drained) step.log(who + " is drained: it has no requests left");
 }
 
 std::string Proxy::on_admin_command(Step& step, std::string_view line) {
-  UpstreamClient* const upstream = &upstream_;
-  const std::string why = UpstreamClient::run_admin_command(step, line, names_, {&upstream, 1});
+  const std::string why = upstreams_.on_admin_command(step, line);
   log_backend_changes(step);
   return why;
 }

@@ -1,5 +1,6 @@
 // A proxy: forwards each user request to one backend. Like any node in the path, its own work takes
 // time and workers, so it can be the bottleneck itself, and it may limit incoming requests. Its
+// connections lead to groups with different endpoints (routing.h). For each, an
 // UpstreamClient handles policies, health checks, ejection, slow start, draining, breakers and
 // retries.
 //
@@ -29,7 +30,8 @@
 #include "mechanisms/balancing/connection_table.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/request_queue.h"
-#include "mechanisms/serving/upstream_client.h"
+#include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/upstreams.h"
 
 namespace serving {
 
@@ -49,8 +51,8 @@ struct ProxySettings {
   RequestQueue::Settings requests = default_queue();
   BalancingLayer layer = BalancingLayer::requests;
   core::Duration connection_lifetime{};
-  UpstreamClient::Settings call;
-  FIELDS(ProxySettings, requests, layer, connection_lifetime, call)
+  RoutingSettings routing;
+  FIELDS(ProxySettings, requests, layer, connection_lifetime, routing)
   static constexpr auto kDeclared = std::array{
       core::Setting{"layer", "", "", "",
                     "Balance each request (layer 7) or each connection (layer 4)."},
@@ -60,6 +62,7 @@ struct ProxySettings {
   core::LoadModel load_model(std::size_t) const {
     return {.service = requests.work.service_model()};
   }
+  core::Contract contract(const core::GroupContext& group) const;
 
  private:
   // It only forwards requests.
@@ -92,8 +95,8 @@ class Proxy {
     }
   };
   // It does not track who cached the values it forwarded, so it drops invalidations.
-  using Messages =
-      core::Types<Request, Reply, Probe, ProbeReply, partitioning::Table, Invalidate, Instances>;
+  using Messages = WithUpstreamMessages<Request, Probe, Invalidate>;
+  using ConnectionSettings = serving::ConnectionSettings;
   using Requests = core::Types<Request>;
   using Timers = core::Types<QueueTimer, UpstreamTimer>;
   using Durable = core::NoDurableState;
@@ -109,48 +112,54 @@ class Proxy {
   Proxy(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const Request& m);
-  void on_message(Step& step, core::NodeId from, const Reply& m);
   void on_message(Step& step, core::NodeId from, const Probe& m);
-  void on_message(Step& step, core::NodeId from, const ProbeReply& m);
-  void on_message(Step&, core::NodeId, const partitioning::Table& m) { upstream_.on_table(m); }
+  void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
+    upstreams_.on_message(step, from, m);
+    drain_upstream_results(step);
+  }
   void on_message(Step&, core::NodeId, const Invalidate&) {}
   void on_message(Step& step, core::NodeId from, const Instances& m);
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
+  void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
+                             std::string_view value) {
+    upstreams_.set(step, connection, setting, value);
+    drain_upstream_results(step);
+  }
   std::string on_admin_command(Step& step, std::string_view words);
   Insides insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"proxy", 0}; }
 
   using Invariants = PathInvariants<Proxy>;
   const RequestQueue* request_queue() const { return &queue_; }
-  std::array<const UpstreamClient*, 1> upstreams() const { return {&upstream_}; }
+  const Upstreams& upstreams() const { return upstreams_; }
   OpenConnections connections() const { return connections_.count_by_backend(); }
   friend bool operator==(const Proxy&, const Proxy&) = default;
 
  private:
   // A backend's last logged state.
   struct BackendState {
-    core::NodeId id = core::kNobody;
     bool up = true, ejected = false, drained = false;
     friend bool operator==(const BackendState&, const BackendState&) = default;
   };
 
-  static UpstreamClient::Settings upstream_settings(const Settings& settings);
   void forward_request(Step& step, Ticket ticket);
   core::NodeId backend_for_connection(Step& step, const RequestQueue::OpenRequest& open_request);
   void drain_upstream_results(Step& step);
   void report_metrics(Step& step);
   void expire_connections(Step& step);
   void log_backend_changes(Step& step);
+  void log_backend_change(Step& step, const balancing::Pool& pool, core::NodeId backend);
+  void close_connections_to(Step& step, core::NodeId backend);
 
   core::NodeNames names_;
   Settings settings_;
   RequestQueue queue_;
-  UpstreamClient upstream_;
+  Upstreams upstreams_;
   balancing::ConnectionTable connections_;
-  std::vector<BackendState> backend_states_;  // One per backend.
-  std::uint64_t ejections_ = 0;               // Ejections counted so far.
+  std::map<core::NodeId, BackendState> backend_states_;
+  std::uint64_t ejections_ = 0;  // Ejections counted so far.
   Insides shown_;
 };
 

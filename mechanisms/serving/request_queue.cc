@@ -57,6 +57,11 @@ void RequestQueue::on_request(Step& step, core::NodeId from, const Request& requ
   admit(step, ticket);
 }
 
+void RequestQueue::send_reply(Step& step, core::NodeId to, Reply reply) {
+  if (to == core::kNobody) own_replies_.push_back(std::move(reply));
+  else step.send(to, reply);
+}
+
 void RequestQueue::admit(Step& step, Ticket ticket) {
   OpenRequest& open_request = open_.at(ticket);
   if (settings_.adaptive_limit) {
@@ -144,7 +149,7 @@ void RequestQueue::refuse(Step& step, Ticket ticket, Status why, core::Duration 
   reply.id = open_request.request.id;
   reply.status = why;
   reply.retry_after = retry_after;
-  step.send(open_request.from, std::move(reply));
+  send_reply(step, open_request.from, std::move(reply));
   open_.erase(ticket);
 }
 
@@ -183,7 +188,7 @@ void RequestQueue::answer(Step& step, Ticket ticket, Reply reply) {
   }
   const bool working = open_request.working;
   release_limit(step, open_request, false);
-  step.send(open_request.from, std::move(reply));
+  send_reply(step, open_request.from, std::move(reply));
   open_.erase(it);
   if (working) dispatch_next(step, workers_.release(step.now));
 }

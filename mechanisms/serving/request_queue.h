@@ -144,6 +144,7 @@ class RequestQueue {
   void start(Step& step);
   void set(Step& step, const Settings& settings);
 
+  // `from` is kNobody for the node's own, such as a message of a topic: see take_own_replies().
   void on_request(Step& step, core::NodeId from, const Request& request);
   // `reachable`: whether the node's upstreams are reachable.
   void on_probe(Step& step, core::NodeId from, const Probe& probe, bool reachable);
@@ -159,6 +160,7 @@ class RequestQueue {
   void release_worker(Step& step, Ticket ticket);
   // Answers the request and frees its worker. Fills in the ID of `reply`.
   void answer(Step& step, Ticket ticket, Reply reply);
+  std::vector<Reply> take_own_replies() { return std::exchange(own_replies_, {}); }
   // QueueTimer::measure.
   void report_metrics(Step& step);
 
@@ -179,6 +181,7 @@ class RequestQueue {
  private:
   static constexpr core::Duration kMeasured = std::chrono::milliseconds(100);
 
+  void send_reply(Step& step, core::NodeId to, Reply reply);
   void admit(Step& step, Ticket ticket);
   void enqueue(Step& step, Ticket ticket);
   void send_probe_reply(Step& step, core::NodeId to, std::uint64_t probe, bool healthy) const;
@@ -193,6 +196,7 @@ class RequestQueue {
   resilience::ConcurrencyLimit adaptive_;
   std::map<Ticket, OpenRequest> open_;
   DuplicateFilter copies_;
+  std::vector<Reply> own_replies_;
   Ticket last_ = 0;
   core::Duration worked_{};  // Total worker busy time at the last measurement.
   core::Time measured_{};    // The time of that measurement.

@@ -4,18 +4,12 @@
 #include <utility>
 
 #include "mechanisms/core/check.h"
-#include "mechanisms/core/text.h"
 #include "mechanisms/serving/operations.h"
-#include "mechanisms/traffic/clients/clients.h"
 
 namespace serving {
 namespace {
 
-Reply local_reply(Status status) {
-  Reply reply;
-  reply.status = status;
-  return reply;
-}
+constexpr std::string_view kBulkheadFull = "is not called: its bulkhead is full";
 
 // Whether a reply counts as a failure of its sender, as a breaker sees it.
 bool is_failure(Status status) {
@@ -33,6 +27,7 @@ bool is_failure(Status status) {
     case Status::conflict:
     case Status::mismatch:
     case Status::unsupported:
+    case Status::aborted:
       return false;
   }
   return false;
@@ -40,6 +35,30 @@ bool is_failure(Status status) {
 
 bool is_final(Status status) {
   return is_answered(status) || status == Status::conflict || status == Status::unsupported;
+}
+
+// What a reply says about its sender, if it gives no reason.
+std::string_view describe_failure(Status status) {
+  switch (status) {
+    case Status::overloaded:
+      return "is overloaded and rejects requests";
+    case Status::limited:
+      return "rejects requests over its rate limit";
+    case Status::late:
+      return "is overloaded, and requests expire in its queue";
+    case Status::timed_out:
+      return "does not answer in time";
+    case Status::moved:
+      return "has no node that serves the key";
+    case Status::unavailable:
+      return "is unavailable";
+    case Status::aborted:
+      return "aborts transactions that conflict";
+    case Status::unsupported:
+      return "does not support the request";
+    default:
+      return "answers with errors";
+  }
 }
 
 bool is_salted(const UpstreamClient::Settings& settings, const Request& request) {
@@ -60,11 +79,12 @@ balancing::OutlierDetector::Settings outlier_settings(const UpstreamClient::Sett
 
 }  // namespace
 
-UpstreamClient::UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics,
-                               std::vector<core::NodeId> targets, const Settings& settings)
+UpstreamClient::UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics, Callee callee,
+                               const Settings& settings)
     : number_(number),
       metrics_(&metrics),
-      targets_(std::move(targets)),
+      callee_(std::move(callee)),
+      targets_(uses_library() ? callee_.libraries : callee_.nodes),
       settings_(settings),
       pool_(settings.pool, settings.balance, settings.health, outlier_settings(settings)),
       budget_(settings.budget),
@@ -128,8 +148,25 @@ void UpstreamClient::set(Step& step, const Settings& settings) {
 
 // --- Calls.
 
+Reply UpstreamClient::failure(Status status, std::string_view clause) const {
+  return make_reply(status, "`" + callee_.name + "` " + std::string(clause));
+}
+
+std::string UpstreamClient::reason_for(const Reply& reply) const {
+  return reply.reason.empty() ? failure(reply.status, describe_failure(reply.status)).reason
+                              : reply.reason;
+}
+
 void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<core::Time> until,
                           core::NodeId over) {
+  const auto is_elsewhere = [&](const std::string& key) {
+    return library_of(key) != library_of(request.key);
+  };
+  if (callee_.libraries.size() > 1 && std::ranges::any_of(keys_of(request), is_elsewhere)) {
+    Reply refusal = failure(Status::unsupported, "cannot run a transaction over several shards");
+    refusal.value = clients::kSpansShards;
+    return ended_.push_back({.tag = tag, .reply = std::move(refusal)});
+  }
   if (settings_.route == RoutingMode::table && request.function == Function::scan)
     return scatter(step, tag, request, until);
   if (settings_.route == RoutingMode::table && is_salted(settings_, request))
@@ -139,7 +176,7 @@ void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<co
 }
 
 void UpstreamClient::begin(Step& step, Call call) {
-  step.count(metrics_->calls);
+  sample(step, metrics_->calls);
   budget_.on_request(step.now);
   const std::optional<core::Time> until = call.until;
   const auto [it, fresh] = calls_.emplace(next_id(), std::move(call));
@@ -150,8 +187,8 @@ void UpstreamClient::begin(Step& step, Call call) {
       it->second.inside = true;
       return start_attempt(step, it);
     case resilience::Bulkhead::Admission::rejected:
-      step.count(metrics_->kept_back);
-      return end(step, it, local_reply(Status::unavailable), core::kNobody);
+      sample(step, metrics_->kept_back);
+      return end(step, it, failure(Status::unavailable, kBulkheadFull), core::kNobody);
     case resilience::Bulkhead::Admission::waits: {
       std::optional<core::Duration> wait;
       if (settings_.bulkhead.by == resilience::BulkheadType::semaphore)
@@ -181,6 +218,7 @@ resilience::Breaker* UpstreamClient::breaker_of(core::NodeId target) {
 
 core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
+  if (uses_library()) return library_of(call.request.key);
   if (settings_.route == RoutingMode::balance) {
     // A hedged attempt goes to a different target.
     std::vector<core::NodeId> but;
@@ -248,23 +286,30 @@ core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
 void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
   Call& call = it->second;
   if (call.until && step.now >= *call.until)
-    return end(step, it, local_reply(Status::late), core::kNobody);
+    return end(step, it, failure(Status::late, "is not called: the deadline has passed"),
+               core::kNobody);
   const core::NodeId target = choose_target(step, call);
   if (target == core::kNobody)
-    return on_attempt_failed(step, it, local_reply(Status::unavailable), core::kNobody);
-  Attempt one{it->first,
-              target,
-              step.now,
-              {},
-              call.over == core::kNobody && settings_.route == RoutingMode::balance,
-              call.request.within};
+    return on_attempt_failed(
+        step, it,
+        failure(Status::unavailable, "has no node that is healthy and has its breaker closed"),
+        core::kNobody);
+  Attempt one{
+      it->first,
+      target,
+      step.now,
+      {},
+      call.over == core::kNobody && !uses_library() && settings_.route == RoutingMode::balance,
+      call.request.within};
   if (resilience::Breaker* breaker = breaker_of(target)) {
     const auto pass = breaker->try_acquire(step.now);
     report_metrics(step);
     if (!pass) {
-      step.count(metrics_->kept_back);
+      sample(step, metrics_->kept_back);
       if (one.picked) pool_.end(step.now, target, false);
-      return on_attempt_failed(step, it, local_reply(Status::unavailable), core::kNobody);
+      return on_attempt_failed(
+          step, it, failure(Status::unavailable, "is not called: its circuit breaker is open"),
+          core::kNobody);
     }
     one.pass = *pass;
   }
@@ -278,15 +323,16 @@ void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
   attempts_.emplace(id, one);
   ++open_attempts_[target];
   step.set_timer(UpstreamTimer::attempt, id, patience);
-  step.send(target, call.request);
+  if (uses_library()) step.send(target, to_library_call(call.request, patience));
+  else step.send(target, call.request);
   // Hedge only requests that are safe to run twice.
-  if (call.made == 1 && !is_write(call.request.function))
+  if (call.made == 1 && call.over == core::kNobody && !is_write(call.request.function))
     if (const auto after = hedging_.on_request(step.now))
       step.set_timer(UpstreamTimer::hedge, it->first, *after);
 }
 
 UpstreamClient::Attempt UpstreamClient::close_attempt(Step& step, std::uint64_t id,
-                                                      std::optional<bool> failure) {
+                                                      std::optional<bool> failed) {
   const auto it = attempts_.find(id);
   const Attempt one = it->second;
   attempts_.erase(it);
@@ -294,13 +340,13 @@ UpstreamClient::Attempt UpstreamClient::close_attempt(Step& step, std::uint64_t 
   step.cancel_timer(UpstreamTimer::attempt, id);
   Call& call = calls_.at(one.call);
   std::erase(call.attempts, id);
-  const bool silent = failure == true && step.now - one.began >= settings_.timeout;
-  if (one.picked && !(silent && settings_.flaws.forget_in_flight))
-    pool_.end(step.now, one.target, failure.value_or(false));
-  else if (call.over != core::kNobody && failure)
-    pool_.record(step.now, one.target, *failure);  // Its connection stays open.
+  const bool silent = failed == true && step.now - one.began >= settings_.timeout;
+  if (one.picked && !(silent && flaws_.forget_in_flight))
+    pool_.end(step.now, one.target, failed.value_or(false));
+  else if (call.over != core::kNobody && failed)
+    pool_.record(step.now, one.target, *failed);  // Its connection stays open.
   if (resilience::Breaker* const breaker = breaker_of(one.target)) {
-    if (failure) breaker->record(step.now, one.pass, *failure, step.now - one.began);
+    if (failed) breaker->record(step.now, one.pass, *failed, step.now - one.began);
     else breaker->release(one.pass);
   }
   report_metrics(step);
@@ -323,6 +369,10 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
     return;
   }
   const auto it = attempts_.find(reply.id);
+  if (it == attempts_.end() && is_failure(reply.status) && !uses_library()) {
+    late_reason_ = reason_for(reply);
+    late_reply_at_ = step.now;
+  }
   // Too late, or from the wrong node.
   if (it == attempts_.end() || it->second.target != from) return;
   const auto call = calls_.find(it->second.call);
@@ -337,6 +387,13 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
   if (is_final(reply.status)) return end(step, call, reply, from);
   if (reply.status == Status::moved) return on_redirect(step, call, reply, from);
   on_attempt_failed(step, call, reply, from);
+}
+
+void UpstreamClient::on_library_result(Step& step, core::NodeId from,
+                                       const interfaces::CallResult& result) {
+  Reply reply = to_reply(result);
+  if (!result.reason.empty()) reply.reason = failure(reply.status, result.reason).reason;
+  on_reply(step, from, reply);
 }
 
 void UpstreamClient::on_redirect(Step& step, Calls::iterator call, const Reply& reply,
@@ -359,16 +416,18 @@ void UpstreamClient::on_attempt_failed(Step& step, Calls::iterator it, const Rep
                                        core::NodeId from) {
   Call& call = it->second;
   if (!call.attempts.empty()) return;  // Another attempt is still open.
+  // A proxy that sees only connections cannot repeat a request.
+  if (call.over != core::kNobody) return end(step, it, reply, from);
   std::optional<core::Duration> wait = call.backoff.next(*step.rng);
   if (!wait) return end(step, it, reply, from);
   *wait = std::max(*wait, reply.retry_after);
   if (call.until && step.now + *wait >= *call.until) return end(step, it, reply, from);
-  if (!budget_.try_retry(step.now) && !settings_.flaws.retry_without_budget) {
-    step.count(metrics_->kept_back);
+  if (!budget_.try_retry(step.now) && !flaws_.retry_without_budget) {
+    sample(step, metrics_->kept_back);
     return end(step, it, reply, from);
   }
   ++retried_;
-  step.count(metrics_->retries);
+  sample(step, metrics_->retries);
   step.set_timer(UpstreamTimer::retry, it->first, *wait);
 }
 
@@ -382,8 +441,10 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
   // One part's shard sequence number is not comparable with the others'.
   if (call.stamp != 0) reply.version = call.stamp;
   if (is_answered(reply.status)) {
-    step.count(metrics_->answered);
-    step.timing(metrics_->latency, core::to_ms(step.now - call.began));
+    sample(step, metrics_->answered);
+    sample(step, metrics_->latency, core::to_ms(step.now - call.began));
+  } else {
+    reply.reason = reason_for(reply);
   }
   const Call done = std::move(call);
   calls_.erase(it);
@@ -417,16 +478,18 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       const Attempt one = close_attempt(step, timer.key, true);
       budget_.on_failure();
       if (!is_write(of->second.request.function)) hedging_.on_answer(step.now - one.began);
-      step.count(metrics_->timeouts);
+      sample(step, metrics_->timeouts);
       of->second.uncertain = true;
       // A silent node may have handed off its shards and died, leaving no node to redirect us.
       if (settings_.route == RoutingMode::table) request_table(step);
-      return on_attempt_failed(step, of, local_reply(Status::timed_out), target);
+      const bool is_explained = step.now - late_reply_at_ < settings_.timeout;
+      return on_attempt_failed(
+          step, of, make_reply(Status::timed_out, is_explained ? late_reason_ : ""), target);
     }
     case UpstreamTimer::room:
       if (call == calls_.end() || !bulkhead_.abandon(timer.key)) return;
-      step.count(metrics_->kept_back);
-      return end(step, call, local_reply(Status::unavailable), core::kNobody);
+      sample(step, metrics_->kept_back);
+      return end(step, call, failure(Status::unavailable, kBulkheadFull), core::kNobody);
     case UpstreamTimer::retry:
       if (call != calls_.end()) start_attempt(step, call);
       return;
@@ -434,7 +497,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       if (call == calls_.end() || call->second.attempts.size() != 1 ||
           !hedging_.try_hedge(step.now))
         return;
-      step.count(metrics_->hedges);
+      sample(step, metrics_->hedges);
       return start_attempt(step, call);
     case UpstreamTimer::probe:
       return probe(step, core::NodeId(timer.key & 0xffffffffu));
@@ -453,94 +516,6 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       return finish_scatter(step, timer.key);
     }
   }
-}
-
-// --- Targets.
-
-void UpstreamClient::request_table(Step& step) {
-  if (!targets_.empty()) step.send(targets_[step.rng->below(targets_.size())], AskTable{});
-}
-
-std::string UpstreamClient::run_admin_command(Step& step, std::string_view line,
-                                              const core::NodeNames& names,
-                                              std::span<UpstreamClient* const> upstreams) {
-  const auto words = core::split_words(line);
-  const bool weighing = words.size() == 3 && words[0] == "weigh";
-  if (!weighing &&
-      !(words.size() == 2 && (words[0] == "drain" || words[0] == "maint" || words[0] == "ready")))
-    return clients::format_expected_commands(kAdminCommands);
-  const core::NodeId target = names.find(words[1]);
-  std::string why = "`" + words[1] + "` is not an upstream of this node";
-  for (UpstreamClient* const upstream : upstreams)
-    if (std::find(upstream->targets_.begin(), upstream->targets_.end(), target) !=
-        upstream->targets_.end())
-      why = upstream->run_admin_command(step, words[0], target, weighing ? words[2] : "");
-  return why;
-}
-
-std::string UpstreamClient::run_admin_command(Step& step, std::string_view verb,
-                                              core::NodeId target, std::string_view text) {
-  double weight = 0;
-  balancing::AdminState state{};
-  if (core::parse(verb, state)) {
-    pool_.set_state(step.now, target, state);
-  } else {
-    if (!core::parse(text, weight) || !(weight >= 0.001 && weight <= 1000))
-      return "the weight must be a number from 0.001 to 1000";
-    pool_.set_weight(step.now, target, weight);
-  }
-  report_metrics(step);
-  return "";
-}
-
-void UpstreamClient::schedule_probes(Step& step) {
-  probes_.clear();
-  for (std::size_t i = 0; i < targets_.size(); ++i) {
-    const std::uint64_t key = make_id(targets_[i]);
-    step.cancel_timer(UpstreamTimer::probe, key);
-    // Stagger the checks.
-    if (settings_.health_checks)
-      step.set_timer(
-          UpstreamTimer::probe, key,
-          settings_.health.interval * static_cast<int>(i) / static_cast<int>(targets_.size()));
-  }
-}
-
-void UpstreamClient::probe(Step& step, core::NodeId target) {
-  if (!settings_.health_checks) return;
-  step.set_timer(UpstreamTimer::probe, make_id(target), settings_.health.interval);
-  if (pool_.state(target) == balancing::AdminState::maint) return;
-  const std::uint64_t id = next_id();
-  probes_[id] = target;
-  step.send(target, Probe{id});
-  step.set_timer(UpstreamTimer::silence, id, settings_.health.timeout);
-}
-
-void UpstreamClient::on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply) {
-  const auto it = probes_.find(reply.id);
-  if (it == probes_.end() || it->second != from) return;
-  probes_.erase(it);
-  step.cancel_timer(UpstreamTimer::silence, reply.id);
-  pool_.on_check(step.now, from, reply.healthy);
-  report_metrics(step);
-}
-
-void UpstreamClient::advance(Step& step) {
-  pool_.advance(step.now);
-  for (auto& [target, breaker] : breakers_) breaker.advance(step.now);
-  report_metrics(step);
-}
-
-bool UpstreamClient::reachable(core::Time now) {
-  // Let open breakers turn half open here. A node that is considered unhealthy gets no requests, so
-  // nothing else would notice that its upstreams have recovered.
-  for (auto& [target, breaker] : breakers_) breaker.advance(now);
-  pool_.advance(now);
-  return std::any_of(targets_.begin(), targets_.end(), [&](core::NodeId target) {
-    const auto* breaker = breaker_of(target);
-    return pool_.is_available(target) &&
-           (breaker == nullptr || breaker->state() != resilience::BreakerState::open);
-  });
 }
 
 UpstreamClient::ExpectedCounts UpstreamClient::recount_in_flight() const {

@@ -1,5 +1,5 @@
 // A node's outbound calls: target selection, timeouts, retries, and when not to call at all. There
-// is one per upstream group, so a service that uses a cache and a store has two.
+// is one for each connection (upstreams.h).
 //
 // A call makes one or more attempts at one or more targets, until one is answered or there is
 // nothing left to try:
@@ -12,7 +12,8 @@
 // scattered to every shard it covers and gathered until all have answered or the deadline passes
 // (partitioning/scatter.h); the reply names any missing shards. Reads may also go to a shard's
 // replicas, though only the owner has the newest data (shards/read_replicas.h), and hot keys may be
-// salted (partitioning/salt.h).
+// salted (partitioning/salt.h). A callee with a client library (interfaces/call.h) is reached through
+// that, which then is the only target, or one for each shard.
 //
 // Guarantees
 //   1. Every call ends in exactly one Result.
@@ -27,6 +28,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/interfaces/call.h"
 #include "mechanisms/serving/messages.h"
 #include "mechanisms/serving/upstream_insides.h"
 #include "mechanisms/serving/upstream_metrics.h"
@@ -59,11 +61,12 @@ class UpstreamClient {
   };
 
   // `number` (0 to 255) distinguishes a node's upstreams. `metrics` must be a constant.
-  UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics,
-                 std::vector<core::NodeId> targets, const Settings& settings);
+  UpstreamClient(std::uint8_t number, const UpstreamMetrics& metrics, Callee callee,
+                 const Settings& settings);
 
   void start(Step& step);
   void set(Step& step, const Settings& settings);
+  void set_flaws(const ConnectionFlaws& flaws) { flaws_ = flaws; }
 
   // Fills in the request's id, patience, attempt and epoch. `until`: the deadline. `over`: a
   // connection's fixed target, or kNobody to pick one for this call.
@@ -74,13 +77,14 @@ class UpstreamClient {
   core::NodeId open_connection(Step& step, const Request& first);
   void close_connection(core::Time now, core::NodeId target) { pool_.end(now, target, false); }
   void on_reply(Step& step, core::NodeId from, const Reply& reply);
+  void on_library_result(Step& step, core::NodeId from, const interfaces::CallResult& result);
   void on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply);
   void on_timer(Step& step, Timer timer);
   // Returns the next finished call. After each of the methods above, call it until it returns
   // nothing.
   std::optional<Result> take_result();
   void on_table(const partitioning::Table& newer) { table_.merge_newer(newer); }
-  // The targets are a registry that lists the real ones: see upstream_discovery.cc.
+  // The targets are a registry that lists the real ones: see upstream_targets.cc.
   void on_instances(Step& step, core::NodeId from, const Instances& instances);
   // Runs one of kAdminCommands on each upstream that has the named target. Returns an error, or an
   // empty string.
@@ -178,9 +182,9 @@ class UpstreamClient {
   void on_attempt_failed(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
   void on_redirect(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
   void end(Step& step, Calls::iterator call, Reply reply, core::NodeId from);
-  // Ends an attempt and updates its target and breaker. An empty `failure` says nothing about the
+  // Ends an attempt and updates its target and breaker. An empty `failed` says nothing about the
   // target's health.
-  Attempt close_attempt(Step& step, std::uint64_t id, std::optional<bool> failure);
+  Attempt close_attempt(Step& step, std::uint64_t id, std::optional<bool> failed);
   void abandon_attempt(Step& step, std::uint64_t id);
   void leave_bulkhead(Step& step);
   core::NodeId choose_target(Step& step, Call& call);
@@ -196,11 +200,20 @@ class UpstreamClient {
                                 std::string_view weight);
   resilience::Breaker* breaker_of(core::NodeId target);
   void report_metrics(Step& step) const;
+  void sample(Step& step, const core::Metric& metric, double value = 1) const;
+  bool uses_library() const { return !callee_.libraries.empty(); }
+  core::NodeId library_of(std::string_view key) const;
+  core::NodeId shown_node(core::NodeId target) const;
+  // "`payment` is overloaded", for `clause` "is overloaded".
+  Reply failure(Status status, std::string_view clause) const;
+  std::string reason_for(const Reply& reply) const;
 
   std::uint8_t number_;
   const UpstreamMetrics* metrics_;
+  Callee callee_;
   std::vector<core::NodeId> targets_;
   Settings settings_;
+  ConnectionFlaws flaws_;
   balancing::Pool pool_;
   resilience::RetryBudget budget_;
   std::uint64_t retried_ = 0;
@@ -218,6 +231,10 @@ class UpstreamClient {
   // cut off the tail, lower its own threshold and hedge more and more.
   std::map<std::uint64_t, core::Time> orphans_;
   std::map<std::uint64_t, core::NodeId> probes_;  // Unanswered probes.
+  // A callee that waits in vain for another can say so only after our own timeout. Its last such
+  // reply explains the next timeouts.
+  std::string late_reason_;
+  core::Time late_reply_at_{};
   std::deque<Result> ended_;
   std::uint64_t last_ = 0;
   std::uint64_t turn_ = 0;  // Round-robin counter for reads over owner and replicas.

@@ -11,18 +11,26 @@ resilience::BreakerState UpstreamClient::breaker_state() const {
   return most;
 }
 
+// A library is drawn as the middle node of its shard.
+core::NodeId UpstreamClient::shown_node(core::NodeId target) const {
+  if (!uses_library()) return target;
+  const std::size_t size = callee_.nodes.size() / callee_.libraries.size();
+  return callee_.nodes[(target - callee_.libraries.front()) * size + size / 2];
+}
+
 void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerView>& breakers,
                                     UpstreamInsides& all) {
   if (targets_.empty()) return;
   // A guard for all targets is drawn on the path to the middle one.
-  const core::NodeId middle = targets_[targets_.size() / 2];
+  const core::NodeId middle = shown_node(targets_[targets_.size() / 2]);
   for (auto& [of, breaker] : breakers_) {
     const bool each = of != core::kNobody;
     const auto recent = breaker.recent_counts(now);
-    all.results.push_back({each ? of : middle, !each, recent.calls, recent.failed, recent.slow,
+    all.results.push_back({each ? shown_node(of) : middle, !each, recent.calls, recent.failed,
+                           recent.slow,
                            static_cast<std::uint32_t>(breaker.settings().failure_rate)});
     if (breaker.state() != resilience::BreakerState::closed)
-      breakers.push_back({each ? of : middle, breaker.state(), !each});
+      breakers.push_back({each ? shown_node(of) : middle, breaker.state(), !each});
   }
   if (settings_.use_bulkhead)
     all.gates.push_back({middle, bulkhead_.active_calls(), bulkhead_.capacity(),
@@ -39,13 +47,21 @@ void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerVie
       all.owners.nodes.push_back(target);
 }
 
+void UpstreamClient::sample(Step& step, const core::Metric& metric, double value) const {
+  step.as(callee_.metrics_part, [&] {
+    if (metric.kind == core::Metric::Kind::counter) step.count(metric, value);
+    else if (metric.kind == core::Metric::Kind::gauge) step.gauge(metric, value);
+    else step.timing(metric, value);
+  });
+}
+
 void UpstreamClient::report_metrics(Step& step) const {
   if (settings_.breakers != BreakerScope::off)
-    step.gauge(metrics_->breaker, static_cast<double>(breaker_state()));
+    sample(step, metrics_->breaker, static_cast<double>(breaker_state()));
   if (!settings_.health_checks && !settings_.outlier_detection) return;
   const auto fit = std::count_if(targets_.begin(), targets_.end(),
                                  [&](core::NodeId id) { return pool_.is_available(id); });
-  step.gauge(metrics_->healthy, static_cast<double>(fit));
+  sample(step, metrics_->healthy, static_cast<double>(fit));
 }
 
 }  // namespace serving

@@ -35,17 +35,32 @@ constexpr auto names(HashBy) {
   return std::array<std::string_view, 3>{"key", "user", "connection"};
 }
 
-// Known bugs, each read at exactly one `if`.
+// Known bugs, each read at exactly one `if`. They are in a node's code, so in all its connections.
 struct ConnectionFlaws {
+  bool unlimited_ejection{};
+  bool half_open_unlimited{};
+  bool count_rejections{};
   bool retry_without_budget{};
   bool forget_in_flight{};
-  FIELDS(ConnectionFlaws, retry_without_budget, forget_in_flight)
+  FIELDS(ConnectionFlaws, unlimited_ejection, half_open_unlimited, count_rejections,
+         retry_without_budget, forget_in_flight)
   static constexpr auto kDeclared = std::array{
+      balancing::OutlierDetector::Flaws::kDeclared[0], resilience::Breaker::Flaws::kDeclared[0],
+      resilience::Breaker::Flaws::kDeclared[1],
       core::Setting{"retry_without_budget", "", "", "",
                     "Calls are retried even when the retry budget is exhausted."},
       core::Setting{
           "forget_in_flight", "", "", "",
           "Timed-out attempts stay counted as open, so their target looks busier and busier."}};
+};
+
+// The group that an UpstreamClient calls.
+struct Callee {
+  std::string name{};
+  std::vector<core::NodeId> nodes{};
+  std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
+  std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
+  friend bool operator==(const Callee&, const Callee&) = default;
 };
 
 struct ConnectionSettings {
@@ -70,10 +85,14 @@ struct ConnectionSettings {
   resilience::Hedging::Settings hedge;
   partitioning::ScatterSettings scatter;
   partitioning::SaltSettings salt;
-  ConnectionFlaws flaws;
   FIELDS(ConnectionSettings, timeout, pass_deadline, min_ttl, route, read_from, hash_by,
          health_checks, outlier_detection, breakers, use_bulkhead, balance, pool, health, outliers,
-         retry, budget, breaker, bulkhead, hedge, scatter, salt, flaws)
+         retry, budget, breaker, bulkhead, hedge, scatter, salt)
+  // Those that choose among the callee's nodes, which a client library does itself.
+  static constexpr std::array<std::string_view, 13> kRouting{
+      "pass_deadline", "min_ttl",           "route",   "read_from", "hash_by",
+      "health_checks", "outlier_detection", "balance", "pool",      "health",
+      "outliers",      "scatter",           "salt"};
   static constexpr auto kDeclared = std::array{
       core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt."},
       core::Setting{"pass_deadline", "", "", "",

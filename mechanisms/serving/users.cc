@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/serving/unused_lease.h"
 
 namespace serving {
 namespace {
@@ -30,7 +31,61 @@ core::Function function_of(workload::OperationType action) {
   return action == OperationType::remove ? core::Function::del : core::Function::get;
 }
 
+// The store operations that the mix can draw.
+core::Operations operations_of(const workload::MixSettings& mix) {
+  using workload::MixPreset;
+  core::Operations used{Function::get, Function::put};
+  const bool own = mix.mix == MixPreset::own;
+  if (own && mix.appends > 0) used.insert(Function::append);
+  if (own && mix.deletes > 0) used.insert(Function::del);
+  if (own && mix.cas > 0) used = used | core::Operations{Function::cas, Function::create};
+  if (own ? mix.scans > 0 : mix.mix == MixPreset::ycsb_e) used.insert(Function::scan);
+  if (mix.counters > 0) used.insert(Function::add);
+  if (mix.sets > 0) used.insert(Function::insert);
+  if (mix.transactions > 0) used.insert(Function::txn);
+  return used;
+}
+
+std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
+  const std::vector<std::string> served = request_names(offer);
+  for (const auto& [name, weight] : settings.request)
+    if (std::ranges::count(served, name) == 0) {
+      const std::string near = core::closest_match(name, served);
+      return "nothing that it is connected to serves `" + name + "`" +
+             (near.empty() ? "" : ", did you mean `" + near + "`?");
+    }
+  if (!served.empty() &&
+      std::ranges::none_of(served, [&](const auto& name) { return settings.weight_of(name) > 0; }))
+    return "every request has the weight 0";
+  if (!offer.is_store()) return "";
+  const core::Operations wanted = operations_of(settings.mix);
+  core::Operations missing;
+  for (std::size_t i = 0; i < names(Function{}).size(); ++i)
+    if (const auto function = static_cast<Function>(i);
+        wanted.contains(function) && !offer.operations.contains(function))
+      missing.insert(function);
+  if (missing.empty()) return "";
+  return "its mix needs " + missing.to_text() + ", but the store has only " +
+         (offer.operations & core::kStoreOperations).to_text();
+}
+
 }  // namespace
+
+core::Contract UsersSettings::contract(const core::GroupContext& group) const {
+  core::Contract result = routing.forwarding_contract(group);
+  if (result.error.empty()) result.error = mix_error(*this, result.offer);
+  if (const auto served = request_names(result.offer); served.size() > 1)
+    for (const std::string& name : served)
+      result.default_entries.emplace_back("request." + name, "1");
+  for (const core::Connection& connection : group.connections)
+    if (connection.offer.is_topic() && !connection.offer.has_one_topic)
+      result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
+  if (own.on)
+    revoke_guarantee(result.offer, core::Property::linearizable,
+                     "`" + group.name + "` cache what they read");
+  result.offer = {.guarantees = std::move(result.offer.guarantees)};  // Nobody calls users.
+  return result;
+}
 
 // --- The protocol.
 
@@ -38,22 +93,38 @@ UsersProtocol::UsersProtocol(const core::Roster& roster, const Settings& s)
     : settings(s),
       id_(roster.self),
       load_(make_load(s)),
-      upstream_(0, kUpstream, roster.servers(), s.call),
+      upstreams_(roster, {.one_pool = s.routing.one_pool, .flaws = s.routing.flaws}),
+      offer_(s.routing.forwarding_contract({.name = "", .connections = roster.upstream}).offer),
+      request_names_(request_names(offer_)),
       local_cache_(s.own.read, s.own.keep),
-      keys_(s.keys) {}
+      keys_(s.keys) {
+  if (request_names_.empty()) request_names_.emplace_back(core::kStoreRequests);
+}
 
 void UsersProtocol::set(Step& step, const Settings& now) {
   if (now.keys != settings.keys) keys_ = workload::KeyGenerator(now.keys);
   settings = now;
   load_ = make_load(now);
-  upstream_.set(step, settings.call);
+  upstreams_.set_flaws(step, settings.routing.flaws);
   local_cache_.reconfigure(settings.own.read, settings.own.keep, step.now);
   if (!settings.own.on) local_cache_.clear();
 }
 
-clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
-                                         clients::OperationGenerator& source, Session& session,
-                                         std::uint64_t life) {
+const std::string& UsersProtocol::draw_request_name(core::Rng& rng) const {
+  if (request_names_.size() == 1) return request_names_[0];
+  double total = 0;
+  for (const std::string& name : request_names_) total += settings.weight_of(name);
+  double left = rng.uniform01() * total;
+  for (const std::string& name : request_names_) {
+    left -= settings.weight_of(name);
+    if (left < 0) return name;
+  }
+  return request_names_.back();
+}
+
+clients::KvOperation UsersProtocol::draw_store_operation(Step& step,
+                                                         clients::OperationGenerator& source,
+                                                         Session& session, std::uint64_t life) {
   using workload::OperationType;
   core::Rng& rng = *step.rng;
   const workload::MixSettings& mix = settings.mix;
@@ -76,6 +147,22 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
     wants = source.make_operation(rng, function, std::move(key), life, settings.value_bytes);
     if (action == OperationType::scan) wants.value = wants.key + "~";
   }
+  return wants;
+}
+
+clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
+                                         clients::OperationGenerator& source, Session& session,
+                                         std::uint64_t life) {
+  core::Rng& rng = *step.rng;
+  clients::KvOperation wants;
+  if (const std::string& name = draw_request_name(rng); name == core::kStoreRequests) {
+    wants = draw_store_operation(step, source, session, life);
+  } else {
+    wants.function = Function::call;
+    wants.endpoint = name;
+    wants.key = keys_.pick(rng);
+    wants.value = source.value(life, settings.value_bytes);
+  }
   session.own.user = rng.below(settings.users) + 1;
   const double at = rng.uniform01();
   if (at < settings.critical_share)
@@ -87,9 +174,28 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
 
 std::optional<std::string> UsersProtocol::parse_command(const std::vector<std::string>& words,
                                                         clients::KvOperation& into) const {
+  if (words.size() >= 2 && words.size() <= 4 && words[0] == "call") {
+    if (!offer_.has_endpoint(words[1]))
+      return "nothing that it is connected to has an endpoint `" + words[1] + "`";
+    into = {.function = Function::call,
+            .key = words.size() > 2 ? words[2] : keys_.name(0),
+            .value = words.size() > 3 ? words[3] : "1",
+            .expected = "",
+            .endpoint = words[1]};
+    return "";
+  }
   if (words.size() != 3 || words[0] != "scan") return std::nullopt;
   into = {core::Function::get, words[1], words[2], ""};
   return "";
+}
+
+bool UsersProtocol::supports(const clients::KvOperation& operation) const {
+  return is_valid_request(operation) && offer_.operations.contains(operation.function);
+}
+
+std::string UsersProtocol::recorded_value(const Session& session) {
+  return session.wants.function == Function::call ? session.wants.endpoint
+                                                  : ProtocolBase::recorded_value(session);
 }
 
 bool UsersProtocol::can_start_session(Step& step, const clients::OperationCounts& counts) {
@@ -117,6 +223,11 @@ void UsersProtocol::begin(Step& step, Session& session) {
 Request UsersProtocol::request(const Session& session) const {
   Request request = to_request(session.wants);
   if (is_scan(session.wants)) request.function = Function::scan;
+  // In the history it stays a call: the checkers of messages need offsets, which users never see.
+  if (request.endpoint == kPublishRequests) {
+    request.function = Function::send;
+    request.endpoint = kDefaultTopic;
+  }
   request.operation = session.operation;
   request.criticality = session.own.criticality;
   // Different user groups are different people and share no connections.
@@ -141,7 +252,13 @@ void UsersProtocol::send(Step& step, Session& session) {
       return;
     }
   }
-  upstream_.call(step, session.slot, std::move(asked), step.now + settings.deadline);
+  const auto connection =
+      settings.routing.connection_for(request_name(asked), upstreams_.connections());
+  if (!connection) {
+    hit_.emplace(session.slot, unsupported_reply("no connection serves this request"));
+    return;
+  }
+  upstreams_[*connection].call(step, session.slot, std::move(asked), step.now + settings.deadline);
 }
 
 // Cache what was read. Anything that was or may have been written is dropped, so the next read
@@ -155,7 +272,7 @@ void UsersProtocol::keep(Step& step, const Session& session, const Reply& reply)
   }
   const std::string& key = session.wants.key;
   if (session.own.lease == 0) return;
-  if (reply.status == Status::ok)
+  if (reply.status == Status::ok && reply.siblings.empty())
     local_cache_.fill(key, session.own.lease, reply.value, reply.version, step.now - session.began,
                       step.now, *step.rng, reply.age);
   else local_cache_.fail_fetch(key, session.own.lease);
@@ -170,7 +287,7 @@ void UsersProtocol::count(Step& step, core::Outcome outcome) {
 }
 
 void UsersProtocol::record_staleness(Step& step, const Session& session, const Reply& reply) {
-  if (is_scan(session.wants) || session.wants.function == core::Function::txn) return;
+  if (is_scan(session.wants) || session.wants.function >= core::Function::txn) return;
   const bool reads = session.wants.function == core::Function::get;
   if (reads) step.timing(kAge, core::to_ms(reply.age));
   if (reply.version == 0 || reply.status == Status::mismatch) return;
@@ -183,7 +300,7 @@ void UsersProtocol::record_staleness(Step& step, const Session& session, const R
 // --- The node.
 
 void Users::start(Step& step) {
-  protocol_.upstream_.start(step);
+  protocol_.upstreams_.start(step);
   on_settings(step, protocol_.settings);
 }
 
@@ -196,7 +313,8 @@ void Users::on_settings(Step& step, const Settings& settings) {
 void Users::drain_upstream_results(Step& step) {
   if (const auto hit = std::exchange(protocol_.hit_, std::nullopt))
     finish(step, hit->first, hit->second);
-  while (const auto result = protocol_.upstream_.take_result()) {
+  while (const auto result = protocol_.upstreams_.take_result()) {
+    return_unused_lease(step, sessions_.at(result->tag).wants.key, *result);
     protocol_.keep(step, sessions_.at(result->tag), result->reply);
     finish(step, result->tag, result->reply);
   }
@@ -222,11 +340,6 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply) {
   begin(step, slot, std::move(write));
 }
 
-void Users::on_message(Step& step, core::NodeId from, const Reply& m) {
-  protocol_.upstream_.on_reply(step, from, m);
-  drain_upstream_results(step);
-}
-
 void Users::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (timer.kind == TimerKind::arrival && timer.key == kFlooding) return send_flood_request(step);
   Client::on_timer(step, timer);
@@ -234,7 +347,7 @@ void Users::on_timer(Step& step, core::Timer<TimerKind> timer) {
 }
 
 void Users::on_timer(Step& step, UpstreamClient::Timer timer) {
-  protocol_.upstream_.on_timer(step, timer);
+  protocol_.upstreams_.on_timer(step, timer);
   drain_upstream_results(step);
 }
 

@@ -1,4 +1,4 @@
-// Users of a service. They request keys in an open loop (requests arrive regardless of earlier
+// Users of a service, a store or a topic. They call its endpoints, or request keys, in an open loop (requests arrive regardless of earlier
 // responses) or a closed loop (each user sends a request, waits, thinks and repeats). The
 // difference matters because a closed loop hides overload: waiting users send nothing. See
 // Schroeder, Wierman, Harchol-Balter, Open Versus Closed (NSDI 2006).
@@ -20,7 +20,8 @@
 #include "mechanisms/caching/paths/read_path.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/operations.h"
-#include "mechanisms/serving/upstream_client.h"
+#include "mechanisms/serving/upstreams.h"
+#include "mechanisms/serving/users_settings.h"
 #include "mechanisms/traffic/clients/client.h"
 #include "mechanisms/traffic/clients/outcomes.h"
 #include "mechanisms/traffic/workload/workload.h"
@@ -64,81 +65,6 @@ inline constexpr core::Metric kOwnHits{"user_cache_hits_total", core::Metric::Ki
                                        "requests", "Gets served from the users' local cache.",
                                        core::BetterDirection::higher};
 
-// A client-side cache, as in a browser or app: fresh values are served without a request.
-struct LocalCacheSettings {
-  bool on = false;
-  caching::ReadSettings read = default_read_settings();
-  caching::CacheSettings keep;
-  FIELDS(LocalCacheSettings, on, read, keep)
-  static constexpr auto kDeclared = std::array{
-      core::Setting{"on", "", "", "", "Users cache what they read, in one shared local cache."}};
-
- private:
-  // Users are independent: none waits for another's fetch.
-  static caching::ReadSettings default_read_settings() {
-    caching::ReadSettings settings;
-    settings.lock = false;
-    return settings;
-  }
-};
-
-struct UsersSettings {
-  bool active = true;
-  double rate = 10;
-  std::uint32_t sessions = 10;
-  core::Duration think{};
-  core::Duration deadline = std::chrono::seconds(1);
-  std::uint32_t users = 100;
-  std::uint32_t connections = 100;
-  double critical_share = 0;
-  double sheddable = 0;
-  std::uint32_t value_bytes = 0;
-  workload::ArrivalSettings arrive;
-  workload::KeySettings keys;
-  workload::MixSettings mix;
-  UpstreamClient::Settings call;
-  LocalCacheSettings own;
-  FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
-         sheddable, value_bytes, arrive, keys, mix, call, own)
-  static constexpr auto kDeclared = std::array{
-      clients::kActive,
-      core::Setting{"rate", "0", "1000000", "/s",
-                    "Open loop: requests per second, regardless of responses. 0: a closed loop of "
-                    "`sessions`."},
-      core::Setting{"sessions", "1", "100000", "sessions",
-                    "Closed loop: number of users, all starting at once."},
-      core::Setting{"think", "0", "1h", "", "Closed loop: think time between a user's requests."},
-      core::Setting{"deadline", "1ms", "1h", "",
-                    "How long a user waits for an answer before giving up."},
-      core::Setting{"users", "1", "1000000", "users",
-                    "Number of distinct users, for per-user limits and balancing."},
-      core::Setting{"connections", "1", "1000000", "connections",
-                    "Number of connections that carry the users' requests."},
-      core::Setting{"critical_share", "0", "1", "",
-                    "Share of requests with the highest criticality."},
-      core::Setting{"sheddable", "0", "1", "",
-                    "Share of requests that are shed first; the rest are critical."},
-      clients::kValueBytes};
-  std::string conflict() const {
-    return critical_share + sheddable > 1 ? "critical_share and sheddable add up to more than 1"
-                                          : "";
-  }
-  core::LoadModel load_model(std::size_t) const {
-    core::LoadModel model;
-    model.source = {.active = active,
-                    .peak_rate = arrive.peak_rate(rate),
-                    .sessions = sessions,
-                    .think = rate > 0 ? core::Duration{} : think,
-                    .read_share = mix.read_share(),
-                    .keys = keys.distribution()};
-    if (own.on) {
-      model.cache = own.keep.to_cache_model(own.read.ttl);
-      model.forwarding = core::LoadModel::Forwarding::misses;
-    }
-    return model;
-  }
-};
-
 class UsersProtocol : public clients::ProtocolBase {
  public:
   using Settings = UsersSettings;
@@ -162,6 +88,8 @@ class UsersProtocol : public clients::ProtocolBase {
     }
   };
   static constexpr auto kAdminCommands = clients::operation_commands_with(
+      core::AdminCommand{"call ENDPOINT KEY VALUE",
+                         "Call an endpoint. The key and the value are optional."},
       core::AdminCommand{"scan FROM UNTIL", "Read all keys in a range."},
       core::AdminCommand{
           "flood NODE RATE",
@@ -170,7 +98,7 @@ class UsersProtocol : public clients::ProtocolBase {
       core::concat_metrics(std::array{&kAsked, &kServed, &kLeft, &kTurnedAway, &kSuccess,
                                       &kUserLatency, &kAge, &kStale, &kOwnHits},
                            metrics_of(kUpstream), kScatterMetrics);
-  static constexpr bool kIsCrowd = true;
+  static constexpr bool kIsCrowd = true, kOwnWordsAreRecorded = true;
   // A local hit takes no time, so without a minimum a user would loop forever at one instant.
   static constexpr core::Duration kMinRest = std::chrono::milliseconds(1);
 
@@ -180,7 +108,8 @@ class UsersProtocol : public clients::ProtocolBase {
                             Session& session, std::uint64_t life);
   std::optional<std::string> parse_command(const std::vector<std::string>& words,
                                            clients::KvOperation& into) const;
-  bool supports(const clients::KvOperation& operation) const { return is_valid_request(operation); }
+  bool supports(const clients::KvOperation& operation) const;
+  static std::string recorded_value(const Session& session);
   // No checker supports scans.
   static bool is_recorded(const clients::KvOperation& operation) { return !is_scan(operation); }
   static bool can_start_session(Step& step, const clients::OperationCounts& counts);
@@ -208,6 +137,9 @@ class UsersProtocol : public clients::ProtocolBase {
     return o.function == core::Function::get && !o.value.empty();
   }
   void set(Step& step, const Settings& now);
+  const std::string& draw_request_name(core::Rng& rng) const;
+  clients::KvOperation draw_store_operation(Step& step, clients::OperationGenerator& source,
+                                            Session& session, std::uint64_t life);
   std::uint64_t number(Step& step) const;
   Request request(const Session& session) const;
   void keep(Step& step, const Session& session, const Reply& reply);
@@ -215,9 +147,11 @@ class UsersProtocol : public clients::ProtocolBase {
 
   core::NodeId id_;
   clients::LoadSettings load_;
-  UpstreamClient upstream_;  // A call's tag is its session's slot.
+  Upstreams upstreams_;  // A call's tag is its session's slot.
+  core::Offer offer_;    // Of all connections together.
+  std::vector<std::string> request_names_;
   caching::ReadPath local_cache_;
-  // The session whose get the local cache has just answered.
+  // The session that has just been answered without a call, as from the local cache.
   std::optional<std::pair<std::size_t, Reply>> hit_;
   workload::KeyGenerator keys_;
   // Processes with no open operation. Users come and go, so sessions do not keep theirs.
@@ -229,35 +163,35 @@ class UsersProtocol : public clients::ProtocolBase {
 
 class Users : public clients::Client<UsersProtocol> {
  public:
-  using Messages = core::Types<Reply, ProbeReply, partitioning::Table, Invalidate, Instances>;
+  using Messages = WithUpstreamMessages<Invalidate>;
+  using ConnectionSettings = serving::ConnectionSettings;
   using Timers = core::Types<TimerKind, UpstreamTimer>;
 
   Users(const core::Roster& roster, const Settings& settings, Durable durable)
       : Client(roster, settings, durable), names_(roster.names) {}
   void start(Step& step);
-  void on_message(Step& step, core::NodeId from, const Reply& m);
-  void on_message(Step& step, core::NodeId from, const ProbeReply& m) {
-    protocol_.upstream_.on_probe_reply(step, from, m);
-  }
-  void on_message(Step&, core::NodeId, const partitioning::Table& m) {
-    protocol_.upstream_.on_table(m);
+  void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
+    protocol_.upstreams_.on_message(step, from, m);
+    drain_upstream_results(step);
   }
   void on_message(Step& step, core::NodeId, const Invalidate& m) {
     protocol_.local_cache_.invalidate(m.key, m.version, step.now);
   }
-  void on_message(Step& step, core::NodeId from, const Instances& m) {
-    protocol_.upstream_.on_instances(step, from, m);
-  }
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
+  void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
+                             std::string_view value) {
+    protocol_.upstreams_.set(step, connection, setting, value);
+    drain_upstream_results(step);
+  }
   std::string on_admin_command(Step& step, std::string_view words);
   std::uint64_t on_operation(Step& step, clients::KvOperation wants);
   core::RoleInfo role_info() const { return {"users", 0}; }
 
   using Invariants = PathInvariants<Users>;
   const RequestQueue* request_queue() const { return nullptr; }
-  std::array<const UpstreamClient*, 1> upstreams() const { return {&protocol_.upstream_}; }
+  const Upstreams& upstreams() const { return protocol_.upstreams_; }
   OpenConnections connections() const { return {}; }
   friend bool operator==(const Users&, const Users&) = default;
 

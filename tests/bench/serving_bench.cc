@@ -31,7 +31,7 @@ double stay_ms(std::uint32_t workers, double load, std::uint64_t requests) {
        catalog::find_kind("users"),
        1,
        {"servers"},
-       {{"rate", std::to_string(rate)}, {"deadline", kForEver}, {"call.timeout", kForEver}}});
+       {{"rate", std::to_string(rate)}, {"deadline", kForEver}, {"to.servers.timeout", kForEver}}});
   system.judge = false;
   Meter stay("request_duration_ms");
   // Averaging four worlds reduces the effect of warm-up and improves the estimate.
@@ -74,7 +74,7 @@ struct Trip {
 };
 
 // 64 closed-loop users without think time: nine reads per write over a thousand keys.
-Trip trip(Groups behind, const char* first, const char* route) {
+Trip trip(Groups behind, const char* first) {
   constexpr auto kLasts = std::chrono::seconds(2);
   world::System system;
   system.groups = std::move(behind);
@@ -85,8 +85,7 @@ Trip trip(Groups behind, const char* first, const char* route) {
                                  {"keys.count", "1000"},
                                  {"mix.reads", "0.9"},
                                  {"value_bytes", "100"},
-                                 {"call.timeout", "5s"},
-                                 {"call.route", route}}));
+                                 {world::connection_prefix(first) + "timeout", "5s"}}));
   system.judge = false;
   world::LoopbackWorld world(system, 1);
   world.run_for(std::chrono::seconds(2));  // Distribute the tables and warm the caches.
@@ -100,8 +99,8 @@ Trip trip(Groups behind, const char* first, const char* route) {
 }
 
 void measure_path(std::vector<Figure>& figures) {
-  const world::SettingValues by_table{
-      {"store.route", "table"}, {"store.timeout", "5s"}, {"store.retry.attempts", "20"}};
+  const world::SettingValues patient{{"to.shards.timeout", "5s"},
+                                     {"to.shards.retry.attempts", "20"}};
   const Groups shards{group("shards", "shard", {}),
                       group("placement", "placement", {"shards"}, {{"active", "false"}})};
   const auto with = [](Groups groups, std::vector<world::Group> more) {
@@ -112,25 +111,24 @@ void measure_path(std::vector<Figure>& figures) {
     const char* words;
     Groups groups;
     const char* first;
-    const char* route;
   };
   const std::vector<Path> paths{
-      {"users, shard", shards, "shards", "table"},
-      {"users, service, shard", with(shards, {group("services", "service", {"shards"}, by_table)}),
-       "services", "balance"},
+      {"users, shard", shards, "shards"},
+      {"users, service, shard", with(shards, {group("services", "service", {"shards"}, patient)}),
+       "services"},
       {"users, service, cache and shard",
        with(shards, {group("caches", "cache", {}, {{"entries", "10000"}}),
-                     group("services", "service", {"caches", "shards"}, by_table)}),
-       "services", "balance"},
+                     group("services", "service", {"caches", "shards"}, patient)}),
+       "services"},
       {"users, proxy, service, cache and shard",
        with(shards, {group("caches", "cache", {}, {{"entries", "10000"}}),
-                     group("services", "service", {"caches", "shards"}, by_table),
-                     group("proxies", "proxy", {"services"}, {{"call.timeout", "5s"}})}),
-       "proxies", "balance"}};
+                     group("services", "service", {"caches", "shards"}, patient),
+                     group("proxies", "proxy", {"services"}, {{"to.services.timeout", "5s"}})}),
+       "proxies"}};
   double before = ping_pong_rate();
   double last = 0;
-  for (const auto& [words, groups, first, route] : paths) {
-    const Trip served = trip(groups, first, route);
+  for (const auto& [words, groups, first] : paths) {
+    const Trip served = trip(groups, first);
     const double after = ping_pong_rate();
     figures.push_back({"bare ping-pong", (before + after) / 2, "round trips/s", ""});
     figures.push_back({std::string(words) + ", 64 users", served.rate, "requests/s", ""});

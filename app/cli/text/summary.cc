@@ -17,8 +17,11 @@ std::string format_run_header(const record::RunHeader& h) {
 }
 
 std::string format_summary(const guide::RunStats& facts, std::uint64_t events) {
+  // Where there are users, the latencies of client libraries are only a part of theirs.
+  const char* const latency =
+      facts.total_sample_count("user_latency_ms") > 0 ? "user_latency_ms" : "client_latency_ms";
   const auto part = [&](double p) {
-    const double ms = facts.percentile_skipping_first("client_latency_ms", p, 0);
+    const double ms = facts.percentile_skipping_first(latency, p, 0);
     return ms > 0 ? strings::format_duration(core::Duration(static_cast<std::int64_t>(ms * 1e6)))
                   : std::string("-");
   };

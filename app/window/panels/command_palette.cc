@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
+#include <map>
 #include <optional>
 #include <set>
 
 #include "app/window/pages/runs_table_model.h"
 #include "app/window/panels/palette_files.h"
+#include "app/window/panels/settings/values.h"
 #include "app/window/platform/input_queue.h"
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/widgets.h"
@@ -76,14 +78,17 @@ void add_run_entries(PaletteSearch& search, const RunView& view) {
   for (const auto& node : view.run.header().nodes)
     search.add_if_matches(
         {node.name, "node · " + node.kind + " · " + node.group, "", SelectNode{node.id}, ""});
-  std::set<std::string> kinds, groups;
+  std::map<std::string, const world::Kind*>
+      kinds;  // Of each kind, the group with the most settings.
+  std::set<std::string> groups;
   for (const auto& node : view.run.header().nodes) {
-    kinds.insert(node.kind);
+    const world::Kind* const kind = kind_of_node(view, node);
+    if (kind != nullptr &&
+        (!kinds.contains(node.kind) || kinds[node.kind]->settings.size() < kind->settings.size()))
+      kinds[node.kind] = kind;
     groups.insert(node.group);
   }
-  for (const auto& kind_name : kinds) {
-    const world::Kind* const kind = catalog::find_kind(kind_name);
-    if (kind == nullptr) continue;
+  for (const auto& [kind_name, kind] : kinds) {
     for (const auto* metric : kind->metrics)
       search.add_if_matches({std::string(metric->name), "plot · " + std::string(metric->help), "",
                              AddPlot{std::string(metric->name)}, ""});

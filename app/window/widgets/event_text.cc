@@ -67,6 +67,7 @@ std::string describe_event(const timeline::Timeline& line, const Event& e) {
     case Kind::persist:
       return node + " writes " + type + " durably";
     case Kind::fact:
+    case Kind::child:
       return node + " updates its copy of a key";
     case Kind::note:
       return node + " logs";

@@ -10,8 +10,9 @@
 namespace window {
 namespace {
 
-const char* begin_of(std::string_view s) { return s.data(); }
-const char* end_of(std::string_view s) { return s.data() + s.size(); }
+// Never null, which ImGui takes for a text that ends with a zero.
+const char* begin_of(std::string_view s) { return s.empty() ? "" : s.data(); }
+const char* end_of(std::string_view s) { return begin_of(s) + s.size(); }
 
 // An ImGui ID from text that may contain `#`, which ImGui would otherwise interpret.
 ImGuiID imgui_id_of(std::string_view text) {

@@ -243,10 +243,18 @@ double cache_hit_rate(const LoadModel& load, double caches, const RequestRate& s
                            cache.ttl ? seconds(*cache.ttl) : kForEver, entries);
 }
 
-// Cache-aside: a service tries the cache first, and the store on a miss.
+// A service tries its side cache first, if it has one, and each of its other callees on a miss.
 void CapacityModel::forward_cache_aside(const GroupModel& from, const RequestRate& stream,
                                         std::vector<RequestRate>& rates) const {
-  const std::size_t cache = from.to.front(), store = from.to.back();
+  const auto found = std::ranges::find_if(from.to, [&](std::size_t to) {
+    const GroupModel& callee = members_[to];
+    return callee.load.cache && (callee.to.empty() || callee.load.forwarding == Forwarding::none);
+  });
+  if (found == from.to.end()) {
+    for (const std::size_t to : from.to) rates[to].add(stream);
+    return;
+  }
+  const std::size_t cache = *found;
   const double write_rate = from.load.cache_write == CacheWritePolicy::keep ? 0 : stream.writes;
   const double hits = cache_hit_rate(members_[cache].load, members_[cache].nodes, stream,
                                      from.load.cache_write, from.load.routes_by_key);
@@ -254,7 +262,8 @@ void CapacityModel::forward_cache_aside(const GroupModel& from, const RequestRat
   rates[cache].add(
       {stream.reads, write_rate + misses, stream.keys});  // Misses are written to the cache.
   rates[cache].hits = hits;
-  rates[store].add({misses, stream.writes, stream.keys});
+  for (const std::size_t to : from.to)
+    if (to != cache) rates[to].add({misses, stream.writes, stream.keys});
 }
 
 void CapacityModel::forward_load(const GroupModel& from, RequestRate& stream,
@@ -316,6 +325,15 @@ Capacity estimate_capacity(const world::System& system) {
   for (std::size_t i = 0; i < now.size(); ++i) {
     const double offered = model.is_closed_loop() ? 0 : now[i].reads_and_writes();
     result.groups.push_back({model.generates_load(i), offered, model.capacity(i), now[i].hits});
+  }
+  result.has_model = std::ranges::none_of(system.groups, [](const world::Group& group) {
+    return !group.contract.offer.endpoints.empty() ||
+           (group.contract.offer.is_topic() && !group.to.empty());
+  });
+  if (!result.has_model) {
+    for (GroupLoad& load : result.groups)
+      if (!load.asks) load = {};
+    return result;
   }
   double low = 0, high = 1;
   while (high < kMaxTimes && find_bottleneck(model, high).part < 1) {

@@ -31,6 +31,7 @@ struct Capacity {
   // Users wait for each response before sending again, so they cannot overload the system, and
   // their rate is not known in advance.
   bool own_pace = false;
+  bool has_model = true;  // False with endpoints or topics: only what the users ask is known.
   std::optional<std::size_t> first;  // The group that saturates first, if known.
   double holds = 0;                  // The total request rate at which it saturates.
 };

@@ -4,7 +4,14 @@
 
 namespace check {
 
+// In place of an index: no checker has a model of what an endpoint does.
+constexpr std::size_t kEndpointCall = ~std::size_t{0};
+
 void History::begin(const core::Invocation& i, std::uint64_t line) {
+  if (i.function == core::Function::call) {
+    open_.emplace(i.id, kEndpointCall);
+    return;
+  }
   if (const auto open = busy_.find(i.process); has_gaps && open != busy_.end()) {
     open_.erase(open->second);
     busy_.erase(open);
@@ -31,6 +38,10 @@ void History::end(const core::Completion& c, bool result_known) {
   if (it == open_.end() && has_gaps) return;
   if (it == open_.end())
     throw BadHistory("operation " + std::to_string(c.id) + " ends but never began");
+  if (it->second == kEndpointCall) {
+    open_.erase(it);
+    return;
+  }
   Operation& operation = operations_[it->second];
   operation.outcome = c.outcome;
   // A failure's value is the reason why it was refused, so it says nothing about the key.

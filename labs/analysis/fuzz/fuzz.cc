@@ -6,6 +6,7 @@
 #include "labs/analysis/check/timed_history.h"
 #include "labs/analysis/fuzz/fault_injector.h"
 #include "labs/engine/record/event.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
@@ -241,6 +242,15 @@ FuzzResult check_determinism(const FuzzPlan& plan, FuzzResult first) {
 
 namespace {
 
+void remove_group(world::System& system, std::size_t index) {
+  const std::string prefix = world::connection_prefix(system.groups[index].name);
+  system.groups.erase(system.groups.begin() + static_cast<std::ptrdiff_t>(index));
+  for (world::Group& group : system.groups)
+    std::erase_if(group.settings,
+                  [&](const auto& entry) { return entry.first.starts_with(prefix); });
+  world::connect_groups(system);
+}
+
 // Shrinks a plan as long as it fails the same way, within a limited number of attempts.
 class Shrinker {
  public:
@@ -316,14 +326,15 @@ class Shrinker {
         return std::find(group.to.begin(), group.to.end(), groups[i].name) != group.to.end();
       });
       if (groups.size() > 2 && !called) {
-        groups.erase(groups.begin() + static_cast<std::ptrdiff_t>(i));
+        remove_group(candidate.draw.system, i);
         // Else its lab would be refused.
         if (world::connection_error(candidate.draw.system, {}).empty()) try_smaller(candidate);
       }
       for (candidate = best_;
-           i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].count > 1;
+           i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].shard_size() > 1;
            candidate = best_) {
-        --candidate.draw.system.groups[i].count;
+        world::Group& group = candidate.draw.system.groups[i];
+        group.count -= group.shards;
         if (!try_smaller(candidate)) break;
       }
     }

@@ -3,6 +3,7 @@
 // but no invariant may be violated. Then everything is healed, and clients must be served again
 // within a time bound.
 #pragma once
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -62,7 +63,7 @@ using ScenarioGenerator = Scenario(core::Rng& rng, const std::vector<std::string
 struct FuzzTarget {
   std::string name;
   Model model = Model::kv;
-  ScenarioGenerator* draw = nullptr;
+  std::function<ScenarioGenerator> draw;
   std::vector<std::string> flaws;  // Their names.
 };
 

@@ -48,8 +48,15 @@ std::optional<core::CallIds> decode_call_ids(const record::Recording& run, const
                                              core::BytesView body) {
   const auto* const receiver = run.node(sent.peer);
   const auto* const kind = receiver == nullptr ? nullptr : catalog::find_kind(receiver->kind);
-  return kind == nullptr || body.empty() ? std::nullopt
-                                         : kind->decode_call_ids(run.name(sent.type), body);
+  if (kind == nullptr || body.empty()) return std::nullopt;
+  const std::string type = run.name(sent.type);
+  if (const auto call = kind->decode_call_ids(type, body); call || !kind->calls_interfaces())
+    return call;
+  // It may be for the sender's client library, within the receiver.
+  const auto* const sender = run.node(sent.node);
+  const auto* const callee = sender == nullptr ? nullptr : catalog::find_kind(sender->kind);
+  if (callee == nullptr || callee->library == nullptr) return std::nullopt;
+  return callee->library->decode_call_ids(type, body);
 }
 
 FocusRows::FocusRows(const timeline::Timeline& line, Focus subject)
@@ -95,6 +102,7 @@ bool FocusRows::is_in_focus(const Event& e, core::BytesView body) {
       return is_related_send(e, body) || sends_.count(e.id) > 0 || mentions_key(e, body);
     case EventKind::persist:
     case EventKind::fact:
+    case EventKind::child:
       return mentions_key(e, body);
     default:
       return false;

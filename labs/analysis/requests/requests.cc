@@ -99,13 +99,29 @@ std::string format_breakdown(const Trace& trace,
   if (last != nullptr)
     text += "; " + names.of(last->to) + " processed it after " +
             strings::format_duration(last->ended - trace.request.at);
-  return text;
+  return trace.reason.empty() ? text : text + "; it failed: " + trace.reason;
+}
+
+bool is_topic(const record::Recording& run, core::NodeId id) {
+  const record::NodeInfo* const node = run.node(id);
+  const world::Kind* const kind = node == nullptr ? nullptr : catalog::find_kind(node->kind);
+  return kind != nullptr && kind->descriptor.provides.contains(core::Interface::topic);
 }
 
 bool is_hedge_timer(const record::Recording& run, const record::Event& timer) {
   const record::NodeInfo* const node = run.node(timer.node);
   const world::Kind* const kind = node == nullptr ? nullptr : catalog::find_kind(node->kind);
   return kind != nullptr && kind->is_hedge_timer(run.name(timer.type));
+}
+
+// Its parent is the last hop that has brought the request to its caller.
+void link_to_parent(const std::vector<Hop>& hops, Hop& hop) {
+  for (std::size_t i = 0; i < hops.size(); ++i) {
+    if (hops[i].to != hop.from || hops[i].arrived > hop.asked) continue;
+    hop.parent = i;
+    hop.depth = hops[i].depth + 1;
+    hop.outlasts_request = hops[i].outlasts_request;
+  }
 }
 
 // Sets the shares and the sentence.
@@ -141,11 +157,10 @@ std::optional<Trace> RequestTracer::process_event(std::size_t row, const record:
                                                   core::BytesView body) {
   if (e.kind == EventKind::invoke) begin(row, e, body);
   if (e.kind == EventKind::complete && open_.count(e.ref) != 0) {
-    Trace ended = finish_trace(e.ref, e.at);
-    ended.request.end = row;
-    core::parse(line_.recording().name(e.type), ended.request.outcome);
-    return ended;
+    on_completion(row, e, body);
+    if (!follows_messages_) return finish_trace(e.ref, e.at);
   }
+  if (e.kind == EventKind::child) on_child(row, e, body);
   if (e.kind == EventKind::arm && !open_.empty()) on_timer_set(e, body);
   if (e.kind == EventKind::send && !open_.empty())
     if (const auto call = decode_call_ids(line_.recording(), e, body))
@@ -155,7 +170,54 @@ std::optional<Trace> RequestTracer::process_event(std::size_t row, const record:
 
 std::optional<Trace> RequestTracer::partial_trace(std::uint64_t operation, core::Time at) {
   if (open_.count(operation) == 0) return {};
-  return finish_trace(operation, at);
+  const Request& request = open_.at(operation).request;
+  return finish_trace(operation, request.end == timeline::kNone ? at : request.at + request.took);
+}
+
+void RequestTracer::on_completion(std::size_t row, const record::Event& e, core::BytesView body) {
+  Trace& trace = open_.at(e.ref);
+  trace.request.end = row;
+  trace.request.took = e.at - trace.request.at;
+  core::parse(line_.recording().name(e.type), trace.request.outcome);
+  try {
+    trace.reason = core::decode<core::Completion>(body).reason;
+  } catch (const core::Malformed&) {}
+}
+
+// A client library has begun an operation for the request, or a service has received its message.
+void RequestTracer::on_child(std::size_t row, const record::Event& e, core::BytesView body) {
+  std::uint64_t parent = 0;
+  try {
+    parent = core::decode<std::uint64_t>(body);
+  } catch (const core::Malformed&) {}
+  const auto found = open_.find(parent);
+  if (found == open_.end()) return;
+  if (e.ref != parent) {
+    parents_[e.ref] = parent;
+    children_.emplace(parent, e.ref);
+    return;
+  }
+  std::vector<Hop>& hops = found->second.hops;
+  for (std::size_t i = hops.size(); i-- > 0;) {
+    if (!hops[i].message.empty() || hops[i].arrived > e.at ||
+        !is_topic(line_.recording(), hops[i].to))
+      continue;
+    hops.push_back({.from = hops[i].to,
+                    .to = e.node,
+                    .row = row,
+                    .parent = i,
+                    .depth = hops[i].depth + 1,
+                    .asked = e.at,
+                    .arrived = e.at,
+                    .replied = e.at,
+                    .ended = e.at,
+                    .end = Hop::HopOutcome::delivered,
+                    .message = "message",
+                    .held = e.at - hops[i].arrived,
+                    .call = row,
+                    .outlasts_request = true});
+    return;
+  }
 }
 
 void RequestTracer::begin(std::size_t row, const record::Event& e, core::BytesView body) {
@@ -192,7 +254,7 @@ bool RequestTracer::same_target_group(const Hop& a, const Hop& b) const {
                                                                               line_.recording()
                                                                                   .node(b.to);
   return a.from == b.from && node_info != nullptr && other != nullptr &&
-         node_info->group == other->group && a.note == b.note;
+         node_info->group == other->group && a.note == b.note && a.call == b.call;
 }
 
 std::optional<record::Event> RequestTracer::triggering_timer(const record::Event& question) const {
@@ -279,11 +341,23 @@ void RequestTracer::mark_overtaken_hops(std::vector<Hop>& hops) {
   }
 }
 
+// A handler may call one group several times. A retry belongs to the last of those calls.
+void RequestTracer::number_call(const std::vector<Hop>& hops, Hop& hop, bool is_retry) const {
+  for (const Hop& earlier : hops) {
+    Hop as_attempt = hop;
+    as_attempt.call = earlier.call;
+    if (earlier.parent == hop.parent && same_target_group(earlier, as_attempt))
+      hop.call = std::max(hop.call, earlier.call + (is_retry ? 0 : 1));
+  }
+}
+
 void RequestTracer::on_call(std::size_t row, const record::Event& e, const core::CallIds& call) {
-  const auto found = open_.find(call.operation);
+  const auto parent = parents_.find(call.operation);
+  const auto found = open_.find(parent == parents_.end() ? call.operation : parent->second);
   if (found == open_.end()) return;
   auto& hops = found->second.hops;
   Hop hop;
+  if (parent != parents_.end()) hop.call = call.operation;
   hop.from = e.node;
   hop.to = e.peer;
   hop.row = row;
@@ -298,23 +372,23 @@ void RequestTracer::on_call(std::size_t row, const record::Event& e, const core:
   hop.function = call.function;
   if (first != hops.end() && hop.function && hop.function != first->function)
     hop.note = core::name_of(*hop.function);
+  link_to_parent(hops, hop);
+  const bool is_retry = e.value == static_cast<double>(core::TrafficClass::again);
+  if (hop.function && parent == parents_.end()) number_call(hops, hop, is_retry);
+  hop.outlasts_request =
+      hop.outlasts_request || (parent != parents_.end() && is_topic(line_.recording(), hop.to));
   std::size_t previous = timeline::kNone;
   for (std::size_t i = 0; i < hops.size(); ++i) {
-    if (same_target_group(hops[i], hop)) {
-      ++hop.attempt;
-      previous = i;
-    }
-    if (hops[i].to == hop.from && hops[i].arrived <= e.at) {
-      hop.parent = i;
-      hop.depth = hops[i].depth + 1;
-    }
+    if (!same_target_group(hops[i], hop)) continue;
+    ++hop.attempt;
+    previous = i;
   }
   if (const auto timer = previous == timeline::kNone ? std::nullopt : triggering_timer(e)) {
     if (is_hedge_timer(line_.recording(), *timer)) hop.beside = previous;
     else if (hops[previous].parent == hop.parent)
       hop.held = backoff_duration(*timer, hops[previous], e.at);
   }
-  unanswered_[{e.node, call.number, e.peer}] = {call.operation, hops.size()};
+  unanswered_[{e.node, call.number, e.peer}] = {found->first, hops.size()};
   hops.push_back(hop);
 }
 
@@ -344,11 +418,15 @@ Trace RequestTracer::finish_trace(std::uint64_t operation, core::Time end) {
   const auto found = open_.find(operation);
   Trace trace = std::move(found->second);
   open_.erase(found);
+  for (auto [child, last] = children_.equal_range(operation); child != last; ++child)
+    parents_.erase(child->second);
+  children_.erase(operation);
   trace.request.took = end - trace.request.at;
   for (std::size_t i = 0; i < trace.hops.size(); ++i) {
     Hop& hop = trace.hops[i];
     unanswered_.erase({hop.from, hop.number, hop.to});
-    hop.ended = std::min(hop.ended, end);
+    if (!hop.outlasts_request || hop.ended == kNever)
+      hop.ended = std::max(hop.asked, std::min(hop.ended, end));
     for (std::size_t j = i + 1; j < trace.hops.size(); ++j) {
       const Hop& next = trace.hops[j];
       if (!same_target_group(hop, next) || next.beside == i || next.asked - next.held >= hop.ended)
@@ -381,6 +459,11 @@ Trace trace_request(const timeline::Timeline& line, const Request& request) {
   const std::uint64_t operation = run.at(first).event.ref;
   const std::size_t stop = std::min(first + kTracedRows, line.rows());
   RequestTracer follower(line, operation, origin.value);
+  const auto& nodes = run.header().nodes;
+  if (!core::is_message_function(function) &&
+      std::ranges::any_of(nodes,
+                          [&](const record::NodeInfo& node) { return is_topic(run, node.id); }))
+    follower.follow_messages();
   std::optional<Trace> trace;
   constexpr std::size_t kPiece = 512;
   for (std::size_t row = first; row < stop && !trace;)

@@ -73,6 +73,9 @@ struct Hop {
   // Before `asked`: a retry's back-off, or how long `from` stored a relayed message.
   core::Duration held{};
   bool awaited = false;  // A relay that a call's reply had to wait for.
+  // Tells apart the calls that one handler makes to one group. All attempts of a call share it.
+  std::uint64_t call = 0;
+  bool outlasts_request = false;  // It publishes a message, or follows from one.
 };
 inline constexpr core::Time kNever = core::Time::max();
 
@@ -86,6 +89,7 @@ struct Trace {
   // Time spent per node, largest first; kNobody: the network, and the client's own waiting.
   std::vector<std::pair<core::NodeId, core::Duration>> shares;
   std::string sentence;  // "1.52 s: 61 % in the queue of S2, 18 % at S2, 12 % backing off"
+  std::string reason{};  // Where and why it failed, if it did.
 };
 
 // Traces requests while a run is read. The cost per request is proportional to its messages,
@@ -97,6 +101,9 @@ class RequestTracer {
   explicit RequestTracer(const timeline::Timeline& line, std::optional<std::uint64_t> only = {},
                          std::string value = "")
       : line_(line), only_(only), value_(std::move(value)) {}
+  // With `only`: the request's trace goes on after it has ended, through the topics that it
+  // published to. Ask partial_trace() for it.
+  void follow_messages() { follows_messages_ = true; }
   // Call for every event, in order. Returns a request's trace when it ends.
   std::optional<Trace> process_event(std::size_t row, const record::Event& e, core::BytesView body);
   // The trace of a request that has not ended by then.
@@ -107,8 +114,11 @@ class RequestTracer {
   using CallKey = std::tuple<core::NodeId, std::uint64_t, core::NodeId>;
 
   void begin(std::size_t row, const record::Event& e, core::BytesView body);
+  void on_child(std::size_t row, const record::Event& e, core::BytesView body);
+  void on_completion(std::size_t row, const record::Event& e, core::BytesView body);
   void on_call(std::size_t row, const record::Event& e, const core::CallIds& call);
   void on_reply(std::size_t row, const record::Event& e, const core::CallIds& call);
+  void number_call(const std::vector<Hop>& hops, Hop& hop, bool is_retry) const;
   void on_timer_set(const record::Event& e, core::BytesView body);
   bool same_target_group(const Hop& a, const Hop& b) const;
   std::optional<record::Event> triggering_timer(const record::Event& question) const;
@@ -124,7 +134,11 @@ class RequestTracer {
   const timeline::Timeline& line_;
   std::optional<std::uint64_t> only_;
   std::string value_;
-  std::optional<MessageTracker> carriers_;  // From the first `send` on.
+  bool follows_messages_ = false;
+  // The open request that each operation of a client library serves.
+  std::unordered_map<std::uint64_t, std::uint64_t> parents_;
+  std::unordered_multimap<std::uint64_t, std::uint64_t> children_;  // The same, the other way.
+  std::optional<MessageTracker> carriers_;                          // From the first `send` on.
   // When each was set, by node and due time.
   std::map<std::pair<core::NodeId, core::Time>, core::Time> retry_timers_;
   std::vector<std::optional<bool>> retry_names_;   // By name id.

@@ -26,6 +26,9 @@ std::optional<std::string> message_text(const record::Recording& recording,
                                         core::BytesView body) {
   if (const auto* kind = kind_of(recording, sent.peer))
     if (auto text = kind->message_text(type, body, recording.node_names())) return text;
+  if (const auto* sender = kind_of(recording, sent.node);
+      sender != nullptr && sender->library != nullptr)
+    if (auto text = sender->library->message_text(type, body, recording.node_names())) return text;
   for (const auto* kind : kinds())
     if (auto text = kind->message_text(type, body, recording.node_names())) return text;
   return std::nullopt;
@@ -50,6 +53,7 @@ std::string body_text(const record::Recording& recording, const record::Event& e
     if (e.kind == Kind::invoke) return core::text(core::decode<core::Invocation>(body));
     if (e.kind == Kind::complete) return core::text(core::decode<core::Completion>(body));
     if (e.kind == Kind::fact) return core::text(core::decode<core::KeyFact>(body));
+    if (e.kind == Kind::child) return "for " + core::text(core::decode<std::uint64_t>(body));
     if (e.kind == Kind::arm) return core::text(core::decode<record::TimerSetting>(body));
     if (e.kind == Kind::link) return core::text(core::decode<world::LinkFaults>(body));
     if (e.kind == Kind::environment) return core::text(core::decode<world::NodeEnvironment>(body));

@@ -24,10 +24,12 @@ string(APPEND text "const std::vector<Template>& templates() {\n  static const s
 file(GLOB files ${FOLDER}/systems/*.toml)
 foreach(file ${files})
   file(READ ${file} content)
+  get_filename_component(name ${file} NAME_WE)
+  string(REGEX REPLACE "^[0-9]+-" "" name ${name})
   if(NOT content MATCHES "^# ([^\n]+)\n# ([^\n]+)\n(.*)$")
     message(FATAL_ERROR "${file} must begin with two comment lines: its title, and a sentence about it.")
   endif()
-  string(APPEND text "      {R\"====lab====(${CMAKE_MATCH_1})====lab====\", R\"====lab====(${CMAKE_MATCH_2})====lab====\",\n"
+  string(APPEND text "      {\"${name}\", R\"====lab====(${CMAKE_MATCH_1})====lab====\", R\"====lab====(${CMAKE_MATCH_2})====lab====\",\n"
                      "       R\"====lab====(${CMAKE_MATCH_3})====lab====\"},\n")
 endforeach()
 string(APPEND text "  };\n  return all;\n}\n\n")

@@ -13,9 +13,19 @@ core::Picture decode_detailed_picture(core::BytesView bytes) {
   return world::detail::picture_of(core::decode<Insides>(bytes), true);
 }
 
-template <class Node>
+// One for all the kinds that share it.
+template <class Library>
+const world::Kind* library_kind() {
+  static const world::Kind* const kind = new world::KindOf<Library>({.name = "this connection"});
+  return kind;
+}
+
+// `Library`: the client library that runs inside its callers (mechanisms/interfaces/call.h).
+template <class Node, class Library = void>
 void add(KindList& kinds, const core::Descriptor& descriptor) {
-  kinds.push_back({.kind = new world::KindOf<Node>(descriptor)});
+  auto* const kind = new world::KindOf<Node>(descriptor);
+  if constexpr (!std::is_void_v<Library>) kind->library = library_kind<Library>();
+  kinds.push_back({.kind = kind});
   if constexpr (core::MadeOfParts<Node>)
     world::detail::for_each_kind<Node>(
         "", [&]<class Part>(const std::string& prefix, std::type_identity<Part>) {

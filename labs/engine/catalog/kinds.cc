@@ -30,7 +30,10 @@ void build_indexes(KindRegistry& snapshot) {
     return std::pair(kind->descriptor.purpose, !kind->descriptor.common);
   });
   for (const world::Kind* kind : snapshot.kinds)
-    for (const core::Metric* metric : kind->metrics) snapshot.metrics.emplace(metric->name, metric);
+    for (const world::Kind* source : {kind, kind->library})
+      if (source != nullptr)
+        for (const core::Metric* metric : source->metrics)
+          snapshot.metrics.emplace(metric->name, metric);
 }
 
 const KindRegistry& current_registry() {
@@ -118,7 +121,8 @@ core::Picture part_picture(const world::Kind& kind, std::string_view part, core:
     for (const auto& [name, family] : current_registry().families)
       for (const ListedKind& listed : family)
         for (const ListedKind::Part& candidate : listed.parts)
-          if (listed.kind == &kind && candidate.prefix == prefix) return candidate.picture(bytes);
+          if (listed.kind == &kind.unconnected() && candidate.prefix == prefix)
+            return candidate.picture(bytes);
   } catch (const core::Malformed&) {}
   return {};
 }

@@ -6,6 +6,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/libraries.h"
+#include "labs/engine/catalog/templates.h"
 #include "mechanisms/core/text.h"
 
 namespace catalog {
@@ -47,6 +48,11 @@ auto find_and_read_lab(const std::string& name_or_path, const Read& read) {
   for (const LabFile& file : lab_files()) {
     if (file.name == name_or_path) return read(std::string(file.name), file.text);
     names.emplace_back(file.name);
+  }
+  for (const Template& item : templates()) {
+    if (item.name == name_or_path)
+      return read(name_or_path, free_play_text(item.title, item.help, item.system));
+    names.emplace_back(item.name);
   }
   namespace fs = std::filesystem;
   std::error_code ignored;

@@ -52,12 +52,15 @@ enum class EventKind : std::uint8_t {
   // node's copy of a key changed. type: the part. ref: the event that began the step. value: the
   // log index. body: core::KeyFact.
   fact,
+  // node began an operation to serve another, such as a query for a user's request. ref: its id.
+  // body: the other's id.
+  child,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 23>{
+  return std::array<std::string_view, 24>{
       "command",   "send", "deliver", "drop",        "timer", "persist", "note",  "refuse",
       "metric",    "show", "invoke",  "complete",    "crash", "restart", "pause", "resume",
-      "violation", "arm",  "link",    "environment", "part",  "setting", "fact"};
+      "violation", "arm",  "link",    "environment", "part",  "setting", "fact",  "child"};
 }
 
 // A timer as its host sees it, in world time.

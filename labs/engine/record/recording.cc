@@ -47,7 +47,8 @@ Recording::Recording(RunHeader header, std::vector<std::string> names, std::size
 bool Recording::records_kind(EventKind kind) const {
   if (header_.level != DetailLevel::outline) return true;
   return kind != EventKind::send && kind != EventKind::deliver && kind != EventKind::timer &&
-         kind != EventKind::arm && kind != EventKind::persist && kind != EventKind::fact;
+         kind != EventKind::arm && kind != EventKind::persist && kind != EventKind::fact &&
+         kind != EventKind::child;
 }
 
 bool Recording::records_body(EventKind kind) const {

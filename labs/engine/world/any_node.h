@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/descriptor.h"
 #include "mechanisms/core/ground_truth.h"
 #include "mechanisms/core/ids.h"
@@ -71,6 +72,9 @@ class AnyNode {
   virtual std::string set(core::Step& step, std::string_view setting, std::string_view value) = 0;
   // Returns the operation that it started, or 0 if its kind does not support that.
   virtual std::uint64_t on_operation(core::Step& step, clients::KvOperation operation) = 0;
+  // For a valid value. `connection` counts in its roster's upstream.
+  virtual void set_connection(core::Step& step, std::size_t connection, std::string_view setting,
+                              std::string_view value) = 0;
   virtual std::string get(std::string_view setting) const = 0;
   virtual core::RoleInfo role_info() const = 0;
   // Appends its displayed state. Nullopt if it has no such part (any more).
@@ -88,7 +92,13 @@ class InvariantChecker {
                             const core::GroundTruth& truth) = 0;
 };
 
-using SettingValues = std::vector<std::pair<std::string, std::string>>;
+using core::SettingValues;
+
+// The settings of a group's connection to `payment` are among its own, as `to.payment.timeout`.
+inline constexpr std::string_view kConnectionSettings = "to.";
+inline std::string connection_prefix(std::string_view group) {
+  return std::string(kConnectionSettings) + std::string(group) + ".";
+}
 
 // A message that answers another declares `static constexpr bool kReply = true;`.
 template <class Message>
@@ -108,6 +118,12 @@ class Kind {
   // The mechanism it belongs to, such as `raft` for its servers and clients.
   std::string_view mechanism;
   std::vector<core::SettingInfo> settings;
+  std::vector<core::SettingInfo> setting_tables;  // Such as `on`, for `on.checkout`.
+  // Those of each of its connections, and which of them choose among the callee's nodes. Empty
+  // unless it calls through interfaces.
+  std::vector<core::SettingInfo> connection_settings;
+  std::vector<std::string_view> routing_settings;
+  const Kind* library = nullptr;  // Runs inside its callers: mechanisms/interfaces/call.h.
   // The names of its nodes' messages, timers and writes, including those of their parts
   // (`range / AppendEntries`).
   std::vector<std::string> messages, timers, writes;
@@ -132,6 +148,10 @@ class Kind {
   bool has_parts = false;  // Other than auxiliary ones, such as a failure detector.
   bool works = false;      // Its nodes have workers and a request queue.
 
+  bool calls_interfaces() const { return !connection_settings.empty(); }
+  // The kind as its family lists it, without the connections of a group (connected_kind.h).
+  virtual const Kind& unconnected() const { return *this; }
+
   // Creates a node from its disk: the bytes of its writes, in order. The settings have already been
   // validated.
   virtual std::unique_ptr<AnyNode> make(const core::Roster&, const SettingValues&,
@@ -144,6 +164,10 @@ class Kind {
   // Why individually valid settings conflict with each other or with the size of their group, or an
   // empty string. Settings that are not given have their defaults.
   virtual std::string conflict(const SettingValues&, std::size_t nodes) const = 0;
+  // What such a group offers, and whether its connections can work.
+  virtual core::Contract contract(const SettingValues&, const core::GroupContext&) const = 0;
+  // Why these cannot be the settings of one of its connections, or an empty string.
+  virtual std::string connection_conflict(const SettingValues&) const = 0;
   // The load that each node of such a group generates, serves and passes on.
   virtual core::LoadModel load_model(const SettingValues&, std::size_t nodes) const = 0;
   // Null when the kind has no invariants.
@@ -184,13 +208,18 @@ class Kind {
   enum class TypeRole : std::uint8_t { message, write, insides };
 
   Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack);
+  Kind(const Kind&) = default;
+  void register_settings(std::vector<core::SettingInfo> declared);
   // `prefix`: `range / ` for a part's; empty for the node's own.
   void register_types(TypeRole use, const std::string& prefix, std::span<const TypeInfo> types);
   void register_timers(const std::string& prefix, std::span<const std::string_view> names);
   // `auxiliary`: the prefixes of such parts.
   void classify_parts(const std::vector<std::string>& auxiliary);
+  friend class ConnectedKind;
   // Why the default settings reject this value, or an empty string.
   virtual std::string setting_error(std::string_view setting, std::string_view value) const = 0;
+  virtual std::string connection_setting_error(std::string_view setting,
+                                               std::string_view value) const = 0;
 
  private:
   struct RegisteredType {

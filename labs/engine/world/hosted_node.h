@@ -28,6 +28,11 @@ bool send_part_command(Node& node, core::Step& step, std::string_view part, std:
 }  // namespace detail
 
 template <class Node>
+concept CallsInterfaces = requires {
+  typename Node::ConnectionSettings;
+};
+
+template <class Node>
 class HostedNode final : public AnyNode {
  public:
   using Settings = typename Node::Settings;
@@ -77,6 +82,12 @@ class HostedNode final : public AnyNode {
     std::string refused = core::set_setting(settings_, setting, value);
     if (refused.empty()) node_.on_settings(step, settings_);
     return refused;
+  }
+  void set_connection([[maybe_unused]] core::Step& step, [[maybe_unused]] std::size_t connection,
+                      [[maybe_unused]] std::string_view setting,
+                      [[maybe_unused]] std::string_view value) override {
+    if constexpr (CallsInterfaces<Node>)
+      node_.on_connection_setting(step, connection, setting, value);
   }
   std::string get(std::string_view setting) const override {
     return core::get_setting(settings_, setting);

@@ -39,6 +39,11 @@ Kind::Kind(const core::Descriptor& declared, core::TextWriter::Unpack unpack)
 
 Kind::~Kind() = default;
 
+void Kind::register_settings(std::vector<core::SettingInfo> declared) {
+  for (core::SettingInfo& info : declared)
+    (info.table ? setting_tables : settings).push_back(std::move(info));
+}
+
 void Kind::register_types(TypeRole use, const std::string& prefix,
                           std::span<const TypeInfo> types) {
   for (const TypeInfo& type : types) {
@@ -88,6 +93,8 @@ bool Kind::is_hedge_timer(std::string_view timer) const {
 std::string Kind::check_setting(std::string_view setting, std::string_view value) const {
   for (const auto& info : settings)
     if (info.name == setting) return setting_error(setting, value);
+  for (const auto& table : setting_tables)
+    if (setting.starts_with(table.name + ".")) return setting_error(setting, value);
   std::vector<std::string> valid_names;
   for (const auto& info : settings) valid_names.push_back(info.name);
   const std::string near = core::closest_match(setting, valid_names);

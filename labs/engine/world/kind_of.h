@@ -84,7 +84,12 @@ class KindOf final : public Kind {
   explicit KindOf(const core::Descriptor& declared) : Kind(declared, detail::command_text<Node>) {
     constexpr std::string_view node = core::detail::full_type_name<Node>();
     mechanism = node.substr(0, node.find("::"));
-    settings = core::describe_settings<Settings>();
+    register_settings(core::describe_settings<Settings>());
+    if constexpr (CallsInterfaces<Node>) {
+      using Connection = typename Node::ConnectionSettings;
+      connection_settings = core::describe_settings<Connection>();
+      routing_settings.assign(Connection::kRouting.begin(), Connection::kRouting.end());
+    }
     std::vector<std::string> auxiliary;
     detail::for_each_kind<Node>("", [&]<class N>(const std::string& prefix, std::type_identity<N>) {
       if (requires { N::kAuxiliary; } && !prefix.empty()) auxiliary.push_back(prefix);
@@ -139,6 +144,20 @@ class KindOf final : public Kind {
       if (why.empty()) why = chosen.check_node_count(nodes);
     return why;
   }
+  core::Contract contract([[maybe_unused]] const SettingValues& values,
+                          const core::GroupContext& group) const override {
+    if constexpr (requires { &Settings::contract; }) return settings_of(values).contract(group);
+    else return {.offer = group.declared};
+  }
+  std::string connection_conflict([[maybe_unused]] const SettingValues& values) const override {
+    if constexpr (CallsInterfaces<Node>) {
+      typename Node::ConnectionSettings chosen;
+      for (const auto& [setting, value] : values) core::set_setting(chosen, setting, value);
+      return core::find_conflict(chosen);
+    } else {
+      return "";
+    }
+  }
   core::LoadModel load_model([[maybe_unused]] const SettingValues& values,
                              [[maybe_unused]] std::size_t nodes) const override {
     if constexpr (requires { &Settings::load_model; }) return settings_of(values).load_model(nodes);
@@ -181,6 +200,15 @@ class KindOf final : public Kind {
   std::string setting_error(std::string_view setting, std::string_view value) const override {
     Settings trial;
     return core::set_setting(trial, setting, value);
+  }
+  std::string connection_setting_error([[maybe_unused]] std::string_view setting,
+                                       [[maybe_unused]] std::string_view value) const override {
+    if constexpr (CallsInterfaces<Node>) {
+      typename Node::ConnectionSettings trial;
+      return core::set_setting(trial, setting, value);
+    } else {
+      return "";
+    }
   }
   static Settings settings_of(const SettingValues& values) {
     Settings chosen;

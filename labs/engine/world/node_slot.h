@@ -59,7 +59,7 @@ struct PendingEffects {
 
 struct NodeSlot {
   const Kind* kind = nullptr;
-  std::size_t group = 0, place = 0;  // Which group, and which of its nodes.
+  std::size_t group = 0, place = 0;  // Which group or shard of a group, and which of its nodes.
   core::Roster roster;
   SettingValues settings;  // The group's, plus later changes.
   ClonePtr<AnyNode> node;  // Null when it is down.

@@ -21,6 +21,8 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
     emit_text(note.refusal ? EventKind::refuse : EventKind::note, node, note.text, cause,
               part(note.part));
   for (const auto& sample : effects.samples) record_sample(node, part(sample.part), sample, cause);
+  for (const auto& operation : effects.children)
+    emit_encoded(EventKind::child, node, core::kNobody, 0, operation.child, operation.parent);
   for (const auto& fact : effects.facts)
     emit(EventKind::fact, node, core::kNobody, part(fact.part), cause,
          static_cast<double>(fact.index), effects.view(fact.begin, fact.end));

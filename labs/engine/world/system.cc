@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/engine/world/wiring.h"
+#include "mechanisms/interfaces/call.h"
+
 namespace world {
 namespace {
 
@@ -19,6 +22,12 @@ const Kind::Request* first_unhandled_request(const Kind& kind, const Requests& r
 bool sends_message(const Kind& kind, const Kind::Request& request) {
   return std::any_of(kind.requests.begin(), kind.requests.end(),
                      [&](const auto& item) { return item.type == request.type; });
+}
+
+bool can_call(const Kind& caller, const Kind& callee, const Requests& requests) {
+  if (caller.calls_interfaces() && callee.library != nullptr)
+    return !(caller.descriptor.uses & callee.descriptor.provides).empty();
+  return first_unhandled_request(callee, requests) == nullptr;
 }
 
 template <class Fits>
@@ -59,37 +68,95 @@ std::string missing_upstream_error(const System& system, const std::vector<const
       return describe_group(group) +
              " is connected to nothing. Set its `to` to a group of one of these kinds: " +
              list_matching_kinds(kinds, [&](const Kind& kind) {
-               return first_unhandled_request(kind, group.kind->requests) == nullptr;
+               return can_call(*group.kind, kind, group.kind->requests);
              });
   const Group* const lost = find_unserved_group(system);
   if (lost == nullptr) return "";
   return "the requests of " + describe_group(*lost) +
          " go round in a cycle. They must reach one of these kinds: " +
          list_matching_kinds(kinds, [&](const Kind& kind) {
-           return !kind.needs_upstream &&
-                  first_unhandled_request(kind, lost->kind->requests) == nullptr;
+           return !kind.needs_upstream && can_call(*lost->kind, kind, lost->kind->requests);
          });
+}
+
+std::string sharding_error(const Group& group) {
+  if (group.shards == 1) return "";
+  if (!can_be_sharded(*group.kind))
+    return group.owner.empty()
+               ? describe_group(group) +
+                     " cannot have `shards`: it is not a store, or it spreads its keys itself"
+               : "";
+  return group.count % group.shards == 0
+             ? ""
+             : "the nodes of " + describe_group(group) + " cannot be divided into equal shards";
+}
+
+std::string settings_error(const Group& group) {
+  for (const auto& [setting, value] : group.settings)
+    if (std::string error = group.kind->check_setting(setting, value); !error.empty()) return error;
+  std::string error = group.kind->conflict(group.settings, group.shard_size());
+  return error.empty() ? group.contract.error : error;
+}
+
+// A mistake in a callee makes its callers fail too, so it comes first.
+std::string contract_error(const System& system) {
+  std::string first;
+  for (const Group& group : system.groups) {
+    const std::string error = settings_error(group);
+    if (error.empty()) continue;
+    const bool is_cause =
+        std::ranges::all_of(group.connections, [&](const core::Connection& connection) {
+          return system.find(connection.group)->contract.error.empty();
+        });
+    if (is_cause || first.empty()) first = "`" + group.name + "`: " + error;
+    if (is_cause) break;
+  }
+  return first;
 }
 
 }  // namespace
 
+const Group* System::find(std::string_view name) const {
+  const auto found = std::ranges::find(groups, name, &Group::name);
+  return found == groups.end() ? nullptr : &*found;
+}
+
 std::string connection_error(const Group& from, const Group& to,
                              const std::vector<const Kind*>& kinds) {
+  if (is_subscription(from, to)) {
+    if (std::ranges::count(to.kind->understands, core::type_id<interfaces::Delivery>) > 0)
+      return "";
+    return describe_group(to) + " cannot subscribe to " + describe_group(from) +
+           "; only a service can. To publish, draw the line the other way";
+  }
   const bool later =
       !from.kind->later_requests.empty() && !from.to.empty() && from.to.front() != to.name;
   const Requests& requests = later ? from.kind->later_requests : from.kind->requests;
   if (requests.empty())
     return describe_group(from) + " sends no requests: it cannot be connected to another group";
+  if (can_call(*from.kind, *to.kind, requests)) {
+    const bool hashes_keys = from.kind->calls_interfaces() || !from.owner.empty();
+    if (to.shards == 1 || hashes_keys) return "";
+    return describe_group(from) + " cannot spread keys over the shards of " + describe_group(to) +
+           "; users, a service, a proxy or a cache can";
+  }
+  if (from.kind->calls_interfaces())
+    return describe_group(from) + " cannot be connected to " + describe_group(to) +
+           ", which provides none of what it uses (" + from.kind->descriptor.uses.to_text() +
+           "); these do: " + list_matching_kinds(kinds, [&](const Kind& kind) {
+             return can_call(*from.kind, kind, requests);
+           });
   const auto* missing = first_unhandled_request(*to.kind, requests);
-  if (missing == nullptr) return "";
   return describe_group(from) + " cannot be connected to " + describe_group(to) +
          ", which does not handle its " + missing->name +
          "; these do: " + list_matching_kinds(kinds, [&](const Kind& kind) {
-           return first_unhandled_request(kind, requests) == nullptr;
+           return can_call(*from.kind, kind, requests);
          });
 }
 
 std::string connection_error(const System& system, const std::vector<const Kind*>& kinds) {
+  for (const Group& group : system.groups)
+    if (auto why = sharding_error(group); !why.empty()) return why;
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)
       if (is_connected_to(from, to))
@@ -105,7 +172,8 @@ std::string connection_error(const System& system, const std::vector<const Kind*
              list_matching_kinds(kinds,
                                  [&](const Kind& kind) { return sends_message(kind, awaited); });
     }
-  return missing_upstream_error(system, kinds);
+  if (auto why = missing_upstream_error(system, kinds); !why.empty()) return why;
+  return contract_error(system);
 }
 
 }  // namespace world

@@ -53,8 +53,17 @@ struct Group {
   std::string name;  // "servers"
   const Kind* kind = nullptr;
   std::size_t count = 1;
-  std::vector<std::string> to;  // Names of the groups that its nodes know as upstream.
-  SettingValues settings;       // Overrides of the kind's defaults.
+  std::vector<std::string> to;  // The groups that it calls; for a topic, those that subscribe.
+  SettingValues settings;  // Overrides of the kind's defaults, and the settings of its connections.
+  // Its `count` nodes form this many independent stores of equal size. Callers hash keys over them.
+  std::size_t shards = 1;
+  std::string owner{};  // For a companion that was added to the system: the group that brought it.
+
+  // Set by connect_groups().
+  std::vector<core::Connection> connections{};
+  core::Contract contract{};
+
+  std::size_t shard_size() const { return count / shards; }
 };
 
 struct System {
@@ -63,14 +72,17 @@ struct System {
   DiskConfig disk;
   GatewayLimits gateway;
   bool judge = true;  // Check the kinds' invariants after every step.
+
+  // Null if there is no such group.
+  const Group* find(std::string_view name) const;
 };
 
 // Why one group cannot be connected to another, which would not handle its requests, with the kinds
 // in `known` that would. Empty if it can.
 std::string connection_error(const Group& from, const Group& to,
                              const std::vector<const Kind*>& kinds);
-// The same for all groups of a system. Also reports a group that would never start because no group
-// sends what it awaits.
+// The same for all groups of a system, after connect_groups(). Also reports a group that would never
+// start because no group sends what it awaits, or whose settings and connections do not fit.
 std::string connection_error(const System& system, const std::vector<const Kind*>& kinds);
 
 }  // namespace world

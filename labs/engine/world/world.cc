@@ -3,8 +3,10 @@
 #include "labs/engine/world/world.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/codec.h"
 
@@ -21,16 +23,24 @@ std::size_t count_nodes(const System& system) {
   return count;
 }
 
-// S1, S2 .. for servers, C1 .. for clients: the group's first letter, unless an earlier group uses
-// it.
-std::string node_name_prefix(const std::string& group, const std::vector<std::string>& taken) {
-  for (std::size_t n = 1; n <= group.size(); ++n) {
-    std::string prefix = group.substr(0, n);
-    prefix[0] =
-        static_cast<char>(prefix[0] >= 'a' && prefix[0] <= 'z' ? prefix[0] - 'a' + 'A' : prefix[0]);
-    if (std::find(taken.begin(), taken.end(), prefix) == taken.end()) return prefix;
-  }
-  return group + "-";
+char initial_of(const Group& group) {
+  const char first = group.name.empty() ? 'N' : group.name.front();
+  return first >= 'a' && first <= 'z' ? static_cast<char>(first - 'a' + 'A') : first;
+}
+
+// S1, S2 for `servers` and C1 for `clients`, as in the papers, as long as no two groups start with
+// the same letter. Otherwise, and for a companion, the group is spelled out: `orders-2`.
+std::string node_name_prefix(const Group& group, const System& system) {
+  std::set<char> initials;
+  bool is_ambiguous = !group.owner.empty();
+  for (const Group& other : system.groups)
+    if (other.owner.empty() && !initials.insert(initial_of(other)).second) is_ambiguous = true;
+  return is_ambiguous ? group.name + "-" : std::string(1, initial_of(group));
+}
+
+void seed_node(NodeSlot& s, std::uint64_t seed) {
+  s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
+  s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
 }
 
 }  // namespace
@@ -51,52 +61,52 @@ World::World(const System& system, std::uint64_t seed)
   down_ = intern_name("down");
   malformed_ = intern_name("malformed");
   not_understood_ = intern_name("not understood");
-  std::vector<std::string> prefixes;
-  std::vector<std::vector<core::NodeId>> members(system.groups.size());
-  for (std::size_t g = 0; g < system.groups.size(); ++g) {
-    const Group& group = system.groups[g];
-    prefixes.push_back(node_name_prefix(group.name, prefixes));
-    for (std::size_t i = 0; i < group.count; ++i) {
-      const auto id = static_cast<core::NodeId>(infos_.size() + 1);
-      infos_.push_back({id, prefixes.back() + std::to_string(i + 1), group.kind->name, group.name});
-      members[g].push_back(id);
-    }
-    checkers_.emplace_back(system.judge ? group.kind->make_checker() : nullptr);
-  }
-  std::vector<std::string> called;
-  for (const auto& info : infos_) called.push_back(info.name);
-  const core::NodeNames node_names(std::move(called));
-  for (std::size_t g = 0; g < system.groups.size(); ++g) {
-    const Group& group = system.groups[g];
-    core::Roster roster;
-    roster.names = node_names;
-    roster.peers = members[g];
-    for (const auto& upstream : group.to)
-      for (std::size_t other = 0; other < system.groups.size(); ++other)
-        if (system.groups[other].name == upstream)
-          roster.upstream.push_back(
-              {upstream, members[other], system.groups[other].kind->forwards});
-    for (std::size_t i = 0; i < group.count; ++i) {
-      NodeSlot& s = slots_.emplace_back();
-      s.kind = group.kind;
-      s.group = g;
-      s.place = i;
-      s.roster = roster;
-      s.roster.self = members[g][i];
-      s.settings = group.settings;
-      s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
-      s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
+  connect_groups(system_);
+  std::vector<std::string> node_names;
+  for (const Group& group : system_.groups) {
+    const std::string prefix = node_name_prefix(group, system_);
+    for (std::size_t i = 1; i <= group.count; ++i) {
+      node_names.push_back(prefix + std::to_string(i));
+      infos_.push_back(
+          {core::NodeId(node_names.size()), node_names.back(), group.kind->name, group.name});
     }
   }
+  const core::NodeNames names(std::move(node_names));
+  for (std::size_t g = 0; g < system_.groups.size(); ++g)
+    for (std::size_t shard = 0; shard < system_.groups[g].shards; ++shard)
+      add_shard(g, shard, names);
+  for (NodeSlot& s : slots_) seed_node(s, seed);
+}
+
+void World::add_shard(std::size_t group_index, std::size_t shard, const core::NodeNames& names) {
+  const Group& group = system_.groups[group_index];
+  core::Roster roster{
+      .peers = {}, .upstream = group.connections, .names = names, .group = group.name};
+  for (std::size_t i = 1; i <= group.shard_size(); ++i)
+    roster.peers.emplace_back(slots_.size() + i);
+  // Each shard has a companion of its own.
+  for (core::Connection& connection : roster.upstream) {
+    if (connection.group != group.owner) continue;
+    const std::size_t size = connection.nodes.size() / group.shards;
+    const auto nodes = std::span(connection.nodes).subspan(shard * size, size);
+    connection.nodes = std::vector(nodes.begin(), nodes.end());
+  }
+  for (std::size_t i = 0; i < roster.peers.size(); ++i) {
+    NodeSlot& s = slots_.emplace_back();
+    s.kind = group.kind;
+    s.group = checkers_.size();
+    s.place = i;
+    s.roster = roster;
+    s.roster.self = roster.peers[i];
+    s.settings = group.settings;
+  }
+  checkers_.emplace_back(system_.judge ? group.kind->make_checker() : nullptr);
 }
 
 void World::reseed(std::uint64_t seed) {
   faults_rng_ = core::Rng(core::derive_seed(seed, "faults"));
   links_.reseed(seed);
-  for (NodeSlot& s : slots_) {
-    s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
-    s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
-  }
+  for (NodeSlot& s : slots_) seed_node(s, seed);
 }
 
 void World::add_listener(record::Listener* listener) {

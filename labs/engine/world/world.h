@@ -169,6 +169,8 @@ class World {
     record::NameId by;  // Its name.
   };
 
+  void add_shard(std::size_t group_index, std::size_t shard, const core::NodeNames& names);
+
   // Steps (world.cc).
   void start_node(core::NodeId node);
   void stop_node(core::NodeId node, std::string_view why);
@@ -240,7 +242,7 @@ class World {
   std::vector<ScheduledCommand> scheduled_;
   std::uint32_t composites_ = 0;  // The generation of scheduled commands; `stop` invalidates them.
   std::vector<Command> undo_;     // What `stop` does.
-  // One per group, or null; reset to null after it finds a violation.
+  // One per group or shard, or null; reset to null after it finds a violation.
   std::vector<ClonePtr<InvariantChecker>> checkers_;
   // Scratch space for check_invariants(), kept to reuse its memory.
   std::vector<const AnyNode*> checked_;

@@ -7,6 +7,7 @@
 #include "mechanisms/coordination/election/elector.h"
 #include "mechanisms/coordination/election/lease_elector.h"
 #include "mechanisms/coordination/invariants.h"
+#include "mechanisms/coordination/library.h"
 #include "mechanisms/coordination/recipes/descriptors.h"
 #include "mechanisms/coordination/recipes/lock_client.h"
 #include "mechanisms/coordination/recipes/locked_store.h"
@@ -14,7 +15,7 @@
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<election::Elector>(kinds, descriptors::kElector);
   catalog::add<election::LeaseElector>(kinds, descriptors::kLeaseElector);
-  catalog::add<coordination::Server>(kinds, descriptors::kCoordination);
+  catalog::add<coordination::Server, coordination::Library>(kinds, descriptors::kCoordination);
   catalog::add<coordination::Client>(kinds, descriptors::kCoordinationClient);
   catalog::add<coordination::LockClient>(kinds, descriptors::kLockClient);
   catalog::add<coordination::LockedStore>(kinds, descriptors::kLockedStore);

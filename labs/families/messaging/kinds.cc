@@ -5,6 +5,7 @@
 #include "mechanisms/messaging/actors/host.h"
 #include "mechanisms/messaging/clients/consumer.h"
 #include "mechanisms/messaging/clients/descriptors.h"
+#include "mechanisms/messaging/clients/log_library.h"
 #include "mechanisms/messaging/clients/producer.h"
 #include "mechanisms/messaging/events/descriptors.h"
 #include "mechanisms/messaging/events/ledger.h"
@@ -18,25 +19,27 @@
 #include "mechanisms/messaging/pubsub/descriptors.h"
 #include "mechanisms/messaging/pubsub/topic_broker.h"
 #include "mechanisms/messaging/pubsub/topic_client.h"
+#include "mechanisms/messaging/pubsub/topic_library.h"
 #include "mechanisms/messaging/queue/descriptors.h"
 #include "mechanisms/messaging/queue/queue.h"
+#include "mechanisms/messaging/queue/queue_library.h"
 #include "mechanisms/messaging/queue/worker.h"
 #include "mechanisms/messaging/relay/descriptors.h"
 #include "mechanisms/messaging/relay/log_relay.h"
 
 void faultline_kinds(catalog::KindList& kinds) {
-  catalog::add<messaging::Broker>(kinds, descriptors::kBroker);
+  catalog::add<messaging::Broker, messaging::LogLibrary>(kinds, descriptors::kBroker);
   catalog::add<messaging::Controller>(kinds, descriptors::kController);
   catalog::add<messaging::Producer>(kinds, descriptors::kProducer);
   catalog::add<messaging::Consumer>(kinds, descriptors::kConsumer);
-  catalog::add<messaging::Queue>(kinds, descriptors::kQueue);
+  catalog::add<messaging::Queue, messaging::QueueLibrary>(kinds, descriptors::kQueue);
   catalog::add<messaging::Worker>(kinds, descriptors::kWorker);
   catalog::add<events::OrderService>(kinds, descriptors::kOrderService);
   catalog::add<events::Ledger>(kinds, descriptors::kLedger);
   catalog::add<fanout::Feed>(kinds, descriptors::kFeed);
   catalog::add<fanout::ForkJoin>(kinds, descriptors::kForkJoin);
   catalog::add<actors::Host>(kinds, descriptors::kActorHost);
-  catalog::add<pubsub::TopicBroker>(kinds, descriptors::kTopicBroker);
+  catalog::add<pubsub::TopicBroker, pubsub::TopicLibrary>(kinds, descriptors::kTopicBroker);
   catalog::add<pubsub::TopicClient>(kinds, descriptors::kTopicClient);
   catalog::add<messaging::LogRelay>(kinds, descriptors::kLogRelay);
 }

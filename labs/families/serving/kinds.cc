@@ -2,7 +2,7 @@
 #include "mechanisms/serving/client.h"
 #include "mechanisms/serving/descriptors.h"
 #include "mechanisms/serving/proxy.h"
-#include "mechanisms/serving/service.h"
+#include "mechanisms/serving/service/service.h"
 #include "mechanisms/serving/users.h"
 
 void faultline_kinds(catalog::KindList& kinds) {

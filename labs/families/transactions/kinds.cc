@@ -7,8 +7,10 @@
 #include "mechanisms/transactions/database/database.h"
 #include "mechanisms/transactions/database/descriptors.h"
 #include "mechanisms/transactions/database/invariants.h"
+#include "mechanisms/transactions/database/library.h"
 #include "mechanisms/transactions/index/client.h"
 #include "mechanisms/transactions/index/descriptors.h"
+#include "mechanisms/transactions/index/library.h"
 #include "mechanisms/transactions/index/shard.h"
 #include "mechanisms/transactions/saga/descriptors.h"
 #include "mechanisms/transactions/saga/invariants.h"
@@ -18,11 +20,11 @@
 void add_replicated_kinds(catalog::KindList& kinds);  // replicated.cc
 
 void faultline_kinds(catalog::KindList& kinds) {
-  catalog::add<transactions::Database>(kinds, descriptors::kDatabase);
+  catalog::add<transactions::Database, transactions::Library>(kinds, descriptors::kDatabase);
   catalog::add<saga::Service>(kinds, descriptors::kSaga);
   catalog::add<transactions::Client>(kinds, descriptors::kTransactionClient);
-  catalog::add<spanner::Spanner>(kinds, descriptors::kSpanner);
-  catalog::add<indexes::Shard>(kinds, descriptors::kTable);
+  catalog::add<spanner::Spanner, transactions::Library>(kinds, descriptors::kSpanner);
+  catalog::add<indexes::Shard, indexes::Library>(kinds, descriptors::kTable);
   catalog::add<indexes::Client>(kinds, descriptors::kTableClient);
   add_replicated_kinds(kinds);
 }

@@ -5,16 +5,18 @@
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/transactions/database/database.h"
 #include "mechanisms/transactions/database/invariants.h"
+#include "mechanisms/transactions/database/library.h"
+#include "mechanisms/transactions/index/library.h"
 #include "mechanisms/transactions/index/shard.h"
 #include "mechanisms/transactions/replicated/descriptors.h"
 #include "mechanisms/transactions/replicated/invariants.h"
 #include "mechanisms/transactions/saga/invariants.h"
 
 void add_replicated_kinds(catalog::KindList& kinds) {
-  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>>(
-      kinds, descriptors::kReplicatedDatabase);
+  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>,
+               transactions::Library>(kinds, descriptors::kReplicatedDatabase);
   catalog::add<replicated::Server<saga::Service, transactions::TransactionRequest>>(
       kinds, descriptors::kReplicatedSaga);
-  catalog::add<replicated::Server<indexes::Shard, indexes::Query>>(kinds,
-                                                                   descriptors::kReplicatedTable);
+  catalog::add<replicated::Server<indexes::Shard, indexes::Query>, indexes::Library>(
+      kinds, descriptors::kReplicatedTable);
 }

@@ -283,6 +283,7 @@ class PerfettoWriter {
         stretch.changes.push_back(event);
         break;
       case Kind::fact:
+      case Kind::child:
       case Kind::setting:
       case Kind::part:
         break;

@@ -5,33 +5,64 @@
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/unused_lease.h"
 
 namespace serving {
+
+core::Contract CacheServerSettings::contract(const core::GroupContext& group) const {
+  using core::Property;
+  const std::string name = "`" + group.name + "`";
+  core::Contract result{.offer = group.declared};
+  core::Offer& offer = result.offer;
+  if (mode == CacheMode::aside || group.connections.empty()) {
+    offer.is_side_cache = true;
+    // Leaves a caller time to ask the store instead. If it were much shorter, those that wait for
+    // another's fill would all run to a store that is already slow.
+    offer.connection_defaults += " timeout=500ms";
+    result.error = check_connection_count(group);
+  } else {
+    result = RoutingSettings{}.forwarding_contract(group);
+    offer.connection_defaults = group.declared.connection_defaults;
+    offer_interchangeable_nodes(offer, group);
+    revoke_guarantee(offer, Property::linearizable,
+                     name + " is a cache, which can serve an old value");
+  }
+  if (mode == CacheMode::write_back) {
+    offer.operations.erase(Function::txn);
+    revoke_guarantee(offer, Property::durable, name + " acknowledges a write before it is stored");
+  }
+  if (group.connections.size() > 1)
+    result.error = "a cache stands in front of one group; let a service use the others";
+  else if (result.error.empty() && !group.connections.empty() &&
+           !group.connections[0].offer.is_store())
+    result.error = "`" + group.connections[0].group +
+                   "` has no get and put to cache; let a service read `via " + group.name + "`";
+  return result;
+}
 
 CacheServer::CacheServer(const core::Roster& roster, const Settings& settings, Durable)
     : name_(roster.names.of(roster.self)),
       settings_(settings),
       queue_(settings.requests),
+      store_(roster, {.flaws = settings.flaws}),
       path_(settings.read, settings.keep),
       back_(settings.back),
       deduplicator_(settings.remember),
-      invalidations_(settings.track) {
-  if (!roster.upstream.empty())
-    store_.emplace(0, kUpstream, roster.upstream.back().nodes, settings.store);
-}
+      invalidations_(settings.track) {}
 
 void CacheServer::start(Step& step) {
   queue_.start(step);
   // A node never grants more than one lease per nanosecond of uptime.
   path_.begin(static_cast<caching::Lease>(step.now.time_since_epoch().count()));
-  if (store_) store_->start(step);
+  store_.start(step);
 }
 
 void CacheServer::on_settings(Step& step, const Settings& settings) {
   if (settings.remember != settings_.remember) deduplicator_ = WriteDeduplicator(settings.remember);
   settings_ = settings;
   queue_.set(step, settings_.requests);
-  if (store_) store_->set(step, settings_.store);
+  store_.set_flaws(step, settings_.flaws);
   invalidations_.set(step, settings_.track);
   path_.reconfigure(settings_.read, settings_.keep, step.now);
   back_.reconfigure(settings_.back);
@@ -66,29 +97,12 @@ void CacheServer::on_timer(Step& step, core::Timer<TimerKind> timer) {
 }
 
 void CacheServer::on_timer(Step& step, UpstreamClient::Timer timer) {
-  if (store_) store_->on_timer(step, timer);
-  drain_upstream_results(step);
-}
-
-void CacheServer::on_message(Step& step, core::NodeId from, const Reply& m) {
-  if (store_) store_->on_reply(step, from, m);
+  store_.on_timer(step, timer);
   drain_upstream_results(step);
 }
 
 void CacheServer::on_message(Step& step, core::NodeId from, const Probe& m) {
-  queue_.on_probe(step, from, m, !store_ || store_->reachable(step.now));
-}
-
-void CacheServer::on_message(Step& step, core::NodeId from, const ProbeReply& m) {
-  if (store_) store_->on_probe_reply(step, from, m);
-}
-
-void CacheServer::on_message(Step& step, core::NodeId from, const Instances& m) {
-  if (store_) store_->on_instances(step, from, m);
-}
-
-void CacheServer::on_message(Step&, core::NodeId, const partitioning::Table& m) {
-  if (store_) store_->on_table(m);
+  queue_.on_probe(step, from, m, store_.reachable(step.now));
 }
 
 // From upstream: a write has bypassed this cache.
@@ -99,13 +113,13 @@ void CacheServer::on_message(Step& step, core::NodeId from, const Invalidate& m)
 
 // Handles finished errands, which may start new ones.
 void CacheServer::drain_upstream_results(Step& step) {
-  while (store_) {
-    const auto result = store_->take_result();
-    if (!result) return;
+  while (auto result = store_.take_result()) {
     const auto it = errands_.find(result->tag);
     CHECK(it != errands_.end());
     const UpstreamCall errand = std::move(it->second);
     errands_.erase(it);
+    return_unused_lease(step, errand.key, *result);
+    result->reply.lease = 0;  // It must not reach our callers.
     on_upstream_reply(step, errand, result->reply);
   }
 }
@@ -120,7 +134,7 @@ void CacheServer::send_upstream(Step& step, UpstreamCall errand, Request request
   errand.began = step.now;
   const auto tag = ++last_errand_;
   errands_.emplace(tag, std::move(errand));
-  store_->call(step, tag, std::move(request), until);
+  store_[0].call(step, tag, std::move(request), until);
 }
 
 void CacheServer::on_upstream_reply(Step& step, const UpstreamCall& errand, const Reply& reply) {
@@ -143,7 +157,7 @@ void CacheServer::process_request(Step& step, Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
   const auto& open = *queue_.find(ticket);
   const Request request = open.request;
-  if (request.function == Function::scan) {
+  if (!core::is_store_function(request.function)) {
     if (!is_cache_aside())
       return send_upstream(step, {UpstreamCall::Purpose::pass, ticket}, request);
     Reply no;

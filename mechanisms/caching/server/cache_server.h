@@ -43,9 +43,10 @@
 #include "mechanisms/caching/metrics.h"
 #include "mechanisms/caching/paths/read_path.h"
 #include "mechanisms/caching/paths/write_back.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/serving/invalidation_publisher.h"
 #include "mechanisms/serving/request_queue.h"
-#include "mechanisms/serving/upstream_client.h"
+#include "mechanisms/serving/upstreams.h"
 #include "mechanisms/serving/write_deduplicator.h"
 
 namespace serving {
@@ -57,7 +58,7 @@ constexpr auto names(CacheMode) {
 
 struct CacheServerSettings {
   RequestQueue::Settings requests = default_queue();
-  CacheMode mode = CacheMode::aside;
+  CacheMode mode = CacheMode::read_through;
   core::Duration hit_rate_window = std::chrono::seconds(10);
   caching::ReadSettings read;
   caching::CacheSettings keep;
@@ -65,12 +66,13 @@ struct CacheServerSettings {
   bool idempotent = true;
   WriteDeduplicator::Settings remember;
   caching::TrackingTable::Settings track;
-  UpstreamClient::Settings store;
+  ConnectionFlaws flaws;
   FIELDS(CacheServerSettings, requests, mode, hit_rate_window, read, keep, back, idempotent,
-         remember, track, store)
+         remember, track, flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"mode", "", "", "",
-                    "Who fetches missing values, and when a write is acknowledged."},
+      core::Setting{
+          "mode", "", "", "",
+          "With a store behind it: who fetches missing values, and when a write is acknowledged."},
       core::Setting{"hit_rate_window", "100ms", "1h", "", "Time window for the reported hit rate."},
       core::Setting{"idempotent", "", "", "",
                     "write_back: a retried write with the same ID is applied only once."}};
@@ -83,6 +85,7 @@ struct CacheServerSettings {
             .cache_write =
                 mode == CacheMode::read_through ? CacheWrite::invalidate : CacheWrite::update};
   }
+  core::Contract contract(const core::GroupContext& group) const;
 
  private:
   static RequestQueue::Settings default_queue() {
@@ -113,8 +116,8 @@ class CacheServer {
   friend constexpr auto names(TimerKind) {
     return std::array<std::string_view, 2>{"look", "flush"};
   }
-  using Messages =
-      core::Types<Request, Reply, Probe, ProbeReply, Invalidate, partitioning::Table, Instances>;
+  using Messages = WithUpstreamMessages<Request, Probe, Invalidate>;
+  using ConnectionSettings = serving::ConnectionSettings;
   using Requests = core::Types<Request>;
   static constexpr bool kUpstreamIsOptional = true;  // Without a store, its callers fill it.
   using Timers = core::Types<TimerKind, QueueTimer, UpstreamTimer>;
@@ -140,16 +143,21 @@ class CacheServer {
   void on_message(Step& step, core::NodeId from, const Request& m) {
     queue_.on_request(step, from, m);
   }
-  void on_message(Step& step, core::NodeId from, const Reply& m);
   void on_message(Step& step, core::NodeId from, const Probe& m);
-  void on_message(Step& step, core::NodeId from, const ProbeReply& m);
   void on_message(Step& step, core::NodeId from, const Invalidate& m);
-  void on_message(Step& step, core::NodeId from, const partitioning::Table& m);
-  void on_message(Step& step, core::NodeId from, const Instances& m);
+  void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
+    store_.on_message(step, from, m);
+    drain_upstream_results(step);
+  }
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
+  void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
+                             std::string_view value) {
+    store_.set(step, connection, setting, value);
+    drain_upstream_results(step);
+  }
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"cache", 0}; }
@@ -183,7 +191,7 @@ class CacheServer {
   };
 
   // True in aside mode, or if it has no upstream to fetch from.
-  bool is_cache_aside() const { return settings_.mode == CacheMode::aside || !store_; }
+  bool is_cache_aside() const { return settings_.mode == CacheMode::aside || store_.empty(); }
   void drain_upstream_results(Step& step);
   void process_request(Step& step, Ticket ticket);
   void send_upstream(Step& step, UpstreamCall errand, Request request);
@@ -231,7 +239,7 @@ class CacheServer {
   std::string name_;
   Settings settings_;
   RequestQueue queue_;
-  std::optional<UpstreamClient> store_;
+  Upstreams store_;  // One connection at most.
   caching::ReadPath path_;
   caching::WriteBack back_;
   WriteDeduplicator deduplicator_;

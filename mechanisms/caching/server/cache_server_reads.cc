@@ -87,7 +87,8 @@ void CacheServer::on_fetched(Step& step, const UpstreamCall& errand, const Reply
       errand.ticket != kNobody && queue_.find(errand.ticket)->request.function != Function::get;
   // The key was written since, so the fetched value is not the one this write applies to.
   const bool overtaken = writes && path_.is_lease_stale(errand.key, errand.lease);
-  if (reply.status == Status::ok) {
+  // A cache holds one value, so siblings are passed on and not kept.
+  if (reply.status == Status::ok && reply.siblings.empty()) {
     const auto fill = path_.fill(errand.key, errand.lease, reply.value, reply.version,
                                  step.now - errand.began, step.now, *step.rng, reply.age);
     report_cached_value(step, errand.key);

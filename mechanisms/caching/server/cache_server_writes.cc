@@ -50,6 +50,8 @@ void CacheServer::handle_aside_write(Step& step, Ticket ticket, const Request& r
     nothing.status = Status::absent;
     answer_waiting(step, request.key, request.lease, nothing);
   } else if (request.function == Function::del) {
+    const auto* const cached = path_.cache().peek(request.key, step.now);
+    if (cached == nullptr || cached->fresh_until <= step.now) reply.status = Status::absent;
     invalidate_key(step, request.key, request.version, from);
   } else if (request.function != Function::put) {
     reply = update_in_place(step, request, from);

@@ -14,6 +14,10 @@ inline constexpr core::Descriptor kCache{
     .guarantees = {"No value is served as fresh past its time to live",
                    "A value fetched before a change is not kept after it"},
     .workers = {.count = "workers", .time = "time"},
+    .provides = {core::Interface::store},
+    .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::membership},
+    .operations = core::kAtomicOperations,
+    .connection_defaults = "balance.policy=bounded_hash balance.bound=100",
 };
 
 }  // namespace descriptors

@@ -14,6 +14,10 @@ inline constexpr core::Descriptor kPbft{
     .guarantees = {"Linearizable for each key",
                    "Replicas that don't lie agree while fewer than a third of them lie"},
     .usual_role = "backup",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 inline constexpr core::Descriptor kPbftClient{

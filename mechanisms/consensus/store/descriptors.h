@@ -14,6 +14,10 @@ inline constexpr core::Descriptor kRaft{
     .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
                    core::kNeedsMajority},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 inline constexpr core::Descriptor kPaxos{
@@ -26,6 +30,10 @@ inline constexpr core::Descriptor kPaxos{
     .guarantees = {"Linearizable for each key", "No acknowledged write is lost",
                    core::kNeedsMajority},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 inline constexpr core::Descriptor kKvClient{

@@ -16,6 +16,7 @@ struct KvOperation {
   std::string expected;  // For a cas.
   // Additional puts applied atomically with this one.
   std::vector<std::pair<std::string, std::string>> also{};
+  std::string endpoint{};  // For Function::call, which is not a store's; or the topic of a `send`.
   friend bool operator==(const KvOperation&, const KvOperation&) = default;
 };
 

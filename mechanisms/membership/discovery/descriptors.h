@@ -11,6 +11,8 @@ inline constexpr core::Descriptor kRegistry{
     .products = "Consul, Eureka",
     .purpose = core::NodeCategory::coordination,
     .guarantees = {"Only instances that pass their health checks are listed"},
+    .provides = {core::Interface::membership},
+    .uses = {core::Interface::store, core::Interface::endpoint},
 };
 
 }  // namespace descriptors

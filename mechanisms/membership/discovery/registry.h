@@ -1,6 +1,6 @@
 // A service registry. It checks the health of the nodes that it is connected to, as Consul's agents
 // do, and lists each under a lease that a passed check renews. Users, proxies, services and caches
-// can be connected to it instead of to a fixed list of servers (serving/upstream_discovery.cc). The
+// can be connected to it instead of to a fixed list of servers (serving/upstream_targets.cc). The
 // lookup can be done by the client itself, a central proxy, or a sidecar proxy.
 //
 // Registries do not coordinate: as in Eureka, each answers from its own view, and one survivor is
@@ -14,6 +14,7 @@
 #include <map>
 #include <span>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/membership/discovery/service_listing.h"
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/serving/messages.h"
@@ -46,6 +47,13 @@ struct Settings {
       core::Setting{"ttl", "1ms", "1h", "", "How long callers may cache the list of instances."},
       core::Setting{"push", "", "", "",
                     "Tell callers of every change at once, as a service mesh tells its sidecars."}};
+  // Its callers reach what it lists.
+  core::Contract contract(const core::GroupContext& group) const {
+    if (group.connections.empty()) return {};
+    core::Contract result{.offer = group.connections[0].offer};
+    result.offer.connection_defaults.clear();  // It checks their health itself.
+    return result;
+  }
 };
 
 inline constexpr core::Metric kListed{"registry_instances", core::Metric::Kind::gauge, "instances",

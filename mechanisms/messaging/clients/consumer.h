@@ -1,5 +1,4 @@
-// A member of a consumer group. It reads its assigned partitions, processes the messages, and
-// commits its offsets.
+// A member of a consumer group that processes its messages itself. group_member.h has the protocol.
 //
 // The effect of a crash depends on the order. Commit first: the messages in progress are lost (at
 // most once). Process first: the partition's next owner processes the uncommitted messages again
@@ -18,43 +17,21 @@
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/clients/metrics.h"
-#include "mechanisms/messaging/clients/partition_leaders.h"
+#include "mechanisms/messaging/clients/group_member.h"
 #include "mechanisms/messaging/clients/result_writer.h"
-#include "mechanisms/messaging/groups/messages.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/operation_number.h"
 
 namespace messaging {
 
-enum class CommitTiming : std::uint8_t {
-  before,  // Before processing: at most once.
-  after,   // After processing: at least once.
-};
-constexpr auto names(CommitTiming) { return std::array<std::string_view, 2>{"before", "after"}; }
-enum class OffsetReset : std::uint8_t { earliest, latest };
-constexpr auto names(OffsetReset) { return std::array<std::string_view, 2>{"earliest", "latest"}; }
+enum class Topic : std::uint8_t { events, results };
+constexpr auto names(Topic) { return std::array<std::string_view, 2>{kEventsTopic, kResultsTopic}; }
 
 enum class ResultMode : std::uint8_t { none, plain, transactional };
 constexpr auto names(ResultMode) {
   return std::array<std::string_view, 3>{"none", "plain", "transactional"};
 }
 
-struct ConsumerFlaws {
-  bool outlive_session{};
-  bool skip_to_watermark{};
-  bool ignore_committed{};
-  FIELDS(ConsumerFlaws, outlive_session, skip_to_watermark, ignore_committed)
-  static constexpr std::array kDeclared{
-      core::Setting{"outlive_session", "", "", "",
-                    "Keeps consuming when the coordinator has been silent for longer than the "
-                    "session timeout."},
-      core::Setting{
-          "skip_to_watermark", "", "", "",
-          "Continues at the end of the log instead of after the last record it received."},
-      core::Setting{"ignore_committed", "", "", "",
-                    "Starts at offset 0 whenever it is assigned a partition."}};
-};
 struct ConsumerSettings {
   bool active = true;
   std::string group = "readers";
@@ -106,16 +83,12 @@ struct ConsumerSettings {
 
 class ConsumerInvariants;
 
-class Consumer {
+class Consumer final : public GroupMember {
  public:
   enum class TimerKind : std::uint8_t {
-    heartbeat,
-    attempt,  // Per partition: the broker has not answered.
-    work,     // Per partition: processing has finished.
+    work,  // Per partition: processing has finished.
   };
-  friend constexpr auto names(TimerKind) {
-    return std::array<std::string_view, 3>{"heartbeat", "attempt", "work"};
-  }
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"work"}; }
   struct PartitionInsides {
     Offset next{}, committed{}, watermark{}, start{};
     FIELDS(PartitionInsides, next, committed, watermark, start)
@@ -141,11 +114,10 @@ class Consumer {
       core::Types<PollReply, GroupReply, CommitReply, Leaders, ProduceReply, TransactionReply>;
   using Requests =
       core::Types<Poll, GroupHeartbeat, Commit, AskLeaders, Produce, TransactionRequest>;
-  using Timers = core::Types<TimerKind>;
+  using Timers = core::Types<TimerKind, MemberTimer>;
   using Durable = core::NoDurableState;
   using Settings = ConsumerSettings;
   using Invariants = ConsumerInvariants;
-  using Step = core::Step;
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"seek PARTITION OFFSET",
                          "Continue from this offset. 0 replays everything still in the log."},
@@ -154,68 +126,41 @@ class Consumer {
                                        &kResets,   &clients::kOperations};
 
   Consumer(const core::Roster& roster, const Settings& settings, Durable);
-  void start(Step& step);
-  void on_message(Step& step, core::NodeId from, const PollReply& m);
-  void on_message(Step& step, core::NodeId from, const GroupReply& m);
-  void on_message(Step& step, core::NodeId from, const CommitReply& m);
-  void on_message(Step& step, core::NodeId from, const Leaders& m);
+  using GroupMember::on_message;
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
   void on_message(Step& step, core::NodeId from, const TransactionReply& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
+  void on_timer(Step& step, core::Timer<MemberTimer> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {readings_.empty() ? "waiting" : "consumer", 0}; }
 
-  const std::string& group() const { return settings_.group; }
   core::NodeId id() const { return id_; }
   const core::NodeNames& names() const { return names_; }
-  // Whether it would process messages of this partition now, by its clock.
-  bool is_consuming(Partition partition, core::Time now) const;
-  std::vector<Partition> partitions() const;
   friend bool operator==(const Consumer&, const Consumer&) = default;
 
  private:
-  enum class State : std::uint8_t {
-    polling,
-    working,
-    committing,  // Before processing, or before releasing the partition.
-    writing,     // Its ResultWriter waits for an answer.
-  };
-  struct PartitionReader {
-    State state = State::polling;
-    bool leaving = false;  // The partition is being reassigned.
-    Position next;
-    Position committed;
-    core::Time committed_at{};
-    Offset start = 0, watermark = 0;
-    std::optional<core::Time> rewind_to;  // Until the broker has resolved it to an offset.
+  // What it keeps for each assigned partition.
+  struct Processor {
     std::optional<ResultWriter> writer;
-    std::uint64_t number = 0;  // The number of the last request,
-    core::NodeId asked{};      // and its target; 0: no leader.
-    std::vector<Record> batch;
     std::uint64_t session = 0, serial = 0;  // For the history.
-    bool transactional() const { return writer && writer->transactional(); }
-    friend bool operator==(const PartitionReader&, const PartitionReader&) = default;
+    std::uint64_t operation() const { return clients::make_operation_id(session, serial); }
+    friend bool operator==(const Processor&, const Processor&) = default;
   };
 
-  void heartbeat(Step& step);
-  void assign_partition(Step& step, const AssignedPartition& partition);
-  void revoke_partition(Step& step, Partition partition);
-  void drop_partition(Step& step, Partition partition);
-  void drop_all_partitions(Step& step);
-  bool is_session_expired(core::Time now) const;
-  void poll(Step& step, Partition partition);
-  void commit(Step& step, Partition partition);
-  void process_batch(Step& step, Partition partition);
+  static Options options_of(const Settings& settings);
+  std::uint64_t new_session(Step& step) const;
+  void on_assigned(Step& step, Partition partition) override;
+  void on_dropped(Step& step, Partition partition) override;
+  void on_seek(Step& step, Partition partition) override;
+  void process_batch(Step& step, Partition partition) override;
   void on_batch_processed(Step& step, Partition partition);
-  void commit_or_poll(Step& step, Partition partition);
-  void seek_to_committed(PartitionReader& reading, const std::optional<Position>& committed) const;
   void rewind(Step& step, core::Duration back);
-  void seek(Step& step, PartitionReader& reading, Offset offset);
-  Partition partition_of(std::uint64_t number) const;
 
   // consumer_results.cc
+  bool is_transactional(Partition partition) const override;
+  void commit_or_poll(Step& step, Partition partition) override;
   void write_results(Step& step, Partition partition, const std::vector<Record>& batch);
   void drive_writer(Step& step, Partition partition);
   void on_progress(Step& step, Partition partition, ResultWriter::Progress progress);
@@ -223,18 +168,8 @@ class Consumer {
   core::NodeId id_;
   core::NodeNames names_;
   Settings settings_;
-  PartitionLeaders leaders_;
-  std::map<Partition, PartitionReader> readings_;
-  std::uint64_t last_number_ = 0;
-  std::uint64_t generation_ = 0, processed_ = 0;
-  core::NodeId coordinator_{};
-  std::uint64_t beat_ = 0;    // The number of the last heartbeat,
-  core::Time beat_at_{};      // and when it was sent.
-  bool beat_open_ = false;    // It has not been answered.
-  core::Time answered_at_{};  // When the last answered heartbeat was sent.
-  core::Duration session_{};  // The session timeout; 0: not known yet.
-  core::Time idle_since_{};
-  bool member_ = false;
+  std::map<Partition, Processor> processors_;
+  std::uint64_t processed_ = 0;
 };
 
 // No two members of a group read the same partition.

@@ -24,16 +24,18 @@ class PartitionLeaders {
   core::NodeId leader_of(Partition partition) const {
     return partition < metadata_.leaders.size() ? metadata_.leaders[partition] : core::kNobody;
   }
-  // The topic's partition count; 0: not known yet.
-  Partition partition_count() const {
-    return metadata_.leaders.empty()
-               ? 0
-               : static_cast<Partition>(metadata_.leaders.size() - 1) - first_result_partition();
+  bool is_known() const { return !metadata_.leaders.empty(); }
+  // Empty if there is no such topic, or it is not known yet.
+  PartitionRange partitions_of(const std::string& topic) const {
+    const auto it = metadata_.topics.find(topic);
+    if (it == metadata_.topics.end()) return {};
+    const PartitionRange range = it->second;
+    return std::size_t{range.first} + range.count <= metadata_.leaders.size() ? range
+                                                                              : PartitionRange{};
   }
-  // The partitions of Topic::results follow these.
-  Partition first_result_partition() const {
-    return metadata_.results < metadata_.leaders.size() ? metadata_.results : 0;
-  }
+  // Of the topic `events`.
+  Partition partition_count() const { return partitions_of(kEventsTopic).count; }
+  const Topics& topics() const { return metadata_.topics; }
   friend bool operator==(const PartitionLeaders&, const PartitionLeaders&) = default;
 
  private:

@@ -1,22 +1,15 @@
-// A producer. It sends messages to a topic in batches, one batch per partition at a time, and
-// retries until they are acknowledged. With `idempotent` it numbers them, so that the broker
-// recognizes a retry of a batch it already has (KIP-98).
+// A producer of generated messages, for the topic `events`. batch_producer.h has the protocol.
 //
 // Every batch is an operation of the run's history: `send`, with the partition as key and the
 // values as a list.
 #pragma once
-#include <deque>
 #include <map>
-#include <optional>
 #include <string>
-#include <vector>
 
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/messaging/clients/metrics.h"
-#include "mechanisms/messaging/clients/partition_leaders.h"
+#include "mechanisms/messaging/clients/batch_producer.h"
 #include "mechanisms/traffic/clients/clients.h"
-#include "mechanisms/traffic/clients/operation_number.h"
 #include "mechanisms/traffic/clients/outcomes.h"
 
 namespace messaging {
@@ -75,16 +68,14 @@ struct ProducerSettings {
                     "Retries a rejected batch in halves, until only the bad message fails."}};
 };
 
-class Producer {
+class Producer final : public BatchProducer {
  public:
   enum class TimerKind : std::uint8_t {
     arrival,  // The next message arrives.
-    linger,   // Per partition: its messages have waited long enough.
-    attempt,  // Per partition: the request timed out.
     give_up,  // Per partition: stop retrying; the outcome is unknown.
   };
   friend constexpr auto names(TimerKind) {
-    return std::array<std::string_view, 4>{"arrival", "linger", "attempt", "give_up"};
+    return std::array<std::string_view, 2>{"arrival", "give_up"};
   }
   struct Insides {
     std::uint64_t sent{}, unknown{};
@@ -96,10 +87,9 @@ class Producer {
   };
   using Messages = core::Types<ProduceReply, Leaders>;
   using Requests = core::Types<Produce, AskLeaders>;
-  using Timers = core::Types<TimerKind>;
+  using Timers = core::Types<TimerKind, BatchTimer>;
   using Durable = core::NoDurableState;
   using Settings = ProducerSettings;
-  using Step = core::Step;
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"send KEY VALUE", "Send this message."}};
   static constexpr std::array kMetrics{&kSent,
@@ -117,8 +107,7 @@ class Producer {
 
   Producer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
-  void on_message(Step& step, core::NodeId from, const ProduceReply& m);
-  void on_message(Step& step, core::NodeId from, const Leaders& m);
+  void on_timer(Step& step, core::Timer<BatchTimer> timer);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view command_line);
@@ -127,39 +116,14 @@ class Producer {
   friend bool operator==(const Producer&, const Producer&) = default;
 
  private:
-  // One partition's messages: those waiting, and the batch in flight.
-  struct PartitionQueue {
-    std::deque<Message> waiting;
-    std::vector<Message> batch;      // Empty: none in flight.
-    std::deque<core::Time> created;  // For each message in `batch`, then in `waiting`.
-    // Sizes of the next batches after a split; the last comes first.
-    std::vector<std::size_t> halves;
-    core::Time began{};
-    core::NodeId asked{};        // The broker it was sent to; 0: the partition has no leader.
-    std::uint64_t session = 0;   // Its id in the history and on the brokers; 0: start a new one.
-    std::uint64_t serial = 0;    // Counts its batches,
-    std::uint64_t sequence = 1;  // and its messages.
-    // The batch was sent more than once, and an earlier attempt may have arrived.
-    bool repeated = false;
-    friend bool operator==(const PartitionQueue&, const PartitionQueue&) = default;
-  };
+  static Options options_of(const Settings& settings);
+  void generate_message(Step& step);
+  void on_batch_started(Step& step, Partition partition) override;
+  void on_batch_ended(Step& step, Partition partition, const BatchResult& result) override;
 
-  void buffer_message(Step& step, Message message);
-  void start_batch(Step& step, Partition partition);
-  void on_rejected(Step& step, Partition partition, Offset offset);
-  void send_batch(Step& step, Partition partition);
-  void end(Step& step, Partition partition, core::Outcome outcome, Offset offset);
-  std::uint64_t operation_id(const PartitionQueue& line) const {
-    return clients::make_operation_id(line.session, line.serial);
-  }
-
-  core::NodeId id_;
   Settings settings_;
-  PartitionLeaders leaders_;
   clients::OperationGenerator source_;
-  std::map<Partition, PartitionQueue> lines_;
-  std::vector<Message> early_;  // Held until the number of partitions is known.
-  std::uint64_t sent_ = 0, unknown_ = 0, turn_ = 0;
+  std::uint64_t sent_ = 0, unknown_ = 0;
 };
 
 }  // namespace messaging

@@ -23,8 +23,9 @@ void ResultWriter::write(core::Step& step, const std::vector<Message>& results,
                          const PartitionLeaders& leaders, core::NodeId self) {
   auto& outputs = request_.outputs;
   if (!open_) {
-    outputs.resize(leaders.first_result_partition());
-    std::iota(outputs.begin(), outputs.end(), leaders.partition_count() + 1);
+    const PartitionRange range = leaders.partitions_of(kResultsTopic);
+    outputs.resize(range.count);
+    std::iota(outputs.begin(), outputs.end(), range.first);
   }
   if (transactional_ && !std::exchange(open_, true)) {
     ++request_.epoch;
@@ -51,8 +52,8 @@ void ResultWriter::write(core::Step& step, const std::vector<Message>& results,
     std::string values;
     for (const Message& message : batch.messages)
       values += (values.empty() ? "" : " ") + message.value;
-    step.invoke({operation, process, core::Function::send,
-                 partition_name(Topic::results, partition), std::move(values), ""});
+    step.invoke({operation, process, core::Function::send, partition_name(kResultsTopic, partition),
+                 std::move(values), ""});
   }
 }
 

@@ -27,7 +27,7 @@ void LogClient::record_processed(core::Step& step, std::span<const messaging::Re
             format_for_history(record.key, record.value);
   const std::uint64_t operation = history_.next_id(step);
   step.invoke({operation, reader_, core::Function::poll,
-               messaging::partition_name(messaging::Topic::events, kPartition), name_, ""});
+               messaging::partition_name(messaging::kEventsTopic, kPartition), name_, ""});
   step.complete({operation, core::Outcome::ok, std::move(text)});
 }
 
@@ -50,7 +50,7 @@ void LogClient::append(core::Step& step, std::vector<messaging::Message> message
     text += (text.empty() ? "" : " ") + format_for_history(message.key, message.value);
   const std::uint64_t operation = produce_->operation = history_.next_id(step);
   step.invoke({operation, operation, core::Function::send,
-               messaging::partition_name(messaging::Topic::events, kPartition), std::move(text),
+               messaging::partition_name(messaging::kEventsTopic, kPartition), std::move(text),
                ""});
   send(step, TimerKind::produce);
 }

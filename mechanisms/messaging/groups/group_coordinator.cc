@@ -4,11 +4,9 @@
 
 namespace messaging {
 
-GroupCoordinator::Assignment GroupCoordinator::on_heartbeat(core::Time now, core::NodeId member,
-                                                            const GroupHeartbeat& m,
-                                                            Partition partitions,
-                                                            const GroupSettings& settings,
-                                                            Partition first) {
+GroupCoordinator::Assignment GroupCoordinator::on_heartbeat(
+    core::Time now, core::NodeId member, const GroupHeartbeat& m,
+    const std::vector<Partition>& partitions, const GroupSettings& settings) {
   const auto [it, fresh] = groups_.try_emplace(m.group);
   Group& group = it->second;
   if (fresh) group.ready = now + settings.session_timeout;
@@ -30,10 +28,10 @@ GroupCoordinator::Assignment GroupCoordinator::on_heartbeat(core::Time now, core
       std::erase_if(group.members, [&](const auto& other) {
         return now > other.second.heard && now - other.second.heard > settings.session_timeout;
       }) > 0;
-  if (changed || group.shares.size() != partitions) {
+  if (changed || group.shares.size() != partitions.size()) {
     ++group.generation;
     ++rebalances_;
-    assign_partitions(group, first, partitions, settings.rebalance);
+    assign_partitions(group, partitions, settings.rebalance);
     group.stopping = settings.rebalance == RebalanceProtocol::eager && now >= group.ready;
   }
   Assignment assignment{group.generation, {}};
@@ -63,20 +61,19 @@ bool GroupCoordinator::is_owned_by_other(const Group& group, core::NodeId member
 
 // Equal shares. Cooperative rebalancing moves as few partitions as possible; the other mode
 // reassigns them all.
-void GroupCoordinator::assign_partitions(Group& group, Partition first, Partition partitions,
+void GroupCoordinator::assign_partitions(Group& group, const std::vector<Partition>& partitions,
                                          RebalanceProtocol how) {
   if (how == RebalanceProtocol::eager) group.shares.clear();
   std::erase_if(group.shares, [&](const auto& entry) {
-    return entry.first < first || entry.first >= first + partitions ||
+    return !std::ranges::binary_search(partitions, entry.first) ||
            !group.members.contains(entry.second);
   });
   if (group.members.empty()) return;
   std::map<core::NodeId, std::size_t> count;
   for (const auto& [member, state] : group.members) count[member] = 0;
-  const std::size_t most = (partitions + group.members.size() - 1) / group.members.size();
-  const std::size_t full = partitions % group.members.size() == 0
-                               ? group.members.size()
-                               : partitions % group.members.size();
+  const std::size_t members = group.members.size();
+  const std::size_t most = (partitions.size() + members - 1) / members;
+  const std::size_t full = partitions.size() % members == 0 ? members : partitions.size() % members;
   std::size_t at_most = 0;  // Members that already have the larger share.
   std::erase_if(group.shares, [&](const auto& entry) {
     std::size_t& has = count[entry.second];
@@ -84,7 +81,7 @@ void GroupCoordinator::assign_partitions(Group& group, Partition first, Partitio
     at_most += ++has == most;
     return false;
   });
-  for (Partition p = first; p < first + partitions; ++p) {
+  for (const Partition p : partitions) {
     if (group.shares.contains(p)) continue;
     const auto least =
         std::min_element(count.begin(), count.end(),

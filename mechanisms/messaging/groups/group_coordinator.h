@@ -44,9 +44,9 @@ class GroupCoordinator {
     std::uint64_t generation = 0;
     std::set<Partition> may_have;
   };
-  // The partitions are numbered from `first`.
+  // `partitions`: those of all topics that the group reads, ascending.
   Assignment on_heartbeat(core::Time now, core::NodeId member, const GroupHeartbeat& m,
-                          Partition partitions, const GroupSettings& settings, Partition first = 1);
+                          const std::vector<Partition>& partitions, const GroupSettings& settings);
   // Whether this member may still commit offsets.
   bool owns_partition(const std::string& group, core::NodeId member, Partition partition) const;
   std::size_t member_count() const;
@@ -70,7 +70,7 @@ class GroupCoordinator {
     friend bool operator==(const Group&, const Group&) = default;
   };
 
-  static void assign_partitions(Group& group, Partition first, Partition partitions,
+  static void assign_partitions(Group& group, const std::vector<Partition>& partitions,
                                 RebalanceProtocol how);
   static bool is_owned_by_other(const Group& group, core::NodeId member, Partition partition);
 

@@ -27,8 +27,8 @@ struct GroupHeartbeat {
   std::string group;
   std::vector<Partition> owned;  // It is consuming these.
   bool leaves{};
-  Topic topic{};  // The same for all members of a group.
-  FIELDS(GroupHeartbeat, number, group, owned, leaves, topic)
+  std::vector<std::string> topics{kEventsTopic};  // The same for all members of a group.
+  FIELDS(GroupHeartbeat, number, group, owned, leaves, topics)
 };
 struct AssignedPartition {
   Partition partition{};

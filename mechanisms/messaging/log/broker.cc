@@ -40,6 +40,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Metadata& m) {
     for (Partition p = 0; p < m.partitions.size(); ++p)
       apply_partition_state(step, p, m.partitions[p]);
   metadata_ = m;
+  update_topics();
   step.send(from,
             BrokerHeartbeat{.version = m.version, .at = step.now, .progress = offset_report()});
   // The controller's heartbeat also paces transaction timeouts and the retries of markers.
@@ -82,7 +83,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Poll& m) {
 }
 
 void Broker::on_message(Step& step, core::NodeId from, const AskLeaders&) {
-  Leaders reply{.version = metadata_.version, .leaders = {}, .results = result_partitions()};
+  Leaders reply{.version = metadata_.version, .leaders = {}, .topics = topics_};
   for (const auto& partition : metadata_.partitions) reply.leaders.push_back(partition.leader);
   if (!reply.leaders.empty()) step.send(from, reply);
 }
@@ -121,7 +122,7 @@ void Broker::drain_replica_output(Step& step, Partition partition) {
 void Broker::load_offsets() {
   groups_ = {};
   committed_.clear();
-  topics_.clear();
+  subscriptions_.clear();
   if (coordinating_ == 0) return;
   offsets_.find(0)->log().for_each([&](const Record& record) {
     const auto slash = record.key.rfind('/'), dot = record.value.find('.');
@@ -145,16 +146,23 @@ std::optional<Position> Broker::position_of(const std::string& group, Partition 
   return found->second.at(partition);
 }
 
-// At least one partition is left for the events.
-Partition Broker::result_partitions() const {
-  return std::min(settings_.transactions.result_partitions,
-                  std::max<Partition>(last_partition(), 1) - 1);
+void Broker::update_topics() {
+  topics_ = metadata_.topics;
+  if (!topics_.contains(kEventsTopic) || topics_.contains(kResultsTopic)) return;
+  PartitionRange& events = topics_[kEventsTopic];
+  // At least one partition is left for the events.
+  const Partition results =
+      std::min(settings_.transactions.result_partitions, std::max<Partition>(events.count, 1) - 1);
+  if (results == 0) return;
+  events.count -= results;
+  topics_[kResultsTopic] = {.first = events.first + events.count, .count = results};
 }
 
-Topic Broker::topic_of(Partition partition) const {
-  return partition > last_partition() - result_partitions() && result_partitions() > 0
-             ? Topic::results
-             : Topic::events;
+std::vector<Partition> Broker::partitions_of(const std::vector<std::string>& topics) const {
+  std::vector<Partition> partitions;
+  for (Partition p = 1; p <= last_partition(); ++p)
+    if (std::ranges::count(topics, topic_of(topics_, p)) > 0) partitions.push_back(p);
+  return partitions;
 }
 
 // A coordinator that was replaced, and does not know it yet, must not renew what the new one gives
@@ -173,13 +181,9 @@ void Broker::on_message(Step& step, core::NodeId from, const GroupHeartbeat& m) 
     reply.status = Status::not_leader;
     return step.send(from, reply);
   }
-  topics_[m.group] = m.topic;
+  const std::vector<Partition>& partitions = subscriptions_[m.group] = partitions_of(m.topics);
   const std::uint64_t before = groups_.rebalance_count();
-  const Partition events = last_partition() - result_partitions();
-  const auto it = m.topic == Topic::events
-                      ? groups_.on_heartbeat(step.now, from, m, events, settings_.groups)
-                      : groups_.on_heartbeat(step.now, from, m, result_partitions(),
-                                             settings_.groups, events + 1);
+  const auto it = groups_.on_heartbeat(step.now, from, m, partitions, settings_.groups);
   reply.generation = it.generation;
   for (const Partition p : it.may_have) reply.assigned.push_back({p, position_of(m.group, p)});
   step.send(from, reply);
@@ -270,10 +274,9 @@ OffsetReport Broker::offset_report() const {
 
 // Where a group has committed nothing, the whole partition is still to be read.
 Offset Broker::consumer_lag() const {
-  const auto lag_of = [&](const std::string& group, Topic topic) {
+  const auto lag_of = [&](const std::string& group, const std::vector<Partition>& partitions) {
     Offset sum = 0;
-    for (Partition p = 1; p <= last_partition(); ++p) {
-      if (topic_of(p) != topic) continue;
+    for (const Partition p : partitions) {
       PartitionExtent extent;
       const auto& reported = metadata_.progress.extents;
       if (const Replica* replica = find(p); replica && replica->is_leader())
@@ -285,16 +288,21 @@ Offset Broker::consumer_lag() const {
     return sum;
   };
   Offset total = 0;
-  for (const auto& [group, topic] : topics_) total += lag_of(group, topic);
+  for (const auto& [group, partitions] : subscriptions_) total += lag_of(group, partitions);
   // A new coordinator knows a group without members only by its commits.
-  for (const auto& [group, positions] : committed_)
-    if (!topics_.contains(group) && !positions.empty())
-      total += lag_of(group, topic_of(positions.begin()->first));
+  for (const auto& [group, positions] : committed_) {
+    if (subscriptions_.contains(group)) continue;
+    std::vector<std::string> topics;
+    for (const auto& [partition, done] : positions)
+      topics.emplace_back(topic_of(topics_, partition));
+    total += lag_of(group, partitions_of(topics));
+  }
   return total;
 }
 
 void Broker::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
+  update_topics();
   if (find(kOffsets) != nullptr)
     with_replica(step, kOffsets, [&](Replica& replica) {
       replica.on_settings(step, offsets_log_settings(settings.log));
@@ -319,7 +327,7 @@ std::string Broker::on_admin_command(Step& step, std::string_view command_line) 
 
 core::LogOverview Broker::make_log_strip(Partition partition, const Replica& replica) const {
   const Offset first = replica.log().start();
-  core::LogOverview strip{partition_name(topic_of(partition), partition), first,
+  core::LogOverview strip{partition_name(topic_of(topics_, partition), partition), first,
                           std::max(first, replica.last_stable_offset()), replica.log().end()};
   for (const auto& [group, positions] : committed_)
     if (const auto done = positions.find(partition); done != positions.end())

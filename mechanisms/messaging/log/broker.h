@@ -1,6 +1,6 @@
-// A broker. It holds replicas of some of a topic's partitions, leads some of them, and serves their
-// producers and consumers. Each replica is a separate part (replica.h). The leader of the offsets
-// log also coordinates consumer groups (groups/coordinator.h) and transactions
+// A broker. It holds replicas of some of the topics' partitions, leads some of them, and serves
+// their producers and consumers. Each replica is a separate part (replica.h). The leader of the
+// offsets log also coordinates consumer groups (groups/coordinator.h) and transactions
 // (transactions/coordinator_state.h).
 #pragma once
 #include <map>
@@ -168,8 +168,8 @@ class Broker {
   void load_offsets();
   static Message offset_record(const std::string& group, Partition partition, Position position);
   std::optional<Position> position_of(const std::string& group, Partition partition) const;
-  Partition result_partitions() const;
-  Topic topic_of(Partition partition) const;
+  void update_topics();
+  std::vector<Partition> partitions_of(const std::vector<std::string>& topics) const;
   OffsetReport offset_report() const;
   Offset consumer_lag() const;
   core::LogOverview make_log_strip(Partition partition, const Replica& replica) const;
@@ -187,6 +187,7 @@ class Broker {
   core::Roster roster_;
   Settings settings_;
   Metadata metadata_;
+  Topics topics_;  // Those of the metadata, and the results.
   core::NodeId controller_ = core::kNobody;
   core::Time lease_start_{};
 
@@ -195,7 +196,7 @@ class Broker {
   Epoch coordinating_ = 0;
   GroupCoordinator groups_;
   CommittedOffsets committed_;
-  std::map<std::string, Topic> topics_;             // What each group reads.
+  std::map<std::string, std::vector<Partition>> subscriptions_;  // What each group reads.
   std::map<std::uint64_t, PendingCommit> commits_;  // By their number in the log of offsets.
   std::uint64_t last_commit_ = 0;
   std::map<std::string, CoordinatedTransaction> transactions_;  // By transactional id.

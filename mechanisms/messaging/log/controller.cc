@@ -7,6 +7,7 @@
 namespace messaging {
 Controller::Controller(const core::Roster& roster, const Settings& settings, Durable durable)
     : brokers_(roster.servers()), names_(roster.names), settings_(settings.own) {
+  if (!roster.upstream.empty()) topics_in_use_ = roster.upstream.front().offer.topics;
   log_.add_recovered(0, {roster, settings.log, durable.log.take(0)});
 }
 
@@ -69,12 +70,25 @@ void Controller::on_message(Step& step, core::NodeId from, const BrokerHeartbeat
   if (leads(kOffsets)) progress_.committed = m.progress.committed;
 }
 
+// A partition has one reader in each group, so a service needs several to share the work.
+Partition Controller::partitions_per_topic() const {
+  if (settings_.partitions != 0) return settings_.partitions;
+  return topics_in_use_.empty() ? 1
+                                : std::max<Partition>(3, static_cast<Partition>(brokers_.size()));
+}
+
 // Assign replicas round robin, so that each broker leads the same number of partitions.
 void Controller::create_partitions(Step& step) {
   if (brokers_.empty()) return;
+  const Partition count = partitions_per_topic();
   CreatePartitions request;
+  request.topics[kEventsTopic] = {.first = 1, .count = count};
+  Partition end = 1 + count;
+  for (const std::string& topic : topics_in_use_)
+    if (request.topics.try_emplace(topic, PartitionRange{.first = end, .count = count}).second)
+      end += count;
   const std::size_t copies = std::min<std::size_t>(settings_.copies, brokers_.size());
-  for (std::size_t p = 0; p <= settings_.partitions; ++p) {
+  for (std::size_t p = 0; p < end; ++p) {
     PartitionState state{1, 1, {}, false, {}, {}};
     for (std::size_t i = 0; i < copies; ++i)
       state.replicas.push_back(brokers_[(p + brokers_.size() - 1 + i) % brokers_.size()]);
@@ -179,7 +193,7 @@ void Controller::drain_notifications(Step& step) {
 void Controller::apply(Step& step, const core::Packed& command) {
   if (const auto created = command.as<CreatePartitions>()) {
     if (!metadata_.partitions.empty()) return;
-    metadata_ = {1, created->partitions, {}};
+    metadata_ = {.version = 1, .partitions = created->partitions, .topics = created->topics};
   } else if (const auto change = command.as<ChangePartition>()) {
     if (change->partition >= metadata_.partitions.size()) return;
     PartitionState& state = metadata_.partitions[change->partition];

@@ -29,7 +29,7 @@ struct ControllerFlaws {
 };
 struct ControllerBaseSettings {
   static constexpr bool kFlattenSettings = true;
-  std::uint32_t partitions = 1;
+  std::uint32_t partitions = 0;
   std::uint32_t copies = 3;
   bool unclean_election = false;
   core::Duration interval = std::chrono::milliseconds(50);
@@ -38,8 +38,10 @@ struct ControllerBaseSettings {
   FIELDS(ControllerBaseSettings, partitions, copies, unclean_election, interval, broker_timeout,
          flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"partitions", "1", "1000", "partitions",
-                    "How many partitions the topic gets when the cluster is created."},
+      core::Setting{
+          "partitions", "0", "1000", "partitions",
+          "How many partitions each topic gets when the cluster is created. 0: one for each broker "
+          "and at least three if users or services use the log, otherwise one."},
       core::Setting{"copies", "1", "100", "replicas", "How many brokers store each partition."},
       core::Setting{"unclean_election", "", "", "",
                     "An out-of-sync replica may become leader if no in-sync one is alive. The "
@@ -60,7 +62,8 @@ struct ChangePartition {
 };
 struct CreatePartitions {
   std::vector<PartitionState> partitions;
-  FIELDS(CreatePartitions, partitions)
+  Topics topics;
+  FIELDS(CreatePartitions, partitions, topics)
 };
 
 class Controller {
@@ -125,6 +128,7 @@ class Controller {
  private:
   const consensus::AnyServer& log() const { return *log_.find(0); }
   bool is_alive(core::NodeId broker, core::Time now) const;
+  Partition partitions_per_topic() const;
   void create_partitions(Step& step);
   void replace_leader(Step& step, Partition partition);
   template <class Command>
@@ -134,6 +138,7 @@ class Controller {
   void broadcast_metadata(Step& step);
 
   std::vector<core::NodeId> brokers_;
+  std::vector<std::string> topics_in_use_;  // By users and services.
   core::NodeNames names_;
   ControllerBaseSettings settings_;
   Metadata metadata_;  // The same on all controllers, after the same commands.

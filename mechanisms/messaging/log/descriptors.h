@@ -15,6 +15,10 @@ inline constexpr core::Descriptor kBroker{
     .guarantees = {"A message acknowledged by all in-sync replicas is not lost",
                    "Messages stay in order"},
     .usual_role = "follower",
+    .provides = {core::Interface::topic},
+    .operations = {core::Function::send},
+    .properties = {core::Property::durable, core::Property::available},
+    .companion = {.kind = "controller"},
 };
 
 inline constexpr core::Descriptor kController{

@@ -87,10 +87,15 @@ void Replica::append(Step& step, const Produce& m) {
   SaveRecords batch;
   batch.new_segment = log_.segments().back().bytes() >= settings_.segment_bytes;
   for (std::size_t i = 0; i < m.messages.size(); ++i)
-    batch.records.push_back({log_.end() + i, step.now, m.producer,
-                             m.producer == 0 ? 0 : m.sequence + i, m.messages[i].key,
-                             m.messages[i].value,
-                             static_cast<std::uint32_t>(m.messages.size() - i - 1), m.transaction});
+    batch.records.push_back({.offset = log_.end() + i,
+                             .at = step.now,
+                             .producer = m.producer,
+                             .sequence = m.producer == 0 ? 0 : m.sequence + i,
+                             .key = m.messages[i].key,
+                             .value = m.messages[i].value,
+                             .more = static_cast<std::uint32_t>(m.messages.size() - i - 1),
+                             .transaction = m.transaction,
+                             .trace = m.messages[i].trace});
   step.count(kAppended, static_cast<double>(batch.records.size()));
   save(step, std::move(batch));
 }

@@ -13,16 +13,31 @@
 
 namespace messaging {
 
-// A topic's partitions are numbered from 1. Partition 0 is the log of the consumer groups' offsets.
+// Partitions are numbered from 1, through all topics. Partition 0 is the log of the consumer
+// groups' offsets.
 using Partition = std::uint32_t;
 inline constexpr Partition kOffsets = 0;
 
-// A cluster can set its last partitions aside as a second topic, for what consumers compute from
-// the first.
-enum class Topic : std::uint8_t { events, results };
-constexpr auto names(Topic) { return std::array<std::string_view, 2>{"events", "results"}; }
-inline std::string partition_name(Topic topic, Partition partition) {
-  return (topic == Topic::results ? "results/p" : "p") + std::to_string(partition);
+struct PartitionRange {
+  Partition first{}, count{};
+  FIELDS(PartitionRange, first, count)
+  bool contains(Partition partition) const {
+    return partition >= first && partition - first < count;
+  }
+};
+using Topics = std::map<std::string, PartitionRange>;
+
+// Every cluster has the topic `events`, from partition 1 on. It can set the last of those
+// partitions aside as the topic `results`, for what consumers compute from the events.
+inline constexpr char kEventsTopic[] = "events", kResultsTopic[] = "results";
+
+inline std::string_view topic_of(const Topics& topics, Partition partition) {
+  for (const auto& [name, range] : topics)
+    if (range.contains(partition)) return name;
+  return kEventsTopic;
+}
+inline std::string partition_name(std::string_view topic, Partition partition) {
+  return (topic == kEventsTopic ? "p" : std::string(topic) + "/p") + std::to_string(partition);
 }
 
 // --- The controller decides who leads.
@@ -57,7 +72,8 @@ struct Metadata {
   // From its last Alive. Counting from arrival would let a delayed message renew an expired lease.
   core::Time alive_at{};
   OffsetReport progress{};
-  FIELDS(Metadata, version, partitions, lease, alive_at, progress)
+  Topics topics{};
+  FIELDS(Metadata, version, partitions, lease, alive_at, progress, topics)
 };
 struct BrokerHeartbeat {
   std::uint64_t version{};  // The version of its metadata.
@@ -135,8 +151,9 @@ constexpr auto names(Status) {
 
 struct Message {
   std::string key, value;
-  bool urgent{};  // A work queue handles it first. A log ignores this.
-  FIELDS(Message, key, value, urgent)
+  bool urgent{};          // A work queue handles it first. A log ignores this.
+  std::uint64_t trace{};  // A header: the user's operation that caused it.
+  FIELDS(Message, key, value, urgent, trace)
 };
 struct Produce {
   std::uint64_t number{};  // Echoed in the reply.
@@ -186,8 +203,8 @@ struct AskLeaders {
 struct Leaders {
   std::uint64_t version{};
   std::vector<core::NodeId> leaders;  // By partition; 0: none.
-  Partition results{};                // How many of the last partitions belong to Topic::results.
-  FIELDS(Leaders, version, leaders, results)
+  Topics topics{};
+  FIELDS(Leaders, version, leaders, topics)
 };
 
 }  // namespace messaging

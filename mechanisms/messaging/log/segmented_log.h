@@ -40,7 +40,8 @@ struct Record {
   // How many records of the same batch follow. Replicas store a batch atomically.
   std::uint32_t more{};
   std::optional<TransactionTag> transaction{};
-  FIELDS(Record, offset, at, producer, sequence, key, value, more, transaction)
+  std::uint64_t trace{};  // As in its Message.
+  FIELDS(Record, offset, at, producer, sequence, key, value, more, transaction, trace)
 };
 
 // Where an epoch begins in a log. The list of these shows where two logs diverge, because only one

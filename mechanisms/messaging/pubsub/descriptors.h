@@ -11,6 +11,8 @@ inline constexpr core::Descriptor kTopicBroker{
     .products = "MQTT, Mosquitto, Redis Pub/Sub",
     .purpose = core::NodeCategory::messaging,
     .guarantees = {"A durable subscriber gets every message, unless its backlog overflows"},
+    .provides = {core::Interface::topic},
+    .operations = {core::Function::send},
 };
 
 inline constexpr core::Descriptor kTopicClient{

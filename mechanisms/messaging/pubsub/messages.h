@@ -9,6 +9,13 @@ namespace pubsub {
 using messaging::Offset;  // Numbers all messages of a broker, from 1.
 using messaging::Status;
 
+// What accompanies a message, as the user properties of MQTT 5 do.
+struct Headers {
+  std::string key{};
+  std::uint64_t trace{};
+  FIELDS(Headers, key, trace)
+};
+
 struct Publish {
   std::uint64_t number{};  // Echoed in the reply, as in all requests.
   // A producer has one batch open at a time, each with a greater sequence.
@@ -17,7 +24,11 @@ struct Publish {
   std::vector<std::string> messages;
   bool retain{};     // Later subscribers get the last of them, too. An empty one clears that.
   bool confirmed{};  // MQTT's QoS 1: a program behind a gateway has to confirm each message.
-  FIELDS(Publish, number, producer, sequence, topic, messages, retain, confirmed)
+  std::vector<Headers> headers{};  // None, or those of each message.
+  std::uint64_t operation{};       // The client operation that it belongs to.
+  FIELDS(Publish, number, producer, sequence, topic, messages, retain, confirmed, headers,
+         operation)
+  core::CallIds call() const { return {operation, number, false}; }
 };
 struct PublishReply {
   std::uint64_t number{};
@@ -26,6 +37,7 @@ struct PublishReply {
   std::uint32_t receivers{};
   static constexpr bool kReply = true;
   FIELDS(PublishReply, number, status, offset, receivers)
+  core::CallIds call() const { return {0, number, true}; }
 };
 
 // Topic filters, each with whether its messages are to be confirmed.
@@ -54,7 +66,8 @@ struct Publication {
   std::string topic, value;
   bool confirmed{}, retained{};
   Offset previous{};  // The message before it in the same subscription; 0: none.
-  FIELDS(Publication, offset, topic, value, confirmed, retained, previous)
+  Headers headers{};
+  FIELDS(Publication, offset, topic, value, confirmed, retained, previous, headers)
 };
 // Acknowledges messages and asks for more. If there are none, the broker waits a moment before it
 // says so.
@@ -66,6 +79,15 @@ struct NextMessages {
   std::uint64_t most_bytes = 64 * 1024;  // A first message that is larger is sent alone,
   bool strict{};                         // unless this is set.
   FIELDS(NextMessages, number, name, acknowledged, most, most_bytes, strict)
+};
+// The same for one of several subscribers that share a subscription: shared_subscription.h.
+struct NextSharedMessages {
+  std::uint64_t number{};  // Increases, also across the subscriber's restarts.
+  std::string name;
+  std::vector<Offset> acknowledged;
+  std::vector<Offset> unprocessed;  // It has these. Any others that it was sent never arrived.
+  std::uint32_t most{};
+  FIELDS(NextSharedMessages, number, name, acknowledged, unprocessed, most)
 };
 struct Publications {
   std::uint64_t number{};

@@ -4,6 +4,20 @@
 
 namespace pubsub {
 
+core::Contract TopicBroker::Settings::contract(const core::GroupContext& group) const {
+  core::Contract result{.offer = group.declared};
+  if (group.nodes > 1)
+    result.error = "a topic broker is not replicated, so it has one node. For several, use a log";
+  for (core::Guarantee& guarantee : result.offer.guarantees) {
+    if (guarantee.property != core::Property::durable) continue;
+    guarantee.holds = when_full == OverflowPolicy::block;
+    guarantee.reason = "`" + group.name +
+                       (guarantee.holds ? "` blocks publishers" : "` drops messages") +
+                       " when a backlog is full";
+  }
+  return result;
+}
+
 void TopicBroker::start(Step& step) { on_timer(step, {}); }
 
 void TopicBroker::on_message(Step& step, core::NodeId from, const Publish& m) {
@@ -107,6 +121,16 @@ void TopicBroker::on_message(Step& step, core::NodeId from, const NextMessages& 
   answer_waiting_subscribers(step, false);
 }
 
+void TopicBroker::on_message(Step& step, core::NodeId from, const NextSharedMessages& m) {
+  if (!topics_.state.subscriptions.contains(m.name))
+    return step.send(from, Publications{.number = m.number, .status = Status::not_a_member});
+  last_contact_[m.name] = step.now;
+  if (!m.acknowledged.empty())
+    save(step, RemoveFromBacklog{.name = m.name, .offsets = m.acknowledged});
+  shared_[m.name].on_request(step.now, from, m);
+  answer_waiting_subscribers(step, false);
+}
+
 Publications TopicBroker::next_publications(const NextMessages& request) const {
   const auto it = topics_.state.subscriptions.find(request.name);
   if (it == topics_.state.subscriptions.end()) return {request.number, Status::not_a_member};
@@ -138,6 +162,10 @@ void TopicBroker::answer_waiting_subscribers(Step& step, bool even_if_empty) {
                .name = entry.first, .through = reply.messages.back().offset, .dropped = false});
     return true;
   });
+  const auto& subscriptions = topics_.state.subscriptions;
+  std::erase_if(shared_, [&](const auto& entry) { return !subscriptions.contains(entry.first); });
+  for (auto& [name, shared] : shared_)
+    shared.dispatch(step, topics_, subscriptions.at(name), even_if_empty);
   step.gauge(kBacklog, longest_backlog());
 }
 
@@ -149,6 +177,7 @@ void TopicBroker::on_timer(Step& step, core::Timer<TimerKind>) {
         (!last_contact_.contains(name) || step.now - last_contact_[name] > settings_.expiry))
       expired.push_back(name);
   for (const auto& name : expired) end(step, name, "it is not durable, and contact was lost");
+  for (auto& [name, shared] : shared_) shared.expire_members(step.now);
   answer_waiting_subscribers(step, true);
 }
 

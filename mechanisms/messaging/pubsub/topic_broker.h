@@ -5,8 +5,10 @@
 // See Eugster, Felber, Guerraoui and Kermarrec: The Many Faces of Publish/Subscribe (2003), and
 // MQTT 3.1.1. It is not replicated.
 #pragma once
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
+#include "mechanisms/messaging/pubsub/shared_subscription.h"
 #include "mechanisms/messaging/pubsub/topics.h"
 
 namespace pubsub {
@@ -58,6 +60,7 @@ class TopicBroker {
     core::Duration expiry = std::chrono::seconds(10);
     BrokerFlaws flaws;
     FIELDS(Settings, capacity, when_full, expiry, flaws)
+    core::Contract contract(const core::GroupContext& group) const;
     static constexpr std::array kDeclared{
         core::Setting{"capacity", "1", "100000", "messages",
                       "A subscription's backlog is full at this many messages, or at 512 KiB."},
@@ -76,7 +79,7 @@ class TopicBroker {
   };
   enum class TimerKind : std::uint8_t { sweep };
   friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"sweep"}; }
-  using Messages = core::Types<Publish, ChangeSubscription, NextMessages>;
+  using Messages = core::Types<Publish, ChangeSubscription, NextMessages, NextSharedMessages>;
   using Timers = core::Types<TimerKind>;
   using Durable = TopicStore;
   using Step = core::Step;
@@ -88,6 +91,7 @@ class TopicBroker {
   void on_message(Step& step, core::NodeId from, const Publish& m);
   void on_message(Step& step, core::NodeId from, const ChangeSubscription& m);
   void on_message(Step& step, core::NodeId from, const NextMessages& m);
+  void on_message(Step& step, core::NodeId from, const NextSharedMessages& m);
   void on_timer(Step& step, core::Timer<TimerKind>);
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
   Insides insides() const;
@@ -111,6 +115,7 @@ class TopicBroker {
   TopicStore topics_;
   std::map<std::string, core::Time> last_contact_;  // By subscription, since the last restart.
   std::map<std::string, std::pair<core::NodeId, NextMessages>> waiting_;  // By subscription.
+  std::map<std::string, SharedSubscription> shared_;                      // Likewise.
 };
 
 inline core::Picture picture(const TopicBroker::Insides& shown) {

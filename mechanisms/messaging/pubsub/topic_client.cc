@@ -40,9 +40,11 @@ void TopicClient::schedule_publish(Step& step) {
   else step.cancel_timer(TimerKind::arrival);
 }
 
-std::uint64_t TopicClient::publish(Step& step, const Publish& m) {
+std::uint64_t TopicClient::publish(Step& step, Publish m) {
+  m.operation =
+      history_.record_send(step, m.number, m.topic, {m.messages.begin(), m.messages.end()});
   step.send(broker_, m);
-  return history_.record_send(step, m.number, m.topic, {m.messages.begin(), m.messages.end()});
+  return m.operation;
 }
 
 void TopicClient::on_message(Step& step, core::NodeId, const PublishReply& m) {

@@ -81,7 +81,7 @@ class TopicClient {
 
  private:
   void schedule_publish(Step& step);
-  std::uint64_t publish(Step& step, const Publish& m);
+  std::uint64_t publish(Step& step, Publish m);
   void fetch(Step& step);
   void process_next_message(Step& step);
 

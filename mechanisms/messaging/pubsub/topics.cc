@@ -25,14 +25,15 @@ std::optional<bool> Subscription::match_topic(std::string_view topic) const {
 
 Publication TopicStore::publication(Offset offset, const BacklogEntry& entry) const {
   const StoredMessage& message = state.messages.at(offset);
-  return {offset, message.topic, message.value, entry.confirmed, entry.retained, entry.previous};
+  return {offset,         message.topic,  message.value,  entry.confirmed,
+          entry.retained, entry.previous, message.headers};
 }
 
-void TopicStore::add_to_backlog(Subscription& to, Offset offset, const std::string& topic,
-                                const std::string& value, BacklogEntry entry) {
+void TopicStore::add_to_backlog(Subscription& to, Offset offset, StoredMessage content,
+                                BacklogEntry entry) {
   StoredMessage& message = state.messages[offset];
   if (message.backlogs == 0) {
-    message = {topic, value};
+    message = std::move(content);
     state.bytes += message.size();
   }
   ++message.backlogs;
@@ -41,15 +42,18 @@ void TopicStore::add_to_backlog(Subscription& to, Offset offset, const std::stri
   to.backlog.emplace_hint(to.backlog.end(), offset, entry);
 }
 
+void TopicStore::remove_from_backlog(Subscription& of, Offset offset) {
+  if (of.backlog.erase(offset) == 0) return;
+  const auto message = state.messages.find(offset);
+  of.bytes -= message->second.size();
+  if (--message->second.backlogs > 0) return;
+  state.bytes -= message->second.size();
+  state.messages.erase(message);
+}
+
 void TopicStore::trim_backlog(Subscription& of, Offset through) {
-  while (!of.backlog.empty() && of.backlog.begin()->first <= through) {
-    const auto message = state.messages.find(of.backlog.begin()->first);
-    of.backlog.erase(of.backlog.begin());
-    of.bytes -= message->second.size();
-    if (--message->second.backlogs > 0) continue;
-    state.bytes -= message->second.size();
-    state.messages.erase(message);
-  }
+  while (!of.backlog.empty() && of.backlog.begin()->first <= through)
+    remove_from_backlog(of, of.backlog.begin()->first);
 }
 
 void TopicStore::apply(const SavePublish& write) {
@@ -64,7 +68,10 @@ void TopicStore::apply(const SavePublish& write) {
     if (!confirmed) continue;
     ++last.receivers;
     for (std::size_t i = 0; i < m.messages.size(); ++i)
-      add_to_backlog(subscription, state.next + i, m.topic, m.messages[i],
+      add_to_backlog(subscription, state.next + i,
+                     {.topic = m.topic,
+                      .value = m.messages[i],
+                      .headers = i < m.headers.size() ? m.headers[i] : Headers{}},
                      {.confirmed = m.confirmed && *confirmed});
   }
   state.next += m.messages.size();
@@ -88,7 +95,7 @@ void TopicStore::apply(const SaveSubscription& write) {
     for (const auto& [topic, message] : state.retained)
       if (subscription.bytes < max_backlog_bytes() && state.bytes < 2 * kMaxStored &&
           topic_matches(filter, topic))
-        add_to_backlog(subscription, state.next++, topic, message.value,
+        add_to_backlog(subscription, state.next++, {.topic = topic, .value = message.value},
                        {.confirmed = message.confirmed && confirmed, .retained = true});
   }
 }
@@ -98,6 +105,12 @@ void TopicStore::apply(const TrimBacklog& write) {
   if (it == state.subscriptions.end()) return;
   trim_backlog(it->second, write.through);
   if (write.dropped) it->second.dropped = write.through;
+}
+
+void TopicStore::apply(const RemoveFromBacklog& write) {
+  const auto it = state.subscriptions.find(write.name);
+  if (it == state.subscriptions.end()) return;
+  for (const Offset offset : write.offsets) remove_from_backlog(it->second, offset);
 }
 
 }  // namespace pubsub

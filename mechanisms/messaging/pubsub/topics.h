@@ -14,8 +14,9 @@ bool topic_matches(std::string_view filter, std::string_view topic);
 struct StoredMessage {
   std::string topic, value;
   std::uint32_t backlogs{};
-  FIELDS(StoredMessage, topic, value, backlogs)
-  std::size_t size() const { return topic.size() + value.size(); }
+  Headers headers{};
+  FIELDS(StoredMessage, topic, value, backlogs, headers)
+  std::size_t size() const { return topic.size() + value.size() + headers.key.size(); }
 };
 struct BacklogEntry {
   bool confirmed{}, retained{};
@@ -65,6 +66,12 @@ struct TrimBacklog {
   bool dropped{};
   FIELDS(TrimBacklog, name, through, dropped)
 };
+// The members of a shared subscription acknowledge messages in any order.
+struct RemoveFromBacklog {
+  std::string name;
+  std::vector<Offset> offsets;
+  FIELDS(RemoveFromBacklog, name, offsets)
+};
 
 struct TopicStore {
   static constexpr std::size_t kMaxRetained = 256, kMaxProducers = 4096;
@@ -78,17 +85,19 @@ struct TopicStore {
   }
   Publication publication(Offset offset, const BacklogEntry& entry) const;
 
-  using Writes = core::Types<SavePublish, SaveSubscription, TrimBacklog, TopicState>;
+  using Writes =
+      core::Types<SavePublish, SaveSubscription, TrimBacklog, RemoveFromBacklog, TopicState>;
   void apply(const SavePublish& write);
   void apply(const SaveSubscription& write);
   void apply(const TrimBacklog& write);
+  void apply(const RemoveFromBacklog& write);
   void apply(const TopicState& write) { state = write; }
   void write_snapshot(core::Step& step) const { step.persist(state); }
   friend bool operator==(const TopicStore&, const TopicStore&) = default;
 
  private:
-  void add_to_backlog(Subscription& to, Offset offset, const std::string& topic,
-                      const std::string& value, BacklogEntry entry);
+  void add_to_backlog(Subscription& to, Offset offset, StoredMessage content, BacklogEntry entry);
+  void remove_from_backlog(Subscription& of, Offset offset);
   void trim_backlog(Subscription& of, Offset through);
 };
 

@@ -12,6 +12,9 @@ inline constexpr core::Descriptor kQueue{
     .purpose = core::NodeCategory::messaging,
     .common = true,
     .guarantees = {"Every job is done at least once, or ends up in the dead-letter queue"},
+    .provides = {core::Interface::topic},
+    .operations = {core::Function::send},
+    .properties = {core::Property::durable},
 };
 
 inline constexpr core::Descriptor kWorker{

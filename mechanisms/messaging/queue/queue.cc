@@ -4,8 +4,19 @@
 
 namespace messaging {
 
+core::Contract QueueSettings::contract(const core::GroupContext& group) const {
+  core::Contract result{.offer = group.declared};
+  result.offer.has_one_topic = true;
+  if (group.nodes > 1)
+    result.error = "a work queue is not replicated, so it has one node. For several, use a log";
+  return result;
+}
+
 void Queue::Durable::apply(const SaveJobs& save) {
   if (save.last.producer != 0) producers[save.last.producer] = save.last;
+  if (producers.size() > kMaxProducers)
+    producers.erase(std::ranges::min_element(producers, {},
+                                             [](const auto& entry) { return entry.second.job; }));
   for (const StoredJob& job : save.jobs) {
     jobs[job.id] = job;
     next = std::max(next, job.id + 1);
@@ -44,7 +55,9 @@ void Queue::schedule_redelivery(Step& step, JobId job, core::Duration rest) {
 }
 
 void Queue::on_message(Step& step, core::NodeId from, const AskLeaders&) {
-  step.send(from, Leaders{.version = 1, .leaders = {core::kNobody, id_}});
+  step.send(from, Leaders{.version = 1,
+                          .leaders = {core::kNobody, id_},
+                          .topics = {{kEventsTopic, {.first = 1, .count = 1}}}});
 }
 
 void Queue::on_message(Step& step, core::NodeId from, const Produce& m) {
@@ -78,32 +91,43 @@ void Queue::on_message(Step& step, core::NodeId from, const TakeJob& m) {
   std::erase_if(idle_, [&](const IdleWorker& idle_worker) {
     return idle_worker.node == from && idle_worker.number <= m.number;
   });
-  idle_.push_back({from, m.number});
+  idle_.push_back({.node = from, .number = m.number, .most = std::max(m.most, 1u)});
   dispatch_jobs(step);
 }
 
-void Queue::dispatch_jobs(Step& step) {
-  while (!idle_.empty() && !(waiting_.empty() && urgent_.empty())) {
+// Counts an attempt. Jobs that have none left become dead letters on the way.
+std::optional<JobId> Queue::take_next_job(Step& step) {
+  while (!waiting_.empty() || !urgent_.empty()) {
     std::deque<JobId>& from = urgent_.empty() ? waiting_ : urgent_;
     StoredJob& job = durable_.jobs.at(from.front());
     from.pop_front();
-    if (job.attempts >= settings_.max_attempts && !settings_.flaws.retry_forever) {
-      job.dead = true;
-      step.persist(SaveJobs{.last = {}, .jobs = {job}});
-      step.log("job " + std::to_string(job.id) + " is a dead letter after " +
-               std::to_string(job.attempts) + " attempts");
-      continue;
-    }
-    if (++job.attempts > 1) step.count(kAgain);
+    job.dead = job.attempts >= settings_.max_attempts && !settings_.flaws.retry_forever;
+    if (!job.dead && ++job.attempts > 1) step.count(kAgain);
     step.persist(SaveJobs{.last = {}, .jobs = {job}});
+    if (!job.dead) return job.id;
+    step.log("job " + std::to_string(job.id) + " is a dead letter after " +
+             std::to_string(job.attempts) + " attempts");
+  }
+  return std::nullopt;
+}
+
+void Queue::dispatch_jobs(Step& step) {
+  while (!idle_.empty()) {
+    std::optional<JobId> next = take_next_job(step);
+    if (!next) break;
     const IdleWorker worker = idle_.front();
     idle_.pop_front();
-    holders_[job.id] = worker.node;
-    step.send(worker.node, Job{.number = worker.number,
-                               .job = job.id,
-                               .attempt = job.attempts,
-                               .message = job.message});
-    schedule_redelivery(step, job.id, settings_.visibility_timeout);
+    for (std::uint32_t count = 1; next; ++count) {
+      const StoredJob& job = durable_.jobs.at(*next);
+      next = count < worker.most ? take_next_job(step) : std::nullopt;
+      holders_[job.id] = worker.node;
+      step.send(worker.node, Job{.number = worker.number,
+                                 .job = job.id,
+                                 .attempt = job.attempts,
+                                 .message = job.message,
+                                 .more = next.has_value()});
+      schedule_redelivery(step, job.id, settings_.visibility_timeout);
+    }
   }
   report_metrics(step);
 }
@@ -115,7 +139,9 @@ void Queue::on_message(Step& step, core::NodeId, const FinishJob& m) {
     // It is already with another worker, or waiting.
     if (job->second.attempts != m.attempt || !hidden_.contains(m.job)) return;
     holders_.erase(m.job);
-    return schedule_redelivery(step, m.job, settings_.retry_delay);
+    return schedule_redelivery(
+        step, m.job,
+        std::max(settings_.retry_delay, std::min<core::Duration>(m.pause, std::chrono::hours(24))));
   }
   for (auto* line : {&waiting_, &urgent_}) std::erase(*line, m.job);
   hidden_.erase(m.job);

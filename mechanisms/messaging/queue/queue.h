@@ -15,10 +15,12 @@
 #include <array>
 #include <deque>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/ground_truth.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
@@ -46,6 +48,7 @@ struct QueueSettings {
   std::uint32_t capacity = 1000;
   QueueFlaws flaws;
   FIELDS(QueueSettings, visibility_timeout, max_attempts, retry_delay, capacity, flaws)
+  core::Contract contract(const core::GroupContext& group) const;
   static constexpr auto kDeclared = std::array{
       core::Setting{"visibility_timeout", "1ms", "24h", "",
                     "How long a job stays hidden after a worker takes it. Then it is given to "
@@ -113,6 +116,7 @@ class Queue {
     FIELDS(SaveNextId, next)
   };
   struct Durable {
+    static constexpr std::size_t kMaxProducers = 4096;
     std::map<JobId, StoredJob> jobs;
     std::map<std::uint64_t, ProducerState> producers;
     JobId next = 1;
@@ -171,10 +175,12 @@ class Queue {
   struct IdleWorker {
     core::NodeId node{};
     std::uint64_t number = 0;
+    std::uint32_t most = 1;
     friend bool operator==(const IdleWorker&, const IdleWorker&) = default;
   };
 
   void enqueue(const StoredJob& job);
+  std::optional<JobId> take_next_job(Step& step);
   void dispatch_jobs(Step& step);
   void schedule_redelivery(Step& step, JobId job, core::Duration rest);
   void report_metrics(Step& step);

@@ -16,6 +16,11 @@ inline constexpr core::Descriptor kShard{
                    "No acknowledged write is lost when shards split or move"},
     .workers = {.count = "workers", .time = "time"},
     .sharding = {.holds_shards = true},
+    .provides = {core::Interface::store},
+    .operations = core::kStoreOperations,
+    .properties = {core::Property::linearizable, core::Property::durable},
+    .connection_defaults = "route=table retry.attempts=5",
+    .companion = {.kind = "placement"},
 };
 
 inline constexpr core::Descriptor kPlacement{

@@ -58,7 +58,7 @@ struct DriverSettings {
       core::Setting{"split_points", "", "", "",
                     "By key: the first key of each further shard, such as `k25,k50,k75`."},
       core::Setting{"replicas", "0", "16", "copies",
-                    "Read replicas per shard (see call.read_from)."}};
+                    "Read replicas per shard (see a connection's read_from)."}};
   std::string conflict() const;
 };
 

@@ -14,6 +14,9 @@ inline constexpr core::Descriptor kDynamo{
     .guarantees = {"With R + W > N, a read sees every acknowledged write",
                    "No write replaces a value that its client has not read"},
     .usual_role = "replica",
+    .provides = {core::Interface::store},
+    .operations = core::kBasicOperations,
+    .properties = {core::Property::durable, core::Property::available},
 };
 
 inline constexpr core::Descriptor kDynamoClient{

@@ -16,6 +16,11 @@ inline constexpr core::Descriptor kQuorumStore{
                    core::kNeedsMajority},
     .usual_role = "follower",
     .workers = {.count = "workers", .time = "time"},
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
+    .connection_defaults = "route=table retry.attempts=5",
 };
 
 }  // namespace descriptors

@@ -25,7 +25,8 @@ const Request* StoreFrontend::ready_request(Step& step, core::Timer<QueueTimer> 
   if (timer.kind == QueueTimer::measure) queue_.report_metrics(step);
   if (timer.kind != QueueTimer::served || queue_.try_answer_probe(step, ticket)) return nullptr;
   const Request& request = queue_.find(ticket)->request;
-  if (request.function == Function::scan) queue_.answer(step, ticket, status_reply(Status::failed));
+  if (!core::is_store_function(request.function))
+    queue_.answer(step, ticket, status_reply(Status::failed));
   else if (const auto it = pending_.find(request.operation); it != pending_.end())
     add_waiter(step, it->second, ticket);
   else return &request;
@@ -38,7 +39,7 @@ consensus::Command StoreFrontend::start_command(Step& step, Ticket ticket, conse
   consensus::Command command;
   command.session = request.operation;
   command.serial = 1;
-  command.function = kv_function(request.function);
+  command.function = request.function;
   command.key = request.key;
   command.value = request.value;
   command.expected = request.expected;

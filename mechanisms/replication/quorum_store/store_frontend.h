@@ -73,7 +73,7 @@ class StoreFrontend {
 
   // For PathInvariants.
   const RequestQueue* request_queue() const { return &queue_; }
-  std::array<const UpstreamClient*, 0> upstreams() const { return {}; }
+  std::span<const UpstreamClient> upstreams() const { return {}; }
   OpenConnections connections() const { return {}; }
   friend bool operator==(const StoreFrontend&, const StoreFrontend&) = default;
 

@@ -14,6 +14,10 @@ inline constexpr core::Descriptor kReplica{
     .guarantees = {"One primary in each epoch", "Replicas apply the primary's writes in its order",
                    "An acknowledged write has as many copies as the mode requires"},
     .usual_role = "replica",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::available},
+    .companion = {.kind = "monitor", .optional = true},
 };
 
 inline constexpr core::Descriptor kReplicaClient{

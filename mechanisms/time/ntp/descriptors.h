@@ -11,6 +11,7 @@ inline constexpr core::Descriptor kNtpServer{
     .products = "ntpd, chrony",
     .purpose = core::NodeCategory::time,
     .nodes = 3,
+    .provides = {core::Interface::clock},
 };
 
 inline constexpr core::Descriptor kNtpClient{
@@ -21,6 +22,7 @@ inline constexpr core::Descriptor kNtpClient{
     .purpose = core::NodeCategory::time,
     .guarantees = {"The clock stays within its reported error bound",
                    "The clock never runs backwards"},
+    .uses = {core::Interface::clock},
 };
 
 }  // namespace descriptors

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/roster.h"
 
 namespace clients {
 

@@ -13,6 +13,9 @@ inline constexpr core::Descriptor kDatabase{
     .guarantees = {"Committed transactions survive a crash", "Aborted transactions change nothing",
                    "Serializable, unless set otherwise"},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable},
 };
 
 inline constexpr core::Descriptor kTransactionClient{

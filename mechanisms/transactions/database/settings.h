@@ -135,6 +135,12 @@ struct Settings {
                ? "locks keep no old versions: with control=locking, isolation cannot be snapshot"
                : "";
   }
+  // It has several shards then, and a transaction over several needs locks.
+  static Settings defaults_when_replicated() {
+    Settings defaults;
+    defaults.control = ConcurrencyControl::locking;
+    return defaults;
+  }
   std::string conflict_when_replicated() const {
     return decisions == DecisionStorage::replicated
                ? "the coordinator's shard is already replicated: leave decisions at coordinator"

@@ -13,6 +13,9 @@ inline constexpr core::Descriptor kTable{
     .nodes = 4,
     .guarantees = {"Linearizable for each key",
                    "The index agrees with the rows, unless it is asynchronous"},
+    .provides = {core::Interface::store},
+    .operations = {core::Function::get, core::Function::put},
+    .properties = {core::Property::linearizable, core::Property::durable},
 };
 
 inline constexpr core::Descriptor kTableClient{

@@ -26,6 +26,10 @@ inline constexpr core::Descriptor kReplicatedDatabase{
                    "Serializable, unless set otherwise",
                    "A shard works while a majority of its copies can talk to each other"},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 inline constexpr core::Descriptor kReplicatedTable{
@@ -38,6 +42,10 @@ inline constexpr core::Descriptor kReplicatedTable{
                    "The index agrees with the rows, unless it is asynchronous",
                    "A shard works while a majority of its copies can talk to each other"},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .operations = {core::Function::get, core::Function::put},
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
 };
 
 }  // namespace descriptors

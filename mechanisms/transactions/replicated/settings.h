@@ -20,8 +20,15 @@ struct NoSettings {
 };
 
 template <class OfShard>
+OfShard default_shard_settings() {
+  if constexpr (requires { OfShard::defaults_when_replicated(); })
+    return OfShard::defaults_when_replicated();
+  else return {};
+}
+
+template <class OfShard>
 struct Settings {
-  OfShard shard;
+  OfShard shard = default_shard_settings<OfShard>();
   std::uint32_t copies = 3;
   core::Duration rebalance_leaders = std::chrono::seconds(1);
   core::Duration replace_after = std::chrono::seconds(5);

@@ -16,6 +16,12 @@ inline constexpr core::Descriptor kSpanner{
     .guarantees = {"Strictly serializable, as long as every clock stays within its error bound",
                    "No committed transaction is lost", core::kNeedsMajority},
     .usual_role = "follower",
+    .provides = {core::Interface::store},
+    .uses = {core::Interface::clock},
+    .operations = core::kAtomicOperations,
+    .properties = {core::Property::linearizable, core::Property::durable,
+                   core::Property::available},
+    .companion = {.kind = "ntp-server", .is_called = true},
 };
 
 }  // namespace descriptors

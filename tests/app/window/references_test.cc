@@ -48,7 +48,7 @@ const Moment kMoments[] = {
     {"cache-stampede", {{3s, "set store.time=200ms"}}, 5500ms},
     {"raft-elections", {{2s, "crash leader"}}, 2150ms},
     {"raft-losing-the-leader", {{2s, "isolate leader"}}, 5s},
-    {"bulkhead-holds", {{1s, "set app.cache.use_bulkhead=on"}, {2s, "set caches.time=2s"}}, 4s},
+    {"bulkhead-holds", {{1s, "set app.to.caches.use_bulkhead=on"}, {2s, "set caches.time=2s"}}, 4s},
     {"replication-lag", {{1s, "set R3 replica.apply_cost=100ms"}}, 6s},
     {"clock-skew-and-ntp", {{2s, "skew 2 +180ms"}}, 6s},
     {"hot-shard", {{2s, "set users.keys.hot=k10..k19"}}, 8s}};

@@ -136,13 +136,13 @@ TEST_F(ShellPlaces, DraftsOutliveTheWindowEvenIfTheyCannotRun) {
   want(OpenDialog{"new"});
   click("part:service");
   click("template:Empty");
-  click("part:kv-client");  // It has no servers.
+  click("part:proxy");  // It has no servers.
   start_again();
   want(OpenDialog{"new"});
-  EXPECT_TRUE(sees("box:kv-client") && !sees("box:service")) << all();
+  EXPECT_TRUE(sees("box:proxy") && !sees("box:service")) << all();
   click("fold:other drafts");
   click("draft:My system");
-  EXPECT_TRUE(sees("box:service") && !sees("box:kv-client")) << all();
+  EXPECT_TRUE(sees("box:service") && !sees("box:proxy")) << all();
   EXPECT_EQ(own_labs(data("labs")), 0u);
 }
 

@@ -25,7 +25,12 @@ count = 1
 name = "client"
 kind = "users"
 to = ["server"]
-settings = { rate = 20, call = { timeout = "300ms" } }
+settings = { rate = 20 }
+
+[[connection]]
+from = "client"
+to = "server"
+settings = { timeout = "300ms" }
 ```
 
 ## A bad link

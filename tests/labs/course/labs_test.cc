@@ -187,6 +187,9 @@ const std::set<std::string> kLabsWithoutFlaw{
     "cache-hit-rate", "expire-together", "incident-bad-value", "incident-celebrity",
     // Nor do hashing, salting, scatter-gather and compaction.
     "ring-versus-modulo", "salted-keys", "cross-shard-queries", "compacted-log",
+    // The mistake is in the design, and every node is correct.
+    "slow-payment", "cache-before-raft", "noisy-tenant", "three-bad-combinations",
+    "partition-cascade",
     // These measure a correct system.
     "staleness", "measured-staleness", "how-long-to-wait",
     // Only reads by lease have a flaw: see raft-stale-reads.

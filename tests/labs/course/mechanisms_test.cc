@@ -29,7 +29,7 @@ TEST(Mechanisms, PromisesNameTheNodesThatTheyNeed) {
 // Every system that is offered must run.
 TEST(Templates, EachServesItsClientsUnmodified) {
   for (const auto& item : catalog::templates()) {
-    const world::System system = catalog::system_of(item);
+    const world::System system = catalog::system_from_template(item);
     EXPECT_EQ(world::connection_error(system, catalog::kinds()), "") << item.title;
     world::SimulatedWorld world(system, 1);
     guide::RunStats facts(world.nodes());
@@ -39,9 +39,11 @@ TEST(Templates, EachServesItsClientsUnmodified) {
     world.run_for(std::chrono::seconds(3));
     const auto ok = facts.operation_count(core::Outcome::ok),
                failed = facts.operation_count(core::Outcome::failed);
+    EXPECT_FALSE(world.has_violation()) << item.title;
+    const auto is_client = [](const world::Group& group) { return group.kind->takes_operations; };
+    if (std::ranges::none_of(system.groups, is_client)) continue;  // Timers drive it.
     EXPECT_GT(ok, 50u) << item.title;
     EXPECT_LT(failed * 50, ok) << item.title;
-    EXPECT_FALSE(world.has_violation()) << item.title;
   }
 }
 

@@ -202,7 +202,8 @@ INSTANTIATE_TEST_SUITE_P(, SteadyState, testing::ValuesIn(kTrials), [](const aut
 TEST(SteadyStateTrials, CoverEveryKind) {
   std::set<const world::Kind*> covered;
   for (const Trial& trial : kTrials)
-    for (const world::Group& group : system_of(trial).groups) covered.insert(group.kind);
+    for (const world::Group& group : system_of(trial).groups)
+      covered.insert(&group.kind->unconnected());
   for (const world::Kind* kind : catalog::kinds())
     EXPECT_TRUE(covered.contains(kind)) << "add a trial for " << kind->name;
 }

@@ -155,7 +155,7 @@ inline world::System users_before_a_cache() {
                            catalog::find_kind("users"),
                            1,
                            {"cache"},
-                           {{"active", "false"}, {"deadline", "1s"}, {"call.timeout", "1s"}}});
+                           {{"active", "false"}, {"deadline", "1s"}}});
   system.disk.files = false;
   return system;
 }

@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/text.h"
 
@@ -98,14 +99,16 @@ void Script::add_group(Words words) {
     else if (core::parse(words[i], count)) group.count = count;
     else ADD_FAILURE() << "what is `" << words[i] << "`?";
   }
-  for (const auto& [name, value] : group.settings)
-    EXPECT_EQ(group.kind->check_setting(name, value), "");
   system_.groups.push_back(std::move(group));
 }
 
 world::SimulatedWorld& Script::world() {
   if (world_) return *world_;
   EXPECT_FALSE(system_.groups.empty()) << "begin with `group NAME KIND COUNT`";
+  world::connect_groups(system_);
+  for (const world::Group& group : system_.groups)
+    for (const auto& [name, value] : group.settings)
+      EXPECT_EQ(group.kind->check_setting(name, value), "");
   world_ = std::make_unique<world::SimulatedWorld>(system_, 1);
   world_->add_listener(this);
   return *world_;

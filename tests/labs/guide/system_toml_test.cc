@@ -3,10 +3,13 @@
 
 #include <gtest/gtest.h>
 
+#include <regex>
+
 #include "labs/engine/catalog/fuzz_targets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/guide/toml_parsing.h"
 #include "mechanisms/core/rng.h"
 #include "tests/labs/engine/world/tally_log.h"
@@ -30,7 +33,7 @@ void expect_equal(const world::System& a, const world::System& b, const std::str
   ASSERT_EQ(a.groups.size(), b.groups.size()) << text;
   for (std::size_t i = 0; i < a.groups.size(); ++i) {
     EXPECT_EQ(a.groups[i].name, b.groups[i].name) << text;
-    EXPECT_EQ(a.groups[i].kind, b.groups[i].kind) << text;
+    EXPECT_EQ(a.groups[i].kind->name, b.groups[i].kind->name) << text;
     EXPECT_EQ(a.groups[i].count, b.groups[i].count) << text;
     EXPECT_EQ(a.groups[i].to, b.groups[i].to) << text;
     auto left = a.groups[i].settings, right = b.groups[i].settings;
@@ -87,6 +90,11 @@ TEST(SystemToml, EveryLabsSystemRoundTrips) {
   }
 }
 
+std::string why_invalid(world::System system) {
+  world::connect_groups(system);
+  return world::connection_error(system, catalog::kinds());
+}
+
 // Random systems: any number of groups, settings at their defaults or limits, odd names and times.
 TEST(SystemToml, RandomSystemsRoundTrip) {
   core::Rng rng(7);
@@ -117,14 +125,14 @@ TEST(SystemToml, RandomSystemsRoundTrip) {
       for (const auto& setting : group.kind->settings)
         if (rng.chance(0.3)) group.settings.emplace_back(setting.name, setting.initial);
       system.groups.push_back(std::move(group));
-      if (!world::connection_error(system, catalog::kinds()).empty())
-        system.groups.back().to.clear();
-      if (!world::connection_error(system, catalog::kinds()).empty()) {
+      if (!why_invalid(system).empty()) system.groups.back().to.clear();
+      if (!why_invalid(system).empty()) {
         system.groups.back().kind = catalog::find_kind("gossip");
         system.groups.back().settings.clear();
       }
       connected += !system.groups.back().to.empty();
     }
+    world::add_implied_parts(system, catalog::find_kind);
     const std::string text = guide::format_system_toml(system);
     expect_equal(system, system_of(text), text);
   }
@@ -206,31 +214,37 @@ std::string why_refused(const std::string& groups) {
 
 TEST(SystemToml, AnInvalidConnectionIsRejectedWithAlternatives) {
   const auto wrong = why_refused(
-      "[[group]]\nname = \"servers\"\nkind = \"raft\"\n[[group]]\nname = \"crowd\"\nkind = "
-      "\"users\"\nto = [\"servers\"]\n");
-  EXPECT_NE(wrong.find("`crowd` (users) cannot be connected to `servers` (raft), which does not "
-                       "handle its Request; these "
-                       "do: proxy, service, cache"),
-            std::string::npos)
+      "group = [{name = 'servers', kind = 'gossip'}, {name = 'crowd', kind = 'users', to = "
+      "['servers']}]");
+  EXPECT_NE(
+      wrong.find("`crowd` (users) cannot be connected to `servers` (gossip), which provides none "
+                 "of what it uses"),
+      std::string::npos)
       << wrong;
+  EXPECT_NE(wrong.find("proxy, service, cache"), std::string::npos) << wrong;
   const auto mute = why_refused(
       "[[group]]\nkind = \"raft\"\n[[group]]\nkind = \"dynamo\"\ncount = 3\nto = [\"raft\"]\n");
   EXPECT_NE(mute.find("`dynamo` sends no requests"), std::string::npos) << mute;
 }
 
-TEST(SystemToml, ShardsWithoutAPlacementAreRefused) {
-  const std::string shards =
-      "[[group]]\nkind = \"shard\"\n[[group]]\nkind = \"users\"\nto = [\"shard\"]\n";
-  EXPECT_NE(why_refused(shards).find("`shard` needs a Table, but no group sends it one: connect a "
-                                     "group of one of these kinds to it: placement"),
-            std::string::npos)
-      << why_refused(shards);
-  EXPECT_EQ(why_refused(shards + "[[group]]\nkind = \"placement\"\nto = [\"shard\"]\n"), "");
+TEST(SystemToml, AGroupGetsItsCompanionUnlessTheSystemHasOne) {
+  const std::tuple<std::string, std::string, std::string> cases[] = {
+      {"shard", "users", "placement"}, {"broker", "producer", "controller"}};
+  for (const auto& [kind, caller, companion] : cases) {
+    const std::string to = "', to = ['" + kind + "']}";
+    const std::string groups = "group = [{kind = '" + kind + "'}, {kind = '" + caller + to;
+    world::System added = system_of(groups + "]");
+    ASSERT_EQ(added.groups.size(), 3u) << kind;
+    EXPECT_EQ(added.groups[2].kind->name, companion);
+    EXPECT_EQ(added.groups[2].to, std::vector{kind});
+    EXPECT_EQ(system_of(groups + ", {kind = '" + companion + to + "]").groups.size(), 3u) << kind;
+    added.groups.pop_back();
+    EXPECT_NE(why_invalid(added).find("kinds to it: " + companion), std::string::npos) << kind;
+  }
 }
 
 TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
   const std::pair<std::string, std::string> cases[] = {
-      {"{kind = 'broker'}, {kind = 'producer', to = ['broker']}", "kinds to it: controller"},
       {"{kind = 'stream-source'}, {kind = 'stream-worker', to = ['stream-source']}",
        "kinds to it: stream-job"},
       {"{kind = 'learner'}, {kind = 'acceptor'}", "kinds to it: acceptor"},
@@ -259,8 +273,24 @@ TEST(SystemToml, EveryFuzzDrawIsAccepted) {
   for (const auto& target : catalog::fuzz_targets())
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
       core::Rng rng(seed);
-      ASSERT_EQ(world::connection_error(target.draw(rng, {}).system, catalog::kinds()), "")
-          << target.name;
+      ASSERT_EQ(why_invalid(target.draw(rng, {}).system), "") << target.name;
+    }
+}
+
+// A fault that matches no node is skipped, so a wrong name would weaken the search in silence.
+TEST(SystemToml, EveryFuzzDrawNamesOnlyNodesThatItHas) {
+  const std::regex node_name("[A-Z][0-9]+");
+  for (const auto& target : catalog::fuzz_targets())
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+      core::Rng rng(seed);
+      const check::Scenario draw = target.draw(rng, {});
+      const world::SimulatedWorld world(draw.system, seed);
+      for (const auto& fault : draw.faults)
+        for (const std::string& word : core::split_words(fault.command)) {
+          if (!std::regex_match(word, node_name)) continue;
+          EXPECT_EQ(std::ranges::count(world.nodes(), word, &record::NodeInfo::name), 1)
+              << target.name << ": " << fault.command;
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "tests/labs/scenarios/scenario.h"
 
 namespace {
@@ -20,8 +21,6 @@ world::Group group_of(std::string name, const world::Kind* kind) {
                      {},
                      {}};
   if (kind->name == "proposer") group.settings = {{"decree_every", "100ms"}};
-  // In aside mode it leaves its store to its callers.
-  if (kind->name == "cache") group.settings = {{"mode", "read_through"}};
   return group;
 }
 
@@ -68,6 +67,7 @@ world::System around_connection(const world::Kind* from, const world::Kind* to) 
             .to.push_back(group.name);
     }
   }
+  world::connect_groups(system);
   return system;
 }
 

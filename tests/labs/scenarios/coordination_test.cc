@@ -160,7 +160,7 @@ TEST(Discovery, SidecarsAreToldOfAChangeAtOnceAndFailOnlyTheirOwnClient) {
 
 TEST(Discovery, AClientThatIgnoresTheTtlKeepsADeadAddress) {
   Scenario system({kInstances, kRegistries, "users users 1 >registries rate=50"});
-  system.run("wait 1s; set users.call.min_ttl=1h; wait 10ms; crash S1; wait 5s");
+  system.run("wait 1s; set users.to.registries.min_ttl=1h; wait 10ms; crash S1; wait 5s");
   EXPECT_TRUE(system.run("wait 1s").shows(
       "max(registry_instances) == 2; gained(upstream_timeouts_total) > 5"));
 }

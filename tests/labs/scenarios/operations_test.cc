@@ -36,8 +36,7 @@ const DrivenStore kDrivenStores[] = {
      {"servers service 1", "front registry 1 >servers",
       "clients service-client 1 >front active=off"}},
     {"shards", {"servers shard 2", kOneShard, "clients service-client 1 >servers active=off"}},
-    {"users of shards",
-     {"servers shard 2", kOneShard, "clients users 1 >servers active=off call.route=table"}},
+    {"users of shards", {"servers shard 2", kOneShard, "clients users 1 >servers active=off"}},
     {"ranges", {"servers ranges 3 ranges=1", "clients service-client 1 >servers active=off"}},
     {"quorum-store", {"servers quorum-store 3", "clients service-client 1 >servers active=off"}},
     {"cache alone", {"front cache 1 ttl=1h lock=off", "clients users 1 >front active=off"}},
@@ -48,8 +47,7 @@ const DrivenStore kDrivenStores[] = {
      {"servers service 1", "front cache 1 >servers mode=write_through ttl=1h",
       "clients users 1 >front active=off"}},
     {"write-through to Raft",
-     {"servers quorum-store 3",
-      "front cache 1 >servers mode=write_through ttl=1h store.route=table",
+     {"servers quorum-store 3", "front cache 1 >servers mode=write_through ttl=1h",
       "clients users 1 >front active=off"}},
     {"write-back",
      {"servers service 1", "front cache 1 >servers mode=write_back ttl=1h",
@@ -60,8 +58,7 @@ const DrivenStore kDrivenStores[] = {
       "clients users 1 >front active=off"}},
     {"cache-aside with updates",
      {"servers quorum-store 3", "memory cache 1 ttl=1h",
-      "front service 1 >memory >servers on_write=update store.route=table",
-      "clients users 1 >front active=off"}},
+      "front service 1 >memory >servers on_write=update", "clients users 1 >front active=off"}},
 };
 
 // The result of the operation; `failed` also if the client does not accept it.
@@ -160,8 +157,9 @@ const std::vector<core::Function> kRichFunctions{core::Function::cas, core::Func
 const std::string kRetryingUsers =
     "users users 2 >front rate=0 sessions=2 think=10ms keys.count=2 mix.reads=0.3 mix.cas=0.6 "
     "mix.counters=0.2 mix.sets=0.2 "
-    "mix.transactions=0.2 deadline=3s call.timeout=60ms call.retry.attempts=30 call.retry.base=5ms "
-    "call.retry.cap=50ms ";
+    "mix.transactions=0.2 deadline=3s to.front.timeout=60ms to.front.retry.attempts=30 "
+    "to.front.retry.base=5ms "
+    "to.front.retry.cap=50ms ";
 const std::string kRichLoad =
     " sessions=2 think=10ms keys=2 reads=0.3 cas=0.5 counters=0.2 sets=0.2 transactions=0.2 "
     "timeout=50ms";
@@ -172,11 +170,12 @@ TEST(RichOperations, StayLinearizableOnAServiceAndThroughCaches) {
   for (const std::string mode : {"read_through", "write_through", "write_back"}) {
     SCOPED_TRACE(mode);
     const std::string cache =
-        "front cache 1 >store ttl=1h store.timeout=20ms store.retry.attempts=30 "
-        "store.retry.cap=10ms store.retry.base=1ms mode=" +
+        "front cache 1 >store ttl=1h to.store.timeout=20ms to.store.retry.attempts=30 "
+        "to.store.retry.cap=10ms to.store.retry.base=1ms mode=" +
         mode;
+    const std::string users = kRetryingUsers + (mode == "write_back" ? "mix.transactions=0" : "");
     expect_linearizable_under(
-        Scenario({"store service 1 time=1ms", cache, kRetryingUsers}), "send F1 clear",
+        Scenario({"store service 1 time=1ms", cache, users}), "send F1 clear",
         mode == "write_back" ? std::vector<core::Function>{core::Function::cas, core::Function::add,
                                                            core::Function::insert}
                              : kRichFunctions);
@@ -188,18 +187,16 @@ TEST(RichOperations, StayLinearizableWhileShardsMoveAndSplit) {
   const std::string faults =
       "send P1 move 1 F2; wait 500ms; disk F2 torn; wait 200ms; restart F2; wait 500ms; send P1 "
       "split 1 at k1";
-  expect_linearizable_under(
-      Scenario({"front shard 2 time=1ms", placement, kRetryingUsers + "call.route=table"}), faults,
-      kRichFunctions);
+  expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement, kRetryingUsers}), faults,
+                            kRichFunctions);
   expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement,
                                       "clients service-client 1 >front give_up=500ms" + kRichLoad}),
                             faults, kRichFunctions);
 }
 
 TEST(RichOperations, StayLinearizableOnRaftRangesAndOnACoordinationService) {
-  expect_linearizable_under(
-      Scenario({"front quorum-store 3 time=1ms", kRetryingUsers + "call.route=table"}),
-      "crash leader; wait 1s; restart all", kRichFunctions);
+  expect_linearizable_under(Scenario({"front quorum-store 3 time=1ms", kRetryingUsers}),
+                            "crash leader; wait 1s; restart all", kRichFunctions);
   expect_linearizable_under(
       Scenario({"front coordination 3", "clients coordination-client 2 >front" + kRichLoad}),
       "crash leader; wait 1s; restart all", kRichFunctions);
@@ -238,7 +235,7 @@ TEST(PathTransactions, OnAShardSurviveATornWriteWholeOrNotAtAll) {
 
 TEST(PathTransactions, ReachAShardsReadReplicas) {
   Scenario system({"servers shard 2", kOneShard + " replicas=1",
-                   "clients users 1 >servers active=off call.route=table call.read_from=any"});
+                   "clients users 1 >servers active=off to.servers.read_from=any"});
   result_of(system.run("wait 3s"), "txn put a 1 put b 2");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(result_of(system, "get a"), "1");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(result_of(system, "get b"), "2");

@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/text.h"
@@ -20,6 +21,7 @@ world::System system_of(std::initializer_list<std::string> groups) {
       else settings.push_back(words[0] + "." + words[i]);
     }
   }
+  world::connect_groups(system);
   guide::apply_settings(system, settings);
   EXPECT_EQ(world::connection_error(system, catalog::kinds()), "");
   return system;

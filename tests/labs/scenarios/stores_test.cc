@@ -6,8 +6,8 @@ namespace {
 const std::string kStoreUsers =
     "users users 1 >stores rate=0 sessions=3 think=20ms deadline=3s keys.count=12 mix.reads=0.4 "
     "mix.appends=0.6 "
-    "call.route=table call.timeout=100ms call.retry.attempts=30 call.retry.base=10ms "
-    "call.retry.cap=100ms";
+    "to.stores.timeout=100ms to.stores.retry.attempts=30 to.stores.retry.base=10ms "
+    "to.stores.retry.cap=100ms";
 const std::string kStoreFaults =
     "wait 1s; crash S1; wait 700ms; restart all; isolate S2; wait 700ms; heal; loss all 20%; "
     "duplicate all 20%; wait 700ms; "

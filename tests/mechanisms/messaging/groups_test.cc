@@ -41,7 +41,7 @@ class Group {
   }
 
   GroupSettings settings;
-  Partition partitions = 6;
+  std::vector<Partition> partitions{1, 2, 3, 4, 5, 6};
   core::Time now{};
   GroupCoordinator groups;
   std::map<std::uint32_t, Parts> members;
@@ -113,8 +113,8 @@ TEST(GroupCoordinator, NoPartitionIsEverAtTwoMembers) {
 TEST(GroupHeartbeats, OneThatWasOvertakenReleasesNothing) {
   GroupCoordinator groups;
   const core::NodeId member(1);
-  groups.on_heartbeat({}, member, {2, "g", {1}, false}, 1, {});
-  groups.on_heartbeat({}, member, {1, "g", {}, false}, 1, {});
+  groups.on_heartbeat({}, member, {2, "g", {1}, false}, {1}, {});
+  groups.on_heartbeat({}, member, {1, "g", {}, false}, {1}, {});
   EXPECT_TRUE(groups.owns_partition("g", member, 1));
 }
 

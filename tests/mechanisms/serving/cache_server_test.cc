@@ -20,7 +20,6 @@ struct CachePath {
   explicit CachePath(CacheMode mode) {
     settings.mode = mode;
     settings.requests.work.time = 1us;
-    settings.store.timeout = 1s;
   }
   void begin() {
     world.script(kAsker);
@@ -41,8 +40,8 @@ struct CachePath {
       for (const auto& [key, one] : stored) list.items.emplace_back(key, one.first);
       step.send(from, list);
     });
-    std::vector<std::vector<core::NodeId>> behind;
-    if (settings.mode != CacheMode::aside) behind = {{kBehind}};
+    std::vector<Upstream> behind;
+    if (settings.mode != CacheMode::aside) behind = {called_with({kBehind}, to_store)};
     world.put<CacheServer>(kCacheNode, settings, behind);
     world.delay = [this](core::NodeId from, core::NodeId to) {
       return from == kBehind || to == kBehind ? far : 1ms;
@@ -71,6 +70,7 @@ struct CachePath {
   }
 
   serving::CacheServerSettings settings;
+  serving::ConnectionSettings to_store;
   std::map<std::string, std::pair<std::string, std::uint64_t>> stored;
   std::uint64_t last = 0, id = 0;
   bool silent = false;
@@ -234,7 +234,7 @@ TEST(CacheServer, AWriteWithAnUnknownVersionIsNotCached) {
 
 TEST(CacheServer, AWriteWithAnUnknownOutcomeDropsTheKey) {
   CachePath path(CacheMode::write_through);
-  path.settings.store.timeout = 20ms;
+  path.to_store.timeout = 20ms;
   path.begin();
   path.said(Function::put, "k", "old");
   path.silent = true;
@@ -251,7 +251,7 @@ TEST(CacheServer, AnExpiredValueIsServedDuringAFetchOrWhenTheFetchFails) {
   path.settings.read.ttl = 1s;
   path.settings.read.stale_while_revalidate = 500ms;
   path.settings.read.stale_if_error = 1h;
-  path.settings.store.timeout = 20ms;
+  path.to_store.timeout = 20ms;
   path.begin();
   path.stored["k"] = {"one", 1};
   path.last = 1;
@@ -338,7 +338,7 @@ TEST(CacheServer, AnEvictedDirtyValueIsFlushedEarlyAndServedMeanwhile) {
 TEST(CacheServer, AFailedFlushIsRetriedAfterADelay) {
   CachePath path(CacheMode::write_back);
   path.settings.back.flush_after = 10ms;
-  path.settings.store.timeout = 10ms;
+  path.to_store.timeout = 10ms;
   path.begin();
   path.silent = true;
   path.said(Function::put, "k", "v");
@@ -494,7 +494,7 @@ struct Beside {
     serving::ServiceSettings service;
     service.requests.work.time = 1us;
     service.track.on = true;
-    world.put<serving::Service>(kOther, service, {{kCacheNode}, {kBehind}});
+    world.put<serving::Service>(kOther, service, {side_cache({kCacheNode}), {kBehind}});
   }
   World world;
   serving::CacheServerSettings cache = [] {

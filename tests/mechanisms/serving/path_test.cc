@@ -164,7 +164,7 @@ struct Aside {
       reply(step, from, r, Status::ok, "stored", 7);
     });
     world.script(kUsers);
-    world.put<Service>(kService, settings, {{kCache}, {kStore}});
+    world.put<Service>(kService, settings, {side_cache({kCache}), {kStore}});
   }
   serving::Reply said(const serving::Request& r, core::Duration wait = 50ms) {
     world.ask(kUsers, kService, r);

@@ -12,7 +12,7 @@
 #include "mechanisms/partitioning/shards/server_invariants.h"
 #include "mechanisms/replication/quorum_store/quorum_store.h"
 #include "mechanisms/serving/proxy.h"
-#include "mechanisms/serving/service.h"
+#include "mechanisms/serving/service/service.h"
 #include "mechanisms/serving/users.h"
 #include "tests/mechanisms/any_node.h"
 #include "tests/mechanisms/small_world.h"
@@ -44,16 +44,47 @@ using Node = small_world::AnyNode<serving::Users, serving::Service, serving::Pro
                                   serving::CacheServer, sharding::Server, sharding::PlacementDriver,
                                   serving::QuorumStore, Scripted>;
 
+// A group that a node calls. It offers every operation of a store.
+struct Upstream {
+  Upstream(std::initializer_list<core::NodeId> ids) : nodes(ids) {}
+
+  core::Connection connection(std::string name) const {
+    core::Connection result{
+        .group = std::move(name),
+        .nodes = nodes,
+        .offer = {.operations = core::kStoreOperations, .is_side_cache = is_side_cache}};
+    for (const core::SettingInfo& info : core::describe_settings<serving::ConnectionSettings>())
+      if (const std::string value = core::get_setting(settings, info.name); value != info.initial)
+        result.settings.emplace_back(info.name, value);
+    return result;
+  }
+
+  std::vector<core::NodeId> nodes;
+  serving::ConnectionSettings settings;
+  bool is_side_cache = false;
+};
+
+inline Upstream called_with(Upstream upstream, const serving::ConnectionSettings& settings) {
+  upstream.settings = settings;
+  return upstream;
+}
+
+inline Upstream side_cache(Upstream upstream) {
+  upstream.is_side_cache = true;
+  return upstream;
+}
+
 class World : public small_world::World<Node> {
  public:
   // A node of a mechanism, with the groups that it calls.
   template <class Of>
   void put(core::NodeId id, const typename Of::Settings& settings,
-           std::vector<std::vector<core::NodeId>> groups = {}, std::uint64_t seed = 1) {
+           const std::vector<Upstream>& groups = {}, std::uint64_t seed = 1) {
     core::Roster roster;
     roster.self = id;
     roster.peers = {id};
-    for (auto& nodes : groups) roster.upstream.push_back({"group", std::move(nodes)});
+    for (const Upstream& group : groups)
+      roster.upstream.push_back(group.connection("group" + std::to_string(roster.upstream.size())));
     add(
         id, [=](Node::Durable disk) { return Node(Node::made<Of>(roster, settings, disk)); }, seed);
   }

@@ -11,6 +11,7 @@ namespace {
 using namespace path_world;
 using balancing::Policy;
 using serving::BalancingLayer;
+using serving::ConnectionSettings;
 using serving::Function;
 using serving::HealthCheckDepth;
 using serving::Proxy;
@@ -30,13 +31,13 @@ serving::ServiceSettings backend(std::uint32_t workers, core::Duration time) {
 
 // A proxy with three backends that answer immediately. The test sends the requests.
 struct Front {
-  explicit Front(serving::ProxySettings settings = {}) {
+  explicit Front(const serving::ProxySettings& settings = {}, const ConnectionSettings& call = {}) {
     world.script(kCrowd);
     for (const auto id : {kA, kB, kC})
       world.script(id, [this, id](auto& step, auto from, const auto& r) {
         if (mute.count(id) == 0) reply(step, from, r, says, "from " + std::to_string(id));
       });
-    world.put<Proxy>(kFront, settings, {{kA, kB, kC}});
+    world.put<Proxy>(kFront, settings, {called_with({kA, kB, kC}, call)});
   }
   // Sends over this connection, and returns the backend that answered.
   std::string asked(std::uint64_t connection, core::Duration wait = 10ms) {
@@ -48,9 +49,9 @@ struct Front {
     return heard.empty() ? "" : heard.back().value;
   }
   std::size_t had(core::NodeId id) { return world.scripted(id).asked.size(); }
-  void set(const serving::ProxySettings& settings) {
+  void set_connection(std::string_view setting, std::string_view value) {
     world.step(kFront, [&](auto& node, auto& step) {
-      node.template as<Proxy>().on_settings(step, settings);
+      node.template as<Proxy>().on_connection_setting(step, 0, setting, value);
     });
   }
 
@@ -107,10 +108,11 @@ TEST(Proxy, OfConnectionsRebalancesOneAtItsMaximumAge) {
 
 TEST(Proxy, OfConnectionsRebalancesOneThatGotNoResponse) {
   auto settings = of_connections();
-  settings.call.timeout = 50ms;
+  ConnectionSettings call;
+  call.timeout = 50ms;
   // It cannot retry: it does not know where a request begins and ends.
-  settings.call.retry.attempts = 5;
-  Front front(settings);
+  call.retry.attempts = 5;
+  Front front(settings, call);
   const std::string first = front.asked(1);
   front.mute = {kA, kB, kC};
   front.asked(1, 200ms);
@@ -124,9 +126,10 @@ TEST(Proxy, OfConnectionsSeesNoErrorsAndEjectsOnlySilentBackends) {
   for (const auto layer : {BalancingLayer::requests, BalancingLayer::connections}) {
     auto settings = of_connections();
     settings.layer = layer;
-    settings.call.outlier_detection = true;
-    settings.call.outliers.consecutive_failures = 3;
-    Front front(settings);
+    ConnectionSettings call;
+    call.outlier_detection = true;
+    call.outliers.consecutive_failures = 3;
+    Front front(settings, call);
     front.says = Status::failed;
     for (std::uint64_t i = 0; i < 30; ++i) front.asked(i);
     EXPECT_EQ(front.world.sampled(kFront, balancing::kEjections),
@@ -140,8 +143,9 @@ TEST(Proxy, FewLongConnectionsMakeAnUnevenLoad) {
   for (const auto layer : {BalancingLayer::requests, BalancingLayer::connections}) {
     auto settings = of_connections();
     settings.layer = layer;
-    settings.call.balance.policy = Policy::least_connections;
-    Front front(settings);
+    ConnectionSettings call;
+    call.balance.policy = Policy::least_connections;
+    Front front(settings, call);
     for (std::uint64_t c = 1; c <= 6; ++c) front.asked(c);
     for (int i = 0; i < 99; ++i) front.asked(1);
     const auto most = std::max({front.had(kA), front.had(kB), front.had(kC)});
@@ -155,8 +159,7 @@ TEST(Proxy, ChangingThePolicyKeepsConnectionsWeightsAndDraining) {
   for (std::uint64_t c = 1; c <= 3; ++c) front.asked(c);
   EXPECT_EQ(front.world.tell(kFront, "drain 3"), "");
   EXPECT_EQ(front.world.tell(kFront, "weigh 4 9"), "");
-  settings.call.balance.policy = Policy::weighted_round_robin;
-  front.set(settings);
+  front.set_connection("balance.policy", "weighted_round_robin");
   front.world.scripted(kA).asked.clear();
   front.world.scripted(kB).asked.clear();
   front.world.scripted(kC).asked.clear();
@@ -185,10 +188,10 @@ TEST(Proxy, DrainsAndRestoresABackend) {
 }
 
 TEST(Proxy, GrowsByASpareOneAndShrinksAgain) {
-  serving::ProxySettings settings;
-  settings.call.pool.spare = 1;
-  settings.call.health_checks = true;
-  Front front(settings);
+  ConnectionSettings call;
+  call.pool.spare = 1;
+  call.health_checks = true;
+  Front front({}, call);
   for (std::uint64_t i = 0; i < 10; ++i) front.asked(i);
   EXPECT_EQ(front.had(kC), 0u);
   EXPECT_FALSE(front.world.noted(kFront, "drained"));
@@ -209,7 +212,7 @@ TEST(Service, RemovesACacheFromItsPoolAndRestoresItOnCommand) {
   world.script(kBackends,
                [](auto& step, auto from, const auto& r) { reply(step, from, r, Status::ok, "v"); });
   world.script(kCrowd);
-  world.put<Service>(kFront, backend(4, 1ms), {{kA, kB}, {kBackends}});
+  world.put<Service>(kFront, backend(4, 1ms), {side_cache({kA, kB}), {kBackends}});
   EXPECT_EQ(world.tell(kFront, "maint 3"), "");
   for (std::uint64_t i = 1; i <= 6; ++i) {
     world.ask(kCrowd, kFront, request(i, Function::get, "k"));
@@ -245,8 +248,9 @@ TEST(Proxy, CanBeTheBottleneckItself) {
   serving::UsersSettings users;
   users.rate = 200;
   users.deadline = 60s;
-  users.call.timeout = 60s;
-  world.put<Users>(kCrowd, users, {{kFront}});
+  ConnectionSettings patient;
+  patient.timeout = 60s;
+  world.put<Users>(kCrowd, users, {called_with({kFront}, patient)});
   world.run_for(5s);
   // One worker, 10 ms: 100 of the 200 per second.
   EXPECT_NEAR(world.sampled(kCrowd, serving::kServed), 500, 20);
@@ -281,11 +285,12 @@ TEST(HealthChecks, ThatWaitInTheQueueAreMissedByAnOverloadedBackend) {
     busy.requests.health = health;
     world.put<Service>(kA, busy);
     serving::ProxySettings settings;
-    settings.call.health_checks = true;
-    settings.call.pool.panic = 0;
-    settings.call.health.interval = 100ms;
-    settings.call.health.timeout = 50ms;
-    world.put<Proxy>(kFront, settings, {{kA}});
+    ConnectionSettings call;
+    call.health_checks = true;
+    call.pool.panic = 0;
+    call.health.interval = 100ms;
+    call.health.timeout = 50ms;
+    world.put<Proxy>(kFront, settings, {called_with({kA}, call)});
     world.script(kCrowd);
     world.ask(kCrowd, kA, request(1, Function::get, "k"));
     world.run_for(1s);
@@ -307,11 +312,11 @@ void expect_checks_to_wait() {
     settings.requests.work.time = busy ? 60s : 1ms;
     settings.requests.health = HealthCheckDepth::queued;
     world.put<Node>(kA, settings);
-    serving::ProxySettings front;
-    front.call.health_checks = true;
-    front.call.health.interval = 100ms;
-    front.call.health.timeout = 50ms;
-    world.put<Proxy>(kFront, front, {{kA}});
+    ConnectionSettings call;
+    call.health_checks = true;
+    call.health.interval = 100ms;
+    call.health.timeout = 50ms;
+    world.put<Proxy>(kFront, {}, {called_with({kA}, call)});
     world.run_for(1s);
     EXPECT_EQ(world.sampled(kFront, serving::kUpstream.healthy), busy ? 0 : 1);
     EXPECT_EQ(world.sampled(kA, serving::kRequests), 0);
@@ -356,23 +361,24 @@ TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
   World world;
   auto deep = backend(4, 1ms);
   deep.requests.health = HealthCheckDepth::deep;
-  deep.store.timeout = 50ms;
-  deep.store.breakers = serving::BreakerScope::all;
-  deep.store.breaker.window_calls = 10;
-  deep.store.breaker.minimum_calls = 5;
-  deep.store.breaker.open_for = 500ms;
-  deep.store.breaker.half_open_calls = 1;
-  world.put<Service>(kA, deep, {{kBackends}});
+  ConnectionSettings to_store;
+  to_store.timeout = 50ms;
+  to_store.breakers = serving::BreakerScope::all;
+  to_store.breaker.window_calls = 10;
+  to_store.breaker.minimum_calls = 5;
+  to_store.breaker.open_for = 500ms;
+  to_store.breaker.half_open_calls = 1;
+  world.put<Service>(kA, deep, {called_with({kBackends}, to_store)});
   bool well = true;
   world.script(kBackends, [&](auto& step, auto from, const auto& r) {
     if (well) reply(step, from, r, Status::ok);
   });
-  serving::ProxySettings settings;
-  settings.call.health_checks = true;
-  settings.call.pool.panic = 0;
-  settings.call.health.interval = 100ms;
-  settings.call.health.timeout = 50ms;
-  world.put<Proxy>(kFront, settings, {{kA}});
+  ConnectionSettings call;
+  call.health_checks = true;
+  call.pool.panic = 0;
+  call.health.interval = 100ms;
+  call.health.timeout = 50ms;
+  world.put<Proxy>(kFront, {}, {called_with({kA}, call)});
   serving::UsersSettings users;
   users.rate = 100;
   world.put<Users>(kCrowd, users, {{kFront}});
@@ -395,16 +401,17 @@ TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
 TEST(ProxyFlaws, EjectEverybodyLeavesNoBackendWhenTheFaultIsElsewhere) {
   for (const bool flaw : {false, true}) {
     serving::ProxySettings settings;
-    settings.call.outlier_detection = true;
-    settings.call.pool.panic = 0;
-    settings.call.outliers.flaws.unlimited_ejection = flaw;
+    ConnectionSettings call;
+    call.outlier_detection = true;
+    call.pool.panic = 0;
+    settings.routing.flaws.unlimited_ejection = flaw;
     World world;
     bool well = true;
     world.script(kBackends, [&](auto& step, auto from, const auto& r) {
       reply(step, from, r, well ? Status::ok : Status::failed);
     });
     for (const auto id : {kA, kB, kC}) world.put<Service>(id, backend(4, 1ms), {{kBackends}});
-    world.put<Proxy>(kFront, settings, {{kA, kB, kC}});
+    world.put<Proxy>(kFront, settings, {called_with({kA, kB, kC}, call)});
     serving::UsersSettings users;
     users.rate = 100;
     world.put<Users>(kCrowd, users, {{kFront}});
@@ -423,13 +430,14 @@ TEST(ProxyFlaws, EjectEverybodyLeavesNoBackendWhenTheFaultIsElsewhere) {
 TEST(ProxyFlaws, HalfOpenUnlimitedFloodsABackendThatHasJustRecovered) {
   for (const bool flaw : {false, true}) {
     serving::ProxySettings settings;
-    settings.call.timeout = 100ms;
-    settings.call.breakers = serving::BreakerScope::all;
-    settings.call.breaker.window_calls = 20;
-    settings.call.breaker.minimum_calls = 10;
-    settings.call.breaker.open_for = 1s;
-    settings.call.breaker.half_open_calls = 2;
-    settings.call.breaker.flaws.half_open_unlimited = flaw;
+    ConnectionSettings call;
+    call.timeout = 100ms;
+    call.breakers = serving::BreakerScope::all;
+    call.breaker.window_calls = 20;
+    call.breaker.minimum_calls = 10;
+    call.breaker.open_for = 1s;
+    call.breaker.half_open_calls = 2;
+    settings.routing.flaws.half_open_unlimited = flaw;
     World world;
     std::size_t at_once = 0;
     bool well = true;
@@ -437,7 +445,7 @@ TEST(ProxyFlaws, HalfOpenUnlimitedFloodsABackendThatHasJustRecovered) {
       if (well) return reply(step, from, r, Status::ok);
       ++at_once;
     });
-    world.put<Proxy>(kFront, settings, {{kA}});
+    world.put<Proxy>(kFront, settings, {called_with({kA}, call)});
     serving::UsersSettings users;
     users.rate = 200;
     world.put<Users>(kCrowd, users, {{kFront}});

@@ -23,7 +23,7 @@ using serving::UpstreamTimer;
 struct Caller {
   explicit Caller(UpstreamClient::Settings settings = {},
                   std::vector<core::NodeId> targets = {core::NodeId(7)})
-      : upstream(3, serving::kUpstream, std::move(targets), settings) {
+      : upstream(3, serving::kUpstream, {.nodes = std::move(targets)}, settings) {
     step.rng = &rng;
     upstream.start(step);
     take();

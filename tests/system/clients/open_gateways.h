@@ -102,7 +102,7 @@ settings = { mode = "write_through", ttl = "1h", time = "10us", workers = 32 }
 name = "users"
 kind = "users"
 to = ["cache"]
-settings = { active = false, deadline = "1s", call = { timeout = "1s" } }
+settings = { active = false, deadline = "1s" }
 ```
 
 ## Watch

@@ -37,13 +37,14 @@ std::string title_for_copy(const std::string& title) { return title.substr(0, 70
 void copy_settings(const world::System& from, world::System& to) {
   for (auto& group : to.groups)
     for (const auto& other : from.groups)
-      if (other.name == group.name && other.kind == group.kind) group.settings = other.settings;
+      if (other.name == group.name && other.kind->name == group.kind->name)
+        group.settings = other.settings;
 }
 
 // The first template, or an empty system while its families are not built.
 world::System starter_system() {
   try {
-    return catalog::system_of(catalog::templates().front());
+    return catalog::system_from_template(catalog::templates().front());
   } catch (const guide::BadLab&) {
     return {};
   }
@@ -107,9 +108,9 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
 }
 
 void SystemCanvas::analyze_draft() {
-  std::string now = content_fingerprint(draft);
-  if (now == thought_of_) return;
-  thought_of_ = std::move(now);
+  if (content_fingerprint(draft) == thought_of_) return;
+  update_wiring(draft);
+  thought_of_ = content_fingerprint(draft);
   troubles_ = diagnose_system(draft.system);
   wrong_ = validation_error(draft);
   drops_steps_ = would_drop_lab_steps(draft);
@@ -359,7 +360,7 @@ void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
     const bool blank = taken.start == nullptr;
     try {
       begin(make_draft(blank ? "My system" : std::string(taken.start->title), 1,
-                       blank ? world::System{} : catalog::system_of(*taken.start)));
+                       blank ? world::System{} : catalog::system_from_template(*taken.start)));
     } catch (const guide::BadLab& error) {
       actions.enqueue(ShowToast{std::string("This template is not ready: ") + error.what() + "."});
     }
@@ -373,7 +374,8 @@ void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
 // Applies the changes that can be made while the run continues.
 void SystemCanvas::apply_live_changes(const RunView& run, ActionQueue& actions) {
   const auto changes = setting_change_commands(*running_, draft.system);
-  if (changes.empty()) return;
+  // The run knows only its own connections and handlers.
+  if (changes.empty() || restart_ || !troubles_.empty()) return;
   if (!run.status.live) return void(restart_ = true);
   actions.issue_command(changes);
   copy_settings(draft.system, *running_);

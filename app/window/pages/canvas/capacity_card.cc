@@ -34,6 +34,7 @@ std::string format_load(const catalog::GroupLoad& load, bool own_pace) {
 }  // namespace
 
 std::string capacity_verdict(const world::System& system, const catalog::Capacity& estimate) {
+  if (!estimate.has_model) return "No estimate with endpoints or topics; run it to measure";
   if (!estimate.first) return "Unknown: the settings impose no limit";
   const std::string& first = system.groups[*estimate.first].name;
   if (estimate.offered > estimate.holds)

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
 
 namespace window {
@@ -22,7 +23,7 @@ constexpr std::size_t kMaxHelps = 2;
 // The `misfit` message without its backticks and the list of kinds, which are offered as buttons
 // instead.
 std::string simplify_message(std::string why) {
-  why = why.substr(0, why.find("; these do"));
+  why = why.substr(0, why.find("; these "));
   std::erase(why, '`');
   return strings::capitalize(why) + ".";
 }
@@ -77,13 +78,36 @@ Diagnostic unconnected_diagnostic(const world::System& system, std::size_t which
   for (const bool self_contained : {true, false})
     for (const world::Kind* const offered : catalog::kinds())
       if (trouble.helps.size() < kMaxHelps && can_connect_after({}, *group.kind, *offered) &&
-          offered != group.kind &&
+          offered != &group.kind->unconnected() &&
           self_contained == (!offered->needs_upstream && offered->awaits.empty()))
         trouble.helps.push_back({offered, false, "Add " + std::string(offered->descriptor.title)});
   return trouble;
 }
 
+// A mistake in a callee makes its callers fail too, so only it is reported.
+void add_contract_diagnostics(const world::System& system, std::vector<Diagnostic>& troubles) {
+  for (std::size_t i = 0; i < system.groups.size(); ++i) {
+    const world::Group& group = system.groups[i];
+    const auto is_sound = [&](const core::Connection& connection) {
+      return system.find(connection.group)->contract.error.empty();
+    };
+    if (!group.contract.error.empty() && std::ranges::all_of(group.connections, is_sound))
+      troubles.push_back({.to = i,
+                          .title = group.name + " cannot work like this",
+                          .words = simplify_message(group.contract.error),
+                          .helps = {}});
+  }
+}
+
 }  // namespace
+
+bool has_out_port(const world::Kind& kind) {
+  return !kind.requests.empty() || kind.descriptor.provides.contains(core::Interface::topic);
+}
+
+bool is_building_block(const world::Kind& kind) {
+  return kind.calls_interfaces() || !kind.descriptor.operations.empty();
+}
 
 bool can_connect(const world::Kind& from, const world::Kind& to) {
   return can_connect_after({}, from, to) ||
@@ -99,7 +123,7 @@ bool is_callable(const world::Kind& kind) {
       for (const auto* from : kinds)
         if (can_connect(*from, *to)) asked.insert(to);
   }
-  return asked.count(&kind) > 0;
+  return asked.count(&kind.unconnected()) > 0;
 }
 
 std::vector<Diagnostic> diagnose_system(const world::System& system) {
@@ -112,7 +136,8 @@ std::vector<Diagnostic> diagnose_system(const world::System& system) {
         troubles.push_back(connection_diagnostic(system, from, to, why));
   for (std::size_t to = 0; to < groups.size(); ++to)
     for (const auto& awaited : groups[to].kind->awaits) {
-      if (has_sender(system, to, awaited)) continue;
+      if (has_sender(system, to, awaited) || !groups[to].kind->descriptor.companion.kind.empty())
+        continue;
       Diagnostic trouble{
           kNoGroup,
           to,
@@ -125,8 +150,10 @@ std::vector<Diagnostic> diagnose_system(const world::System& system) {
       troubles.push_back(std::move(trouble));
     }
   for (std::size_t i = 0; i < groups.size(); ++i)
-    if (groups[i].kind->needs_upstream && groups[i].to.empty())
+    if (groups[i].kind->needs_upstream && groups[i].to.empty() &&
+        !groups[i].kind->descriptor.companion.is_called)
       troubles.push_back(unconnected_diagnostic(system, i));
+  if (troubles.empty()) add_contract_diagnostics(system, troubles);
   return troubles;
 }
 

@@ -26,6 +26,10 @@ std::size_t apply_fix(Draft& draft, const Diagnostic& trouble, const Diagnostic:
 
 // Whether nodes of kind `from` can call nodes of kind `to`.
 bool can_connect(const world::Kind& from, const world::Kind& to);
+// Whether a line can begin at it: it calls others, or has subscribers.
+bool has_out_port(const world::Kind& kind);
+// Whether it works with the others through an interface, rather than only in labs of its own.
+bool is_building_block(const world::Kind& kind);
 // Whether any kind can call it.
 bool is_callable(const world::Kind& kind);
 

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "app/window/pages/canvas/diagram.h"
+#include "app/window/pages/canvas/overlay_card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 
@@ -28,21 +29,6 @@ float distance_to_polyline(const std::vector<ImVec2>& line, ImVec2 at) {
   return nearest;
 }
 
-bool menu_row(const std::string& label, const std::string& note = "") {
-  const ImVec2 at = ImGui::GetCursorScreenPos(), size = px(230, 26);
-  ImGui::PushID(label.c_str());
-  const bool pressed = invisible_button("row", size);
-  ImGui::PopID();
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  if (ImGui::IsItemHovered())
-    list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, theme().hovered, px(4));
-  draw_text(list, {at.x + px(8), at.y + px(5)}, label, theme().text);
-  draw_text(list, {at.x + size.x - px(8), at.y + px(7)}, note, theme().faint, ui().fonts.small, 1);
-  add_test_probe("menu:" + label, at, {at.x + size.x, at.y + size.y});
-  if (pressed) ImGui::CloseCurrentPopup();
-  return pressed;
-}
-
 }  // namespace
 
 void Diagram::handle_mouse(Draft& draft) {
@@ -63,14 +49,14 @@ void Diagram::handle_mouse(Draft& draft) {
       is_dragging_line())
     ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
   if (gesture_.button < 0 && under_.what == HitTarget::Kind::out)
-    tooltip("Drag to the box it should call");
+    tooltip("Drag to the box it should call. From a topic: to the service that subscribes.");
 }
 
 Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
   const auto& groups = draft.system.groups;
   const float near = px(11) * std::max(0.8f, zoom_);
   for (std::size_t i = groups.size(); i-- > 0;) {
-    if (!groups[i].kind->requests.empty() && distance(mouse, port_position(draft, i, true)) < near)
+    if (has_out_port(*groups[i].kind) && distance(mouse, port_position(draft, i, true)) < near)
       return {HitTarget::Kind::out, i};
     if (is_callable(*groups[i].kind) && distance(mouse, port_position(draft, i, false)) < near)
       return {HitTarget::Kind::in, i};

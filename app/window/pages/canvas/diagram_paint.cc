@@ -5,6 +5,7 @@
 #include "app/window/pages/canvas/diagram.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 
 namespace window {
 namespace {
@@ -50,8 +51,11 @@ void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
       const bool picked = chosen == SelectedItem{i, to},
                  hovered =
                      under_.what == HitTarget::Kind::line && under_.box == i && under_.to == to;
+      const world::Group &source = draft.system.groups[i], &target = draft.system.groups[to];
+      const bool carries_messages =
+          world::is_subscription(source, target) || target.contract.offer.is_topic();
       const Color ink = bad ? theme().bad : picked || hovered ? theme().text : theme().accent;
-      paint_curve(list, points, ink, px(picked || hovered ? 2.6f : 1.8f), bad);
+      paint_curve(list, points, ink, px(picked || hovered ? 2.6f : 1.8f), bad || carries_messages);
       const ImVec2 middle = points[points.size() / 2];
       add_test_probe("line:" + draft.system.groups[i].name + ">" + draft.system.groups[to].name,
                      {middle.x - 3, middle.y - 3}, {middle.x + 3, middle.y + 3});
@@ -102,7 +106,7 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
                 f.small, room);
   add_test_probe("box:" + group.name, least, greatest);
   for (const bool out : {false, true}) {
-    if (out ? group.kind->requests.empty() : !is_callable(*group.kind)) continue;
+    if (out ? !has_out_port(*group.kind) : !is_callable(*group.kind)) continue;
     const ImVec2 at = port_position(draft, which, out);
     const bool here =
         under_.box == which && under_.what == (out ? HitTarget::Kind::out : HitTarget::Kind::in);

@@ -6,8 +6,10 @@
 #include <sstream>
 #include <utility>
 
+#include "app/window/pages/canvas/handler_edits.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/guide/markdown.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
@@ -116,9 +118,20 @@ bool parses_as_lab(const std::string& text) {
 
 }  // namespace
 
+void update_wiring(Draft& draft) {
+  world::add_implied_parts(draft.system, [](std::string_view) { return nullptr; });
+  world::connect_groups(draft.system);
+}
+
 Draft make_draft(std::string title, std::uint64_t seed, world::System system) {
   Draft draft{std::move(title), std::to_string(seed), std::move(system), {}};
+  draft.spots.resize(draft.system.groups.size());
+  for (std::size_t i = draft.spots.size(); i-- > 0;)
+    if (const world::Group& group = draft.system.groups[i];
+        !group.owner.empty() && group.settings.empty())
+      remove_group(draft, i);
   draft.spots = auto_layout(draft.system);
+  update_wiring(draft);
   return draft;
 }
 
@@ -130,10 +143,10 @@ Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
   std::istringstream in(lab.text);
   for (std::string line; std::getline(in, line);) {
     if (!line.starts_with(kBoxComment)) continue;
-    std::istringstream format_operation(line.substr(kBoxComment.size()));
+    std::istringstream fields(line.substr(kBoxComment.size()));
     std::string name, at;
     int x = 0, y = 0;
-    if (!(format_operation >> name >> at >> x >> y) || std::min(x, y) < -kFarthest ||
+    if (!(fields >> name >> at >> x >> y) || std::min(x, y) < -kFarthest ||
         std::max(x, y) > kFarthest)
       continue;
     for (std::size_t i = 0; i < draft.spots.size(); ++i)
@@ -147,6 +160,7 @@ std::size_t add_group(Draft& draft, const world::Kind& kind, BoxPosition spot) {
   draft.system.groups.push_back(
       {unique_group_name(draft.system, kind.name), &kind, kind.descriptor.nodes, {}, {}});
   draft.spots.push_back(free_position(draft.spots, spot));
+  update_wiring(draft);
   return draft.spots.size() - 1;
 }
 
@@ -155,6 +169,7 @@ std::size_t copy_group(Draft& draft, std::size_t which) {
   copy.name = unique_group_name(draft.system, copy.name);
   draft.system.groups.push_back(std::move(copy));
   draft.spots.push_back(free_position(draft.spots, draft.spots[which]));
+  update_wiring(draft);
   return draft.spots.size() - 1;
 }
 
@@ -163,12 +178,34 @@ void remove_group(Draft& draft, std::size_t which) {
   const std::string old = groups[which].name;
   groups.erase(groups.begin() + static_cast<std::ptrdiff_t>(which));
   draft.spots.erase(draft.spots.begin() + static_cast<std::ptrdiff_t>(which));
-  for (auto& group : groups) std::erase(group.to, old);
+  for (auto& group : groups) {
+    std::erase(group.to, old);
+    for (const bool messages : {false, true}) forget_in_settings(group, old, messages);
+  }
+  update_wiring(draft);
 }
 
 void rename_group(Draft& draft, std::size_t which, const std::string& name) {
   const std::string old = std::exchange(draft.system.groups[which].name, name);
-  for (auto& group : draft.system.groups) std::replace(group.to.begin(), group.to.end(), old, name);
+  for (auto& group : draft.system.groups) {
+    std::replace(group.to.begin(), group.to.end(), old, name);
+    rename_in_settings(group, old, name);
+  }
+  update_wiring(draft);
+}
+
+void change_kind(Draft& draft, std::size_t which, const world::Kind& kind) {
+  world::Group& changed = draft.system.groups[which];
+  changed.kind = &kind;
+  if (kind.library == nullptr) changed.shards = 1;
+  changed.count = kind.descriptor.nodes * changed.shards;
+  update_wiring(draft);
+  for (world::Group& group : draft.system.groups)
+    std::erase_if(group.settings, [&](const auto& entry) {
+      const bool is_affected =
+          &group == &changed || entry.first.starts_with(world::connection_prefix(changed.name));
+      return is_affected && !group.kind->check_setting(entry.first, entry.second).empty();
+    });
 }
 
 bool is_connected(const world::System& system, std::size_t from, std::size_t to) {
@@ -179,10 +216,15 @@ bool is_connected(const world::System& system, std::size_t from, std::size_t to)
 void connect(Draft& draft, std::size_t from, std::size_t to) {
   if (!is_connected(draft.system, from, to))
     draft.system.groups[from].to.push_back(draft.system.groups[to].name);
+  update_wiring(draft);
 }
 
 void disconnect(Draft& draft, std::size_t from, std::size_t to) {
-  std::erase(draft.system.groups[from].to, std::string(draft.system.groups[to].name));
+  world::Group &source = draft.system.groups[from], &target = draft.system.groups[to];
+  std::erase(source.to, std::string(target.name));
+  if (world::is_subscription(source, target)) forget_in_settings(target, source.name, true);
+  else forget_in_settings(source, target.name, false);
+  update_wiring(draft);
 }
 
 std::vector<std::size_t> callees_of(const world::System& system, std::size_t from) {

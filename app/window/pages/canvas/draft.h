@@ -33,6 +33,9 @@ struct Draft {
   std::string id{};  // Names its file among the kept drafts.
   SavedLab saved{};
 };
+// Call after any change of the system. A draft has no companions, such as a log's controller: they
+// join it when it runs.
+void update_wiring(Draft& draft);
 // Also lays out the boxes.
 Draft make_draft(std::string title, std::uint64_t seed, world::System system);
 // The same with the text of a lab, and with its boxes where that file says.
@@ -49,8 +52,11 @@ std::size_t copy_group(Draft& draft, std::size_t which);
 void remove_group(Draft& draft, std::size_t which);
 // Also updates other groups' references to it.
 void rename_group(Draft& draft, std::size_t which, const std::string& name);
+// Keeps its name and lines, and the settings that the new kind has too.
+void change_kind(Draft& draft, std::size_t which, const world::Kind& kind);
 bool is_connected(const world::System& system, std::size_t from, std::size_t to);
 void connect(Draft& draft, std::size_t from, std::size_t to);
+// Also removes the steps and settings that need the line.
 void disconnect(Draft& draft, std::size_t from, std::size_t to);
 // The groups it calls, in order.
 std::vector<std::size_t> callees_of(const world::System& system, std::size_t from);

@@ -42,6 +42,7 @@ json to_json(const Draft& draft) {
     document["groups"].push_back({{"name", group.name},
                                   {"kind", group.kind->name},
                                   {"count", group.count},
+                                  {"shards", group.shards},
                                   {"to", group.to},
                                   {"settings", group.settings},
                                   {"x", draft.spots[i].x},
@@ -63,10 +64,12 @@ Draft from_json(const json& document) {
   for (const json& item : document.at("groups")) {
     const world::Kind* const kind = catalog::find_kind(item.at("kind").get<std::string>());
     if (kind == nullptr) throw std::runtime_error("unknown kind");
-    draft.system.groups.push_back(
-        {item.at("name"), kind, item.at("count"), item.at("to"), item.at("settings")});
+    draft.system.groups.push_back({item.at("name"), kind, item.at("count"), item.at("to"),
+                                   item.at("settings"),
+                                   std::max<std::size_t>(1, item.value("shards", 1))});
     draft.spots.push_back({item.at("x"), item.at("y")});
   }
+  update_wiring(draft);
   return draft;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/window/pages/canvas/draft.h"
+#include "app/window/pages/canvas/handler_edits.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
 
@@ -13,7 +14,12 @@ constexpr core::Duration kOfLate = std::chrono::seconds(5);
 constexpr double kLeastBusy = 0.1;  // Percent. Below it, a capacity would be mostly noise.
 
 std::string system_text_without_settings(world::System system) {
-  for (auto& group : system.groups) group.settings.clear();
+  // A handler's steps can change in a run, but not which handlers there are.
+  for (auto& group : system.groups) {
+    const std::vector<NamedHandler> existing = handlers_of(group);
+    group.settings.clear();
+    for (const NamedHandler& handler : existing) set_handler(group, handler.name, {});
+  }
   return guide::format_system_toml(system);
 }
 
@@ -112,7 +118,7 @@ std::vector<std::string> setting_change_commands(const world::System& now,
   std::vector<std::string> commands;
   for (const auto& group : wanted.groups) {
     const auto old = std::find_if(now.groups.begin(), now.groups.end(), [&](const auto& item) {
-      return item.name == group.name && item.kind == group.kind;
+      return item.name == group.name && item.kind->name == group.kind->name;
     });
     if (old == now.groups.end()) continue;
     for (const auto& info : group.kind->settings)
@@ -127,7 +133,8 @@ world::System with_initial_settings(world::System wanted, const world::System& f
                                     const world::System& now) {
   for (auto& group : wanted.groups)
     for (std::size_t i = 0; i < first.groups.size() && i < now.groups.size(); ++i) {
-      if (first.groups[i].name != group.name || first.groups[i].kind != group.kind) continue;
+      if (first.groups[i].name != group.name || first.groups[i].kind->name != group.kind->name)
+        continue;
       for (const auto& info : group.kind->settings)
         if (const std::string was = group_setting_value(first.groups[i], info),
             is = group_setting_value(now.groups[i], info);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
@@ -20,6 +21,12 @@ void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& tit
     for (const float y : {-4.0f, 0.0f, 4.0f})
       list.AddCircleFilled({at.x + size.x - px(x), at.y + size.y / 2 + px(y)}, px(1),
                            theme().faint);
+}
+
+bool matches_search(const core::Descriptor& about, std::string_view search) {
+  return std::ranges::any_of(
+      std::array{about.title, about.name, about.summary, about.products},
+      [&](std::string_view text) { return matches_setting_search(text, search); });
 }
 
 }  // namespace
@@ -84,25 +91,27 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
     gap(8);
     paragraph(note, theme().warn, ui().fonts.small);
   }
-  std::optional<core::NodeCategory> purpose;
-  for (const world::Kind* const kind : catalog::kinds()) {
-    const core::Descriptor& about = kind->descriptor;
-    const auto matches = [&](std::string_view text) {
-      return matches_setting_search(text, search_);
-    };
-    if (std::ranges::none_of(std::array{about.title, about.name, about.summary, about.products},
-                             matches))
-      continue;
-    if (std::exchange(purpose, about.purpose) != about.purpose) {
-      gap(8);
-      section_heading(core::name_of(about.purpose));
+  const auto offer_kinds = [&](bool building_blocks) {
+    std::optional<core::NodeCategory> purpose;
+    for (const world::Kind* const kind : catalog::kinds()) {
+      const core::Descriptor& about = kind->descriptor;
+      if (is_building_block(*kind) != building_blocks || !matches_search(about, search_)) continue;
+      if (std::exchange(purpose, about.purpose) != about.purpose) {
+        gap(8);
+        section_heading(core::name_of(about.purpose));
+      }
+      offer(std::string(about.title),
+            kind->help +
+                (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),
+            {kind});
     }
-    offer(
-        std::string(about.title),
-        kind->help + (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),
-        {kind});
-  }
-  if (!purpose) muted_text("No mechanism matches.");
+    return purpose.has_value();
+  };
+  bool any = offer_kinds(true);
+  gap(8);
+  if (!search_.empty() || collapsible_header("parts of single labs", others_shown_))
+    any = offer_kinds(false) || any;
+  if (!any) muted_text("No mechanism matches.");
   return taken;
 }
 

@@ -26,4 +26,20 @@ float OverlayCard::content_height() const {
          ImGui::GetStyle().ItemSpacing.y + px(12);
 }
 
+bool menu_row(const std::string& label, const std::string& note) {
+  const ImVec2 at = ImGui::GetCursorScreenPos(), size = px(290, 26);
+  ImGui::PushID(label.c_str());
+  const bool pressed = invisible_button("row", size);
+  ImGui::PopID();
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  if (ImGui::IsItemHovered())
+    list.AddRectFilled(at, {at.x + size.x, at.y + size.y}, theme().hovered, px(4));
+  draw_text(list, {at.x + px(8), at.y + px(5)}, ellipsize_to_width(label, size.x - px(16)),
+            theme().text);
+  draw_text(list, {at.x + size.x - px(8), at.y + px(7)}, note, theme().faint, ui().fonts.small, 1);
+  add_test_probe("menu:" + label, at, {at.x + size.x, at.y + size.y});
+  if (pressed) ImGui::CloseCurrentPopup();
+  return pressed;
+}
+
 }  // namespace window

@@ -1,5 +1,7 @@
 // A card on top of the sheet. It is a separate region, so it blocks mouse input to the sheet.
 #pragma once
+#include <string>
+
 #include "app/window/widgets/ui_context.h"
 
 namespace window {
@@ -14,5 +16,8 @@ class OverlayCard {
   // The height needed for the content drawn so far.
   float content_height() const;
 };
+
+// An entry of a popup menu. `note` is drawn muted at its right.
+bool menu_row(const std::string& label, const std::string& note = "");
 
 }  // namespace window

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "app/window/pages/canvas/overlay_card.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/card.h"
+#include "app/window/widgets/guarantee_list.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -13,6 +16,9 @@ namespace {
 
 constexpr std::size_t kAtFirst = 5;  // Settings shown initially, plus any changed ones.
 constexpr std::size_t kMaxLabs = 4, kMaxPartners = 6;
+// Every connection that makes calls has these.
+constexpr std::array<std::string_view, 4> kMainConnectionSettings{"timeout", "retry.attempts",
+                                                                  "breakers", "use_bulkhead"};
 
 std::string validate_setting(const void* who, std::string_view setting, std::string_view value) {
   return static_cast<const world::Kind*>(who)->check_setting(setting, value);
@@ -34,7 +40,7 @@ std::vector<const guide::Lab*> labs_using_kind(const world::Kind& kind,
   for (const auto& lab : labs)
     if (lab.name.find('/') == std::string::npos &&
         std::any_of(lab.system.groups.begin(), lab.system.groups.end(),
-                    [&](const auto& group) { return group.kind == &kind; }))
+                    [&](const auto& group) { return group.kind->name == kind.name; }))
       found.push_back(&lab);
   std::stable_sort(found.begin(), found.end(), [](const auto* a, const auto* b) {
     return a->system.groups.size() < b->system.groups.size();
@@ -51,6 +57,7 @@ void PropertiesPanel::draw(Draft& draft, Diagram& diagram, const std::vector<gui
   const bool group = chosen.box < draft.spots.size() && chosen.to == kNoGroup;
   if (const std::size_t of = group ? chosen.box : kNoGroup; of != std::exchange(of_, of)) {
     holding_ = {};
+    handlers_ = {};
     name_.clear();
   }
   if (group) draw_group(draft, diagram, labs, actions);
@@ -64,12 +71,22 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
   const world::Kind& kind = *draft.system.groups[of_].kind;
   text(kind.descriptor.title, theme().text, ui().fonts.strong);
   paragraph(kind.help);
+  draw_variant(draft);
   gap(8);
+  world::Group& group = draft.system.groups[of_];
   ImGui::Indent(px(10));  // Margin for the changed-setting marks.
   draw_name_field(draft, of_);
-  draw_settings(draft.system.groups[of_]);
+  draw_shards(group);
   ImGui::Unindent(px(10));
-  if (const auto promises = kind.guarantees(draft.system.groups[of_].count); !promises.empty()) {
+  if (runs_handlers(*group.kind)) {
+    handlers_.draw(group);
+    gap(12);
+  }
+  ImGui::Indent(px(10));
+  draw_settings(group);
+  ImGui::Unindent(px(10));
+  if (group.kind->calls_interfaces()) draw_guarantee_list(group.contract.offer);
+  if (const auto promises = kind.guarantees(group.shard_size()); !promises.empty()) {
     gap(14);
     section_heading("Guarantees");
     for (const auto& promise : promises) draw_checked_line(promise);
@@ -107,7 +124,48 @@ void PropertiesPanel::draw_name_field(Draft& draft, std::size_t which) {
     holding_ = {};
   }
   gap(4);
-  group.count = node_count_control("count", group.count, "", holding_).value_or(group.count);
+  if (const auto count = node_count_control("count", group.shard_size(),
+                                            group.shards > 1 ? "In each shard." : "", holding_))
+    group.count = *count * group.shards;
+}
+
+// Any store can take the place of another, and any topic that of another.
+void PropertiesPanel::draw_variant(Draft& draft) {
+  const world::Kind& kind = *draft.system.groups[of_].kind;
+  if (kind.calls_interfaces() || kind.descriptor.operations.empty()) return;
+  if (flat_button("Use another kind", "Keeps its name and its lines")) ImGui::OpenPopup("kinds");
+  if (!ImGui::BeginPopup("kinds")) return;
+  for (const world::Kind* const other : catalog::kinds())
+    if (other != &kind && !other->calls_interfaces() && !other->descriptor.operations.empty() &&
+        !(other->descriptor.provides & kind.descriptor.provides).empty() &&
+        menu_row(std::string(other->descriptor.title)))
+      change_kind(draft, of_, *other);
+  ImGui::EndPopup();
+}
+
+void PropertiesPanel::draw_shards(world::Group& group) {
+  if (!world::can_be_sharded(*group.kind)) return;
+  const core::SettingInfo info{
+      .name = "shards",
+      .type = core::SettingInfo::Type::count,
+      .low = "1",
+      .high = "16",
+      .unit = "",
+      .help = "Independent copies of this box. Callers hash the keys over them.",
+      .initial = "1",
+      .choices = {}};
+  const std::string value = std::to_string(group.shards);
+  const auto validate = [](const void*, std::string_view, std::string_view text) -> std::string {
+    std::uint32_t shards = 0;
+    return core::parse(text, shards) && shards >= 1 && shards <= 16 ? "" : "a number from 1 to 16";
+  };
+  const auto chosen = setting_control(
+      info, {.key = info.name, .value = value, .changed = group.shards > 1, .refuse = validate},
+      holding_);
+  if (std::uint32_t shards = 0; chosen && core::parse(*chosen, shards) && shards > 0) {
+    group.count = group.shard_size() * shards;
+    group.shards = shards;
+  }
 }
 
 void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info) {
@@ -119,12 +177,24 @@ void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo&
 }
 
 // Settings declared first matter most; those of a kind's parts come later.
-void PropertiesPanel::draw_settings(world::Group& group) {
+void PropertiesPanel::draw_settings(world::Group& group, const std::string& prefix) {
   std::size_t plain = 0, more = 0, flaws = 0;
-  std::string part;
+  std::string part = setting_section_label(prefix + "any");
+  const auto belongs = [&](const core::SettingInfo& info) {
+    if (!prefix.empty()) return info.name.starts_with(prefix);
+    return !info.name.starts_with(world::kConnectionSettings) &&
+           !info.name.starts_with(handlers::kSettingPrefix);
+  };
+  // Such as the weight of each endpoint.
+  const auto is_table_entry = [&](const core::SettingInfo& info) {
+    return find_setting_override(group.contract.default_entries, info.name) != nullptr;
+  };
   for (const auto& info : group.kind->settings) {
-    if (info.flaw && ++flaws > 0) continue;
-    const bool first = core::setting_prefix(info.name).empty() && plain < kAtFirst;
+    if (!belongs(info) || (info.flaw && ++flaws > 0)) continue;
+    const std::string_view name = std::string_view(info.name).substr(prefix.size());
+    const bool first = prefix.empty() ? (core::setting_prefix(name).empty() && plain < kAtFirst) ||
+                                            is_table_entry(info)
+                                      : std::ranges::count(kMainConnectionSettings, name) > 0;
     if (first) ++plain;
     if (!first && !show_all_ && find_setting_override(group.settings, info.name) == nullptr) {
       ++more;
@@ -138,7 +208,7 @@ void PropertiesPanel::draw_settings(world::Group& group) {
   if (flaws == 0 || !collapsible_header("known bugs to switch on", flaws_, "", theme().warn))
     return;
   for (const auto& info : group.kind->settings)
-    if (info.flaw) draw_setting(group, info);
+    if (info.flaw && belongs(info)) draw_setting(group, info);
 }
 
 // Suggests callees and callers. Clicking one adds and connects it.
@@ -151,7 +221,8 @@ void PropertiesPanel::draw_suggested_peers(Draft& draft, Diagram& diagram) {
   for (const world::Kind* const offered : catalog::kinds()) {
     const bool asks = can_connect(group_kind, *offered),
                asked = !asks && can_connect(*offered, group_kind);
-    if (offered == &group_kind || (!asks && !asked) || shown == kMaxPartners) continue;
+    if (offered == &group_kind.unconnected() || (!asks && !asked) || shown == kMaxPartners)
+      continue;
     const float wide = text_size(std::string(offered->descriptor.title)).x +
                        ImGui::GetStyle().FramePadding.x * 2 + px(6);
     if (shown++ > 0) {
@@ -173,16 +244,28 @@ void PropertiesPanel::draw_suggested_peers(Draft& draft, Diagram& diagram) {
 }
 
 void PropertiesPanel::draw_connection(Draft& draft, Diagram& diagram) {
-  const auto& groups = draft.system.groups;
-  const world::Group &from = groups[diagram.chosen.box], &to = groups[diagram.chosen.to];
+  auto& groups = draft.system.groups;
+  world::Group &from = groups[diagram.chosen.box], &to = groups[diagram.chosen.to];
   text(ellipsize_to_width(from.name + " \u2192 " + to.name, ImGui::GetContentRegionAvail().x,
                           ui().fonts.strong),
        theme().text, ui().fonts.strong);
-  paragraph("Requests go from " + from.name + " to " + to.name +
-            ". Timeouts and retries are settings of " + from.name + ".");
+  const bool subscribes = world::is_subscription(from, to);
+  paragraph(subscribes ? to.name + " subscribes to the messages of " + from.name + "."
+            : to.contract.offer.is_topic()
+                ? from.name + " publishes to " + to.name + "."
+                : from.name + " calls " + to.name + " and waits for the reply.");
   gap(8);
-  if (button("Settings of " + from.name)) diagram.chosen = {diagram.chosen.box};
-  else if (button("Remove the link", {}, "Delete")) diagram.remove_selected(draft);
+  world::Group& caller = subscribes ? to : from;
+  if (caller.kind->calls_interfaces()) {
+    ImGui::Indent(px(10));
+    draw_settings(caller, world::connection_prefix((subscribes ? from : to).name));
+    ImGui::Unindent(px(10));
+    gap(8);
+  } else if (button("Settings of " + from.name)) {
+    diagram.chosen = {diagram.chosen.box};
+    return;
+  }
+  if (button("Remove the link", {}, "Delete")) diagram.remove_selected(draft);
 }
 
 }  // namespace window

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "app/window/pages/canvas/diagram.h"
+#include "app/window/pages/canvas/handler_editor.h"
 #include "app/window/panels/settings/controls.h"
 #include "app/window/shell/view.h"
 
@@ -15,13 +16,19 @@ class PropertiesPanel {
   // Draws in the current region. `labs`: candidates to link to for a mechanism.
   void draw(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs,
             ActionQueue& actions);
-  void clear_state() { holding_ = {}; }
+  void clear_state() {
+    holding_ = {};
+    handlers_ = {};
+  }
 
  private:
   void draw_group(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs,
                   ActionQueue& actions);
   void draw_name_field(Draft& draft, std::size_t which);
-  void draw_settings(world::Group& group);
+  void draw_variant(Draft& draft);
+  void draw_shards(world::Group& group);
+  // The group's own, or with a prefix those of one of its connections.
+  void draw_settings(world::Group& group, const std::string& prefix = "");
   void draw_setting(world::Group& group, const core::SettingInfo& info);
   void draw_suggested_peers(Draft& draft, Diagram& diagram);
   void draw_connection(Draft& draft, Diagram& diagram);
@@ -30,6 +37,7 @@ class PropertiesPanel {
   void draw_gateway_limits(world::GatewayLimits& limits);
 
   ActiveEdit holding_;
+  HandlerEditor handlers_;
   std::size_t of_ = kNoGroup;  // The group being shown.
   std::string name_;           // As typed; may not be a valid name yet.
   bool show_all_ = false, flaws_ = false, gateways_ = false;

@@ -8,6 +8,7 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
+#include "app/window/widgets/guarantee_list.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/text/format.h"
@@ -113,6 +114,9 @@ void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue
   gap(14);
   draw_state_fields(view, now, selection, actions);
   if (now.spell.up) draw_part_fields(view, selection, actions);
+  if (const world::Group* group = view.lab.system.find(info.group);
+      group != nullptr && group->kind->calls_interfaces())
+    draw_guarantee_list(group->contract.offer);
 }
 
 void Inspector::draw_node_insides(const RunView& view, const record::NodeInfo& info,

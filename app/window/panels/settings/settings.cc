@@ -76,7 +76,7 @@ std::vector<SettingsPanel::TargetGroup> SettingsPanel::target_groups(
     auto it = std::find_if(parts.begin(), parts.end(),
                            [&](const TargetGroup& p) { return p.name == name; });
     if (it == parts.end()) {
-      const world::Kind* const kind = catalog::find_kind(info.kind);
+      const world::Kind* const kind = kind_of_node(view, info);
       if (kind == nullptr) continue;
       it = parts.insert(parts.end(), TargetGroup{name, kind, {}, single_node ? info.kind : ""});
     }

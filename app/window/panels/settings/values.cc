@@ -246,6 +246,12 @@ world::System initial_system(const RunView& view) {
   return system;
 }
 
+const world::Kind* kind_of_node(const RunView& view, const record::NodeInfo& node) {
+  const world::Group* const group = view.lab.system.find(node.group);
+  return group != nullptr && group->kind->name == node.kind ? group->kind
+                                                            : catalog::find_kind(node.kind);
+}
+
 void SettingsTracker::begin(const RunView& view) {
   line_ = view.line.unique_id();
   changes_ = 0;
@@ -253,7 +259,7 @@ void SettingsTracker::begin(const RunView& view) {
   const world::System system = initial_system(view);
   for (const auto& info : view.run.header().nodes) {
     NodeSettings& values = values_.emplace_back();
-    const world::Kind* const kind = catalog::find_kind(info.kind);
+    const world::Kind* const kind = kind_of_node(view, info);
     if (kind == nullptr) continue;
     for (const auto& setting : kind->settings)
       values[setting.name] = canonical_value(setting, setting.initial);
@@ -274,7 +280,7 @@ const std::vector<NodeSettings>& SettingsTracker::settings_at(const RunView& vie
   for (; changes_ < count; ++changes_) {
     const auto row = view.run.at(changes[changes_]);
     const auto* const info = view.run.node(row.event.node);
-    if (const auto* kind = info == nullptr ? nullptr : catalog::find_kind(info->kind))
+    if (const auto* kind = info == nullptr ? nullptr : kind_of_node(view, *info))
       apply_setting(values_[info->id - 1], *kind, view.run.name(row.event.type),
                     {row.body.begin(), row.body.end()});
   }
@@ -323,7 +329,7 @@ ClientLoad total_client_load(const RunView& view, const std::vector<NodeSettings
   ClientLoad load;
   bool any = false;
   for (const auto& info : view.run.header().nodes) {
-    const world::Kind* const kind = catalog::find_kind(info.kind);
+    const world::Kind* const kind = kind_of_node(view, info);
     if (kind == nullptr || !kind->descriptor.generates_load()) continue;
     load.known = true;
     const NodeSettings& its = values[info.id - 1];

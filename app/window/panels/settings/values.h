@@ -34,7 +34,7 @@ std::string display_value(const core::SettingInfo& info, std::string_view text);
 std::string singular(std::string noun);
 // `flaw.commit_old_term` -> `commit old term`
 std::string setting_label(std::string_view name);
-// `call.retry.base` -> `call \u00b7 retry`: the part it belongs to; empty for top-level settings
+// `to.db.timeout` -> `to \u00b7 db`: the part it belongs to; empty for top-level settings
 // and flaws.
 std::string setting_section_label(std::string_view name);
 
@@ -43,6 +43,9 @@ bool matches_setting_search(std::string_view haystack, std::string_view part);
 
 // The run's system at its start: the lab's, with the settings that the run was started with.
 world::System initial_system(const RunView& view);
+
+// With the settings of its connections and its handlers. Null if the kind is not known.
+const world::Kind* kind_of_node(const RunView& view, const record::NodeInfo& node);
 
 using NodeSettings = std::map<std::string, std::string, std::less<>>;
 

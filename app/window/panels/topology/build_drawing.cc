@@ -158,6 +158,10 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
       out.legend.push_back({static_cast<record::NameId>(id), name.text,
                             lens.hidden != nullptr && lens.hidden->count(name.text) != 0});
   }
+  if (places.is_overview) {
+    out.title = strings::format_count(places.site_of.size(), "node");
+    return;
+  }
   for (const auto& group : places.groups) {
     if (group.clients) continue;
     const std::string text = group.nodes.size() == 1     ? singular(group.name)

@@ -2,6 +2,7 @@
 
 #include <numbers>
 
+#include "app/window/pages/canvas/draft.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace window {
@@ -203,7 +204,96 @@ float group_height(const GroupLayout& group) {
   return 2 * group.radius + 2 * kNodeRadius;
 }
 
+// --- The overview.
+
+constexpr Point kOverviewScale{1.5f,
+                               1.26f};  // From the canvas, whose boxes are flatter than cards.
+
+// Several boxes that use each other through endpoints or client libraries.
+bool needs_overview(const world::System& system) {
+  constexpr std::size_t kManyBoxes = 6;
+  const auto joins_mechanisms = [](const world::Group& group) {
+    return !group.contract.offer.endpoints.empty() ||
+           std::ranges::any_of(group.connections, [](const core::Connection& connection) {
+             return !connection.libraries.empty();
+           });
+  };
+  return system.groups.size() >= kManyBoxes && std::ranges::any_of(system.groups, joins_mechanisms);
+}
+
+// Moves groups down until none covers another, since an open group needs more room than its box.
+void separate_groups(std::vector<GroupLayout*> groups) {
+  const auto height = [](const GroupLayout& group) {
+    return (2 * kHalfCard.y + kBetweenCards) *
+           static_cast<float>(group.collapsed ? 1 : row_count(group));
+  };
+  std::ranges::stable_sort(groups, {}, [](const GroupLayout* group) { return group->center.y; });
+  for (std::size_t i = 0; i < groups.size(); ++i)
+    for (std::size_t above = 0; above < i; ++above)
+      if (std::abs(groups[i]->center.x - groups[above]->center.x) <
+          groups[i]->radius + groups[above]->radius)
+        groups[i]->center.y =
+            std::max(groups[i]->center.y,
+                     groups[above]->center.y + (height(*groups[above]) + height(*groups[i])) / 2);
+}
+
+ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
+                             const std::set<std::string>& opened) {
+  ClusterLayout places{.groups = collect_groups(nodes, lab.system.groups),
+                       .sites = {},
+                       .site_of = std::vector<std::size_t>(nodes.size()),
+                       .is_overview = true};
+  const Draft canvas = make_draft(lab, "", 0, lab.system);
+  std::vector<GroupLayout*> shown;
+  std::vector<std::pair<const GroupLayout*, std::string>> folded;  // Companions, with their owners.
+  for (GroupLayout& group : places.groups) {
+    const world::Group* const declared = lab.system.find(group.name);
+    const std::string owner =
+        declared != nullptr && canvas.system.find(group.name) == nullptr ? declared->owner : "";
+    group.cards = true;
+    group.can_collapse = true;
+    group.collapsed = !opened.contains(group.name);
+    group.radius = static_cast<float>(group.collapsed ? 1 : column_count(group)) *
+                   (kHalfCard.x + kBetweenCards / 2);
+    if (const world::Group* const box = canvas.system.find(owner.empty() ? group.name : owner)) {
+      const BoxPosition spot =
+          canvas.spots[static_cast<std::size_t>(box - canvas.system.groups.data())];
+      group.center = {spot.x * kOverviewScale.x, spot.y * kOverviewScale.y};
+    }
+    if (!owner.empty() && !opened.contains(owner)) folded.emplace_back(&group, owner);
+    else shown.push_back(&group);
+  }
+  separate_groups(shown);
+  for (const GroupLayout* group : shown) {
+    const auto index = static_cast<std::size_t>(group - places.groups.data());
+    if (!group->collapsed) {
+      place_cards(*group, index, places);
+      continue;
+    }
+    for (const auto node : group->nodes) places.site_of[node - 1] = places.sites.size();
+    places.sites.push_back(
+        {.group = index,
+         .at = group->center,
+         .box = true,
+         .card = true,
+         .room = {kBoxSize.x * kOverviewScale.x * 0.58f, kHalfCard.y + kBetweenCards * 0.3f},
+         .wide = true});
+  }
+  for (const auto& [companion, owner] : folded)
+    if (const auto host = std::ranges::find(places.groups, owner, &GroupLayout::name);
+        host != places.groups.end())
+      for (const auto node : companion->nodes)
+        places.site_of[node - 1] = places.site_of[host->nodes.front() - 1];
+  return places;
+}
+
 }  // namespace
+
+ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
+                        const std::set<std::string>& opened) {
+  return needs_overview(lab.system) ? place_overview(nodes, lab, opened)
+                                    : place_nodes(nodes, lab.system.groups, opened);
+}
 
 bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {
   if (&a == &b) return false;
@@ -229,7 +319,9 @@ Box ClusterLayout::bounds() const {
   if (sites.empty()) return {{-200, -200}, {200, 200}};
   Box box{sites.front().at, sites.front().at};
   for (const NodeSite& site : sites) {
-    const Point half = site.card ? kHalfCard : Point{kNodeRadius, kNodeRadius};
+    const Point half = site.wide   ? Point{site.room.x, kHalfCard.y}
+                       : site.card ? kHalfCard
+                                   : Point{kNodeRadius, kNodeRadius};
     box.least = {std::min(box.least.x, site.at.x - half.x),
                  std::min(box.least.y, site.at.y - half.y)};
     box.greatest = {std::max(box.greatest.x, site.at.x + half.x),

@@ -9,6 +9,7 @@
 #include "app/window/panels/topology/geometry.h"
 #include "labs/engine/record/event.h"
 #include "labs/engine/world/system.h"
+#include "labs/guide/lab.h"
 
 namespace window {
 
@@ -27,6 +28,7 @@ struct NodeSite {
   bool box = false;   // Clients: a box instead of a circle.
   bool card = false;  // A larger box with room for workers, a queue and a problem.
   Point room{};  // For a card: how far it can extend from its center without touching the next.
+  bool wide = false;  // A card that keeps its width when zoomed out, for a long name.
 };
 
 struct GroupLayout {
@@ -47,9 +49,17 @@ struct ClusterLayout {
   std::vector<GroupLayout> groups;
   std::vector<NodeSite> sites;
   std::vector<std::size_t> site_of;  // Indexed by node ID - 1.
+  // Each group is one card, where its box is on the canvas, until it is opened. A companion is a
+  // part of its owner's card.
+  bool is_overview = false;
 
   const NodeSite& site_for(core::NodeId node) const { return sites[site_of[node - 1]]; }
   const GroupLayout& group_of(core::NodeId node) const { return groups[site_for(node).group]; }
+  // The node that stands for this one in lines: itself, or the first of its collapsed group.
+  core::NodeId representative_of(core::NodeId node) const {
+    const NodeSite& site = site_for(node);
+    return site.node != core::kNobody ? site.node : groups[site.group].nodes.front();
+  }
   // True if two nodes can talk: they are in the same non-client group, or in connected groups.
   bool linked(core::NodeId a, core::NodeId b) const;
   bool linked(const NodeSite& a, const NodeSite& b) const;
@@ -60,5 +70,8 @@ struct ClusterLayout {
 ClusterLayout place_nodes(const std::vector<record::NodeInfo>& nodes,
                           const std::vector<world::Group>& groups,
                           const std::set<std::string>& opened);
+// The same, but an overview for a system of many boxes, in which single nodes would be too small.
+ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
+                        const std::set<std::string>& opened);
 
 }  // namespace window

@@ -21,23 +21,23 @@ const DrawnFlow* busiest_flow_to(const Drawing& out, core::NodeId node) {
 void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out) {
   const auto is_node = [&](core::NodeId id) { return id >= 1 && id <= places.site_of.size(); };
   for (const DrawnNode& node : out.nodes) {
-    if (node.node == core::kNobody) continue;
+    const core::NodeId from =
+        node.node != core::kNobody ? node.node : places.groups[node.group].nodes.front();
     for (const core::BreakerView& breaker_view : node.switches)
       if (is_node(breaker_view.to))
         out.switches.push_back(
-            {link_segment(places.site_for(node.node), places.site_for(breaker_view.to), lens)
+            {link_segment(places.site_for(from), places.site_for(breaker_view.to), lens)
                  .at(breaker_view.all ? 0.14f : 0.36f),
-             node.node, breaker_view.to, breaker_view.state});
+             from, breaker_view.to, breaker_view.state});
     float inwards = 32;
     for (const core::AdmissionLimit& limit : node.gates) {
       if (is_node(limit.to)) {
+        out.gates.push_back({link_segment(places.site_for(from), places.site_for(limit.to), lens)
+                                 .at(node.switches.empty() ? 0.5f : 0.62f),
+                             from, limit});
+      } else if (const DrawnFlow* const flow = busiest_flow_to(out, from); flow != nullptr) {
         out.gates.push_back(
-            {link_segment(places.site_for(node.node), places.site_for(limit.to), lens)
-                 .at(node.switches.empty() ? 0.5f : 0.62f),
-             node.node, limit});
-      } else if (const DrawnFlow* const flow = busiest_flow_to(out, node.node); flow != nullptr) {
-        out.gates.push_back(
-            {flow->b - normalized(flow->b - flow->a) * (inwards * lens.scale), node.node, limit});
+            {flow->b - normalized(flow->b - flow->a) * (inwards * lens.scale), from, limit});
         inwards += 60;
       }
     }

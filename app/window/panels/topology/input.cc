@@ -145,8 +145,10 @@ void Topology::on_click(Selection& selection) {
 
 // Selecting a second node compares it with the first.
 void Topology::click_node(std::size_t site, bool add, Selection& selection) {
-  const core::NodeId node = places_.sites[site].node;
-  if (node == core::kNobody) return;
+  const NodeSite& place = places_.sites[site];
+  if (place.node == core::kNobody && !place.card) return;
+  const core::NodeId node =
+      place.node != core::kNobody ? place.node : places_.groups[place.group].nodes.front();
   selection.link_from = selection.link_to = core::kNobody;
   if (!add) {
     picked_.clear();

@@ -125,6 +125,13 @@ std::string sessions_per_client(const RunView& view, const std::string& group) {
   return "";
 }
 
+void add_workers(const core::WorkerStats& more, core::WorkerStats& sum) {
+  sum.busy += more.busy;
+  sum.count += more.count;
+  sum.queued += more.queued;
+  sum.room += more.room;
+}
+
 struct NodeBuilder {
   const RunView& view;
   const Selection& selection;
@@ -155,6 +162,7 @@ struct NodeBuilder {
                              is_leader_role(info.kind, role);
       seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
+      if (places.group_of(info.id).name != info.group) continue;  // Folded into another's card.
       GroupSummary& group = facts[places.site_for(info.id).group];
       group.epoch = std::max(group.epoch, spell.epoch);
       if (picture.log) group.last = std::max(group.last, picture.log->last);
@@ -306,6 +314,37 @@ struct NodeBuilder {
     if (down > 0) node.tip.push_back(std::to_string(down) + " down");
     if (const auto* kind = catalog::find_kind(group.kind); kind != nullptr && group.clients)
       node.second = client_summary(view, names, group.nodes, *kind);
+    if (site.card) fill_group_card(group, down, node);
+  }
+
+  // The sum of its nodes' workers and queues, and the worst of their problems.
+  void fill_group_card(const GroupLayout& group, std::size_t down, DrawnNode& node) const {
+    const auto* const kind = catalog::find_kind(group.kind);
+    node.name = group.name;
+    node.kin = group.nodes.size() > 1 ? "\u00d7" + std::to_string(group.nodes.size()) : "";
+    node.words = kind != nullptr && !group.clients ? kind->descriptor.title : "";
+    if (down == group.nodes.size()) node.look = DrawnNode::Appearance::down;
+    else if (down > 0) node.trouble = std::exchange(node.title, "");
+    for (const auto id : group.nodes) {
+      const auto& moment = view.moment.nodes[id - 1];
+      if (!moment.spell.up) continue;
+      const core::Picture& picture = *seen[id - 1].picture;
+      if (moment.spell.paused) node.title = "paused";
+      if (node.chips.empty()) node.chips = fault_chips(moment.around);
+      if (node.bars.empty() && kind != nullptr) node.bars = metric_bars(view, names, id, *kind);
+      if (picture.workers)
+        add_workers(*picture.workers, node.workers ? *node.workers : node.workers.emplace());
+      node.switches.insert(node.switches.end(), picture.switches.begin(), picture.switches.end());
+      if (node.gates.empty()) node.gates = picture.gates;
+      const NodeProblem problem = worst_problem(view, names, *view.run.node(id), picture, {});
+      if (problem.words.empty() || problem.mild || node.grave ||
+          (!node.trouble.empty() && !problem.grave))
+        continue;
+      node.trouble = problem.words;
+      node.grave = problem.grave;
+    }
+    // On a small card, a hit rate says more than idle workers do.
+    if (!node.bars.empty() && node.workers && node.workers->queued == 0) node.workers.reset();
   }
 };
 

@@ -5,6 +5,7 @@
 
 #include "app/window/panels/topology/node_health.h"
 #include "app/window/widgets/charts.h"
+#include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/metric_alerts.h"
 #include "labs/text/format.h"
@@ -169,6 +170,40 @@ void add_leader_problems(const RunView& view, const ClusterLayout& places, const
 }
 
 }  // namespace
+
+void FailureDiagnosis::add_to(std::vector<StatusItem>& items, const RunView& view) {
+  const std::string& text = at(view);
+  if (text.empty()) return;
+  const bool has_fault =
+      !view.moment.links.empty() || std::ranges::any_of(view.moment.nodes, [](const auto& node) {
+        return !node.spell.up || node.spell.paused;
+      });
+  items.insert(has_fault ? std::ranges::partition_point(items, &StatusItem::grave) : items.begin(),
+               {.who = "", .what = text, .since = Time::min()});
+}
+
+const std::string& FailureDiagnosis::at(const RunView& view) {
+  constexpr core::Duration kRefresh = std::chrono::milliseconds(500),
+                           kWindow = std::chrono::seconds(3),
+                           kFirstElections = std::chrono::seconds(2);
+  constexpr std::size_t kMaxRows = 100'000;
+  constexpr double kWorthSaying = 0.25;
+  const Time until = view.at - view.at.time_since_epoch() % kRefresh;
+  if (timeline_ == view.line.unique_id() && until_ == until) return text_;
+  timeline_ = view.line.unique_id();
+  until_ = until;
+  const std::size_t end = std::min(view.run.first_at_or_after(until), view.moment.rows);
+  const Time since = std::max(until - kWindow, core::kStart + kFirstElections);
+  const std::size_t begin =
+      std::max(view.run.first_at_or_after(since), end - std::min(end, kMaxRows));
+  requests::RequestHealth health;
+  view.run.visit(begin, end, [&](const record::Event& event, core::BytesView body) {
+    health.on_event(event, body);
+  });
+  text_ = health.diagnosis(kWorthSaying);
+  std::erase(text_, '`');
+  return text_;
+}
 
 std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
                                           const NameCache& names, InsidesCache& insides,

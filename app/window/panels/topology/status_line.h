@@ -11,10 +11,25 @@ namespace window {
 struct StatusItem {  // `C1 down since 12.0 s`
   std::string who;   // "S1, S2"; empty: the whole cluster.
   std::string what;
-  core::Time since{};
+  core::Time since{};  // Time::min(): not known.
   bool grave = true;
   std::size_t nodes = 1;  // The number of affected nodes.
 };
+
+// Where and why requests have been failing lately. It reads the recording twice a second.
+class FailureDiagnosis {
+ public:
+  // It comes first, unless a fault that was injected explains the failures.
+  void add_to(std::vector<StatusItem>& items, const RunView& view);
+
+ private:
+  const std::string& at(const RunView& view);
+
+  std::uint64_t timeline_ = 0;
+  core::Time until_ = core::Time::min();
+  std::string text_;
+};
+
 // Serious problems come first, in the order they began, so that causes precede effects.
 std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
                                           const NameCache& names, InsidesCache& insides,

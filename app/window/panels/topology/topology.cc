@@ -35,9 +35,11 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   cuts_.paint_curves(list);
   paint_topology(list, drawing_, layout_, names_, lens_.flow, view.playing ? ui().clock : 0,
                  under_);
-  if (!veiled)
-    paint_status_line(list, build_status_line(view, places_, names_, small_, drawing_, cuts_.all()),
-                      lens_.window);
+  if (!veiled) {
+    auto problems = build_status_line(view, places_, names_, small_, drawing_, cuts_.all());
+    diagnosis_.add_to(problems, view);
+    paint_status_line(list, problems, lens_.window);
+  }
   paint_guide_overlay(list, view, veiled, places_, drawing_, layout_);
   paint_hint();
   cuts_.paint_overlay(list, view.can_undo);
@@ -54,7 +56,7 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
 // Nodes keep their default positions until the user moves them.
 void Topology::update_positions(const RunView& view) {
   if (!placed_) {
-    places_ = place_nodes(view.run.header().nodes, view.lab.system.groups, opened_);
+    places_ = place_lab(view.run.header().nodes, view.lab, opened_);
     for (auto& site : places_.sites)
       if (const auto it = moved_.find({site.group, site.node}); it != moved_.end())
         site.at = it->second;

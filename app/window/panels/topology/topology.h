@@ -13,6 +13,7 @@
 
 #include "app/window/panels/topology/cut_tool.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/status_line.h"
 #include "app/window/panels/topology/topology_menu.h"
 #include "app/window/shell/view.h"
 
@@ -78,6 +79,7 @@ class Topology {
   std::set<std::string> hidden_;   // Message kinds.
   std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.
   InsidesCache small_, large_{true};
+  FailureDiagnosis diagnosis_;
   Ids insides_nodes_;       // The zero, one or two nodes whose insides are shown.
   std::string part_;        // The part of them that is shown large.
   float inside_tall_ = 60;  // From the previous frame.

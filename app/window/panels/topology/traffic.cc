@@ -274,8 +274,10 @@ void add_request_flows(const RunView& view, const ClusterLayout& places, const V
       continue;
     const bool request = asks(item.from, item.to);
     if (!request && !asks(item.to, item.from)) continue;
-    DrawnFlow& flow =
-        flows[request ? std::pair{item.from, item.to} : std::pair{item.to, item.from}];
+    const core::NodeId sender = places.representative_of(item.from),
+                       receiver = places.representative_of(item.to);
+    if (sender == receiver) continue;
+    DrawnFlow& flow = flows[request ? std::pair{sender, receiver} : std::pair{receiver, sender}];
     flow.lost += static_cast<double>(item.failed + item.lost) / window;
     if (request) {
       flow.most = item.most;

@@ -27,7 +27,8 @@ Point box_half_size(const NodeSite& site, const Viewport& lens) {
   if (site.card) {
     // When zoomed out it may extend into the surrounding space, because it holds text.
     const float tall = std::clamp(lens.camera.zoom, 0.3f * lens.scale, 0.92f * lens.scale);
-    const float wide = std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
+    const float wide =
+        site.wide ? lens.scale : std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
     const Point room = site.room * lens.camera.zoom;
     return {std::min(kHalfCard.x * wide, room.x), std::min(kHalfCard.y * tall, room.y)};
   }

@@ -65,14 +65,16 @@ struct CacheScenarioBuilder {
     draw.faults.push_back({std::string("crash ") + name, std::string("restart ") + name});
   }
 
-  // Configures a node's downstream calls. Behind a cache, `shards` are located through their table.
-  void configure_calls(world::Group& group, const std::string& upstream, bool shards) {
+  // Configures a node's calls to this group. They take turns, so each cache may hold each key.
+  void configure_calls(world::Group& group, const std::string& callee) {
+    const std::string to = world::connection_prefix(callee);
     group.settings.insert(group.settings.end(),
-                          {{upstream + "timeout", core::text(scale_duration(pace, kTimeout))},
-                           {upstream + "retry.attempts", pick_random(rng, {"1", "2"})},
-                           {upstream + "retry.base", random_duration({0.1, 0.5})},
-                           {upstream + "retry.cap", core::text(pace)}});
-    if (shards) group.settings.push_back({upstream + "route", "table"});
+                          {{to + "timeout", core::text(scale_duration(pace, kTimeout))},
+                           {to + "retry.attempts", pick_random(rng, {"1", "2"})},
+                           {to + "retry.base", random_duration({0.1, 0.5})},
+                           {to + "retry.cap", core::text(pace)},
+                           {to + "balance.policy", "round_robin"},
+                           {to + "health_checks", "off"}});
   }
 
   // Configures how a cache reads, and returns how long it may serve a fetched value.
@@ -111,6 +113,7 @@ struct CacheScenarioBuilder {
   void add_users(const char* name, const char* whom, bool writes, core::Duration patience) {
     world::Group users{
         name, require_kind("users"), pick_random<std::size_t>(rng, {1, 2}), {whom}, {}};
+    const std::string to = world::connection_prefix(whom);
     users.settings = {{"rate", "0"},
                       {"sessions", pick_random(rng, {"1", "2", "4"})},
                       {"think", random_duration({0.1, 0.5, 1.0})},
@@ -119,10 +122,12 @@ struct CacheScenarioBuilder {
                       {"mix.reads", writes ? pick_random(rng, {"0.3", "0.6", "0.8"}) : "1"},
                       {"mix.appends", pick_random(rng, {"0", "0.5"})},
                       {"mix.deletes", pick_random(rng, {"0", "0.1"})},
-                      {"call.timeout", core::text(scale_duration(pace, 2 * kTimeout))},
-                      {"call.retry.attempts", pick_random(rng, {"1", "3"})},
-                      {"call.retry.base", core::text(scale_duration(pace, 0.3))},
-                      {"call.retry.cap", core::text(pace * 2)}};
+                      {to + "timeout", core::text(scale_duration(pace, 2 * kTimeout))},
+                      {to + "retry.attempts", pick_random(rng, {"1", "3"})},
+                      {to + "retry.base", core::text(scale_duration(pace, 0.3))},
+                      {to + "retry.cap", core::text(pace * 2)},
+                      {to + "balance.policy", "round_robin"},
+                      {to + "health_checks", "off"}};
     draw.system.groups.push_back(std::move(users));
     draw.faults.push_back({std::string("crash ") + name, std::string("restart ") + name});
   }
@@ -143,7 +148,7 @@ void build_inline_cache(CacheScenarioBuilder& c, const std::vector<std::string>&
              shards = c.rng.chance(0.4);
   world::Group caches = c.make_cache_group("caches", 1, mode, {1, 5, 50});
   caches.to = {"store"};
-  c.configure_calls(caches, "store.", shards);
+  c.configure_calls(caches, "store");
   const char* count = pick_random(c.rng, {"1", "3", "100"});
   caches.settings.insert(caches.settings.end(),
                          {{"flush_after", c.random_duration({0.0, 2.0, 10.0})},
@@ -163,7 +168,10 @@ void build_inline_cache(CacheScenarioBuilder& c, const std::vector<std::string>&
   if (back && crashes) c.draw.promises.clear();
   c.add_store("store", shards);
   c.add_users("users", "caches", true, c.pace * 40);
-  if (flaws.empty()) add_random_operations(c.draw.system.groups.back(), c.rng);
+  world::Group& users = c.draw.system.groups.back();
+  if (flaws.empty()) add_random_operations(users, c.rng);
+  // A write-back cache has no transactions.
+  if (back && users.settings.back().first == "mix.transactions") users.settings.pop_back();
   c.add_isolation_faults("store");
   c.draw.faults.push_back({"send $ clear", ""});
   const auto entries = std::find_if(caches.settings.begin(), caches.settings.end(),
@@ -205,8 +213,8 @@ void build_cache_aside(CacheScenarioBuilder& c, const std::vector<std::string>& 
   services.settings = {{"time", c.random_duration({0.01, 0.1})},
                        {"workers", "8"},
                        {"on_write", pick_random(c.rng, {"invalidate", "invalidate", "update"})}};
-  c.configure_calls(services, "store.", shards);
-  c.configure_calls(services, "cache.", false);
+  c.configure_calls(services, "store");
+  c.configure_calls(services, "caches");
   c.draw.system.groups.push_back(std::move(services));
   c.add_users("users", "services", true, c.pace * 100);
   c.draw.promises.clear();
@@ -239,8 +247,8 @@ void build_multi_level(CacheScenarioBuilder& c, const std::vector<std::string>& 
                        {"on_write", pick_random(c.rng, {"invalidate", "update", "keep"})},
                        {"track.on", tracks},
                        {"track.keys", pick_random(c.rng, {"1", "100"})}};
-  c.configure_calls(services, "store.", shards);
-  c.configure_calls(services, "cache.", false);
+  c.configure_calls(services, "store");
+  c.configure_calls(services, "caches");
   c.draw.system.groups.push_back(std::move(services));
   if (edges) {
     // One draw per statement: argument evaluation order depends on the compiler.
@@ -249,7 +257,7 @@ void build_multi_level(CacheScenarioBuilder& c, const std::vector<std::string>& 
     world::Group edge = c.make_cache_group("edges", count, mode, {1, 5, 20});
     edge.to = {"services"};
     edge.settings.emplace_back("track.on", tracks);
-    c.configure_calls(edge, "store.", false);
+    c.configure_calls(edge, "services");
     c.draw.system.groups.push_back(std::move(edge));
     c.draw.faults.push_back({"crash edges", "restart edges"});
     c.add_isolation_faults("edges");

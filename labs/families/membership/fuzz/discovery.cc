@@ -12,10 +12,10 @@ check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string
                              {"database"},
                              {{"time", "1ms"},
                               {"health", "deep"},
-                              {"store.timeout", "20ms"},
-                              {"store.breakers", "all"},
-                              {"store.breaker.minimum_calls", "2"},
-                              {"store.breaker.open_for", "200ms"}}};
+                              {"to.database.timeout", "20ms"},
+                              {"to.database.breakers", "all"},
+                              {"to.database.breaker.minimum_calls", "2"},
+                              {"to.database.breaker.open_for", "200ms"}}};
   world::Group registries{"registries",
                           require_kind("registry"),
                           pick_random<std::size_t>(rng, {1, 2}),
@@ -27,11 +27,11 @@ check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string
                          {"push", pick_random(rng, {"on", "off"})},
                          {"detector", pick_random(rng, {"heartbeat", "phi", "swim", "lifeguard"})}};
   world::Group proxy{"proxy", require_kind("proxy"), 1, {"registries"}, {}};
-  proxy.settings = {{"call.timeout", "100ms"},
+  proxy.settings = {{"to.registries.timeout", "100ms"},
                     {"layer", pick_random(rng, {"requests", "connections"})},
-                    {"call.health_checks", pick_random(rng, {"on", "off"})},
-                    {"call.breakers", pick_random(rng, {"off", "each"})},
-                    {"call.breaker.open_for", "200ms"}};
+                    {"to.registries.health_checks", pick_random(rng, {"on", "off"})},
+                    {"to.registries.breakers", pick_random(rng, {"off", "each"})},
+                    {"to.registries.breaker.open_for", "200ms"}};
   const world::Group users{"users",
                            require_kind("users"),
                            1,

@@ -42,11 +42,10 @@ check::Scenario ranges_scenario(core::Rng& rng, const std::vector<std::string>& 
                     {"keys.count", pick_random(rng, {"3", "6", "10"})},
                     {"mix.reads", pick_random(rng, {"0.3", "0.6"})},
                     {"mix.appends", pick_random(rng, {"0.5", "0.9"})},
-                    {"call.route", "table"},
-                    {"call.timeout", core::text(pace * 4)},
-                    {"call.retry.attempts", "12"},
-                    {"call.retry.base", core::text(scale_duration(pace, 0.3))},
-                    {"call.retry.cap", core::text(pace * 4)}};
+                    {"to.stores.timeout", core::text(pace * 4)},
+                    {"to.stores.retry.attempts", "12"},
+                    {"to.stores.retry.base", core::text(scale_duration(pace, 0.3))},
+                    {"to.stores.retry.cap", core::text(pace * 4)}};
   if (flaws.empty()) add_random_operations(users, rng);
   draw.system.groups = {stores, users};
   draw.gap = scale_duration(pace, pick_random(rng, {2.0, 5.0, 15.0}));

@@ -73,7 +73,7 @@ void add_read_replicas(check::Scenario& draw, core::Duration pace, core::Rng& mo
     servers.settings.emplace_back(name, value);
   placed.settings.emplace_back("replicas", pick_random(more, {"0", "1", "2"}));
   placed.settings.emplace_back("copy_reads", pick_random(more, {"0", "5"}));
-  users.settings.emplace_back("call.read_from",
+  users.settings.emplace_back("to.servers.read_from",
                               pick_random(more, {"owner", "any", "any", "least_busy"}));
   draw.promises.clear();
   if (users.settings.back().second == "owner") draw.promises = {check::Promise::linearizable};
@@ -122,11 +122,10 @@ check::Scenario shards_scenario(core::Rng& rng, const std::vector<std::string>& 
                     {"mix.reads", pick_random(rng, {"0.3", "0.6"})},
                     {"mix.appends", pick_random(rng, {"0", "0.5", "0.8"})},
                     {"mix.deletes", pick_random(rng, {"0", "0.1"})},
-                    {"call.route", "table"},
-                    {"call.timeout", core::text(pace * 6)},
-                    {"call.retry.attempts", "12"},
-                    {"call.retry.base", core::text(scale_duration(pace, 0.3))},
-                    {"call.retry.cap", core::text(pace * 4)}};
+                    {"to.servers.timeout", core::text(pace * 6)},
+                    {"to.servers.retry.attempts", "12"},
+                    {"to.servers.retry.base", core::text(scale_duration(pace, 0.3))},
+                    {"to.servers.retry.cap", core::text(pace * 4)}};
   draw.gap = scale_duration(pace, pick_random(rng, {2.0, 5.0, 15.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.3, 0.5, 1.0}));
   draw.safety = std::clamp<core::Duration>(draw.gap * 30, pace * 60, pace * 200);

@@ -8,7 +8,7 @@
 #include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
-#include "mechanisms/serving/service.h"
+#include "mechanisms/serving/service/service.h"
 
 namespace catalog {
 
@@ -23,7 +23,7 @@ std::string random_enum_name(core::Rng& rng) {
   return std::string(choices[rng.below(choices.size())]);
 }
 
-// Configures a node's outgoing calls. `part`: the settings' prefix, such as `store.`. `patient`:
+// Configures a node's outgoing calls. `part`: the settings' prefix, such as `to.stores.`. `patient`:
 // its callees make calls of their own.
 void configure_calls(Values& values, const std::string& part, bool patient, core::Duration pace,
                      core::Rng& rng) {
@@ -149,10 +149,10 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
                         {"stores"},
                         {}};
   configure_request_queue(services.settings, pace, rng);
-  configure_calls(services.settings, "store.", false, pace, rng);
+  configure_calls(services.settings, "to.stores.", false, pace, rng);
   for (auto& [name, value] : services.settings)
-    if (name == "store.retry.attempts") value = "6";  // The store is often without a leader here.
-  services.settings.emplace_back("store.route", "table");
+    if (name == "to.stores.retry.attempts")
+      value = "6";  // The store is often without a leader here.
   services.settings.emplace_back("hold_workers", pick_random(rng, {"on", "off"}));
   services.settings.emplace_back("errors", pick_random(rng, {"0", "0.05"}));
   draw.system.groups = {services};
@@ -162,7 +162,7 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
     world::Group proxies{
         "proxies", require_kind("proxy"), pick_random<std::size_t>(rng, {1, 2}), {"services"}, {}};
     configure_request_queue(proxies.settings, pace, rng);
-    configure_calls(proxies.settings, "call.", true, pace, rng);
+    configure_calls(proxies.settings, "to.services.", true, pace, rng);
     proxies.settings.emplace_back("layer", pick_random(rng, {"requests", "connections"}));
     proxies.settings.emplace_back("connection_lifetime",
                                   core::text(scale_duration(pace, pick_random(rng, {0.0, 10.0}))));
@@ -173,7 +173,8 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
                      pick_random<std::size_t>(rng, {1, 2}),
                      {behind_proxies ? "proxies" : "services"},
                      {}};
-  configure_calls(users.settings, "call.", true, pace, rng);
+  const std::string users_call = world::connection_prefix(users.to[0]);
+  configure_calls(users.settings, users_call, true, pace, rng);
   users.settings.insert(users.settings.end(),
                         {{"rate", pick_random(rng, {"0", "5", "10"})},
                          {"sessions", pick_random(rng, {"1", "4", "10"})},
@@ -208,16 +209,18 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
   draw.converge = 10s;
   draw.faults = common_faults(pace);
   const std::string slow = core::text(scale_duration(pace, 0.5));
-  draw.faults.insert(draw.faults.end(),
-                     {{"set services.workers=1", "set services.workers=8"},
-                      {"set services.errors=0.8", "set services.errors=0"},
-                      {"set services.queue.length=1", "set services.queue.length=50"},
-                      {"set services.store.use_bulkhead=on", "set services.store.use_bulkhead=off"},
-                      {"set services.store.breakers=each", "set services.store.breakers=all"},
-                      {"set services.time=" + slow, "set services.time=1ms"},
-                      {"set services.adaptive_limit=on", "set services.adaptive_limit=off"},
-                      {"set users.call.use_bulkhead=on", "set users.call.use_bulkhead=off"},
-                      {"set users.call.health_checks=on", "set users.call.health_checks=off"}});
+  const std::string set_call = "set users." + users_call;
+  draw.faults.insert(
+      draw.faults.end(),
+      {{"set services.workers=1", "set services.workers=8"},
+       {"set services.errors=0.8", "set services.errors=0"},
+       {"set services.queue.length=1", "set services.queue.length=50"},
+       {"set services.to.stores.use_bulkhead=on", "set services.to.stores.use_bulkhead=off"},
+       {"set services.to.stores.breakers=each", "set services.to.stores.breakers=all"},
+       {"set services.time=" + slow, "set services.time=1ms"},
+       {"set services.adaptive_limit=on", "set services.adaptive_limit=off"},
+       {set_call + "use_bulkhead=on", set_call + "use_bulkhead=off"},
+       {set_call + "health_checks=on", set_call + "health_checks=off"}});
   if (!behind_proxies) return draw;
   // Admin commands persist after healing, so other servers must remain available.
   for (int i = 0; i < 2 && services.count > 1; ++i)
@@ -229,10 +232,11 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
       {{"crash proxies", "restart proxies"},
        {"pause proxies", "resume proxies"},
        {"set proxies.layer=connections", "set proxies.layer=requests"},
-       {"set proxies.call.balance.policy=least_connections",
-        "set proxies.call.balance.policy=weighted_round_robin"},
-       {"set proxies.call.health_checks=on", "set proxies.call.health_checks=off"},
-       {"set proxies.call.outlier_detection=on", "set proxies.call.outlier_detection=off"}});
+       {"set proxies.to.services.balance.policy=least_connections",
+        "set proxies.to.services.balance.policy=weighted_round_robin"},
+       {"set proxies.to.services.health_checks=on", "set proxies.to.services.health_checks=off"},
+       {"set proxies.to.services.outlier_detection=on",
+        "set proxies.to.services.outlier_detection=off"}});
   return draw;
 }
 

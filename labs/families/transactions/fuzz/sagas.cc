@@ -21,7 +21,8 @@ check::Scenario sagas_scenario(core::Rng& rng, const std::vector<std::string>& f
       {"semantic_locks", pick_random(rng, {"on", "on", "off"})},
       {"pause", core::text(pause)},
       {"step_timeout", core::text(patience)},
-      {"resend", core::text(scale_duration(patience, pick_random(rng, {0.1, 0.4})))},
+      {"resend", core::text(std::max<core::Duration>(
+                     scale_duration(patience, pick_random(rng, {0.1, 0.4})), 1ms))},
       {"accounts", "6"},
       {"balance", pick_random(rng, {"10", "20"})}};
   for (const auto& flaw : flaws) services.settings.emplace_back("flaw." + flaw, "on");

@@ -72,7 +72,8 @@ check::Scenario transactions_scenario(core::Rng& rng, const std::vector<std::str
       {"snapshot_after", pick_random(rng, {"10", "10000"})},
       {"presumed_abort", pick_random(rng, {"on", "off"})},
       {"resend", core::text(scale_duration(patience, pick_random(rng, {0.1, 0.5})))},
-      {"gc_interval", core::text(pause * pick_random(rng, {1, 10}))},
+      {"gc_interval", core::text(std::max<core::Duration>(pause * pick_random(rng, {1, 10}),
+                                                          std::chrono::milliseconds(1)))},
       {"accounts", "6"}};
   for (const auto& flaw : flaws) databases.settings.emplace_back("flaw." + flaw, "on");
   draw.system.link.delay = scale_duration(pause, pick_random(rng, {0.1, 0.5}));

@@ -18,7 +18,9 @@ namespace {
 
 using std::chrono::milliseconds;
 
-Draft shop() { return make_draft("My shop", 1, catalog::system_of(catalog::templates().front())); }
+Draft shop() {
+  return make_draft("My shop", 1, catalog::system_from_template(catalog::templates().front()));
+}
 guide::Lab read(const Draft& draft) {
   return guide::read_lab("mine", lab_text(draft), catalog::kind_resolver());
 }
@@ -182,7 +184,10 @@ TEST(CanvasDraft, EveryInvalidConnectionHasAWorkingFix) {
       ASSERT_FALSE(troubles.empty());
       EXPECT_EQ(troubles[0].from, 0u);
       EXPECT_EQ(troubles[0].to, 1u);
-      EXPECT_NE(troubles[0].words.find("does not handle"), std::string::npos) << troubles[0].words;
+      EXPECT_NE(troubles[0].words.find(from->calls_interfaces() ? "none of what it uses"
+                                                                : "does not handle"),
+                std::string::npos)
+          << troubles[0].words;
       ++refused;
       for (const auto& help : troubles[0].helps) {
         Draft helped = draft;
@@ -209,15 +214,31 @@ TEST(CanvasDraft, EverySingleKindCanBeCompletedByTheSuggestedFixes) {
   }
 }
 
-TEST(CanvasDraft, AMissingDependencyIsAdded) {
+TEST(CanvasDraft, ACompanionJoinsTheRunWithoutABox) {
   Draft draft;
   add_group(draft, kind("shard"), {});
-  const auto troubles = diagnose_system(draft.system);
-  ASSERT_EQ(troubles.size(), 1u);
-  ASSERT_FALSE(troubles[0].helps.empty());
-  apply_fix(draft, troubles[0], troubles[0].helps[0]);
   EXPECT_TRUE(diagnose_system(draft.system).empty());
+  const guide::Lab lab = read(draft);
+  EXPECT_EQ(lab.system.groups.back().kind->name, "placement");
+  EXPECT_EQ(make_draft(lab, "Again", 1, lab.system).system.groups.size(), 1u);
+}
+
+TEST(CanvasDraft, HandlersAndConnectionsFollowTheBoxesThatTheyName) {
+  Draft draft = make_draft("Shop", 1, catalog::load_lab("shop").system);
+  const auto index_of = [&](const char* name) {
+    return static_cast<std::size_t>(draft.system.find(name) - draft.system.groups.data());
+  };
+  for (const char* name : {"payment", "events", "cache", "inventory"})
+    rename_group(draft, index_of(name), std::string("x-") + name);
+  ASSERT_EQ(validation_error(draft), "");
+  EXPECT_NE(find_setting_override(draft.system.find("orders")->settings, "to.x-payment.timeout"),
+            nullptr);
+  change_kind(draft, index_of("stock"), kind("raft"));
+  disconnect(draft, index_of("orders"), index_of("x-payment"));
+  remove_group(draft, index_of("x-cache"));
+  remove_group(draft, index_of("x-events"));
   EXPECT_EQ(validation_error(draft), "");
+  EXPECT_FALSE(is_connected(draft.system, index_of("orders"), index_of("x-payment")));
 }
 
 TEST(CanvasDraft, SettingChangesAreCommandsAndOtherChangesNeedARestart) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "app/window/pages/canvas/live_edit.h"
+#include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/pictures.h"
@@ -82,18 +83,55 @@ TEST(Canvas, ASystemOfSixNodesIsBuiltAndRunByMouseAlone) {
   EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"quorum-store"});
 }
 
+TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
+  Building b(1600, 1400);
+  b.tester.click("template:Empty");
+  b.put("users", 0.12f, 0.2f);
+  b.put("service", 0.4f, 0.2f);
+  b.put("dynamo", 0.75f, 0.1f);
+  b.put("queue", 0.75f, 0.3f);
+  b.put("service", 0.85f, 0.5f);
+  b.pull("users", "service");
+  b.pull("service", "dynamo");
+  b.pull("service", "queue");
+  b.pull("queue", "service2");
+  EXPECT_EQ(validation_error(b.canvas.draft), "") << "it works without handlers";
+  b.tester.click("box:service");
+  b.tester.click("button:Add an endpoint");
+  b.tester.frame(2);
+  b.tester.type("order");
+  b.tester.click("button:Add");
+  EXPECT_TRUE(b.tester.sees("text:service cannot work like this")) << b.tester.all();
+  const auto choose = [&](const std::string& opener, const std::string& entry) {
+    b.tester.click(opener);
+    b.tester.frame(2);
+    b.tester.click("menu:" + entry);
+    b.tester.frame(2);
+  };
+  choose("add step:order", "Write row:{id} to dynamo");
+  choose("add step:order", "Publish to queue: events");
+  EXPECT_TRUE(b.tester.sees("text:A write's message can be lost")) << b.tester.all();
+  choose("step:Publish to queue: events", "Through an outbox");
+  EXPECT_TRUE(b.tester.sees("text:Every write is followed by its message")) << b.tester.all();
+  save_picture(b.stage, "canvas-handlers");
+  EXPECT_EQ(validation_error(b.canvas.draft), "");
+  EXPECT_TRUE(
+      program::has(lab_text(b.canvas.draft),
+                   R"(on.order = ["dynamo.put row:{id}", "queue.publish events via outbox"])"));
+}
+
 TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
   Building b;
   b.tester.click("template:Empty");
-  b.put("users", 0.2f, 0.3f);
+  add_group(b.canvas.draft, *catalog::find_kind("dynamo-client"), {-300, -100});
   b.put("raft", 0.7f, 0.3f);
-  b.pull("users", "raft");
+  b.pull("dynamo-client", "raft");
   EXPECT_TRUE(b.tester.sees("text:These two cannot talk to each other")) << b.tester.all();
   save_picture(b.stage, "canvas-refused");
   b.tester.click("button:Run");
   EXPECT_TRUE(wanted<OpenLab>(b.commands).empty()) << "it cannot run";
-  b.tester.click("button:Add Key-value clients");
-  EXPECT_TRUE(b.tester.sees("line:kv-client>raft") && !b.tester.sees("line:users>raft"))
+  b.tester.click("button:Add Users");
+  EXPECT_TRUE(b.tester.sees("line:users>raft") && !b.tester.sees("line:dynamo-client>raft"))
       << b.tester.all();
   b.tester.click("button:Run");
   EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);
@@ -118,7 +156,8 @@ TEST(Canvas, ADanglingConnectionSuggestsTargets) {
   b.put("users", 0.2f, 0.3f);
   b.tester.drag({b.tester.center("out:users"), b.on_sheet(0.6f, 0.3f)});
   b.tester.frame(2);
-  EXPECT_FALSE(b.tester.sees("menu:Raft cluster")) << "users do not speak with it";
+  EXPECT_TRUE(b.tester.sees("menu:Raft cluster"));
+  EXPECT_FALSE(b.tester.sees("menu:Gossip")) << "users do not speak with it";
   b.tester.click("menu:Service");
   EXPECT_TRUE(b.tester.sees("line:users>service")) << b.tester.all();
 }
@@ -152,7 +191,7 @@ TEST(Canvas, BoxesAndLinesAreMovedRemovedAndRestored) {
 }
 
 TEST(Canvas, TheSelectedBoxIsConfiguredOnTheRight) {
-  Building b;
+  Building b(1600, 1600);
   b.tester.click("box:shop");
   EXPECT_TRUE(b.tester.sees("text:Every request is answered exactly once")) << b.tester.all();
   save_picture(b.stage, "canvas-chosen");

@@ -32,7 +32,7 @@ class Hands {
   explicit Hands(const session::SessionConfig& origin)
       : playing(std::make_unique<session::Session>(origin)),
         twin_(origin.lab.system, origin.seed),
-        places_(place_nodes(twin_.nodes(), origin.lab.system.groups, {})) {
+        places_(place_lab(twin_.nodes(), origin.lab, {})) {
     playing.want(StopAtViolation{false});
   }
 

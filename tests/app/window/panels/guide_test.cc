@@ -347,7 +347,7 @@ TEST(GuidePanel, SaysWhereToLookForACommandButNotItsValue) {
             "Right-click the link between C1 and S1 and look for *Loss*.");
   EXPECT_EQ(hint("skew N2 -2s\nheal"),
             "Right-click N2 and look under *Clock*. Click *Heal* on a cut.");
-  EXPECT_EQ(hint("set users.call.retry.jitter=full\nset users.active=on"),
+  EXPECT_EQ(hint("set users.to.servers.retry.jitter=full\nset users.active=on"),
             "Scroll down in this panel to *Settings* and look for `jitter`.");
   EXPECT_EQ(hint("set raft.flaw.forget_log=on"),
             "Scroll down in this panel and open *known bugs to switch on*.");

@@ -254,7 +254,7 @@ TEST(TopologyInsides, ASilentNodeIsSuspectedByTheOthers) {
 
 TEST(TopologyInsides, ABulkheadIsDrawnOnItsLine) {
   InsidesScene at("bulkhead-holds");
-  at.play({{1s, "set app.cache.use_bulkhead=on"}}, 3s);
+  at.play({{1s, "set app.to.caches.use_bulkhead=on"}}, 3s);
   ASSERT_FALSE(at.panel.drawing().gates.empty());
   EXPECT_EQ(at.panel.drawing().gates[0].gate.room, 5u);
   EXPECT_TRUE(at.sees(":bulkhead ") && at.sees(" of 5")) << at.tester.all();
@@ -333,7 +333,7 @@ TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
 
 TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   InsidesScene at("breaker-opens");
-  at.play({{500ms, "set services.store.breakers=all"}}, 1s);
+  at.play({{500ms, "set services.to.backends.breakers=all"}}, 1s);
   EXPECT_FALSE(at.sees("badge:S1:"));
   at.double_click("S1");
   EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: closed")) << at.tester.all();

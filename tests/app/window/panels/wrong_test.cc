@@ -54,6 +54,14 @@ TEST(WrongOnTheStage, TheCauseIsListedBeforeItsEffects) {
   EXPECT_EQ(at.tester.clipped(), "");
 }
 
+TEST(WrongOnTheStage, FailuresWithoutAFaultAreExplainedFirst) {
+  WrongNow at("shop");
+  at.play({{1s, "set payment.on.charge=\"work 2s\""}}, 6s);
+  ASSERT_FALSE(at.said().empty());
+  EXPECT_NE(at.said()[0].find("% of checkout requests fail: payment"), std::string::npos)
+      << at.said()[0];
+}
+
 TEST(WrongOnTheStage, ACrashedLeaderLeavesAClusterWithoutOne) {
   WrongNow at("raft-elections");
   at.play({{2s, "crash leader"}}, 2s);

@@ -97,7 +97,7 @@ name = "shop"
 kind = "service"
 count = 2
 to = ["store"]
-settings = { workers = 32, time = "1ms", store.route = "table" }
+settings = { workers = 32, time = "1ms" }
 [[group]]
 name = "store"
 kind = "quorum-store"

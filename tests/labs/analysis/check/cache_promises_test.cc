@@ -32,12 +32,20 @@ count = 1
 to = ["store"]
 settings = { )" +
          cache +
-         R"(, ttl = "500ms", entries = 3, lock_timeout = "1s", store = { timeout = "60ms" } }
+         R"(, ttl = "500ms", entries = 3, lock_timeout = "1s" }
 [[group]]
 name = "users"
 kind = "users"
 to = ["cache"]
-settings = { rate = 150, deadline = "2s", keys = { count = 5 }, mix = { reads = 0.7, appends = 0.3 }, call = { timeout = "2s" } }
+settings = { rate = 150, deadline = "2s", keys = { count = 5 }, mix = { reads = 0.7, appends = 0.3 } }
+[[connection]]
+from = "cache"
+to = "store"
+settings = { timeout = "60ms" }
+[[connection]]
+from = "users"
+to = "cache"
+settings = { timeout = "2s" }
 )";
 }
 
@@ -70,7 +78,15 @@ name = "users"
 kind = "users"
 to = ["backends"]
 settings = { rate = 100, deadline = "2s", keys = { count = 3 }, mix = { reads = )" +
-         core::text(reads) + R"( }, call = { timeout = "2s" } }
+         core::text(reads) + R"( } }
+[[connection]]
+from = "backends"
+to = "cache"
+settings = { timeout = "1s" }
+[[connection]]
+from = "users"
+to = "backends"
+settings = { timeout = "2s", health_checks = false }
 )";
 }
 

@@ -29,12 +29,13 @@ struct Followed : testing::Test {
     system.groups.push_back(group("stores", "service", 1, {}, std::move(store)));
     system.groups.push_back(group("services", "service", 2, {"stores"},
                                   {{"time", "1ms"},
-                                   {"store.timeout", "50ms"},
-                                   {"store.retry.attempts", "3"},
-                                   {"store.retry.base", "10ms"}}));
-    system.groups.push_back(group("proxies", "proxy", 1, {"services"}, {{"time", "1ms"}}));
-    system.groups.push_back(group("users", "users", 1, {"proxies"},
-                                  {{"rate", "20"}, {"deadline", "1s"}, {"call.timeout", "1s"}}));
+                                   {"to.stores.timeout", "50ms"},
+                                   {"to.stores.retry.attempts", "3"},
+                                   {"to.stores.retry.base", "10ms"}}));
+    system.groups.push_back(group("proxies", "proxy", 1, {"services"},
+                                  {{"time", "1ms"}, {"to.services.health_checks", "off"}}));
+    system.groups.push_back(
+        group("users", "users", 1, {"proxies"}, {{"rate", "20"}, {"deadline", "1s"}}));
     record_for(system, loopback ? 1s : 3s, commands);
   }
   void record_for(const world::System& system, core::Duration length,
@@ -93,7 +94,7 @@ TEST_F(Followed, ItsPathIsKnownOverRealSocketsToo) {
     if (request.outcome != core::Outcome::ok) continue;
     const auto trace = requests::trace_request(*line, request);
     ASSERT_GE(trace.hops.size(), 3u) << "a busy machine may add retries";
-    EXPECT_EQ(trace.hops[0].to, node("P1"));
+    EXPECT_EQ(trace.hops[0].to, node("proxies-1"));
     EXPECT_TRUE(std::any_of(trace.hops.begin(), trace.hops.end(), [&](const Hop& hop) {
       return hop.depth == 2 && run->node(hop.to)->group == "stores" &&
              hop.end == Hop::HopOutcome::answered;
@@ -110,9 +111,9 @@ TEST_F(Followed, ItsPathCoversAllNodesThatWorkedOnIt) {
   play({{"time", "40ms"}, {"shape", "constant"}, {"workers", "100"}});
   const auto trace = requests::trace_request(*line, all.all().at(3));
   ASSERT_EQ(trace.hops.size(), 3u);
-  EXPECT_EQ(trace.client, node("U1"));
-  EXPECT_EQ(trace.hops[0].to, node("P1"));
-  EXPECT_EQ(trace.hops[1].from, node("P1"));
+  EXPECT_EQ(trace.client, node("users-1"));
+  EXPECT_EQ(trace.hops[0].to, node("proxies-1"));
+  EXPECT_EQ(trace.hops[1].from, node("proxies-1"));
   EXPECT_EQ(trace.hops[2].from, trace.hops[1].to);
   core::Duration shared{};
   for (std::size_t i = 0; i < 3; ++i) {
@@ -168,7 +169,7 @@ TEST_F(Followed, WaitingForAMajorityIsDistinguishedFromWork) {
       group("stores", "quorum-store", 3, {},
             {{"workers", "1"}, {"time", "20ms"}, {"shape", "constant"}, {"queue.length", "100"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"},
-                                {{"store.route", "table"}, {"store.timeout", "2s"}}));
+                                {{"to.stores.timeout", "2s"}, {"to.stores.retry.attempts", "1"}}));
   system.groups.push_back(group("users", "users", 1, {"services"},
                                 {{"rate", "45"}, {"mix.reads", "0"}, {"deadline", "2s"}}));
   record_for(system, 4s);
@@ -195,10 +196,11 @@ TEST_F(Followed, AHedgeIsLabeledAndTheSlowerAttemptIsNotAFailure) {
   system.groups.push_back(group("stores", "service", 3, {},
                                 {{"time", "2ms"}, {"slow_share", "0.1"}, {"slow_factor", "30"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"},
-                                {{"store.hedge.on", "on"},
-                                 {"store.hedge.samples", "20"},
-                                 {"store.hedge.percentile", "80"},
-                                 {"store.hedge.budget", "50"}}));
+                                {{"to.stores.health_checks", "off"},
+                                 {"to.stores.hedge.on", "on"},
+                                 {"to.stores.hedge.samples", "20"},
+                                 {"to.stores.hedge.percentile", "80"},
+                                 {"to.stores.hedge.budget", "50"}}));
   system.groups.push_back(group("users", "users", 1, {"services"}, {{"rate", "100"}}));
   record_for(system, 5s);
   std::size_t hedges = 0, overtaken = 0;
@@ -244,7 +246,7 @@ TEST_F(Followed, ARequestCanBeShownAloneAndFoundFromEachOfItsMessages) {
 }
 
 TEST_F(Followed, LostMessagesAreReported) {
-  play({{"time", "1ms"}}, {"crash P1"});
+  play({{"time", "1ms"}}, {"crash proxies"});
   const auto trace = requests::trace_request(*line, all.all().at(0));
   ASSERT_FALSE(trace.hops.empty());
   EXPECT_EQ(trace.hops[0].end, Hop::HopOutcome::lost);
@@ -348,7 +350,7 @@ TEST_F(Relayed, ReplicationThatATimerStartedIsFoundFromTheReply) {
   world::System system;
   system.link.delay = 1ms;
   system.groups.push_back(group("stores", "quorum-store", 3, {}, {{"time", "2ms"}}));
-  system.groups.push_back(group("services", "service", 1, {"stores"}, {{"store.route", "table"}}));
+  system.groups.push_back(group("services", "service", 1, {"stores"}, {}));
   system.groups.push_back(
       group("users", "users", 1, {"services"}, {{"rate", "40"}, {"mix.reads", "0"}}));
   record_for(system, 2s);

@@ -93,9 +93,9 @@ TEST_F(Hostile, RowsWithoutTheirColumnsAreRefused) {
 
 TEST_F(Hostile, AnotherFormatIsRefused) {
   expect_refused("PRAGMA application_id = 0", "it is not a run file");
-  for (const std::string version : {"5", "7", "2147483647", "0", "-5"})
+  for (const std::string version : {"6", "8", "2147483647", "0", "-5"})
     expect_refused(("PRAGMA user_version = " + version).c_str(),
-                   ("it has format " + version + ", and this program reads only format 6").c_str());
+                   ("it has format " + version + ", and this program reads only format 7").c_str());
   expect_refused("PRAGMA page_size = 512; VACUUM", "its pages are too small");
 }
 
@@ -158,7 +158,7 @@ TEST_F(Hostile, InvalidEventsAreRejected) {
   expect_refused("UPDATE events SET t_ns = 0 WHERE row = 500", "it is out of order");
   expect_refused("UPDATE events SET id = 3 WHERE row = 500", "it is out of order");
   expect_refused("UPDATE events SET id = -3 WHERE row = 0", "it is out of order");
-  expect_refused("UPDATE events SET kind = 23 WHERE row = 500", "no such kind");
+  expect_refused("UPDATE events SET kind = 24 WHERE row = 500", "no such kind");
   expect_refused("UPDATE events SET kind = -1 WHERE row = 500", "no such kind");
   expect_refused("UPDATE events SET node = 6 WHERE row = 500", "no such node");
   for (const char* kind : {"9", "12", "13", "14", "15", "17", "18", "19"})

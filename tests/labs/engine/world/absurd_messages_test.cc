@@ -346,7 +346,7 @@ std::vector<guide::Lab> scenarios() {
                         "{kind = 'users', to = ['quorum-store']}"),
       lab_without_guide("{kind = 'ranges', count = 3, settings = {agreement = 'paxos', ranges = 2, "
                         "rebalance = '200ms', split_keys = 8}}, "
-                        "{kind = 'users', to = ['ranges'], settings = {call.route = 'table'}}"),
+                        "{kind = 'users', to = ['ranges']}"),
       lab_without_guide(
           "{kind = 'spanner', count = 3, settings = {agreement = 'paxos', ranges = 2}}, {kind = "
           "'transaction-client', to = ['spanner']}"),

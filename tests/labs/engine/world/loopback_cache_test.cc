@@ -30,9 +30,8 @@ world::System cached_path(const std::string& on_write) {
                            {"cache", "store"},
                            {{"time", "1ms"},
                             {"on_write", on_write},
-                            {"store.route", "table"},
-                            {"store.retry.attempts", "5"},
-                            {"store.retry.base", "20ms"}}});
+                            {"to.cache.timeout", "1s"},
+                            {"to.store.retry.base", "20ms"}}});
   system.groups.push_back({"users",
                            catalog::find_kind("users"),
                            1,
@@ -41,7 +40,7 @@ world::System cached_path(const std::string& on_write) {
                             {"keys.count", "10"},
                             {"mix.reads", "0.9"},
                             {"deadline", "5s"},
-                            {"call.timeout", "5s"}}});
+                            {"to.services.timeout", "5s"}}});
   return system;
 }
 

@@ -10,13 +10,12 @@ namespace {
 world::System path() {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("service"), 3, {}, {{"time", "1ms"}}});
-  system.groups.push_back({"proxies",
-                           catalog::find_kind("proxy"),
-                           1,
-                           {"servers"},
-                           {{"call.health_checks", "on"},
-                            {"call.health.interval", "200ms"},
-                            {"call.health.timeout", "150ms"}}});
+  system.groups.push_back(
+      {"proxies",
+       catalog::find_kind("proxy"),
+       1,
+       {"servers"},
+       {{"to.servers.health.interval", "200ms"}, {"to.servers.health.timeout", "150ms"}}});
   system.groups.push_back(
       {"users", catalog::find_kind("users"), 1, {"proxies"}, {{"rate", "200"}}});
   return system;

@@ -23,10 +23,9 @@ struct Path {
                           catalog::find_kind("service"),
                           2,
                           {"stores"},
-                          {{"store.route", "table"},
-                           {"store.timeout", "200ms"},
-                           {"store.retry.attempts", "6"},
-                           {"store.retry.base", "20ms"}}});
+                          {{"to.stores.timeout", "200ms"},
+                           {"to.stores.retry.attempts", "6"},
+                           {"to.stores.retry.base", "20ms"}}});
     all.groups.push_back({"users",
                           catalog::find_kind("users"),
                           2,
@@ -38,9 +37,10 @@ struct Path {
                            {"keys.count", "5"},
                            {"mix.reads", "0.4"},
                            {"mix.appends", "0.5"},
-                           {"call.timeout", "400ms"},
-                           {"call.retry.attempts", "8"},
-                           {"call.retry.base", "20ms"}}});
+                           {"to.services.health_checks", "off"},
+                           {"to.services.timeout", "400ms"},
+                           {"to.services.retry.attempts", "8"},
+                           {"to.services.retry.base", "20ms"}}});
     return all;
   }
   bool holds(const char* condition) {
@@ -92,15 +92,15 @@ TEST(QuorumPath, ACrashedNodeLosesItsLeadershipsAndGetsThemBack) {
              {"raft.election_timeout", "300ms..600ms"}},
             "ranges");
   path.world.run_for(5s);
-  for (const char* node : {"S1", "S2", "S3"})
+  for (const char* node : {"stores-1", "stores-2", "stores-3"})
     EXPECT_TRUE(path.holds((std::string("store_ranges_led of ") + node + " >= 13").c_str()))
         << node;
-  path.world.apply("crash S2");
+  path.world.apply("crash stores-2");
   path.world.run_for(3s);
   EXPECT_TRUE(path.holds("max(store_ranges_led) >= 20"));
-  path.world.apply("restart S2");
+  path.world.apply("restart stores-2");
   path.world.run_for(3s);
-  EXPECT_TRUE(path.holds("store_ranges_led of S2 >= 13"));
+  EXPECT_TRUE(path.holds("store_ranges_led of stores-2 >= 13"));
   EXPECT_TRUE(path.holds("ops ok > 200"));
   EXPECT_TRUE(path.holds("linearizable"));
   EXPECT_FALSE(path.world.has_violation());
@@ -114,7 +114,7 @@ TEST(QuorumPath, ACommandCanTargetOneRange) {
   EXPECT_EQ(path.facts.counter_total("range 2 / consensus_snapshots_total"), 3);
   EXPECT_EQ(path.facts.counter_total("range 1 / consensus_snapshots_total"), 0);
   EXPECT_TRUE(path.holds("sum(consensus_snapshots_total) == 3"));
-  EXPECT_THROW(path.world.apply("send S1 range 9 / snapshot"), world::BadCommand);
+  EXPECT_THROW(path.world.apply("send stores-1 range 9 / snapshot"), world::BadCommand);
 }
 
 TEST(QuorumPath, WithoutAQuorumNothingIsAnsweredAndThenServiceResumes) {
@@ -125,7 +125,7 @@ TEST(QuorumPath, WithoutAQuorumNothingIsAnsweredAndThenServiceResumes) {
   EXPECT_TRUE(path.holds("sum(user_errors_total) >= 6"));  // Each of the six has timed out.
   path.world.apply("restart all");
   path.world.run_for(4s);
-  EXPECT_TRUE(path.holds("user_success_percent of U1 == 100"));
+  EXPECT_TRUE(path.holds("user_success_percent of users-1 == 100"));
   EXPECT_TRUE(path.holds("linearizable"));
 }
 

@@ -19,11 +19,10 @@ world::System sharded(const char* order, const char* shards = "3") {
   world::System system;
   const world::SettingValues patience{{"active", "off"},
                                       {"deadline", "2s"},
-                                      {"call.route", "table"},
-                                      {"call.timeout", "300ms"},
-                                      {"call.retry.attempts", "20"},
-                                      {"call.retry.base", "10ms"},
-                                      {"call.retry.cap", "50ms"}};
+                                      {"to.shards.timeout", "300ms"},
+                                      {"to.shards.retry.attempts", "20"},
+                                      {"to.shards.retry.base", "10ms"},
+                                      {"to.shards.retry.cap", "50ms"}};
   system.groups.push_back({"shards",
                            catalog::find_kind("shard"),
                            3,

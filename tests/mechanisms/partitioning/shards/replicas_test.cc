@@ -8,19 +8,19 @@
 namespace {
 
 using namespace shard_cluster;
+using serving::ConnectionSettings;
 using serving::ReadFrom;
 using serving::Service;
-using serving::ServiceSettings;
 
 constexpr core::NodeId kRouter(7);
 
-ServiceSettings reading(ReadFrom from) {
-  ServiceSettings settings;
-  settings.store.route = serving::RoutingMode::table;
-  settings.store.read_from = from;
-  settings.store.timeout = 40ms;
-  settings.store.retry.attempts = 3;
-  settings.store.retry.base = 1ms;
+ConnectionSettings reading(ReadFrom from) {
+  ConnectionSettings settings;
+  settings.route = serving::RoutingMode::table;
+  settings.read_from = from;
+  settings.timeout = 40ms;
+  settings.retry.attempts = 3;
+  settings.retry.base = 1ms;
   return settings;
 }
 
@@ -37,7 +37,7 @@ struct Copied {
   explicit Copied(ReadFrom from = ReadFrom::any, const ServerSettings& servers = copying(),
                   DriverSettings driver = Cluster::by_hand())
       : c(servers, driver) {
-    c.world.put<Service>(kRouter, reading(from), {{kFirst, kSecond, kThird}});
+    c.world.put<Service>(kRouter, {}, {all_servers(reading(from))});
     c.world.run_for(10ms);
   }
   double read_at(core::NodeId id) { return c.world.sampled(id, sharding::kReplicaReads); }
@@ -99,8 +99,7 @@ TEST(ReplicasForReads, UsersCountGetsOlderThanWhatTheyHadSeen) {
   users.think = 1ms;
   users.keys.count = 2;
   users.mix.reads = 0.5;
-  users.call = reading(ReadFrom::any).store;
-  s.c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
+  s.c.world.put<serving::Users>(core::NodeId(6), users, {all_servers(reading(ReadFrom::any))});
   s.c.world.run_for(500ms);
   EXPECT_EQ(s.c.world.sampled(core::NodeId(6), serving::kStale), 0)
       << "all messages take a millisecond: nobody hears of a write before the copy does";
@@ -190,8 +189,7 @@ std::string broken_with(const ServerSettings& settings, bool slow_parts = false)
   users.think = 1ms;
   users.keys.count = 9;
   users.mix.reads = 0.5;
-  users.call = reading(ReadFrom::any).store;
-  s.c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
+  s.c.world.put<serving::Users>(core::NodeId(6), users, {all_servers(reading(ReadFrom::any))});
   s.c.world.run_for(300ms);
   s.c.told("copy 1 2,3");
   for (int round = 0; round < 5; ++round) {
@@ -232,16 +230,16 @@ TEST(ReplicaInvariants, AreKeptAndBrokenByEachFlawOfACopy) {
 // --- Salted keys.
 
 struct Salted : Copied {
-  static ServiceSettings with(partitioning::CombineMode together) {
-    ServiceSettings settings = reading(ReadFrom::owner);
-    settings.store.salt.keys = "k1,k2";
-    settings.store.salt.salts = 6;
-    settings.store.salt.combine = together;
+  static ConnectionSettings with(partitioning::CombineMode together) {
+    ConnectionSettings settings = reading(ReadFrom::owner);
+    settings.salt.keys = "k1,k2";
+    settings.salt.salts = 6;
+    settings.salt.combine = together;
     return settings;
   }
   explicit Salted(partitioning::CombineMode together = partitioning::CombineMode::newest)
       : Copied(ReadFrom::owner, copying(), slots()) {
-    c.world.put<Service>(core::NodeId(8), with(together), {{kFirst, kSecond, kThird}});
+    c.world.put<Service>(core::NodeId(8), {}, {all_servers(with(together))});
     c.world.run_for(10ms);
   }
   static DriverSettings slots() {

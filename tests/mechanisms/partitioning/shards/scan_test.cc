@@ -5,18 +5,18 @@
 namespace {
 
 using namespace shard_cluster;
+using serving::ConnectionSettings;
 using serving::Service;
-using serving::ServiceSettings;
 
 constexpr core::NodeId kService(7);
 
-ServiceSettings by_table() {
-  ServiceSettings settings;
-  settings.store.route = serving::RoutingMode::table;
-  settings.store.timeout = 40ms;
-  settings.store.retry.attempts = 3;
-  settings.store.retry.base = 1ms;
-  settings.store.scatter.deadline = 100ms;
+ConnectionSettings by_table() {
+  ConnectionSettings settings;
+  settings.route = serving::RoutingMode::table;
+  settings.timeout = 40ms;
+  settings.retry.attempts = 3;
+  settings.retry.base = 1ms;
+  settings.scatter.deadline = 100ms;
   return settings;
 }
 
@@ -27,10 +27,10 @@ struct Scanned {
 
 // A cluster holding k0 to k8, with a service in front of it.
 struct Scans {
-  explicit Scans(const ServiceSettings& settings = by_table(),
+  explicit Scans(const ConnectionSettings& settings = by_table(),
                  const DriverSettings& driver = Cluster::by_hand())
       : c({}, driver) {
-    c.world.put<Service>(kService, settings, {{kFirst, kSecond, kThird}});
+    c.world.put<Service>(kService, {}, {all_servers(settings)});
     c.world.run_for(10ms);
     for (int i = 0; i < 9; ++i) c.ask(kService, Function::put, "k" + std::to_string(i), "v");
   }
@@ -98,7 +98,7 @@ TEST(ScatterGather, AtItsDeadlineReturnsWhatItHasAndNamesWhatIsMissing) {
 
 TEST(ScatterGather, FailsIfAPartialResultIsNotAllowed) {
   auto settings = by_table();
-  settings.store.scatter.partial = false;
+  settings.scatter.partial = false;
   Scans s(settings);
   s.c.world.crash(kSecond);
   const Scanned scanned = s.scan("k0", "k9", 150ms);
@@ -108,7 +108,7 @@ TEST(ScatterGather, FailsIfAPartialResultIsNotAllowed) {
 
 TEST(ScatterGather, WaitsForNoMoreShardsThanItNeeds) {
   auto settings = by_table();
-  settings.store.scatter.min_share = 0.6;
+  settings.scatter.min_share = 0.6;
   Scans s(settings);
   s.c.world.crash(kSecond);
   EXPECT_EQ(s.scan("k0", "k9", 20ms).keys, "k0 k1 k2 k6 k7 k8");
@@ -116,8 +116,8 @@ TEST(ScatterGather, WaitsForNoMoreShardsThanItNeeds) {
 
 TEST(RoutingByTheTable, RefetchesTheTableAfterATimeout) {
   auto settings = by_table();
-  settings.store.retry.attempts = 8;
-  settings.store.retry.base = 5ms;
+  settings.retry.attempts = 8;
+  settings.retry.base = 5ms;
   Scans s(settings);
   s.c.told("move 2 3");
   // No node is left that could redirect it.

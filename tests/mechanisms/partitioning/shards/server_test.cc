@@ -9,6 +9,14 @@ namespace {
 
 using namespace shard_cluster;
 
+serving::ConnectionSettings retrying_by_table() {
+  serving::ConnectionSettings settings;
+  settings.route = serving::RoutingMode::table;
+  settings.retry.attempts = 10;
+  settings.retry.base = 2ms;
+  return settings;
+}
+
 TEST(ShardServer, AnswersWhatItOwnsAndNothingBeforeItKnowsTheTable) {
   World world;
   world.put<Server>(kFirst, {});
@@ -227,11 +235,8 @@ TEST(ShardServer, ServesAllKeysWhileAShardIsMovedUnderLoad) {
   users.keys.count = 9;
   users.mix.reads = 0.5;
   users.value_bytes = 100;
-  users.call.route = serving::RoutingMode::table;
-  users.call.retry.attempts = 10;
-  users.call.retry.base = 2ms;
   constexpr core::NodeId kUsers(6);
-  c.world.put<serving::Users>(kUsers, users, {{kFirst, kSecond, kThird}});
+  c.world.put<serving::Users>(kUsers, users, {all_servers(retrying_by_table())});
   c.world.run_for(1s);
   for (int round = 0; round < 6; ++round) {
     c.world.tell(kPlacement, "move 1 " + std::to_string(round % 3 + 1));
@@ -255,10 +260,7 @@ std::string broken_by(const ServerSettings& settings) {
   users.think = 1ms;
   users.keys.count = 9;
   users.mix.reads = 0.2;
-  users.call.route = serving::RoutingMode::table;
-  users.call.retry.attempts = 10;
-  users.call.retry.base = 2ms;
-  c.world.put<serving::Users>(core::NodeId(6), users, {{kFirst, kSecond, kThird}});
+  c.world.put<serving::Users>(core::NodeId(6), users, {all_servers(retrying_by_table())});
   c.world.delay = [](core::NodeId from, core::NodeId to) {
     return from == kThird || to == kThird ? 20ms : 1ms;
   };

@@ -22,6 +22,10 @@ using sharding::ServerSettings;
 
 inline constexpr core::NodeId kFirst(1), kSecond(2), kThird(3), kPlacement(4), kAsker(5);
 
+inline Upstream all_servers(const serving::ConnectionSettings& settings) {
+  return called_with({kFirst, kSecond, kThird}, settings);
+}
+
 // Three servers, a client, and a placement that issues no orders by itself. The shards are split at
 // k3 and k6.
 class Cluster {

@@ -18,6 +18,7 @@ std::string status_item_text(const StatusItem& status_item) {
          status_item.what;
 }
 std::string status_item_time(const StatusItem& status_item) {
+  if (status_item.since == core::Time::min()) return "";
   return "since " + strings::format_duration(status_item.since.time_since_epoch());
 }
 

@@ -39,11 +39,10 @@ struct RangedStore {
                            {"keys.count", "12"},
                            {"mix.reads", "0.4"},
                            {"mix.appends", "0.6"},
-                           {"call.route", "table"},
-                           {"call.timeout", "100ms"},
-                           {"call.retry.attempts", "30"},
-                           {"call.retry.base", "10ms"},
-                           {"call.retry.cap", "100ms"}}});
+                           {"to.stores.timeout", "100ms"},
+                           {"to.stores.retry.attempts", "30"},
+                           {"to.stores.retry.base", "10ms"},
+                           {"to.stores.retry.cap", "100ms"}}});
     return all;
   }
   bool holds(const std::string& condition) {

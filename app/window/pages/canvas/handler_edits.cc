@@ -1,0 +1,206 @@
+#include "app/window/pages/canvas/handler_edits.h"
+
+#include <algorithm>
+
+#include "app/window/pages/canvas/draft.h"
+#include "labs/text/strings.h"
+
+namespace window {
+namespace {
+
+using core::Function;
+using handlers::Action;
+
+std::string handler_setting(const std::string& name) {
+  return std::string(handlers::kSettingPrefix) + name;
+}
+
+// Calls edit(handler) for each one that the group was given, and stores the result.
+template <class Edit>
+void edit_given_handlers(world::Group& group, const Edit& edit) {
+  for (auto& [setting, text] : group.settings) {
+    handlers::Handler steps;
+    if (!setting.starts_with(handlers::kSettingPrefix) ||
+        !handlers::parse_handler(text, steps).empty())
+      continue;
+    edit(steps);
+    std::erase_if(steps, [](const auto& step) { return step.empty(); });
+    text = handlers::format_handler(steps);
+  }
+}
+
+void rename_prefix(world::Group& group, const std::string& old_prefix,
+                   const std::string& new_prefix) {
+  for (auto& [setting, value] : group.settings)
+    if (setting.starts_with(old_prefix)) setting.replace(0, old_prefix.size(), new_prefix);
+}
+
+Action make_action(std::string group, std::string_view operation,
+                   std::vector<std::string> arguments = {}) {
+  return {{.group = std::move(group),
+           .operation = std::string(operation),
+           .arguments = std::move(arguments)}};
+}
+
+std::vector<Action> actions_on(const core::Connection& connection) {
+  std::vector<Action> actions;
+  const core::Offer& offer = connection.offer;
+  for (const std::string& endpoint : offer.endpoints)
+    actions.push_back(make_action(connection.group, endpoint));
+  if (offer.is_topic())
+    actions.push_back(make_action(connection.group, handlers::kPublish,
+                                  {offer.topics.empty() ? "events" : offer.topics[0]}));
+  if (offer.is_lock())
+    actions.push_back(make_action(connection.group, handlers::kAcquire, {"{key}"}));
+  for (const Function function : {Function::get, Function::put, Function::add, Function::del})
+    if (offer.operations.contains(function))
+      actions.push_back(make_action(connection.group, core::name_of(function), {"{key}"}));
+  if (offer.is_store() && !offer.is_side_cache)
+    actions.push_back(make_action(connection.group, "put", {"row:{id}"}));
+  return actions;
+}
+
+bool is_store_action(const Action& action) {
+  Function function{};
+  return action.operation == handlers::kForward ||
+         (core::parse(action.operation, function) && core::is_store_function(function));
+}
+
+}  // namespace
+
+bool runs_handlers(const world::Kind& kind) {
+  return std::ranges::any_of(kind.setting_tables, [](const core::SettingInfo& table) {
+    return table.name + "." == handlers::kSettingPrefix;
+  });
+}
+
+std::vector<NamedHandler> handlers_of(const world::Group& group) {
+  std::vector<NamedHandler> found;
+  for (const world::SettingValues* values : {&group.settings, &group.contract.default_entries})
+    for (const auto& [setting, text] : *values) {
+      if (!setting.starts_with(handlers::kSettingPrefix)) continue;
+      found.push_back({.name = setting.substr(handlers::kSettingPrefix.size()),
+                       .steps = {},
+                       .is_default = values != &group.settings});
+      handlers::parse_handler(text, found.back().steps);
+    }
+  std::ranges::sort(found, {}, &NamedHandler::name);
+  return found;
+}
+
+void set_handler(world::Group& group, const std::string& name, handlers::Handler steps) {
+  std::erase_if(steps, [](const auto& step) { return step.empty(); });
+  remove_handler(group, name);
+  group.settings.emplace_back(handler_setting(name), handlers::format_handler(steps));
+}
+
+void remove_handler(world::Group& group, const std::string& name) {
+  std::erase_if(group.settings,
+                [&](const auto& entry) { return entry.first == handler_setting(name); });
+}
+
+void rename_in_settings(world::Group& group, const std::string& old_name,
+                        const std::string& new_name) {
+  rename_prefix(group, world::connection_prefix(old_name), world::connection_prefix(new_name));
+  rename_prefix(group, handler_setting(old_name + "."), handler_setting(new_name + "."));
+  const auto rename = [&](std::string& name) {
+    if (name == old_name) name = new_name;
+  };
+  for (auto& [setting, value] : group.settings)
+    if (group.kind->calls_interfaces() && setting.starts_with("route.")) rename(value);
+  edit_given_handlers(group, [&](handlers::Handler& steps) {
+    for (auto& step : steps)
+      for (Action& action : step) {
+        rename(action.group);
+        rename(action.via);
+        if (action.undo) rename(action.undo->group);
+      }
+  });
+}
+
+void forget_in_settings(world::Group& group, const std::string& other, bool messages) {
+  std::erase_if(group.settings, [&](const auto& entry) {
+    return entry.first.starts_with(world::connection_prefix(other)) ||
+           (messages ? entry.first.starts_with(handler_setting(other + "."))
+                     : entry.first.starts_with("route.") && entry.second == other);
+  });
+  if (messages) return;
+  edit_given_handlers(group, [&](handlers::Handler& steps) {
+    for (auto& step : steps) {
+      std::erase_if(step, [&](const Action& action) { return action.group == other; });
+      for (Action& action : step) {
+        if (action.via == other) action.via.clear();
+        if (action.undo && action.undo->group == other) action.undo.reset();
+      }
+    }
+  });
+}
+
+std::vector<Action> suggested_actions(const world::Group& group) {
+  std::vector<Action> actions;
+  for (const bool used : {false, true})
+    for (const core::Connection& connection : group.connections) {
+      const bool is_used = std::ranges::count(group.contract.references, connection.group,
+                                              &core::Contract::Reference::group) > 0;
+      if (!connection.calls || is_used != used) continue;
+      for (Action& action : actions_on(connection)) actions.push_back(std::move(action));
+    }
+  actions.push_back(make_action("", handlers::kWork, {"5ms"}));
+  return actions;
+}
+
+std::vector<ActionVariant> variants_of(const world::Group& group, const Action& action) {
+  std::vector<ActionVariant> variants;
+  if (action.is_work()) return variants;
+  const auto variant = [&](std::string label) -> Action& {
+    return variants.emplace_back(ActionVariant{std::move(label), action}).action;
+  };
+  if (action.fallback) variant("Make it required").fallback.reset();
+  else variant("Make it optional").fallback = "none";
+  if (!action.via.empty()) variant("Not through " + action.via).via.clear();
+  else if (action.operation == handlers::kPublish)
+    variant("Through an outbox").via = handlers::kOutbox;
+  if (action.undo) variant("Do not undo it").undo.reset();
+  for (const core::Connection& connection : group.connections) {
+    if (connection.offer.is_side_cache && connection.group != action.group && action.via.empty() &&
+        is_store_action(action))
+      variant("Through " + connection.group).via = connection.group;
+    if (connection.group != action.group || action.undo) continue;
+    for (const std::string& endpoint : connection.offer.endpoints)
+      if (endpoint != action.operation)
+        variant("On failure, undo with " + endpoint).undo =
+            make_action(action.group, endpoint, action.arguments);
+    if (action.operation == "put" && !action.arguments.empty())
+      variant("On failure, delete it").undo =
+          make_action(action.group, "delete", {action.arguments[0]});
+  }
+  return variants;
+}
+
+std::string describe_action(const Action& action) {
+  const std::string first = action.arguments.empty() ? "{key}" : action.arguments[0];
+  const std::string &operation = action.operation, &group = action.group;
+  if (action.is_work()) return "Work for " + first;
+  if (operation == handlers::kForward) return "Pass it on to " + group;
+  if (operation == handlers::kPublish) return "Publish to " + group + ": " + first;
+  if (operation == handlers::kAcquire) return "Lock " + first + " at " + group;
+  if (operation == "get") return "Read " + first + " from " + group;
+  if (operation == "put") return "Write " + first + " to " + group;
+  if (operation == "txn") return "Run a transaction in " + group;
+  if (!is_store_action(action)) return "Call " + group + ": " + operation;
+  return strings::capitalize(operation) +
+         (operation == "delete" || operation == "create" ? " " : " to ") + first + " in " + group;
+}
+
+std::string describe_options(const Action& action) {
+  std::vector<std::string> options;
+  if (action.each) options.emplace_back("for each item");
+  if (!action.via.empty())
+    options.push_back("through " + (action.via == handlers::kOutbox ? "an outbox" : action.via));
+  if (action.fenced) options.emplace_back("fenced");
+  if (action.fallback) options.emplace_back("optional");
+  if (action.undo) options.push_back("undo with " + action.undo->operation);
+  return strings::join(options, " \u00b7 ");
+}
+
+}  // namespace window

@@ -1,0 +1,221 @@
+#include "labs/engine/world/connected_kind.h"
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+
+#include "labs/engine/world/connected_node.h"
+#include "mechanisms/core/parts.h"
+#include "mechanisms/core/picture.h"
+
+namespace world {
+namespace {
+
+// Lets a kind's invariants see its own nodes.
+class CallerChecker final : public InvariantChecker {
+ public:
+  explicit CallerChecker(std::unique_ptr<InvariantChecker> checker)
+      : checker_(std::move(checker)) {}
+  std::unique_ptr<InvariantChecker> clone() const override {
+    return std::make_unique<CallerChecker>(*this);
+  }
+  std::string after(std::span<const AnyNode* const> nodes, std::size_t stepped,
+                    const core::GroundTruth& truth) override {
+    callers_.clear();
+    for (const AnyNode* node : nodes)
+      callers_.push_back(node == nullptr ? nullptr
+                                         : &static_cast<const ConnectedNode*>(node)->caller());
+    return checker_->after(callers_, stepped, truth);
+  }
+
+ private:
+  ClonePtr<InvariantChecker> checker_;
+  std::vector<const AnyNode*> callers_;  // Scratch space, kept to reuse its memory.
+};
+
+// `route=table retry.attempts=5`
+SettingValues parse_assignments(std::string_view text) {
+  SettingValues values;
+  for (const std::string& assignment : core::split_words(text)) {
+    const std::size_t equals = assignment.find('=');
+    values.emplace_back(assignment.substr(0, equals), assignment.substr(equals + 1));
+  }
+  return values;
+}
+
+bool declares_setting(const Kind* kind, std::string_view setting) {
+  return kind != nullptr &&
+         std::ranges::count(kind->settings, setting, &core::SettingInfo::name) > 0;
+}
+
+template <class T>
+void append_missing(std::vector<T>& list, const std::vector<T>& more) {
+  for (const T& item : more)
+    if (std::ranges::count(list, item) == 0) list.push_back(item);
+}
+
+// The roster of the library for one shard of a connection.
+core::Roster library_roster(const core::Roster& caller, const core::Connection& connection,
+                            std::size_t shard) {
+  core::Roster roster{.self = caller.self,
+                      .peers = caller.peers,
+                      .upstream = {connection},
+                      .names = caller.names,
+                      .group = caller.group};
+  const std::size_t size = connection.nodes.size() / connection.libraries.size();
+  const auto servers = std::span(connection.nodes).subspan(shard * size, size);
+  roster.upstream[0].nodes.assign(servers.begin(), servers.end());
+  return roster;
+}
+
+// Whether this is the command for an operation that none of the connected stores has.
+bool stores_lack(const core::AdminCommand& command, std::span<const core::Connection> connections) {
+  core::Function function{};
+  if (!core::parse(command.form.substr(0, command.form.find(' ')), function) ||
+      !core::is_store_function(function))
+    return false;
+  core::Operations offered;
+  for (const core::Connection& connection : connections)
+    if (connection.offer.is_store()) offered = offered | connection.offer.operations;
+  return !offered.empty() && !offered.contains(function);
+}
+
+}  // namespace
+
+const ConnectedKind* ConnectedKind::of(const Wiring& wiring) {
+  static std::mutex mutex;
+  static auto& by_group = *new std::map<std::string, std::vector<const ConnectedKind*>>();
+  const std::lock_guard lock(mutex);
+  std::vector<const ConnectedKind*>& kinds = by_group[wiring.group];
+  for (const ConnectedKind* kind : kinds)
+    if (kind->wiring_ == wiring) return kind;
+  return kinds.emplace_back(new ConnectedKind(wiring));
+}
+
+ConnectedKind::ConnectedKind(const Wiring& wiring) : Kind(*wiring.kind), wiring_(wiring) {
+  for (const auto& [entry, initial] : wiring.entries)
+    for (core::SettingInfo info : setting_tables) {
+      if (!entry.starts_with(info.name + ".")) continue;
+      info.name = entry;
+      info.initial = initial;
+      info.table = false;
+      settings.push_back(std::move(info));
+    }
+  for (std::size_t i = 0; i < wiring.connections.size(); ++i) {
+    add_connection_settings(i);
+    if (wiring.libraries[i] != nullptr) add_library_names(*wiring.libraries[i]);
+  }
+  if (takes_operations)
+    std::erase_if(admin_commands, [&](const core::AdminCommand& command) {
+      return stores_lack(command, wiring.connections);
+    });
+}
+
+// A library chooses among its servers itself, and a mere subscriber makes no calls. The flaws of a
+// caller's code are switched on for the whole node.
+void ConnectedKind::add_connection_settings(std::size_t index) {
+  const core::Connection& connection = wiring_.connections[index];
+  const Kind* const library_kind = wiring_.libraries[index];
+  std::vector<core::SettingInfo> infos;
+  if (library_kind != nullptr) infos = library_kind->settings;
+  for (const core::SettingInfo& info : connection_settings) {
+    const bool routes =
+        std::ranges::count(routing_settings, info.name.substr(0, info.name.find('.'))) > 0;
+    if (connection.calls && !info.flaw && !(routes && library_kind != nullptr))
+      infos.push_back(info);
+  }
+  const SettingValues defaults = parse_assignments(connection.offer.connection_defaults);
+  for (core::SettingInfo& info : infos) {
+    for (const auto& [setting, value] : defaults)
+      if (setting == info.name) info.initial = value;
+    info.name = connection_prefix(connection.group) + info.name;
+    settings.push_back(std::move(info));
+  }
+}
+
+void ConnectedKind::add_library_names(const Kind& library_kind) {
+  append_missing(messages, library_kind.messages);
+  append_missing(replies, library_kind.replies);
+  append_missing(metrics, library_kind.metrics);
+}
+
+ConnectedKind::ConnectionValues ConnectedKind::values_of(std::size_t index,
+                                                         const SettingValues& values) const {
+  const core::Connection& connection = wiring_.connections[index];
+  const std::string prefix = connection_prefix(connection.group);
+  SettingValues chosen = parse_assignments(connection.offer.connection_defaults);
+  for (const auto& [setting, value] : values)
+    if (setting.starts_with(prefix)) chosen.emplace_back(setting.substr(prefix.size()), value);
+  ConnectionValues split;
+  for (auto& entry : chosen)
+    (declares_setting(wiring_.libraries[index], entry.first) ? split.of_library : split.of_caller)
+        .push_back(std::move(entry));
+  return split;
+}
+
+std::unique_ptr<AnyNode> ConnectedKind::make(const core::Roster& roster,
+                                             const SettingValues& values,
+                                             std::span<const core::Bytes> disk) const {
+  core::Roster of_caller = roster;
+  std::vector<ConnectedNode::Library> libraries;
+  for (std::size_t i = 0; i < of_caller.upstream.size(); ++i) {
+    core::Connection& connection = of_caller.upstream[i];
+    const ConnectionValues split = values_of(i, values);
+    connection.settings = split.of_caller;
+    for (std::size_t shard = 0; shard < connection.libraries.size(); ++shard) {
+      const core::Roster of_library = library_roster(roster, connection, shard);
+      const std::size_t number = connection.libraries.size() == 1 ? 0 : shard + 1;
+      libraries.push_back({.connection = i,
+                           .part = core::part_name("to " + connection.group, number),
+                           .first_server = of_library.upstream[0].nodes.front(),
+                           .last_server = of_library.upstream[0].nodes.back(),
+                           .kind = wiring_.libraries[i],
+                           .node = wiring_.libraries[i]->make(of_library, split.of_library, {})});
+    }
+  }
+  return std::make_unique<ConnectedNode>(roster, unconnected().make(of_caller, values, disk),
+                                         std::move(libraries));
+}
+
+std::string ConnectedKind::connection_error(std::size_t index, const SettingValues& values) const {
+  const ConnectionValues split = values_of(index, values);
+  if (std::string error = connection_conflict(split.of_caller); !error.empty()) return error;
+  const Kind* const library_kind = wiring_.libraries[index];
+  return library_kind == nullptr ? "" : library_kind->conflict(split.of_library, 1);
+}
+
+std::string ConnectedKind::conflict(const SettingValues& values, std::size_t nodes) const {
+  if (std::string error = unconnected().conflict(values, nodes); !error.empty()) return error;
+  for (std::size_t i = 0; i < wiring_.connections.size(); ++i)
+    if (const std::string error = connection_error(i, values); !error.empty())
+      return "the connection to `" + wiring_.connections[i].group + "`: " + error;
+  return contract(values, {.name = wiring_.group,
+                           .nodes = nodes,
+                           .connections = wiring_.connections,
+                           .declared = wiring_.declared})
+      .error;
+}
+
+std::string ConnectedKind::setting_error(std::string_view setting, std::string_view value) const {
+  for (std::size_t i = 0; i < wiring_.connections.size(); ++i) {
+    const std::string prefix = connection_prefix(wiring_.connections[i].group);
+    if (!setting.starts_with(prefix)) continue;
+    const std::string plain(setting.substr(prefix.size()));
+    if (declares_setting(wiring_.libraries[i], plain))
+      return wiring_.libraries[i]->check_setting(plain, value);
+    return unconnected().connection_setting_error(plain, value);
+  }
+  return unconnected().setting_error(setting, value);
+}
+
+std::unique_ptr<InvariantChecker> ConnectedKind::make_checker() const {
+  std::unique_ptr<InvariantChecker> checker = unconnected().make_checker();
+  if (checker == nullptr) return nullptr;
+  return std::make_unique<CallerChecker>(std::move(checker));
+}
+
+core::Picture ConnectedKind::picture(core::BytesView bytes, bool large) const {
+  return unconnected().picture(bytes, large);
+}
+
+}  // namespace world

@@ -1,0 +1,70 @@
+// A kind that calls through interfaces, together with the connections of one group. It has the
+// settings of those connections (`to.payment.timeout`), the entries of its tables (`on.checkout`),
+// and the messages and metrics of the client libraries. Tools treat it like any other kind.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "labs/engine/world/any_node.h"
+
+namespace world {
+
+class ConnectedKind final : public Kind {
+ public:
+  struct Wiring {
+    const Kind* kind = nullptr;
+    std::string group;
+    core::Offer declared;
+    std::vector<core::Connection> connections;  // Without their nodes and settings.
+    std::vector<const Kind*> libraries;         // For each connection; null if it has none.
+    SettingValues entries;                      // Of its tables, with their defaults.
+    friend bool operator==(const Wiring&, const Wiring&) = default;
+  };
+  // The same object for the same wiring. Like every kind, it lives as long as the program.
+  static const ConnectedKind* of(const Wiring& wiring);
+
+  const Kind& unconnected() const override { return *wiring_.kind; }
+  std::unique_ptr<AnyNode> make(const core::Roster& roster, const SettingValues& values,
+                                std::span<const core::Bytes> disk) const override;
+  std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const override {
+    return unconnected().compact_disk(disk);
+  }
+  std::string conflict(const SettingValues& values, std::size_t nodes) const override;
+  core::Contract contract(const SettingValues& values,
+                          const core::GroupContext& group) const override {
+    return unconnected().contract(values, group);
+  }
+  std::string connection_conflict(const SettingValues& values) const override {
+    return unconnected().connection_conflict(values);
+  }
+  core::LoadModel load_model(const SettingValues& values, std::size_t nodes) const override {
+    return unconnected().load_model(values, nodes);
+  }
+  std::unique_ptr<InvariantChecker> make_checker() const override;
+  std::optional<core::CallIds> decode_call_ids(std::string_view type,
+                                               core::BytesView bytes) const override {
+    return unconnected().decode_call_ids(type, bytes);
+  }
+  core::Picture picture(core::BytesView bytes, bool large) const override;
+
+ private:
+  // The settings of one connection, without their prefix.
+  struct ConnectionValues {
+    SettingValues of_caller, of_library;
+  };
+
+  explicit ConnectedKind(const Wiring& wiring);
+  void add_connection_settings(std::size_t connection);
+  void add_library_names(const Kind& library_kind);
+  ConnectionValues values_of(std::size_t connection, const SettingValues& values) const;
+  std::string connection_error(std::size_t connection, const SettingValues& values) const;
+  std::string setting_error(std::string_view setting, std::string_view value) const override;
+  std::string connection_setting_error(std::string_view setting,
+                                       std::string_view value) const override {
+    return unconnected().connection_setting_error(setting, value);
+  }
+
+  Wiring wiring_;
+};
+
+}  // namespace world

@@ -1,0 +1,219 @@
+#include "labs/engine/world/wiring.h"
+
+#include <algorithm>
+#include <set>
+
+#include "labs/engine/world/connected_kind.h"
+#include "labs/engine/world/connected_node.h"
+
+namespace world {
+namespace {
+
+using core::Property;
+
+bool has_line(const Group& from, const Group& to) {
+  return std::ranges::count(from.to, to.name) > 0;
+}
+
+core::Guarantee declared_guarantee(const Group& group, Property property) {
+  const core::Descriptor& descriptor = group.kind->descriptor;
+  const bool too_small = property == Property::available &&
+                         group.shard_size() < std::min<std::size_t>(descriptor.nodes, 3);
+  const bool holds = descriptor.properties.contains(property) && !too_small;
+  return {.endpoint = std::string(core::kStoreRequests),
+          .property = property,
+          .holds = holds,
+          .reason = "`" + group.name +
+                    "`: " + (too_small ? "too few nodes" : std::string(descriptor.title))};
+}
+
+core::Offer declared_offer(const Group& group) {
+  const core::Descriptor& descriptor = group.kind->descriptor;
+  core::Offer offer{.operations = descriptor.operations,
+                    .connection_defaults = std::string(descriptor.connection_defaults)};
+  if (offer.operations.empty()) return offer;
+  if (offer.is_store())
+    offer.guarantees.push_back(declared_guarantee(group, Property::linearizable));
+  offer.guarantees.push_back(declared_guarantee(group, Property::durable));
+  offer.guarantees.push_back(declared_guarantee(group, Property::available));
+  return offer;
+}
+
+core::Contract contract_of(const Group& group) {
+  return group.kind->contract(group.settings, {.name = group.name,
+                                               .nodes = group.shard_size(),
+                                               .connections = group.connections,
+                                               .declared = declared_offer(group)});
+}
+
+core::Connection make_connection(const System& system, const Group& callee) {
+  core::Connection connection{.group = callee.name, .nodes = {}, .forwards = callee.kind->forwards};
+  std::size_t before = 0;
+  for (const Group* group = system.groups.data(); group != &callee; ++group) before += group->count;
+  for (std::size_t i = 1; i <= callee.count; ++i) connection.nodes.emplace_back(before + i);
+  return connection;
+}
+
+// Without their offers.
+std::vector<core::Connection> connections_of(const System& system, const Group& group) {
+  std::vector<core::Connection> connections;
+  const auto connection_to = [&](const Group& other) {
+    return std::ranges::find(connections, other.name, &core::Connection::group);
+  };
+  for (const std::string& name : group.to)
+    if (const Group* callee = system.find(name); callee != nullptr &&
+                                                 !is_subscription(group, *callee) &&
+                                                 connection_to(*callee) == connections.end())
+      connections.push_back(make_connection(system, *callee));
+  for (const Group& topic : system.groups) {
+    if (!has_line(topic, group) || !is_subscription(topic, group)) continue;
+    if (connection_to(topic) == connections.end())
+      connections.emplace_back(make_connection(system, topic)).calls = false;
+    connection_to(topic)->subscribes = true;
+  }
+  std::uint32_t address = kFirstLibraryAddress;
+  for (core::Connection& connection : connections)
+    if (const Group& callee = *system.find(connection.group);
+        group.kind->calls_interfaces() && callee.kind->library != nullptr)
+      for (std::size_t shard = 0; shard < callee.shards; ++shard)
+        connection.libraries.emplace_back(address++);
+  return connections;
+}
+
+// The topics of this group that others publish or subscribe to.
+std::vector<std::string> topics_in_use(const System& system, const Group& topic) {
+  std::set<std::string> topics;
+  for (const Group& group : system.groups)
+    for (const core::Contract::Reference& reference : group.contract.references)
+      if (reference.group == topic.name && !reference.topic.empty()) topics.insert(reference.topic);
+  return {topics.begin(), topics.end()};
+}
+
+// Each group expects every message, and two on one queue would each get only some.
+std::string shared_queue_error(const System& system, const Group& queue) {
+  std::vector<std::string> subscribers;
+  for (const Group& group : system.groups)
+    if (has_line(queue, group) && is_subscription(queue, group)) subscribers.push_back(group.name);
+  if (subscribers.size() < 2) return "";
+  return "it is a single queue, so `" + subscribers[0] + "` and `" + subscribers[1] +
+         "` would each get only some of its messages. Use one queue for each, or a log";
+}
+
+// Returns whether anything has changed.
+bool update_contract(const System& system, Group& group) {
+  bool changed = false;
+  for (core::Connection& connection : group.connections) {
+    const core::Offer& offer = system.find(connection.group)->contract.offer;
+    changed = changed || connection.offer != offer;
+    connection.offer = offer;
+  }
+  core::Contract contract = contract_of(group);
+  if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
+  if (contract.offer.has_one_topic && contract.error.empty())
+    contract.error = shared_queue_error(system, group);
+  changed = changed || contract != group.contract;
+  group.contract = std::move(contract);
+  return changed;
+}
+
+const Kind* connected_kind(const System& system, const Group& group) {
+  ConnectedKind::Wiring wiring{.kind = group.kind,
+                               .group = group.name,
+                               .declared = declared_offer(group),
+                               .connections = group.connections,
+                               .libraries = {},
+                               .entries = group.contract.default_entries};
+  for (core::Connection& connection : wiring.connections) {
+    connection.nodes.clear();
+    wiring.libraries.push_back(system.find(connection.group)->kind->library);
+  }
+  for (const auto& [setting, value] : group.settings)
+    for (const core::SettingInfo& table : group.kind->setting_tables)
+      if (setting.starts_with(table.name + ".") &&
+          std::ranges::count(wiring.entries, setting, &SettingValues::value_type::first) == 0)
+        wiring.entries.emplace_back(setting, table.initial);
+  return ConnectedKind::of(wiring);
+}
+
+void add_named_lines(System& system, Group& group) {
+  for (const core::Contract::Reference& reference :
+       group.kind->contract(group.settings, {.name = group.name}).references) {
+    const auto other = std::ranges::find(system.groups, reference.group, &Group::name);
+    if (other == system.groups.end()) continue;
+    Group& from = reference.subscribes ? *other : group;
+    const Group& to = reference.subscribes ? group : *other;
+    if (!has_line(from, to) && is_subscription(from, to) == reference.subscribes)
+      from.to.push_back(to.name);
+  }
+}
+
+bool lacks_companion(const System& system, const Group& group) {
+  const core::Companion& companion = group.kind->descriptor.companion;
+  if (companion.kind.empty()) return false;
+  bool is_used = false;
+  for (const Group& other : system.groups) {
+    const bool joined = has_line(other, group) || has_line(group, other);
+    if (joined && other.kind->name == companion.kind) return false;
+    is_used = is_used || (joined && other.kind->calls_interfaces());
+  }
+  return is_used || !companion.optional;
+}
+
+void add_companion(System& system, std::size_t owner_index, const Kind& kind) {
+  Group& owner = system.groups[owner_index];
+  Group companion{.name = owner.name + "-" + kind.name,
+                  .kind = &kind,
+                  .count = kind.descriptor.nodes,
+                  .to = {},
+                  .settings = {},
+                  .owner = owner.name};
+  while (system.find(companion.name) != nullptr) companion.name += "-2";
+  if (owner.kind->descriptor.companion.is_called) {
+    owner.to.push_back(companion.name);
+  } else {
+    companion.to.push_back(owner.name);
+    companion.shards = owner.shards;
+    companion.count *= owner.shards;
+  }
+  system.groups.push_back(std::move(companion));
+}
+
+}  // namespace
+
+bool is_subscription(const Group& from, const Group& to) {
+  return from.kind->descriptor.provides.contains(core::Interface::topic) &&
+         from.kind->library != nullptr && to.kind->calls_interfaces();
+}
+
+bool can_be_sharded(const Kind& kind) {
+  return kind.library != nullptr && kind.descriptor.provides.contains(core::Interface::store);
+}
+
+void add_implied_parts(System& system,
+                       const std::function<const Kind*(std::string_view)>& find_kind) {
+  for (Group& group : system.groups)
+    if (group.kind->calls_interfaces()) add_named_lines(system, group);
+  for (std::size_t i = 0; i < system.groups.size(); ++i)
+    if (lacks_companion(system, system.groups[i]))
+      if (const Kind* const kind = find_kind(system.groups[i].kind->descriptor.companion.kind))
+        add_companion(system, i, *kind);
+}
+
+void connect_groups(System& system) {
+  for (Group& group : system.groups) {
+    group.kind = &group.kind->unconnected();
+    group.connections = connections_of(system, group);
+    group.contract = {};
+  }
+  // An offer depends on those behind it, and a log's topics on its callers. Lines may form cycles.
+  bool changed = true;
+  for (std::size_t round = 0; changed && round < 2 * system.groups.size() + 2; ++round) {
+    changed = false;
+    for (auto group = system.groups.rbegin(); group != system.groups.rend(); ++group)
+      changed = update_contract(system, *group) || changed;
+  }
+  for (Group& group : system.groups)
+    if (group.kind->calls_interfaces()) group.kind = connected_kind(system, group);
+}
+
+}  // namespace world

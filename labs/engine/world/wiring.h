@@ -1,0 +1,25 @@
+// Turns the boxes and lines of a system into groups that can run together.
+#pragma once
+#include <functional>
+#include <string_view>
+
+#include "labs/engine/world/system.h"
+
+namespace world {
+
+// Whether a line between these groups makes `to` a subscriber of `from`, rather than its callee.
+bool is_subscription(const Group& from, const Group& to);
+
+// Whether it is a store whose callers can hash keys over several groups of it.
+bool can_be_sharded(const Kind& kind);
+
+// Adds a line for each group that a handler names, and the companion of each group that needs one,
+// such as a log's controller. Companions come last, so the other nodes keep their numbers.
+void add_implied_parts(System& system,
+                       const std::function<const Kind*(std::string_view)>& find_kind);
+
+// Works out what each group offers, and gives each caller a ConnectedKind. It must be called again
+// after any change of the system. connection_error() then reports what cannot work.
+void connect_groups(System& system);
+
+}  // namespace world

@@ -1,0 +1,39 @@
+// How a group fits into its system. A kind whose offer depends on its settings or its connections has
+//
+//   core::Contract Settings::contract(const core::GroupContext&) const;
+//
+// The engine calls it when a system is built, callees first, and refuses a system with an error.
+#pragma once
+#include <span>
+#include <string>
+#include <vector>
+
+#include "mechanisms/core/roster.h"
+
+namespace core {
+
+struct GroupContext {
+  std::string name;
+  std::size_t nodes = 1;  // In each shard.
+  std::span<const Connection> connections{};
+  Offer declared{};  // By the kind's descriptor.
+};
+
+struct Contract {
+  // A group that its settings name.
+  struct Reference {
+    std::string group;
+    bool subscribes = false;  // Otherwise it calls the group.
+    std::string topic{};      // If it publishes or subscribes.
+    friend bool operator==(const Reference&, const Reference&) = default;
+  };
+
+  Offer offer{};
+  std::string error{};  // What cannot work, and what would.
+  std::vector<Reference> references{};
+  // The entries of its tables of settings that exist without being set, such as default handlers.
+  SettingValues default_entries{};
+  friend bool operator==(const Contract&, const Contract&) = default;
+};
+
+}  // namespace core

@@ -1,0 +1,75 @@
+// What a group of nodes offers to the groups that are connected to it. For most kinds the descriptor
+// says it all. What a service, a proxy or a cache offers depends on its settings and on what is
+// behind it, so its settings compute it: see contract.h.
+#pragma once
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "mechanisms/core/enum_set.h"
+#include "mechanisms/core/operation.h"
+
+namespace core {
+
+// Anything that requires one of these works with anything that provides it.
+enum class Interface : std::uint8_t { store, endpoint, topic, lock, membership, clock };
+constexpr auto names(Interface) {
+  return std::array<std::string_view, 6>{"store", "endpoint",   "topic",
+                                         "lock",  "membership", "clock"};
+}
+using Interfaces = EnumSet<Interface>;
+
+using Operations = EnumSet<Function>;
+// Every store has these.
+inline constexpr Operations kBasicOperations{Function::get, Function::put, Function::del};
+// Those of a store that applies its commands one at a time (interfaces/store/perform.h).
+inline constexpr Operations kAtomicOperations =
+    kBasicOperations | Operations{Function::append, Function::cas,    Function::create,
+                                  Function::add,    Function::insert, Function::txn};
+inline constexpr Operations kStoreOperations = kAtomicOperations | Operations{Function::scan};
+
+enum class Property : std::uint8_t {
+  linearizable,  // Each key behaves like one copy, so no read is stale.
+  durable,       // An acknowledged write or message survives the crash and restart of any node.
+  available,     // It goes on working while any one node is down.
+  published,     // A request that has written its row also publishes its message.
+};
+constexpr auto names(Property) {
+  return std::array<std::string_view, 4>{"linearizable", "durable", "available", "published"};
+}
+using Properties = EnumSet<Property>;
+
+// Stands for the operations of the store interface where endpoints are named.
+inline constexpr std::string_view kStoreRequests = "store";
+
+// Whether an endpoint has a property, and the group that decides it.
+struct Guarantee {
+  std::string endpoint;  // Or kStoreRequests.
+  Property property{};
+  bool holds = false;
+  std::string reason;  // "`sessions` is a cache, which can serve an old value"
+  friend bool operator==(const Guarantee&, const Guarantee&) = default;
+};
+
+struct Offer {
+  Operations operations{};
+  std::vector<std::string> endpoints{};  // With Function::call.
+  std::vector<std::string> topics{};     // With Function::send: those that the system uses, sorted.
+  bool has_one_topic = false;            // All its messages are in one queue.
+  bool is_side_cache = false;            // It holds only what its callers put there.
+  // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
+  std::string connection_defaults{};
+  std::vector<Guarantee> guarantees{};
+
+  bool is_store() const { return operations.contains(Function::get); }
+  bool is_topic() const { return operations.contains(Function::send); }
+  bool is_lock() const { return operations.contains(Function::acquire); }
+  bool has_endpoint(std::string_view name) const {
+    return std::find(endpoints.begin(), endpoints.end(), name) != endpoints.end();
+  }
+  friend bool operator==(const Offer&, const Offer&) = default;
+};
+
+}  // namespace core

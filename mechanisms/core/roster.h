@@ -1,0 +1,49 @@
+// A node's place in its world, passed to its constructor along with its settings.
+#pragma once
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "mechanisms/core/ids.h"
+#include "mechanisms/core/offer.h"
+
+namespace core {
+
+// Settings by name, as text.
+using SettingValues = std::vector<std::pair<std::string, std::string>>;
+
+// A line from a node's group to another group.
+struct Connection {
+  std::string group;
+  std::vector<NodeId> nodes;
+  // Any of them takes any request, and passes it on to the node that has the data.
+  bool forwards = false;
+  Offer offer{};
+  // A line to a topic publishes, and a line from it subscribes. There may be both.
+  bool calls = true;
+  bool subscribes = false;
+  // If the group has a client library (interfaces/call.h): its address within this node, for each
+  // shard. The shards have equal shares of `nodes`, in order.
+  std::vector<NodeId> libraries{};
+  SettingValues settings{};  // The callee's defaults, then the connection's own.
+  friend bool operator==(const Connection&, const Connection&) = default;
+};
+
+struct Roster {
+  NodeId self = kNobody;
+  std::vector<NodeId> peers;         // Its own group or shard in order, including itself.
+  std::vector<Connection> upstream;  // In the order of the lab file.
+  NodeNames names{};                 // For all nodes in the world.
+  std::string group{};               // The name of its group.
+
+  // The nodes of all upstream groups, for a client with just one group of servers.
+  std::vector<NodeId> servers() const {
+    std::vector<NodeId> nodes;
+    for (const Connection& connection : upstream)
+      nodes.insert(nodes.end(), connection.nodes.begin(), connection.nodes.end());
+    return nodes;
+  }
+  bool upstream_forwards() const { return !upstream.empty() && upstream.front().forwards; }
+};
+
+}  // namespace core

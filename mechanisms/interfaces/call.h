@@ -1,0 +1,85 @@
+// How a node uses a store, a topic or a lock without knowing its protocol.
+//
+// The callee decides how it is called. Finding the leader, keeping a session, collecting f + 1
+// replies or batching for a log is the job of its *client library*, which runs inside the caller,
+// as in real systems. A library is written like any node (core/step.h), without durable state or
+// parts, and is listed beside its kind: `catalog::add<Server, Library>(..)`. The host makes one
+// for each connection and shard. Its roster has the caller as `self`, and the servers as its only
+// upstream.
+//
+// The caller and its library exchange the messages below. The caller sends to the address in
+// core::Connection::libraries, and the library to `self`. Both arrive within the same step, and
+// never touch the network.
+#pragma once
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "mechanisms/core/operation.h"
+#include "mechanisms/core/time.h"
+
+namespace interfaces {
+
+//   store   a function of interfaces/store/perform.h
+//   topic   `send` publishes `value` under `key` to `topic`
+//   lock    `acquire` waits for the lock `key` on behalf of the holder named `value`, and returns a
+//           fencing token that is greater than any earlier one for this lock. `release` with the
+//           same key and value gives it back, or stops waiting for it.
+struct Call {
+  std::uint64_t id{};     // Echoed in the result.
+  std::uint64_t trace{};  // The user's operation that it serves.
+  std::uint64_t user{};   // For guarantees that hold within one user's session.
+  core::Function function{};
+  std::string key{}, value{};
+  std::string expected{};  // For a cas.
+  std::string topic{};
+  core::Duration timeout{};  // Nobody waits for it any longer, so the library stops retrying.
+  FIELDS(Call, id, trace, user, function, key, value, expected, topic, timeout)
+};
+
+enum class CallStatus : std::uint8_t {
+  ok,
+  absent,       // There is no such key.
+  mismatch,     // No effect: its condition did not hold.
+  aborted,      // No effect: it conflicted with another transaction. A retry may succeed.
+  unavailable,  // No effect: the callee refused it, or could not be reached.
+  unsupported,  // No effect, and a retry will not help.
+  unknown,      // It may have taken effect, or may do so later.
+};
+constexpr auto names(CallStatus) {
+  return std::array<std::string_view, 7>{"ok",          "absent",      "mismatch", "aborted",
+                                         "unavailable", "unsupported", "unknown"};
+}
+
+// At most one for each call.
+struct CallResult {
+  std::uint64_t id{};
+  CallStatus status{};
+  std::string value{};                  // Of a get, an add or a txn; or a lock's token.
+  std::vector<std::string> siblings{};  // The values of concurrent writes.
+  std::uint64_t version{};              // Of the key: higher is newer. 0: the store does not say.
+  // For a failure, a clause that follows the callee's name: "has too few replicas".
+  std::string reason{};
+  FIELDS(CallResult, id, status, value, siblings, version, reason)
+};
+
+// Each message of the topic goes to one member of each group, at least once.
+struct Subscribe {
+  std::string topic, group;
+  FIELDS(Subscribe, topic, group)
+};
+struct Delivery {
+  std::uint64_t id{};     // Echoed in the acknowledgement.
+  std::uint64_t trace{};  // That of the call that published it.
+  std::string topic, key, value;
+  FIELDS(Delivery, id, trace, topic, key, value)
+};
+// Exactly one for each delivery, unless the node crashes.
+struct Acknowledge {
+  std::uint64_t id{};
+  bool processed{};  // Otherwise the message is delivered again, after a pause.
+  FIELDS(Acknowledge, id, processed)
+};
+
+}  // namespace interfaces

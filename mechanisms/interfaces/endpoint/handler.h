@@ -1,0 +1,99 @@
+// What a service does for one endpoint, message or timer: a short list of steps over the groups that
+// it is connected to. It is data, not a program: there are no loops and no expressions.
+//
+//   work 3ms; inventory.reserve undo inventory.release & payment.charge; db.put order:{id}
+//
+// `;` separates steps, which run in order. `&` joins the actions of one step, which run in parallel.
+//
+//   work TIME                         keeps a worker busy
+//   SERVICE.ENDPOINT [KEY [VALUE]]    calls an endpoint
+//   STORE.get [KEY]                   also put, delete, add, append, insert and create, with a VALUE
+//   STORE.txn get K put K V ..        several keys atomically
+//   TOPIC.publish NAME [KEY [VALUE]]
+//   LOCK.acquire [NAME]               holds the lock until the handler ends
+//   GROUP.forward                     passes the request on as it came
+//
+// The store `memory` is the node's own. After its arguments, an action may have:
+//
+//   via CACHE     a read looks there first and fills it; a write invalidates it
+//   via outbox    publishes if and only if the put in the step before happens, now or later
+//   fenced        a put is refused once a later holder of the handler's lock has written the key
+//   each          runs once for each word of the last result, in parallel: a fan-out
+//   or VALUE      if the action fails, the handler goes on with this value
+//   undo ACTION   compensates if the handler fails and this action did or may have happened
+//
+// KEY and VALUE are those of the request unless they are given. They may contain kPlaceholders.
+#pragma once
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "mechanisms/core/time.h"
+
+namespace handlers {
+
+enum class Placeholder : std::uint8_t {
+  id,      // Of the user's request, the same in every service that it reaches.
+  key,     // Of the request or message.
+  value,   // Likewise.
+  user,    // Who sent the request.
+  result,  // The last value that an action returned.
+  item,    // With `each`: one word of that.
+  token,   // The fencing token of the lock that the handler holds.
+  tick,    // For a timer: how many periods have passed on the node's clock.
+};
+inline constexpr std::array<std::string_view, 8> kPlaceholders{
+    "{id}", "{key}", "{value}", "{user}", "{result}", "{item}", "{token}", "{tick}"};
+using Bindings = std::array<std::string, kPlaceholders.size()>;
+std::string substitute(std::string_view text, const Bindings& bindings);
+
+// A handler is a setting of its service: `on.checkout`.
+inline constexpr std::string_view kSettingPrefix = "on.";
+inline constexpr std::string_view kMemory = "memory", kOutbox = "outbox";
+// The operations that are not those of a store, and not the name of an endpoint.
+inline constexpr std::string_view kWork = "work", kForward = "forward", kPublish = "publish",
+                                  kAcquire = "acquire";
+
+struct Invocation {
+  std::string group;  // Empty for `work`.
+  std::string operation;
+  std::vector<std::string> arguments{};
+  friend bool operator==(const Invocation&, const Invocation&) = default;
+};
+
+struct Action : Invocation {
+  std::string via{};  // A cache, or kOutbox.
+  bool fenced = false;
+  bool each = false;
+  std::optional<std::string> fallback{};
+  std::optional<Invocation> undo{};
+
+  bool is_work() const { return group.empty(); }
+  core::Duration work_time() const;
+  friend bool operator==(const Action&, const Action&) = default;
+};
+
+using ParallelActions = std::vector<Action>;
+using Handler = std::vector<ParallelActions>;
+
+// Returns what is wrong, or an empty string. Whether the groups exist is not checked here.
+std::string parse_handler(std::string_view text, Handler& handler);
+std::string format_action(const Action& action);
+std::string format_step(const ParallelActions& actions);
+std::string format_handler(const Handler& handler);
+
+// What starts a handler, from its name: `checkout`, `events.placed` or `every-5s`. The handlers
+// `read` and `write` serve the store interface.
+struct Trigger {
+  enum class Type : std::uint8_t { call, read, write, message, timer };
+  Type type{};
+  std::string group{}, topic{};  // For a message.
+  core::Duration period{};       // For a timer.
+  friend bool operator==(const Trigger&, const Trigger&) = default;
+};
+inline constexpr std::string_view kRead = "read", kWrite = "write";
+std::optional<Trigger> parse_trigger(std::string_view name);
+
+}  // namespace handlers

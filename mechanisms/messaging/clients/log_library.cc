@@ -1,0 +1,61 @@
+#include "mechanisms/messaging/clients/log_library.h"
+
+#include <algorithm>
+
+namespace messaging {
+using namespace std::chrono_literals;
+
+LogSubscriber::LogSubscriber(const core::Roster& roster, std::uint32_t concurrency)
+    : GroupMember(roster.servers(), {.commit = CommitTiming::after,
+                                     .commit_every = 200ms,
+                                     .batch = 100,
+                                     .reset = OffsetReset::earliest,
+                                     .heartbeat = 100ms,
+                                     .timeout = 300ms,
+                                     .read_committed = true}),
+      inbox_(roster.self, concurrency) {}
+
+void LogSubscriber::subscribe(Step& step, const interfaces::Subscribe& m) {
+  if (is_subscribed() && m.group != options_.group)
+    return step.refuse("it is already a member of the group " + options_.group);
+  options_.group = m.group;
+  if (std::ranges::count(options_.topics, m.topic) == 0) options_.topics.push_back(m.topic);
+  if (!std::exchange(options_.active, true)) start(step);
+}
+
+void LogSubscriber::process_batch(Step& step, Partition partition) {
+  const std::string topic(topic_of(leaders_.topics(), partition));
+  for (const Record& record : readings_[partition].batch)
+    inbox_.add({.partition = partition, .offset = record.offset},
+               {.trace = record.trace, .topic = topic, .key = record.key, .value = record.value});
+  inbox_.deliver(step);
+}
+
+void LogSubscriber::on_acknowledge(Step& step, const interfaces::Acknowledge& m) {
+  const std::optional<Inbox::Origin> origin = inbox_.on_acknowledge(step, m);
+  if (!origin) return;
+  const Partition partition = origin->partition;
+  // The partition's next owner must not wait for a message that may never succeed here.
+  if (!m.processed && readings_[partition].leaving) return drop_partition(step, partition);
+  if (inbox_.has_messages_of(partition)) return;
+  finish_batch(step, partition);
+  commit_or_poll(step, partition);
+}
+
+void LogLibrary::on_message(Step& step, core::NodeId from, const Leaders& m) {
+  publisher_.on_message(step, from, m);
+  if (subscriber_.is_subscribed()) subscriber_.on_message(step, from, m);
+}
+
+void LogLibrary::on_settings(Step& step, const Settings& settings) {
+  publisher_.configure(step, settings.acks, settings.linger);
+  subscriber_.inbox().set_concurrency(step, settings.concurrency);
+}
+
+LogLibrary::Insides LogLibrary::insides() const {
+  return {.unacknowledged = publisher_.unacknowledged(),
+          .assigned = subscriber_.partitions(),
+          .unprocessed = subscriber_.inbox().size()};
+}
+
+}  // namespace messaging

@@ -1,0 +1,102 @@
+// The client library of the log (interfaces/call.h): an idempotent producer, and a member of a
+// consumer group that commits a batch once its caller has processed all of it. A message that keeps
+// failing holds up its partition, as in Kafka.
+#pragma once
+#include "mechanisms/core/metric.h"
+#include "mechanisms/messaging/clients/call_publisher.h"
+#include "mechanisms/messaging/clients/group_member.h"
+#include "mechanisms/messaging/clients/inbox.h"
+
+namespace messaging {
+
+class LogSubscriber final : public GroupMember {
+ public:
+  static constexpr std::array kMetrics{&kConsumed, &kAssigned, &kAge, &kPaused, &kStops, &kResets};
+
+  LogSubscriber(const core::Roster& roster, std::uint32_t concurrency);
+  void subscribe(Step& step, const interfaces::Subscribe& m);
+  void on_acknowledge(Step& step, const interfaces::Acknowledge& m);
+  bool is_subscribed() const { return options_.active; }
+  Inbox& inbox() { return inbox_; }
+  const Inbox& inbox() const { return inbox_; }
+  friend bool operator==(const LogSubscriber&, const LogSubscriber&) = default;
+
+ private:
+  void process_batch(Step& step, Partition partition) override;
+  void on_dropped(Step&, Partition partition) override { inbox_.discard(partition); }
+
+  Inbox inbox_;
+};
+
+class LogLibrary {
+ public:
+  struct Settings {
+    Acks acks = Acks::all;
+    core::Duration linger{};
+    std::uint32_t concurrency = kDefaultConcurrency;
+    FIELDS(Settings, acks, linger, concurrency)
+    static constexpr std::array kDeclared{
+        core::Setting{
+            "acks", "", "", "",
+            "When a message is acknowledged: immediately, when the leader has it, or when "
+            "all in-sync replicas have it."},
+        kLingerSetting, kConcurrencySetting};
+  };
+  struct Insides {
+    std::map<Partition, std::uint32_t> unacknowledged;
+    std::vector<Partition> assigned;
+    std::uint64_t unprocessed{};
+    FIELDS(Insides, unacknowledged, assigned, unprocessed)
+  };
+  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
+                               Leaders, ProduceReply, PollReply, GroupReply, CommitReply>;
+  using Timers = core::Types<BatchTimer, PublishTimer, MemberTimer, InboxTimer>;
+  using Durable = core::NoDurableState;
+  using Step = core::Step;
+  static constexpr auto kMetrics =
+      core::concat_metrics(CallPublisher::kMetrics, LogSubscriber::kMetrics);
+
+  LogLibrary(const core::Roster& roster, const Settings& settings, Durable)
+      : publisher_(roster.self, roster.servers(), settings.acks, settings.linger),
+        subscriber_(roster, settings.concurrency) {}
+  void start(Step& step) { publisher_.start(step); }
+
+  void on_message(Step& step, core::NodeId, const interfaces::Call& m) {
+    publisher_.publish(step, m, m.topic);
+  }
+  void on_message(Step& step, core::NodeId, const interfaces::Subscribe& m) {
+    subscriber_.subscribe(step, m);
+  }
+  void on_message(Step& step, core::NodeId, const interfaces::Acknowledge& m) {
+    subscriber_.on_acknowledge(step, m);
+  }
+  void on_message(Step& step, core::NodeId from, const Leaders& m);
+  void on_message(Step& step, core::NodeId from, const ProduceReply& m) {
+    publisher_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const PollReply& m) {
+    subscriber_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const GroupReply& m) {
+    subscriber_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const CommitReply& m) {
+    subscriber_.on_message(step, from, m);
+  }
+  void on_timer(Step& step, core::Timer<BatchTimer> timer) { publisher_.on_timer(step, timer); }
+  void on_timer(Step& step, core::Timer<PublishTimer> timer) { publisher_.on_timer(step, timer); }
+  void on_timer(Step& step, core::Timer<MemberTimer> timer) { subscriber_.on_timer(step, timer); }
+  void on_timer(Step& step, core::Timer<InboxTimer> timer) {
+    subscriber_.inbox().on_timer(step, timer);
+  }
+  void on_settings(Step& step, const Settings& settings);
+  Insides insides() const;
+  core::RoleInfo role_info() const { return {"client", 0}; }
+  friend bool operator==(const LogLibrary&, const LogLibrary&) = default;
+
+ private:
+  CallPublisher publisher_;
+  LogSubscriber subscriber_;
+};
+
+}  // namespace messaging

@@ -1,0 +1,89 @@
+// The client library of a topic broker (interfaces/call.h). The nodes of a subscribing group share
+// one durable subscription. As in MQTT, it gets only what is published after it was first created,
+// and messages keep their order only within a node.
+#pragma once
+#include "mechanisms/messaging/clients/call_publisher.h"
+#include "mechanisms/messaging/clients/inbox.h"
+#include "mechanisms/messaging/pubsub/messages.h"
+
+namespace pubsub {
+
+// Batches and retries as for a log in which each topic is one partition, led by the broker.
+class TopicPublisher final : public messaging::CallPublisher {
+ public:
+  TopicPublisher(const core::Roster& roster, core::Duration linger);
+  void start(Step& step) { on_message(step, id_, layout_); }
+
+ private:
+  void send_request(Step& step, core::NodeId broker, const messaging::Produce& request) override;
+
+  messaging::Leaders layout_;
+};
+
+class TopicLibrary {
+ public:
+  struct Settings {
+    core::Duration linger{};
+    std::uint32_t concurrency = messaging::kDefaultConcurrency;
+    FIELDS(Settings, linger, concurrency)
+    static constexpr std::array kDeclared{messaging::kLingerSetting,
+                                          messaging::kConcurrencySetting};
+  };
+  struct Insides {
+    std::map<messaging::Partition, std::uint32_t> unacknowledged;
+    bool subscribed{};
+    std::uint64_t unprocessed{};
+    FIELDS(Insides, unacknowledged, subscribed, unprocessed)
+  };
+  enum class TimerKind : std::uint8_t {
+    fetch,  // The broker has not answered.
+  };
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"fetch"}; }
+  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
+                               PublishReply, SubscriptionReply, Publications>;
+  using Timers =
+      core::Types<messaging::BatchTimer, messaging::PublishTimer, messaging::InboxTimer, TimerKind>;
+  using Durable = core::NoDurableState;
+  using Step = core::Step;
+  static constexpr auto kMetrics = TopicPublisher::kMetrics;
+
+  TopicLibrary(const core::Roster& roster, const Settings& settings, Durable);
+  void start(Step& step);
+  void on_message(Step& step, core::NodeId, const interfaces::Call& m) {
+    publisher_.publish(step, m, m.topic);
+  }
+  void on_message(Step& step, core::NodeId from, const interfaces::Subscribe& m);
+  void on_message(Step& step, core::NodeId from, const interfaces::Acknowledge& m);
+  void on_message(Step& step, core::NodeId from, const PublishReply& m);
+  void on_message(Step& step, core::NodeId from, const SubscriptionReply& m);
+  void on_message(Step& step, core::NodeId from, const Publications& m);
+  void on_timer(Step& step, core::Timer<messaging::BatchTimer> timer) {
+    publisher_.on_timer(step, timer);
+  }
+  void on_timer(Step& step, core::Timer<messaging::PublishTimer> timer) {
+    publisher_.on_timer(step, timer);
+  }
+  void on_timer(Step& step, core::Timer<messaging::InboxTimer> timer) {
+    inbox_.on_timer(step, timer);
+  }
+  void on_timer(Step& step, core::Timer<TimerKind>) { fetch(step); }
+  void on_settings(Step& step, const Settings& settings);
+  Insides insides() const { return {publisher_.unacknowledged(), subscribed_, inbox_.size()}; }
+  core::RoleInfo role_info() const { return {"client", 0}; }
+  friend bool operator==(const TopicLibrary&, const TopicLibrary&) = default;
+
+ private:
+  void fetch(Step& step);
+
+  core::NodeId broker_;
+  Settings settings_;
+  TopicPublisher publisher_;
+  messaging::Inbox inbox_;
+  std::string name_;  // Of the subscription; empty: there is none.
+  Filters filters_;
+  bool subscribed_ = false;        // The broker has confirmed the filters.
+  NextSharedMessages request_;     // The last one. A ChangeSubscription uses only its number.
+  std::vector<Offset> processed_;  // Not yet known to have reached the broker, oldest first.
+};
+
+}  // namespace pubsub

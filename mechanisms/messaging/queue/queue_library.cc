@@ -1,0 +1,70 @@
+#include "mechanisms/messaging/queue/queue_library.h"
+
+#include <algorithm>
+
+namespace messaging {
+
+QueueLibrary::QueueLibrary(const core::Roster& roster, const Settings& settings, Durable)
+    : id_(roster.self),
+      queue_(roster.servers().front()),
+      settings_(settings),
+      publisher_(roster.self, roster.servers(), Acks::all, settings.linger) {}
+
+void QueueLibrary::start(Step& step) {
+  number_ = step.numbers->take() << 32;  // Its requests replace those from before a crash.
+  publisher_.start(step);
+}
+
+void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscribe& m) {
+  topic_ = m.topic;
+  take_jobs(step);
+}
+
+void QueueLibrary::take_jobs(Step& step) {
+  if (topic_.empty() || is_taking_ || attempts_.size() >= settings_.concurrency) return;
+  is_taking_ = true;
+  const auto room = static_cast<std::uint32_t>(settings_.concurrency - attempts_.size());
+  step.send(queue_, TakeJob{.number = ++number_, .most = room});
+  step.set_timer(TimerKind::take, std::chrono::milliseconds(500));
+}
+
+void QueueLibrary::on_timer(Step& step, core::Timer<TimerKind>) {
+  is_taking_ = false;
+  take_jobs(step);
+}
+
+// The answer to an earlier Take counts too, within a limit: each job that is ignored has used up an
+// attempt for nothing.
+void QueueLibrary::on_message(Step& step, core::NodeId, const Job& m) {
+  if (topic_.empty()) return;
+  if (const auto running = attempts_.find(m.job); running != attempts_.end()) {
+    running->second = std::max(running->second, m.attempt);  // It has outlasted its timeout.
+  } else if (attempts_.size() < 2 * std::size_t{settings_.concurrency}) {
+    attempts_[m.job] = m.attempt;
+    step.send(id_, interfaces::Delivery{.id = m.job,
+                                        .trace = m.message.trace,
+                                        .topic = topic_,
+                                        .key = m.message.key,
+                                        .value = m.message.value});
+  }
+  if (m.number == number_ && !m.more) is_taking_ = false;
+  take_jobs(step);
+}
+
+void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Acknowledge& m) {
+  const auto job = attempts_.extract(m.id);
+  if (!job) return;
+  FinishJob finish{.job = job.key(), .attempt = job.mapped(), .failed = !m.processed};
+  // The pause doubles, so that a short outage does not turn jobs into dead letters.
+  if (finish.failed) finish.pause = kRedeliveryPause * (1 << std::min(finish.attempt - 1, 5u));
+  step.send(queue_, finish);
+  take_jobs(step);
+}
+
+void QueueLibrary::on_settings(Step& step, const Settings& settings) {
+  settings_ = settings;
+  publisher_.configure(step, Acks::all, settings.linger);
+  take_jobs(step);
+}
+
+}  // namespace messaging

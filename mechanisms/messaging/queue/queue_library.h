@@ -1,0 +1,71 @@
+// The client library of a work queue (interfaces/call.h). It publishes as to a log with one
+// partition. As a subscriber it takes as many jobs as it has room for, with one request open at a
+// time, like a long poll of SQS. Jobs have no order, and the queue redelivers those that fail.
+#pragma once
+#include "mechanisms/messaging/clients/call_publisher.h"
+#include "mechanisms/messaging/clients/inbox.h"
+#include "mechanisms/messaging/queue/messages.h"
+
+namespace messaging {
+
+class QueueLibrary {
+ public:
+  struct Settings {
+    core::Duration linger{};
+    std::uint32_t concurrency = kDefaultConcurrency;
+    FIELDS(Settings, linger, concurrency)
+    static constexpr std::array kDeclared{
+        kLingerSetting, core::Setting{"concurrency", "1", "1000", "jobs",
+                                      "How many jobs a subscribing node handles at once."}};
+  };
+  struct Insides {
+    std::map<Partition, std::uint32_t> unacknowledged;
+    std::uint64_t jobs{};
+    FIELDS(Insides, unacknowledged, jobs)
+  };
+  enum class TimerKind : std::uint8_t {
+    take,  // No job has come, and the queue may have lost the request.
+  };
+  friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"take"}; }
+  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
+                               Leaders, ProduceReply, Job>;
+  using Timers = core::Types<BatchTimer, PublishTimer, TimerKind>;
+  using Durable = core::NoDurableState;
+  using Step = core::Step;
+  static constexpr auto kMetrics = CallPublisher::kMetrics;
+
+  QueueLibrary(const core::Roster& roster, const Settings& settings, Durable);
+  void start(Step& step);
+  void on_message(Step& step, core::NodeId, const interfaces::Call& m) {
+    publisher_.publish(step, m, kEventsTopic);
+  }
+  void on_message(Step& step, core::NodeId from, const interfaces::Subscribe& m);
+  void on_message(Step& step, core::NodeId from, const interfaces::Acknowledge& m);
+  void on_message(Step& step, core::NodeId from, const Leaders& m) {
+    publisher_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const ProduceReply& m) {
+    publisher_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const Job& m);
+  void on_timer(Step& step, core::Timer<BatchTimer> timer) { publisher_.on_timer(step, timer); }
+  void on_timer(Step& step, core::Timer<PublishTimer> timer) { publisher_.on_timer(step, timer); }
+  void on_timer(Step& step, core::Timer<TimerKind>);
+  void on_settings(Step& step, const Settings& settings);
+  Insides insides() const { return {publisher_.unacknowledged(), attempts_.size()}; }
+  core::RoleInfo role_info() const { return {"client", 0}; }
+  friend bool operator==(const QueueLibrary&, const QueueLibrary&) = default;
+
+ private:
+  void take_jobs(Step& step);
+
+  core::NodeId id_, queue_;
+  Settings settings_;
+  CallPublisher publisher_;
+  std::string topic_;         // What the subscriber calls the queue; empty: it has none.
+  std::uint64_t number_ = 0;  // Of the last Take,
+  bool is_taking_ = false;    // which is still open.
+  std::map<JobId, std::uint32_t> attempts_;  // Of the jobs that the caller has.
+};
+
+}  // namespace messaging

@@ -1,0 +1,216 @@
+// What a service offers and guarantees, derived from its handlers and from what they call.
+#include <algorithm>
+
+#include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/service/settings.h"
+
+namespace serving {
+namespace {
+
+using core::Property;
+using Actions = std::vector<const PlannedAction*>;
+
+// Those that are not mere work, in order.
+Actions calls_of(std::initializer_list<const Plan*> plans) {
+  Actions actions;
+  for (const Plan* plan : plans)
+    for (const auto& step : plan->steps)
+      for (const PlannedAction& action : step)
+        if (!action.source.is_work()) actions.push_back(&action);
+  return actions;
+}
+
+// From the text alone, since the groups may not be connected yet.
+std::vector<core::Contract::Reference> references_of(const HandlerTexts& texts,
+                                                     bool with_triggers) {
+  std::vector<core::Contract::Reference> references;
+  const auto add = [&](const handlers::Invocation& call) {
+    const bool publishes = call.operation == handlers::kPublish && !call.arguments.empty();
+    references.push_back({.group = call.group, .topic = publishes ? call.arguments[0] : ""});
+  };
+  for (const auto& [name, text] : texts) {
+    if (const auto trigger = handlers::parse_trigger(name);
+        with_triggers && trigger && !trigger->group.empty())
+      references.push_back({.group = trigger->group, .subscribes = true, .topic = trigger->topic});
+    handlers::Handler handler;
+    handlers::parse_handler(text, handler);
+    for (const auto& step : handler)
+      for (const handlers::Action& action : step) {
+        if (!action.is_work()) add(action);
+        if (action.undo) add(*action.undo);
+        if (!action.via.empty() && action.via != handlers::kOutbox)
+          references.push_back({.group = action.via});
+      }
+  }
+  return references;
+}
+
+std::string unused_connection_error(const core::Contract& contract,
+                                    const core::GroupContext& group) {
+  if (group.connections.size() > kMaxConnections) return check_connection_count(group);
+  for (const core::Connection& connection : group.connections) {
+    const auto calls_it = [&](const auto& reference) {
+      return reference.group == connection.group && !reference.subscribes;
+    };
+    if (connection.calls && std::ranges::none_of(contract.references, calls_it))
+      return "it is connected to `" + connection.group +
+             "`, but no handler uses that. Add a step that does, or remove the connection";
+    if (connection.offer.has_one_topic && connection.offer.topics.size() > 1)
+      return "`" + connection.group + "` is a single queue, but is used for both `" +
+             connection.offer.topics[0] + "` and `" + connection.offer.topics[1] +
+             "`. Use one queue for each, or a log";
+  }
+  return "";
+}
+
+class GuaranteeRules {
+ public:
+  GuaranteeRules(const core::GroupContext& group, std::string endpoint, Actions actions)
+      : group_(group),
+        name_("`" + group.name + "`"),
+        endpoint_(std::move(endpoint)),
+        actions_(std::move(actions)) {}
+
+  void add_to(core::Offer& offer) const {
+    if (endpoint_ == core::kStoreRequests) offer.guarantees.push_back(linearizable());
+    for (const auto& guarantee : {durable(), published()})
+      if (guarantee) offer.guarantees.push_back(*guarantee);
+    offer.guarantees.push_back(available());
+  }
+
+ private:
+  core::Guarantee verdict(Property property, bool holds, std::string reason) const {
+    return {
+        .endpoint = endpoint_, .property = property, .holds = holds, .reason = std::move(reason)};
+  }
+  // What the action's callee says about it.
+  std::optional<core::Guarantee> inherit(const PlannedCall& call, Property property) const {
+    if (!call.connection)
+      return verdict(property, property == Property::available,
+                     name_ + " keeps the data in the memory of each node");
+    const std::string_view endpoint =
+        call.function == Function::call ? call.endpoint : core::kStoreRequests;
+    for (const core::Guarantee& guarantee : group_.connections[*call.connection].offer.guarantees)
+      if (guarantee.endpoint == endpoint && guarantee.property == property)
+        return verdict(property, guarantee.holds, guarantee.reason);
+    return std::nullopt;
+  }
+  // It holds if it does for all the actions that count.
+  template <class Counts>
+  std::optional<core::Guarantee> weakest(Property property, const Counts& counts) const {
+    std::optional<core::Guarantee> result;
+    for (const PlannedAction* action : actions_) {
+      const auto inherited = counts(*action) ? inherit(action->call, property) : std::nullopt;
+      if (inherited && (!result || (result->holds && !inherited->holds))) result = inherited;
+    }
+    return result;
+  }
+
+  core::Guarantee linearizable() const {
+    Actions forwards = actions_;
+    std::erase_if(forwards, [](const PlannedAction* action) { return !action->call.forwards; });
+    for (const PlannedAction* action : forwards) {
+      if (action->cache)
+        return verdict(Property::linearizable, false,
+                       "`" + action->source.via + "` is a cache, which can serve an old value");
+      if (action->source.fallback)
+        return verdict(Property::linearizable, false, name_ + " falls back to a fixed value");
+      if (action->call.connection != forwards[0]->call.connection)
+        return verdict(Property::linearizable, false,
+                       name_ + " writes to several stores, and not atomically");
+    }
+    const auto inherited =
+        forwards.size() == 2 ? inherit(forwards[0]->call, Property::linearizable) : std::nullopt;
+    return inherited.value_or(verdict(Property::linearizable, false,
+                                      name_ + " does not simply forward reads and writes"));
+  }
+  std::optional<core::Guarantee> durable() const {
+    return weakest(Property::durable, [](const PlannedAction& action) {
+      const Function function = action.call.function;
+      return (action.call.forwards || (is_write(function) && function != Function::acquire)) &&
+             !action.source.fallback;
+    });
+  }
+  core::Guarantee available() const {
+    const auto is_needed = [](const PlannedAction& action) {
+      return !action.source.fallback && !action.uses_outbox();
+    };
+    const auto inherited = weakest(Property::available, is_needed);
+    if (inherited && !inherited->holds) return *inherited;
+    return verdict(Property::available, true, name_ + " and all that it needs have spare nodes");
+  }
+  std::optional<core::Guarantee> published() const {
+    std::optional<core::Guarantee> result =
+        weakest(Property::published, [](const PlannedAction&) { return true; });
+    bool has_written = false;
+    for (const PlannedAction* action : actions_) {
+      const Function function = action->call.function;
+      if (function == Function::send && has_written && (!result || result->holds))
+        result = verdict(
+            Property::published, action->uses_outbox(),
+            name_ + (action->uses_outbox() ? " publishes through an outbox"
+                                           : " can fail between the write and the message"));
+      has_written = has_written || action->call.forwards ||
+                    (core::is_store_function(function) && is_write(function));
+    }
+    return result;
+  }
+
+  const core::GroupContext& group_;
+  std::string name_, endpoint_;
+  Actions actions_;
+};
+
+// Those of the stores that both handlers forward to.
+core::Operations store_operations(const Plan& read, const Plan& write,
+                                  const core::GroupContext& group) {
+  std::optional<core::Operations> common;
+  for (const PlannedAction* action : calls_of({&read, &write})) {
+    if (!action->call.forwards) continue;
+    const auto& connection = action->call.connection;
+    common =
+        common.value_or(core::kStoreOperations) &
+        (connection ? group.connections[*connection].offer.operations : core::kStoreOperations);
+  }
+  return common.value_or(core::Operations{Function::get, Function::put});
+}
+
+}  // namespace
+
+core::Contract ServiceSettings::contract(const core::GroupContext& group) const {
+  Plans plans;
+  core::Contract result{.error = make_plans(on, group.connections, plans),
+                        .references = references_of(on, true)};
+  // What it subscribes to by default follows from the topics in use, and must not add to them.
+  const HandlerTexts defaults = default_handlers(on, group.connections);
+  for (auto& reference : references_of(defaults, false))
+    result.references.push_back(std::move(reference));
+  // `memory` is the node's own, unless it is connected to a group of that name.
+  if (std::ranges::count(group.connections, handlers::kMemory, &core::Connection::group) == 0)
+    std::erase_if(result.references, [](const core::Contract::Reference& reference) {
+      return reference.group == handlers::kMemory;
+    });
+  for (const auto& [name, text] : defaults) result.default_entries.emplace_back("on." + name, text);
+
+  for (const auto& [name, plan] : plans) {
+    if (plan->trigger.type != handlers::Trigger::Type::call) continue;
+    result.offer.operations.insert(Function::call);
+    result.offer.endpoints.push_back(name);
+    GuaranteeRules(group, name, calls_of({plan.get()})).add_to(result.offer);
+  }
+  const auto read = plans.find(handlers::kRead), write = plans.find(handlers::kWrite);
+  if (read != plans.end() && write != plans.end()) {
+    result.offer.operations =
+        result.offer.operations | store_operations(*read->second, *write->second, group);
+    GuaranteeRules(group, std::string(core::kStoreRequests),
+                   calls_of({read->second.get(), write->second.get()}))
+        .add_to(result.offer);
+  } else if (result.error.empty() && (read != plans.end() || write != plans.end())) {
+    result.error = "the handlers `read` and `write` serve get and put, so it needs both or neither";
+  }
+  offer_interchangeable_nodes(result.offer, group);
+  if (result.error.empty()) result.error = unused_connection_error(result, group);
+  return result;
+}
+
+}  // namespace serving

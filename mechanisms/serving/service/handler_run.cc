@@ -1,0 +1,147 @@
+#include "mechanisms/serving/service/handler_run.h"
+
+#include "mechanisms/interfaces/store/transaction.h"
+
+namespace serving {
+
+using handlers::Placeholder;
+
+namespace {
+
+// Short enough for a key: the node that began the operation, and its number there.
+std::string format_trace_id(std::uint64_t trace) {
+  constexpr int kNumberBits = 40;
+  return std::to_string(trace >> kNumberBits) + "." +
+         std::to_string(trace & ((1ull << kNumberBits) - 1));
+}
+
+bool may_have_happened(Status status) {
+  return status == Status::ok || status == Status::timed_out;
+}
+
+}  // namespace
+
+HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now,
+                       std::string holder)
+    : plan_(std::move(plan)), request_(std::move(request)), holder_(std::move(holder)) {
+  binding(Placeholder::id) = format_trace_id(request_.trace_id());
+  binding(Placeholder::key) = request_.key;
+  binding(Placeholder::value) = request_.value;
+  binding(Placeholder::user) = std::to_string(request_.user & 0xffffffff);
+  if (plan_->trigger.type == handlers::Trigger::Type::timer)
+    binding(Placeholder::tick) = std::to_string(now.time_since_epoch() / plan_->trigger.period);
+}
+
+const std::string& HandlerRun::fencing_token() const {
+  return bindings_[static_cast<std::size_t>(Placeholder::token)];
+}
+
+const std::vector<HandlerRun::Task>& HandlerRun::begin_next_step() {
+  tasks_.clear();
+  for (const PlannedAction& action : plan_->steps[next_step_]) {
+    if (!action.source.each) {
+      tasks_.push_back({.action = &action});
+      continue;
+    }
+    for (std::string& item : core::split_words(binding(Placeholder::result)))
+      tasks_.push_back({.action = &action, .item = std::move(item)});
+  }
+  ++next_step_;
+  if (tasks_.size() > kMaxItems) {
+    tasks_.clear();
+    stopped_ = make_reply(Status::failed,
+                          "a fan-out has more than " + std::to_string(kMaxItems) + " items");
+  }
+  waiting_ = tasks_.size();
+  return tasks_;
+}
+
+Request HandlerRun::request_for(const PlannedCall& call, const std::string& item) const {
+  if (call.forwards) return request_;
+  handlers::Bindings bindings = bindings_;
+  bindings[static_cast<std::size_t>(Placeholder::item)] = item;
+  Request request;
+  request.trace = request_.trace_id();
+  request.user = request_.user;
+  request.connection = request_.connection;
+  request.criticality = request_.criticality;
+  request.function = call.function;
+  request.endpoint = call.endpoint;
+  request.key = handlers::substitute(call.key, bindings);
+  if (call.function == Function::acquire) {
+    request.value = holder_;
+  } else if (call.function == Function::txn) {
+    for (const std::string& word : clients::parse_words(call.value))
+      request.value += (request.value.empty() ? "" : " ") +
+                       clients::quote_word(handlers::substitute(word, bindings));
+  } else if (call.function != Function::get && call.function != Function::del) {
+    request.value = handlers::substitute(call.value, bindings);
+  }
+  return request;
+}
+
+std::vector<const PlannedAction*> HandlerRun::next_outbox_actions() const {
+  std::vector<const PlannedAction*> actions;
+  if (next_step_ == plan_->steps.size()) return actions;
+  for (const PlannedAction& action : plan_->steps[next_step_])
+    if (action.uses_outbox()) actions.push_back(&action);
+  return actions;
+}
+
+void HandlerRun::on_reply(std::size_t task, Reply reply) {
+  tasks_[task].reply = std::move(reply);
+  if (--waiting_ == 0) end_step();
+}
+
+// What must be taken back or released later.
+void HandlerRun::note_effects(const Task& task) {
+  const PlannedAction& action = *task.action;
+  if (!may_have_happened(task.reply->status)) return;
+  may_have_written_ = may_have_written_ || (action.call.forwards && is_write(request_.function));
+  if (action.undo)
+    undo_.push_back({*action.undo->connection, request_for(*action.undo, task.item)});
+  if (action.call.function != Function::acquire) return;
+  releases_.push_back({*action.call.connection, request_for(action.call, task.item)});
+  releases_.back().request.function = Function::release;
+}
+
+void HandlerRun::end_step() {
+  for (const Task& task : tasks_) note_effects(task);
+  std::optional<std::string> result;
+  std::optional<Reply> unmet;
+  for (Task& task : tasks_) {
+    const PlannedAction& action = *task.action;
+    Reply& reply = *task.reply;
+    if (!is_answered(reply.status) && action.source.fallback) {
+      reply = {};
+      reply.value = handlers::substitute(*action.source.fallback, bindings_);
+    }
+    if (!is_answered(reply.status) && !stopped_) stopped_ = reply;
+    // Of several stores that get the same request, the last one decides.
+    if (action.call.forwards) unmet.reset();
+    if (reply.status == Status::mismatch) unmet = reply;
+    if (action.call.forwards) forwarded_ = reply;
+    if (action.source.is_work()) continue;
+    if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
+    else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;
+    else if (action.call.function == Function::get || !reply.value.empty()) result = reply.value;
+  }
+  if (result) binding(Placeholder::result) = std::move(*result);
+  if (!stopped_) stopped_ = std::move(unmet);
+}
+
+Reply HandlerRun::final_reply() const {
+  if (!stopped_ && forwarded_) return *forwarded_;
+  Reply reply = stopped_.value_or(Reply{});
+  if (!stopped_) reply.value = bindings_[static_cast<std::size_t>(Placeholder::result)];
+  // Any other failure would tell the caller that its write has not happened.
+  if (!is_answered(reply.status) && may_have_written_) reply.status = Status::timed_out;
+  return reply;
+}
+
+std::vector<HandlerRun::FollowUp> HandlerRun::compensations() const {
+  if (!stopped_) return {};
+  return {undo_.rbegin(), undo_.rend()};
+}
+
+}  // namespace serving

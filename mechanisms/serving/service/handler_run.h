@@ -1,0 +1,75 @@
+// One execution of a handler. It says which calls are due, takes their replies, and knows at the end
+// what to answer and what to undo. It sends nothing itself.
+//
+// A step ends when all its actions have. The handler ends after its last step, or after a step in
+// which an action failed or found that its condition does not hold.
+#pragma once
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "mechanisms/serving/messages.h"
+#include "mechanisms/serving/service/plan.h"
+
+namespace serving {
+
+class HandlerRun {
+ public:
+  // One action of the current step; with `each`, one for each item.
+  struct Task {
+    const PlannedAction* action = nullptr;
+    std::string item{};
+    std::optional<Reply> reply{};
+    friend bool operator==(const Task&, const Task&) = default;
+  };
+  // A request that is owed to a connection after the handler has ended.
+  struct FollowUp {
+    std::size_t connection = 0;
+    Request request;
+    friend bool operator==(const FollowUp&, const FollowUp&) = default;
+  };
+  static constexpr std::size_t kMaxItems = 10'000;
+
+  // `holder`: a name for this run in the locks that it takes.
+  HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now, std::string holder);
+
+  bool is_waiting() const { return waiting_ > 0; }
+  bool has_next_step() const { return !stopped_ && next_step_ < plan_->steps.size(); }
+  // Whether the current step or a later one has work to do.
+  bool needs_worker() const { return next_step_ <= plan_->working_steps; }
+  const std::vector<Task>& begin_next_step();
+  const Task& task(std::size_t index) const { return tasks_[index]; }
+  // Without an operation number, unless it is the forwarded request.
+  Request request_for(const PlannedCall& call, const std::string& item = "") const;
+  // The actions of the next step that publish through the outbox.
+  std::vector<const PlannedAction*> next_outbox_actions() const;
+  const std::string& fencing_token() const;
+  void on_reply(std::size_t task, Reply reply);
+
+  // Once it neither waits nor has a next step:
+  Reply final_reply() const;
+  std::vector<FollowUp> compensations() const;  // The latest first.
+  const std::vector<FollowUp>& lock_releases() const { return releases_; }
+  friend bool operator==(const HandlerRun&, const HandlerRun&) = default;
+
+ private:
+  std::string& binding(handlers::Placeholder placeholder) {
+    return bindings_[static_cast<std::size_t>(placeholder)];
+  }
+  void end_step();
+  void note_effects(const Task& task);
+
+  std::shared_ptr<const Plan> plan_;
+  Request request_;
+  std::string holder_;
+  handlers::Bindings bindings_;
+  std::size_t next_step_ = 0;
+  std::vector<Task> tasks_;
+  std::size_t waiting_ = 0;         // Tasks without a reply.
+  std::optional<Reply> stopped_;    // The reply that ended it early.
+  std::optional<Reply> forwarded_;  // The last reply to the request itself.
+  bool may_have_written_ = false;   // The forwarded request may have taken effect somewhere.
+  std::vector<FollowUp> undo_, releases_;
+};
+
+}  // namespace serving

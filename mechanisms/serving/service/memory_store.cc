@@ -1,0 +1,39 @@
+#include "mechanisms/serving/service/memory_store.h"
+
+#include "mechanisms/serving/operations.h"
+
+namespace serving {
+
+Reply MemoryStore::execute(Step& step, const Request& request) {
+  Reply reply;
+  if (request.function == Function::scan) {
+    for (auto at = values_.lower_bound(request.key);
+         at != values_.end() && at->first < request.value; ++at)
+      reply.items.emplace_back(at->first, at->second.first);
+    return reply;
+  }
+  const auto it = values_.find(request.key);
+  if (request.function == Function::get) {
+    if (it == values_.end()) reply.status = Status::absent;
+    else {
+      reply.value = it->second.first;
+      reply.version = it->second.second;
+    }
+    return reply;
+  }
+  WriteResult done = compute_writes(request, [this](const std::string& key) {
+    const auto found = values_.find(key);
+    return found == values_.end() ? nullptr : &found->second.first;
+  });
+  if (!done.writes.empty()) done.reply.version = ++versions_;
+  else if (it != values_.end() && request.function != Function::txn)
+    done.reply.version = it->second.second;
+  for (auto& [key, value] : done.writes) {
+    step.report_stored(key, value.value_or(""));
+    if (value) values_[key] = {std::move(*value), versions_};
+    else values_.erase(key);
+  }
+  return done.reply;
+}
+
+}  // namespace serving

@@ -1,0 +1,85 @@
+#include "mechanisms/serving/service/outbox.h"
+
+#include <algorithm>
+
+namespace serving {
+
+void Outbox::start(Step& step) {
+  for (const auto& [id, entry] : durable_.entries) {
+    if (entry.row.empty()) lane_of(entry).due.push_back(id);
+    else step.set_timer(OutboxTimer::in_doubt, id, kInDoubtFor);
+  }
+  if (!durable_.entries.empty())
+    step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
+}
+
+std::uint64_t Outbox::add(Step& step, OutboxEntry entry) {
+  entry.id = step.numbers->take();
+  step.persist(entry);
+  durable_.apply(entry);
+  if (entry.row.empty()) lane_of(entry).due.push_back(entry.id);
+  step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
+  return entry.id;
+}
+
+void Outbox::on_row_written(Step& step, std::uint64_t id, Status status) {
+  if (status == Status::ok) confirm(durable_.entries.at(id));
+  else if (status == Status::timed_out) step.set_timer(OutboxTimer::in_doubt, id, kInDoubtFor);
+  else remove(step, id);
+}
+
+void Outbox::confirm(OutboxEntry& entry) {
+  entry.row.clear();
+  lane_of(entry).due.push_back(entry.id);
+}
+
+void Outbox::remove(Step& step, std::uint64_t id) {
+  step.persist(RemoveOutboxEntry{id});
+  durable_.entries.erase(id);
+  step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
+}
+
+void Outbox::on_timer(core::Timer<OutboxTimer> timer) {
+  if (timer.kind == OutboxTimer::in_doubt)
+    return lane_of(durable_.entries.at(timer.key)).due.push_back(timer.key);
+  for (auto& [group, lane] : lanes_) lane.paused = false;
+}
+
+bool Outbox::send_due(Step& step, Upstreams& upstreams) {
+  bool has_sent = false;
+  for (auto& [group, lane] : lanes_) {
+    const auto connection =
+        std::ranges::find(upstreams.connections(), group, &core::Connection::group);
+    if (connection == upstreams.connections().end()) continue;
+    for (; !lane.paused && !lane.due.empty() && lane.open < kMaxOpenCalls; lane.due.pop_front()) {
+      const OutboxEntry& entry = durable_.entries.at(lane.due.front());
+      Request request = entry.request;
+      if (!entry.row.empty()) {
+        request.function = Function::get;
+        request.key = entry.row;
+      }
+      ++lane.open;
+      has_sent = true;
+      upstreams[static_cast<std::size_t>(connection - upstreams.connections().begin())].call(
+          step, kTagBit | entry.id, std::move(request), {});
+    }
+  }
+  return has_sent;
+}
+
+void Outbox::on_result(Step& step, const UpstreamClient::Result& result) {
+  OutboxEntry& entry = durable_.entries.at(result.tag & ~kTagBit);
+  Lane& lane = lane_of(entry);
+  --lane.open;
+  const Status status = result.reply.status;
+  if (!is_answered(status) && status != Status::unsupported) {
+    lane.due.push_back(entry.id);
+    if (!std::exchange(lane.paused, true)) step.set_timer(OutboxTimer::resend, kPause);
+  } else if (!entry.row.empty() && status == Status::ok) {
+    confirm(entry);
+  } else {
+    remove(step, entry.id);
+  }
+}
+
+}  // namespace serving

@@ -1,0 +1,219 @@
+#include "mechanisms/serving/service/plan.h"
+
+#include <algorithm>
+
+#include "mechanisms/interfaces/store/transaction.h"
+#include "mechanisms/serving/routing.h"
+
+namespace serving {
+namespace {
+
+using TriggerType = handlers::Trigger::Type;
+
+std::string in_ticks(std::string_view name) { return "`" + std::string(name) + "`"; }
+
+// Each method returns what is wrong, or an empty string.
+class Planner {
+ public:
+  Planner(std::span<const core::Connection> connections, Plan& plan)
+      : connections_(connections), plan_(plan) {}
+
+  std::string add_steps(const handlers::Handler& handler) {
+    if (std::string error = check_trigger(); !error.empty()) return error;
+    for (const handlers::ParallelActions& actions : handler) {
+      plan_.steps.emplace_back();
+      for (const handlers::Action& action : actions)
+        if (const std::string error = add_action(action); !error.empty())
+          return in_ticks(handlers::format_action(action)) + ": " + error;
+    }
+    return "";
+  }
+
+ private:
+  std::optional<std::size_t> find_connection(const std::string& group) const {
+    const auto found = std::ranges::find(connections_, group, &core::Connection::group);
+    return found == connections_.end() ? std::nullopt
+                                       : std::optional<std::size_t>(found - connections_.begin());
+  }
+  const core::Offer& offer_of(const PlannedCall& call) const {
+    return call.connection ? connections_[*call.connection].offer : memory_;
+  }
+
+  std::string check_trigger() const {
+    if (plan_.trigger.type != TriggerType::message) return "";
+    const auto source = find_connection(plan_.trigger.group);
+    if (source && connections_[*source].subscribes) return "";
+    return in_ticks(plan_.trigger.group) +
+           " is not a log, a queue or a topic broker with a line to this service";
+  }
+
+  std::string add_action(const handlers::Action& source) {
+    PlannedAction action{.source = source};
+    if (source.is_work()) {
+      plan_.working_steps = plan_.steps.size();
+    } else {
+      std::string error = plan_call(source, action.call);
+      if (error.empty() && source.undo) error = plan_undo(*source.undo, action.undo.emplace());
+      if (error.empty()) error = action.uses_outbox() ? check_outbox(action) : plan_cache(action);
+      if (error.empty() && source.fenced) error = check_fence(action);
+      if (!error.empty()) return error;
+    }
+    plan_.steps.back().push_back(std::move(action));
+    return "";
+  }
+
+  std::string plan_call(const handlers::Invocation& source, PlannedCall& call) const {
+    call.connection = find_connection(source.group);
+    if (call.connection ? !connections_[*call.connection].calls : source.group != handlers::kMemory)
+      return "it is not connected to a group " + in_ticks(source.group);
+    if (std::string error = choose_function(source, call); !error.empty()) return error;
+    std::span<const std::string> arguments(source.arguments);
+    if (call.function == Function::txn) return plan_transaction(arguments, call);
+    if (call.function == Function::send) {
+      if (arguments.empty() || !handlers::parse_trigger(source.group + "." + arguments[0]) ||
+          arguments[0].find('.') != std::string::npos)
+        return "`publish` needs the name of a topic, in letters and digits";
+      call.endpoint = arguments[0];
+      arguments = arguments.subspan(1);
+    }
+    const bool has_value = call.function != Function::get && call.function != Function::del &&
+                           call.function != Function::acquire;
+    if (arguments.size() > (call.forwards ? 0u : has_value ? 2u : 1u)) return "too many arguments";
+    if (call.function == Function::add) call.value = "1";
+    if (!arguments.empty()) call.key = arguments[0];
+    if (arguments.size() > 1) call.value = arguments[1];
+    return "";
+  }
+
+  std::string choose_function(const handlers::Invocation& source, PlannedCall& call) const {
+    const core::Offer& offer = offer_of(call);
+    const std::string& operation = source.operation;
+    if (offer.has_endpoint(operation)) {
+      call.function = Function::call;
+      call.endpoint = operation;
+      return "";
+    }
+    if (operation == handlers::kForward) {
+      call.forwards = true;
+      if (plan_.trigger.type == TriggerType::call || plan_.trigger.type == TriggerType::timer)
+        return "only the handlers `read` and `write`, and those of messages, have a get or put to "
+               "forward";
+      return offer.is_store() ? "" : in_ticks(source.group) + " has no get and put";
+    }
+    const auto find_function = [&] {
+      if (operation == handlers::kPublish) call.function = Function::send;
+      return operation == handlers::kPublish ||
+             (core::parse(operation, call.function) && kNamedOperations.contains(call.function));
+    };
+    if (find_function() && offer.operations.contains(call.function)) return "";
+    return in_ticks(source.group) + " has no " + in_ticks(operation) + "; it has " +
+           list_operations(offer);
+  }
+
+  static std::string list_operations(const core::Offer& offer) {
+    std::string list = (offer.operations & kNamedOperations).to_text();
+    const auto add = [&](std::string_view name) {
+      list.append(list.empty() ? "" : ", ").append(name);
+    };
+    if (offer.is_topic()) add(handlers::kPublish);
+    for (const std::string& endpoint : offer.endpoints) add(endpoint);
+    return list.empty() ? "nothing to call" : list;
+  }
+
+  static std::string plan_transaction(std::span<const std::string> arguments, PlannedCall& call) {
+    call.value.clear();
+    for (const std::string& argument : arguments)
+      call.value += (call.value.empty() ? "" : " ") + clients::quote_word(argument);
+    const auto accesses = clients::parse_accesses(call.value);
+    if (accesses.empty())
+      return "a transaction is a list of `get KEY`, `put KEY VALUE` and `expect KEY VALUE`";
+    call.key = accesses[0].key;
+    return "";
+  }
+
+  std::string plan_undo(const handlers::Invocation& source, PlannedCall& undo) const {
+    if (std::string error = plan_call(source, undo); !error.empty()) return error;
+    const bool changes = undo.connection && !undo.forwards && is_write(undo.function) &&
+                         undo.function != Function::acquire;
+    return changes ? "" : "`undo` takes a write, a call or a message to another group";
+  }
+
+  std::string plan_cache(PlannedAction& action) const {
+    const std::string& name = action.source.via;
+    if (name.empty()) return "";
+    action.cache = find_connection(name);
+    if (!action.cache || !connections_[*action.cache].offer.is_side_cache)
+      return in_ticks(name) +
+             " is not a connected cache that its callers fill; one with a store behind it is "
+             "called like that store";
+    const bool has_key = action.call.forwards || core::is_store_function(action.call.function);
+    return action.call.connection && has_key
+               ? ""
+               : "only the reads and writes of a store can go through a cache";
+  }
+
+  std::string check_outbox(const PlannedAction& action) const {
+    if (action.call.function != Function::send) return "only `publish` can go through the outbox";
+    const std::size_t steps = plan_.steps.size();
+    const PlannedAction* const write =
+        steps > 1 && plan_.steps[steps - 2].size() == 1 ? &plan_.steps[steps - 2][0] : nullptr;
+    const bool is_row =
+        write != nullptr && write->call.connection && !write->source.each &&
+        !write->source.fallback && !write->undo &&
+        (write->call.function == Function::put || write->call.function == Function::create) &&
+        write->call.key.find("{id}") != std::string::npos;
+    if (is_row && !action.source.each) return "";
+    return "the outbox ties one message to a new row, so the step before must be a single put with "
+           "{id} in its key";
+  }
+
+  std::string check_fence(const PlannedAction& action) const {
+    if (action.call.function != Function::put || !action.call.connection || action.cache)
+      return "only a put to a store can be fenced";
+    if (!offer_of(action.call).operations.contains(Function::cas))
+      return "fencing needs cas, which " + in_ticks(action.source.group) + " does not have";
+    for (std::size_t i = 0; i + 1 < plan_.steps.size(); ++i)
+      for (const PlannedAction& earlier : plan_.steps[i])
+        if (earlier.call.function == Function::acquire) return "";
+    return "a fenced put needs a token, so an earlier step must acquire a lock";
+  }
+
+  // Those that a handler calls by their own names.
+  static constexpr core::Operations kNamedOperations{
+      Function::get, Function::put,    Function::del, Function::append, Function::create,
+      Function::add, Function::insert, Function::txn, Function::acquire};
+
+  const core::Offer memory_{.operations = core::kStoreOperations};
+  std::span<const core::Connection> connections_;
+  Plan& plan_;
+};
+
+std::string add_plan(const std::string& name, const std::string& text,
+                     std::span<const core::Connection> connections, Plans& plans) {
+  const auto trigger = handlers::parse_trigger(name);
+  if (!trigger)
+    return "name an endpoint (`checkout`), a topic (`events.placed`) or a period (`every-5s`)";
+  handlers::Handler handler;
+  Plan plan{.trigger = *trigger};
+  std::string error = handlers::parse_handler(text, handler);
+  if (error.empty()) error = Planner(connections, plan).add_steps(handler);
+  if (error.empty()) plans[name] = std::make_shared<const Plan>(std::move(plan));
+  return error;
+}
+
+}  // namespace
+
+std::string make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
+                       Plans& plans) {
+  plans.clear();
+  HandlerTexts texts = default_handlers(given, connections);
+  texts.insert(given.begin(), given.end());
+  std::string first_error;
+  for (const auto& [name, text] : texts)
+    if (const std::string error = add_plan(name, text, connections, plans);
+        first_error.empty() && !error.empty())
+      first_error = "on " + in_ticks(name) + ": " + error;
+  return first_error;
+}
+
+}  // namespace serving

@@ -1,0 +1,57 @@
+// A service's handlers (interfaces/endpoint/handler.h), with their names looked up among its
+// connections and checked against what those offer.
+#pragma once
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "mechanisms/core/roster.h"
+#include "mechanisms/core/settings.h"
+#include "mechanisms/interfaces/endpoint/handler.h"
+
+namespace serving {
+
+using HandlerTexts = core::SettingTable<std::string>;
+
+struct PlannedCall {
+  std::optional<std::size_t> connection{};  // Empty: the node's own memory.
+  bool forwards = false;                    // The request itself is passed on, with its function.
+  core::Function function{};
+  std::string endpoint{};  // Or the topic.
+  std::string key = "{key}", value = "{value}";
+};
+
+struct PlannedAction {
+  handlers::Action source;
+  PlannedCall call{};  // Unless it is work.
+  std::optional<std::size_t> cache{};
+  std::optional<PlannedCall> undo{};
+  bool uses_outbox() const { return source.via == handlers::kOutbox; }
+};
+
+struct Plan {
+  handlers::Trigger trigger;
+  std::vector<std::vector<PlannedAction>> steps{};
+  std::size_t working_steps = 0;  // It needs a worker for this many steps from the beginning.
+};
+
+// By the handler's name. A request that is running keeps its plan if the handler is changed.
+using Plans = std::map<std::string, std::shared_ptr<const Plan>, std::less<>>;
+
+// The handlers that a service has without being told, so that a line drawn to it or from it works:
+//   - Each request goes to everything that it is connected to. Reads go through a side cache, and
+//     writes hold a lock and are then published. A given handler may replace one of these; one with
+//     a new name removes them all.
+//   - A message of a topic for which it has no handler is treated as such a write.
+HandlerTexts default_handlers(const HandlerTexts& given,
+                              std::span<const core::Connection> connections);
+
+// Plans the given and the default handlers. Returns what is wrong with the first that cannot be
+// planned, and leaves those out.
+std::string make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
+                       Plans& plans);
+
+}  // namespace serving

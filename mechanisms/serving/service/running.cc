@@ -1,0 +1,113 @@
+// Carries out the steps of a handler, and ends it.
+#include "mechanisms/serving/operations.h"
+#include "mechanisms/serving/service/service.h"
+
+namespace serving {
+
+// Until it has to wait, or has ended.
+void Service::advance(Step& step, Ticket ticket) {
+  HandlerRun& run = runs_.at(ticket).run;
+  while (!run.is_waiting()) {
+    if (!run.has_next_step()) return finish_handler(step, ticket);
+    const std::vector<HandlerRun::Task>& tasks = run.begin_next_step();
+    for (std::size_t i = 0; i < tasks.size(); ++i) begin_task(step, ticket, i, tasks[i]);
+  }
+  if (!settings_.hold_workers && !run.needs_worker()) queue_.release_worker(step, ticket);
+}
+
+void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
+                         const HandlerRun::Task& task) {
+  OpenRun& open = runs_.at(ticket);
+  const PlannedAction& action = *task.action;
+  if (action.source.is_work())
+    return step.set_timer(TimerKind::work, ticket * HandlerRun::kMaxItems + index,
+                          action.source.work_time());
+  if (action.uses_outbox())
+    return finish_task(step, ticket, index, {});  // The step before has put it there.
+  Request request = open.run.request_for(action.call, task.item);
+  // Stores recognize a repeated write by this number, so no two writes may share it.
+  if (!action.call.forwards) request.operation = new_operation(step);
+  if (!action.call.connection)
+    return finish_task(step, ticket, index, execute_in_memory(step, request));
+  if (!hold_messages(step, open, action.call))
+    return finish_task(step, ticket, index,
+                       make_reply(Status::overloaded, "the outbox of `" + group_ + "` is full"));
+  ActionCalls::Job job{.ticket = ticket,
+                       .task = index,
+                       .request = std::move(request),
+                       .connection = *action.call.connection,
+                       .cache = action.cache,
+                       .until = queue_.find(ticket)->until};
+  if (action.source.fenced) core::parse(open.run.fencing_token(), job.fencing_token.emplace());
+  calls_.begin(call_context(step), std::move(job));
+}
+
+// Saves the messages that depend on this write, before the write leaves the node. False: no room.
+bool Service::hold_messages(Step& step, OpenRun& open, const PlannedCall& write) {
+  const std::vector<const PlannedAction*> actions = open.run.next_outbox_actions();
+  if (!actions.empty() && outbox_.is_full()) return false;
+  const auto& connections = upstreams_.connections();
+  for (const PlannedAction* action : actions) {
+    Request message = open.run.request_for(action->call);
+    message.operation = new_operation(step);
+    open.held_messages.push_back(
+        outbox_.add(step, {.group = connections[*action->call.connection].group,
+                           .request = std::move(message),
+                           .store = connections[*write.connection].group,
+                           .row = open.run.request_for(write).key}));
+  }
+  return true;
+}
+
+void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply) {
+  OpenRun& open = runs_.at(ticket);
+  for (const std::uint64_t id : std::exchange(open.held_messages, {}))
+    outbox_.on_row_written(step, id, reply.status);
+  if (!is_answered(reply.status) && open.run.task(index).action->source.fallback)
+    step.count(kFallbacks);
+  open.run.on_reply(index, std::move(reply));
+}
+
+void Service::finish_handler(Step& step, Ticket ticket) {
+  const auto entry = runs_.extract(ticket);
+  const HandlerRun& run = entry.mapped().run;
+  for (HandlerRun::FollowUp& undo : run.compensations()) {
+    const std::string& group = upstreams_.connections()[undo.connection].group;
+    if (outbox_.is_full()) {
+      step.refuse("the outbox is full: an action at `" + group + "` is not undone");
+      continue;
+    }
+    step.count(kCompensations);
+    undo.request.operation = new_operation(step);
+    outbox_.add(step, {.group = group, .request = std::move(undo.request)});
+  }
+  for (const HandlerRun::FollowUp& release : run.lock_releases())
+    calls_.begin(call_context(step),
+                 {.request = release.request, .connection = release.connection});
+  const Reply reply = run.final_reply();
+  announce_changes(step, *queue_.find(ticket), reply);
+  queue_.answer(step, ticket, reply);
+}
+
+// Others may hold the old value, and the caller now has the new one.
+void Service::announce_changes(Step& step, const RequestQueue::OpenRequest& open,
+                               const Reply& reply) {
+  const Request& request = open.request;
+  if (to_outcome(reply.status) != core::Outcome::failed && !had_no_effect(request, reply))
+    for (const std::string& key : written_keys(request))
+      invalidations_.on_key_changed(step, key, reply.version,
+                                    is_answered(reply.status) ? open.from : core::kNobody);
+  if (core::is_store_function(request.function) && is_answered(reply.status) &&
+      open.from != core::kNobody)
+    invalidations_.add_reader(step, request.key, open.from);
+}
+
+Reply Service::execute_in_memory(Step& step, const Request& request) {
+  if (!settings_.idempotent || !is_write(request.function)) return memory_.execute(step, request);
+  if (const auto before = deduplicator_.begin_write(step, request)) return *before;
+  const Reply reply = memory_.execute(step, request);
+  deduplicator_.finish_write(step, request, reply);
+  return reply;
+}
+
+}  // namespace serving

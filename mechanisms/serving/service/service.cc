@@ -1,0 +1,214 @@
+// The node's inputs, and what starts a handler. running.cc takes it from there.
+#include "mechanisms/serving/service/service.h"
+
+#include <algorithm>
+
+#include "mechanisms/serving/operations.h"
+
+namespace serving {
+
+Service::Service(const core::Roster& roster, const Settings& settings, Durable durable)
+    : swim_(roster, std::move(durable.swim)),
+      id_(roster.self),
+      group_(roster.group),
+      settings_(settings),
+      queue_(settings.requests),
+      upstreams_(roster, {.has_cache_metrics = true, .flaws = settings.flaws}),
+      outbox_({std::move(durable.entries)}),
+      deduplicator_(settings.remember),
+      invalidations_(settings.track) {
+  make_plans(settings.on, roster.upstream, plans_);
+}
+
+void Service::start(Step& step) {
+  queue_.start(step);
+  upstreams_.start(step);
+  outbox_.start(step);
+  start_triggers(step);
+  drain_results(step);
+}
+
+void Service::on_settings(Step& step, const Settings& settings) {
+  if (settings.remember != settings_.remember) deduplicator_ = WriteDeduplicator(settings.remember);
+  if (settings.on != settings_.on) make_plans(settings.on, upstreams_.connections(), plans_);
+  settings_ = settings;
+  queue_.set(step, settings_.requests);
+  invalidations_.set(step, settings_.track);
+  upstreams_.set_flaws(step, settings_.flaws);
+  drain_results(step);
+}
+
+void Service::on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
+                                    std::string_view value) {
+  upstreams_.set(step, connection, setting, value);
+  drain_results(step);
+}
+
+std::uint64_t Service::new_operation(Step& step) const {
+  return static_cast<std::uint64_t>(id_) << 40 | step.numbers->take();
+}
+
+// --- Calls, messages and timers all wait in the same queue.
+
+// Periods count from the clock's zero, so that all nodes agree on {tick} as far as their clocks do.
+static void schedule_period(Step& step, core::Duration period) {
+  const core::Duration elapsed = (step.now.time_since_epoch() % period + period) % period;
+  step.set_timer(Service::TimerKind::period, static_cast<std::uint64_t>(period.count()),
+                 period - elapsed);
+}
+
+void Service::start_triggers(Step& step) {
+  for (const auto& [name, plan] : plans_) {
+    const handlers::Trigger& trigger = plan->trigger;
+    if (trigger.type == handlers::Trigger::Type::timer) schedule_period(step, trigger.period);
+    if (trigger.type != handlers::Trigger::Type::message) continue;
+    for (const core::NodeId library :
+         std::ranges::find(upstreams_.connections(), trigger.group, &core::Connection::group)
+             ->libraries)
+      step.send(library, interfaces::Subscribe{.topic = trigger.topic, .group = group_});
+  }
+}
+
+void Service::on_message(Step& step, core::NodeId from, const Request& m) {
+  queue_.on_request(step, from, m);
+  drain_results(step);  // It may have displaced a message from the queue.
+}
+
+void Service::on_message(Step& step, core::NodeId from, const interfaces::Delivery& m) {
+  for (const core::Connection& connection : upstreams_.connections()) {
+    if (std::ranges::count(connection.libraries, from) == 0) continue;
+    Request request;
+    request.id = request.operation = new_operation(step);
+    request.trace = m.trace;
+    request.function = Function::put;
+    request.endpoint = connection.group + "." + m.topic;
+    request.key = m.key;
+    request.value = m.value;
+    if (m.trace != 0) step.report_child_operation(m.trace, m.trace);  // The trace goes on here.
+    deliveries_[request.id] = {.library = from, .id = m.id};
+    queue_.on_request(step, core::kNobody, request);
+  }
+  drain_results(step);
+}
+
+void Service::start_periodic_handlers(Step& step, core::Duration period) {
+  schedule_period(step, period);
+  for (const auto& [name, plan] : plans_) {
+    if (plan->trigger.period != period) continue;
+    Request request;
+    request.id = request.operation = new_operation(step);
+    request.function = Function::call;
+    request.endpoint = request.key = name;
+    request.value = std::to_string(id_);
+    queue_.on_request(step, core::kNobody, request);
+  }
+}
+
+// A worker has done the service's own work.
+void Service::begin_handler(Step& step, Ticket ticket) {
+  if (queue_.try_answer_probe(step, ticket)) return;
+  const RequestQueue::OpenRequest& open = *queue_.find(ticket);
+  const Request& request = open.request;
+  if (step.rng->chance(settings_.errors))
+    return queue_.answer(step, ticket, make_reply(Status::failed));
+  const bool is_own = open.from == core::kNobody;
+  const bool is_named = is_own || request.function == Function::call;
+  const auto plan = plans_.find(is_named                     ? std::string_view(request.endpoint)
+                                : is_write(request.function) ? handlers::kWrite
+                                                             : handlers::kRead);
+  const bool exists =
+      plan != plans_.end() &&
+      (is_named ? is_own || plan->second->trigger.type == handlers::Trigger::Type::call
+                : core::kStoreOperations.contains(request.function));
+  if (!exists)
+    return queue_.answer(step, ticket, unsupported_reply("there is no handler for this request"));
+  if (request.function == Function::get) invalidations_.add_reader(step, request.key, open.from);
+  const std::string holder = std::to_string(id_) + "." + std::to_string(step.numbers->next()) +
+                             "." + std::to_string(ticket);
+  runs_.emplace(ticket, OpenRun{HandlerRun(plan->second, request, step.now, holder)});
+  advance(step, ticket);
+}
+
+void Service::on_own_reply(Step& step, const Reply& reply) {
+  const auto delivery = deliveries_.extract(reply.id);
+  if (!delivery) {
+    if (reply.status == Status::ok) step.count(kTimerRuns);
+    return;
+  }
+  if (is_answered(reply.status)) step.count(kMessagesProcessed);
+  step.send(
+      delivery.mapped().library,
+      interfaces::Acknowledge{.id = delivery.mapped().id, .processed = is_answered(reply.status)});
+}
+
+// Handles finished calls, which may start and finish others.
+void Service::drain_results(Step& step) {
+  do {
+    while (const auto result = upstreams_.take_result()) {
+      if ((result->tag & Outbox::kTagBit) != 0) {
+        outbox_.on_result(step, *result);
+      } else if (auto outcome = calls_.on_result(call_context(step), *result)) {
+        finish_task(step, outcome->ticket, outcome->task, std::move(outcome->reply));
+        advance(step, outcome->ticket);
+      }
+    }
+  } while (outbox_.send_due(step, upstreams_));
+  for (const Reply& reply : queue_.take_own_replies()) on_own_reply(step, reply);
+}
+
+// --- Timers, health and display state.
+
+void Service::on_timer(Step& step, core::Timer<QueueTimer> timer) {
+  switch (timer.kind) {
+    case QueueTimer::served:
+      begin_handler(step, timer.key);
+      break;
+    case QueueTimer::turn:
+      queue_.on_delay_elapsed(step, timer.key);
+      break;
+    case QueueTimer::measure:
+      report_metrics(step);
+      break;
+  }
+  drain_results(step);
+}
+
+void Service::on_timer(Step& step, core::Timer<TimerKind> timer) {
+  if (timer.kind == TimerKind::period) {
+    start_periodic_handlers(step, core::Duration(static_cast<core::Duration::rep>(timer.key)));
+  } else {
+    const Ticket ticket = timer.key / HandlerRun::kMaxItems;
+    finish_task(step, ticket, timer.key % HandlerRun::kMaxItems, {});
+    advance(step, ticket);
+  }
+  drain_results(step);
+}
+
+void Service::on_timer(Step& step, core::Timer<OutboxTimer> timer) {
+  outbox_.on_timer(timer);
+  drain_results(step);
+}
+
+void Service::on_timer(Step& step, UpstreamClient::Timer timer) {
+  upstreams_.on_timer(step, timer);
+  drain_results(step);
+}
+
+void Service::on_message(Step& step, core::NodeId from, const Probe& m) {
+  queue_.on_probe(step, from, m, upstreams_.reachable(step.now));
+  drain_results(step);
+}
+
+void Service::report_metrics(Step& step) {
+  queue_.report_metrics(step);
+  shown_ = {.busy = static_cast<std::uint32_t>(queue_.workers().busy_count()),
+            .queued = static_cast<std::uint32_t>(queue_.workers().waiting_count()),
+            .open = static_cast<std::uint32_t>(queue_.open_count()),
+            .work = queue_.worker_stats(),
+            .breakers = {},
+            .calls = {}};
+  queue_.add_limits_to_picture(shown_.calls.gates);
+  upstreams_.add_to_insides(step.now, shown_.breakers, shown_.calls);
+}
+
+}  // namespace serving

@@ -1,0 +1,156 @@
+// How an UpstreamClient learns which targets there are, and which of them are fit.
+#include <algorithm>
+
+#include "mechanisms/core/fingerprint.h"
+#include "mechanisms/core/text.h"
+#include "mechanisms/serving/upstream_client.h"
+#include "mechanisms/traffic/clients/clients.h"
+
+namespace serving {
+namespace {
+
+bool contains_node(const std::vector<core::NodeId>& nodes, core::NodeId node) {
+  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+}
+
+}  // namespace
+
+void UpstreamClient::request_table(Step& step) {
+  if (!targets_.empty()) step.send(targets_[step.rng->below(targets_.size())], AskTable{});
+}
+
+std::string UpstreamClient::run_admin_command(Step& step, std::string_view line,
+                                              const core::NodeNames& names,
+                                              std::span<UpstreamClient* const> upstreams) {
+  const auto words = core::split_words(line);
+  const bool weighing = words.size() == 3 && words[0] == "weigh";
+  if (!weighing &&
+      !(words.size() == 2 && (words[0] == "drain" || words[0] == "maint" || words[0] == "ready")))
+    return clients::format_expected_commands(kAdminCommands);
+  const core::NodeId target = names.find(words[1]);
+  std::string why = "`" + words[1] + "` is not an upstream of this node";
+  for (UpstreamClient* const upstream : upstreams)
+    if (std::find(upstream->targets_.begin(), upstream->targets_.end(), target) !=
+        upstream->targets_.end())
+      why = upstream->run_admin_command(step, words[0], target, weighing ? words[2] : "");
+  return why;
+}
+
+std::string UpstreamClient::run_admin_command(Step& step, std::string_view verb,
+                                              core::NodeId target, std::string_view text) {
+  double weight = 0;
+  balancing::AdminState state{};
+  if (core::parse(verb, state)) {
+    pool_.set_state(step.now, target, state);
+  } else {
+    if (!core::parse(text, weight) || !(weight >= 0.001 && weight <= 1000))
+      return "the weight must be a number from 0.001 to 1000";
+    pool_.set_weight(step.now, target, weight);
+  }
+  report_metrics(step);
+  return "";
+}
+
+void UpstreamClient::schedule_probes(Step& step) {
+  probes_.clear();
+  for (std::size_t i = 0; i < targets_.size(); ++i) {
+    const std::uint64_t key = make_id(targets_[i]);
+    step.cancel_timer(UpstreamTimer::probe, key);
+    // Stagger the checks.
+    if (settings_.health_checks)
+      step.set_timer(
+          UpstreamTimer::probe, key,
+          settings_.health.interval * static_cast<int>(i) / static_cast<int>(targets_.size()));
+  }
+}
+
+void UpstreamClient::probe(Step& step, core::NodeId target) {
+  if (!settings_.health_checks) return;
+  step.set_timer(UpstreamTimer::probe, make_id(target), settings_.health.interval);
+  if (pool_.state(target) == balancing::AdminState::maint) return;
+  const std::uint64_t id = next_id();
+  probes_[id] = target;
+  step.send(target, Probe{id});
+  step.set_timer(UpstreamTimer::silence, id, settings_.health.timeout);
+}
+
+void UpstreamClient::on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply) {
+  const auto it = probes_.find(reply.id);
+  if (it == probes_.end() || it->second != from) return;
+  probes_.erase(it);
+  step.cancel_timer(UpstreamTimer::silence, reply.id);
+  pool_.on_check(step.now, from, reply.healthy);
+  report_metrics(step);
+}
+
+void UpstreamClient::advance(Step& step) {
+  pool_.advance(step.now);
+  for (auto& [target, breaker] : breakers_) breaker.advance(step.now);
+  report_metrics(step);
+}
+
+bool UpstreamClient::reachable(core::Time now) {
+  // Let open breakers turn half open here. A node that is considered unhealthy gets no requests, so
+  // nothing else would notice that its upstreams have recovered.
+  for (auto& [target, breaker] : breakers_) breaker.advance(now);
+  pool_.advance(now);
+  return std::any_of(targets_.begin(), targets_.end(), [&](core::NodeId target) {
+    const auto* breaker = breaker_of(target);
+    return pool_.is_available(target) &&
+           (breaker == nullptr || breaker->state() != resilience::BreakerState::open);
+  });
+}
+
+core::NodeId UpstreamClient::library_of(std::string_view key) const {
+  // Not the hash by which a store places keys, or all keys of a shard would be on one of its nodes.
+  constexpr std::uint64_t kSeed = 0x5348415244;
+  return callee_.libraries[core::fingerprint(kSeed, key) % callee_.libraries.size()];
+}
+
+// --- Discovery. A registry answers its caller's first request with the list of instances. From
+// then on the caller balances over those, and asks again when the list expires. If no registry
+// answers, it keeps what it has.
+
+bool UpstreamClient::is_registry(core::NodeId node) const {
+  return contains_node(registries_, node);
+}
+
+void UpstreamClient::on_instances(Step& step, core::NodeId from, const Instances& instances) {
+  const auto& connected = registries_.empty() ? targets_ : registries_;
+  if (!contains_node(connected, from) || step.now < cached_until_) return;
+  for (const core::NodeId node : instances.healthy)
+    if (node == core::kNobody || contains_node(connected, node))
+      throw core::Malformed("invalid service instance");
+  if (registries_.empty()) listed_ = registries_ = std::exchange(targets_, {});
+  const std::size_t known = targets_.size();
+  for (const core::NodeId gone : listed_)
+    if (!contains_node(instances.healthy, gone))
+      pool_.set_state(step.now, gone, balancing::AdminState::maint);
+  for (const core::NodeId node : instances.healthy) {
+    if (!contains_node(targets_, node)) {
+      targets_.push_back(node);
+      pool_.join(step.now, {node});
+    } else if (!contains_node(listed_, node)) {
+      pool_.set_state(step.now, node, balancing::AdminState::ready);
+    }
+  }
+  listed_ = instances.healthy;
+  if (targets_.size() > known) {
+    configure_breakers();
+    schedule_probes(step);
+  }
+  cached_until_ = step.now + settings_.min_ttl;
+  const core::Duration ttl = std::clamp<core::Duration>(instances.ttl, std::chrono::milliseconds(1),
+                                                        std::chrono::hours(24));
+  step.set_timer(UpstreamTimer::lookup, make_id(0), std::max(ttl, settings_.min_ttl));
+}
+
+void UpstreamClient::query_registry(Step& step) {
+  if (registries_.empty()) return;
+  cached_until_ = core::Time::min();
+  step.send(registries_.front(), Lookup{});
+  std::rotate(registries_.begin(), registries_.begin() + 1, registries_.end());
+  step.set_timer(UpstreamTimer::lookup, make_id(0), settings_.timeout);
+}
+
+}  // namespace serving

@@ -1,0 +1,95 @@
+// What users request, how often, and what they keep.
+#pragma once
+#include <array>
+#include <string>
+
+#include "mechanisms/caching/paths/read_path.h"
+#include "mechanisms/serving/routing.h"
+#include "mechanisms/traffic/clients/clients.h"
+#include "mechanisms/traffic/workload/workload.h"
+
+namespace serving {
+
+// A client-side cache, as in a browser or app: fresh values are served without a request.
+struct LocalCacheSettings {
+  bool on = false;
+  caching::ReadSettings read = default_read_settings();
+  caching::CacheSettings keep;
+  FIELDS(LocalCacheSettings, on, read, keep)
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"on", "", "", "", "Users cache what they read, in one shared local cache."}};
+
+ private:
+  // Users are independent: none waits for another's fetch.
+  static caching::ReadSettings default_read_settings() {
+    caching::ReadSettings settings;
+    settings.lock = false;
+    return settings;
+  }
+};
+
+struct UsersSettings {
+  bool active = true;
+  double rate = 10;
+  std::uint32_t sessions = 10;
+  core::Duration think{};
+  core::Duration deadline = std::chrono::seconds(1);
+  std::uint32_t users = 100;
+  std::uint32_t connections = 100;
+  double critical_share = 0;
+  double sheddable = 0;
+  std::uint32_t value_bytes = 0;
+  workload::ArrivalSettings arrive;
+  workload::KeySettings keys;
+  workload::MixSettings mix;
+  core::SettingTable<double> request;
+  RoutingSettings routing;
+  LocalCacheSettings own;
+  FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
+         sheddable, value_bytes, arrive, keys, mix, request, routing, own)
+  static constexpr auto kDeclared = std::array{
+      clients::kActive,
+      core::Setting{"rate", "0", "1000000", "/s",
+                    "Open loop: requests per second, regardless of responses. 0: a closed loop of "
+                    "`sessions`."},
+      core::Setting{"sessions", "1", "100000", "sessions",
+                    "Closed loop: number of users, all starting at once."},
+      core::Setting{"think", "0", "1h", "", "Closed loop: think time between a user's requests."},
+      core::Setting{"deadline", "1ms", "1h", "",
+                    "How long a user waits for an answer before giving up."},
+      core::Setting{"users", "1", "1000000", "users",
+                    "Number of distinct users, for per-user limits and balancing."},
+      core::Setting{"connections", "1", "1000000", "connections",
+                    "Number of connections that carry the users' requests."},
+      core::Setting{"critical_share", "0", "1", "",
+                    "Share of requests with the highest criticality."},
+      core::Setting{"sheddable", "0", "1", "",
+                    "Share of requests that are shed first; the rest are critical."},
+      core::Setting{"request", "0", "1000000", "",
+                    "How often users send this request, relative to the others."},
+      clients::kValueBytes};
+  std::string conflict() const {
+    return critical_share + sheddable > 1 ? "critical_share and sheddable add up to more than 1"
+                                          : "";
+  }
+  double weight_of(const std::string& name) const {
+    return request.contains(name) ? request.at(name) : 1;
+  }
+  core::Contract contract(const core::GroupContext& group) const;
+  core::LoadModel load_model(std::size_t) const {
+    core::LoadModel model;
+    model.source = {.active = active,
+                    .peak_rate = arrive.peak_rate(rate),
+                    .sessions = sessions,
+                    .think = rate > 0 ? core::Duration{} : think,
+                    .read_share = mix.read_share(),
+                    .keys = keys.distribution()};
+    if (own.on) {
+      model.cache = own.keep.to_cache_model(own.read.ttl);
+      model.forwarding = core::LoadModel::Forwarding::misses;
+    }
+    return model;
+  }
+};
+
+}  // namespace serving

@@ -1,0 +1,267 @@
+// Well-known designs and combinations of mechanisms give what they are known for, or do the harm
+// that they are known for.
+#include <initializer_list>
+
+#include "mechanisms/caching/policies/cache.h"
+#include "tests/labs/systems/system_run.h"
+
+namespace systems {
+namespace {
+
+// The system of a template or a lab.
+world::System design(const std::string& name, const std::vector<std::string>& settings = {}) {
+  world::System system = catalog::load_lab(name).system;
+  guide::apply_settings(system, settings);
+  return system;
+}
+
+void apply_all(SystemRun& run, std::initializer_list<const char*> commands) {
+  for (const char* command : commands) run.apply(command);
+}
+
+// Runs on, and returns a percentile of the users' latency meanwhile.
+double latency_ms(SystemRun& run, core::Duration time, double part) {
+  run.stats.begin_step();
+  run.run_for(time);
+  return run.stats.percentile("user_latency_ms", part);
+}
+
+std::string design_users(const std::string& callee) {
+  return group("users", "users", 1,
+               "to = [\"" + callee + "\"]\nsettings = { rate = 100, keys.count = 100 }");
+}
+
+TEST(Designs, TheTemplatesAreHealthy) {
+  for (const char* name : {"replicated-partitions", "cached-service", "url-shortener", "news-feed"})
+    EXPECT_TRUE(SystemRun(design(name)).is_healthy()) << name;
+}
+
+// --- Partitioning with replication.
+
+TEST(ReplicatedPartitions, OnRaftSurviveACrashAndStayLinearizable) {
+  SystemRun run(design("replicated-partitions"));
+  run.run_for(2s);
+  run.apply("crash " + run.nodes_of("stores")[0]);
+  EXPECT_TRUE(run.is_healthy());
+  EXPECT_TRUE(run.is_linearizable());
+}
+
+TEST(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixteenFailsOver) {
+  SystemRun run(design_users("db") + group("db", "replica", 3, "shards = 16"));
+  ASSERT_TRUE(run.is_healthy(1s));
+  run.apply("crash " + run.nodes_of("db")[0]);
+  EXPECT_LT(run.measure(3s).total().failed_share(), 0.15);
+  EXPECT_TRUE(run.is_healthy(2s));
+  EXPECT_EQ(run.stats.counter_total("failover_total"), 1);
+}
+
+// --- Caches with a breaker and a rate limit.
+
+TEST(CachedService, ServesReadsWithoutItsStoreAndStopsCallingItForWrites) {
+  SystemRun run(design("cached-service", {"users.keys.count=60", "users.keys.skew=0"}));
+  for (const char* phase : {"set users.mix.reads=0", "set users.mix.reads=1"}) {
+    run.apply(phase);
+    run.run_for(5s);
+  }
+  run.apply("crash db");
+  EXPECT_TRUE(run.serves());
+  EXPECT_GT(run.metric("users", "user_cache_hits_total"), 100);
+  EXPECT_GT(run.metric("cdn", "cache_hits_total"), 100);
+  EXPECT_GT(run.metric("redis", "cache_hits_total"), 100);
+  run.apply("set users.mix.reads=0");
+  run.run_for(3s);
+  EXPECT_EQ(run.metric("app", "breaker_state"), 2 + 2) << "both are open";
+}
+
+TEST(CachedService, AdmitsItsBurstAndThenItsRate) {
+  SystemRun run(design("cached-service", {"users.mix.reads=0", "users.rate=3000"}));
+  run.apply("crash db");
+  run.run_for(2s);
+  EXPECT_NEAR(run.metric("app", "requests_total"), 2000 + 2 * 1000, 200);
+}
+
+// --- Patterns.
+
+// The share of requests that fail in the seconds after a service and the primary have crashed.
+double failures_after_crashes(std::size_t copies) {
+  SystemRun run(design_users("front") + group("front", "proxy", 1, "to = [\"app\"]") +
+                group("app", "service", copies, "to = [\"db\"]") + group("db", "replica", copies) +
+                "[[connection]]\nfrom = \"front\"\nto = \"app\"\n"
+                "settings = { breakers = \"each\", breaker.open_for = \"1s\" }\n");
+  EXPECT_TRUE(run.is_healthy(1s));
+  run.apply("crash " + run.nodes_of("app")[0] + " " + run.nodes_of("db")[0]);
+  run.run_for(8s);
+  return run.measure(3s).total().failed_share();
+}
+
+TEST(Patterns, ReplicationBalancingAndBreakersOutliveACrashInEachTier) {
+  EXPECT_LT(failures_after_crashes(3), 0.001);
+  EXPECT_EQ(failures_after_crashes(1), 1);
+}
+
+TEST(Patterns, ConsensusOnALogStaysLinearizableAndStopsWithoutAQuorum) {
+  SystemRun run(design_users("db") + group("db", "raft", 3));
+  run.run_for(2s);
+  run.apply("crash leader");
+  EXPECT_TRUE(run.is_healthy(1s));
+  run.apply("crash leader");
+  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  run.apply("restart db");
+  EXPECT_TRUE(run.is_healthy(1s));
+  EXPECT_TRUE(run.is_linearizable());
+}
+
+// The requests that are served in two seconds, if each node of the store can do 100 a second.
+double served_by_shards(std::size_t shards, const std::string& app) {
+  SystemRun run(group("users", "users", 1,
+                      "to = [\"app\"]\nsettings = { rate = 0, sessions = 24, keys.count = 1000, "
+                      "deadline = \"5s\" }") +
+                app + group("db", "shard", shards, "settings = { workers = 1, time = \"10ms\" }"));
+  run.run_for(2s);
+  return static_cast<double>(run.measure(2s).total().served);
+}
+
+std::string app_that_saves(const std::string& lock) {
+  return group("app", "service", 1, "on.save = [\"locks.acquire " + lock + "\", \"db.put\"]") +
+         group("locks", "coordination", 1);
+}
+
+TEST(Patterns, PartitionsAndACacheEachMultiplyThroughput) {
+  const auto app = [](const std::string& read) {
+    return group("app", "service", 1, "on.view = [\"" + read + "\"]");
+  };
+  const double one = served_by_shards(1, app("db.get"));
+  EXPECT_GT(served_by_shards(4, app("db.get")), 2 * one);
+
+  SystemRun cached(design("url-shortener", {"users.keys.count=20", "users.request.shorten=5"}));
+  cached.run_for(10s);
+  EXPECT_GT(cached.metric("shortener", "service_cache_hits_total"),
+            2 * cached.metric("shortener", "service_cache_misses_total"));
+}
+
+TEST(Compositions, AStreamWithSnapshotsReplaysOnlyWhatCameAfterTheLast) {
+  const auto replayed = [](const std::string& interval) {
+    SystemRun run(design("the-checkpoint", {"job.checkpoint_every=" + interval}));
+    run.run_for(5s);
+    run.apply("crash " + run.nodes_of("workers")[0]);
+    run.run_for(3s);
+    EXPECT_EQ(run.stats.violation(), "");
+    return run.stats.counter_total("stream_replayed_events_total");
+  };
+  const double with_snapshots = replayed("500ms");
+  EXPECT_GT(with_snapshots, 0);
+  EXPECT_GT(replayed("0s"), 3 * with_snapshots);
+}
+
+// The quiet tenant's errors beside one that floods the API with cheap and expensive requests.
+double quiet_tenants_errors(const std::string& limit, const std::string& bulkhead) {
+  SystemRun run(design("noisy-tenant",
+                       {"noisy.rate=800", "noisy.request.export=1", "edge.rate_limit=" + limit,
+                        "api.to.reports.use_bulkhead=" + bulkhead}));
+  run.run_for(5s);
+  return run.metric("quiet", "user_errors_total");
+}
+
+TEST(Compositions, AQuietTenantNeedsBothARateLimitAndABulkhead) {
+  EXPECT_EQ(quiet_tenants_errors("on", "on"), 0);
+  EXPECT_GT(quiet_tenants_errors("on", "off"), 50);
+  EXPECT_GT(quiet_tenants_errors("off", "on"), 50);
+}
+
+// --- Combinations that backfire. The lab `three-bad-combinations` shows a lock around events.
+
+TEST(Compositions, UnderAGlobalLockMorePartitionsAddNoThroughput) {
+  EXPECT_LT(served_by_shards(4, app_that_saves("all")),
+            1.2 * served_by_shards(1, app_that_saves("all")));
+  EXPECT_GT(served_by_shards(4, app_that_saves("{key}")),
+            2 * served_by_shards(1, app_that_saves("{key}")));
+}
+
+TEST(Compositions, SynchronousWritesToManyPartitionsMakeRareDelaysCommon) {
+  const auto p80 = [](const std::string& setting) {
+    SystemRun run(design("three-bad-combinations",
+                         {"users.active=on", "users.rate=20", "users.request.import=1",
+                          "users.request.save=0", setting}));
+    run.apply("delay partitions <-> partitions 99.5%*exponential(1ms)+0.5%*pareto(200ms,10)");
+    return latency_ms(run, 20s, 0.8);
+  };
+  EXPECT_GT(p80("partitions.w=3"), 100);
+  EXPECT_LT(p80("partitions.w=2"), 50);
+  EXPECT_LT(p80("app.on.import=partitions.put"), 50);
+}
+
+// --- URL shortener.
+
+// Plays the users' requests on the cache that `cache-sim` uses.
+class ReferenceCache : public record::Listener {
+ public:
+  explicit ReferenceCache(std::uint64_t entries) : cache({.entries = entries}) {}
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView body) override {
+    if (event.kind != record::EventKind::invoke) return;
+    const auto request = core::decode<core::Invocation>(body);
+    if (request.value.starts_with("shorten")) {
+      cache.erase(request.key);
+    } else if (cache.get(request.key, core::Time{}) == nullptr) {
+      cache.put(request.key, 0, 1, caching::kNever, core::Time{});
+    }
+  }
+  caching::Cache<std::string, int> cache;
+};
+
+TEST(UrlShortener, ItsHitRateIsWithinTwoPointsOfTheCacheSimulators) {
+  ReferenceCache reference(2 * 30);
+  SystemRun run(design("url-shortener", {"users.request.resolve=0", "users.keys.skew=0"}));
+  run.run_for(8s);  // Writes every link.
+  run.world.add_listener(&reference);
+  apply_all(run, {"set users.request.resolve=99", "set users.keys.skew=1"});
+  EXPECT_TRUE(run.serves(15s));
+  const double hits = run.metric("shortener", "service_cache_hits_total");
+  const double misses = run.metric("shortener", "service_cache_misses_total");
+  EXPECT_GT(hits, misses);
+  EXPECT_NEAR(100 * hits / (hits + misses), reference.cache.counts().hit_rate_percent(), 2);
+}
+
+// --- News feed.
+
+// Lets nearly everybody follow `star`, and each of the other authors gain a few followers.
+void build_followers(SystemRun& run) {
+  apply_all(run, {"set users.request.feed=0", "set users.request.post=0", "set users.keys.skew=0",
+                  "set users.keys.hot=star", "set users.keys.hot_share=0.3"});
+  apply_all(run, {"set users.users=400", "set users.keys.count=500"});
+  run.run_for(40s);
+  run.apply("set users.active=off");
+  run.run_for(1s);
+}
+
+// The time until the workers have dealt with a post.
+core::Duration fan_out_lag(SystemRun& run, const std::string& author) {
+  const double before = run.metric("workers", "service_messages_total");
+  const core::Time posted = run.world.now();
+  run.apply("send users call post " + author);
+  while (run.metric("workers", "service_messages_total") == before && run.world.now() < posted + 2s)
+    run.run_for(5ms);
+  return run.world.now() - posted;
+}
+
+double median_feed_ms(SystemRun& run) {
+  apply_all(run, {"set users.request.feed=1", "set users.request.follow=0", "set users.active=on"});
+  return latency_ms(run, 3s, 0.5);
+}
+
+TEST(NewsFeed, FanOutOnWriteDelaysACelebritysPostAndFanOutOnReadSlowsTheReads) {
+  SystemRun on_write(design("news-feed"));
+  SystemRun on_read(
+      design("news-feed", {"api.on.feed=db.get following:{user}; db.get latest:{item} each",
+                           "workers.on.posts.posted=db.get latest:{key}"}));
+  build_followers(on_write);
+  build_followers(on_read);
+  const core::Duration celebrity = fan_out_lag(on_write, "star");
+  EXPECT_LT(celebrity, 2s);
+  EXPECT_GT(celebrity, 3 * fan_out_lag(on_write, "k007"));
+  EXPECT_GT(celebrity, 3 * fan_out_lag(on_read, "star"));
+  EXPECT_GT(median_feed_ms(on_read), 2 * median_feed_ms(on_write));
+}
+
+}  // namespace
+}  // namespace systems

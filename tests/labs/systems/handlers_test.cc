@@ -1,0 +1,201 @@
+// Services, their handlers and their connections.
+#include "tests/labs/systems/system_run.h"
+
+namespace systems {
+namespace {
+
+std::string users_of(const std::string& callee, const std::string& settings = "rate = 100") {
+  return group("users", "users", 1, "to = [\"" + callee + "\"]\nsettings = { " + settings + " }");
+}
+std::string service_with(const std::string& name, const std::string& lines) {
+  return group(name, "service", 1, lines);
+}
+
+testing::AssertionResult is_refused(const std::string& text,
+                                    const std::vector<std::string>& mentions) {
+  const std::string why = refusal(text);
+  for (const std::string& mention : mentions)
+    if (why.find(mention) == why.npos)
+      return testing::AssertionFailure() << "`" << mention << "` is not in: " << why;
+  return testing::AssertionSuccess();
+}
+
+// What one request, sent by hand, returns.
+std::string result_of(SystemRun& run, const std::string& request) {
+  run.stats.begin_step();
+  run.apply("send users " + request);
+  run.run_for(500ms);
+  return run.stats.last_value_read();
+}
+
+TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
+  for (const char* broken : {"inventory", "payment", "db"}) {
+    SystemRun run(
+        users_of("orders") + service_with("orders", R"(to = ["inventory", "payment", "db"])") +
+        service_with("inventory", "") + service_with("payment", "") + group("db", "raft", 3));
+    ASSERT_TRUE(run.is_healthy(1s));
+    run.apply(std::string("crash ") + broken);
+    const requests::RequestHealth health = run.measure(3s);
+    EXPECT_EQ(health.total().served, 0u) << broken;
+    EXPECT_TRUE(
+        health.diagnosis(0.5).starts_with("100 % of requests fail: `" + std::string(broken) + "`"))
+        << health.diagnosis(0.5);
+  }
+}
+
+TEST(Handlers, ActionsOfAStepRunInParallelAndStepsInOrder) {
+  const auto median = [](const std::string& steps) {
+    SystemRun run(users_of("front", "rate = 20") + service_with("front", "on.go = " + steps) +
+                  service_with("a", R"(on.x = ["work 100ms"])") +
+                  service_with("b", R"(on.x = ["work 100ms"])"));
+    run.run_for(3s);
+    return run.stats.percentile("user_latency_ms", 0.5);
+  };
+  EXPECT_NEAR(median(R"(["a.x & b.x"])"), 107, 5);
+  EXPECT_NEAR(median(R"(["a.x", "b.x"])"), 209, 5);
+}
+
+TEST(Handlers, WorkKeepsAWorkerBusyAndWaitingDoesNot) {
+  const auto served = [](const std::string& steps) {
+    SystemRun run(users_of("front") +
+                  service_with("front", "settings = { workers = 1 }\non.go = " + steps) +
+                  service_with("back", "settings = { workers = 50 }\non.x = [\"work 50ms\"]"));
+    return run.measure(4s).total().served;
+  };
+  EXPECT_GT(served(R"(["back.x"])"), 350u);
+  EXPECT_LT(served(R"(["back.x", "work 1ms"])"), 80u);
+}
+
+TEST(Handlers, TwoWritesOfOneRequestToOneStoreBothHappen) {
+  SystemRun run(users_of("app", "active = false") + group("db", "quorum-store", 3) +
+                service_with("app", R"(
+      on.write-both = ["db.put a {value}", "db.put b {value}"]
+      on.read-b = ["db.get b"])"));
+  run.run_for(2s);
+  result_of(run, "call write-both k 7");
+  EXPECT_EQ(result_of(run, "call read-b"), "7");
+}
+
+TEST(Handlers, AFanOutWritesForEachItemAndGathersTheResults) {
+  SystemRun run(users_of("feed", "active = false") + group("db", "raft", 3) +
+                service_with("feed", R"(
+      on.follow = ["db.insert followers:{key} {value}"]
+      on.post = ["db.get followers:{key}", "db.put inbox:{item} {item}-{value} each"]
+      on.inboxes = ["db.get followers:{key}", "db.get inbox:{item} each"])"));
+  run.run_for(2s);
+  for (const char* request :
+       {"call post ann lost", "call follow ann bo", "call follow ann cy", "call post ann hi"})
+    result_of(run, request);
+  EXPECT_EQ(result_of(run, "call inboxes ann"), "bo-hi cy-hi");
+}
+
+TEST(Handlers, ATransactionWritesAllItsKeysOrNone) {
+  SystemRun run(users_of("app", "active = false") + group("db", "raft", 3) + service_with("app", R"(
+      on.claim = ['db.txn expect owner "" put owner {value} put note {value}']
+      on.note = ["db.get note"])"));
+  run.run_for(2s);
+  result_of(run, "call claim k first");
+  result_of(run, "call claim k second");
+  EXPECT_EQ(result_of(run, "call note"), "first");
+}
+
+TEST(Handlers, ACompensationSurvivesTheCrashOfTheServiceThatOwesIt) {
+  SystemRun run(
+      users_of("app", "active = false") + service_with("db", "") +
+      service_with(
+          "payment",
+          "settings = { errors = 1, time = \"50ms\", shape = \"constant\" }\non.charge = []") +
+      service_with("app", R"(
+      on.buy = ["db.put held yes undo db.put held no", "payment.charge"]
+      on.held = ["db.get held"])"));
+  run.apply("send users call buy");
+  run.run_for(30ms);
+  run.apply("partition db | app");
+  run.run_for(500ms);
+  EXPECT_EQ(run.metric("app", "outbox_length"), 1);
+  for (const char* command : {"crash app", "heal", "restart app"}) run.apply(command);
+  run.run_for(1s);
+  EXPECT_EQ(result_of(run, "call held"), "no");
+  EXPECT_EQ(run.metric("app", "outbox_length"), 0);
+}
+
+TEST(Handlers, AHandlerAndAConnectionCanBeChangedWhileTheyRun) {
+  SystemRun run(users_of("front") + service_with("front", R"(on.go = ["back.x"])") +
+                service_with("back", R"(on.x = ["work 20ms"])"));
+  ASSERT_TRUE(run.is_healthy(1s));
+  run.apply("set front.to.back.timeout=5ms");
+  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  run.apply("set front.on.go=\"back.x or nothing\"");
+  EXPECT_TRUE(run.serves(1s));
+  EXPECT_THROW(run.apply("set front.on.go=back.y"), world::BadCommand);
+  run.apply("crash front");
+  run.apply("restart front");
+  EXPECT_TRUE(run.is_healthy(1s));
+  EXPECT_GT(run.metric("front", "service_fallbacks_total"), 100);
+}
+
+TEST(Handlers, AProxyRoutesByEndpointAndUsersMixThem) {
+  SystemRun run(users_of("gateway", "rate = 400, request.browse = 3") +
+                group("gateway", "proxy", 1, R"(to = ["catalog", "orders"])") +
+                service_with("catalog", "on.browse = []") +
+                service_with("orders", "on.checkout = []"));
+  ASSERT_TRUE(run.is_healthy());
+  EXPECT_NEAR(run.metric("catalog", "requests_total") / run.metric("orders", "requests_total"), 3,
+              0.4);
+  run.apply("crash orders");
+  const auto endpoints = run.measure(3s).endpoints();
+  EXPECT_EQ(endpoints.at("browse").failed, 0u);
+  EXPECT_EQ(endpoints.at("checkout").served, 0u);
+}
+
+TEST(Connections, WhatWouldBeIgnoredOrCouldNotWorkIsRefused) {
+  const std::string db = group("db", "dynamo", 3),
+                    two = service_with("a", "") + service_with("b", "");
+  EXPECT_TRUE(is_refused(db + service_with("app", R"(on.x = ["db.add n"])"),
+                         {"`db` has no `add`", "get, put, delete"}));
+  EXPECT_TRUE(is_refused(db + service_with("app", "to = [\"db\"]\non.x = []"),
+                         {"`db`", "no handler uses"}));
+  EXPECT_TRUE(is_refused(service_with("app", R"(on.x = ["bank.pay"])"), {"`bank`"}));
+  EXPECT_TRUE(is_refused(two + group("p", "proxy", 1, R"(to = ["a", "b"])"),
+                         {"both `a` and `b`", "one_pool"}));
+  EXPECT_TRUE(is_refused(two + group("c", "cache", 1, R"(to = ["a", "b"])"), {"one group"}));
+  EXPECT_TRUE(is_refused(db + users_of("db", "mix.cas = 0.5"), {"cas", "get, put, delete"}));
+  EXPECT_TRUE(
+      is_refused(users_of("app", "request.chekout = 2") + service_with("app", "on.checkout = []"),
+                 {"did you mean `checkout`"}));
+  EXPECT_TRUE(is_refused(users_of("a") + two + group("log", "queue", 1, R"(to = ["users"])"),
+                         {"only a service"}));
+  EXPECT_TRUE(is_refused(group("g", "gossip", 3) + users_of("g"), {"none of what it uses"}));
+  EXPECT_TRUE(is_refused(service_with("app", "shards = 2"), {"shards"}));
+  EXPECT_TRUE(is_refused(
+      db + users_of("db") +
+          "[[connection]]\nfrom = \"users\"\nto = \"db\"\nsettings = { route = \"table\" }",
+      {"to.db.route"}));
+  EXPECT_TRUE(
+      is_refused(db + group("q", "queue", 1) +
+                     service_with("app", R"(on.x = ["db.put k", "q.publish t via outbox"])"),
+                 {"{id}"}));
+}
+
+TEST(Connections, AMistakeIsReportedWhereItIsAndNotAtTheCallers) {
+  EXPECT_TRUE(is_refused(users_of("front") + service_with("front", R"(on.go = ["back.x"])") +
+                             service_with("back", R"(on.x = ["work"])"),
+                         {"`back`: on `x`"}));
+}
+
+TEST(Connections, ABoxBringsItsCompanionUnlessTheSystemHasOne) {
+  const std::string store = users_of("db") + group("db", "shard", 3);
+  EXPECT_EQ(parse(store).groups.back().owner, "db");
+  EXPECT_EQ(parse(store + group("driver", "placement", 1, R"(to = ["db"])")).groups.size(), 3u);
+  EXPECT_EQ(parse(group("db", "replica", 3)).groups.size(), 1u) << "nobody calls it";
+}
+
+TEST(Handlers, AGroupCalledMemoryIsNotMistakenForANodesOwn) {
+  EXPECT_TRUE(SystemRun(group("users", "users", 1, R"(to = ["front"])") +
+                        group("front", "service", 1, R"(to = ["memory", "back"])") +
+                        group("memory", "cache", 1) + group("back", "service", 1))
+                  .is_healthy());
+}
+
+}  // namespace
+}  // namespace systems

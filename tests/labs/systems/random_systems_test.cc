@@ -1,0 +1,104 @@
+// Systems that nobody has prepared: boxes and lines drawn at random, with default settings.
+#include "labs/analysis/fuzz/system_target.h"
+#include "labs/engine/catalog/kinds.h"
+#include "tests/labs/systems/system_run.h"
+
+namespace systems {
+namespace {
+
+// Draws a tree of boxes below the users, by what the descriptors say that they provide.
+class RandomSystem {
+ public:
+  explicit RandomSystem(std::uint64_t seed) : rng_(seed) {
+    const std::string first = add_callee(3);
+    text =
+        group("users", "users", 1,
+              "to = [" + first + "]\nsettings = { rate = 30, keys.count = 4, mix.reads = 0.6 }") +
+        text;
+  }
+  std::string text;
+
+ private:
+  // Each returns the new group's name, in quotes.
+  std::string add(const std::string& kind, std::size_t count, const std::string& more) {
+    const std::string name = kind + "-" + std::to_string(++groups_);
+    text += group(name, kind, count, more);
+    return '"' + name + '"';
+  }
+  std::string add_provider(core::Interface interface, const std::string& more = "") {
+    std::vector<const world::Kind*> providers;
+    for (const world::Kind* kind : catalog::kinds())
+      if (kind->descriptor.provides.contains(interface) && !kind->calls_interfaces())
+        providers.push_back(kind);
+    const world::Kind& kind = *providers[rng_.below(providers.size())];
+    const bool is_sharded =
+        interface == core::Interface::store && kind.library != nullptr && rng_.chance(0.15);
+    return add(kind.name, kind.descriptor.nodes, is_sharded ? "shards = 2" : more);
+  }
+  std::string add_callee(int depth) {
+    const std::uint64_t choice = depth == 0 ? 0 : rng_.below(6);
+    if (choice == 0) return add_provider(core::Interface::store);
+    std::string to = add_callee(depth - 1);
+    const std::size_t count = 1 + rng_.below(3);
+    if (choice <= 2) return add(choice == 1 ? "proxy" : "cache", count, "to = [" + to + "]");
+    if (rng_.chance(0.3)) to += ", " + add("cache", 1 + rng_.below(3), "");
+    if (rng_.chance(0.2)) to += ", " + add_callee(0);
+    if (rng_.chance(0.3))
+      to += ", " + add_provider(core::Interface::topic,
+                                "to = [" + add("service", 2, "to = [" + add_callee(0) + "]") + "]");
+    return add("service", count, "to = [" + to + "]");
+  }
+
+  core::Rng rng_;
+  int groups_ = 0;
+};
+
+bool is_guaranteed(const world::System& system, core::Property property) {
+  return std::ranges::any_of(check::user_guarantees(system), [&](const core::Guarantee& guarantee) {
+    return guarantee.property == property && guarantee.holds;
+  });
+}
+
+class RandomSystems : public testing::TestWithParam<int> {
+ protected:
+  const std::string text_ = RandomSystem(static_cast<std::uint64_t>(GetParam())).text;
+};
+
+TEST_P(RandomSystems, AreHealthy) { EXPECT_TRUE(SystemRun(text_).is_healthy()) << text_; }
+
+TEST_P(RandomSystems, KeepTheirGuaranteesUnderFaults) {
+  const world::System system = parse(text_);
+  const check::FuzzResult fuzzed = check::run_plan(check::make_plan(
+      check::make_system_target("", system), static_cast<std::uint64_t>(GetParam()), {}));
+  EXPECT_EQ(fuzzed.failure, check::FuzzResult::Failure::none) << fuzzed.reason << "\n" << text_;
+  if (!is_guaranteed(system, core::Property::available)) return;
+  SystemRun run(system);
+  run.run_for(2s);
+  const std::size_t node =
+      2 + core::Rng(static_cast<std::uint64_t>(GetParam())).below(run.world.nodes().size() - 1);
+  run.apply("crash " + std::to_string(node));
+  run.run_for(9s);
+  EXPECT_TRUE(run.serves(2s)) << "without " << run.world.nodes()[node - 1].name << "\n" << text_;
+}
+
+INSTANTIATE_TEST_SUITE_P(, RandomSystems, testing::Range(1, 41));
+
+TEST(FuzzedSystem, ACacheInFrontOfRaftIsNotLinearizable) {
+  const auto fails = [](const std::string& lines, const std::string& more) {
+    const world::System system = parse(
+        group("users", "users", 1, "to = [\"app\"]\nsettings = { rate = 100, keys.count = 3 }") +
+        group("app", "service", 2, "to = " + lines) + group("db", "raft", 3) + more);
+    const auto target = check::make_system_target("", system, {check::Promise::linearizable});
+    bool failed = false;
+    for (std::uint64_t seed = 1; seed <= 10 && !failed; ++seed)
+      failed = check::run_plan(check::make_plan(target, seed, {})).failure ==
+               check::FuzzResult::Failure::promise;
+    EXPECT_EQ(is_guaranteed(system, core::Property::linearizable), !failed);
+    return failed;
+  };
+  EXPECT_TRUE(fails(R"(["cache", "db"])", group("cache", "cache", 2)));
+  EXPECT_FALSE(fails(R"(["db"])", ""));
+}
+
+}  // namespace
+}  // namespace systems
