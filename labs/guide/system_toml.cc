@@ -455,7 +455,10 @@ void apply_setting(world::System& system, std::string_view assignment) {
     if (!core::parse(value, system.disk.files)) refuse("expected true or false");
     return;
   }
-  if (family == "gateway" && system.find(family) == nullptr) {  // A proxy may have that name.
+  // A group may have that name too, and gets the settings that are not limits.
+  const auto limits = core::describe_settings<world::GatewayLimits>();
+  if (family == "gateway" && (system.find(family) == nullptr ||
+                              std::ranges::count(limits, setting, &core::SettingInfo::name) > 0)) {
     if (const auto why = core::set_setting(system.gateway, setting, value); !why.empty())
       refuse(why);
     return;

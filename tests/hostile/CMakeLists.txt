@@ -64,7 +64,7 @@ units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/interfaces
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/partitioning/point.cc mechanisms/partitioning/policy.cc mechanisms/partitioning/ring.cc mechanisms/partitioning/slots.cc mechanisms/partitioning/table.cc
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
-      labs/text labs/engine/catalog/labs.cc labs/engine/catalog/metric_traits.cc
+      labs/text labs/engine/catalog/labs.cc labs/engine/catalog/templates.cc labs/engine/catalog/metric_traits.cc
       labs/output/exports/value_format.cc labs/output/exports/metrics_writer.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
 target_sources(sessions PRIVATE ${CMAKE_BINARY_DIR}/lab_files.cc)

@@ -23,10 +23,19 @@ bool request_succeeded(const requests::Request& request) {
 }
 
 std::string request_text(const core::Invocation& asked) {
-  return core::text(asked.function) + (asked.key.empty() ? "" : " " + asked.key);
+  const bool has_endpoint = asked.function == core::Function::call;
+  return (has_endpoint ? asked.value : core::text(asked.function)) +
+         (asked.key.empty() ? "" : " " + asked.key);
 }
 
-std::string hop_outcome_text(const requests::Hop& hop) {
+bool is_down_at(const RunView& view, core::NodeId node, core::Time at) {
+  if (view.run.node(node) == nullptr) return false;
+  const auto& intervals = view.line.state_intervals(node);
+  const auto after = std::ranges::upper_bound(intervals, at, {}, &timeline::StateInterval::since);
+  return after != intervals.begin() && !std::prev(after)->up;
+}
+
+std::string hop_outcome_text(const RunView& view, const requests::Hop& hop) {
   using End = requests::Hop::HopOutcome;
   const std::string after = " after " + strings::format_duration(hop.ended - hop.asked);
   switch (hop.end) {
@@ -37,7 +46,8 @@ std::string hop_outcome_text(const requests::Hop& hop) {
     case End::silent:
       return "no answer" + after;
     case End::lost:
-      return "lost in the network";
+      return is_down_at(view, hop.to, hop.asked) ? node_name(view.run, hop.to) + " is down"
+                                                 : "lost in the network";
     case End::overtaken:
       return "another attempt was faster";
     case End::delivered:
@@ -411,7 +421,7 @@ void RequestsPanel::draw_hop(const RunView& view, const requests::Hop& hop, Sele
       draw_waterfall_bar(at, px(12), began, back, faded(ink, 0.8f));
     draw_waterfall_bar(at, px(2), back, hop.ended, faded(ink, 0.8f));
   }
-  std::string text = hop_outcome_text(hop);
+  std::string text = hop_outcome_text(view, hop);
   if (hop.awaited) text += " \u00b7 critical path";
   else if (hedge)
     text = "hedged after " + strings::format_duration(hop.asked - trace_->hops[hop.beside].asked) +

@@ -12,7 +12,8 @@ namespace {
 using Tokens = std::span<const std::string>;
 
 constexpr std::size_t kMaxActions = 64;
-constexpr std::array<std::string_view, 5> kOptions{"via", "fenced", "each", "or", "undo"};
+constexpr std::array<std::string_view, 8> kOptions{"via",   "fenced", "each", "above",
+                                                   "up-to", "limit",  "or",   "undo"};
 
 bool is_option(std::string_view token) { return std::ranges::count(kOptions, token) > 0; }
 
@@ -69,16 +70,28 @@ std::string parse_invocation(Tokens& tokens, Invocation& invocation) {
   return "";
 }
 
+std::string parse_count(const std::string& option, Tokens& tokens,
+                        std::optional<std::uint64_t>& count) {
+  if (tokens.empty() || !core::parse(tokens[0], count.emplace()))
+    return "`" + option + "` needs a whole number";
+  tokens = tokens.subspan(1);
+  return "";
+}
+
 // Consumes one option and its argument.
 std::string parse_option(Tokens& tokens, Action& action) {
   const std::string option = tokens[0];
   tokens = tokens.subspan(1);
-  if (!is_option(option)) return "expected via, fenced, each, or, or undo, not `" + option + "`";
+  if (!is_option(option))
+    return "expected via, fenced, each, above, up-to, limit, or, or undo, not `" + option + "`";
   if (option == "undo") return parse_invocation(tokens, action.undo.emplace());
   if (option == "fenced" || option == "each") {
     (option == "fenced" ? action.fenced : action.each) = true;
     return "";
   }
+  if (option == "above") return parse_count(option, tokens, action.above);
+  if (option == "up-to") return parse_count(option, tokens, action.up_to);
+  if (option == "limit") return parse_count(option, tokens, action.limit);
   if (tokens.empty())
     return option == "via" ? "`via` needs a cache, or `outbox`"
                            : "`or` needs the value to go on with";
@@ -133,6 +146,12 @@ core::Duration Action::work_time() const {
   return time;
 }
 
+bool Action::runs_after(std::string_view result) const {
+  std::uint64_t count = 0;  // Also for what is no number, such as an absent counter.
+  if (is_conditional() && !core::parse(result, count)) count = 0;
+  return (!above || count > *above) && (!up_to || count <= *up_to);
+}
+
 std::string parse_handler(std::string_view text, Handler& handler) {
   handler.clear();
   std::size_t count = 0;
@@ -154,6 +173,9 @@ std::string format_action(const Action& action) {
   if (!action.via.empty()) text += " via " + action.via;
   if (action.fenced) text += " fenced";
   if (action.each) text += " each";
+  if (action.above) text += " above " + std::to_string(*action.above);
+  if (action.up_to) text += " up-to " + std::to_string(*action.up_to);
+  if (action.limit) text += " limit " + std::to_string(*action.limit);
   if (action.fallback) text += " or " + quote_if_needed(*action.fallback);
   if (action.undo) text += " undo " + format_invocation(*action.undo);
   return text;

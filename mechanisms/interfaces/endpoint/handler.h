@@ -19,6 +19,8 @@
 //   via outbox    publishes if and only if the put in the step before happens, now or later
 //   fenced        a put is refused once a later holder of the handler's lock has written the key
 //   each          runs once for each word of the last result, in parallel: a fan-out
+//   above N       runs only if the last result is a number above N; `up-to N`: only if it is not
+//   limit N       rejects the request if this `add` has counted beyond N
 //   or VALUE      if the action fails, the handler goes on with this value
 //   undo ACTION   compensates if the handler fails and this action did or may have happened
 //
@@ -43,9 +45,12 @@ enum class Placeholder : std::uint8_t {
   item,    // With `each`: one word of that.
   token,   // The fencing token of the lock that the handler holds.
   tick,    // For a timer: how many periods have passed on the node's clock.
+  tenant,  // The load generator that the user belongs to.
+  second,  // On the node's clock, when the handler began.
 };
-inline constexpr std::array<std::string_view, 8> kPlaceholders{
-    "{id}", "{key}", "{value}", "{user}", "{result}", "{item}", "{token}", "{tick}"};
+inline constexpr std::array<std::string_view, 10> kPlaceholders{
+    "{id}",   "{key}",   "{value}", "{user}",   "{result}",
+    "{item}", "{token}", "{tick}",  "{tenant}", "{second}"};
 using Bindings = std::array<std::string, kPlaceholders.size()>;
 std::string substitute(std::string_view text, const Bindings& bindings);
 
@@ -67,11 +72,14 @@ struct Action : Invocation {
   std::string via{};  // A cache, or kOutbox.
   bool fenced = false;
   bool each = false;
+  std::optional<std::uint64_t> above{}, up_to{}, limit{};
   std::optional<std::string> fallback{};
   std::optional<Invocation> undo{};
 
   bool is_work() const { return group.empty(); }
   core::Duration work_time() const;
+  bool is_conditional() const { return above || up_to; }
+  bool runs_after(std::string_view result) const;
   friend bool operator==(const Action&, const Action&) = default;
 };
 

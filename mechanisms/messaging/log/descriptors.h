@@ -7,8 +7,7 @@ namespace descriptors {
 inline constexpr core::Descriptor kBroker{
     .name = "broker",
     .title = "Log brokers",
-    .summary =
-        "Stores partitions of a replicated log and serves producers and consumers, like Kafka.",
+    .summary = "Stores partitions of a replicated log and serves producers and consumers.",
     .products = "Kafka",
     .purpose = core::NodeCategory::messaging,
     .nodes = 3,

@@ -71,9 +71,13 @@ inline constexpr core::Metric kDead{"queue_dead_letters", core::Metric::Kind::ga
                                     core::BetterDirection::lower};
 inline constexpr core::Metric kFinished{"queue_done_total", core::Metric::Kind::counter, "jobs",
                                         "Jobs that are done.", core::BetterDirection::higher};
-inline constexpr core::Metric kAgain{"queue_redelivered_total", core::Metric::Kind::counter, "jobs",
+inline constexpr core::Metric kAgain{"queue_redelivered_total",
+                                     core::Metric::Kind::counter,
+                                     "jobs",
                                      "Jobs redelivered because their worker was silent or failed.",
-                                     core::BetterDirection::lower};
+                                     core::BetterDirection::lower,
+                                     {},
+                                     "%/s jobs run again"};
 inline constexpr core::Metric kFull{"queue_refused_total", core::Metric::Kind::counter, "batches",
                                     "Batches that were refused because the queue was full.",
                                     core::BetterDirection::lower};

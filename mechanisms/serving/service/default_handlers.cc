@@ -81,6 +81,12 @@ HandlerTexts default_handlers(const HandlerTexts& given, Connections connections
   add_call_handlers(defaults, connections);
   const auto is_new = [&](const auto& handler) { return !defaults.contains(handler.first); };
   if (std::ranges::any_of(given, is_new)) defaults.clear();
+  // The stores of a service with endpoints of its own are for those, and not open to its callers.
+  if (const std::string read(handlers::kRead), write(handlers::kWrite);
+      !given.empty() && !given.contains(read) && !given.contains(write)) {
+    defaults.erase(read);
+    defaults.erase(write);
+  }
   std::erase_if(defaults, [&](const auto& handler) { return given.contains(handler.first); });
   // Publishing again what it has received would never end.
   Dependencies used = classify(connections);

@@ -19,6 +19,12 @@ bool may_have_happened(Status status) {
   return status == Status::ok || status == Status::timed_out;
 }
 
+bool is_over_limit(const handlers::Action& action, const Reply& reply) {
+  std::uint64_t count = 0;
+  return action.limit && reply.status == Status::ok && core::parse(reply.value, count) &&
+         count > *action.limit;
+}
+
 }  // namespace
 
 HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now,
@@ -28,6 +34,8 @@ HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::
   binding(Placeholder::key) = request_.key;
   binding(Placeholder::value) = request_.value;
   binding(Placeholder::user) = std::to_string(request_.user & 0xffffffff);
+  binding(Placeholder::tenant) = std::to_string(request_.user >> 32);
+  binding(Placeholder::second) = std::to_string(now.time_since_epoch() / std::chrono::seconds(1));
   if (plan_->trigger.type == handlers::Trigger::Type::timer)
     binding(Placeholder::tick) = std::to_string(now.time_since_epoch() / plan_->trigger.period);
 }
@@ -39,6 +47,7 @@ const std::string& HandlerRun::fencing_token() const {
 const std::vector<HandlerRun::Task>& HandlerRun::begin_next_step() {
   tasks_.clear();
   for (const PlannedAction& action : plan_->steps[next_step_]) {
+    if (!action.source.runs_after(binding(Placeholder::result))) continue;
     if (!action.source.each) {
       tasks_.push_back({.action = &action});
       continue;
@@ -112,7 +121,11 @@ void HandlerRun::end_step() {
   for (Task& task : tasks_) {
     const PlannedAction& action = *task.action;
     Reply& reply = *task.reply;
-    if (!is_answered(reply.status) && action.source.fallback) {
+    if (is_over_limit(action.source, reply)) {
+      reply =
+          make_reply(Status::limited, "the limit of " + std::to_string(*action.source.limit) +
+                                          " that `" + action.source.group + "` counts is reached");
+    } else if (!is_answered(reply.status) && action.source.fallback) {
       reply = {};
       reply.value = handlers::substitute(*action.source.fallback, bindings_);
     }

@@ -56,6 +56,7 @@ class Planner {
       if (error.empty() && source.undo) error = plan_undo(*source.undo, action.undo.emplace());
       if (error.empty()) error = action.uses_outbox() ? check_outbox(action) : plan_cache(action);
       if (error.empty() && source.fenced) error = check_fence(action);
+      if (error.empty()) error = check_counts(action);
       if (!error.empty()) return error;
     }
     plan_.steps.back().push_back(std::move(action));
@@ -159,12 +160,22 @@ class Planner {
         steps > 1 && plan_.steps[steps - 2].size() == 1 ? &plan_.steps[steps - 2][0] : nullptr;
     const bool is_row =
         write != nullptr && write->call.connection && !write->source.each &&
-        !write->source.fallback && !write->undo &&
+        !write->source.fallback && !write->source.is_conditional() && !write->undo &&
         (write->call.function == Function::put || write->call.function == Function::create) &&
         write->call.key.find("{id}") != std::string::npos;
     if (is_row && !action.source.each) return "";
     return "the outbox ties one message to a new row, so the step before must be a single put with "
            "{id} in its key";
+  }
+
+  static std::string check_counts(const PlannedAction& action) {
+    if (action.source.limit && action.call.function != Function::add)
+      return "only `add` counts, so only it can have a limit";
+    // Guarantees are derived from these, so they must not be skipped.
+    if (action.source.is_conditional() &&
+        (action.call.forwards || action.uses_outbox() || action.call.function == Function::acquire))
+      return "`forward`, `acquire` and the outbox always run";
+    return "";
   }
 
   std::string check_fence(const PlannedAction& action) const {

@@ -44,7 +44,7 @@ using Plans = std::map<std::string, std::shared_ptr<const Plan>, std::less<>>;
 // The handlers that a service has without being told, so that a line drawn to it or from it works:
 //   - Each request goes to everything that it is connected to. Reads go through a side cache, and
 //     writes hold a lock and are then published. A given handler may replace one of these; one with
-//     a new name removes them all.
+//     a new name removes them all, and any endpoint removes `read` and `write`.
 //   - A message of a topic for which it has no handler is treated as such a write.
 HandlerTexts default_handlers(const HandlerTexts& given,
                               std::span<const core::Connection> connections);

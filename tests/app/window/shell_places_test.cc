@@ -122,7 +122,7 @@ TEST_F(ShellPlaces, OnlySaveWritesAPersonsFile) {
   want(OpenDialog{"edit"});
   click("template:Empty");
   click("part:service");
-  click("button:Apply");
+  click("button:Run");
   ASSERT_TRUE(until([&] { return view().lab.system.groups.size() == 1; }));
   EXPECT_EQ(library::content(file), saved);
   want(OpenDialog{"edit"});

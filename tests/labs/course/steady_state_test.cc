@@ -18,22 +18,13 @@ using namespace std::chrono_literals;
 
 // A load on few keys, without lists that grow, and limits that a short run reaches. Each applies to
 // the settings whose names end like this.
-const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
-                                                      {"snapshot_after", "50"},
-                                                      {"keep_entries", "50"},
-                                                      {"retention", "500ms"},
-                                                      {"segment_bytes", "1KiB"},
-                                                      {"retention_bytes", "4KiB"},
-                                                      {"history", "50"},
-                                                      {"users", "8"},
-                                                      {"give_up", "1s"},
-                                                      {"active", "on"},
-                                                      {"count", "8"},
-                                                      {"failures", "0.5"},
-                                                      {"ranges", "2"},
-                                                      {"transfers", "0.75"},
-                                                      {"audits", "0.25"},
-                                                      {"checkpoint_every", "10"}};
+const std::map<std::string, std::string> kSmallLimits{
+    {"keys", "8"},          {"snapshot_after", "50"},  {"keep_entries", "50"},
+    {"retention", "500ms"}, {"segment_bytes", "1KiB"}, {"retention_bytes", "4KiB"},
+    {"history", "50"},      {"buffer", "16"},          {"users", "8"},
+    {"give_up", "1s"},      {"active", "on"},          {"count", "8"},
+    {"failures", "0.5"},    {"ranges", "2"},           {"transfers", "0.75"},
+    {"audits", "0.25"},     {"checkpoint_every", "10"}};
 
 world::System with_small_limits(world::System system) {
   system.judge = false;

@@ -32,7 +32,8 @@ std::string design_users(const std::string& callee) {
 }
 
 TEST(Designs, TheTemplatesAreHealthy) {
-  for (const char* name : {"replicated-partitions", "cached-service", "url-shortener", "news-feed"})
+  for (const char* name : {"replicated-partitions", "cached-service", "url-shortener", "news-feed",
+                           "multi-tenant-api"})
     EXPECT_TRUE(SystemRun(design(name)).is_healthy()) << name;
 }
 
@@ -261,6 +262,45 @@ TEST(NewsFeed, FanOutOnWriteDelaysACelebritysPostAndFanOutOnReadSlowsTheReads) {
   EXPECT_GT(celebrity, 3 * fan_out_lag(on_write, "k007"));
   EXPECT_GT(celebrity, 3 * fan_out_lag(on_read, "star"));
   EXPECT_GT(median_feed_ms(on_read), 2 * median_feed_ms(on_write));
+}
+
+TEST(NewsFeed, PushingToTheFirstFollowersOnlyAvoidsBoth) {
+  SystemRun on_write(design("news-feed"));
+  SystemRun on_read(
+      design("news-feed", {"api.on.feed=db.get following:{user}; db.get latest:{item} each"}));
+  SystemRun hybrid(
+      design("news-feed",
+             {"api.on.follow=db.add count:{key}; db.insert followers:{key} {user} up-to 30 & "
+              "db.insert stars:{user} {key} above 30",
+              "api.on.feed=db.get inbox:{user} & db.get stars:{user}; db.get latest:{item} each"}));
+  for (SystemRun* run : {&on_write, &on_read, &hybrid}) build_followers(*run);
+  EXPECT_GT(fan_out_lag(on_write, "star"), 2 * fan_out_lag(hybrid, "star"));
+  EXPECT_GT(median_feed_ms(on_read), 1.3 * median_feed_ms(hybrid));
+}
+
+// --- Multi-tenant API.
+
+TEST(MultiTenantApi, ThreeGatewaysShareALimitAndTheQuietTenantLosesNothing) {
+  SystemRun run(design("multi-tenant-api", {"globex.rate=600"}));
+  run.run_for(3s);
+  const double before = run.metric("globex", "user_answers_total");
+  run.run_for(5s);
+  EXPECT_NEAR((run.metric("globex", "user_answers_total") - before) / 5, 100, 10);
+  EXPECT_GT(run.metric("acme", "user_answers_total"), 250);
+  EXPECT_EQ(run.metric("acme", "user_errors_total"), 0);
+}
+
+TEST(MultiTenantApi, WithoutItsCountersItFailsOpenOrClosed) {
+  SystemRun open(design("multi-tenant-api"));
+  SystemRun closed(
+      design("multi-tenant-api",
+             {"gateways.on.search=counters.add rate:{tenant}:{second} limit 100; api.search"}));
+  for (SystemRun* run : {&open, &closed}) {
+    run->run_for(2s);
+    run->apply("crash counters");
+  }
+  EXPECT_TRUE(open.serves());
+  EXPECT_EQ(closed.measure(3s).total().served, 0u);
 }
 
 }  // namespace

@@ -53,6 +53,12 @@ TEST(Templates, EachIsWrittenAndReadBackUnchanged) {
   }
 }
 
+TEST(Shop, ItsGatewayIsNotMistakenForTheLimitsOfRealClients) {
+  const world::System shop = template_system("shop", {"gateway.count=3", "gateway.clients=7"});
+  EXPECT_EQ(shop.find("gateway")->count, 3u);
+  EXPECT_EQ(shop.gateway.clients, 7u);
+}
+
 TEST(Shop, IsHealthy) { EXPECT_TRUE(SystemRun(template_system("shop")).is_healthy(5s)); }
 
 TEST(Shop, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) {

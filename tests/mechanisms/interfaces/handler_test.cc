@@ -27,6 +27,7 @@ TEST(HandlerText, WhatIsFormattedReadsBackTheSame) {
   for (const char* text :
        {"", "db.get a:{key} via cache or \"\"", "db.put k \"a; b & c\" fenced",
         "db.get f:{user}; db.insert in:{item} {id} each undo db.delete in:{item}",
+        "db.add n:{tenant} limit 9 or 0; db.put a above 3 & db.put b up-to 3",
         "db.put o:{id}; log.publish placed via outbox & work 1s"}) {
     Handler handler;
     ASSERT_EQ(handlers::parse_handler(text, handler), "") << text;
@@ -38,6 +39,7 @@ TEST(HandlerText, MistakesAreNamed) {
   for (const auto& [text, named] :
        std::vector<std::pair<std::string, std::string>>{{"payment", "`payment`"},
                                                         {"work", "duration"},
+                                                        {"db.add n limit many", "number"},
                                                         {"work -1s", "duration"},
                                                         {"db.get {kye}", "{kye}"},
                                                         {"db.get via", "cache"},

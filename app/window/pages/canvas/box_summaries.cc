@@ -22,8 +22,13 @@ std::string exact_duration_text(core::Duration length) {
   return display_value(info, core::text(length));
 }
 
-std::string load_source_text(const core::LoadModel::Source& source,
+std::string load_source_text(const world::Group& group, const core::LoadModel::Source& source,
                              const catalog::GroupLoad& load) {
+  const auto is_store = [](const core::Connection& callee) { return callee.offer.is_store(); };
+  // Only the writes go on to a topic, so the mix matters as much as the rate.
+  if (load.offered > 0 && std::ranges::any_of(group.connections, is_store))
+    return strings::format_count(std::round(load.offered)) + "/s \u00b7 " +
+           std::to_string(std::lround(100 * source.read_share)) + " % reads";
   if (load.offered > 0) return strings::format_count(std::round(load.offered)) + " requests/s";
   return source.active ? strings::format_count(source.sessions, "session") : "initially off";
 }
@@ -48,7 +53,7 @@ std::string setting_summary(const world::Group& group) {
 
 std::string summary_text(const world::Group& group, const catalog::GroupLoad& load) {
   const core::LoadModel model = group.kind->load_model(group.settings, group.count);
-  if (model.source) return load_source_text(*model.source, load);
+  if (model.source) return load_source_text(group, *model.source, load);
   if (load.hit_rate && model.cache)
     return std::string(model.cache->policy) + " \u00b7 about " +
            std::to_string(static_cast<int>(std::round(*load.hit_rate * 100))) + " % hits";

@@ -352,10 +352,12 @@ void SystemCanvas::draw_diagnostic() {
 void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
                                       ActionQueue& actions) {
   if (taken.at && !diagram_.contains(*taken.at)) return;
-  if (taken.draft != nullptr) {
-    borrowed_ = false;
-    return begin(*taken.draft);
+  if (taken.kind == nullptr) {  // Another system, which has nothing to do with the run.
+    running_.reset();
+    lab_of_run_.clear();
+    borrowed_ = restart_ = false;
   }
+  if (taken.draft != nullptr) return begin(*taken.draft);
   if (taken.kind == nullptr) {
     const bool blank = taken.start == nullptr;
     try {

@@ -142,8 +142,9 @@ bool HandlerEditor::draw_action_field(handlers::Action& action) {
 
 void HandlerEditor::draw_new_handler(world::Group& service) {
   if (!naming_) {
-    naming_ =
-        flat_button("Add an endpoint", "Or a handler for a timer, or for the messages of a topic");
+    naming_ = flat_button("Add an endpoint",
+                          "Or a handler for a timer, or for the messages of a topic. "
+                          "It takes the place of the default handlers.");
     name_.clear();
     focuses_ = naming_;
     return;

@@ -198,6 +198,9 @@ std::string describe_options(const Action& action) {
   if (!action.via.empty())
     options.push_back("through " + (action.via == handlers::kOutbox ? "an outbox" : action.via));
   if (action.fenced) options.emplace_back("fenced");
+  if (action.above) options.push_back("if above " + std::to_string(*action.above));
+  if (action.up_to) options.push_back("if at most " + std::to_string(*action.up_to));
+  if (action.limit) options.push_back("reject above " + std::to_string(*action.limit));
   if (action.fallback) options.emplace_back("optional");
   if (action.undo) options.push_back("undo with " + action.undo->operation);
   return strings::join(options, " \u00b7 ");

@@ -69,9 +69,9 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
   if (search_.empty()) {
     gap(6);
     section_heading("Start from");
+    offer("Empty", "An empty canvas. Undo restores the current system.", {});
     for (const auto& item : catalog::templates())
       offer(std::string(item.title), item.help, {nullptr, &item});
-    offer("Empty", "An empty canvas. Undo restores the current system.", {});
     // One row, always there, so that nothing moves under the mouse when the first draft is kept.
     const auto others =
         std::ranges::count_if(drafts, [&](const Draft& item) { return item.id != open; });

@@ -79,8 +79,13 @@ ControlHeader draw_control_header(const ControlRow& row, bool editable) {
 // The field opened by clicking the value. Returns the new text when it is left with a valid change.
 std::optional<std::string> edit_value_inline(const ControlRow& row, const SettingInfo& info,
                                              const ControlOptions& how, ActiveEdit& holding) {
-  const std::string why =
-      how.refuse != nullptr ? how.refuse(how.who, info.name, holding.value) : "";
+  // Values are displayed as `2 s`, so they may be typed that way.
+  const auto typed = [&] {
+    std::string value = holding.value;
+    if (info.type != SettingInfo::Type::text) std::erase(value, ' ');
+    return value;
+  };
+  const std::string why = how.refuse != nullptr ? how.refuse(how.who, info.name, typed()) : "";
   if (holding.focus) focus_next_field();
   text(row.label);
   text_field("type " + row.label, holding.value, row.shown, 0, !why.empty());
@@ -88,8 +93,8 @@ std::optional<std::string> edit_value_inline(const ControlRow& row, const Settin
   holding.focus = false;
   if (!why.empty()) paragraph(why, theme().bad);
   if (!left) return std::nullopt;
-  const bool wanted = why.empty() && holding.value != how.value && !key_pressed(kEscape);
-  const std::string value = holding.value;
+  const std::string value = typed();
+  const bool wanted = why.empty() && value != how.value && !key_pressed(kEscape);
   holding = {};
   return wanted ? std::optional(value) : std::nullopt;
 }

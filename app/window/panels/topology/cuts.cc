@@ -60,7 +60,7 @@ std::string node_name_for_command(const record::NodeInfo& node) {
   const bool plain =
       !node.name.empty() && std::all_of(node.name.begin(), node.name.end(), [](unsigned char c) {
         return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-               c == '_';
+               c == '_' || c == '-';
       });
   return plain ? node.name : std::to_string(node.id);
 }

@@ -283,6 +283,19 @@ TEST(Canvas, AChangedSystemTakesOverTheRunWithItsCommandsAtTheirTimes) {
   EXPECT_EQ(*find_setting_override(current_system(view).groups[2].settings, "rate"), "50");
 }
 
+TEST(Canvas, ATemplateStartsANewRunInsteadOfChangingTheOldOne) {
+  Playing playing("cache-stampede");
+  Building b;
+  playing.run_to(300ms);
+  b.playing = &playing;
+  b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
+  b.tester.frame(2);
+  b.tester.click("template:Raft cluster");
+  EXPECT_EQ(b.tester.all().find("Measured: "), std::string::npos);
+  b.tester.click("button:Run");
+  EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);
+}
+
 TEST(Canvas, AnUnwritableFileIsReportedAndNothingIsOpened) {
   Building b;
   b.canvas.save = [](const std::string&, const SavedLab&) -> std::string {

@@ -199,6 +199,8 @@ TEST(TopologyCuts, UnknownNodesAreWrittenAsNumbers) {
   Nodes nodes = cluster(2);
   nodes[1].name = "a | b\ncrash all";
   EXPECT_EQ(format_node_list(nodes, {1, 2}), "S1 2");
+  nodes[1].name = "orders-2";
+  EXPECT_EQ(format_node_list(nodes, {1, 2}), "S1 orders-2");
 }
 
 TEST(TopologyCuts, ABandSplitsThoseInsideFromTheRest) {
