@@ -83,7 +83,7 @@ std::string parse_option(Tokens& tokens, Action& action) {
   const std::string option = tokens[0];
   tokens = tokens.subspan(1);
   if (!is_option(option))
-    return "expected via, fenced, each, above, up-to, limit, or, or undo, not `" + option + "`";
+    return "`" + option + "` is not one of: via, fenced, each, above, up-to, limit, or, undo";
   if (option == "undo") return parse_invocation(tokens, action.undo.emplace());
   if (option == "fenced" || option == "each") {
     (option == "fenced" ? action.fenced : action.each) = true;

@@ -77,7 +77,7 @@ inline constexpr core::Metric kAgain{"queue_redelivered_total",
                                      "Jobs redelivered because their worker was silent or failed.",
                                      core::BetterDirection::lower,
                                      {},
-                                     "%/s jobs run again"};
+                                     "%/s redelivered"};
 inline constexpr core::Metric kFull{"queue_refused_total", core::Metric::Kind::counter, "batches",
                                     "Batches that were refused because the queue was full.",
                                     core::BetterDirection::lower};

@@ -116,7 +116,7 @@ constexpr std::uint64_t kFillsSessions = 3'000'000;
 
 const std::vector<Trial> kTrials{
     {"a-sample-that-lies"},
-    {"acks-and-loss"},
+    {"acks-and-loss", kFillsSessions},
     {"actors"},
     {"address-that-was-gone"},
     {"bully-and-ring"},

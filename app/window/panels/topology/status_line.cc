@@ -189,10 +189,11 @@ const std::string& FailureDiagnosis::at(const RunView& view) {
   constexpr std::size_t kMaxRows = 100'000;
   constexpr double kWorthSaying = 0.25;
   const Time until = view.at - view.at.time_since_epoch() % kRefresh;
-  if (timeline_ == view.line.unique_id() && until_ == until) return text_;
-  timeline_ = view.line.unique_id();
-  until_ = until;
+  // By row and not by time, since the timeline may still be catching up with a paused run.
   const std::size_t end = std::min(view.run.first_at_or_after(until), view.moment.rows);
+  if (timeline_ == view.line.unique_id() && end_ == end) return text_;
+  timeline_ = view.line.unique_id();
+  end_ = end;
   const Time since = std::max(until - kWindow, core::kStart + kFirstElections);
   const std::size_t begin =
       std::max(view.run.first_at_or_after(since), end - std::min(end, kMaxRows));

@@ -26,7 +26,7 @@ class FailureDiagnosis {
   const std::string& at(const RunView& view);
 
   std::uint64_t timeline_ = 0;
-  core::Time until_ = core::Time::min();
+  std::size_t end_ = 0;  // The row up to which it has read.
   std::string text_;
 };
 
