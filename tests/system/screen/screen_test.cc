@@ -93,10 +93,15 @@ TEST_F(OnScreen, APausedWindowUsesAlmostNoCpu) {
   screen.key("space");
   ASSERT_TRUE(
       screen.wait([](const Seen& s) { return s.number("playing") == 0 && !s.has("said:"); }));
-  std::this_thread::sleep_for(std::chrono::seconds(1));  // Let pending frames finish.
-  const double before = screen.cpu_seconds();
-  std::this_thread::sleep_for(std::chrono::seconds(3));
-  EXPECT_LT(screen.cpu_seconds() - before, 0.02 * 3);
+  const auto cpu_share = [&](std::chrono::seconds time) {
+    const double before = screen.cpu_seconds();
+    std::this_thread::sleep_for(time);
+    return (screen.cpu_seconds() - before) / static_cast<double>(time.count());
+  };
+  // Without a GPU, the last frames after the pause can take seconds on a busy machine.
+  constexpr double kGoal = 0.02;
+  for (int waited = 0; waited < 10 && cpu_share(std::chrono::seconds(1)) >= kGoal;) ++waited;
+  EXPECT_LT(cpu_share(std::chrono::seconds(3)), kGoal);
 }
 
 }  // namespace
